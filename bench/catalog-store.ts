@@ -70,7 +70,7 @@ library.add({
   holdOptions: { audience: 'all' },
   isShown: true,
   listing: 'whole',
-  listed: () => []
+  listedShares: () => []
 })
 
 const queries = {

@@ -8,11 +8,11 @@ import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { sample, seededRandom } from '../src/base/random.ts'
-import { MAX_CHOSEN_NEIGHBOURS } from '../src/node/peers/supervisor.ts'
+import { TARGET_NEIGHBOURS } from '../src/node/peers/supervisor.ts'
 import { QueryRun } from '../src/sim/query-run.ts'
-import { WIDE } from '../src/sim/strategies.ts'
+import { WIDE_STRATEGY } from '../src/sim/strategies.ts'
 import { Graph } from '../src/sim/topology.ts'
-import { drawQueries } from '../src/sim/workload.ts'
+import { sampleQueries } from '../src/sim/workload.ts'
 import { World } from '../src/sim/world.ts'
 import { Testnet } from '../src/testnet/index.ts'
 import { percentile } from './search-stats.ts'
@@ -33,7 +33,7 @@ export async function main(args: string[]): Promise<void> {
   await using net = await Testnet.start({ nodes: 0, node: { smallNetwork: SMALL_NETWORK, cachedEntries: 0 } })
   const random = seededRandom(1)
   while (net.nodes.length < nodes) {
-    await net.add(sample([...net.nodes.keys()], MAX_CHOSEN_NEIGHBOURS, random))
+    await net.add(sample([...net.nodes.keys()], TARGET_NEIGHBOURS, random))
     if (net.nodes.length % 50 === 0)
       console.log(`${net.nodes.length} nodes after ${process.uptime().toFixed(0)} s`)
   }
@@ -45,9 +45,12 @@ export async function main(args: string[]): Promise<void> {
   )
   const world = new World({ nodes }, graph)
   const ratios: number[] = []
-  for (const query of drawQueries(world, 'none', QUERIES)) {
+  for (const query of sampleQueries(world, 'none', QUERIES)) {
     const real = await measure(net, query.requester)
-    const { costs, nodesReached } = new QueryRun(world, query, { ...WIDE, smallNetwork: SMALL_NETWORK }).run()
+    const { costs, nodesReached } = new QueryRun(world, query, {
+      ...WIDE_STRATEGY,
+      smallNetwork: SMALL_NETWORK
+    }).run()
     const { query: copies, hits, receipt, report } = costs.messages
     const simulated: SweepCounts = { nodes: nodesReached, copies, messages: copies + hits + receipt + report }
     console.log(`real ${JSON.stringify(real)}, simulated ${JSON.stringify(simulated)}`)

@@ -3,9 +3,9 @@
  * sim-scale` fails if a target is missed.
  */
 import assert from 'node:assert/strict'
-import type { ClassReport, SimReport } from '../src/sim/report.ts'
+import type { QueryClassReport, SimReport } from '../src/sim/report.ts'
 import { type SimulationOptions, simulate } from '../src/sim/simulation.ts'
-import { AUTO } from '../src/sim/strategies.ts'
+import { AUTO_STRATEGY } from '../src/sim/strategies.ts'
 import type { QueryClass } from '../src/sim/workload.ts'
 
 const WORLD = { nodes: 100_000, seed: 1, sessionMs: 3_600_000 }
@@ -20,7 +20,7 @@ function run(
   }
 }
 
-function find(report: SimReport, strategy: string, name: QueryClass): ClassReport {
+function find(report: SimReport, strategy: string, name: QueryClass): QueryClassReport {
   const found = report.strategies
     .find(each => each.strategy === strategy)
     ?.classes.find(each => each.class === name)
@@ -53,7 +53,7 @@ function scenario(title: string, measure: () => void): void {
 export async function main(): Promise<void> {
   console.log('100,000 virtual nodes with sessions of an hour')
   scenario('find singletons for 45 messages, and popular files at once', () => {
-    const report = run({ strategies: [AUTO], queries: 2_000 })
+    const report = run({ strategies: [AUTO_STRATEGY], queries: 2_000 })
     print(report)
     const singleton = find(report, 'auto', 'singleton')
     assert.ok((singleton.success ?? 0) >= 0.995)
@@ -69,7 +69,7 @@ export async function main(): Promise<void> {
   })
 
   scenario('find singletons in spite of 10 % droppers', () => {
-    const report = run({ strategies: [AUTO], queries: 1_000, droppers: 0.1 })
+    const report = run({ strategies: [AUTO_STRATEGY], queries: 1_000, droppers: 0.1 })
     print(report)
     assert.ok((find(report, 'auto', 'singleton').success ?? 0) >= 0.985)
   })
@@ -78,7 +78,7 @@ export async function main(): Promise<void> {
     scenario(
       `find singletons in spite of 10 % spammers${gang ? ' who are one gang' : ''}, and hardly show an invention`,
       () => {
-        const report = run({ strategies: [AUTO], queries: 1_000, spammers: 0.1, gang })
+        const report = run({ strategies: [AUTO_STRATEGY], queries: 1_000, spammers: 0.1, gang })
         print(report)
         assert.ok((find(report, 'auto', 'singleton').success ?? 0) >= 0.985)
         for (const { class: name } of report.strategies[0]?.classes ?? []) {

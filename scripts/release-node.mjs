@@ -6,7 +6,7 @@ import { execFileSync } from 'node:child_process'
 import { hash } from 'node:crypto'
 import * as fs from 'node:fs'
 import { join } from 'node:path'
-import { isOlder } from '../src/adapters/system/version.ts'
+import { isOlderVersion } from '../src/adapters/system/version.ts'
 
 export class Refusal extends Error {}
 
@@ -16,7 +16,7 @@ export class Refusal extends Error {}
  */
 export function checkCurrent(target, version, current) {
   const [major] = current.split('.')
-  if (version.startsWith(`${major}.`) && !isOlder(version, current)) return
+  if (version.startsWith(`${major}.`) && !isOlderVersion(version, current)) return
   const file = `node-v${current}-${target}.${target.startsWith('win') ? 'zip' : 'tar.gz'}`
   throw new Refusal(
     `${target}: cannot package Node ${version}; a release needs ${current} or a later ${major}.x\n` +

@@ -8,7 +8,7 @@ import * as fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, dirname, join, relative, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
-import { isOlder } from '../src/adapters/system/version.ts'
+import { isOlderVersion } from '../src/adapters/system/version.ts'
 import { BUNDLE_IDS, writeAppBundle } from '../src/cli/service/app-bundle.ts'
 import { LICENCE_FILE, licences } from './licences.mjs'
 import { checkCurrent, officialNode, Refusal } from './release-node.mjs'
@@ -30,7 +30,7 @@ const lockedNode = target => lock.packages[`node_modules/${target.node}`].versio
 /** The newest Node that the lock file has for any target. */
 const CURRENT_NODE = Object.values(TARGETS)
   .map(lockedNode)
-  .reduce((a, b) => (isOlder(a, b) ? b : a))
+  .reduce((a, b) => (isOlderVersion(a, b) ? b : a))
 const USAGE = `usage: npm run release -- TARGET...
        npm run release -- TARGET --node ARCHIVE --sha256 CHECKSUM
 targets: ${Object.keys(TARGETS).join(', ')}, all`

@@ -21,21 +21,26 @@ import { whyNotWritable } from './adapters/system/machine-check.ts'
 import { removeAbandonedScratch } from './adapters/system/scratch-folder.ts'
 import { packageFolder, packageVersion } from './adapters/system/version.ts'
 import { reasonOf } from './base/reasons.ts'
+import { ApiGate, mergeFeatureApis } from './daemon/core/api-gate.ts'
 import { createCore } from './daemon/core/core.ts'
-import { type Feature, loadOnly, type Notify } from './daemon/core/feature.ts'
-import { Gate, mergeFeatureApis } from './daemon/core/gate.ts'
+import { type Feature, type NotifyFeatures, withLoadPhaseOnly } from './daemon/core/feature.ts'
 import { joinAtStart } from './daemon/core/joining.ts'
 import { type NodeOptions, parseOptions } from './daemon/core/library-options.ts'
 import { checkAddresses } from './daemon/core/listening.ts'
 import type { LongLivedContext, NodeContext, RunContext } from './daemon/core/node-context.ts'
-import { NodeRuns } from './daemon/core/node-runs.ts'
+import { NodeLifecycle } from './daemon/core/node-lifecycle.ts'
 import type { DaemonOptions, ParsedOptions, RunningDaemon, RunningNode } from './daemon/core/options.ts'
 import { SavedSettings } from './daemon/core/saved-settings.ts'
 import { startArguments } from './daemon/core/start-arguments.ts'
-import { TEMPORARY_NOTICE } from './daemon/core/temporary-node.ts'
+import { TEMPORARY_NODE_NOTICE } from './daemon/core/temporary-node.ts'
 import { createArrivals } from './daemon/features/arrivals.ts'
 import { ConfiguredShares } from './daemon/features/configured-shares.ts'
-import { createGuests, createServed, createSettings, createSummary } from './daemon/features/control.ts'
+import {
+  createGuests,
+  createServedContentFeature,
+  createSettings,
+  createSummary
+} from './daemon/features/control.ts'
 import { createDownloads, type FeatureBase } from './daemon/features/downloads.ts'
 import { createFollows } from './daemon/features/follow.ts'
 import { createGroup } from './daemon/features/group.ts'
@@ -43,7 +48,7 @@ import { createGroupFolders } from './daemon/features/group-folders.ts'
 import { createReceive } from './daemon/features/receive.ts'
 import { createReplicas } from './daemon/features/replicas.ts'
 import { createSend } from './daemon/features/send.ts'
-import { serveRestricted } from './daemon/features/serve-restricted.ts'
+import { serveRestrictedListings } from './daemon/features/serve-restricted.ts'
 import { createShares } from './daemon/features/shares.ts'
 import { createValues } from './daemon/features/values.ts'
 import { createWants } from './daemon/features/wants.ts'
@@ -74,7 +79,7 @@ async function assemble(
   featuresOf: typeof allFeatures
 ) {
   const features: Feature[] = []
-  const notify: Notify = react => {
+  const notify: NotifyFeatures = react => {
     for (const { on } of features) if (on !== undefined) react(on)
   }
   const core = await createCore(longLived, { ...run, notify })
@@ -108,8 +113,8 @@ function allFeatures(base: FeatureBase, shares: Feature, downloads: Feature): Fe
   if (context.options.temporary)
     return {
       list: [
-        loadOnly(group, 'group.current', 'group.members', 'group.preview', 'group.backup'),
-        loadOnly(
+        withLoadPhaseOnly(group, 'group.current', 'group.members', 'group.preview', 'group.backup'),
+        withLoadPhaseOnly(
           shares,
           'shares',
           'previewShare',
@@ -120,11 +125,11 @@ function allFeatures(base: FeatureBase, shares: Feature, downloads: Feature): Fe
           'resumeHashing'
         ),
         downloads,
-        loadOnly(drops, 'drops.sharedBy'),
-        loadOnly(follows, 'follows.list', 'follows.remove'),
-        loadOnly(groupFolders, 'groupFolders.list'),
+        withLoadPhaseOnly(drops, 'drops.sharedBy'),
+        withLoadPhaseOnly(follows, 'follows.list', 'follows.remove'),
+        withLoadPhaseOnly(groupFolders, 'groupFolders.list'),
         ...common,
-        { ...createServed(base, send.open), warnings: () => [TEMPORARY_NOTICE] }
+        { ...createServedContentFeature(base, send.open), warnings: () => [TEMPORARY_NODE_NOTICE] }
       ]
     }
   const configured = new ConfiguredShares(context, base.shares)
@@ -137,10 +142,10 @@ function allFeatures(base: FeatureBase, shares: Feature, downloads: Feature): Fe
     follows,
     groupFolders,
     { api: { restart: () => context.restart() }, services: { work: [configured] } },
-    serveRestricted(base),
+    serveRestrictedListings(base),
     replicas,
     ...common,
-    createServed(base, send.open, replicas.api.replicas)
+    createServedContentFeature(base, send.open, replicas.api.replicas)
   ]
   return { list, configured, isChangingNetwork: group.isChanging }
 }
@@ -166,12 +171,12 @@ export async function runDaemon(options: DaemonOptions): Promise<RunningDaemon> 
     node: running.node,
     token,
     sessions: await Sessions.open(new SessionsFile(options.data)),
-    accounts: await Accounts.open(new JsonAccountStore(context.inData('accounts.json'), context)),
+    accounts: await Accounts.open(new JsonAccountStore(context.dataPath('accounts.json'), context)),
     ...options.api,
     trustedProxies: options.trustProxy,
     tls,
     login: options.login,
-    restarting: () => gate.restarting(),
+    pendingRestart: () => gate.pendingRestart(),
     onError: err => log.error(err)
   })
   starting.defer(async () => await api.close())
@@ -227,8 +232,8 @@ export async function createNode(options: NodeOptions): Promise<RunningNode> {
 
 interface StartedNode {
   running: RunningNode
-  runs: NodeRuns<Parts>
-  gate: Gate
+  runs: NodeLifecycle<Parts>
+  gate: ApiGate
   settings: SavedSettings
 }
 
@@ -243,16 +248,16 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
   const settings = await SavedSettings.open(given)
   const clock = nodeClock(given.clock)
   const events = new EventLog(clock)
-  const stopSoon = (): void => void stop().catch(err => given.log?.error({ err }, 'stopping'))
+  const requestStop = (): void => void stop().catch(err => given.log?.error({ err }, 'stopping'))
   const restart: LongLivedContext['restart'] = async between => {
     // Another restart may be in progress, and its host has no addresses yet.
-    if (runs.restarting() === undefined) listenedOn = listenAddresses(runs.parts.network.host).map(String)
+    if (runs.pendingRestart() === undefined) listenedOn = listenAddresses(runs.parts.network.host).map(String)
     try {
       await runs.restart(between)
     } finally {
       if (runs.failure !== undefined) {
         given.log?.error({ err: runs.failure }, 'the node could not restart')
-        stopSoon()
+        requestStop()
       } else if (stopped === undefined) events.emit({ type: 'node:restarted' })
     }
   }
@@ -264,21 +269,21 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
   const { promise: closed, resolve: onClosed } = Promise.withResolvers<void>()
   let loss: NodeError | undefined
   const failure = (): NodeError | undefined => loss ?? runs.failure
-  const gate = new Gate(() => node, {
+  const gate = new ApiGate(() => node, {
     isStopped: () => stopped !== undefined || failure() !== undefined,
     failure,
-    restarting: () => runs.restarting(),
+    pendingRestart: () => runs.pendingRestart(),
     isChangingNetwork: () => runs.hasStarted && runs.parts.isChangingNetwork?.() === true,
     closed
   })
-  const runs: NodeRuns<Parts> = new NodeRuns<Parts>(async (closing, signal) => {
+  const runs: NodeLifecycle<Parts> = new NodeLifecycle<Parts>(async (closing, signal) => {
     const longLived: LongLivedContext = {
       clock,
       folder,
       events,
       settings,
       restart,
-      stopSoon,
+      requestStop,
       node: () => node,
       gated: gate.node,
       startNode: async other => (await startNode(other)).running
@@ -294,14 +299,14 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
   await runs.start()
   starting.defer(() =>
     runs.stop().catch(err => {
-      if (folder.loss() === undefined) throw err
+      if (folder.folderLostError() === undefined) throw err
       given.log?.debug({ err }, 'stopping without a data folder')
     })
   )
   const checkFolder = (): void => {
-    loss = folder.loss()
+    loss = folder.folderLostError()
     if (loss === undefined) checkDatabases()
-    else stopSoon()
+    else requestStop()
   }
   const folderCheck = starting.use(setInterval(checkFolder, FOLDER_CHECK_MS))
   // Timers supplied by the embedding program may ignore `keepAlive`.

@@ -129,7 +129,7 @@ async function getOurs(node: Libp2p, job: Job, peer: string): Promise<string> {
       remove: async () => {}
     },
     finder: {
-      known: async () => [],
+      knownProviders: async () => [],
       async *find() {
         yield peer
       }

@@ -19,9 +19,9 @@ export interface EchoContext<Peer> {
 }
 
 export interface AggregateQuery {
-  /** The value names: 1 to MAX_QUESTION_NAMES, without duplicates. */
+  /** The value names: 1 to MAX_AGGREGATE_NAMES, without duplicates. */
   names: readonly string[]
-  /** The time limit, at most MAX_QUESTION_MS. */
+  /** The time limit, at most MAX_AGGREGATE_WAIT_MS. */
   timeMs: number
 }
 
@@ -48,7 +48,7 @@ export interface AggregateOutcome {
   moreFailed: number
 }
 
-export type AggregateStrike = 'bad-answer' | 'bad-signature' | 'flooding'
+export type AggregateStrikeReason = 'bad-answer' | 'bad-signature' | 'flooding'
 
 export type EchoAction<Peer> =
   | { kind: 'send'; to: Peer; message: AggregateMessage }
@@ -59,10 +59,10 @@ export type EchoAction<Peer> =
   | { kind: 'check'; id: string; from: Peer; contributions: readonly Contribution[] }
   | { kind: 'answered'; id: string; outcome: AggregateOutcome }
   /** The peer violated the protocol. The caller counts strikes and closes the link at the third. */
-  | { kind: 'strike'; peer: Peer; reason: AggregateStrike }
+  | { kind: 'strike'; peer: Peer; reason: AggregateStrikeReason }
 
 /** The reason why a message or aggregate query was dropped. */
-export type AggregateDrop =
+export type AggregateDropReason =
   | 'not-neighbour'
   | 'over-rate'
   | 'busy'

@@ -3,12 +3,12 @@
  * wire/limits.ts.
  */
 import type { BucketRate } from '../base/token-bucket.ts'
-import { MAX_QUESTION_MS } from '../wire/limits.ts'
+import { MAX_AGGREGATE_WAIT_MS } from '../wire/limits.ts'
 
 /** Rate limit for aggregate queries from one neighbour. It is low because each query costs two messages per link across the network. */
-export const QUESTION_RATE: Readonly<BucketRate> = { perSecond: 1, burst: 50 }
+export const AGGREGATE_QUERY_RATE: Readonly<BucketRate> = { perSecond: 1, burst: 50 }
 /**
- * Rate limit for aggregate queries sent to one neighbour. It has the burst of `QUESTION_RATE` but refills more slowly, so that
+ * Rate limit for aggregate queries sent to one neighbour. It has the burst of `AGGREGATE_QUERY_RATE` but refills more slowly, so that
  * network jitter does not push this node over the neighbour's limit.
  */
 export const SEND_RATE: Readonly<BucketRate> = { perSecond: 0.8, burst: 50 }
@@ -31,11 +31,11 @@ export const UNMEASURED_RTT_MS = 200
  * Capacity and lifetime of the table of seen aggregate queries, which prevents double counting. The lifetime covers the longest
  * allowed query.
  */
-export const SEEN_QUESTIONS = 16_384
-export const SEEN_QUESTION_MS = MAX_QUESTION_MS
+export const MAX_SEEN_QUERIES = 16_384
+export const SEEN_QUERY_TTL_MS = MAX_AGGREGATE_WAIT_MS
 /** Maximum aggregate queries in progress on this node. Each may hold one frame's worth of contributions. */
-export const MAX_OPEN_QUESTIONS = 256
+export const MAX_OPEN_QUERIES = 256
 
 /** Maximum disconnected neighbours whose rate limits are retained, because reconnecting must not refill a bucket. */
 export const MAX_DEPARTED_PEERS = 256
-export const DEPARTED_PEER_MS = 60_000
+export const DEPARTED_PEER_TTL_MS = 60_000

@@ -11,29 +11,29 @@ import { Counters } from '../base/counters.ts'
 import { SeenTable } from '../base/seen-table.ts'
 import {
   type AggregateMessage,
+  type AggregateQuestion,
+  aggregateQuestionId,
   bytesToSign,
   type LinkFailure,
-  type Question,
-  questionId,
   type SubtreeAnswer,
   type ValueSummary
 } from '../wire/aggregate-message.ts'
-import { MAX_QUESTION_HOPS, QUERY_ID_BYTES } from '../wire/limits.ts'
+import { MAX_AGGREGATE_HOPS, QUERY_ID_BYTES } from '../wire/limits.ts'
 import type {
-  AggregateDrop,
+  AggregateDropReason,
   AggregateOutcome,
   AggregateQuery,
-  AggregateStrike,
+  AggregateStrikeReason,
   EchoAction,
   EchoContext
 } from './actions.ts'
 import {
-  DEPARTED_PEER_MS,
+  DEPARTED_PEER_TTL_MS,
   LINK_SLACK_MS,
   MAX_DEPARTED_PEERS,
-  MAX_OPEN_QUESTIONS,
-  SEEN_QUESTION_MS,
-  SEEN_QUESTIONS,
+  MAX_OPEN_QUERIES,
+  MAX_SEEN_QUERIES,
+  SEEN_QUERY_TTL_MS,
   UNMEASURED_RTT_MS
 } from './constants.ts'
 import { FailedLinks } from './failed-links.ts'
@@ -79,7 +79,7 @@ interface SeenQuestion<Peer> {
 /** @typeParam Peer - PeerKey in the daemon; a number in tests that run many engines */
 export class EchoEngine<Peer extends string | number> {
   /** Counts of dropped messages and aggregate queries, by reason. */
-  readonly drops = new Counters<AggregateDrop>()
+  readonly drops = new Counters<AggregateDropReason>()
   readonly #context: EchoContext<Peer>
   readonly #neighbours = new Map<Peer, AggregateLinkRates>()
   readonly #departed: SeenTable<Peer, AggregateLinkRates>
@@ -91,8 +91,8 @@ export class EchoEngine<Peer extends string | number> {
 
   constructor(context: EchoContext<Peer>, now: number) {
     this.#context = context
-    this.#departed = new SeenTable({ lifetimeMs: DEPARTED_PEER_MS, capacity: MAX_DEPARTED_PEERS }, now)
-    this.#seen = new SeenTable({ lifetimeMs: SEEN_QUESTION_MS, capacity: SEEN_QUESTIONS }, now)
+    this.#departed = new SeenTable({ lifetimeMs: DEPARTED_PEER_TTL_MS, capacity: MAX_DEPARTED_PEERS }, now)
+    this.#seen = new SeenTable({ lifetimeMs: SEEN_QUERY_TTL_MS, capacity: MAX_SEEN_QUERIES }, now)
   }
 
   /** The time at which `tick` must next be called, in ms on the caller's clock. Undefined if no aggregate query is open. */
@@ -143,7 +143,7 @@ export class EchoEngine<Peer extends string | number> {
   /** Sends an aggregate query to the whole network. An `answered` action follows when all neighbours have answered, or at the deadline. */
   query({ names, timeMs }: AggregateQuery, now: number): { id: string; actions: EchoAction<Peer>[] } {
     const nonce = this.#context.random.bytes(QUERY_ID_BYTES)
-    const id = questionId(nonce, names)
+    const id = aggregateQuestionId(nonce, names)
     const init = { id, names, nonce, parent: undefined, hops: 0, endsAt: now + timeMs }
     this.#begin(init, this.#remember(id, now), now)
     return { id, actions: this.#takeActions() }
@@ -158,7 +158,7 @@ export class EchoEngine<Peer extends string | number> {
   }
 
   /** Receives the result of a `check` action. `areValid` is false if at least one signature is invalid. */
-  onChecked(id: string, from: Peer, areValid: boolean): EchoAction<Peer>[] {
+  onSignaturesChecked(id: string, from: Peer, areValid: boolean): EchoAction<Peer>[] {
     const question = this.#open.get(id)
     const checked = question?.checking.get(from)
     if (question === undefined || checked === undefined) {
@@ -198,7 +198,7 @@ export class EchoEngine<Peer extends string | number> {
     return this.#takeActions()
   }
 
-  #onQuestion(from: Peer, question: Question, now: number): void {
+  #onQuestion(from: Peer, question: AggregateQuestion, now: number): void {
     const { id, names, nonce, hops, timeLeftMs } = question
     const seen = this.#seen.get(id) ?? this.#remember(id, now)
     if (seen.isParticipating) {
@@ -210,7 +210,7 @@ export class EchoEngine<Peer extends string | number> {
       if (!this.#neighbours.get(from)?.received.take(1, now)) {
         this.#reject(from, 'over-rate', now)
         this.#decline(from, id, 'over-rate')
-      } else if (this.#open.size >= MAX_OPEN_QUESTIONS) {
+      } else if (this.#open.size >= MAX_OPEN_QUERIES) {
         this.drops.add('busy')
         this.#decline(from, id, 'busy')
       } else {
@@ -264,7 +264,7 @@ export class EchoEngine<Peer extends string | number> {
     const { id, names, nonce, hops, endsAt } = question
     const rttMs = this.#context.rttMs(peer) ?? UNMEASURED_RTT_MS
     const timeLeftMs = Math.floor(endsAt - now - rttMs - LINK_SLACK_MS)
-    if (hops >= MAX_QUESTION_HOPS) this.#fail(question, peer, 'too-far')
+    if (hops >= MAX_AGGREGATE_HOPS) this.#fail(question, peer, 'too-far')
     else if (timeLeftMs < 1) this.#fail(question, peer, 'no-time')
     else if (!rates.sent.take(1, now)) this.#fail(question, peer, 'unsent')
     else {
@@ -316,7 +316,7 @@ export class EchoEngine<Peer extends string | number> {
     const duplicates = tally.merge(reading)
     if (duplicates > 0) this.drops.add('counted-twice', duplicates)
     for (const link of answer.failed) failed.add(link)
-    failed.addMore(answer.moreFailed)
+    failed.addOmitted(answer.moreFailed)
   }
 
   #refuse(question: OpenQuestion<Peer>, from: Peer, reason: 'bad-answer' | 'bad-signature'): void {
@@ -334,7 +334,7 @@ export class EchoEngine<Peer extends string | number> {
   #settle(question: OpenQuestion<Peer>): void {
     const { id, parent, waiting, checking, tally, failed, own } = question
     if (waiting.size > 0 || checking.size > 0 || !this.#open.delete(id)) return
-    const links = failed.notLeadingTo(tally.counted)
+    const links = failed.linksToUncountedPeers(tally.counted)
     if (parent === undefined) {
       this.#actions.push({ kind: 'answered', id, outcome: this.#outcome(question) })
       return
@@ -346,23 +346,23 @@ export class EchoEngine<Peer extends string | number> {
       sign: (statement: Uint8Array) => sign(bytesToSign(id, statement))
     }
     const counted = tally.buildAnswer(ours, links)
-    this.#send(parent, { type: 'answer', id, ...counted, failed: links, moreFailed: failed.more })
+    this.#send(parent, { type: 'answer', id, ...counted, failed: links, moreFailed: failed.omittedCount })
   }
 
   #outcome({ tally, failed, own }: OpenQuestion<Peer>): AggregateOutcome {
     const contributions = [
       { peer: this.#context.self, figures: own },
-      ...tally.signed.map(({ peer, figures }) => ({ peer, figures }))
+      ...tally.signedSummaries.map(({ peer, figures }) => ({ peer, figures }))
     ]
     const parts = contributions.map(({ figures }) => figures)
     if (tally.subtotal !== null) parts.push(tally.subtotal.figures)
     return {
       figures: parts.reduce(addSummaryLists),
-      nodes: 1 + tally.nodes,
+      nodes: 1 + tally.nodeCount,
       trusted: tally.subtotal?.nodes ?? 0,
       contributions,
-      failed: failed.notLeadingTo(tally.counted),
-      moreFailed: failed.more
+      failed: failed.linksToUncountedPeers(tally.counted),
+      moreFailed: failed.omittedCount
     }
   }
 
@@ -370,12 +370,12 @@ export class EchoEngine<Peer extends string | number> {
     this.#send(to, { type: 'declined', id, reason })
   }
 
-  #reject(from: Peer, reason: AggregateDrop, now: number): void {
+  #reject(from: Peer, reason: AggregateDropReason, now: number): void {
     this.drops.add(reason)
     if (this.#neighbours.get(from)?.unwelcome.record(1, now)) this.#strike(from, 'flooding')
   }
 
-  #strike(peer: Peer, reason: AggregateStrike): void {
+  #strike(peer: Peer, reason: AggregateStrikeReason): void {
     this.#actions.push({ kind: 'strike', peer, reason })
   }
 

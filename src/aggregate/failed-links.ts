@@ -14,10 +14,10 @@ export class FailedLinks {
     const key = keyOf(link.from, link.to)
     if (this.#links.has(key)) return
     if (this.#links.size < MAX_FAILED_LINKS) this.#links.set(key, link)
-    else this.addMore(1)
+    else this.addOmitted(1)
   }
 
-  addMore(count: number): void {
+  addOmitted(count: number): void {
     this.#more = Math.min(this.#more + count, MAX_REPORT_COUNT)
   }
 
@@ -26,7 +26,7 @@ export class FailedLinks {
     this.#links.delete(keyOf(from, to))
   }
 
-  get more(): number {
+  get omittedCount(): number {
     return this.#more
   }
 
@@ -34,7 +34,7 @@ export class FailedLinks {
    * Returns the links, except those to a counted node. A counted node has reported its own failed links, so nothing is missing
    * behind it.
    */
-  notLeadingTo(counted: ReadonlySet<PeerKey>): FailedLink[] {
+  linksToUncountedPeers(counted: ReadonlySet<PeerKey>): FailedLink[] {
     return [...this.#links.values()].filter(({ to }) => !counted.has(to))
   }
 }

@@ -3,13 +3,13 @@
  */
 import { StrikeWindow } from '../base/strike-window.ts'
 import { TokenBucket } from '../base/token-bucket.ts'
-import { MAX_REJECTED_MESSAGES, QUESTION_RATE, REJECTED_WINDOW_MS, SEND_RATE } from './constants.ts'
+import { AGGREGATE_QUERY_RATE, MAX_REJECTED_MESSAGES, REJECTED_WINDOW_MS, SEND_RATE } from './constants.ts'
 
 export type AggregateLinkRates = ReturnType<typeof linkRates>
 
 export function linkRates(now: number) {
   return {
-    received: new TokenBucket(QUESTION_RATE, now),
+    received: new TokenBucket(AGGREGATE_QUERY_RATE, now),
     sent: new TokenBucket(SEND_RATE, now),
     /** Counts rejected messages. Too many in one window earn the neighbour a strike. */
     unwelcome: new StrikeWindow(MAX_REJECTED_MESSAGES, REJECTED_WINDOW_MS, now)

@@ -8,8 +8,8 @@ import {
   answerBytes,
   type Contribution,
   contributionBytes,
-  decodeStatement,
-  encodeStatement,
+  decodeValueSummaries,
+  encodeValueSummaries,
   type FailedLink,
   type Subtotal,
   type SubtreeAnswer,
@@ -52,7 +52,7 @@ export class Tally {
   }
 
   /** The number of nodes counted so far, excluding this one. */
-  get nodes(): number {
+  get nodeCount(): number {
     return this.#signed.length + (this.#subtotal?.nodes ?? 0)
   }
 
@@ -60,7 +60,7 @@ export class Tally {
     return this.#subtotal
   }
 
-  get signed(): readonly NodeSummaries[] {
+  get signedSummaries(): readonly NodeSummaries[] {
     return this.#signed
   }
 
@@ -79,7 +79,7 @@ export class Tally {
       signed.push({ peer: contribution.peer, figures, contribution })
     }
     const beingChecked = Math.max(0, this.#retained - this.#signed.length)
-    const nodes = 1 + this.nodes + beingChecked + signed.length + (subtotal?.nodes ?? 0)
+    const nodes = 1 + this.nodeCount + beingChecked + signed.length + (subtotal?.nodes ?? 0)
     if (nodes > MAX_COUNTED_NODES) return 'too-many'
     return { signed, subtotal }
   }
@@ -122,7 +122,7 @@ export class Tally {
     failed: FailedLink[]
   ): Pick<SubtreeAnswer, 'contributions' | 'subtotal'> {
     if (!this.#isCollapsed) {
-      const statement = encodeStatement(own.figures)
+      const statement = encodeValueSummaries(own.figures)
       const availableBytes = MAX_CONTROL_FRAME_BYTES - answerBytes({ subtotal: this.#subtotal, failed })
       const contributions = this.#signed.map(({ contribution }) => contribution)
       const ours = { peer: own.peer, statement, signature: own.sign(statement) }
@@ -152,5 +152,5 @@ export class Tally {
 }
 
 function statementOf({ statement }: Contribution): ValueSummary[] | undefined {
-  return tryOrUndefined(WireError, () => decodeStatement(statement))
+  return tryOrUndefined(WireError, () => decodeValueSummaries(statement))
 }

@@ -4,10 +4,10 @@
 import { addDecimals, compareDecimals, type Decimal, ZERO } from '../base/decimal.ts'
 import type { ValueSummary } from '../wire/aggregate-message.ts'
 
-export const NO_VALUES: ValueSummary = { values: 0, sum: ZERO, min: null, max: null }
+export const EMPTY_SUMMARY: ValueSummary = { values: 0, sum: ZERO, min: null, max: null }
 
 export function summarize(values: Iterable<Decimal>): ValueSummary {
-  let summary = NO_VALUES
+  let summary = EMPTY_SUMMARY
   for (const value of values)
     summary = addSummaries(summary, { values: 1, sum: value, min: value, max: value })
   return summary

@@ -3,7 +3,7 @@
  */
 
 /** Resolves when `signal` aborts. */
-export async function aborted(signal: AbortSignal): Promise<undefined> {
+export async function untilAborted(signal: AbortSignal): Promise<undefined> {
   if (!signal.aborted) await new Promise(resolve => signal.addEventListener('abort', resolve, { once: true }))
   return undefined
 }

@@ -1,12 +1,12 @@
 /**
  * Chooses the cover image of a folder, and classifies the folder by its contents. Pure.
  */
-import { albumOf, compareNames, isArtworkName, isAudio, nameIn } from './hit-folders.ts'
+import { albumOf, baseNameOf, compareNames, isArtworkName, isAudio } from './hit-folders.ts'
 
 export const FOLDER_KINDS = ['audio', 'image', 'video', 'document'] as const
 export type FolderKind = (typeof FOLDER_KINDS)[number]
 
-export interface Child {
+export interface FolderChild {
   path: string
   mime: string
 }
@@ -25,12 +25,12 @@ const DEFAULT_RANK = 5
 const MAX_ARTWORK_FOLDERS = 2
 
 /** Whether the node can generate a thumbnail for this format. */
-export function hasThumbnail({ mime }: Pick<Child, 'mime'>): boolean {
+export function hasThumbnail({ mime }: Pick<FolderChild, 'mime'>): boolean {
   return /^image\/(jpeg|png|webp|gif)$/.test(mime)
 }
 
 /** Returns the dominant kind of a folder's contents. Undefined if it is not an album and no kind makes up half of its items. */
-export function folderKind(path: string, children: readonly Child[]): FolderKind | undefined {
+export function folderKind(path: string, children: readonly FolderChild[]): FolderKind | undefined {
   if (discIn(path, children) !== undefined) return 'audio'
   const kinds = Object.groupBy(children, kindOf)
   // Compares audio files mainly with folders and videos, because an album may have more artwork scans and logs than tracks,
@@ -46,7 +46,7 @@ export function folderKind(path: string, children: readonly Child[]): FolderKind
  *
  * @param childrenOf - lists another folder; called only if the consumer needs more candidates
  */
-export async function* coversOf<Item extends Child>(
+export async function* coversOf<Item extends FolderChild>(
   path: string,
   children: readonly Item[],
   childrenOf: (path: string) => Promise<readonly Item[]>
@@ -54,7 +54,7 @@ export async function* coversOf<Item extends Child>(
   const kind = folderKind(path, children)
   if (kind !== 'audio') {
     const isNamedCover = (each: Item): boolean =>
-      /^(cover|folder|front|poster)\.\w+$/i.test(nameIn(each.path))
+      /^(cover|folder|front|poster)\.\w+$/i.test(baseNameOf(each.path))
     const pictures = children.filter(hasThumbnail)
     yield* pictures.filter(isNamedCover)
     if (kind === 'image') yield* pictures.filter(each => !isNamedCover(each))
@@ -66,7 +66,7 @@ export async function* coversOf<Item extends Child>(
   for (const home of new Set([path, album, disc ?? path])) {
     const items = home === path ? children : await childrenOf(home)
     track ??= items.find(isAudio)
-    const artwork = items.filter(each => kindOf(each) === 'folder' && isArtworkName(nameIn(each.path)))
+    const artwork = items.filter(each => kindOf(each) === 'folder' && isArtworkName(baseNameOf(each.path)))
     for (const folder of [undefined, ...artwork.slice(0, MAX_ARTWORK_FOLDERS)]) {
       const pictures = ranked(folder === undefined ? items : await childrenOf(childPath(home, folder)))
       yield* pictures.filter(each => rankOf(each) < DEFAULT_RANK)
@@ -77,7 +77,7 @@ export async function* coversOf<Item extends Child>(
   yield* others.sort((a, b) => rankOf(a) - rankOf(b))
 }
 
-function kindOf(child: Child): FolderKind | 'folder' | 'other' {
+function kindOf(child: FolderChild): FolderKind | 'folder' | 'other' {
   const { mime } = child
   if (mime === 'inode/directory') return 'folder'
   if (isAudio(child)) return 'audio'
@@ -86,22 +86,22 @@ function kindOf(child: Child): FolderKind | 'folder' | 'other' {
 }
 
 /** Builds a child's path from `folder`, because the requested path may identify the share differently than `child.path` does. */
-function childPath(folder: string, child: Child): string {
-  return folder === '' ? nameIn(child.path) : `${folder}/${nameIn(child.path)}`
+function childPath(folder: string, child: FolderChild): string {
+  return folder === '' ? baseNameOf(child.path) : `${folder}/${baseNameOf(child.path)}`
 }
 
-function discIn(path: string, children: readonly Child[]): string | undefined {
+function discIn(path: string, children: readonly FolderChild[]): string | undefined {
   return children
     .flatMap(child => (kindOf(child) === 'folder' ? childPath(path, child) : []))
     .find(folder => albumOf(folder) === path)
 }
 
-function ranked<Item extends Child>(items: readonly Item[]): Item[] {
+function ranked<Item extends FolderChild>(items: readonly Item[]): Item[] {
   return items.filter(hasThumbnail).sort((a, b) => rankOf(a) - rankOf(b) || compareNames(a.path, b.path))
 }
 
-function rankOf({ path }: Child): number {
-  const words = nameIn(path)
+function rankOf({ path }: FolderChild): number {
+  const words = baseNameOf(path)
     .replace(/([a-z])([A-Z])/g, '$1 $2')
     .toLowerCase()
     .replace(/[^a-z]+/g, ' ')

@@ -55,7 +55,7 @@ export function readExif(start: Uint8Array, options?: Options): Exif | undefined
 /** @param bytes - EXIF data, starting at its byte order mark */
 export function readTiff(bytes: Uint8Array, { originalOnly }: Options = {}): Exif {
   const tiff = new Tiff(bytes)
-  const main = tiff.directory(tiff.number(4, 4))
+  const main = tiff.directory(tiff.readUint(4, 4))
   const details = tiff.directory(tiff.value(main.entries.get(TAG.exif)))
   const small = tiff.directory(main.next)
   const orientation = tiff.value(main.entries.get(TAG.orientation))
@@ -86,24 +86,24 @@ class Tiff {
     this.#isLittleEndian = bytes[0] === 0x49
   }
 
-  number(at: number, length: 2 | 4): number {
+  readUint(at: number, length: 2 | 4): number {
     if (at + length > this.#bytes.length) return 0
     return this.#view[length === 2 ? 'getUint16' : 'getUint32'](at, this.#isLittleEndian)
   }
 
   /** Returns the offsets of a directory's entries by tag, and the offset of the next directory. */
   directory(at: number): { entries: Map<number, number>; next: number } {
-    const count = at === 0 ? 0 : this.number(at, 2)
+    const count = at === 0 ? 0 : this.readUint(at, 2)
     const entries = new Map<number, number>()
     if (count === 0 || count > MAX_ENTRIES) return { entries, next: 0 }
     const end = at + 2 + 12 * count
-    for (let entry = at + 2; entry < end; entry += 12) entries.set(this.number(entry, 2), entry)
-    return { entries, next: this.number(end, 4) }
+    for (let entry = at + 2; entry < end; entry += 12) entries.set(this.readUint(entry, 2), entry)
+    return { entries, next: this.readUint(end, 4) }
   }
 
   /** Reads an entry's value as a SHORT (type 3, 16 bits) or a LONG (32 bits). */
   value(entry: number | undefined): number {
-    return entry === undefined ? 0 : this.number(entry + 8, this.number(entry + 2, 2) === 3 ? 2 : 4)
+    return entry === undefined ? 0 : this.readUint(entry + 8, this.readUint(entry + 2, 2) === 3 ? 2 : 4)
   }
 
   text(entry: number | undefined, length: number): string {

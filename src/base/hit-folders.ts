@@ -44,11 +44,11 @@ export function folderOf(path: string): string {
   return path.slice(0, Math.max(0, path.lastIndexOf('/')))
 }
 
-export function folderTarget(peerId: string, path: string): string {
+export function remoteFolderPath(peerId: string, path: string): string {
   return `${peerId}/${path}`
 }
 
-export function nameIn(path: string): string {
+export function baseNameOf(path: string): string {
   return path.slice(path.lastIndexOf('/') + 1)
 }
 
@@ -67,18 +67,18 @@ export function isArtworkName(name: string): boolean {
 
 /** Returns the parent of a disc folder such as `Live/CD1` or `Live/Live CD1`. Any other folder is its own album. */
 export function albumOf(path: string): string {
-  const disc = DISC.exec(nameIn(path))
+  const disc = DISC.exec(baseNameOf(path))
   const title = disc?.[1]?.replace(/[ _-]+$/, '').toLowerCase() ?? ''
-  return disc && nameIn(folderOf(path)).toLowerCase().includes(title) ? folderOf(path) : path
+  return disc && baseNameOf(folderOf(path)).toLowerCase().includes(title) ? folderOf(path) : path
 }
 
 /**
  * Like `albumOf`, but also maps an artwork or bonus track folder to its album. The result is valid only if that album contains
  * music.
  */
-export function albumOfExtras(path: string, hasAudio: boolean): string {
+export function albumOfExtrasFolder(path: string, hasAudio: boolean): string {
   const extras = hasAudio ? BONUS : ARTWORK
   for (const folder of [path, folderOf(path)])
-    if (folder.includes('/') && extras.test(nameIn(folder))) return albumOf(folderOf(folder))
+    if (folder.includes('/') && extras.test(baseNameOf(folder))) return albumOf(folderOf(folder))
   return albumOf(path)
 }

@@ -40,11 +40,11 @@ export function linkAddresses(addresses: readonly string[]): string[] {
   const nonLocal = addresses.filter(address => !/^\/(ip4\/127\.|ip6\/(::1|fe80:))/.test(address))
   // Versions up to 0.3.0 need a TCP address, even if it is on loopback.
   const hasTcp = nonLocal.some(address => !WEBSOCKET.test(address))
-  return firstAddresses(hasTcp ? nonLocal : addresses, MAX_LINK_ADDRESSES)
+  return preferredAddresses(hasTcp ? nonLocal : addresses, MAX_LINK_ADDRESSES)
 }
 
 /** Returns the first `count` addresses, but gives priority to one public TCP address and one public WebSocket address. */
-export function firstAddresses(addresses: readonly string[], count: number): string[] {
+export function preferredAddresses(addresses: readonly string[], count: number): string[] {
   const reachable = [false, true].flatMap(
     kind => addresses.find(each => isPublic(each) && WEBSOCKET.test(each) === kind) ?? []
   )

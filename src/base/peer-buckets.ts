@@ -17,7 +17,7 @@ export class PeerRates<Rates, Peer = PeerKey> {
     this.#maxPeers = maxPeers
   }
 
-  of(peer: Peer, now: number): Rates {
+  forPeer(peer: Peer, now: number): Rates {
     const rates = this.#rates.get(peer) ?? this.#make(now)
     setMostRecent(this.#rates, peer, rates, this.#maxPeers)
     return rates

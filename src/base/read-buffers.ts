@@ -19,7 +19,7 @@ export function trackTlsRecord({ buffer }: Uint8Array): void {
 }
 
 /** Returns a function that appends received chunks to `target`. A chunk must not be used afterwards. */
-export function moveInto(target: Uint8Array): (chunk: Uint8Array) => void {
+export function chunkAppender(target: Uint8Array): (chunk: Uint8Array) => void {
   let offset = 0
   let source: ArrayBufferLike | undefined
   let uncopied = 0

@@ -147,10 +147,10 @@ const DATABASE_FULL =
   /IO error: .*: (No space left on device|Dis[ck] quota exceeded)$|^database or disk is full$/
 
 /** Unwraps the original error from a SuppressedError, which wraps it when cleanup also fails and has no useful message itself. */
-export function firstFailure(error: unknown): unknown {
+export function unwrapSuppressedError(error: unknown): unknown {
   // Checked by name, because some browsers lack the class.
   const { name, suppressed } = (error ?? {}) as Record<string, unknown>
-  return name === 'SuppressedError' ? firstFailure(suppressed) : error
+  return name === 'SuppressedError' ? unwrapSuppressedError(suppressed) : error
 }
 
 /** Whether an error means that a disk is full, read-only or failing, regardless of the operation. */
@@ -161,7 +161,7 @@ export function isDiskFailure(error: unknown): boolean {
 
 /** The `reason` that an error carries, or else the one for its system error code, or else that of its cause. */
 export function reasonOf(thrown: unknown): Reason | undefined {
-  const error = firstFailure(thrown)
+  const error = unwrapSuppressedError(thrown)
   if (typeof error !== 'object' || error === null) return undefined
   const { reason, code, syscall, message, cause } = error as Record<string, unknown>
   // A failure to spawn a program has the same error codes as a file error, so those codes are not mapped.
@@ -177,7 +177,7 @@ export function withReason(reason: Reason | undefined): { reason?: Reason } {
 
 /** The message and reason of a warning or of anything thrown. */
 export function problemOf(thrown: unknown): Problem {
-  const source = firstFailure(thrown)
+  const source = unwrapSuppressedError(thrown)
   const message = (source as Partial<Problem> | null | undefined)?.message
   return { message: typeof message === 'string' ? message : String(source), ...withReason(reasonOf(source)) }
 }

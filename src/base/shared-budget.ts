@@ -23,7 +23,7 @@ export class SharedBudget<Peer = PeerKey> {
 
   /** Decides whether a neighbour's message may be forwarded, and charges its cost only if so. */
   take(from: Peer, cost: number, now: number): BudgetVerdict {
-    const own = this.#neighbours.of(from, now)
+    const own = this.#neighbours.forPeer(from, now)
     if (own.waitMs(cost, now) > 0) return 'over-neighbour-share'
     if (!this.#all.take(cost, now)) return 'over-budget'
     own.take(cost, now)

@@ -5,7 +5,7 @@ export interface CacheLimits {
   maxProviderEntries: number
   /** Maximum entries of all providers together. */
   maxEntries: number
-  /** Maximum total size, as counted by `bytesOf` and PAGE_BYTES. */
+  /** Maximum total size, as counted by `estimateEntryBytes` and PAGE_OVERHEAD_BYTES. */
   maxBytes: number
   /** Maximum number of catalog heads that are forwarded to a neighbour although this node cannot serve their pages. */
   maxUncachedHeads: number
@@ -19,13 +19,13 @@ export const CACHE_LIMITS: Readonly<CacheLimits> = {
 }
 
 /** Overhead charged per page, so that single-entry pages cannot fill the heap: a page's hashes and record take about 400 bytes. */
-export const PAGE_BYTES = 256
+export const PAGE_OVERHEAD_BYTES = 256
 /** The size of an encoded entry without its path and media type: cid, size, time, field tags and lengths. */
 const ENTRY_BYTES = 56
 const AUDIO_INFO_BYTES = 12
 
 /** Estimates the encoded size of entries, to within a few bytes each. */
-export function bytesOf(entries: readonly TaggedEntry[]): number {
+export function estimateEntryBytes(entries: readonly TaggedEntry[]): number {
   return entries.reduce(
     (sum, { path, mime, tags, duration, bitrate }) =>
       sum +

@@ -24,18 +24,18 @@ export type DeltaPages =
   | { kind: 'too-wide' | 'misfit' | 'over-rate' }
 
 /** Charges a work budget, in entries processed (about 15 µs each). Returns false if the budget is insufficient. */
-export type ChargeWork = (entries: number) => boolean
+export type ChargeWorkBudget = (entries: number) => boolean
 
 /**
  * @param hashes - the pages that the delta starts from, in page order
  * @param charge - called before each stage of the work
  */
-export function changePages(
+export function applyDeltaToPages(
   store: EntryStore,
   { provider, pagesRoot }: Head,
   hashes: readonly string[],
   { added, removed }: Delta,
-  charge: ChargeWork
+  charge: ChargeWorkBudget
 ): DeltaPages {
   if (!charge(hashes.length + added.length + removed.length)) return { kind: 'over-rate' }
   const tree = treeOf(store, provider, hashes)
@@ -43,7 +43,7 @@ export function changePages(
   const changes = keyedChanges(added, removed)
   const touched = tree.pagesTouchedBy(changes)
   if (touched > MAX_DELTA_PAGES) return { kind: 'too-wide' }
-  if (!charge(Math.min(touched * MAX_PAGE_ENTRIES, tree.files))) return { kind: 'over-rate' }
+  if (!charge(Math.min(touched * MAX_PAGE_ENTRIES, tree.entryCount))) return { kind: 'over-rate' }
   const change = tryApply(tree, changes)
   if (change == null || Buffer.compare(tree.root(), pagesRoot) !== 0) return { kind: 'misfit' }
   return { kind: 'fits', put: change.put, hashes: tree.hashes() }

@@ -14,8 +14,8 @@ import { WireError } from '../wire/errors.ts'
 import type { Head } from '../wire/head.ts'
 import { decodePage, encodePage, pageHash, pagesRoot } from '../wire/page.ts'
 import { CacheAllocator, type CacheUsage, NO_USAGE } from './cache-allocator.ts'
-import { bytesOf, type CacheLimits, PAGE_BYTES } from './cache-size.ts'
-import { type ChargeWork, changePages, type Delta } from './foreign-delta.ts'
+import { type CacheLimits, estimateEntryBytes, PAGE_OVERHEAD_BYTES } from './cache-size.ts'
+import { applyDeltaToPages, type ChargeWorkBudget, type Delta } from './foreign-delta.ts'
 import type { EntryStore } from './ports.ts'
 
 export type DeltaVerdict = 'applied' | 'no-base' | 'too-wide' | 'misfit' | 'over-rate' | 'no-room'
@@ -84,7 +84,7 @@ export class ForeignPages {
   }
 
   /** The providers whose newest head is not completely cached. */
-  get incomplete(): ReadonlySet<PeerKey> {
+  get incompleteProviders(): ReadonlySet<PeerKey> {
     return this.#incomplete
   }
 
@@ -98,7 +98,7 @@ export class ForeignPages {
   }
 
   /** The number of providers with at least one cached entry. */
-  get providers(): number {
+  get providerCount(): number {
     return this.#contents.values().reduce((count, { pages }) => count + Number(pages.size > 0), 0)
   }
 
@@ -137,16 +137,16 @@ export class ForeignPages {
   }
 
   /** Returns the uncached pages of the newest head, in page order. Undefined until its page list has been received. */
-  missingOf(provider: PeerKey): string[] | undefined {
+  missingPagesOf(provider: PeerKey): string[] | undefined {
     const content = this.#contents.get(provider)
     return content?.list == null ? undefined : [...content.missing]
   }
 
   /** Applies a delta to the last complete set of pages, if the result matches the newest head. */
-  onDelta(provider: PeerKey, delta: Delta, charge: ChargeWork): DeltaVerdict {
+  onDelta(provider: PeerKey, delta: Delta, charge: ChargeWorkBudget): DeltaVerdict {
     const content = this.#contents.get(provider)
     if (content?.base == null || delta.baseSeq === 0 || content.base.seq !== delta.baseSeq) return 'no-base'
-    const changed = changePages(this.#store, content.head, content.base.hashes, delta, charge)
+    const changed = applyDeltaToPages(this.#store, content.head, content.base.hashes, delta, charge)
     if (changed.kind !== 'fits') return changed.kind
     const fresh = new Map(changed.put.map(({ hash, entries }) => [hash, entries]))
     if (this.#admit(content, changed.hashes, fresh) !== undefined) return 'no-room'
@@ -198,7 +198,7 @@ export class ForeignPages {
   }
 
   /** Returns all page hashes of the newest head, if it is completely cached. */
-  listOf(provider: PeerKey): string[] | undefined {
+  pageHashesOf(provider: PeerKey): string[] | undefined {
     return this.isComplete(provider) ? this.#contents.get(provider)?.base?.hashes : undefined
   }
 
@@ -331,12 +331,12 @@ export class ForeignPages {
 }
 
 function sizeOf({ head, entryBytes, earlier }: ProviderCache): CacheUsage {
-  const bytes = Math.round(head.files * entryBytes) + head.pageCount * PAGE_BYTES
+  const bytes = Math.round(head.files * entryBytes) + head.pageCount * PAGE_OVERHEAD_BYTES
   return { entries: Math.max(head.files, earlier.entries), bytes: Math.max(bytes, earlier.bytes) }
 }
 
 function pageSize(entries: readonly Entry[]): CacheUsage {
-  return { entries: entries.length, bytes: bytesOf(entries) }
+  return { entries: entries.length, bytes: estimateEntryBytes(entries) }
 }
 
 function tryDecodePage(bytes: Uint8Array): Entry[] | undefined {

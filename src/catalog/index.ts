@@ -1,17 +1,17 @@
 export { AllEntries } from './all-entries.ts'
 export { AnnounceBudget } from './announce-budget.ts'
-export { bytesOf, CACHE_LIMITS, type CacheLimits, PAGE_BYTES } from './cache-size.ts'
+export { CACHE_LIMITS, type CacheLimits, estimateEntryBytes, PAGE_OVERHEAD_BYTES } from './cache-size.ts'
 export { QueryError } from './errors.ts'
 export { KEPT_LIMITS, KeptCatalog, type KeptCatalogInit, type KeptListState } from './kept-catalog.ts'
 export {
   type HeadVerdict,
   KnownCatalog,
   type KnownProvider,
-  type PendingPull,
-  withTaggedUncached
+  markUncachedIfTagged,
+  type PendingPull
 } from './known-catalog.ts'
-export { bestMatches, entryId, leadingEntries, matchingEntries } from './matching-entries.ts'
-export { loosePathWords, looseWordsOf, piecesOf } from './name-pieces.ts'
+export { bestMatches, entryId, matchingEntries, rankEntries } from './matching-entries.ts'
+export { loosePathWords, looseWordsOf, splitIntoTokens } from './name-pieces.ts'
 export { folderNameTerms, nameTermsOf } from './name-terms.ts'
 export { fitsPage, OwnCatalog, type PageList, type PublishedHead } from './own-catalog.ts'
 export type {
@@ -21,7 +21,7 @@ export type {
   CatalogServer,
   EntryStore,
   FoundEntries,
-  HeadSeal,
+  HeadSigner,
   KeptStore,
   OwnPages,
   PageSet,
@@ -32,11 +32,11 @@ export type {
 } from './ports.ts'
 export {
   dependsOnTags,
-  EVERYTHING,
   entryWords,
   folderMatches,
   hasWords,
   looseEntryWords,
+  MATCH_ALL_QUERY,
   matches,
   matchesFilters,
   matchingFolderOf,
@@ -47,10 +47,10 @@ export {
   requiredWord,
   wordCount
 } from './query-text.ts'
-export { rank, withEqualFolderFirst } from './ranking.ts'
+export { promoteExactFolderMatch, rank } from './ranking.ts'
 export { type IdRange, stepSearch } from './search-cursor.ts'
 export { HeadOpener } from './signed-head.ts'
 export { canSuggest, similarEntries, suggestionsFrom } from './suggestions.ts'
-export { fold, wireWordsOf } from './wire-words.ts'
-export { BLOCK_ENTRIES, type WordFilter, wordFilterOf, wordFilterPredicate } from './word-filter.ts'
-export { plainText, queryWordsOf, wordsOf } from './words.ts'
+export { foldText, wireWordsOf } from './wire-words.ts'
+export { ENTRIES_PER_FILTER, type WordFilter, wordFilterOf, wordFilterPredicate } from './word-filter.ts'
+export { normaliseCharacters, queryWordsOf, wordsOf } from './words.ts'

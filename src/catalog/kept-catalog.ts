@@ -16,7 +16,7 @@ import type { EntryStore } from './ports.ts'
 
 /** Entry limits: 200,000 files per member and 500,000 in total, plus the folders of their shares. */
 export const KEPT_LIMITS = { memberEntries: 202_000, entries: 505_000 }
-export const KEPT_MS = 90 * 24 * 3_600_000
+export const KEPT_LIST_TTL_MS = 90 * 24 * 3_600_000
 /** Twice the maximum number of devices in a group, because a head can arrive before its device record. */
 const MAX_PROVIDERS = 8_000
 
@@ -61,7 +61,7 @@ export class KeptCatalog {
     this.#store = init.store
   }
 
-  /** Increases with every change that `notices` would report. */
+  /** Increases with every change that `headNotices` would report. */
   get version(): number {
     return this.#version
   }
@@ -71,7 +71,7 @@ export class KeptCatalog {
     return [...this.#members.values()].flatMap(headsOf)
   }
 
-  newest(provider: PeerKey): Head | undefined {
+  newestHead(provider: PeerKey): Head | undefined {
     return this.#members.get(provider)?.newest.head
   }
 
@@ -110,12 +110,12 @@ export class KeptCatalog {
   }
 
   /** Yields a pending pull for each incomplete kept list that fits within the limits. */
-  *wanted(
+  *pendingPulls(
     skip: (provider: PeerKey, senders: readonly PeerKey[]) => boolean = () => false
   ): Generator<PendingPull> {
     for (const [provider, member] of [...this.#members]) {
       const senders = [...member.senders].reverse()
-      if (member.kept === undefined || member.isMalformed || this.hasAllOf(provider)) continue
+      if (member.kept === undefined || member.isMalformed || this.hasAllPagesOf(provider)) continue
       if (!this.#init.isMember(provider) || !this.#fits(member.kept.head) || skip(provider, senders)) continue
       yield { provider, seq: member.kept.head.seq, pages: this.#missing(member), senders }
     }
@@ -138,7 +138,7 @@ export class KeptCatalog {
     }
     const missing = this.#missing(member) ?? []
     if (missing.length > 0) return { kind: 'pull', missing }
-    return this.hasAllOf(provider) ? { kind: 'complete' } : this.#onMalformed(member)
+    return this.hasAllPagesOf(provider) ? { kind: 'complete' } : this.#onMalformed(member)
   }
 
   onPage(provider: PeerKey, bytes: Uint8Array): PageVerdict {
@@ -152,23 +152,27 @@ export class KeptCatalog {
       return this.#onMalformed(member)
     if (!this.#fits(member.kept.head)) return { kind: 'uncached', reason: 'no-room' }
     this.#store.putPage(provider, hash, entries)
-    const complete = this.hasAllOf(provider)
+    const complete = this.hasAllPagesOf(provider)
     if (complete || before === 0) this.#onChanged(member)
     return { kind: 'kept', entries: entries.length, complete }
   }
 
-  hasAllOf(provider: PeerKey): boolean {
-    return this.isShown(provider) && this.#store.count(provider) === this.head(provider)?.head.files
+  hasAllPagesOf(provider: PeerKey): boolean {
+    return (
+      this.hasConsistentPages(provider) && this.#store.count(provider) === this.head(provider)?.head.files
+    )
   }
 
   /** Whether the store's pages of a provider all belong to its kept head. */
-  isShown(provider: PeerKey): boolean {
+  hasConsistentPages(provider: PeerKey): boolean {
     return this.#member(provider)?.hashes !== undefined
   }
 
   /** Returns the providers that have visible entries. */
   providers(): PeerKey[] {
-    return [...this.#members.keys()].filter(peer => this.isShown(peer) && this.#store.count(peer) > 0)
+    return [...this.#members.keys()].filter(
+      peer => this.hasConsistentPages(peer) && this.#store.count(peer) > 0
+    )
   }
 
   /** Returns the state of a provider's kept list, or undefined if the provider has no catalog that members should store. */
@@ -176,7 +180,7 @@ export class KeptCatalog {
     const member = this.#member(provider)
     const head = member?.kept?.head
     if (head === undefined) return this.#isKeeping(provider, now) && member ? 'partial' : undefined
-    if (this.hasAllOf(provider)) return (head.listing ?? 'whole') === 'whole' ? 'whole' : 'partial'
+    if (this.hasAllPagesOf(provider)) return (head.listing ?? 'whole') === 'whole' ? 'whole' : 'partial'
     return this.#store.count(provider) > 0 || this.#fits(head) ? 'partial' : 'no-room'
   }
 
@@ -186,7 +190,7 @@ export class KeptCatalog {
   }
 
   pageBytes(provider: PeerKey, hash: string): Uint8Array | undefined {
-    const entries = this.isShown(provider) ? this.#store.page(provider, hash) : undefined
+    const entries = this.hasConsistentPages(provider) ? this.#store.page(provider, hash) : undefined
     return entries && encodePage(entries)
   }
 
@@ -194,10 +198,10 @@ export class KeptCatalog {
    * Returns the heads that have changed since `version`. The neighbour's own head is included only once all its pages are stored,
    * as a confirmation of that.
    */
-  notices(neighbour: PeerKey, version: number): HeadNotice[] {
+  headNotices(neighbour: PeerKey, version: number): HeadNotice[] {
     return [...this.#members].flatMap(([provider, member]) => {
       if (member.version <= version || !this.#init.isMember(provider)) return []
-      if (provider === neighbour && !this.hasAllOf(provider)) return []
+      if (provider === neighbour && !this.hasAllPagesOf(provider)) return []
       const hasPages = member.hashes !== undefined && this.#store.count(provider) > 0
       return headsOf(member).map(signed => ({
         envelope: signed.envelope,
@@ -208,7 +212,7 @@ export class KeptCatalog {
   }
 
   /** Marks a provider's head for sending to neighbours, now that the provider has become a member. */
-  onAdmitted(provider: PeerKey): void {
+  onMemberAdmitted(provider: PeerKey): void {
     const member = this.#members.get(provider)
     if (member !== undefined) this.#onChanged(member)
   }
@@ -228,7 +232,7 @@ export class KeptCatalog {
 
   #isKeeping(provider: PeerKey, now: number): boolean {
     const { kept, newest } = this.#members.get(provider) ?? {}
-    return kept !== undefined || (newest?.head.keepsSeq ?? 0) > now - KEPT_MS
+    return kept !== undefined || (newest?.head.keepsSeq ?? 0) > now - KEPT_LIST_TTL_MS
   }
 
   #member(provider: PeerKey): Member | undefined {
@@ -303,7 +307,9 @@ export class KeptCatalog {
 }
 
 function shouldKeep(newest: Head, { seq, isKept, files }: Head, now: number): boolean {
-  return seq === (newest.keepsSeq ?? newest.seq) && isKept === true && files > 0 && seq > now - KEPT_MS
+  return (
+    seq === (newest.keepsSeq ?? newest.seq) && isKept === true && files > 0 && seq > now - KEPT_LIST_TTL_MS
+  )
 }
 
 function headsOf({ newest, kept }: Member): SignedHead[] {

@@ -12,7 +12,7 @@ import { MAX_HEAD_HOPS } from '../wire/limits.ts'
 import type { ListingState } from '../wire/listing.ts'
 import { CACHE_LIMITS, type CacheLimits } from './cache-size.ts'
 import { ClockSkewEstimate } from './clock-skew-estimate.ts'
-import type { ChargeWork } from './foreign-delta.ts'
+import type { ChargeWorkBudget } from './foreign-delta.ts'
 import { ForeignPages, type PageListVerdict, type PageVerdict } from './foreign-pages.ts'
 import { type HeadRefusal, type KnownHead, KnownHeads, MAX_HEADS, type ReceivedHead } from './known-heads.ts'
 import type { PageList } from './own-catalog.ts'
@@ -37,7 +37,7 @@ export interface KnownProvider {
 }
 
 /** Marks a provider that has tags as uncached, for a query that depends on tags, because tags are never cached. */
-export function withTaggedUncached(provider: KnownProvider): KnownProvider {
+export function markUncachedIfTagged(provider: KnownProvider): KnownProvider {
   return provider.hasTags ? { ...provider, cacheStamp: undefined } : provider
 }
 
@@ -60,7 +60,7 @@ export interface PendingPull {
   senders: PeerKey[]
 }
 
-export interface KnownStats {
+export interface KnownCatalogStats {
   heads: number
   /** The number of providers with at least one cached entry. */
   providers: number
@@ -123,7 +123,7 @@ export class KnownCatalog {
   }
 
   /** Returns every provider that a search must cover. */
-  census(): KnownProvider[] {
+  providersToSearch(): KnownProvider[] {
     const providers: KnownProvider[] = []
     for (const [peer, { signed, hops, introducedBy }] of this.#heads) {
       const { nickname, seq, files, folders, hasTags, listing = 'whole' } = signed.head
@@ -182,7 +182,7 @@ export class KnownCatalog {
     announcement: Announcement,
     from: PeerKey,
     now: number,
-    charge: ChargeWork = () => true
+    charge: ChargeWorkBudget = () => true
   ): HeadVerdict {
     const { provider } = signed.head
     const isAuthor = from === provider
@@ -229,7 +229,7 @@ export class KnownCatalog {
    *
    * @param skip - called lazily for each provider, so it can depend on how the earlier pulls were handled
    */
-  wanted(
+  pendingPulls(
     skip: (provider: PeerKey, senders: readonly PeerKey[]) => boolean = () => false
   ): Generator<PendingPull> {
     const byHops = Map.groupBy(this.#pages.providersToPull(), provider => this.#heads.get(provider)?.hops)
@@ -247,7 +247,7 @@ export class KnownCatalog {
    * @param about.hasForwarded - the neighbour has received the announcements that this node forwarded on the topic. Those carry
    *   no hop count, so each provider's head is still sent once
    */
-  notices(
+  headNotices(
     neighbour: PeerKey,
     version: number,
     now: number,
@@ -288,7 +288,7 @@ export class KnownCatalog {
     if (known != null) known.forwarded = true
   }
 
-  /** Increases with every change that `notices` would report. */
+  /** Increases with every change that `headNotices` would report. */
   get version(): number {
     return this.#heads.version
   }
@@ -296,7 +296,7 @@ export class KnownCatalog {
   /** Newest head and all page hashes of a provider, when it is cached. */
   pageList(provider: PeerKey): PageList | undefined {
     const envelope = this.#heads.get(provider)?.signed.envelope
-    const hashes = this.#pages.listOf(provider)
+    const hashes = this.#pages.pageHashesOf(provider)
     return envelope == null || hashes == null ? undefined : { envelope, hashes }
   }
 
@@ -306,7 +306,7 @@ export class KnownCatalog {
 
   /** Removes the providers whose head has expired. Returns those that had cached entries. */
   expire(now: number): PeerKey[] {
-    return this.#heads.expired(now).filter(provider => this.drop(provider, now) > 0)
+    return this.#heads.expiredProviders(now).filter(provider => this.drop(provider, now) > 0)
   }
 
   /** Adjusts head lifetimes after a clock change or system sleep. See `KnownHeads.onClockStep`. */
@@ -315,8 +315,8 @@ export class KnownCatalog {
   }
 
   /** Whether any known head is recent by the local clock, which shows that the clock is not far ahead. */
-  confirmsClock(now: number): boolean {
-    return this.#heads.confirmsClock(now)
+  hasRecentHead(now: number): boolean {
+    return this.#heads.hasRecentHead(now)
   }
 
   /** Marks all pages for pulling again, after the store has lost its contents. */
@@ -336,21 +336,21 @@ export class KnownCatalog {
 
   /** Whether the pages of every known head are cached. */
   isComplete(): boolean {
-    return this.#pages.incomplete.size === 0
+    return this.#pages.incompleteProviders.size === 0
   }
 
   /** Whether all pages of a provider's newest head are cached. */
-  hasAllOf(provider: PeerKey): boolean {
+  hasAllPagesOf(provider: PeerKey): boolean {
     return this.#pages.isComplete(provider)
   }
 
-  stats(): KnownStats {
+  stats(): KnownCatalogStats {
     return {
       heads: this.#heads.size,
-      providers: this.#pages.providers,
+      providers: this.#pages.providerCount,
       entries: this.#store.count(),
-      incomplete: this.#pages.incomplete.size,
-      partial: this.#pages.incomplete.size - [...this.wanted()].length,
+      incomplete: this.#pages.incompleteProviders.size,
+      partial: this.#pages.incompleteProviders.size - [...this.pendingPulls()].length,
       counts: this.#counts.toJSON()
     }
   }
@@ -379,7 +379,7 @@ export class KnownCatalog {
       if (known == null) continue
       const senders = known.senders.flatMap(({ peer, hasPages }) => (hasPages ? peer : []))
       if (senders.length === 0 || skip(provider, senders)) continue
-      const pages = this.#pages.missingOf(provider)
+      const pages = this.#pages.missingPagesOf(provider)
       yield { provider, seq: known.signed.head.seq, pages, senders }
     }
   }

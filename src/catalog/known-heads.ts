@@ -162,7 +162,7 @@ export class KnownHeads {
   }
 
   /** Providers whose head was not renewed in time. */
-  expired(now: number): PeerKey[] {
+  expiredProviders(now: number): PeerKey[] {
     return [...this.#heads].filter(([, known]) => known.expiresAt <= now).map(([provider]) => provider)
   }
 
@@ -180,7 +180,7 @@ export class KnownHeads {
   }
 
   /** Whether any known head is recent by the local clock, which shows that the clock is not far ahead. */
-  confirmsClock(now: number): boolean {
+  hasRecentHead(now: number): boolean {
     for (const { signed } of this.#heads.values()) {
       if (signed.head.seq > now - MAX_HEAD_TTL_S * 1_000) return true
     }

@@ -8,7 +8,7 @@ import type { TaggedEntry } from '../wire/tags.ts'
 import { bestNameTerms } from './name-terms.ts'
 import type { EntryStore, FoundEntries, ProviderEntry, SearchRange } from './ports.ts'
 import type { ParsedQuery } from './query-text.ts'
-import { rank, withEqualFolderFirst } from './ranking.ts'
+import { promoteExactFolderMatch, rank } from './ranking.ts'
 
 /** Candidates read per lookup, so that there are enough to rank. */
 const CANDIDATES = 200
@@ -81,14 +81,14 @@ export function bestMatches(
  * Sorts entries best first, for a response that is truncated at `limit`. One folder cannot fill the response while other folders
  * have matches.
  */
-export function leadingEntries<Found extends TaggedEntry>(
+export function rankEntries<Found extends TaggedEntry>(
   query: ParsedQuery,
   entries: ReadonlyArray<{ entry: Found }>,
   limit: number
 ): Found[] {
   const counts = new Map<string, number>()
   const { leading = [], rest = [] } = Object.groupBy(
-    withEqualFolderFirst(rank(query, entries)),
+    promoteExactFolderMatch(rank(query, entries)),
     ({ entry: { path } }) => {
       const count = (counts.get(folderOf(path)) ?? 0) + 1
       counts.set(folderOf(path), count)

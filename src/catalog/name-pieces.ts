@@ -3,7 +3,7 @@
  * Only the required words of a query use them, so phrases, exclusions and the keys of the word index are unaffected.
  */
 import { ONLY_ASCII } from './wire-words.ts'
-import { plainText, queryWordsOf } from './words.ts'
+import { normaliseCharacters, queryWordsOf } from './words.ts'
 
 /** A word with more pieces than this is probably a hash, and is not split. */
 const MAX_PIECES = 8
@@ -20,7 +20,7 @@ const ASCII_APOSTROPHE = /(?<=[a-z])'(?=[a-z])/gi
 const ASCII_PIECE = /\d+|[A-Z]?[a-z]+|[A-Z]+(?![a-z])/g
 
 /** Splits a word into its runs of letters and its numbers, without leading zeros. */
-export function piecesOf(word: string): string[] {
+export function splitIntoTokens(word: string): string[] {
   const pieces = DIGIT.test(word) ? (word.match(PIECE) as string[]) : undefined
   return pieces === undefined || pieces.length > MAX_PIECES
     ? [word]
@@ -43,8 +43,8 @@ export function looseWordsOf(text: string, extension = ''): string[] {
   if (!MAY_HAVE_PIECES.test(text)) return []
   const lowerExtension = extension.toLowerCase()
   const split = (spaced: string): string[] =>
-    queryWordsOf(spaced).flatMap(word => (word === lowerExtension ? word : piecesOf(word)))
-  const plain = plainText(text).replace(AND, ' and ')
+    queryWordsOf(spaced).flatMap(word => (word === lowerExtension ? word : splitIntoTokens(word)))
+  const plain = normaliseCharacters(text).replace(AND, ' and ')
   const caseSplit = DIGIT.test(plain) ? plain.replace(CASE_BORDER, ' ') : plain
   return caseSplit === plain ? split(plain) : [...split(plain), '', ...split(caseSplit)]
 }
@@ -54,8 +54,8 @@ export function loosePathWords(path: string): string[] {
 }
 
 /** Returns the tokens by which names and queries are compared. `and` is omitted, because either may write it as a word or a symbol. */
-export function comparedPieces(name: string): string[] {
-  const plain = plainText(name).replace(AND, ' ')
+export function comparisonTokens(name: string): string[] {
+  const plain = normaliseCharacters(name).replace(AND, ' ')
   // Most names are ASCII, which a single regular expression splits several times faster.
   const pieces = ONLY_ASCII.test(plain)
     ? (plain.replace(ASCII_APOSTROPHE, '').match(ASCII_PIECE) ?? [])
@@ -68,12 +68,12 @@ export function comparedPieces(name: string): string[] {
 }
 
 /** Returns a key that is equal for names that differ only in case, spaces, punctuation and leading zeros. */
-export function keyOf(pieces: readonly string[]): string {
-  return pieces.reduce(joinPiece, '')
+export function comparisonKey(pieces: readonly string[]): string {
+  return pieces.reduce(appendToken, '')
 }
 
 /** Appends a token to a comparison key, with a dot between adjacent numbers so that they do not merge. */
-export function joinPiece(key: string, piece: string): string {
+export function appendToken(key: string, piece: string): string {
   return isNumber(piece) && isNumber(key.slice(-1)) ? `${key}.${piece}` : key + piece
 }
 

@@ -3,7 +3,7 @@
  * complete name, or of two adjacent tokens of it. A collision only adds a candidate.
  */
 import { artistsOf, type Tags } from '../wire/tags.ts'
-import { comparedPieces, keyOf, splitExtension, withoutTrackNumber } from './name-pieces.ts'
+import { comparisonKey, comparisonTokens, splitExtension, withoutTrackNumber } from './name-pieces.ts'
 import type { ParsedQuery } from './query-text.ts'
 
 /**
@@ -23,14 +23,14 @@ const folderTermCache = new Map<string, string>()
 /** Returns the name terms to index for a file's path and tags, separated by spaces. */
 export function nameTermsOf(path: string, tags: Tags = {}): string {
   const slash = path.lastIndexOf('/')
-  const stem = comparedPieces(splitExtension(path.slice(slash + 1))[0])
+  const stem = comparisonTokens(splitExtension(path.slice(slash + 1))[0])
   const title = withoutTrackNumber(stem)
   const marks = [termsForFolder(path.slice(0, Math.max(0, slash))), ...termsForName('file', stem)]
   if (title !== undefined) marks.push(fullNameTerm('title', title))
   marks.push(pairTerm('file', '', (title ?? stem)[0] ?? ''))
-  if (tags.title) marks.push(...termsForName('file', comparedPieces(tags.title)))
-  if (tags.album) marks.push(...termsForName('parent', comparedPieces(tags.album)))
-  for (const artist of artistsOf(tags)) marks.push(...termsForName('above', comparedPieces(artist)))
+  if (tags.title) marks.push(...termsForName('file', comparisonTokens(tags.title)))
+  if (tags.album) marks.push(...termsForName('parent', comparisonTokens(tags.album)))
+  for (const artist of artistsOf(tags)) marks.push(...termsForName('above', comparisonTokens(artist)))
   return marks.join(' ')
 }
 
@@ -44,7 +44,7 @@ export function bestNameTerms(query: ParsedQuery): string[][][] {
     leading.slice(from).map((_, i) => leading.slice(from, from + i + 1))
   )
   // The last word may be an extension.
-  const stem = pieces.slice(0, -comparedPieces(query.words.at(-1) ?? '').length)
+  const stem = pieces.slice(0, -comparisonTokens(query.words.at(-1) ?? '').length)
   const exact = [...levels, 'title' as const].map(level => [[fullNameTerm(level, pieces)]])
   if (stem.length === 0 && pieces.length === 1)
     return [...exact, [[pairTerm('file', '', pieces[0] as string)]]]
@@ -65,7 +65,7 @@ export function equalNameTerms(query: ParsedQuery): string[][] {
 
 /** Returns the index terms that find everything below folders with this name. */
 export function folderNameTerms(name: string): string[][] {
-  return [(['parent', 'above'] as const).map(level => fullNameTerm(level, comparedPieces(name)))]
+  return [(['parent', 'above'] as const).map(level => fullNameTerm(level, comparisonTokens(name)))]
 }
 
 function plainPieces({ pieces }: ParsedQuery): string[] {
@@ -79,7 +79,7 @@ function termsForFolder(folder: string): string {
   marks = folder
     .split('/')
     .reverse()
-    .flatMap((name, i) => termsForName(i === 0 ? 'parent' : 'above', comparedPieces(name)))
+    .flatMap((name, i) => termsForName(i === 0 ? 'parent' : 'above', comparisonTokens(name)))
     .join(' ')
   folderTermCache.set(folder, marks)
   return marks
@@ -98,7 +98,7 @@ function pairTerm(level: Level, first: string, second: string): string {
 }
 
 function fullNameTerm(level: Level, pieces: readonly string[]): string {
-  return hashedTerm(`${level}=${keyOf(pieces)}`)
+  return hashedTerm(`${level}=${comparisonKey(pieces)}`)
 }
 
 /** Hashes text to an index term with FNV-1a. The `+` prefix keeps these terms distinct from words, which never start with one. */

@@ -1,6 +1,6 @@
 /**
  * Creates and signs the heads for this node's pages. Peers learn of a change from the next head: call `publish` after a change or
- * before the head expires, and `goodbye` before leaving.
+ * before the head expires, and `publishGoodbye` before leaving.
  */
 import type { PeerKey } from '../base/ports.ts'
 import { encodeAnnouncement } from '../wire/announcement.ts'
@@ -17,7 +17,7 @@ import {
 import type { ListingState } from '../wire/listing.ts'
 import { decodePage, pagesRoot } from '../wire/page.ts'
 import { MAX_DELTA_PAGES } from './foreign-delta.ts'
-import type { HeadSeal, OwnPages, PageSet } from './ports.ts'
+import type { HeadSigner, OwnPages, PageSet } from './ports.ts'
 import { sealHead } from './signed-head.ts'
 
 /**
@@ -40,7 +40,7 @@ export interface OwnCatalogInit {
   self: PeerKey
   nickname: string
   pages: OwnPages
-  seal: HeadSeal
+  seal: HeadSigner
   /** The lifetime of a head, in seconds. */
   ttlS: number
   /** `seq` of the last head that was ever published with this key, 0 for none. */
@@ -96,7 +96,7 @@ export class OwnCatalog {
   }
 
   /** The last head that was published. */
-  get current(): SignedHead | undefined {
+  get currentHead(): SignedHead | undefined {
     return this.#published?.signed
   }
 
@@ -106,12 +106,12 @@ export class OwnCatalog {
   }
 
   /** The number of entries in the pages. */
-  get files(): number {
+  get entryCount(): number {
     return sumOf(this.#pages ?? [], 'files')
   }
 
   /** The number of entries in the pages that are folders. */
-  get folders(): number {
+  get folderCount(): number {
     return sumOf(this.#pages ?? [], 'folders')
   }
 
@@ -132,7 +132,7 @@ export class OwnCatalog {
 
   /** Whether there are entries or changes to announce, or a head from an earlier run to supersede. */
   get needsHead(): boolean {
-    return this.dirty || this.files > 0 || (this.#published == null && this.#seq > 0)
+    return this.dirty || this.entryCount > 0 || (this.#published == null && this.#seq > 0)
   }
 
   /**
@@ -175,7 +175,7 @@ export class OwnCatalog {
    * Restarts `seq` from the clock, after the clock was so far ahead that peers reject this node's heads. Call it only when the
    * clock is known to be correct, because peers that accepted the higher numbers will reject lower ones.
    */
-  renumber(): void {
+  resetSeq(): void {
     this.#seq = 0
     this.invalidate()
   }
@@ -191,7 +191,7 @@ export class OwnCatalog {
    *
    * @param keepsSeq - see `Head`
    */
-  async goodbye(now: number, keepsSeq?: number): Promise<PublishedHead> {
+  async publishGoodbye(now: number, keepsSeq?: number): Promise<PublishedHead> {
     this.#hasBase = false
     const published = await this.#announce([], keepsSeq === undefined ? {} : { keepsSeq }, now)
     this.#hasBase = false

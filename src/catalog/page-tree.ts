@@ -112,7 +112,7 @@ export class PageTree {
   }
 
   /** Number of entries. */
-  get files(): number {
+  get entryCount(): number {
     return this.#pages.reduce((sum, page) => sum + page.count, 0)
   }
 

@@ -112,7 +112,7 @@ export interface OwnPages {
 }
 
 /** Signs and verifies heads. The adapter uses libp2p's signed envelopes. */
-export interface HeadSeal {
+export interface HeadSigner {
   /** Envelope of `payload` signed by this node. */
   seal(payload: Uint8Array): Promise<Uint8Array>
   /** Returns the signer and payload of an envelope, or undefined if it is malformed or its signature is invalid. */
@@ -124,7 +124,7 @@ export interface CatalogLinks {
   /** Returns the peers to which heads are sent. */
   neighbours(): PeerKey[]
   /** Whether a neighbour serves the library protocol, and so understands `noPages` and sends `last`. */
-  hasLibrary(neighbour: PeerKey): boolean
+  servesLibraryProtocol(neighbour: PeerKey): boolean
   /** Sends a one-way message. Rejects if the peer did not accept it. */
   push(peer: PeerKey, message: CatalogMessage, signal: AbortSignal): Promise<void>
   /** Sends a request and yields its responses as they arrive. Each response has a timeout. */

@@ -1,10 +1,10 @@
 import { MAX_TYPED_QUERY_BYTES } from '../wire/limits.ts'
 import { TAG_FIELDS, type TagField, type TaggedEntry, type Tags, tagTexts } from '../wire/tags.ts'
 import { QueryError } from './errors.ts'
-import { comparedPieces, loosePathWords, looseWordsOf, piecesOf } from './name-pieces.ts'
+import { comparisonTokens, loosePathWords, looseWordsOf, splitIntoTokens } from './name-pieces.ts'
 import { addFilter, FILTER_TERM, isFilter } from './query-filters.ts'
-import { runsOf, wireWordsOf } from './wire-words.ts'
-import { joinedWordOf, queryWordsOf, UNSPACED, wordsOf } from './words.ts'
+import { wireWordsOf, wordRunsOf } from './wire-words.ts'
+import { joinedWordOf, queryWordsOf, UNSPACED_SCRIPT_CHARS, wordsOf } from './words.ts'
 
 export interface ParsedQuery {
   /** The query text as typed. */
@@ -56,7 +56,7 @@ const TERM = new RegExp(`(-?)"([^"]*)"?|${FILTER_TERM}|${TAG_TERM}|\\S+`, 'gi')
  * A prefix term of at least three characters; shorter ones match too many words. Scripts indexed as bigrams match substrings
  * anyway.
  */
-const PREFIX_TERM = new RegExp(`(?:(?![${UNSPACED}])[\\p{L}\\p{N}\\p{M}]){3,}\\*$`, 'u')
+const PREFIX_TERM = new RegExp(`(?:(?![${UNSPACED_SCRIPT_CHARS}])[\\p{L}\\p{N}\\p{M}]){3,}\\*$`, 'u')
 const CURLY_QUOTES = /[“”„«»]/g
 /** The dashes that phones and word processors substitute for a `-` before a word. */
 const DASHES = /(?<!\S)[‐‑–—−](?=\S)/g
@@ -96,7 +96,7 @@ export function parseQuery(text: string, now: number): ParsedQuery {
   return query
 }
 
-export const EVERYTHING = parseQuery('size:>=0', 0)
+export const MATCH_ALL_QUERY = parseQuery('size:>=0', 0)
 
 function emptyQuery(text: string): ParsedQuery {
   return {
@@ -151,7 +151,7 @@ export function dependsOnTags({ words, excluded, tags }: ParsedQuery): boolean {
 export function wordCount(text: string): number {
   let words = 0
   for (const [term, , quoted] of termsOf(text)) {
-    if (quoted != null || !isFilter(term)) words += runsOf(quoted ?? term).length
+    if (quoted != null || !isFilter(term)) words += wordRunsOf(quoted ?? term).length
   }
   return words
 }
@@ -210,7 +210,7 @@ function matchesWords(query: ParsedQuery, words: readonly string[], looseWords?:
   const hasLoosely = (word: string): boolean => {
     if (looseWords === undefined || query.phrases.some(phrase => phrase.includes(word))) return false
     loose ??= looseWords()
-    return hasSequence(loose, piecesOf(word))
+    return hasSequence(loose, splitIntoTokens(word))
   }
   return (
     query.words.every(word => hasWord(query, words, word) || hasLoosely(word)) &&
@@ -245,7 +245,9 @@ function hasWord({ alike }: ParsedQuery, words: readonly string[], word: string)
 
 /** Returns a query word that every matching entry has among its plain or loosely split words, or undefined if there is none. */
 export function requiredWord({ words, alike }: ParsedQuery): string | undefined {
-  return words.find(word => !alike.has(word) && prefixOf(word) === undefined && piecesOf(word)[0] === word)
+  return words.find(
+    word => !alike.has(word) && prefixOf(word) === undefined && splitIntoTokens(word)[0] === word
+  )
 }
 
 /** Returns the prefix of a prefix term (`holid` for `holid*`), or undefined for an ordinary word. */
@@ -301,7 +303,7 @@ function addWords(query: ParsedQuery, text: string, excluded: boolean, phrase: b
   // The protocol tokeniser treats an emoji's variation selector as a word, so it is filtered out.
   const wireWords = wireWordsOf(text).filter(word => queryWordsOf(word).length > 0)
   if (isPrefix) wireWords.pop()
-  const pieces = comparedPieces(text)
+  const pieces = comparisonTokens(text)
   if (isPrefix && pieces.length > 0) pieces.push(`${pieces.pop()}*`)
   query.pieces.push(...pieces)
   query.words.push(...words)

@@ -4,7 +4,13 @@
  */
 import { compareNames } from '../base/hit-folders.ts'
 import { artistsOf, type TaggedEntry } from '../wire/tags.ts'
-import { comparedPieces, joinPiece, keyOf, splitExtension, withoutTrackNumber } from './name-pieces.ts'
+import {
+  appendToken,
+  comparisonKey,
+  comparisonTokens,
+  splitExtension,
+  withoutTrackNumber
+} from './name-pieces.ts'
 import type { ParsedQuery } from './query-text.ts'
 import { queryWordsOf } from './words.ts'
 
@@ -52,7 +58,7 @@ export function rank<H extends { entry: TaggedEntry }>(
  *
  * @param ranked - hits sorted by match class
  */
-export function withEqualFolderFirst<Ranked extends { score: number }>(
+export function promoteExactFolderMatch<Ranked extends { score: number }>(
   ranked: readonly Ranked[],
   mayLead: (hit: Ranked) => boolean = () => true
 ): readonly Ranked[] {
@@ -73,7 +79,7 @@ export class Scorer {
 
   constructor({ pieces, words, terms, filters }: ParsedQuery) {
     this.#pieces = pieces
-    this.#key = keyOf(pieces)
+    this.#key = comparisonKey(pieces)
     this.#noMatch = { score: 0, shares: pieces.map(() => 0), weight: 0 }
     this.#words = words.length
     this.#typed = terms
@@ -118,14 +124,14 @@ export class Scorer {
 
   #matchFile(name: string): NameMatch[] {
     const [stem, extension] = splitExtension(name)
-    const pieces = comparedPieces(stem)
+    const pieces = comparisonTokens(stem)
     const title = withoutTrackNumber(pieces)
-    const ending = this.#extensionPieces.get(extension) ?? comparedPieces(extension)
+    const ending = this.#extensionPieces.get(extension) ?? comparisonTokens(extension)
     this.#extensionPieces.set(extension, ending)
     const matches = [this.#matchName(stem, EQUAL_FILE, FILE_WEIGHT, pieces)]
     if (title !== undefined && matches[0] !== this.#noMatch)
       matches.push(this.#matchName(stem, EQUAL_WITHOUT_NUMBER, FILE_WEIGHT, title))
-    if (ending.length === 0 || !this.#key.includes(keyOf(ending))) return matches
+    if (ending.length === 0 || !this.#key.includes(comparisonKey(ending))) return matches
     // A match on the extension alone earns no score.
     matches.push({ ...this.#matchName(extension, 0, FILE_WEIGHT, ending), score: 0 })
     if (this.#pieces.length > ending.length)
@@ -136,7 +142,7 @@ export class Scorer {
     return matches
   }
 
-  #matchName(name: string, ifEqual: number, weight: number, pieces = comparedPieces(name)): NameMatch {
+  #matchName(name: string, ifEqual: number, weight: number, pieces = comparisonTokens(name)): NameMatch {
     const isRelated = (piece: string): boolean =>
       this.#key.startsWith(piece) || this.#pieces.some(wanted => matchesPiece(piece, wanted))
     if (!pieces.some(isRelated)) return this.#noMatch
@@ -144,7 +150,7 @@ export class Scorer {
     const shares = this.#pieces.map(wanted =>
       pieces.some(piece => matchesPiece(piece, wanted)) ? covered / pieces.length : 0
     )
-    if (keyOf(pieces) === this.#key)
+    if (comparisonKey(pieces) === this.#key)
       return { score: ifEqual + (name.toLowerCase() === this.#typed ? SAME_SPELLING : 0), shares, weight }
     if (!pieces.some((_, start) => this.#startsAt(pieces, start))) return { score: 0, shares, weight }
     const otherWords = Math.max(0, queryWordsOf(name).length - this.#words)
@@ -155,7 +161,7 @@ export class Scorer {
   #startsAt(pieces: readonly string[], start: number): boolean {
     if (this.#pieces.every((wanted, i) => matchesPiece(pieces[start + i] ?? '', wanted))) return true
     for (let key = '', i = start; i < pieces.length && this.#key.startsWith(key); i++) {
-      key = joinPiece(key, pieces[i] as string)
+      key = appendToken(key, pieces[i] as string)
       if (key === this.#key) return true
     }
     return false

@@ -6,7 +6,7 @@ import { hash } from 'node:crypto'
 import type { PeerKey } from '../base/ports.ts'
 import { decodeHead, encodeHead, type Head, type SignedHead } from '../wire/head.ts'
 import { MAX_HEADS } from './known-heads.ts'
-import type { HeadSeal } from './ports.ts'
+import type { HeadSigner } from './ports.ts'
 
 /** Heads cached per provider. Neighbours repeat a provider's latest head and, for a few seconds, the previous one. */
 const LAST_HEADS = 2
@@ -15,18 +15,18 @@ export type OpenedHead =
   | { kind: 'open'; signed: SignedHead }
   | { kind: 'bad'; reason: 'bad-signature' | 'bad-head' | 'not-the-provider' }
 
-export async function sealHead(seal: HeadSeal, head: Head): Promise<SignedHead> {
+export async function sealHead(seal: HeadSigner, head: Head): Promise<SignedHead> {
   return { head, envelope: await seal.seal(encodeHead(head)) }
 }
 
 export class HeadOpener {
-  readonly #seal: HeadSeal
+  readonly #seal: HeadSigner
   /** Verified heads, by the hash of their envelope. */
   readonly #verified = new Map<string, Head>()
   /** The envelope hashes of each provider's latest heads. The most recently updated provider is last. */
   readonly #hashesByProvider = new Map<PeerKey, readonly string[]>()
 
-  constructor(seal: HeadSeal) {
+  constructor(seal: HeadSigner) {
     this.#seal = seal
   }
 

@@ -3,7 +3,7 @@
  * suggestions from them, so no peer supplies suggestion text. Pure.
  */
 import { tryOrUndefined } from '../base/try-or-undefined.ts'
-import { MAX_NEAR_ENTRIES } from '../wire/limits.ts'
+import { MAX_NEAR_MATCHES } from '../wire/limits.ts'
 import type { TaggedEntry } from '../wire/tags.ts'
 import { QueryError } from './errors.ts'
 import { bestMatches } from './matching-entries.ts'
@@ -72,7 +72,7 @@ export function similarEntries(
       variants = isWhole ? [] : variants.filter(variant => !seen.has(variant))
     }
   }
-  const best = ranked(query, found, now).slice(0, MAX_NEAR_ENTRIES)
+  const best = ranked(query, found, now).slice(0, MAX_NEAR_MATCHES)
   if (!isTruncated || best.length === 1) return best.map(({ entry }) => entry)
   return best.map(({ query: corrected, entry }) => {
     const scorer = new Scorer(corrected)

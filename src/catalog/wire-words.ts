@@ -38,24 +38,24 @@ const FOLDED_LETTER = new RegExp(`[${Object.keys(FOLDED).join('')}]`, 'gu')
 
 /** Returns the words of `text` in order, including duplicates. */
 export function wireWordsOf(text: string): string[] {
-  if (ONLY_ASCII.test(text)) return asciiRuns(text)
-  return runsOf(text).flatMap(run => (STARTS_CJK.test(run) ? bigramsOf(run) : run))
+  if (ONLY_ASCII.test(text)) return asciiWords(text)
+  return wordRunsOf(text).flatMap(run => (STARTS_CJK.test(run) ? bigramsOf(run) : run))
 }
 
 /**
  * Like `wireWordsOf`, but does not split Chinese, Japanese or Korean runs into bigrams, so the result is what a user would count
  * as words.
  */
-export function runsOf(text: string): string[] {
-  return ONLY_ASCII.test(text) ? asciiRuns(text) : (fold(text).match(RUN) ?? [])
+export function wordRunsOf(text: string): string[] {
+  return ONLY_ASCII.test(text) ? asciiWords(text) : (foldText(text).match(RUN) ?? [])
 }
 
-export function asciiRuns(text: string): string[] {
+export function asciiWords(text: string): string[] {
   return text.toLowerCase().match(ASCII_RUN) ?? []
 }
 
 /** Normalises `text`, lower-cases it, strips accents and replaces special letters (`ß` becomes `ss`). */
-export function fold(text: string): string {
+export function foldText(text: string): string {
   return text
     .normalize('NFKC')
     .toLowerCase()

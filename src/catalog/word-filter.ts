@@ -3,11 +3,11 @@
  */
 
 import type { EntryKey } from '../wire/entry.ts'
-import { loosePathWords, piecesOf } from './name-pieces.ts'
+import { loosePathWords, splitIntoTokens } from './name-pieces.ts'
 import { type ParsedQuery, prefixOf, requiredTags } from './query-text.ts'
 import { queryWordsOf, wordsOf } from './words.ts'
 
-export const BLOCK_ENTRIES = 64
+export const ENTRIES_PER_FILTER = 64
 /** With 15 distinct keys per entry, the false positive rate is about one block in 500. */
 const FILTER_BITS = 2 ** 14
 const HASHES = 4
@@ -28,7 +28,7 @@ function choicesOf({ words, alike, cids, exts }: ParsedQuery): string[][] {
   const ofWords = words.flatMap(word => {
     const prefix = prefixOf(word)
     if (prefix !== undefined) return [prefixKeys(prefix).slice(0, 1)]
-    return piecesOf(word).map(piece => [word, piece, ...(alike.get(word) ?? [])])
+    return splitIntoTokens(word).map(piece => [word, piece, ...(alike.get(word) ?? [])])
   })
   const ofExts = exts.flatMap(ext => queryWordsOf(ext).slice(0, 1))
   return [...ofWords, cids, ofExts.length === exts.length ? ofExts : []].filter(keys => keys.length > 0)

@@ -6,17 +6,17 @@
  * yields the parts of its words (`summer` in `SummerPlan`) and joined forms (`dont` for `Don't`).
  */
 import { asciiDigits } from '../base/ascii-digits.ts'
-import { asciiRuns, bigramsOf, fold, ONLY_ASCII, wireWordsOf } from './wire-words.ts'
+import { asciiWords, bigramsOf, foldText, ONLY_ASCII, wireWordsOf } from './wire-words.ts'
 
-/** Scripts written without spaces. `UNSPACED` adds the kana long-vowel sign and voicing marks, which belong to none of them. */
+/** Scripts written without spaces. `UNSPACED_SCRIPT_CHARS` adds the kana long-vowel sign and voicing marks, which belong to none of them. */
 const SCRIPTS = ['Han', 'Hiragana', 'Katakana', 'Hangul', 'Thai', 'Lao', 'Khmer', 'Myanmar']
 /** The characters of those scripts, as the body of a regex character class. */
-export const UNSPACED = `${SCRIPTS.map(script => `\\p{Script=${script}}`).join('')}\\u30fc\\u3099\\u309a`
+export const UNSPACED_SCRIPT_CHARS = `${SCRIPTS.map(script => `\\p{Script=${script}}`).join('')}\\u30fc\\u3099\\u309a`
 const RUN = new RegExp(
-  `[${UNSPACED}]+|[[\\p{L}\\p{N}]--[${UNSPACED}]][[\\p{L}\\p{N}\\p{M}]--[${UNSPACED}]]*`,
+  `[${UNSPACED_SCRIPT_CHARS}]+|[[\\p{L}\\p{N}]--[${UNSPACED_SCRIPT_CHARS}]][[\\p{L}\\p{N}\\p{M}]--[${UNSPACED_SCRIPT_CHARS}]]*`,
   'gv'
 )
-const STARTS_UNSPACED = new RegExp(`^[${UNSPACED}]`, 'v')
+const STARTS_UNSPACED = new RegExp(`^[${UNSPACED_SCRIPT_CHARS}]`, 'v')
 
 const APOSTROPHES = /[\u2018\u2019\u02bb\u02bc\u2032\u00b4`]/g
 /** Trademark and service mark signs. NFKC turns them into letters, which would join the preceding word. */
@@ -84,7 +84,7 @@ const UNICODE_PATTERNS = buildPatterns(
 
 /** Splits a query into words, in order, including duplicates. */
 export function queryWordsOf(text: string): string[] {
-  return ONLY_ASCII.test(text) ? asciiRuns(text) : tokenise(plainText(text))
+  return ONLY_ASCII.test(text) ? asciiWords(text) : tokenise(normaliseCharacters(text))
 }
 
 /** Returns `text` as one word without punctuation, e.g. `wutang` for `Wu-Tang`. Undefined unless that gives exactly one word. */
@@ -101,9 +101,9 @@ export function wordsOf(text: string): string[] {
   if (ONLY_ASCII.test(text)) {
     const parts = ASCII_PARTS.test(text) ? partsOf(text, ASCII_PATTERNS) : []
     const compounds = ASCII_COMPOUNDS.test(text) ? compoundsOf(text, ASCII_PATTERNS) : []
-    return withExtraWords(asciiRuns(text), [...parts, ...compounds])
+    return withExtraWords(asciiWords(text), [...parts, ...compounds])
   }
-  const plain = plainText(text)
+  const plain = normaliseCharacters(text)
   const words = tokenise(plain)
   const characters = words.filter(word => STARTS_UNSPACED.test(word)).flatMap(word => [...word])
   const extra = [...partsOf(plain, UNICODE_PATTERNS), ...compoundsOf(plain, UNICODE_PATTERNS), ...characters]
@@ -129,12 +129,12 @@ function compoundsOf(text: string, { inside, compound }: typeof UNICODE_PATTERNS
 }
 
 function tokenise(text: string): string[] {
-  const runs = fold(text).match(RUN) ?? []
+  const runs = foldText(text).match(RUN) ?? []
   return runs.flatMap(run => (STARTS_UNSPACED.test(run) ? bigramsOf(run) : run))
 }
 
 /** Removes invisible characters and replaces look-alike characters with their most commonly typed form. Preserves case. */
-export function plainText(text: string): string {
+export function normaliseCharacters(text: string): string {
   if (ONLY_ASCII.test(text)) return text
   const plain = text
     .replace(APOSTROPHES, "'")

@@ -10,7 +10,7 @@ import { peerName } from '../typed/peer-name.ts'
 import type { Context } from './context.ts'
 import { nextLine } from './input/next-line.ts'
 import { t } from './language/language.ts'
-import { safe } from './render/safe-text.ts'
+import { escapeForTerminal } from './render/safe-text.ts'
 
 interface AudienceChange {
   path: string
@@ -42,7 +42,7 @@ export async function changeAudience(
   if (share === undefined) return undefined
   const [gaining, losing] = [onlyIn(to, share.to, known), onlyIn(share.to, to, known)]
   if (gaining === '' && losing === '') return undefined
-  const summary = t`new audience for ${safe(real)}; gaining access: ${gaining || t('nobody')}; losing access: ${losing || t('nobody')}`
+  const summary = t`new audience for ${escapeForTerminal(real)}; gaining access: ${gaining || t('nobody')}; losing access: ${losing || t('nobody')}`
   if (flags.yes === true) context.out.note(summary)
   else await confirm(context, summary)
   if (flags.withSecrets === true) context.out.warn(t`--with-secrets has no effect on an existing share`)
@@ -65,7 +65,9 @@ function onlyIn(audience: Audience, other: Audience, known: AudienceChange['know
   if (audience === 'all') return t('everyone else')
   if (audience === 'lan') return t('peers on trusted LANs')
   const peers = [...new Set(audience)].filter(peerId => other === 'lan' || !other.includes(peerId))
-  return safe(peers.map(peerId => peerName({ peerId, nickname: known.get(peerId) ?? null })).join(', '))
+  return escapeForTerminal(
+    peers.map(peerId => peerName({ peerId, nickname: known.get(peerId) ?? null })).join(', ')
+  )
 }
 
 async function confirm({ proc, out }: Context, summary: string): Promise<void> {

@@ -5,13 +5,13 @@
 
 import { appendFileSync, statSync } from 'node:fs'
 import { renameFileSync } from '../adapters/os/rename.ts'
-import type { Screen } from './process-context.ts'
+import type { OutputStream } from './process-context.ts'
 
 /** The size limit of each of the two files: weeks of output from a quiet node, or an hour at the most verbose level. */
 export const MAX_LOG_BYTES = 5 * 1024 * 1024
 
 /** Returns a writer that appends to `path` and rotates it to `<path>.1`. */
-export function boundedLog(path: string, maxBytes = MAX_LOG_BYTES, now = () => new Date()): Screen {
+export function boundedLog(path: string, maxBytes = MAX_LOG_BYTES, now = () => new Date()): OutputStream {
   let size = statSync(path, { throwIfNoEntry: false })?.size ?? 0
   return {
     write(text, done) {

@@ -8,8 +8,8 @@ import { SETTING_ROWS } from '../daemon/core/settings.ts'
 import type { DaemonOptions, RunningDaemon } from '../daemon.ts'
 import { readConfig } from './config/config-file.ts'
 import type { Context } from './context.ts'
-import { typedPath } from './input/paths.ts'
-import { daemonOptions, type StartFlags, variableOf } from './input/start-options.ts'
+import { parsePathInput } from './input/paths.ts'
+import { daemonOptions, envVariableOf, type StartFlags } from './input/start-options.ts'
 import { warnOfSecrets } from './secret-warning.ts'
 
 const POLL_MS = 1_000
@@ -22,7 +22,7 @@ export function watchConfig(
   daemon: RunningDaemon
 ): Disposable {
   const { proc, out, dataFolder } = context
-  const path = typedPath('--config', file, proc)
+  const path = parsePathInput('--config', file, proc)
   let applied = daemonOptions(flags, dataFolder, proc)
   const reload = async (): Promise<void> => {
     const config = await readConfig(file, proc)
@@ -31,7 +31,7 @@ export function watchConfig(
     applied = options
     const isChanged = (variable: string): boolean =>
       !isDeepStrictEqual(config.get(variable)?.value, proc.config?.get(variable)?.value)
-    const waiting = NEED_RESTART.filter(name => isChanged(variableOf(name)))
+    const waiting = NEED_RESTART.filter(name => isChanged(envVariableOf(name)))
     log(
       out,
       'info',

@@ -3,11 +3,11 @@
  */
 import type { Command } from 'commander'
 import { type ApiClient, openClient } from '../client/client.ts'
-import { EXIT } from '../client/exit-codes.ts'
+import { EXIT_CODES } from '../client/exit-codes.ts'
 import { parseYesNo } from '../node/api/typed-values.ts'
-import { defaultDataFolder, typedPath } from './input/paths.ts'
-import { settingOf } from './input/start-options.ts'
-import { commandFor, quoted } from './invocation.ts'
+import { defaultDataFolder, parsePathInput } from './input/paths.ts'
+import { settingFromEnvOrConfig } from './input/start-options.ts'
+import { commandFor, shellQuote } from './invocation.ts'
 import { Output } from './output.ts'
 import type { ProcessContext } from './process-context.ts'
 
@@ -38,7 +38,7 @@ export type CommandAction<Args extends unknown[]> = (
 ) => Promise<number | undefined> | Promise<void>
 
 /** Wraps an action as a commander handler. Set `stream` if the command prints a stream that ends in `done` or `error`. */
-export type Runner = <Args extends unknown[]>(
+export type ActionRunner = <Args extends unknown[]>(
   action: CommandAction<Args>,
   options?: { stream?: boolean }
 ) => (...given: unknown[]) => Promise<void>
@@ -49,9 +49,11 @@ export function contextOf(proc: ProcessContext, flags: CommonFlags): Context {
   const booleanSetting = (flag: boolean | undefined, name: string) =>
     flag ?? parseYesNo(name, env[name]) ?? false
   const data =
-    flags.data === undefined ? settingOf('P2PNODE_DATA', proc) : { field: '--data', value: flags.data }
+    flags.data === undefined
+      ? settingFromEnvOrConfig('P2PNODE_DATA', proc)
+      : { field: '--data', value: flags.data }
   const dataFolder =
-    data === undefined ? defaultDataFolder(proc) : typedPath(data.field, String(data.value), proc)
+    data === undefined ? defaultDataFolder(proc) : parsePathInput(data.field, String(data.value), proc)
   const out = new Output(proc, {
     json: booleanSetting(flags.json, 'P2PNODE_JSON'),
     quiet: booleanSetting(flags.quiet, 'P2PNODE_QUIET'),
@@ -60,7 +62,7 @@ export function contextOf(proc: ProcessContext, flags: CommonFlags): Context {
   })
   // The suggested command includes `--config`, because the node would listen and share differently without it.
   const start = (): string =>
-    `${commandFor(proc, dataFolder, 'start')}${flags.config === undefined ? '' : ` --config ${quoted(flags.config, proc)}`}`
+    `${commandFor(proc, dataFolder, 'start')}${flags.config === undefined ? '' : ` --config ${shellQuote(flags.config, proc)}`}`
   const client = () => openClient(dataFolder, signal, proc.terminal, start())
   return { proc, out, dataFolder, signal, client }
 }
@@ -73,7 +75,7 @@ export function runnerFor(
   proc: ProcessContext,
   onOutput: (out: Output) => void,
   onExitCode: (code: number) => void
-): Runner {
+): ActionRunner {
   return <Args extends unknown[]>(action: CommandAction<Args>, options: { stream?: boolean } = {}) =>
     async (...given) => {
       // commander passes the arguments, the command's flags and the command itself.
@@ -85,6 +87,6 @@ export function runnerFor(
       const context = { ...contextOf(proc, flags), configFile: file || undefined }
       context.out.streaming = options.stream === true
       onOutput(context.out)
-      onExitCode((await action(context, ...(given as Args))) ?? EXIT.done)
+      onExitCode((await action(context, ...(given as Args))) ?? EXIT_CODES.done)
     }
 }

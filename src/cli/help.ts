@@ -19,7 +19,7 @@ const COMMON_COMMANDS: ReadonlyArray<[usage: string, summary: string]> = [
 ]
 
 /** Tasks that are not commands, and what to run for each. */
-export const TOPICS: ReadonlyMap<string, string> = new Map([
+export const HELP_TOPICS: ReadonlyMap<string, string> = new Map([
   ['join', 'to join a group: p2pnode group join LINK\nto connect to a node: p2pnode connect ADDRESS'],
   [
     'invite',
@@ -56,13 +56,13 @@ export function addHelpCommand(program: Command, write: (text: string) => void):
       const topic = topicText(words[0])
       if (topic !== undefined) write(topic)
       else if (all && words.length === 0)
-        write(`${fullHelp()}\nHelp topics: ${[...TOPICS.keys()].join(', ')}\n`)
+        write(`${fullHelp()}\nHelp topics: ${[...HELP_TOPICS.keys()].join(', ')}\n`)
       else words.reduce(subcommand, program).outputHelp()
     })
 }
 
 function topicText(word = ''): string | undefined {
-  return TOPICS.has(word) ? `${TOPICS.get(word)}\n` : undefined
+  return HELP_TOPICS.has(word) ? `${HELP_TOPICS.get(word)}\n` : undefined
 }
 
 /** Returns the named subcommand, or `parent` itself if it has no subcommands, so that extra words are ignored. */

@@ -6,13 +6,13 @@ import { containsHomeFolder, findPathContainingHome } from '../adapters/system/h
 import { formatBytes } from '../base/format-bytes.ts'
 import type { ApiClient } from '../client/client.ts'
 import { CliError } from '../client/errors.ts'
-import type { Parsed } from '../node/api/operations.ts'
+import type { ParsedPart } from '../node/api/operations.ts'
 import type { Context } from './context.ts'
 import { nextLine } from './input/next-line.ts'
-import { quoted } from './invocation.ts'
+import { shellQuote } from './invocation.ts'
 import { t } from './language/language.ts'
-import { safe } from './render/safe-text.ts'
-import { count } from './render/units.ts'
+import { escapeForTerminal } from './render/safe-text.ts'
+import { formatCount } from './render/units.ts'
 
 /** The time limit for counting files, in ms, so that a large disk does not delay the prompt. */
 const COUNT_MS = 10_000
@@ -30,14 +30,14 @@ export async function confirmHomeShare(
   node: ApiClient,
   body: { path: string; secrets?: boolean }
 ): Promise<void> {
-  const path = safe(body.path)
+  const path = escapeForTerminal(body.path)
   const size = await sizeOf(node, body)
   const warning = t`${path} contains your entire home folder (${size})`
-  const list = `p2pnode share --dry-run ${quoted(path, context.proc)}`
+  const list = `p2pnode share --dry-run ${shellQuote(path, context.proc)}`
   const refusal = t`${warning}. To share it, add --yes. To list the files, run: ${list}`
   await confirm(
     context,
-    context.out.pasteable(`${warning}\nto list the files, run: ${list}\nshare all of it?`),
+    context.out.rewriteCommandHints(`${warning}\nto list the files, run: ${list}\nshare all of it?`),
     refusal
   )
 }
@@ -48,14 +48,14 @@ export async function confirmHomeShare(
  * @returns whether a path contains the home folder and the user has agreed
  * @throws the same errors as `confirmHomeShare`
  */
-export async function confirmHome(
+export async function confirmHomeFolderTransfer(
   context: Context,
   verb: 'send' | 'put',
   paths: readonly string[]
 ): Promise<boolean> {
   const path = await findPathContainingHome(paths, context.proc.home)
   if (path === undefined) return false
-  const warning = `${safe(path)} contains your entire home folder`
+  const warning = `${escapeForTerminal(path)} contains your entire home folder`
   await confirm(context, `${warning}\n${verb} all of it?`, `${warning}. To ${verb} it, add --yes`)
   return true
 }
@@ -67,11 +67,11 @@ async function confirm({ proc, out }: Context, question: string, refusal: string
     throw new CliError('interrupted', 'nothing was shared')
 }
 
-async function sizeOf(node: ApiClient, body: Parsed<'POST /shares/preview', 'body'>): Promise<string> {
+async function sizeOf(node: ApiClient, body: ParsedPart<'POST /shares/preview', 'body'>): Promise<string> {
   const deadline = performance.now() + COUNT_MS
   let files = 0
   let bytes = 0
-  const sum = (): string => `${count(files, 'file')}, ${formatBytes(bytes)}`
+  const sum = (): string => `${formatCount(files, 'file')}, ${formatBytes(bytes)}`
   for await (const event of node.events('POST /shares/preview', { body })) {
     if (event.type !== 'file') continue
     files++

@@ -10,7 +10,7 @@ import { defaultDataFolder } from './input/paths.ts'
 import type { ProcessContext } from './process-context.ts'
 
 /** The path of bin/p2pnode, which is two folders up from both src/cli and dist/program. */
-export const PROGRAM = fileURLToPath(new URL('../../bin/p2pnode', import.meta.url))
+export const PROGRAM_PATH = fileURLToPath(new URL('../../bin/p2pnode', import.meta.url))
 
 const COMMAND = new RegExp(`p2pnode(?= (?:${COMMAND_NAME}|--help))`, 'g')
 /** Matches the text before a suggested command on its line: an introduction, or another command and a conjunction. */
@@ -22,20 +22,20 @@ const FOR_OTHER_USER =
 type ShellContext = Pick<ProcessContext, 'env' | 'cwd' | 'platform' | 'home'>
 
 /** Returns the launcher script of a portable archive, which uses the bundled Node. Undefined outside an archive. */
-export function archiveCommand(program = PROGRAM): string | undefined {
+export function portableLauncherPath(program = PROGRAM_PATH): string | undefined {
   const [node, script] = process.platform === 'win32' ? ['node.exe', 'p2pnode.cmd'] : ['node', 'p2pnode']
   const root = join(program, '..', '..')
   return existsSync(join(root, node)) ? join(root, '..', script) : undefined
 }
 
 /** Returns `p2pnode` if it is in PATH, `npx p2pnode` in a project that has it installed, or else the program's path. */
-export function invocation(shell: ShellContext, program = PROGRAM): string {
+export function invocation(shell: ShellContext, program = PROGRAM_PATH): string {
   const { env, cwd, platform } = shell
   // The Dockerfile sets P2PNODE_IMAGE, and Docker sets HOSTNAME.
   if (env.P2PNODE_IMAGE) return `docker exec ${env.HOSTNAME} bin/p2pnode`
   const isWindows = platform === 'win32'
-  const script = archiveCommand(program)
-  const inPath = shellFolders(env)
+  const script = portableLauncherPath(program)
+  const inPath = shellPathFolders(env)
     .map(folder => join(folder, isWindows ? 'p2pnode.cmd' : 'p2pnode'))
     .find(existsSync)
   // When running from an archive, the `p2pnode` in PATH may be an older installation.
@@ -43,13 +43,13 @@ export function invocation(shell: ShellContext, program = PROGRAM): string {
   const project = /^(.*)[\\/]node_modules[\\/]/.exec(program)?.[1]
   if (project !== undefined) {
     const fetched = npxPackage(project)
-    if (fetched !== undefined) return `npx ${quoted(fetched, shell)}`
+    if (fetched !== undefined) return `npx ${shellQuote(fetched, shell)}`
     if (isInside(project, cwd)) return 'npx p2pnode'
   }
   const file = script ?? program
   const path = isInside(cwd, file) ? relative(cwd, file) : file
   const separator = isWindows ? '\\' : '/'
-  const word = quoted((path.includes(sep) ? path : `.${sep}${path}`).replaceAll(sep, separator), shell)
+  const word = shellQuote((path.includes(sep) ? path : `.${sep}${path}`).replaceAll(sep, separator), shell)
   // PowerShell treats a quoted first word as a string, not as a command.
   if (!isWindows || !/^["']/.test(word)) return word
   return script === undefined ? `node ${word}` : isPowerShell(env) ? `& ${word}` : word
@@ -60,7 +60,7 @@ export function invocation(shell: ShellContext, program = PROGRAM): string {
  *
  * @param names - file names and paths in the text, which stay unchanged
  */
-export function withInvocation(
+export function rewriteCommandHints(
   text: string,
   shell: ShellContext,
   dataFolder?: string,
@@ -95,11 +95,11 @@ function dataFlag(shell: ShellContext, dataFolder: string): string {
   const isDefault = env.P2PNODE_IMAGE
     ? dataFolder === env.P2PNODE_DATA
     : home !== '' && dataFolder === defaultDataFolder(shell)
-  return isDefault ? '' : ` --data ${quoted(dataFolder, shell)}`
+  return isDefault ? '' : ` --data ${shellQuote(dataFolder, shell)}`
 }
 
 /** Returns the PATH folders of the user's shell, without the node_modules/.bin folders that npm adds. */
-export function shellFolders(env: ProcessContext['env']): string[] {
+export function shellPathFolders(env: ProcessContext['env']): string[] {
   return (env.PATH ?? '')
     .split(delimiter)
     .filter(folder => isAbsolute(folder) && !/[\\/]node_modules[\\/]\.bin[\\/]?$/.test(folder))
@@ -115,7 +115,7 @@ function npxPackage(project: string): string | undefined {
   }
 }
 
-export function quoted(path: string, { platform, env }: ShellContext): string {
+export function shellQuote(path: string, { platform, env }: ShellContext): string {
   if (/^[\w./~+@:\\-]+$/.test(path)) return path
   if (platform !== 'win32') return `'${path.replaceAll("'", "'\\''")}'`
   // Double quotes work in both shells, except that PowerShell expands $ and ` in them.

@@ -7,7 +7,7 @@ import { peerName } from '../typed/peer-name.ts'
 import type { Context } from './context.ts'
 import { t } from './language/language.ts'
 import { presenceText } from './render/presence.ts'
-import { safe } from './render/safe-text.ts'
+import { escapeForTerminal } from './render/safe-text.ts'
 
 /** Whether to use kept lists. They are the default for text output to a terminal, if the running node supports them. */
 export async function usesKeptLists(
@@ -25,5 +25,5 @@ export function offlineMemberText({ list, ...member }: OfflineMember): string {
     ...(list === 'partial' ? [t`part of its list is missing`] : []),
     ...(list === 'no-room' ? [t`its list is too large to keep`] : [])
   ]
-  return safe(peerName(member)) + (notes.length > 0 ? ` (${notes.join('; ')})` : '')
+  return escapeForTerminal(peerName(member)) + (notes.length > 0 ? ` (${notes.join('; ')})` : '')
 }

@@ -5,16 +5,16 @@ import type { ApiClient } from '../client/client.ts'
 import { errorReport } from '../client/errors.ts'
 import type { Share } from '../node/api/api.ts'
 import type { Context } from './context.ts'
-import { quoted } from './invocation.ts'
+import { shellQuote } from './invocation.ts'
 import { t } from './language/language.ts'
-import { safe } from './render/safe-text.ts'
-import { count } from './render/units.ts'
+import { escapeForTerminal } from './render/safe-text.ts'
+import { formatCount } from './render/units.ts'
 
 /** The time limit for counting, with and without `--wait`, in ms. */
 const COUNT_MS = { waiting: 10_000, brief: 2_000 }
 
 /** Counts the lines that `share --dry-run` would list as ignored or refused. A folder counts once. */
-export async function noteLeftOut(
+export async function noteExcludedCount(
   { out, proc, signal }: Context,
   node: ApiClient,
   shares: readonly Share[],
@@ -25,13 +25,15 @@ export async function noteLeftOut(
   for (const { path } of shares.filter(({ reshared }) => !reshared)) {
     try {
       const { leftOut, isWhole } = await countLeftOut(node, path, deadline)
-      const files = count(leftOut, 'file or folder', 'files or folders')
-      const list = `p2pnode share --dry-run ${quoted(safe(path), proc)}`
+      const files = formatCount(leftOut, 'file or folder', 'files or folders')
+      const list = `p2pnode share --dry-run ${shellQuote(escapeForTerminal(path), proc)}`
       if (!isWhole) out.note(t`left out ${files} so far; for the full list: ${list}`)
       else if (leftOut > 0) out.note(t`left out ${files}; to list them: ${list}`)
     } catch (error) {
       signal.throwIfAborted()
-      out.note(t`cannot count the files that ${safe(path)} leaves out: ${safe(errorReport(error).message)}`)
+      out.note(
+        t`cannot count the files that ${escapeForTerminal(path)} leaves out: ${escapeForTerminal(errorReport(error).message)}`
+      )
     }
   }
 }

@@ -3,10 +3,10 @@
  */
 import { debuglog } from 'node:util'
 import { CommanderError } from 'commander'
-import { abandonDisksOnExit } from '../adapters/os/exit.ts'
+import { forceExitIfDiskHangs } from '../adapters/os/exit.ts'
 import { allowHeapLimits } from '../adapters/os/heap.ts'
 import { CliError, errorReport } from '../client/errors.ts'
-import { EXIT, exitCodeOf } from '../client/exit-codes.ts'
+import { EXIT_CODES, exitCodeOf } from '../client/exit-codes.ts'
 import { runnerFor } from './context.ts'
 import { hasJsonFlag, normaliseArgv, restoreTrailingBackslashes } from './input/argv.ts'
 import { Output } from './output.ts'
@@ -21,13 +21,13 @@ const SECOND_SIGNAL_AFTER_MS = 1_000
 
 /** @param argv - arguments without node and script */
 export async function main(argv: readonly string[]): Promise<number> {
-  abandonDisksOnExit()
+  forceExitIfDiskHangs()
   allowHeapLimits()
   const interrupt = new AbortController()
   let firstAt = 0
   const onSignal = () => {
     if (!interrupt.signal.aborted) firstAt = Date.now()
-    else if (Date.now() - firstAt > SECOND_SIGNAL_AFTER_MS) process.exit(EXIT.interrupted)
+    else if (Date.now() - firstAt > SECOND_SIGNAL_AFTER_MS) process.exit(EXIT_CODES.interrupted)
     interrupt.abort()
   }
   process.on('SIGINT', onSignal).on('SIGTERM', onSignal)
@@ -41,7 +41,7 @@ export async function main(argv: readonly string[]): Promise<number> {
   process.stdout.on('error', error => {
     if (proc.outlivesOutput) return
     // EPIPE means that the reader has exited, as in `p2pnode search … | head -1`.
-    outputLost.resolve((error as NodeJS.ErrnoException).code === 'EPIPE' ? EXIT.done : EXIT.disk)
+    outputLost.resolve((error as NodeJS.ErrnoException).code === 'EPIPE' ? EXIT_CODES.done : EXIT_CODES.disk)
     // The command ends as after Ctrl-C, but without a message.
     proc.stderr = { write: text => debuglog('p2pnode')('after the output closed: %s', text) }
     interrupt.abort()
@@ -79,7 +79,7 @@ export async function runCommandLine(
   proc: ProcessContext,
   onOutput: (out: Output) => void = () => undefined
 ): Promise<number> {
-  let code: number = EXIT.done
+  let code: number = EXIT_CODES.done
   const runner = runnerFor(proc, onOutput, exitCode => {
     code = exitCode
   })
@@ -87,7 +87,7 @@ export async function runCommandLine(
     await buildProgram(proc, runner).parseAsync(normaliseArgv(argv), { from: 'user' })
     return code
   } catch (error) {
-    if (error instanceof CommanderError && error.exitCode === 0) return EXIT.done
+    if (error instanceof CommanderError && error.exitCode === 0) return EXIT_CODES.done
     throw error
   }
 }

@@ -7,12 +7,12 @@ import { dirname } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { readApiFile } from '../adapters/http/api-file.ts'
 import { freeBytes } from '../adapters/os/free-space.ts'
-import { ALLOCATOR, HEAP_FLAG, spawn } from '../adapters/os/programs.ts'
+import { HEAP_FLAG, MALLOC_ENV, spawn } from '../adapters/os/programs.ts'
 import type { ApiClient } from '../client/client.ts'
 import { CliError } from '../client/errors.ts'
-import { EXIT } from '../client/exit-codes.ts'
-import { inData } from '../node/stored-state.ts'
-import { PROGRAM } from './invocation.ts'
+import { EXIT_CODES } from '../client/exit-codes.ts'
+import { dataPath } from '../node/stored-state.ts'
+import { PROGRAM_PATH } from './invocation.ts'
 import { formatDuration } from './render/units.ts'
 
 const POLL_MS = 100
@@ -22,7 +22,7 @@ const FULL_BELOW_BYTES = 1024 * 1024
 const STOP_TIMEOUT_MS = 15_000
 
 export function logPath(dataFolder: string): string {
-  return inData(dataFolder, 'node.log')
+  return dataPath(dataFolder, 'node.log')
 }
 
 /**
@@ -39,10 +39,10 @@ export async function spawnNode(
   const path = logPath(dataFolder)
   await using log = await openLog(dataFolder, path)
   const { size } = await log.stat()
-  const node = spawn(process.execPath, [HEAP_FLAG, PROGRAM, 'start', `--log-file=${path}`, ...args], {
+  const node = spawn(process.execPath, [HEAP_FLAG, PROGRAM_PATH, 'start', `--log-file=${path}`, ...args], {
     cwd: dataFolder,
     detached: true,
-    env: { ...ALLOCATOR, ...process.env, ...variables },
+    env: { ...MALLOC_ENV, ...process.env, ...variables },
     // stderr also goes to the log, to capture fatal errors such as running out of memory.
     stdio: ['ignore', 'ignore', log.fd],
     windowsHide: true,
@@ -67,12 +67,12 @@ export async function runningNode(context: { client(): Promise<ApiClient> }): Pr
     await client.request('GET /status')
     return client
   } catch (error) {
-    if (isStopped(error)) return undefined
+    if (isNodeStoppedError(error)) return undefined
     throw error
   }
 }
 
-export function isStopped(error: unknown): boolean {
+export function isNodeStoppedError(error: unknown): boolean {
   return error instanceof CliError && (error.code === 'not-running' || error.code === 'stopping')
 }
 
@@ -109,7 +109,9 @@ async function openLog(dataFolder: string, path: string) {
 function startupError(path: string, from: number, code: number | null): CliError {
   const logged = readFileSync(path).subarray(from).toString()
   const [, reason = ''] = /^p2pnode: ([\s\S]+)$/m.exec(logged.replace(/^[\d-]{10} [\d:]{8} /gm, '')) ?? []
-  const kind = { [EXIT.usage]: 'conflict', [EXIT.disk]: 'disk' }[code ?? EXIT.unexpected] ?? 'unexpected'
+  const kind =
+    { [EXIT_CODES.usage]: 'conflict', [EXIT_CODES.disk]: 'disk' }[code ?? EXIT_CODES.unexpected] ??
+    'unexpected'
   if (logged === '' && freeBytes(statfsSync(path)) < FULL_BELOW_BYTES)
     return new CliError(
       'disk',

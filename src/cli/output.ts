@@ -4,11 +4,11 @@
 
 import type { ErrorReport } from '../client/errors.ts'
 import { withoutInvitations } from '../typed/invitation-text.ts'
-import { withInvocation } from './invocation.ts'
+import { rewriteCommandHints } from './invocation.ts'
 import { t } from './language/language.ts'
 import type { ProcessContext } from './process-context.ts'
 import { logLine } from './render/log-line.ts'
-import { jsonLine, safe } from './render/safe-text.ts'
+import { escapeForTerminal, jsonLine } from './render/safe-text.ts'
 import { type Column, table } from './render/table.ts'
 
 export interface OutputOptions {
@@ -40,12 +40,14 @@ export class Output {
   result(value: unknown, text: () => string): void {
     const { stdout } = this.#proc
     // A script that reads a pipe gets the same text on every machine.
-    stdout.write(this.json ? jsonLine(value) : stdout.isTTY ? this.pasteable(text(), namesIn(value)) : text())
+    stdout.write(
+      this.json ? jsonLine(value) : stdout.isTTY ? this.rewriteCommandHints(text(), namesIn(value)) : text()
+    )
   }
 
   /** Rewrites the suggested commands in `text` so that they work in the user's shell. */
-  pasteable(text: string, names?: readonly string[]): string {
-    return withInvocation(text, this.#proc, this.#dataFolder, names)
+  rewriteCommandHints(text: string, names?: readonly string[]): string {
+    return rewriteCommandHints(text, this.#proc, this.#dataFolder, names)
   }
 
   /** Prints a result whose text form is a table fitted to the terminal. */
@@ -85,14 +87,14 @@ export class Output {
     // The node's messages are in English, so in other languages the translated reason is prepended.
     const reason = t(report.code)
     const message = reason === report.code ? report.message : `${reason}: ${report.message}`
-    this.#writeStderr(`p2pnode: ${message.split('\n').map(safe).join('\n')}\n`)
+    this.#writeStderr(`p2pnode: ${message.split('\n').map(escapeForTerminal).join('\n')}\n`)
     if (this.verbose && error instanceof Error)
       this.#proc.stderr.write(withoutInvitations(`${error.stack}\n`))
   }
 
   /** Writes to stderr with invitations redacted, because messages may echo the user's input. */
   #writeStderr(text: string): void {
-    this.#proc.stderr.write(this.pasteable(withoutInvitations(text)))
+    this.#proc.stderr.write(this.rewriteCommandHints(withoutInvitations(text)))
   }
 }
 
@@ -101,7 +103,7 @@ function namesIn(value: unknown): string[] {
   if (typeof value !== 'object' || value === null) return []
   return Object.entries(value).flatMap(([key, each]) =>
     (key === 'name' || key === 'path') && String(each).includes('p2pnode ')
-      ? safe(String(each))
+      ? escapeForTerminal(String(each))
       : namesIn(each)
   )
 }

@@ -10,21 +10,25 @@ import { readApiFile } from '../adapters/http/api-file.ts'
 import { scratchFolder } from '../adapters/system/scratch-folder.ts'
 import { type ApiClient, openClient } from '../client/client.ts'
 import { CliError, errorReport } from '../client/errors.ts'
-import { type DaemonOptions, secondNodeListen, TEMPORARY } from '../daemon/core/options.ts'
-import { inData } from '../node/stored-state.ts'
+import {
+  type DaemonOptions,
+  secondNodeListenAddresses,
+  TEMPORARY_NODE_OPTIONS
+} from '../daemon/core/options.ts'
+import { dataPath } from '../node/stored-state.ts'
 import { awaitStartUnlessAborted, logUncaughtErrors, stopWithTimeout } from './commands/start.ts'
 import type { Context } from './context.ts'
 import { enclosingShare } from './enclosing-share.ts'
 import { daemonOptions, type StartFlags } from './input/start-options.ts'
-import { collect } from './input/values.ts'
+import { collectRepeatedFlag } from './input/values.ts'
 import { t } from './language/language.ts'
-import { isStopped, runningNode } from './node-process.ts'
+import { isNodeStoppedError, runningNode } from './node-process.ts'
 
 /** How long another process may lock the data folder without responding, while its node starts or stops, in ms. */
 const HANDOVER_MS = 10_000
 const RETRY_MS = 100
 
-export type OwnNodeFlags = Pick<StartFlags, 'bootstrap' | 'lan' | 'listen' | 'relay' | 'rendezvous'> & {
+export type CommandNodeFlags = Pick<StartFlags, 'bootstrap' | 'lan' | 'listen' | 'relay' | 'rendezvous'> & {
   outside?: boolean | undefined
   /** Whether the transfer code is an Internet code, which also works for a node in a group. */
   isInternet?: boolean
@@ -42,17 +46,17 @@ export interface CommandNode extends AsyncDisposable {
   owner: 'this-command' | 'other-command' | 'user'
 }
 
-export function addOwnNodeOptions(command: Command): Command {
+export function addCommandNodeOptions(command: Command): Command {
   return command
     .option(
       '--bootstrap <addr>',
       'a node that both sender and receiver can reach: HOST:PORT (repeatable)',
-      collect
+      collectRepeatedFlag
     )
     .option(
       '--listen <addr>',
       'if no node is running, the address to listen on: HOST:PORT or a multiaddr (repeatable)',
-      collect
+      collectRepeatedFlag
     )
     .option(
       '--outside',
@@ -61,7 +65,7 @@ export function addOwnNodeOptions(command: Command): Command {
     .option(
       '--rendezvous <host:port>',
       'for an Internet code: the address of a private DHT to use instead of the public one (repeatable)',
-      collect
+      collectRepeatedFlag
     )
     .option('--no-lan', 'if no node is running, do not discover nodes on the LAN')
     .option(
@@ -79,7 +83,7 @@ export function addOwnNodeOptions(command: Command): Command {
  */
 export async function withNode<T>(
   context: Context,
-  flags: OwnNodeFlags,
+  flags: CommandNodeFlags,
   work: (node: CommandNode) => Promise<T>,
   saves?: { output?: string | undefined }
 ): Promise<T> {
@@ -91,8 +95,8 @@ export async function withNode<T>(
       return await work(node)
     } catch (error) {
       if (flags.outside !== true && flags.isInternet !== true && errorReport(error).code === 'no-source')
-        await noteOnlyMembers(context, node.client)
-      if (node.owner !== 'other-command' || !isStopped(error)) throw error
+        await noteGroupOnlyReach(context, node.client)
+      if (node.owner !== 'other-command' || !isNodeStoppedError(error)) throw error
       await wait(RETRY_MS, undefined, { signal: context.signal })
     }
   }
@@ -103,7 +107,7 @@ export async function withNode<T>(
  *
  * @throws the same errors as `withNode`
  */
-export async function nodeForSend(context: Context, flags: OwnNodeFlags): Promise<CommandNode> {
+export async function nodeForSend(context: Context, flags: CommandNodeFlags): Promise<CommandNode> {
   const setup = flags.outside === true ? await outsideSetup(context, flags) : undefined
   if (setup !== undefined) {
     const folder = await scratchFolder()
@@ -119,12 +123,15 @@ export async function nodeForSend(context: Context, flags: OwnNodeFlags): Promis
 }
 
 /** Returns the DHT addresses specified for this command. They also apply when an already running node does the work. */
-export function rendezvousOf({ dataFolder, proc }: Context, flags: OwnNodeFlags): { rendezvous?: string[] } {
+export function rendezvousOf(
+  { dataFolder, proc }: Context,
+  flags: CommandNodeFlags
+): { rendezvous?: string[] } {
   const { rendezvous } = daemonOptions(flags, dataFolder, proc)
   return rendezvous.length === 0 ? {} : { rendezvous }
 }
 
-export async function noteOnlyMembers(context: Context, client: ApiClient): Promise<void> {
+export async function noteGroupOnlyReach(context: Context, client: ApiClient): Promise<void> {
   if (await isInGroup(context, client))
     context.out.note(
       t`this node is in a group and reaches only members; to reach anyone else, add --outside or use a code created with --internet`
@@ -135,8 +142,8 @@ async function isInGroup({ dataFolder }: Context, client: ApiClient): Promise<bo
   try {
     return Boolean((await client.request('GET /status')).group)
   } catch (error) {
-    if (!isStopped(error)) throw error
-    return existsSync(inData(dataFolder, 'group.json'))
+    if (!isNodeStoppedError(error)) throw error
+    return existsSync(dataPath(dataFolder, 'group.json'))
   }
 }
 
@@ -146,7 +153,7 @@ async function isInGroup({ dataFolder }: Context, client: ApiClient): Promise<bo
  */
 async function outsideSetup(
   context: Context,
-  flags: OwnNodeFlags,
+  flags: CommandNodeFlags,
   saves?: { output?: string | undefined }
 ): Promise<NodeSetup | undefined> {
   const { dataFolder, proc, signal } = context
@@ -154,12 +161,12 @@ async function outsideSetup(
   const { group, downloads, nickname, addresses } = await main.client.request('GET /status')
   if (!group) return undefined
   if (saves !== undefined) await refuseShared(main.client, saves.output ?? downloads)
-  const data = inData(dataFolder, 'outside')
+  const data = dataPath(dataFolder, 'outside')
   const { listen } = daemonOptions(flags, dataFolder, proc)
   return {
     context: { ...context, dataFolder: data, client: () => openClient(data, signal, proc.terminal) },
     overrides: {
-      ...TEMPORARY,
+      ...TEMPORARY_NODE_OPTIONS,
       ...secondNodeOptions(listen, main.owner === 'this-command' ? [] : addresses),
       mainData: dataFolder,
       downloads,
@@ -179,7 +186,7 @@ async function refuseShared(main: ApiClient, output: string): Promise<void> {
 /** @param taken - the addresses of the node that is already running */
 function secondNodeOptions(listen: string[] | undefined, taken: readonly string[]): Partial<DaemonOptions> {
   return {
-    listen: secondNodeListen(listen, taken),
+    listen: secondNodeListenAddresses(listen, taken),
     announce: [],
     api: { host: '127.0.0.1', port: 0, explicit: true }
   }
@@ -189,7 +196,7 @@ function secondNodeOptions(listen: string[] | undefined, taken: readonly string[
  * Returns the running node, or else starts a regular node that stops with the command. Unlike a temporary node, it serves its
  * shares and responds to aggregate queries.
  */
-export async function fullNode(context: Context, flags: StartFlags): Promise<CommandNode> {
+export async function connectOrStartFullNode(context: Context, flags: StartFlags): Promise<CommandNode> {
   const node = await nodeOfDataFolder(context, flags, {})
   if (node.owner === 'user') await applyFlags(context, flags, node.client)
   return node
@@ -198,7 +205,7 @@ export async function fullNode(context: Context, flags: StartFlags): Promise<Com
 async function nodeOfDataFolder(
   context: Context,
   flags: StartFlags,
-  overrides: Partial<DaemonOptions> = TEMPORARY
+  overrides: Partial<DaemonOptions> = TEMPORARY_NODE_OPTIONS
 ): Promise<CommandNode> {
   const { dataFolder, proc, signal } = context
   const options = { protectedHome: proc.home, ...daemonOptions(flags, dataFolder, proc), ...overrides }
@@ -222,7 +229,7 @@ async function nodeOfDataFolder(
 
 async function applyFlags(
   { dataFolder, proc, out }: Context,
-  flags: OwnNodeFlags,
+  flags: CommandNodeFlags,
   client: ApiClient
 ): Promise<void> {
   if (flags.lan === false || flags.listen !== undefined || flags.relay !== undefined)
@@ -256,7 +263,7 @@ async function start(
 /** Starts a second node with a throwaway identity, in the same network as `first`. */
 async function startSecondNode(
   context: Context,
-  flags: OwnNodeFlags,
+  flags: CommandNodeFlags,
   first: ApiClient
 ): Promise<CommandNode> {
   const { dataFolder, proc } = context
@@ -265,7 +272,7 @@ async function startSecondNode(
   const folder = await scratchFolder()
   const secondOptions: DaemonOptions = {
     ...options,
-    ...TEMPORARY,
+    ...TEMPORARY_NODE_OPTIONS,
     data: folder.path,
     mainData: dataFolder,
     bootstrap: [...new Set([...options.bootstrap, ...own.slice(0, 1), ...dialed])],
@@ -282,7 +289,7 @@ async function addressesOf(node: ApiClient): Promise<{ own: string[]; dialed: st
     const dialed = peers.filter(({ direction, path }) => direction === 'outbound' && path !== 'relayed')
     return { own: addresses, dialed: dialed.map(({ address }) => address) }
   } catch (error) {
-    if (!isStopped(error)) throw error
+    if (!isNodeStoppedError(error)) throw error
     return { own: [], dialed: [] }
   }
 }

@@ -6,7 +6,7 @@ import { homedir } from 'node:os'
 import { isatty } from 'node:tty'
 import { CliError } from '../client/errors.ts'
 
-export interface Screen {
+export interface OutputStream {
   /** @param done - called when the write has completed or failed */
   write(text: string | Uint8Array, done?: (error?: Error | null) => void): unknown
   isTTY?: boolean
@@ -31,8 +31,8 @@ export interface ProcessContext {
   platform: NodeJS.Platform
   /** The user's home folder; empty if the system reports none. */
   home: string
-  stdout: Screen
-  stderr: Screen
+  stdout: OutputStream
+  stderr: OutputStream
   /** Standard input, for commands that prompt or read piped data. */
   readonly stdin: NodeJS.ReadableStream & { isTTY?: boolean }
   /** An identifier of the process's terminal; undefined without a terminal. */

@@ -34,11 +34,11 @@ import { addUserCommands } from './commands/users.ts'
 import { addValueCommands } from './commands/values.ts'
 import { addWantCommands } from './commands/wants.ts'
 import { addConsoleCommand } from './console/command.ts'
-import type { Runner } from './context.ts'
-import { addHelpCommand, TOPICS } from './help.ts'
+import type { ActionRunner } from './context.ts'
+import { addHelpCommand, HELP_TOPICS } from './help.ts'
 import type { ProcessContext } from './process-context.ts'
 
-export function buildProgram(proc: ProcessContext, run: Runner): Command {
+export function buildProgram(proc: ProcessContext, run: ActionRunner): Command {
   const program = new Command('p2pnode')
     .description('Share, find and fetch files with nobody in the middle.')
     .version(packageVersion())
@@ -54,7 +54,7 @@ export function buildProgram(proc: ProcessContext, run: Runner): Command {
       writeErr: () => undefined,
       getOutHelpWidth: () => proc.stdout.columns ?? 100
     })
-  const groups: [heading: string, ...add: ((program: Command, run: Runner) => void)[]][] = [
+  const groups: [heading: string, ...add: ((program: Command, run: ActionRunner) => void)[]][] = [
     [
       'Run a node:',
       addStartCommand,
@@ -129,7 +129,7 @@ function usageError(error: CommanderError, command: Command, path: string): CliE
   const suggestion = Object.keys(SYNONYMS).find(name => SYNONYMS[name]?.split(' ').includes(word ?? ''))
   const hasSuggestion = command.parent === null && suggestion !== undefined
   const guess = hasSuggestion ? `${message.split('\n')[0]}\n(Did you mean ${suggestion}?)` : message
-  const topic = command.parent === null ? TOPICS.get(word ?? '') : undefined
+  const topic = command.parent === null ? HELP_TOPICS.get(word ?? '') : undefined
   const fullMessage = topic === undefined ? guess : `${message.split('\n')[0]}\n${topic}`
   // Only the start of the quoted option is its name: the rest can be a value, or a pasted secret.
   const field =

@@ -6,13 +6,17 @@ import type { ApiClient } from '../client/client.ts'
 import type { Download, Peer, Status } from '../node/api/api.ts'
 import { t } from './language/language.ts'
 import type { Output } from './output.ts'
-import { safe } from './render/safe-text.ts'
+import { escapeForTerminal } from './render/safe-text.ts'
 
 /** The minimum size of a relayed download that gets a note. By default a relay forwards only 64 MiB a day per IPv4 address or IPv6 /48. */
 const LARGE_BYTES = 16 * 1024 * 1024
 
 /** Warns a user who is about to hand out a link if it does not work from other networks. */
-export async function noteOnlyLan(node: ApiClient, out: Output, addresses: readonly string[]): Promise<void> {
+export async function warnIfLanOnly(
+  node: ApiClient,
+  out: Output,
+  addresses: readonly string[]
+): Promise<void> {
   const { reach, group } = await node.request('GET /status')
   // A node of version 0.1.0 does not report its reachability.
   if (addresses.length === 0 || reach === undefined || reach.by === 'rendezvous') return
@@ -21,7 +25,7 @@ export async function noteOnlyLan(node: ApiClient, out: Output, addresses: reado
   const isStuck = isLoopbackOnly || reach.unreachedBootstrap !== undefined || Boolean(group)
   if (reach.by === 'lan' && reach.advice !== null)
     out.note(
-      `only nodes on this ${isLoopbackOnly ? 'machine' : 'LAN'} can download this content from this node; to reach other nodes, ${isStuck ? safe(reach.advice) : `${safe(reach.advice)}. Alternatively, run: p2pnode send --internet PATH`}`
+      `only nodes on this ${isLoopbackOnly ? 'machine' : 'LAN'} can download this content from this node; to reach other nodes, ${isStuck ? escapeForTerminal(reach.advice) : `${escapeForTerminal(reach.advice)}. Alternatively, run: p2pnode send --internet PATH`}`
     )
   else if (elsewhere === undefined)
     out.note(
@@ -34,12 +38,17 @@ export async function bootstrapWarning(node: ApiClient): Promise<string | undefi
   const { unreachedBootstrap, advice } = (await node.request('GET /status')).reach
   if (unreachedBootstrap === undefined) return undefined
   // The node's advice names what blocks a WebSocket, such as a proxy that requires a password.
-  if (advice && unreachedBootstrap.some(address => /\/wss?(\/|$)/.test(address))) return safe(advice)
-  return t`cannot reach the bootstrap address ${safe(unreachedBootstrap.join(', '))} yet, so a receiver on another network may not find you; check that the address is correct, the node is running, and its firewall allows connections`
+  if (advice && unreachedBootstrap.some(address => /\/wss?(\/|$)/.test(address)))
+    return escapeForTerminal(advice)
+  return t`cannot reach the bootstrap address ${escapeForTerminal(unreachedBootstrap.join(', '))} yet, so a receiver on another network may not find you; check that the address is correct, the node is running, and its firewall allows connections`
 }
 
 /** Prints a note if a large download has only relayed sources. Returns true once the check is done and need not be repeated. */
-export async function noteRelayed(node: ApiClient, out: Output, download: Download): Promise<boolean> {
+export async function noteRelayedDownload(
+  node: ApiClient,
+  out: Output,
+  download: Download
+): Promise<boolean> {
   const { size, state, sources } = download
   if (size === null || state !== 'downloading' || sources.length === 0) return false
   if (size < LARGE_BYTES) return true

@@ -3,20 +3,20 @@
  */
 
 import { basename, sep } from 'node:path'
-import { detectSecret, holdsCredentials } from '../adapters/files/share/secrets.ts'
+import { detectSecret, isCredentialPath } from '../adapters/files/share/secrets.ts'
 import { stat } from '../adapters/os/user-fs.ts'
 import { realPathOrOriginal } from '../adapters/system/home-folder.ts'
 import type { Context } from './context.ts'
-import { quoted } from './invocation.ts'
+import { shellQuote } from './invocation.ts'
 import { t } from './language/language.ts'
-import { safe } from './render/safe-text.ts'
+import { escapeForTerminal } from './render/safe-text.ts'
 
 /** Returns the kind of secret that a path appears to be. Undefined if it is none, or is unreadable, which the node reports. */
-export async function secretAt(path: string): Promise<string | undefined> {
+export async function detectSecretKind(path: string): Promise<string | undefined> {
   const stats = await stat(path).catch(() => undefined)
   if (stats === undefined) return undefined
   const paths = [path, await realPathOrOriginal(path)]
-  const isCredential = paths.some(each => holdsCredentials(each.replaceAll(sep, '/'), stats.isDirectory()))
+  const isCredential = paths.some(each => isCredentialPath(each.replaceAll(sep, '/'), stats.isDirectory()))
   if (!stats.isFile()) return isCredential ? 'a credentials folder' : undefined
   const secret = await detectSecret(
     path,
@@ -27,10 +27,10 @@ export async function secretAt(path: string): Promise<string | undefined> {
 }
 
 export async function warnIfSecret({ out, proc }: Context, path: string): Promise<void> {
-  const secret = await secretAt(path)
+  const secret = await detectSecretKind(path)
   if (secret !== undefined)
     out.note(
-      t`${safe(path)} looks like ${secret}; to stop sharing it: p2pnode unshare ${quoted(safe(path), proc)}`
+      t`${escapeForTerminal(path)} looks like ${secret}; to stop sharing it: p2pnode unshare ${shellQuote(escapeForTerminal(path), proc)}`
     )
 }
 

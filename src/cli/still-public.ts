@@ -8,7 +8,7 @@ import type { Share } from '../node/api/api.ts'
 import { isInside } from '../node/share/share-refusals.ts'
 import type { Context } from './context.ts'
 import { t } from './language/language.ts'
-import { safe } from './render/safe-text.ts'
+import { escapeForTerminal } from './render/safe-text.ts'
 
 /** How long an interrupted command waits for the list of shares, ms. */
 const LAST_REQUEST_MS = 2_000
@@ -41,12 +41,14 @@ export async function warnOfReplicas(
       )
   )
   for (const { name, cid } of puts)
-    out.warn(t`the copies of ${safe(name)} are public; to delete them: p2pnode replicas --drop ${cid}`)
+    out.warn(
+      t`the copies of ${escapeForTerminal(name)} are public; to delete them: p2pnode replicas --drop ${cid}`
+    )
   return puts.length > 0
 }
 
 /** Warns if no group member has yet received the withdrawal of a share's files. */
-export function warnIfStillListed({ out }: Context, { isStillListed }: Share): void {
+export function warnIfWithdrawalPending({ out }: Context, { isStillListed }: Share): void {
   if (isStillListed)
     out.warn(
       t`no group member has received this change yet; members still see the names of these files until this node connects to one of them`
@@ -63,11 +65,13 @@ export async function warnStillShared({ out, dataFolder }: Context, paths: reado
       if (!real.some(each => isInside(path, each))) continue
       out.warn(
         to === 'all'
-          ? t`${safe(path)} is still shared with everyone; to stop sharing it: p2pnode unshare ${id}`
-          : t`${safe(path)} is still shared; to stop sharing it: p2pnode unshare ${id}`
+          ? t`${escapeForTerminal(path)} is still shared with everyone; to stop sharing it: p2pnode unshare ${id}`
+          : t`${escapeForTerminal(path)} is still shared; to stop sharing it: p2pnode unshare ${id}`
       )
     }
   } catch (error) {
-    out.warn(t`the files may still be shared (${safe(errorReport(error).message)}); see: p2pnode shares`)
+    out.warn(
+      t`the files may still be shared (${escapeForTerminal(errorReport(error).message)}); see: p2pnode shares`
+    )
   }
 }

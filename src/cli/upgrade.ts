@@ -4,14 +4,14 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { readApiFile } from '../adapters/http/api-file.ts'
-import { isOlder, packageVersion } from '../adapters/system/version.ts'
+import { isOlderVersion, packageVersion } from '../adapters/system/version.ts'
 import type { ApiClient } from '../client/client.ts'
 import { CliError } from '../client/errors.ts'
 import type { Status } from '../node/api/api.ts'
 import type { Context } from './context.ts'
 import { commandFor } from './invocation.ts'
 import { runningNode, spawnNode, stopNode } from './node-process.ts'
-import { safe } from './render/safe-text.ts'
+import { escapeForTerminal } from './render/safe-text.ts'
 import { LoginService } from './service/login-service.ts'
 
 const UNKNOWN_FLAGS =
@@ -27,25 +27,25 @@ export interface OlderNode {
 }
 
 /** Describes the running node if it needs a restart. Undefined if no node is running, it is up to date, or it is temporary. */
-export async function olderNode(context: Context): Promise<OlderNode | undefined> {
+export async function findOlderNode(context: Context): Promise<OlderNode | undefined> {
   const version = (await (await runningNode(context))?.request('GET /status'))?.version
   const { temporary, program } = (await readApiFile(context.dataFolder)) ?? {}
-  if (version === undefined || temporary || isOlder(packageVersion(), version)) return undefined
+  if (version === undefined || temporary || isOlderVersion(packageVersion(), version)) return undefined
   const isOrphan =
     program !== undefined &&
     (!existsSync(join(program, 'package.json')) || packageVersion(program) !== version)
-  if (!isOrphan && !isOlder(version)) return undefined
+  if (!isOrphan && !isOlderVersion(version)) return undefined
   return {
-    summary: isOlder(version)
-      ? `the running node is version ${safe(version)}, and this program is version ${packageVersion()}`
-      : `the node was started from ${safe(program ?? '')}, which has been moved or replaced; the node needs a restart`,
+    summary: isOlderVersion(version)
+      ? `the running node is version ${escapeForTerminal(version)}, and this program is version ${packageVersion()}`
+      : `the node was started from ${escapeForTerminal(program ?? '')}, which has been moved or replaced; the node needs a restart`,
     caveat: (await launchDetails(context)).args ? undefined : UNKNOWN_FLAGS,
     isOrphan
   }
 }
 
 export async function warnOfOlderNode(context: Context): Promise<void> {
-  const older = context.out.json ? undefined : await olderNode(context)
+  const older = context.out.json ? undefined : await findOlderNode(context)
   if (older === undefined) return
   const command = commandFor(
     context.proc,
@@ -65,7 +65,7 @@ export async function upgradeNode(context: Context, isConfirmed: boolean): Promi
   const { dataFolder, signal } = context
   const node = await context.client()
   const { version } = await node.request('GET /status')
-  if (isOlder(packageVersion(), version))
+  if (isOlderVersion(packageVersion(), version))
     throw new CliError('conflict', `the running node is version ${version}, which is newer than this program`)
   if ((await readApiFile(dataFolder))?.temporary)
     throw new CliError(

@@ -8,13 +8,13 @@ import { once } from 'node:events'
 import type { ClientRequest, IncomingMessage, RequestOptions } from 'node:http'
 import { type ApiAccess, readApiFile } from '../adapters/http/api-file.ts'
 import { TERMINAL_HEADER } from '../adapters/http/terminal.ts'
-import { isOlder } from '../adapters/system/version.ts'
+import { isOlderVersion } from '../adapters/system/version.ts'
 import { EventParser } from '../base/event-parser.ts'
 import { operationUrl, splitOperation } from '../base/operation-url.ts'
 import { asReason } from '../base/reasons.ts'
 import { shellSafeName } from '../base/shell-safe-name.ts'
 import type {
-  Arguments,
+  CallArguments,
   EventOf,
   OperationInput,
   OperationName,
@@ -22,7 +22,7 @@ import type {
   OperationsWith
 } from '../node/api/operations.ts'
 import { CliError, type ErrorReport } from './errors.ts'
-import { type ApiDescription, type HttpCall, routeOf, supportedCall } from './older-node.ts'
+import { type ApiDescription, downgradeCall, type HttpCall, routeOf } from './older-node.ts'
 
 /**
  * Not imported, because an `import` would evaluate all of the module's exports and so load `fetch`, which takes longer than the
@@ -84,7 +84,7 @@ export class ApiClient {
   /** Fetches the node's OpenAPI document if the node may be too old for the operation; otherwise returns undefined. */
   async #olderApi(name: string): Promise<ApiDescription | undefined> {
     const { version } = this.#access
-    if (UNIVERSAL.has(name) || (version !== undefined && !isOlder(version))) return undefined
+    if (UNIVERSAL.has(name) || (version !== undefined && !isOlderVersion(version))) return undefined
     this.#description ??= (await this.request('GET /openapi.json')) as ApiDescription
     return this.#description
   }
@@ -92,7 +92,7 @@ export class ApiClient {
   /** @throws CliError the node's error, `conflict` if the node is too old for the request, or `not-running` */
   async request<Name extends OperationsWith<'output'>>(
     name: Name,
-    ...[call]: Arguments<OperationInput<Name>>
+    ...[call]: CallArguments<OperationInput<Name>>
   ): Promise<OperationOutput<Name>> {
     const response = await this.#send(name, 'application/json', call)
     return JSON.parse(await this.#text(response))
@@ -101,7 +101,7 @@ export class ApiClient {
   /** @throws CliError the node's error, before or during the stream, or `not-running` if the connection is lost */
   async *events<Name extends OperationsWith<'events'>>(
     name: Name,
-    ...[call]: Arguments<OperationInput<Name>>
+    ...[call]: CallArguments<OperationInput<Name>>
   ): AsyncGenerator<EventOf<Name>> {
     const response = await this.#send(name, 'text/event-stream', call)
     try {
@@ -163,7 +163,7 @@ export class ApiClient {
     extraHeaders: Readonly<Record<string, string>> = {}
   ): Promise<IncomingMessage> {
     const older = await this.#olderApi(name)
-    const { body, ...parts } = older === undefined ? call : supportedCall(older, name, call)
+    const { body, ...parts } = older === undefined ? call : downgradeCall(older, name, call)
     const url = new URL(`/api/v1${operationUrl(name, parts)}`, this.#access.url)
     const [method] = splitOperation(name)
     const headers: Record<string, string> = {
@@ -210,7 +210,7 @@ export class ApiClient {
 }
 
 /** Returns the nicknames of connected peers, by PeerId. */
-export async function nicknames(client: ApiClient): Promise<Map<string, string | null>> {
+export async function fetchNicknames(client: ApiClient): Promise<Map<string, string | null>> {
   const { peers } = await client.request('GET /peers')
   return new Map(peers.map(({ peerId, nickname }) => [peerId, nickname]))
 }

@@ -1,7 +1,7 @@
 /**
  * Command errors, and the single format in which they are printed.
  */
-import { firstFailure, isDiskFailure, type Reason, reasonOf, withReason } from '../base/reasons.ts'
+import { isDiskFailure, type Reason, reasonOf, unwrapSuppressedError, withReason } from '../base/reasons.ts'
 import { NodeError } from '../node/api/errors.ts'
 
 export interface ErrorReport {
@@ -35,7 +35,7 @@ export class CliError extends Error {
 const DISK_ERRORS = new Set(['EACCES', 'EPERM', 'ENOSPC', 'EROFS', 'EDQUOT', 'EIO'])
 
 export function errorReport(thrown: unknown): ErrorReport {
-  const error = firstFailure(thrown)
+  const error = unwrapSuppressedError(thrown)
   if (error instanceof NodeError) return { type: 'error', ...error.fault }
   const message = error instanceof Error ? error.message : String(error)
   const reason = withReason(reasonOf(error))

@@ -2,7 +2,7 @@
  * Exit codes, and the table that maps error codes to them.
  */
 
-export const EXIT = {
+export const EXIT_CODES = {
   done: 0,
   unexpected: 1,
   usage: 2,
@@ -18,26 +18,26 @@ export const EXIT = {
 
 /** The exit code for each error code of the node or the CLI. An unlisted code maps to `unexpected`. */
 const EXIT_BY_CODE: Readonly<Record<string, number>> = {
-  usage: EXIT.usage,
-  'bad-input': EXIT.usage,
-  'not-found': EXIT.usage,
-  'method-not-allowed': EXIT.usage,
-  conflict: EXIT.usage,
-  'too-large': EXIT.usage,
-  'no-source': EXIT.noSource,
-  busy: EXIT.noSource,
-  unreachable: EXIT.noSource,
-  'bad-content': EXIT.badContent,
-  disk: EXIT.disk,
-  'not-running': EXIT.notRunning,
-  stopping: EXIT.notRunning,
-  'not-authorised': EXIT.notAuthorised,
-  forbidden: EXIT.notAuthorised,
-  incomplete: EXIT.partlyDone,
-  'no-room': EXIT.partlyDone,
-  interrupted: EXIT.interrupted
+  usage: EXIT_CODES.usage,
+  'bad-input': EXIT_CODES.usage,
+  'not-found': EXIT_CODES.usage,
+  'method-not-allowed': EXIT_CODES.usage,
+  conflict: EXIT_CODES.usage,
+  'too-large': EXIT_CODES.usage,
+  'no-source': EXIT_CODES.noSource,
+  busy: EXIT_CODES.noSource,
+  unreachable: EXIT_CODES.noSource,
+  'bad-content': EXIT_CODES.badContent,
+  disk: EXIT_CODES.disk,
+  'not-running': EXIT_CODES.notRunning,
+  stopping: EXIT_CODES.notRunning,
+  'not-authorised': EXIT_CODES.notAuthorised,
+  forbidden: EXIT_CODES.notAuthorised,
+  incomplete: EXIT_CODES.partlyDone,
+  'no-room': EXIT_CODES.partlyDone,
+  interrupted: EXIT_CODES.interrupted
 }
 
 export function exitCodeOf(code: string): number {
-  return EXIT_BY_CODE[code] ?? EXIT.unexpected
+  return EXIT_BY_CODE[code] ?? EXIT_CODES.unexpected
 }

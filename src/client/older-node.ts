@@ -40,7 +40,7 @@ export function routeOf({ paths }: ApiDescription, name: string): Route | undefi
  * @returns the call without the dispensable fields that the node lacks
  * @throws CliError `conflict` if the node lacks the route, a field or a value
  */
-export function supportedCall(description: ApiDescription, name: string, call: HttpCall): HttpCall {
+export function downgradeCall(description: ApiDescription, name: string, call: HttpCall): HttpCall {
   const route = routeOf(description, name)
   if (route === undefined) throw nodeTooOldError('this command')
   const parameters = (route.parameters ?? []).filter(each => each.in === 'query')

@@ -7,7 +7,7 @@
 import { MAX_DIRECTORY_NODE_BYTES } from '../wire/limits.ts'
 import { cidText, sha256 } from './cid.ts'
 import { type DirectoryLink, encodeFlatDirectory, linkBytes } from './directory-node.ts'
-import { ShardTree, STEP_LINKS } from './shard-tree.ts'
+import { LINKS_PER_YIELD, ShardTree } from './shard-tree.ts'
 
 /** The node size above which a folder is sharded, in bytes. */
 const SHARD_ABOVE_BYTES = 256 * 1024
@@ -78,7 +78,7 @@ export class DirectoryBuilder {
 
   *#flat(source: DirectorySource): Generator<void, { node: Uint8Array; dagSize: number }> {
     const entries: DirectoryEntry[] = []
-    for (const name of source.names()) if (entries.push(source.entry(name)) % STEP_LINKS === 0) yield
+    for (const name of source.names()) if (entries.push(source.entry(name)) % LINKS_PER_YIELD === 0) yield
     const node = encodeFlatDirectory(entries)
     const dagSize = entries.reduce((sum, entry) => sum + entry.dagSize, node.length)
     return { node, dagSize }
@@ -104,7 +104,7 @@ function* shardTreeOf(source: DirectorySource): Generator<void, ShardTree> {
   let count = 0
   for (const name of source.names()) {
     shards.set(name)
-    if (++count % STEP_LINKS === 0) yield
+    if (++count % LINKS_PER_YIELD === 0) yield
   }
   return shards
 }

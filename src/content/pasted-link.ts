@@ -30,7 +30,7 @@ export function formatPlainLink({ cid, name, size, restricted, folder, addresses
  *
  * @throws ContentError `bad-link` or `bad-cid`
  */
-export function readPasted(text: string): Link {
+export function parsePastedLink(text: string): Link {
   const decoded = undoExtraEncoding(linksIn(text)[0] ?? text.trim())
   if (isLink(decoded)) return parseLink(decoded.includes('?') ? decoded : toQueryForm(decoded))
   const [, cid = decoded, path = ''] = IPFS.exec(decoded) ?? []

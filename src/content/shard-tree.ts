@@ -6,7 +6,7 @@ import { sha256 } from './cid.ts'
 import { type DirectoryLink, encodeShard } from './directory-node.ts'
 
 /** The number of links encoded between yields; about a millisecond of work. */
-export const STEP_LINKS = 250
+export const LINKS_PER_YIELD = 250
 const HASH_LEVELS = 8
 const PREFIXES = Array.from({ length: 256 }, (_, slot) => slot.toString(16).toUpperCase().padStart(2, '0'))
 
@@ -42,7 +42,7 @@ export class ShardTree {
       shard.digest = Buffer.from(sha256(bytes)).toString('latin1')
       shard.dagSize = dagSize
       encoded += shard.children.length
-      if (encoded < STEP_LINKS) continue
+      if (encoded < LINKS_PER_YIELD) continue
       encoded = 0
       yield
     }

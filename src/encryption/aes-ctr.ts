@@ -16,7 +16,11 @@ const BLOCK_BYTES = 16
  * @param position - the file offset of the first byte
  * @param first - the counter value at the start of the file
  */
-export function ctrFrom(key: Uint8Array, position = 0, first = 0n): (bytes: Uint8Array) => Uint8Array {
+export function createCtrCipher(
+  key: Uint8Array,
+  position = 0,
+  first = 0n
+): (bytes: Uint8Array) => Uint8Array {
   const counter = (first + BigInt(Math.floor(position / BLOCK_BYTES))) % 2n ** 128n
   const cipher = createCipheriv(
     'aes-256-ctr',

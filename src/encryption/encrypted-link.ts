@@ -3,7 +3,7 @@
  * scheme, so they reject the link instead of saving unreadable ciphertext.
  */
 
-import { ContentError, formatPlainLink, type Link, readPasted, sha256 } from '../content/index.ts'
+import { ContentError, formatPlainLink, type Link, parsePastedLink, sha256 } from '../content/index.ts'
 import { linksIn } from '../typed/link-text.ts'
 import { KEY_BYTES } from './aes-ctr.ts'
 
@@ -35,7 +35,7 @@ export function parseEncryptedLink(text: string): EncryptedLink {
   const check = CHECK.exec(plain)?.[1]
   if (check !== undefined && check !== checksumOf(key))
     throw new ContentError({ code: 'bad-link', reason: 'its key is mistyped' })
-  return { ...readPasted(plain), key: new Uint8Array(key) }
+  return { ...parsePastedLink(plain), key: new Uint8Array(key) }
 }
 
 /** Returns a checksum that detects a mistyped key, which would otherwise decrypt to garbage. */

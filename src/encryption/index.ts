@@ -1,4 +1,4 @@
-export { ctrFrom, KEY_BYTES } from './aes-ctr.ts'
+export { createCtrCipher, KEY_BYTES } from './aes-ctr.ts'
 export {
   type EncryptedLink,
   formatEncryptedLink,

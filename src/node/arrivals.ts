@@ -8,7 +8,7 @@ import { DelayedTask } from './timing/delayed-task.ts'
 
 export const MAX_ARRIVALS = 50
 /** Files received in the same folder less than this far apart are merged into one arrival. */
-export const ARRIVAL_GAP_MS = 10 * 60_000
+export const ARRIVAL_MERGE_WINDOW_MS = 10 * 60_000
 const SAVE_MS = 1_000
 
 export interface ArrivalsPorts {
@@ -89,7 +89,7 @@ export class Arrivals {
         each.kind === added.kind &&
         each.path === added.path &&
         each.id === added.id &&
-        Math.abs(at - each.at) < ARRIVAL_GAP_MS
+        Math.abs(at - each.at) < ARRIVAL_MERGE_WINDOW_MS
     )
     const before = earlier === undefined ? 0 : earlier.files
     const files = before === null || added.files === null ? null : before + added.files
@@ -99,7 +99,7 @@ export class Arrivals {
   #set(all: Arrival[]): void {
     this.#all = all
     this.#isSaved = false
-    this.#saving.within(SAVE_MS)
+    this.#saving.scheduleWithin(SAVE_MS)
     this.#ports.onChange()
   }
 

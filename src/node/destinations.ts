@@ -5,7 +5,7 @@
 import { shellSafeName } from '../base/shell-safe-name.ts'
 import { futureRealPath } from './share/share-lookup.ts'
 import type { ShareScanner } from './share/share-ports.ts'
-import { overlapsReal } from './share/share-refusals.ts'
+import { realPathsOverlap } from './share/share-refusals.ts'
 
 export interface TopFolder {
   /** The real path, with symlinks resolved. */
@@ -35,11 +35,11 @@ export class Destinations {
 
   /** Whether files written at or below a path could become part of a share. */
   async overlapsShare(path: string): Promise<boolean> {
-    return this.overlapsRealShare(await this.realPath(path))
+    return this.realPathOverlapsShare(await this.realPath(path))
   }
 
-  overlapsRealShare(real: string): boolean {
-    return this.shares.values().some(share => overlapsReal(share.real, real))
+  realPathOverlapsShare(real: string): boolean {
+    return this.shares.values().some(share => realPathsOverlap(share.real, real))
   }
 
   /**

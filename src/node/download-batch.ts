@@ -5,15 +5,15 @@
 
 import { posix } from 'node:path'
 import { setImmediate as yieldTurn } from 'node:timers/promises'
-import { folderOf, folderTarget } from '../base/hit-folders.ts'
+import { folderOf, remoteFolderPath } from '../base/hit-folders.ts'
 import type { Clock, PeerKey } from '../base/ports.ts'
 import { withReason } from '../base/reasons.ts'
 import { tryOrUndefined } from '../base/try-or-undefined.ts'
-import { ContentError, readPasted } from '../content/index.ts'
+import { ContentError, parsePastedLink } from '../content/index.ts'
 import { parseTarget } from '../typed/parse-target.ts'
 import { plainName } from '../wire/list-message.ts'
 import type { AskOptions, Batch, BatchItem, Download, GetEvent, GetRequest, NodeApi } from './api/api.ts'
-import { badInput, hasFault, NodeError } from './api/errors.ts'
+import { badInputError, hasErrorCode, NodeError } from './api/errors.ts'
 import type { ListedRows } from './search/listed-rows.ts'
 import type { ResolveOptions } from './targets.ts'
 import { timeLimit } from './timing/time-limit.ts'
@@ -28,7 +28,7 @@ export interface BatchPorts {
 }
 
 /** The node's API, with the caller's permissions. */
-export interface BatchNode extends Pick<NodeApi, 'list'> {
+export interface BatchNodeApi extends Pick<NodeApi, 'list'> {
   rows: ListedRows
   get(request: GetRequest, options: AskOptions & ResolveOptions): AsyncIterable<GetEvent>
 }
@@ -41,14 +41,14 @@ interface Siblings {
 }
 
 export class DownloadBatch {
-  readonly #node: BatchNode
+  readonly #node: BatchNodeApi
   readonly #ports: BatchPorts
   readonly #options: AskOptions & ResolveOptions
   /** Peers that did not list a folder in time. */
   readonly #slow = new Set<PeerKey>()
   readonly #combined = new Map<BatchItem, Download>()
 
-  constructor(node: BatchNode, ports: BatchPorts, options: AskOptions) {
+  constructor(node: BatchNodeApi, ports: BatchPorts, options: AskOptions) {
     this.#node = node
     this.#ports = ports
     this.#options = { ...options, unanswered: new Map() }
@@ -73,7 +73,7 @@ export class DownloadBatch {
         results.push({ id: download.id })
       } catch (error) {
         this.#options.signal.throwIfAborted()
-        if (hasFault(error, 'stopping')) throw error
+        if (hasErrorCode(error, 'stopping')) throw error
         this.#ports.onError(error)
         results.push({ error: reportOf(error) })
         // A rejection may involve no I/O, so thousands in a row would block the event loop.
@@ -98,7 +98,7 @@ export class DownloadBatch {
     if (highest > 0) await rows.get(highest, terminal)
     this.#options.rows = rows
     const byRow = new Map(numbered.filter(([, { output, names }]) => output === items[0]?.output && !names))
-    const replaced = await rows.replacements(byRow, terminal)
+    const replaced = await rows.replacementRows(byRow, terminal)
     return new Map(replaced.entries().map(([row, other]) => [byRow.get(row), byRow.get(other)]))
   }
 
@@ -118,7 +118,10 @@ export class DownloadBatch {
       const listed = items.filter(({ target, listedAt = '' }) => cids.get(listedAt) === cidOf(target))
       const names = [...new Set(listed.map(({ listedAt = '' }) => posix.basename(listedAt)))]
       if (names.length < 2 || listing.incomplete) return
-      const download = await this.#start({ target: folderTarget(peer, path), names, parents: true }, signal)
+      const download = await this.#start(
+        { target: remoteFolderPath(peer, path), names, parents: true },
+        signal
+      )
       for (const item of listed) this.#combined.set(item, download)
     } catch (error) {
       if (signal.aborted) this.#slow.add(peer)
@@ -130,9 +133,9 @@ export class DownloadBatch {
   async #start({ listedBy: _, ...request }: BatchItem, signal = this.#options.signal): Promise<Download> {
     signal.throwIfAborted()
     // An update of an earlier download and a transfer by code both need a caller that waits for the outcome.
-    if (request.update) throw badInput('update', 'an update cannot be part of a batch')
+    if (request.update) throw badInputError('update', 'an update cannot be part of a batch')
     if (parseTarget(request.target).kind === 'code')
-      throw badInput('target', 'a code cannot be part of a batch', 'misplaced-secret')
+      throw badInputError('target', 'a code cannot be part of a batch', 'misplaced-secret')
     for await (const { type: _, ...download } of this.#node.get(request, { ...this.#options, signal }))
       return download
     throw new Error('the download ended unexpectedly')
@@ -143,9 +146,9 @@ function siblingsByFirstItem(items: readonly BatchItem[]): Map<BatchItem | undef
   const folders = new Map<string, Siblings>()
   for (const item of items.filter(mayCombine)) {
     const [peer, path] = [item.listedBy as PeerKey, folderOf(item.listedAt as string)]
-    const folder = folders.get(folderTarget(peer, path)) ?? { peer, path, items: [] }
+    const folder = folders.get(remoteFolderPath(peer, path)) ?? { peer, path, items: [] }
     folder.items.push(item)
-    folders.set(folderTarget(peer, path), folder)
+    folders.set(remoteFolderPath(peer, path), folder)
   }
   return new Map(folders.values().flatMap(each => (each.items.length > 1 ? [[each.items[0], each]] : [])))
 }
@@ -168,7 +171,7 @@ function mayCombine({ target, parents, listedBy, listedAt = '', ...options }: Ba
 
 function cidOf(target: string): string | undefined {
   const { kind, text } = parseTarget(target)
-  return kind === 'link' ? tryOrUndefined(ContentError, () => readPasted(text).cid) : undefined
+  return kind === 'link' ? tryOrUndefined(ContentError, () => parsePastedLink(text).cid) : undefined
 }
 
 function reportOf(error: unknown): Batch['results'][number]['error'] {

@@ -1,6 +1,6 @@
 import type { ListedEntry } from '../wire/entry.ts'
 import type { AskOptions, Content, GetEvent, GetRequest } from './api/api.ts'
-import { badInput, type NodeError } from './api/errors.ts'
+import { badInputError, type NodeError } from './api/errors.ts'
 import type { ReadRequest } from './api/requests.ts'
 import { openContent } from './download/content-reader.ts'
 import type { PartFiles } from './download/download-ports.ts'
@@ -79,16 +79,16 @@ export class FetchRequests {
   check({ target, output, names, only, update }: GetRequest): void {
     if (names !== undefined) {
       if (only !== undefined || update)
-        throw badInput('names', 'names cannot be combined with only or update')
+        throw badInputError('names', 'names cannot be combined with only or update')
       if (names.length === 0 || names.some(name => name.includes('/')))
-        throw badInput('names', 'names must be one or more file names, without slashes')
+        throw badInputError('names', 'names must be one or more file names, without slashes')
       if (['code', 'encrypted'].includes(checkedTarget(target).kind)) throw namesNeedFolderError()
     }
     const { data, downloadsFolder } = this.#ports
     // With `overwrite`, a download into the data folder could replace the node's key.
     if (output !== undefined && isInside(data, output) && !isInside(downloadsFolder, output)) {
       const message = `${output} is inside the data folder of this node`
-      throw badInput('output', message, 'data-folder')
+      throw badInputError('output', message, 'data-folder')
     }
   }
 
@@ -105,5 +105,5 @@ function mayBeFolder({ cid, place }: DownloadTarget): boolean {
 }
 
 function namesNeedFolderError(): NodeError {
-  return badInput('names', 'names requires a target that is a folder of a peer, such as PEER/PATH')
+  return badInputError('names', 'names requires a target that is a folder of a peer, such as PEER/PATH')
 }

@@ -10,10 +10,10 @@ import type { FolderInspector, InspectOptions } from './listings/folder-inspecto
 import { cleanPath } from './listings/listings.ts'
 import type { PeerFolders } from './listings/peer-folders.ts'
 import type { SavedRow } from './node-ports.ts'
-import { folderResults, hitFolders } from './search/folder-results.ts'
+import { candidateFolders, folderResults } from './search/folder-results.ts'
 import { hitFolderRows } from './search/folder-rows.ts'
-import { type ListedRows, UNLISTED } from './search/listed-rows.ts'
-import { type Numbering, type RowContext, resultRows, rowFolders } from './search/result-rows.ts'
+import { HIDDEN_TERMINAL, type ListedRows } from './search/listed-rows.ts'
+import { foldersForRows, type RowContext, type RowNumbering, resultRows } from './search/result-rows.ts'
 import { withExclusions } from './search/search-request.ts'
 import type { InternalSearchOptions, Searches } from './search/searches.ts'
 import type { Targets } from './targets.ts'
@@ -44,7 +44,7 @@ export interface LookupsPorts extends Pick<InternalSearchOptions, 'findCopies'> 
 export class Lookups {
   readonly #ports: LookupsPorts
   /** The row numbering of each unfinished search, by continuation token. */
-  readonly #numberings = new Map<string, Numbering>()
+  readonly #numberings = new Map<string, RowNumbering>()
 
   constructor(ports: LookupsPorts) {
     this.#ports = ports
@@ -56,14 +56,14 @@ export class Lookups {
     listed: ListedRows = this.#ports.rows
   ): AsyncGenerator<SearchEvent> {
     const { searches, findCopies, ownPath, offlineMembers, clock } = this.#ports
-    const after = request.after === 'last' ? listed.nextOf(options.terminal) : request.after
-    const from = request.from === undefined ? undefined : this.#ports.targets.peer(request.from)
+    const after = request.after === 'last' ? listed.continuationTokenOf(options.terminal) : request.after
+    const from = request.from === undefined ? undefined : this.#ports.targets.resolvePeer(request.from)
     const accepts = withExclusions(request, options.accepts, cid => ownPath(cid, options) !== undefined)
-    const suggests = options.terminal !== UNLISTED
+    const suggests = options.terminal !== HIDDEN_TERMINAL
     const events = searches.search({ ...request, after, from }, { ...options, accepts, findCopies, suggests })
     const isDescribed = request.group === true || request.folders === true || request.rows === true
     const query = isDescribed ? searches.queryOf({ ...request, after }) : undefined
-    const rows = listed.begin(options.terminal, after)
+    const rows = listed.beginList(options.terminal, after)
     rows.recordSearch()
     const hits = new Map<number, Hit>()
     let view = query && request.rows ? this.#rowContext(query, { ...request, after }, options) : undefined
@@ -138,7 +138,8 @@ export class Lookups {
       numbersAllMatches: all,
       earlier: this.#numberings.get(after) ?? { last: 0, folders: new Map() },
       isConnected: this.#ports.isConnected,
-      ownPath: cid => (paths.has(cid) ? paths : paths.set(cid, this.#ports.ownPath(cid, options))).get(cid)
+      localPathOf: cid =>
+        (paths.has(cid) ? paths : paths.set(cid, this.#ports.ownPath(cid, options))).get(cid)
     }
   }
 
@@ -148,8 +149,11 @@ export class Lookups {
     { next }: SearchDone,
     options: InspectOptions
   ): Promise<ResultRow[]> {
-    const isOwn = (cid: string): boolean => view.ownPath(cid) !== undefined
-    const folderInfo = await this.#ports.places.inspect(rowFolders(hits, view.query), { ...options, isOwn })
+    const isOwn = (cid: string): boolean => view.localPathOf(cid) !== undefined
+    const folderInfo = await this.#ports.places.inspect(foldersForRows(hits, view.query), {
+      ...options,
+      isOwn
+    })
     const isConnected = (peer: PeerKey): boolean => view.isConnected(peer) && !options.absent.has(peer)
     const { rows, numbering } = resultRows(hits, folderInfo, { ...view, isConnected })
     if (next !== undefined) setMostRecent(this.#numberings, next, numbering, MAX_NUMBERINGS)
@@ -166,7 +170,7 @@ export class Lookups {
     const last = hits.at(-1)?.row ?? 0
     if (last >= MAX_LISTED_ROWS) return []
     const byTarget = new Map(numbered.map(({ cid, row }) => [cid, row]))
-    const results = folderResults(await this.#ports.places.inspect(hitFolders(hits, query), options))
+    const results = folderResults(await this.#ports.places.inspect(candidateFolders(hits, query), options))
     return results.flatMap(result => {
       const { target, name, size = 0 } = result
       const known = result.row ?? byTarget.get(target)
@@ -190,7 +194,7 @@ export class Lookups {
 
 /** Builds rows without querying any peer, so the folders have no totals. */
 function provisionalRows(hits: Hit[], view: RowContext): ResultRow[] {
-  const folderInfo = rowFolders(hits, view.query).map(folder => ({
+  const folderInfo = foldersForRows(hits, view.query).map(folder => ({
     ...folder,
     isReachable: folder.provider.confirmed || view.isConnected(folder.provider.peerId)
   }))

@@ -8,11 +8,11 @@ import { parseTarget, parseText } from '../typed/parse-target.ts'
 import { peerName } from '../typed/peer-name.ts'
 import type { Entry } from '../wire/entry.ts'
 import type { AskOptions, Gap, GuestApi, Hit, ResultRow, SearchQuery } from './api/api.ts'
-import { badInput, INCOMPLETE_SEARCH } from './api/errors.ts'
+import { badInputError, INCOMPLETE_SEARCH_SUFFIX } from './api/errors.ts'
 import { MAX_SEARCH_LIMIT } from './api/limits.ts'
 import type { NamedFile } from './api/search-shapes.ts'
-import { confirmedFirst } from './search/hit-order.ts'
-import { UNLISTED } from './search/listed-rows.ts'
+import { sortConfirmedFirst } from './search/hit-order.ts'
+import { HIDDEN_TERMINAL } from './search/listed-rows.ts'
 
 const SEARCH_MS = 10_000
 const FOLDER_SEARCH_MS = 3_000
@@ -22,7 +22,7 @@ const MAX_LISTED = 10
 /** The maximum number of result pages, of SEARCH_MS each, after which a name counts as too common to look up. */
 const MAX_PAGES = 3
 
-export interface NamedFiles {
+export interface FileNameMatches {
   files: NamedFile[]
   /** The reasons why the search may have missed files. */
   gaps: Gap[]
@@ -34,12 +34,12 @@ export interface NamedFiles {
  * Finds the distinct files that have the given name or whose path ends in it, reachable files first. Matching ignores case unless
  * there is an exact match. The rows of the last search are left unchanged.
  */
-export async function filesNamed(
+export async function findFilesByName(
   node: Pick<GuestApi, 'search' | 'entriesOf'>,
   name: string,
   signal: AbortSignal,
   isWanted: (hit: Hit) => boolean = () => true
-): Promise<NamedFiles> {
+): Promise<FileNameMatches> {
   const text = ['words', 'row', 'rows'].includes(parseTarget(name).kind) ? queryFor(name) : ''
   if (text === '') return { files: [], gaps: [] }
   const ending = `/${name.replaceAll('\\', '/').replace(/^\.\/|\/$/g, '')}`
@@ -54,14 +54,14 @@ export async function filesNamed(
   let gaps: Gap[] = []
   let request: SearchQuery | undefined = { text, limit: MAX_SEARCH_LIMIT, timeoutMs: SEARCH_MS }
   for (let page = 0; request !== undefined && page < MAX_PAGES; page++)
-    for await (const event of node.search(request, { signal, terminal: UNLISTED, accepts })) {
+    for await (const event of node.search(request, { signal, terminal: HIDDEN_TERMINAL, accepts })) {
       if (event.type === 'done') {
         gaps = event.gaps
         request = event.next !== undefined && hasMore(gaps) ? { after: event.next } : undefined
       } else if (isWanted(event)) hits.set(event.cid, event)
     }
   const matching = (fold: (text: string) => string): Hit[] =>
-    confirmedFirst(hits.values())
+    sortConfirmedFirst(hits.values())
       .filter(({ providers }) => providers.some(({ denied }) => !denied))
       .flatMap(hit => {
         const entry = [hit, ...node.entriesOf(hit.cid)].find(({ path }) =>
@@ -86,7 +86,7 @@ export async function foldersMatching(
   options: AskOptions
 ): Promise<ResultRow[]> {
   const request = { text: queryFor(name), rows: true, timeoutMs: FOLDER_SEARCH_MS }
-  const events = await Array.fromAsync(search(request, { ...options, terminal: UNLISTED }))
+  const events = await Array.fromAsync(search(request, { ...options, terminal: HIDDEN_TERMINAL }))
   return events.at(-1)?.rows?.filter(({ kind, showsMatches }) => kind !== 'file' && !showsMatches) ?? []
 }
 
@@ -119,19 +119,19 @@ function queryFor(name: string): string {
  */
 export function requireSingleFile(
   name: string,
-  { files, gaps }: NamedFiles,
+  { files, gaps }: FileNameMatches,
   what: 'file' | 'folder',
   folders: readonly ResultRow[] = []
 ): NamedFile {
   const [first, second] = files
   if (hasMore(gaps) && second === undefined)
-    throw badInput(
+    throw badInputError(
       'target',
       `the search for ${name} did not finish; use a longer path, or pick a row from: p2pnode search WORDS`,
       'ambiguous-name'
     )
   if (first === undefined) {
-    const where = gaps.length === 0 ? '' : INCOMPLETE_SEARCH
+    const where = gaps.length === 0 ? '' : INCOMPLETE_SEARCH_SUFFIX
     const candidates = folders.slice(0, MAX_LISTED).map(({ holders: [holder], path, size }) => {
       const remotePath = `${holder && peerName(holder)}/${path}`
       return `\n  ${remotePath}${size === undefined ? '' : `  (${formatBytes(size)})`}`
@@ -139,7 +139,7 @@ export function requireSingleFile(
     if (folders.length > MAX_LISTED) candidates.push(`\n  (+${folders.length - MAX_LISTED})`)
     const advice = folders.length === 0 ? '' : `\nthese folders match:${candidates.join('')}`
     const message = `no ${what} named ${name} was found${where}; try: p2pnode search WORDS${advice}`
-    throw badInput('target', message, 'unknown-name')
+    throw badInputError('target', message, 'unknown-name')
   }
   if (files.length === 1) return first
   const choices = files.slice(0, MAX_LISTED).map(({ cid, path, size, providers }) => {
@@ -147,5 +147,5 @@ export function requireSingleFile(
     return `\n  ${cid}  ${formatBytes(size)}  ${path}  ${owners.join(', ')}`
   })
   const message = `${hasMore(gaps) ? 'at least ' : ''}${files.length} different ${what}s are named ${name}; choose one ${what === 'file' ? 'by its cid' : 'as PEER/PATH'}:`
-  throw badInput('target', message + choices.join(''), 'ambiguous-name')
+  throw badInputError('target', message + choices.join(''), 'ambiguous-name')
 }

@@ -12,7 +12,7 @@ import { brieflyCached } from './timing/briefly-cached.ts'
 const ADDRESS_CACHE_MS = 100
 
 /** A feature's part of `stats` and `status`. */
-export interface Reporter {
+export interface StatsReporter {
   stats?(): Stats
   warnings?(): Warning[]
 }
@@ -26,7 +26,7 @@ export interface SummaryPorts extends Pick<Status, 'nickname' | 'version' | 'dat
   links: NeighbourLinks
   catalog: Pick<CatalogSync, 'status'>
   machine: MachineCheck
-  reporters: readonly Reporter[]
+  reporters: readonly StatsReporter[]
   shares(): Share[]
   group(): Status['group']
 }

@@ -1,9 +1,9 @@
 import type { CatalogSync } from './announce/catalog-sync.ts'
 import type { Contact, Peer } from './api/api.ts'
-import { NodeError, notFound } from './api/errors.ts'
+import { NodeError, notFoundError } from './api/errors.ts'
 import { EXAMPLE_ADDRESS, parseMultiaddr } from './api/typed-values.ts'
 import type { HostView, NeighbourLinks } from './node-ports.ts'
-import type { Supervisor } from './peers/supervisor.ts'
+import type { ConnectionSupervisor } from './peers/supervisor.ts'
 import { refuseSecrets } from './secrets.ts'
 import type { Targets } from './targets.ts'
 
@@ -13,7 +13,7 @@ export interface PeerRequestsPorts {
   host: HostView
   links: NeighbourLinks
   catalog: CatalogSync
-  supervisor: Supervisor
+  supervisor: ConnectionSupervisor
   targets: Targets
   peerOf(address: string): unknown
 }
@@ -37,7 +37,7 @@ export class PeerRequests {
       path,
       rttMs: neighbours.get(peer) ?? rttMs,
       since,
-      files: catalog.filesOf(peer)
+      files: catalog.fileCountOf(peer)
     }))
   }
 
@@ -57,10 +57,10 @@ export class PeerRequests {
   }
 
   async disconnect(peer: string): Promise<Contact> {
-    const peerId = this.#ports.targets.peer(peer)
+    const peerId = this.#ports.targets.resolvePeer(peer)
     const contact = this.#ports.host.contacts().find(candidate => candidate.peer === peerId)
     if (contact === undefined) {
-      throw notFound(`${peer} is not connected`, 'peer-unreachable')
+      throw notFoundError(`${peer} is not connected`, 'peer-unreachable')
     }
     await this.#ports.supervisor.disconnect(peerId)
     return { peerId, address: contact.address }

@@ -8,7 +8,7 @@ import type { Clock } from '../base/ports.ts'
 import type { BlockReader, ReadOptions } from './download/content-reader.ts'
 import type { DownloadTarget } from './download/download-record.ts'
 import type { Downloads } from './download/downloads.ts'
-import { readSparsely, type SparsePorts } from './listings/sparse-reads.ts'
+import { readSparsely, type SparseReadPorts } from './listings/sparse-reads.ts'
 
 /** How long a buffer outlives its last reader, in ms, because a media player reconnects when it seeks. */
 const LINGER_MS = 10_000
@@ -21,7 +21,7 @@ const LINGERING_TRACKS = 3
 
 export interface PreviewPorts {
   clock: Clock
-  peers: SparsePorts
+  peers: SparseReadPorts
   downloads: Pick<Downloads, 'list' | 'isIntact' | 'previews' | 'add' | 'read' | 'cancel'>
   folder: string
   /** Deletes a file or folder that may not exist. */

@@ -4,23 +4,23 @@
 import { codeParts, codesIn, nearestWord } from '../typed/code-text.ts'
 import { withoutInvitations } from '../typed/invitation-text.ts'
 import { parseText, resemblesSecret, type Target } from '../typed/parse-target.ts'
-import { badInput } from './api/errors.ts'
+import { badInputError } from './api/errors.ts'
 
 /** These patterns also match inside URLs, and never match a quote or backslash, so redacted JSON stays valid. */
 const KEY = /(key(?:=|%3D))[\w-]{20,}/gi
 const WORD = '(?:[-_.,+ \\u2010-\\u2015]|%20)+(?:yo-yo|[a-z]+)'
 const CODE_SHAPE = new RegExp(`(?<!\\\\u?\\d{0,3})(\\d{4}(?:${WORD}){3})(${WORD})?`, 'gi')
-export const HIDDEN = '[hidden]'
+export const REDACTED_TEXT = '[hidden]'
 
 export function withoutSecrets(text: string): string {
   return withoutInvitations(text)
-    .replace(KEY, `$1${HIDDEN}`)
+    .replace(KEY, `$1${REDACTED_TEXT}`)
     .replace(CODE_SHAPE, (found, code: string, next = '') => {
       if (codesIn(code).length === 0) return found
       // The next word may be the last word of an Internet code, whichever separator was typed.
       const isCodeWord =
         /^[-_\u2010-\u2015]/.test(next) || nearestWord(codeParts(next).join('')) !== undefined
-      return isCodeWord ? HIDDEN : HIDDEN + next
+      return isCodeWord ? REDACTED_TEXT : REDACTED_TEXT + next
     })
 }
 
@@ -54,5 +54,5 @@ export function checkQueryText(field: string, text: string): boolean {
  */
 export function refuseSecrets(field: string, text: string): void {
   const message = REFUSALS[parseText(text).kind]
-  if (message !== undefined) throw badInput(field, message, 'misplaced-secret')
+  if (message !== undefined) throw badInputError(field, message, 'misplaced-secret')
 }

@@ -11,17 +11,17 @@ import { basename, join } from 'node:path'
  * - `served`: served to the members on joining, and moved to the archive on leaving
  * - `edited`: a mix of the above, handled by a dedicated step of the switch
  */
-export type Scope = 'own' | 'learned' | 'served' | 'edited'
+export type StateScope = 'own' | 'learned' | 'served' | 'edited'
 
 interface Entry {
-  scope: Scope
+  scope: StateScope
   /** Whether an acknowledged change survives a power failure. */
   durable: boolean
   /** Whether the entry restricts what peers can access, in which case its loss is treated as damage. */
   restricts?: true
 }
 
-export const STATE = {
+export const STATE_FILES = {
   'format.json': { scope: 'own', durable: true },
   key: { scope: 'own', durable: true },
   'accounts.json': { scope: 'own', durable: true },
@@ -94,14 +94,14 @@ export const STATE = {
   'node.log': { scope: 'own', durable: false }
 } as const satisfies Record<string, Entry>
 
-export type StateName = keyof typeof STATE
+export type StateName = keyof typeof STATE_FILES
 
-export type NameIn<Of extends Scope> = {
-  [Name in StateName]: (typeof STATE)[Name]['scope'] extends Of ? Name : never
+export type StateNameIn<Of extends StateScope> = {
+  [Name in StateName]: (typeof STATE_FILES)[Name]['scope'] extends Of ? Name : never
 }[StateName]
 
 /** Returns the path of an entry in a data folder. All such paths must be built with this function. */
-export function inData(folder: string, name: StateName): string {
+export function dataPath(folder: string, name: StateName): string {
   return join(folder, name)
 }
 
@@ -109,23 +109,25 @@ export function inData(folder: string, name: StateName): string {
  * Returns an entry's path and the paths of its companion files: a list's journal, and SQLite's WAL, shared-memory and journal
  * files.
  */
-export function withCompanions(path: string): string[] {
+export function withSidecarFiles(path: string): string[] {
   return ['', '.journal', '-wal', '-shm', '-journal'].map(suffix => path + suffix)
 }
 
-export function namesIn<Of extends Scope>(scope: Of): Array<NameIn<Of>> {
-  return Object.entries(STATE).flatMap(([name, entry]) => (entry.scope === scope ? (name as NameIn<Of>) : []))
+export function stateNamesIn<Of extends StateScope>(scope: Of): Array<StateNameIn<Of>> {
+  return Object.entries(STATE_FILES).flatMap(([name, entry]) =>
+    entry.scope === scope ? (name as StateNameIn<Of>) : []
+  )
 }
 
-/** Whether writes to a file must be durable. True for files that `STATE` does not list. */
+/** Whether writes to a file must be durable. True for files that `STATE_FILES` does not list. */
 export function isDurable(path: string): boolean {
   return entryAt(path)?.durable ?? true
 }
 
-export function isRestricting(path: string): boolean {
+export function restrictsAccess(path: string): boolean {
   return entryAt(path)?.restricts === true
 }
 
 function entryAt(path: string): Entry | undefined {
-  return (STATE as Partial<Record<string, Entry>>)[basename(path)]
+  return (STATE_FILES as Partial<Record<string, Entry>>)[basename(path)]
 }

@@ -14,7 +14,7 @@ import {
   formatPlainLink,
   type Link,
   parseCid,
-  readPasted
+  parsePastedLink
 } from '../content/index.ts'
 import type { BlockSource } from '../swarm/index.ts'
 import { parseTarget, type Target as Typed } from '../typed/parse-target.ts'
@@ -23,13 +23,13 @@ import type { Entry } from '../wire/entry.ts'
 import type { FolderByName, FolderId } from '../wire/follow-message.ts'
 import type { AskOptions, Download, Gap, GuestApi, Hit, LinkView } from './api/api.ts'
 import {
-  badInput,
-  conflict,
+  badInputError,
+  conflictError,
   formatPathList,
-  hasFault,
+  hasErrorCode,
   NodeError,
-  notFound,
-  unreachable
+  notFoundError,
+  unreachableError
 } from './api/errors.ts'
 import type { DownloadTarget, RemotePath } from './download/download-record.ts'
 import type { ProviderFinder } from './download/sources/provider-finder.ts'
@@ -37,7 +37,7 @@ import { FOLDER_MIME } from './library/folder-pages.ts'
 import type { KeptContent } from './listings/kept-content.ts'
 import { cleanPath, type Listings } from './listings/listings.ts'
 import type { PeerFolders } from './listings/peer-folders.ts'
-import { filesNamed, foldersMatching, requireSingleFile } from './named-files.ts'
+import { findFilesByName, foldersMatching, requireSingleFile } from './named-files.ts'
 import type { HostView } from './node-ports.ts'
 import type { Contacts } from './peers/ports.ts'
 import type { ListedRows } from './search/listed-rows.ts'
@@ -58,7 +58,7 @@ interface Nicknames {
 export interface TargetPorts {
   resolveFolder: Listings['resolve']
   /** Returns the content at a path of an offline member, according to the member's kept file list. */
-  kept?(place: RemotePath): Promise<KeptContent | undefined>
+  keptListContent?(place: RemotePath): Promise<KeptContent | undefined>
   uniqueName?: PeerFolders['uniqueName']
   self: PeerKey
   ownNickname?: string
@@ -71,7 +71,7 @@ export interface TargetPorts {
   members?: Nicknames & { list(): Array<{ peer: PeerKey; isOnline: boolean }> }
   isRemovedFromGroup?(): boolean
   shares: Pick<Shares, 'list' | 'locate' | 'folders' | 'content'>
-  finder: Pick<ProviderFinder, 'addHints' | 'known' | 'restricted'>
+  finder: Pick<ProviderFinder, 'addHints' | 'knownProviders' | 'restricted'>
   downloads: { list(cid: string): Download[] }
   searches: Pick<Searches, 'search'>
   /** A search that can build result rows. */
@@ -107,18 +107,18 @@ export interface ResolveOptions extends Partial<AskOptions> {
   identify?: (author: PeerKey, folder: FolderByName) => Promise<FolderId | undefined>
 }
 
-export interface Resolved extends DownloadTarget {
+export interface ResolvedTarget extends DownloadTarget {
   /** The coverage gaps of the search, if the target was found by name in an incomplete search. */
   gaps?: Gap[] | undefined
 }
 
 /** @throws NodeError `bad-input` for text that is never a valid target: an invitation, part of a link, or several links */
 export function checkedTarget(text: string): Typed {
-  if (typeof text !== 'string') throw badInput('target', 'target must be text, such as a link or a code')
+  if (typeof text !== 'string') throw badInputError('target', 'target must be text, such as a link or a code')
   const target = parseTarget(text)
   if (target.kind === 'invitation' || target.kind === 'fragment') refuseSecrets('target', text)
   if ('isOneOfSeveral' in target && target.isOneOfSeveral)
-    throw badInput('target', 'this text contains several links or codes; give one at a time')
+    throw badInputError('target', 'this text contains several links or codes; give one at a time')
   return target
 }
 
@@ -129,7 +129,7 @@ function unresolvedTarget(
   { mayWait }: ResolveOptions,
   error: unknown
 ): DownloadTarget & { listed: string } {
-  if (!mayWait || !hasFault(error, 'unreachable')) throw error
+  if (!mayWait || !hasErrorCode(error, 'unreachable')) throw error
   const path = cleanPath(typed)
   return {
     cid: '',
@@ -195,7 +195,7 @@ export class Targets {
   }
 
   /** Resolves a row number, cid, link, `PEER/PATH` or name to a target with all known metadata. @throws NodeError */
-  async resolve(text: string, options: ResolveOptions = {}): Promise<Resolved> {
+  async resolve(text: string, options: ResolveOptions = {}): Promise<ResolvedTarget> {
     const { listed, ...target } = await this.#resolve(text, options)
     if (options.findsName && target.name === undefined && !target.restricted)
       target.name = await this.#searchName(target.cid, options)
@@ -218,7 +218,7 @@ export class Targets {
   }
 
   /** Resolves a remote path to its current content. @throws NodeError */
-  async atRemotePath(
+  async resolveRemotePath(
     { peer, path, pinned = path, publicOnly }: RemotePath,
     signal: AbortSignal
   ): Promise<DownloadTarget> {
@@ -236,7 +236,10 @@ export class Targets {
       .slice(0, MAX_REMOTE_PATHS)
   }
 
-  async #resolve(text: string, options: ResolveOptions): Promise<Resolved & Pick<FolderByName, 'listed'>> {
+  async #resolve(
+    text: string,
+    options: ResolveOptions
+  ): Promise<ResolvedTarget & Pick<FolderByName, 'listed'>> {
     const typed = checkedTarget(text)
     switch (typed.kind) {
       case 'row': {
@@ -249,7 +252,8 @@ export class Targets {
         const isShare = restricted
           ? parseCid(cid).codec !== 'raw'
           : this.entriesOf(cid).some(({ path, mime }) => path === name && mime === FOLDER_MIME)
-        const hasNamesake = isShare && (await (options.rows ?? this.#rows).hasNamesake(row, options.terminal))
+        const hasNamesake =
+          isShare && (await (options.rows ?? this.#rows).hasDuplicateName(row, options.terminal))
         const unique =
           isShare && from && (await this.#ports.uniqueName?.(from, { name, cid, hasNamesake }, options))
         if (unique) return await this.#atPeer(from, unique, options)
@@ -273,7 +277,7 @@ export class Targets {
           : await this.#resolveName(typed, options)
       case 'code':
       case 'encrypted':
-        throw badInput(
+        throw badInputError(
           'target',
           'a code or an encrypted link can only be used with the "get" and "cat" commands',
           'misplaced-secret'
@@ -289,7 +293,7 @@ export class Targets {
   ): Promise<string | undefined> {
     const { catalog, finder, searches, downloads } = this.#ports
     if (catalog.status?.().complete !== false || downloads.list(cid).length > 0) return undefined
-    if ((await finder.known(cid)).length > 0) return undefined
+    if ((await finder.knownProviders(cid)).length > 0) return undefined
     for await (const event of searches.search(
       { text: `cid:${cid}`, limit: 1, timeoutMs: NAME_SEARCH_MS },
       { signal, publicOnly: true }
@@ -306,10 +310,10 @@ export class Targets {
 
   /** Resolves a target to a peer and a path in that peer's file list. The path is empty if the target names only the peer. */
   async resolvePeerPath(text: string, options: ResolveOptions): Promise<{ peer: PeerKey; path: string }> {
-    if (this.#peersNamed(text).length > 0) return { peer: this.peer(text), path: '' }
+    if (this.#peersNamed(text).length > 0) return { peer: this.resolvePeer(text), path: '' }
     const typed = checkedTarget(text)
     if (typed.kind === 'peer' || (typed.kind === 'words' && this.#peersNamed(typed.peer).length > 0))
-      return { peer: this.peer(typed.peer), path: typed.path.normalize() }
+      return { peer: this.resolvePeer(typed.peer), path: typed.path.normalize() }
     const row = typed.kind === 'row' ? await this.#row(typed.text, options) : undefined
     if (row?.cid.includes('/')) return await this.resolvePeerPath(row.cid, options)
     if (typed.kind === 'words' && typed.path !== '' && this.#isSelf(typed.peer))
@@ -323,9 +327,9 @@ export class Targets {
       .byCid(cid)
       .find(({ provider }) => (from === undefined ? provider !== this.#ports.self : provider === from))
     if (providerEntry !== undefined)
-      return { peer: this.peer(providerEntry.provider), path: providerEntry.entry.path }
+      return { peer: this.resolvePeer(providerEntry.provider), path: providerEntry.entry.path }
     const message = 'no known peer lists this content; to see what a peer shares, run: p2pnode browse PEER'
-    throw notFound(message)
+    throw notFoundError(message)
   }
 
   async #row(
@@ -334,7 +338,7 @@ export class Targets {
   ): ReturnType<ListedRows['get']> {
     const row = await rows.get(Number(text), terminal)
     if (ifShown && row.isHidden)
-      throw badInput('target', `the search did not show row ${text}`, 'row-not-shown')
+      throw badInputError('target', `the search did not show row ${text}`, 'row-not-shown')
     return row
   }
 
@@ -355,7 +359,7 @@ export class Targets {
     { signal, identify, publicOnly, isQueued, mayWait, unanswered }: ResolveOptions & { isQueued?: boolean }
   ): Promise<DownloadTarget & Pick<FolderByName, 'listed'>> {
     if (path === '')
-      throw badInput(
+      throw badInputError(
         'target',
         'this is a peer name; add a path (PEER/PATH), or list its files with: p2pnode browse PEER'
       )
@@ -363,11 +367,11 @@ export class Targets {
       (mayWait || isQueued) && identify === undefined && (await this.#fromKeptList(peer, cleanPath(path)))
     if (kept) return kept
     if (unanswered?.get(peer) === Infinity)
-      throw unreachable(`${this.nickname(peer) ?? peer} cannot be reached`, 'peer-unreachable')
+      throw unreachableError(`${this.nickname(peer) ?? peer} cannot be reached`, 'peer-unreachable')
     const target = await this.#ports
       .resolveFolder(peer, path, { signal, publicOnly, isQueued, isFollow: identify !== undefined })
       .catch(error => {
-        if (hasFault(error, 'unreachable')) unanswered?.set(peer, Infinity)
+        if (hasErrorCode(error, 'unreachable')) unanswered?.set(peer, Infinity)
         throw error
       })
     const { cid, name = cid, restricted } = target
@@ -380,7 +384,7 @@ export class Targets {
     peer: PeerKey,
     path: string
   ): Promise<(DownloadTarget & { listed: string }) | undefined> {
-    const { cid, folder } = (await this.#ports.kept?.({ peer, path })) ?? {}
+    const { cid, folder } = (await this.#ports.keptListContent?.({ peer, path })) ?? {}
     if (cid === undefined) return undefined
     this.#ports.finder.addHints(cid, [peer])
     const name = path.slice(path.lastIndexOf('/') + 1)
@@ -391,29 +395,29 @@ export class Targets {
   async #resolveName(
     { text, peer, path }: Typed & { kind: 'words' },
     options: ResolveOptions
-  ): Promise<Resolved> {
+  ): Promise<ResolvedTarget> {
     const isPeer = this.#peersNamed(peer).length > 0
     const isSelf = !isPeer && this.#isSelf(peer)
     if (path === '' || !(isPeer || isSelf)) return await this.#resolveBySearch(text, options)
     try {
-      return await this.#atPeer(isSelf ? this.#ports.self : this.peer(peer), path, options)
+      return await this.#atPeer(isSelf ? this.#ports.self : this.resolvePeer(peer), path, options)
     } catch (error) {
-      const isMissing = hasFault(error, 'not-found')
-      if (!(isMissing || hasFault(error, 'unreachable')) || options.isFolderOfPeer) throw error
+      const isMissing = hasErrorCode(error, 'not-found')
+      if (!(isMissing || hasErrorCode(error, 'unreachable')) || options.isFolderOfPeer) throw error
       // The path may belong to a restricted share.
       return await this.#resolveBySearch(text, options, true).catch(second => {
         if (reasonOf(second) !== 'unknown-name') throw second
-        if (isMissing) throw badInput('target', error.message, error)
-        return unresolvedTarget(this.peer(peer), path, options, error)
+        if (isMissing) throw badInputError('target', error.message, error)
+        return unresolvedTarget(this.resolvePeer(peer), path, options, error)
       })
     }
   }
 
-  async #resolveBySearch(text: string, options: ResolveOptions, isLocal = false): Promise<Resolved> {
+  async #resolveBySearch(text: string, options: ResolveOptions, isLocal = false): Promise<ResolvedTarget> {
     if (options.isKnownOnly) return await this.#resolveLink(text)
     const { self, searches, searchRows, finder } = this.#ports
     const { signal = new AbortController().signal, publicOnly, isFolderOfPeer = false } = options
-    const node: Parameters<typeof filesNamed>[0] = {
+    const node: Parameters<typeof findFilesByName>[0] = {
       search: (request, given) => searches.search(request, { ...given, publicOnly, isLocal }),
       entriesOf: cid => this.entriesOf(cid)
     }
@@ -421,7 +425,7 @@ export class Targets {
       providers.filter(({ peerId, denied }) => peerId !== self && !denied)
     const accepts = (hit: Hit): boolean =>
       !isFolderOfPeer || (hit.mime === FOLDER_MIME && others(hit).length > 0)
-    const named = await filesNamed(node, text, signal, accepts)
+    const named = await findFilesByName(node, text, signal, accepts)
     const mayBeFolder = named.files.length === 0 && named.hasOthers && !isFolderOfPeer && !isLocal
     const folders =
       mayBeFolder && searchRows ? await foldersMatching(searchRows, text, { signal, publicOnly }) : []
@@ -431,7 +435,7 @@ export class Targets {
     if (isFolderOfPeer && sources.length > 1) {
       const choices = sources.map(source => `${peerName(source)}/${source.path ?? file.path}`)
       const message = `${sources.length} peers have ${text}; choose the folder's author: ${formatPathList(choices)}`
-      throw badInput('target', message, 'ambiguous-name')
+      throw badInputError('target', message, 'ambiguous-name')
     }
     finder.addHints(
       file.cid,
@@ -461,7 +465,7 @@ export class Targets {
    */
   async #locateRestricted(cid: string): Promise<void> {
     const { finder, own, self } = this.#ports
-    if ((await finder.known(cid)).length > 0 || (await own.find(cid, self)) !== undefined) return
+    if ((await finder.knownProviders(cid)).length > 0 || (await own.find(cid, self)) !== undefined) return
     finder.addHints(cid, (await finder.restricted?.locate(cid)) ?? [])
   }
 
@@ -500,7 +504,7 @@ export class Targets {
   }
 
   /** Resolves `12D3…`, `nick~7f3k` or an unambiguous `nick` to a PeerId. */
-  peer(text: string): PeerKey {
+  resolvePeer(text: string): PeerKey {
     const [first, ...others] = this.#peersNamed(text)
     if (first === undefined) {
       refuseSecrets('peer', text)
@@ -511,7 +515,7 @@ export class Targets {
       [first, ...others].map(peerId => ({ peerId, nickname: this.nickname(peerId) }))
     )
     const message = `${names.length} peers are called ${text}; choose one: ${formatPathList(names)}`
-    throw conflict(message, 'ambiguous-name')
+    throw conflictError(message, 'ambiguous-name')
   }
 
   /**
@@ -545,16 +549,16 @@ export class Targets {
         ? `${text} cannot be reached: this node was removed from the group`
         : `no known peer is called ${text}; see: p2pnode peers`
     const isRemoved = !this.#isSelf(text) && this.#ports.isRemovedFromGroup?.()
-    return notFound(message, isRemoved ? 'removed-from-group' : undefined)
+    return notFoundError(message, isRemoved ? 'removed-from-group' : undefined)
   }
 }
 
 /** @throws NodeError `bad-input` */
 export function checkedLink(text: string, advice = ''): Link {
   try {
-    return readPasted(text)
+    return parsePastedLink(text)
   } catch (cause) {
-    throw cause instanceof ContentError ? badInput('target', cause.message + advice, cause) : cause
+    throw cause instanceof ContentError ? badInputError('target', cause.message + advice, cause) : cause
   }
 }
 

@@ -6,7 +6,7 @@ import { useSignal } from '@preact/signals'
 import { useEffect, useState } from 'preact/hooks'
 import type { Role, User } from '../node/api/account-shapes.ts'
 import { callApi } from './api/client.ts'
-import { newestSetter } from './api/newest.ts'
+import { latestResponseSetter } from './api/latest-response.ts'
 import { useAttempt } from './ui/attempt.ts'
 import { words } from './words/words.ts'
 
@@ -18,7 +18,7 @@ export function Accounts() {
   const [notice, setNotice] = useState('')
   const [problem, attempt] = useAttempt()
   const refresh = async (): Promise<void> => {
-    const set = newestSetter()
+    const set = latestResponseSetter()
     set(listed, (await callApi('GET /users')).users)
   }
   useEffect(() => attempt(refresh()), [])

@@ -10,42 +10,42 @@ import { arrivals, groupSubfolders, pendingDecisionCount } from './api/folders.t
 import {
   activeTransferCount,
   connectionState,
+  peerDisplayName,
   peers,
   shares,
-  shownName,
   status,
   wantMatches,
   wasStopped
 } from './api/live.ts'
-import { Field, SearchLink } from './find/field.tsx'
-import { Find } from './find/find.tsx'
-import { Consent } from './group/consent.tsx'
+import { FindView } from './find/find.tsx'
+import { SearchField, SearchLink } from './find/search-field.tsx'
+import { DhtConsentPrompt } from './group/consent.tsx'
 import { IncomingOfferPrompts } from './group/offers.tsx'
 import { DownloadConfirmation } from './list/actions.tsx'
-import { playlist } from './player/playback.ts'
-import { clear as clearSearch, isShown as showsResults } from './search/search.ts'
+import { playlistState } from './player/playback.ts'
+import { clear as clearSearch, areResultsShown as showsResults } from './search/search.ts'
 import { Settings } from './settings.tsx'
 import { DropProgress, DropZone } from './shares/drop-zone.tsx'
 import { FolderPicker } from './shares/folder-picker.tsx'
-import { picking } from './shares/picking.ts'
+import { pickerMode } from './shares/picking.ts'
 import { SignedOut } from './signed-out.tsx'
 import { Transfers } from './transfers/transfers.tsx'
 import { explainMessage } from './ui/attempt.ts'
 import { lazy } from './ui/lazy.tsx'
 import { PeerAvatar } from './ui/parts.tsx'
 import { currentRoute, NAVIGATION_ROUTES, pathTo } from './ui/routes.ts'
-import { Message, showToast } from './ui/toast.tsx'
+import { CurrentToast, showToast } from './ui/toast.tsx'
 import { words } from './words/words.ts'
 
 const Player = lazy(async () => (await import('./player/player.tsx')).Player)
 
 const VIEWS = {
-  find: Find,
+  find: FindView,
   transfers: Transfers,
   myShares: lazy(async () => (await import('./shares/shares.tsx')).MyShares),
   network: lazy(async () => (await import('./network/network.tsx')).Network),
   browse: lazy(async () => (await import('./browse/browse.tsx')).Browse),
-  settings: lazy(async () => (await import('./manage/manage.tsx')).Manage),
+  settings: lazy(async () => (await import('./manage/node-settings.tsx')).NodeSettingsView),
   group: lazy(async () => (await import('./group/group.tsx')).GroupView)
 }
 
@@ -64,16 +64,16 @@ export function App() {
       <Header />
       <div class="toasts" role="status">
         <DropProgress />
-        <Message />
+        <CurrentToast />
         <ArrivalNotice />
       </div>
       <main id="content" tabIndex={-1}>
         <View />
       </main>
-      {playlist.value !== 'none' && <Player />}
+      {playlistState.value !== 'none' && <Player />}
       <DownloadConfirmation />
       <DropZone />
-      {picking.value !== undefined && <FolderPicker key={picking.value} />}
+      {pickerMode.value !== undefined && <FolderPicker key={pickerMode.value} />}
     </>
   )
 }
@@ -98,7 +98,7 @@ function ArrivalNotice() {
     const isNew = latest !== undefined && seenAt.current !== undefined && latest.at > seenAt.current
     seenAt.current = Math.max(seenAt.current ?? 0, latest?.at ?? 0)
     if (isNew && latest.author !== undefined && currentRoute.peek() !== 'find')
-      showToast(`${words.value.home.from(latest.files, shownName(latest.author))}.`)
+      showToast(`${words.value.home.from(latest.files, peerDisplayName(latest.author))}.`)
   }, [all])
   return null
 }
@@ -140,7 +140,7 @@ function Header() {
           </a>
         ))}
       </nav>
-      {!isViewer.value && (currentRoute.value !== 'find' || showsResults.value) && <Field />}
+      {!isViewer.value && (currentRoute.value !== 'find' || showsResults.value) && <SearchField />}
       {status.value !== undefined && <NetworkLink group={status.value.group ?? undefined} />}
       {status.value !== undefined && (
         <button type="button" class="node" onClick={() => setOpen(true)} aria-haspopup="dialog">
@@ -216,7 +216,7 @@ function Notices() {
         </p>
       )}
       {internet?.state === 'asking' && isAdmin.value && currentRoute.value !== 'group' && (
-        <Consent nodes={internet.rendezvous} />
+        <DhtConsentPrompt nodes={internet.rendezvous} />
       )}
       {isAdmin.value && <IncomingOfferPrompts />}
       {warnings.map(warning => (

@@ -2,7 +2,7 @@
  * The entry point of the web UI.
  */
 import { render } from 'preact'
-import { BASE, openSession } from './api/client.ts'
+import { BASE_URL, openSession } from './api/client.ts'
 import { trackNodeState } from './api/live.ts'
 import { App } from './app.tsx'
 import { checkFirstRun } from './home/first-run.ts'
@@ -15,7 +15,9 @@ void navigator.serviceWorker
   ?.getRegistrations()
   .then(all =>
     Promise.all(
-      all.filter(({ scope }) => scope.startsWith(BASE.href)).map(registration => registration.unregister())
+      all
+        .filter(({ scope }) => scope.startsWith(BASE_URL.href))
+        .map(registration => registration.unregister())
     )
   )
 

@@ -6,7 +6,7 @@ import { Accounts } from './accounts.tsx'
 import { isAdmin, logout, role } from './api/client.ts'
 import { nameOf, status } from './api/live.ts'
 import { useAttempt } from './ui/attempt.ts'
-import { type Colours, colours } from './ui/colours.ts'
+import { type ColourScheme, colourScheme } from './ui/colours.ts'
 import { Dialog } from './ui/parts.tsx'
 import { navigate } from './ui/routes.ts'
 import { LANGUAGES, language, setLanguage, words } from './words/words.ts'
@@ -53,8 +53,8 @@ export function Settings({ onClose }: { onClose(): void }) {
       <label>
         {w.colours}
         <select
-          value={colours.value}
-          onChange={({ currentTarget }) => (colours.value = currentTarget.value as Colours)}
+          value={colourScheme.value}
+          onChange={({ currentTarget }) => (colourScheme.value = currentTarget.value as ColourScheme)}
         >
           {Object.entries(w.colourNames).map(([name, label]) => (
             <option key={name} value={name}>

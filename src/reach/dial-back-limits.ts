@@ -8,7 +8,7 @@
 const MAX_DIALS = 6
 const DIAL_WINDOW_MS = 60_000
 /** The minimum interval between two dials to the same IP address, in ms. */
-export const SAME_IP_MS = 30_000
+export const SAME_IP_DIAL_INTERVAL_MS = 30_000
 /** Lower ports belong to other services, so they are not dialled, except for the HTTPS port. */
 const FIRST_UNPRIVILEGED_PORT = 1_024
 const HTTPS_PORT = 443
@@ -27,7 +27,7 @@ export class DialBackLimits {
     if (ip === undefined || !endpoints.every(endpoint => endpoint.ip === ip && isDialBackPort(endpoint.port)))
       return 'unwilling'
     this.#dials = this.#dials.filter(({ at }) => now - at < DIAL_WINDOW_MS)
-    const isRecent = this.#dials.some(dial => dial.ip === ip && now - dial.at < SAME_IP_MS)
+    const isRecent = this.#dials.some(dial => dial.ip === ip && now - dial.at < SAME_IP_DIAL_INTERVAL_MS)
     if (isRecent || this.#dials.length >= MAX_DIALS) return 'over-rate'
     this.#dials.push({ ip, at: now })
     return 'call'

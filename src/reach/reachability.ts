@@ -5,12 +5,12 @@
 
 import { backoffMs } from '../base/backoff.ts'
 import type { PeerKey } from '../base/ports.ts'
-import { SAME_IP_MS } from './dial-back-limits.ts'
+import { SAME_IP_DIAL_INTERVAL_MS } from './dial-back-limits.ts'
 
 /** How long an inbound connection counts as proof of reachability, in ms. */
 const PROOF_MS = 30 * 60_000
 /** The minimum interval between requests to one tester, just above the tester's own limit per address, in ms. */
-const SAME_TESTER_MS = SAME_IP_MS + 1_000
+const SAME_TESTER_MS = SAME_IP_DIAL_INTERVAL_MS + 1_000
 /** The backoff between tests of an unreachable address doubles from the minimum to the maximum, in ms. */
 const MIN_BACKOFF_MS = 5_000
 const MAX_BACKOFF_MS = 5 * 60_000
@@ -40,7 +40,7 @@ export class Reachability {
     return this.#last.succeeded ? 'reachable' : this.#failures < FAILURES_NEEDED ? 'doubtful' : 'unreachable'
   }
 
-  get last(): Observation | undefined {
+  get lastObservation(): Observation | undefined {
     return this.#last
   }
 

@@ -76,7 +76,7 @@ export class RelayQuota {
   }
 
   #buckets(networks: readonly string[], now: number): TokenBucket[] {
-    return [this.#all, ...[...new Set(networks)].map(network => this.#networks.of(network, now))]
+    return [this.#all, ...[...new Set(networks)].map(network => this.#networks.forPeer(network, now))]
   }
 }
 

@@ -6,7 +6,7 @@
  *                └──────────────reports that it has no replica──────────────┴──▶ forgotten
  */
 import type { PeerKey } from '../base/ports.ts'
-import type { KeptItem, OrderKey, ReplicaOrder } from '../wire/replica-message.ts'
+import type { OrderKey, ReplicaOrder, ReplicaStatusResponse } from '../wire/replica-message.ts'
 import type { Audit, BlockRef } from './audit.ts'
 import type { ReplicaOptions } from './options.ts'
 import { inPlacementOrder } from './placement.ts'
@@ -159,7 +159,11 @@ export function remoteReplicaCount({ holders }: ReplicatedFile): number {
 }
 
 /** Applies a holder's response to a poll. */
-export function applyPollResponse(file: ReplicatedFile, peer: PeerKey, { state, bytes }: KeptItem): void {
+export function applyPollResponse(
+  file: ReplicatedFile,
+  peer: PeerKey,
+  { state, bytes }: ReplicaStatusResponse
+): void {
   const holder = file.holders.find(each => each.peer === peer)
   if (holder === undefined) return
   // A replica that was damaged, or has been repaired, needs a new verdict.

@@ -14,7 +14,7 @@ export class StallWatch {
    * Returns the holders that have received neither a block nor a complete file for twice the timeout after which an honest holder
    * gives up. Progress is summed over all files, because a holder fetches only a few at a time.
    */
-  stalled(
+  stalledHolders(
     files: readonly ReplicatedFile[],
     now: number,
     { reserveMs }: Pick<ReplicaOptions, 'reserveMs'>

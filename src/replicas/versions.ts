@@ -2,7 +2,7 @@
  * The versions of a path that was replicated with the `put` command. They are derived from the signed replica orders alone, so
  * the holders agree with an author that has recovered its list of orders.
  */
-import { MAX_ORIGINS, MAX_ORIGINS_BYTES } from '../wire/limits.ts'
+import { MAX_PUT_ORIGINS, MAX_PUT_ORIGINS_BYTES } from '../wire/limits.ts'
 import type { PutOrigin } from '../wire/replica-order.ts'
 import type { ReplicatedFile } from './replicated-file.ts'
 
@@ -36,5 +36,5 @@ export function versionsOf(
 export function withOrigin(origins: readonly PutOrigin[], origin: PutOrigin): PutOrigin[] | undefined {
   const all = [...origins.filter(({ pathId }) => pathId !== origin.pathId), origin]
   const bytes = all.reduce((sum, { name }) => sum + ORIGIN_BYTES + Buffer.byteLength(name), 0)
-  return all.length <= MAX_ORIGINS && bytes <= MAX_ORIGINS_BYTES ? all : undefined
+  return all.length <= MAX_PUT_ORIGINS && bytes <= MAX_PUT_ORIGINS_BYTES ? all : undefined
 }

@@ -4,9 +4,9 @@
 import { StrikeWindow } from '../base/strike-window.ts'
 import { type BucketRate, TokenBucket } from '../base/token-bucket.ts'
 import {
-  FORWARD_SHARE,
+  FORWARD_TOKEN_FRACTION,
   OWN_QUERY_RESERVE,
-  SENDER_SHARE,
+  SENDER_RATE_FRACTION,
   STRIKE_FACTOR,
   STRIKE_WINDOW_MS
 } from './constants.ts'
@@ -14,7 +14,7 @@ import {
 /** The rate limits of one link, as the engine uses them. */
 export type LinkRates = Pick<
   NeighbourRates,
-  'receive' | 'receiveUnsolicited' | 'refundReceived' | 'sendable' | 'spend' | 'refundSent'
+  'receive' | 'receiveUnsolicited' | 'refundReceived' | 'availableSendTokens' | 'spend' | 'refundSent'
 >
 
 /** The rates of a link without limits. */
@@ -22,7 +22,7 @@ export const UNLIMITED_LINK: LinkRates = {
   receive: () => 'carry',
   receiveUnsolicited: () => false,
   refundReceived: () => undefined,
-  sendable: () => Number.MAX_SAFE_INTEGER,
+  availableSendTokens: () => Number.MAX_SAFE_INTEGER,
   spend: () => undefined,
   refundSent: () => undefined
 }
@@ -37,7 +37,10 @@ export class NeighbourRates {
     this.#rate = rate
     this.#received = new TokenBucket(rate, now)
     const { perSecond, burst } = rate
-    this.#sent = new TokenBucket({ perSecond: perSecond * SENDER_SHARE, burst: burst * SENDER_SHARE }, now)
+    this.#sent = new TokenBucket(
+      { perSecond: perSecond * SENDER_RATE_FRACTION, burst: burst * SENDER_RATE_FRACTION },
+      now
+    )
     this.#window = strikeWindow(perSecond, now)
   }
 
@@ -62,10 +65,10 @@ export class NeighbourRates {
    * Returns the maximum cost of a query sent now, or 0 if none can be sent. Forwarded queries leave a reserve for this node's
    * own.
    */
-  sendable(own: boolean, now: number): number {
-    const reserve = own ? 0 : OWN_QUERY_RESERVE * SENDER_SHARE * this.#rate.burst
+  availableSendTokens(own: boolean, now: number): number {
+    const reserve = own ? 0 : OWN_QUERY_RESERVE * SENDER_RATE_FRACTION * this.#rate.burst
     const available = this.#sent.available(now) - reserve
-    return available < 1 ? 0 : Math.max(1, Math.floor(available * FORWARD_SHARE))
+    return available < 1 ? 0 : Math.max(1, Math.floor(available * FORWARD_TOKEN_FRACTION))
   }
 
   spend(cost: number, now: number): void {

@@ -22,7 +22,7 @@ export interface LinkActivity {
 }
 
 /** Returns the dial timeout. A dial takes about six round trips, estimated from the slowest existing link. */
-export function dialMs(links: readonly LinkActivity[]): number {
+export function dialTimeoutMs(links: readonly LinkActivity[]): number {
   return Math.max(MIN_DIAL_MS, ...links.map(({ rttMs }) => DIAL_RTTS * (rttMs ?? 0)))
 }
 
@@ -43,7 +43,7 @@ export class SilenceDetector {
   }
 
   /** Returns the time at which `check` should next be called. */
-  dueAt({ rttMs }: LinkActivity): number {
+  nextCheckAt({ rttMs }: LinkActivity): number {
     const rtt = rttMs ?? UNMEASURED_RTT_MS
     return this.#isPinged
       ? this.#pingedAt + Math.max(MIN_PONG_MS, 4 * rtt)
@@ -51,7 +51,7 @@ export class SilenceDetector {
   }
 
   check(link: LinkActivity, now: number): 'wait' | 'ping' | 'silent' {
-    if (now < this.dueAt(link)) return 'wait'
+    if (now < this.nextCheckAt(link)) return 'wait'
     if (this.#isPinged && link.bytesRead === this.#bytesAtPing) return 'silent'
     if (this.#isPinged) {
       this.reset(now)

@@ -46,7 +46,7 @@ export function formatCode({ address, secret }: SendCode): string {
 }
 
 /** Parses a typed code. Tolerates capitals, other separators, digits of other scripts and one typo per word. @throws CodeError */
-export function readCode(text: string): SendCode {
+export function parseSendCode(text: string): SendCode {
   const [number = '', ...typed] = codeParts(text)
   if (number.length !== NUMBER_DIGITS || ![1, 2].includes(typed.length - SECRET_WORDS) || !/^\d/.test(number))
     throw new CodeError(

@@ -44,7 +44,7 @@ export function sampleScalar(random: Random): Uint8Array {
   return scalar
 }
 
-export function shareOf(scalar: Uint8Array, inputs: CpaceInputs): Uint8Array {
+export function publicShareOf(scalar: Uint8Array, inputs: CpaceInputs): Uint8Array {
   return generator(inputs).multiply(toNumber(scalar)).toBytes()
 }
 
@@ -56,14 +56,14 @@ export function sessionKey(
   [initiator, responder]: readonly [CpaceParty, CpaceParty]
 ): Uint8Array {
   const k = multiplyVerified(scalar, theirs)
-  const transcript = [initiator, responder].map(({ share, data }) => lvCat(share, data))
-  return sha512(lvCat(DSI_ISK, sid, k), ...transcript)
+  const transcript = [initiator, responder].map(({ share, data }) => concatLengthPrefixed(share, data))
+  return sha512(concatLengthPrefixed(DSI_ISK, sid, k), ...transcript)
 }
 
 /** Computes the key confirmation tag with which a party proves that it has the key. */
-export function tagOf({ share, data }: CpaceParty, key: Uint8Array, sid: Uint8Array): Uint8Array {
+export function confirmationTagOf({ share, data }: CpaceParty, key: Uint8Array, sid: Uint8Array): Uint8Array {
   return createHmac('sha512', sha512(DSI_MAC, sid, key))
-    .update(lvCat(share, data))
+    .update(concatLengthPrefixed(share, data))
     .digest()
 }
 
@@ -73,8 +73,13 @@ export function isSameTag(a: Uint8Array, b: Uint8Array): boolean {
 
 /** Derives the generator from the password. The discrete logarithm between the generators of two passwords is unknown. */
 export function generator({ prs, ci, sid }: CpaceInputs): typeof ristretto255.Point.BASE {
-  const padding = Math.max(0, BLOCK_BYTES - 1 - lvCat(prs).length - lvCat(DSI).length)
-  return ristretto255_hasher.deriveToCurve!(sha512(lvCat(DSI, prs, new Uint8Array(padding), ci, sid)))
+  const padding = Math.max(
+    0,
+    BLOCK_BYTES - 1 - concatLengthPrefixed(prs).length - concatLengthPrefixed(DSI).length
+  )
+  return ristretto255_hasher.deriveToCurve!(
+    sha512(concatLengthPrefixed(DSI, prs, new Uint8Array(padding), ci, sid))
+  )
 }
 
 /** Multiplies an encoded point by a scalar. @throws CpaceError if the point is invalid or the neutral element */
@@ -90,7 +95,7 @@ export function multiplyVerified(scalar: Uint8Array, encoded: Uint8Array): Uint8
 }
 
 /** Concatenates the parts, each prefixed with its length in LEB128. */
-export function lvCat(...parts: readonly Uint8Array[]): Buffer {
+export function concatLengthPrefixed(...parts: readonly Uint8Array[]): Buffer {
   return Buffer.concat(
     parts.flatMap(part => {
       const length: number[] = []

@@ -10,8 +10,15 @@
  */
 import type { PeerKey, Random } from '../base/ports.ts'
 import { type BucketRate, TokenBucket } from '../base/token-bucket.ts'
-import { SID_BYTES } from '../wire/limits.ts'
-import { type CpaceParty, isSameTag, sampleScalar, sessionKey, shareOf, tagOf } from './cpace.ts'
+import { CPACE_SESSION_ID_BYTES } from '../wire/limits.ts'
+import {
+  type CpaceParty,
+  confirmationTagOf,
+  isSameTag,
+  publicShareOf,
+  sampleScalar,
+  sessionKey
+} from './cpace.ts'
 
 /** The number of wrong tags that invalidate a code. An attacker can therefore test five of 1,680,000 secrets. */
 export const MAX_WRONG_TAGS = 5
@@ -25,14 +32,14 @@ export const MAX_RECEIVERS = 1_000
  * Why an exchange is refused. `wrong`: wrong secret; `busy`: no attempt is available now; `used`: another peer has redeemed the
  * code; `over`: the code has expired or been invalidated.
  */
-export type Refusal = 'wrong' | 'busy' | 'used' | 'over'
+export type ExchangeRefusal = 'wrong' | 'busy' | 'used' | 'over'
 
 export interface ExchangeRequest {
   sid: Uint8Array
   share: Uint8Array
 }
 
-export interface Parties {
+export interface ExchangeParties {
   initiator: PeerKey
   sender: PeerKey
 }
@@ -41,15 +48,15 @@ export interface Parties {
 export class ExchangeInitiator {
   readonly request: ExchangeRequest
   readonly #scalar: Uint8Array
-  readonly #parties: Parties
+  readonly #parties: ExchangeParties
   #expected: Uint8Array | undefined
 
   /** @param parties - the peer ids, as authenticated by the connection */
-  constructor(secret: string, parties: Parties, random: Random) {
-    const sid = Uint8Array.from(random.bytes(SID_BYTES))
+  constructor(secret: string, parties: ExchangeParties, random: Random) {
+    const sid = Uint8Array.from(random.bytes(CPACE_SESSION_ID_BYTES))
     this.#scalar = sampleScalar(random)
     this.#parties = parties
-    this.request = { sid, share: shareOf(this.#scalar, inputs(secret, sid)) }
+    this.request = { sid, share: publicShareOf(this.#scalar, inputs(secret, sid)) }
   }
 
   /** Takes the sender's share, and returns the initiator's tag. @throws CpaceError if the share is invalid */
@@ -57,8 +64,8 @@ export class ExchangeInitiator {
     const { sid } = this.request
     const [initiator, sender] = parties(this.#parties, this.request.share, share)
     const key = sessionKey(this.#scalar, share, sid, [initiator, sender])
-    this.#expected = tagOf(sender, key, sid)
-    return tagOf(initiator, key, sid)
+    this.#expected = confirmationTagOf(sender, key, sid)
+    return confirmationTagOf(initiator, key, sid)
   }
 
   /** Whether the sender's tag proves that it also knows the code. */
@@ -97,7 +104,7 @@ export class CodeGuard {
     this.#rate = new TokenBucket(REQUEST_RATE, now)
   }
 
-  get wrongTags(): number {
+  get wrongTagCount(): number {
     return this.#wrongTags
   }
 
@@ -106,7 +113,7 @@ export class CodeGuard {
   }
 
   /** Reserves an attempt, and returns the sender's share. @throws CpaceError if the initiator's share is invalid */
-  onRequest(initiator: PeerKey, { sid, share }: ExchangeRequest, now: number): Uint8Array | Refusal {
+  onRequest(initiator: PeerKey, { sid, share }: ExchangeRequest, now: number): Uint8Array | ExchangeRefusal {
     const { secret, self, keep, endsAt, random } = this.#options
     if (this.hasTooManyWrongTags || now >= endsAt) return 'over'
     if (!keep && this.#receivers.size > 0 && !this.#receivers.has(initiator)) return 'used'
@@ -115,15 +122,18 @@ export class CodeGuard {
       (this.#receivers.size >= MAX_RECEIVERS && !this.#receivers.has(initiator))
     if (isFull || this.#runs.has(initiator) || !this.#rate.take(1, now)) return 'busy'
     const scalar = sampleScalar(random)
-    const ours = shareOf(scalar, inputs(secret, sid))
+    const ours = publicShareOf(scalar, inputs(secret, sid))
     const both = parties({ initiator, sender: self }, share, ours)
     const key = sessionKey(scalar, share, sid, both)
-    this.#runs.set(initiator, { expected: tagOf(both[0], key, sid), ours: tagOf(both[1], key, sid) })
+    this.#runs.set(initiator, {
+      expected: confirmationTagOf(both[0], key, sid),
+      ours: confirmationTagOf(both[1], key, sid)
+    })
     return ours
   }
 
   /** Verifies the initiator's tag. If it is correct, grants the peer access to the transfer and returns the sender's tag. */
-  onTag(initiator: PeerKey, tag: Uint8Array): Uint8Array | Refusal {
+  onTag(initiator: PeerKey, tag: Uint8Array): Uint8Array | ExchangeRefusal {
     const run = this.#runs.get(initiator)
     if (!this.#runs.delete(initiator) || run === undefined) return 'busy'
     if (!isSameTag(run.expected, tag)) {
@@ -156,7 +166,7 @@ function inputs(secret: string, sid: Uint8Array) {
  * differs from both.
  */
 function parties(
-  { initiator, sender }: Parties,
+  { initiator, sender }: ExchangeParties,
   ...shares: [Uint8Array, Uint8Array]
 ): [CpaceParty, CpaceParty] {
   return [

@@ -8,7 +8,7 @@ export {
   EXAMPLE_CODE,
   formatCode,
   newCode,
-  readCode,
+  parseSendCode,
   type SendCode,
   topicOf
 } from './code.ts'

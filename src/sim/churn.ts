@@ -4,7 +4,7 @@
  * Session lengths are exponentially distributed. Every contact is checked each quarter of an hour, so with one-hour sessions 12 %
  * of a node's contacts are dead.
  */
-import { refreshMs } from '../search/word-index/index.ts'
+import { refreshIntervalMs } from '../search/word-index/index.ts'
 import { uniform } from './hashed-random.ts'
 
 /** The interval between liveness checks of a contact. */
@@ -29,7 +29,7 @@ export class Churn {
     this.#options = options
     const hasChurn = Number.isFinite(sessionMs)
     this.departed = hasChurn ? Math.round((nodes * CONTACT_CHECK_MS) / sessionMs) : 0
-    this.refreshMs = refreshMs(hasChurn ? Math.LN2 * sessionMs : 60 * 60_000)
+    this.refreshMs = refreshIntervalMs(hasChurn ? Math.LN2 * sessionMs : 60 * 60_000)
   }
 
   isAlive(node: number): boolean {

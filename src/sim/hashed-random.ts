@@ -31,10 +31,10 @@ export function uniform(seed: number, a: number, b: number): number {
 
 /** Returns a sample of the standard normal distribution (Box-Muller transform). */
 export function normal(seed: number, a: number, b: number): number {
-  return normalOf(uniform(seed, a, b), uniform(seed ^ 0x5bd1e995, b, a))
+  return boxMuller(uniform(seed, a, b), uniform(seed ^ 0x5bd1e995, b, a))
 }
 
 /** Applies the Box-Muller transform. @param u, v - uniformly distributed between 0 and 1 */
-export function normalOf(u: number, v: number): number {
+export function boxMuller(u: number, v: number): number {
   return Math.sqrt(-2 * Math.log(u)) * Math.cos(2 * Math.PI * v)
 }

@@ -13,12 +13,12 @@ import {
   requestTimeoutMs
 } from '../search/word-index/index.ts'
 import type { QueryMatches } from './query-matches.ts'
-import type { Requests } from './requests.ts'
+import type { RequestSimulator } from './request-simulator.ts'
 import { queryServer, type ServerResponse } from './server-query.ts'
 import { wordNumber } from './virtual-names.ts'
 
 export interface IndexStageOptions {
-  requests: Requests
+  requests: RequestSimulator
   query: ParsedQuery
   matches: QueryMatches
   handlers: LookupHandlers
@@ -40,7 +40,7 @@ export class IndexStage {
     const { keySpace, contacts } = world.index
     this.#options = options
     const frequency = (word: string): number =>
-      world.frequencyAt(requester, wordNumber(word), MAX_COUNTED_FREQUENCY)
+      world.wordFrequencyAt(requester, wordNumber(word), MAX_COUNTED_FREQUENCY)
     const keys = lookupKeys(lookupWords(query, frequency).map(wordNumber), words => {
       const key = keySpace.keyOf(words)
       this.#wordsOfKey.set(key, words)
@@ -76,7 +76,7 @@ export class IndexStage {
     }
     if (!this.#lookup.isDone) return
     this.#hasEnded = true
-    handlers.onDone(this.#lookup.holders)
+    handlers.onDone(this.#lookup.completeHolderCount)
   }
 
   #onResponse(peer: number, key: number, { hits, full, closer }: ServerResponse, bytes: number): void {

@@ -1,4 +1,4 @@
 /** The public interface of the simulator. */
 export { plot } from './plot.ts'
-export type { ClassReport, NatReport, SimReport, StrategyReport } from './report.ts'
+export type { NatReport, QueryClassReport, SimReport, StrategyReport } from './report.ts'
 export { type SimProgress, type SimulationOptions, simulate } from './simulation.ts'

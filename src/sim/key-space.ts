@@ -73,7 +73,7 @@ export class KeySpace implements IndexSpace<number, number> {
   }
 
   /** Returns the servers whose positions begin with the first `bits` bits of `prefix`. */
-  within(prefix: number, bits: number): Uint32Array {
+  serversWithPrefix(prefix: number, bits: number): Uint32Array {
     if (bits === 0) return this.#order
     const shift = PREFIX_BITS - bits
     const from = (prefix >>> shift) * 2 ** shift

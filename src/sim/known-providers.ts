@@ -57,8 +57,11 @@ export class KnownProviders {
   }
 
   /** Returns the number of entries that `node` shares or caches. */
-  entriesAt(node: number): number {
-    return [node, ...this.knownTo(node)].reduce((sum, provider) => sum + this.#options.entriesOf(provider), 0)
+  entryCountAt(node: number): number {
+    return [node, ...this.providersCachedBy(node)].reduce(
+      (sum, provider) => sum + this.#options.entriesOf(provider),
+      0
+    )
   }
 
   /** Frees the computed bitsets, which take one bit per pair of nodes. */
@@ -67,7 +70,7 @@ export class KnownProviders {
   }
 
   /** Returns the providers whose entries `node` caches, nearest first. */
-  knownTo(node: number): number[] {
+  providersCachedBy(node: number): number[] {
     const smallest = this.#providers().at(-1)
     const entries = smallest === undefined ? Infinity : this.#options.entriesOf(smallest)
     if (entries > this.limits.maxProviderEntries) return []
@@ -110,7 +113,8 @@ export class KnownProviders {
     let bits = this.#known.get(node)
     if (bits === undefined) {
       bits = new Uint32Array((this.#options.graph.nodes + 31) >>> 5)
-      for (const provider of [node, ...this.knownTo(node)]) bits[provider >>> 5]! |= 1 << (provider & 31)
+      for (const provider of [node, ...this.providersCachedBy(node)])
+        bits[provider >>> 5]! |= 1 << (provider & 31)
       this.#known.set(node, bits)
     }
     return bits

@@ -11,7 +11,7 @@
 import { firstIndex } from '../base/first-index.ts'
 import type { Random } from '../base/ports.ts'
 import { seededRandom } from '../base/random.ts'
-import { hash32, normalOf } from './hashed-random.ts'
+import { boxMuller, hash32 } from './hashed-random.ts'
 import type { WorldOptions } from './options.ts'
 import { PackedLists } from './packed-lists.ts'
 
@@ -19,7 +19,7 @@ export interface SimLibraryOptions extends Pick<WorldOptions, 'nodes' | 'filesPe
   random: Random
 }
 
-export const WORDS = 200_000
+export const VOCABULARY_SIZE = 200_000
 export const WORDS_PER_FILE = 5
 const COPIES_EXPONENT = 2.3
 /** The maximum fraction of the nodes that have the same file. */
@@ -46,7 +46,7 @@ export class SimLibrary {
   readonly #holders: PackedLists
   readonly #filesOfNode: PackedLists
   readonly #filesOfWord: PackedLists
-  readonly #cumulativeWordWeights = cumulativeSums(WORDS, i => 1 / (i + WORD_OFFSET))
+  readonly #cumulativeWordWeights = cumulativeSums(VOCABULARY_SIZE, i => 1 / (i + WORD_OFFSET))
   readonly #cumulativeSizes: Float64Array
   readonly #isHeavy: boolean
   readonly #seed: number
@@ -76,7 +76,7 @@ export class SimLibrary {
     this.#filesOfNode = new PackedLists(copies.node, copies.file, options.nodes)
     this.#words = drawWords(copies.files, this.#cumulativeWordWeights, random)
     const fileOfWord = Uint32Array.from(this.#words, (_, i) => Math.floor(i / WORDS_PER_FILE))
-    this.#filesOfWord = new PackedLists(this.#words, fileOfWord, WORDS)
+    this.#filesOfWord = new PackedLists(this.#words, fileOfWord, VOCABULARY_SIZE)
     this.#seed = this.#words[0] ?? 0
   }
 
@@ -90,11 +90,11 @@ export class SimLibrary {
   /** Returns the nodes that have a file. */
   holdersOf(file: number): Uint32Array {
     if (file >= this.files) return this.#generated[file - this.files]!.holders
-    return this.#holders.of(file)
+    return this.#holders.get(file)
   }
 
   /** Returns the number of files that a node shares, including those outside the stored sample. */
-  sizeOf(node: number): number {
+  fileCountOf(node: number): number {
     const stored = this.filesOf(node).length
     return this.#isHeavy
       ? Math.max(stored, (this.#cumulativeSizes[node] as number) - (this.#cumulativeSizes[node - 1] ?? 0))
@@ -102,17 +102,17 @@ export class SimLibrary {
   }
 
   /** Returns the fraction of all file names that contain a word. */
-  chanceOf(word: number): number {
+  wordProbability(word: number): number {
     return WORDS_PER_FILE / (word + WORD_OFFSET) / (this.#cumulativeWordWeights.at(-1) as number)
   }
 
   /** Returns the stored files of a node. */
   filesOf(node: number): Uint32Array {
-    return this.#filesOfNode.of(node)
+    return this.#filesOfNode.get(node)
   }
 
   filesWith(word: number): Uint32Array {
-    return this.#filesOfWord.of(word)
+    return this.#filesOfWord.get(word)
   }
 
   /** Returns the files whose names contain all the words. */
@@ -134,7 +134,7 @@ export class SimLibrary {
     const unstored = (this.#cumulativeSizes.at(-1) as number) * (1 - 1 / this.scale)
     // Each further query word has one fewer word position available in the file name.
     const expected = words.reduce(
-      (count, word, i) => count * this.chanceOf(word) * (1 - i / WORDS_PER_FILE),
+      (count, word, i) => count * this.wordProbability(word) * (1 - i / WORDS_PER_FILE),
       unstored
     )
     const files: number[] = []
@@ -177,12 +177,12 @@ function assignCopies(wanted: number, cumulativeSizes: Float64Array, maxCopies: 
 }
 
 function drawLibrarySize(random: Random): number {
-  const size = Math.exp(LIBRARY_SIZE_SPREAD * normalOf(1 - random.next(), random.next()))
+  const size = Math.exp(LIBRARY_SIZE_SPREAD * boxMuller(1 - random.next(), random.next()))
   return random.next() < FREE_RIDERS ? 0 : size
 }
 
 function drawHeavyLibrarySize(random: Random): number {
-  const size = HEAVY.median * Math.exp(HEAVY.spread * normalOf(1 - random.next(), random.next()))
+  const size = HEAVY.median * Math.exp(HEAVY.spread * boxMuller(1 - random.next(), random.next()))
   return random.next() < FREE_RIDERS ? 0 : Math.min(HEAVY.most, Math.ceil(size))
 }
 

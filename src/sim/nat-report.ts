@@ -3,10 +3,10 @@
  */
 import type { NatNetwork } from './nat-network.ts'
 import { type QueryOutcome, QueryRun } from './query-run.ts'
-import { type FetchResult, type Load, type NatReport, round } from './report.ts'
+import { type FetchResult, type NatReport, type PublicNodeLoad, round } from './report.ts'
 import { ROUTER_MIX, SHARED_ADDRESSES } from './routers.ts'
 import type { Routes } from './routes.ts'
-import { INDEX_ONLY } from './strategies.ts'
+import { INDEX_ONLY_STRATEGY } from './strategies.ts'
 import type { World } from './world.ts'
 
 /** The number of words of a file name that a download looks up when its sources do not respond. */
@@ -14,7 +14,7 @@ const NAME_WORDS = 3
 const NOT_FETCHED: FetchResult = { path: 'none', isConfirmed: false, needsDht: false }
 
 /** Simulates downloading the target of a successful search, or else its first real result. Undefined if the query has no target. */
-export function fetchResult(
+export function simulateFetch(
   world: World,
   routes: Routes,
   run: QueryRun,
@@ -22,7 +22,7 @@ export function fetchResult(
   succeeded: boolean
 ): FetchResult | undefined {
   if (query.target === undefined) return undefined
-  const row = rows.find(each => run.fileOf(each) === query.target) ?? rows.find(each => run.exists(each))
+  const row = rows.find(each => run.fileOf(each) === query.target) ?? rows.find(each => run.isRealFile(each))
   if (!succeeded || row === undefined) return NOT_FETCHED
   const file = run.fileOf(row) as number
   const holders = world.library.holdersOf(file)
@@ -43,14 +43,14 @@ export function fetchResult(
   if (first.path !== 'none') return first
   // The download searches the index by name. The records of another word may have newer addresses.
   const words = [...world.library.wordsOf(file)].slice(0, NAME_WORDS)
-  const again = new QueryRun(world, { ...query, words, target: file }, INDEX_ONLY, routes).run()
+  const again = new QueryRun(world, { ...query, words, target: file }, INDEX_ONLY_STRATEGY, routes).run()
   return attempt([row, ...again.rows])
 }
 
 export function natReport(world: World, nat: NatNetwork): NatReport {
   const { publicNodes, natNodes, graph } = nat
   const { records } = world.index
-  const load = (of: (node: number) => number): Load => {
+  const load = (of: (node: number) => number): PublicNodeLoad => {
     const values = publicNodes.map(of)
     return {
       mean: round(values.reduce((a, b) => a + b) / values.length),

@@ -14,7 +14,7 @@ export class PackedLists {
     for (let i = 0; i < keys.length; i++) this.#items[free[keys[i] as number]!++] = items[i] as number
   }
 
-  of(key: number): Uint32Array {
+  get(key: number): Uint32Array {
     return this.#items.subarray(this.#offsets[key], this.#offsets[key + 1])
   }
 }

@@ -1,7 +1,7 @@
 /**
  * Renders a report as an SVG chart of the cost and the success rate of queries, by strategy.
  */
-import type { ClassReport, SimReport } from './report.ts'
+import type { QueryClassReport, SimReport } from './report.ts'
 import { QUERY_CLASSES, type QueryClass } from './workload.ts'
 
 const WIDTH = 760
@@ -32,7 +32,7 @@ interface Panel {
   /** Maps a value to its height, from 0 at the bottom to 1 at the top. */
   scale: (value: number) => number
   ticks: Array<{ value: number; label: string }>
-  value: (report: ClassReport) => number | null
+  value: (report: QueryClassReport) => number | null
   label: (value: number) => string
 }
 

@@ -27,19 +27,20 @@ export class PublishedRecords {
   }
 
   /** Returns the fraction of its files that a node publishes. */
-  shareOf(node: number): number {
-    const size = this.#library.sizeOf(node)
+  publishedFractionOf(node: number): number {
+    const size = this.#library.fileCountOf(node)
     return size > MAX_PUBLISHING_ENTRIES ? 0 : Math.min(1, MAX_PUBLISHED_ITEMS / size)
   }
 
   has(node: number, word: number, file: number): boolean {
-    if (this.#library.sizeOf(node) > MAX_PUBLISHING_ENTRIES) return false
+    if (this.#library.fileCountOf(node) > MAX_PUBLISHING_ENTRIES) return false
     // For a sampled library, only the probability of publication is known. It is slightly understated, because it assumes that no
     // word occurs in two file names.
     if (this.#library.scale > 1) {
-      const words = WORDS_PER_FILE * Math.min(MAX_PUBLISHED_ITEMS, this.#library.sizeOf(node))
+      const words = WORDS_PER_FILE * Math.min(MAX_PUBLISHED_ITEMS, this.#library.fileCountOf(node))
       return (
-        uniform(0, node, file) < this.shareOf(node) && uniform(1, node, word) * words < MAX_PUBLISHED_KEYS
+        uniform(0, node, file) < this.publishedFractionOf(node) &&
+        uniform(1, node, word) * words < MAX_PUBLISHED_KEYS
       )
     }
     const files = this.#library.filesOf(node)

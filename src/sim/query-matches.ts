@@ -46,7 +46,7 @@ export class QueryMatches {
   }
 
   /** Returns the matching files that `node` shares. */
-  at(node: number): readonly number[] {
+  filesSharedBy(node: number): readonly number[] {
     return this.#byNode.get(node) ?? []
   }
 
@@ -54,9 +54,9 @@ export class QueryMatches {
   storeOf(node: number): Pick<EntryStore, 'search' | 'count'> {
     const { known, library, names } = this.#world
     return {
-      count: () => library.sizeOf(node),
+      count: () => library.fileCountOf(node),
       search: (_query, { limit, provider, cursor = '0' }) => {
-        const files = provider === undefined ? this.files : this.at(node)
+        const files = provider === undefined ? this.files : this.filesSharedBy(node)
         const matches: ProviderEntry[] = []
         for (let i = Number(cursor); i < files.length; i++) {
           if (matches.length >= limit) return { matches, cursor: String(i) }

@@ -5,8 +5,8 @@
  */
 import { HOLDER_LIMITS, MemoryRecordStore } from '../search/word-index/index.ts'
 import type { Entry } from '../wire/entry.ts'
-import { partBytes } from '../wire/index-message.ts'
-import { WORDS } from './library.ts'
+import { encodedPartSizes } from '../wire/index-message.ts'
+import { VOCABULARY_SIZE } from './library.ts'
 import type { World } from './world.ts'
 
 export interface ServerLoad {
@@ -21,10 +21,13 @@ export interface ServerLoad {
 export const NO_LOAD: Readonly<ServerLoad> = { records: 0, accepted: 1, providers: 0 }
 
 /** Computes the load of each server. @param holdersOf - returns the servers that store a word */
-export function recordLoads(world: World, holdersOf: (word: number) => number[]): Map<number, ServerLoad> {
+export function computeServerLoads(
+  world: World,
+  holdersOf: (word: number) => number[]
+): Map<number, ServerLoad> {
   const { library, names, options } = world
   const wordsAt = new Map<number, number[]>()
-  for (let word = 0; word < WORDS; word++) {
+  for (let word = 0; word < VOCABULARY_SIZE; word++) {
     if (library.filesWith(word).length === 0) continue
     for (const server of holdersOf(word)) {
       if (wordsAt.get(server)?.push(word) === undefined) wordsAt.set(server, [word])
@@ -62,7 +65,7 @@ function capacityFor(item: Entry): number {
   const store = new MemoryRecordStore<number, number, Entry>({
     idOf: ({ cid }) => cid,
     cidOf: ({ cid }) => cid,
-    sizeOf: partBytes.entry,
+    sizeOf: encodedPartSizes.entry,
     matches: () => true
   })
   store.put(0, { provider: 0, item, expiresAt: 0 })

@@ -3,7 +3,7 @@
  */
 import { DEFAULT_LIMIT } from '../search/index.ts'
 import type { QueryOutcome } from './query-run.ts'
-import type { Path } from './routes.ts'
+import type { ConnectionPath } from './routes.ts'
 import { MESSAGE_KINDS, type MessageKind } from './virtual-network.ts'
 import type { QueryClass } from './workload.ts'
 
@@ -33,9 +33,9 @@ export interface NatReport {
   sharedAddresses: { share: number; guests: number }
   publicNodes: number
   guests: number
-  neighbours: Load
-  reservations: Load
-  records: Load
+  neighbours: PublicNodeLoad
+  reservations: PublicNodeLoad
+  records: PublicNodeLoad
   /** The number of public nodes that refuse records because their store is full. */
   fullServers: number
   guestsWithoutNeighbour: number
@@ -43,13 +43,13 @@ export interface NatReport {
 }
 
 /** The mean and the maximum of a value over the public nodes. */
-export interface Load {
+export interface PublicNodeLoad {
   mean: number
   max: number
 }
 
 /** The download outcomes, as fractions of all queries of a class. `none` includes the files that were not found. */
-export interface FetchReport extends Record<Path, number> {
+export interface FetchReport extends Record<ConnectionPath, number> {
   /** The fraction that can be fetched, directly or through a relay. */
   fetchable: number
   fetchableInterval: [low: number, high: number]
@@ -60,17 +60,17 @@ export interface FetchReport extends Record<Path, number> {
 }
 
 export interface FetchResult {
-  path: Path
+  path: ConnectionPath
   isConfirmed: boolean
   needsDht: boolean
 }
 
 export interface StrategyReport {
   strategy: string
-  classes: ClassReport[]
+  classes: QueryClassReport[]
 }
 
-export interface ClassReport {
+export interface QueryClassReport {
   class: QueryClass
   queries: number
   /**
@@ -135,7 +135,7 @@ export interface QueryResult
   fakesShown: number
 }
 
-export function classReport(queryClass: QueryClass, results: readonly QueryResult[]): ClassReport {
+export function queryClassReport(queryClass: QueryClass, results: readonly QueryResult[]): QueryClassReport {
   const queries = results.length
   const mean = (of: (result: QueryResult) => number): number =>
     queries === 0 ? 0 : round(results.reduce((sum, result) => sum + of(result), 0) / queries)

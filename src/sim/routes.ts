@@ -10,7 +10,7 @@ import { uniform } from './hashed-random.ts'
 import type { NatNetwork } from './nat-network.ts'
 import type { World } from './world.ts'
 
-export type Path = 'direct' | 'relayed' | 'none'
+export type ConnectionPath = 'direct' | 'relayed' | 'none'
 
 /** Interval at which libp2p's DHT looks up the node's own id, which gives the nearest servers its current addresses. */
 const DHT_SELF_QUERY_MS = 5 * 60_000
@@ -54,7 +54,7 @@ export class Routes {
    * Returns the path by which a download of `bytes` reaches the provider. It also tries the relays to which the searching node is
    * connected.
    */
-  pathTo(provider: number, bytes: number): Path {
+  pathTo(provider: number, bytes: number): ConnectionPath {
     if (!this.needsRelay(provider)) return 'direct'
     const { routers } = this.#nat
     const relay =

@@ -37,7 +37,7 @@ export class RoutingTables {
   bucket(node: number, bits: number): number[] {
     const own = this.#keySpace.prefixOf(node)
     const flipped = (own ^ (1 << (PREFIX_BITS - 1 - bits))) >>> 0
-    const members = this.#keySpace.within(flipped, bits + 1)
+    const members = this.#keySpace.serversWithPrefix(flipped, bits + 1)
     if (members.length <= BUCKET_PEERS) return [...members].filter(peer => this.#churn.remembers(node, peer))
     const picked = new Set<number>()
     for (let i = 0; picked.size < BUCKET_PEERS && i < 4 * BUCKET_PEERS; i++) {

@@ -2,11 +2,11 @@
  * Simulates a query to an index server, and its response.
  */
 import type { ParsedQuery } from '../catalog/index.ts'
-import { MAX_CLOSER } from '../search/word-index/index.ts'
+import { MAX_CLOSER_SERVERS } from '../search/word-index/index.ts'
 import type { IndexHit } from '../wire/index-message.ts'
-import { findBytes, foundBytes } from './message-bytes.ts'
+import { indexRequestBytes, indexResponseBytes } from './message-bytes.ts'
 import type { QueryMatches } from './query-matches.ts'
-import type { Requests } from './requests.ts'
+import type { RequestSimulator } from './request-simulator.ts'
 
 export interface ServerRequest {
   query: ParsedQuery
@@ -31,18 +31,18 @@ export interface IndexServerHandlers {
 }
 
 export function queryServer(
-  requests: Requests,
+  requests: RequestSimulator,
   peer: number,
   request: ServerRequest,
   { onSent, onResponse }: IndexServerHandlers
 ): void {
   const key = requests.world.index.keySpace.keyOf(request.keyWords)
-  const sent = findBytes(request.query.text)
+  const sent = indexRequestBytes(request.query.text)
   onSent(sent)
   requests.send('find', peer, sent, () => {
     const response = responseOf(requests, peer, key, request)
     if (response === undefined) return
-    const bytes = foundBytes(response)
+    const bytes = indexResponseBytes(response)
     requests.respond('found', peer, bytes, () => {
       for (const [provider, ageMs] of response.addresses ?? [])
         requests.routes?.recordAddressAge(provider, ageMs)
@@ -53,25 +53,27 @@ export function queryServer(
 
 /** Returns a server's response, or undefined if it never responds. */
 function responseOf(
-  { world, requester }: Requests,
+  { world, requester }: RequestSimulator,
   peer: number,
   key: number,
   { query, matches, keyWords }: ServerRequest
 ): ServerResponse | undefined {
   const behaviour = world.behaviourOf(peer)
   if (behaviour === 'dropper') return undefined
-  if (behaviour === 'spammer') return { hits: world.fakesOf(peer, query.text), full: false, closer: [] }
+  if (behaviour === 'spammer') return { hits: world.fakeHitsOf(peer, query.text), full: false, closer: [] }
   const stored = world.index.records.find(peer, matches, keyWords)
-  const own = matches.at(peer).map(file => ({ item: file, providers: [peer] }))
+  const own = matches.filesSharedBy(peer).map(file => ({ item: file, providers: [peer] }))
   const hits = [...own, ...stored.hits].map(({ item, providers }) => ({
     entry: matches.entryOf(item),
     providers: providers.map(provider => world.providerOf(provider))
   }))
-  const closer = world.index.contacts.nearest(peer, key, 2 * MAX_CLOSER).filter(other => other !== requester)
+  const closer = world.index.contacts
+    .nearest(peer, key, 2 * MAX_CLOSER_SERVERS)
+    .filter(other => other !== requester)
   const addresses: ServerResponse['addresses'] = []
   for (const provider of world.nat === undefined ? [] : stored.hits.flatMap(({ providers }) => providers)) {
     const ageMs = world.index.records.addressAgeMs(peer, provider, keyWords)
     if (ageMs !== undefined) addresses.push([provider, ageMs])
   }
-  return { hits, full: stored.full, closer: closer.slice(0, MAX_CLOSER), addresses }
+  return { hits, full: stored.full, closer: closer.slice(0, MAX_CLOSER_SERVERS), addresses }
 }

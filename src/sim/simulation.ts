@@ -2,21 +2,21 @@
  * Runs a simulation: the same queries with every strategy, in one virtual network. The same options give the same report.
  */
 import { DEFAULT_LIMIT, ENOUGH_RESULTS } from '../search/index.ts'
-import { fetchResult, natReport } from './nat-report.ts'
+import { natReport, simulateFetch } from './nat-report.ts'
 import type { WorldOptions } from './options.ts'
 import { type QueryOutcome, QueryRun } from './query-run.ts'
 import {
-  type ClassReport,
-  classReport,
+  type QueryClassReport,
   type QueryResult,
+  queryClassReport,
   type SimReport,
   type StrategyReport
 } from './report.ts'
 import { Routes } from './routes.ts'
 import type { Strategy } from './strategies.ts'
-import type { Costs } from './virtual-network.ts'
+import type { QueryCosts } from './virtual-network.ts'
 import { VirtualNodes } from './virtual-nodes.ts'
-import { drawQueries, QUERY_CLASSES, type SimQuery } from './workload.ts'
+import { QUERY_CLASSES, type SimQuery, sampleQueries } from './workload.ts'
 import { World } from './world.ts'
 
 export interface SimulationOptions extends Partial<WorldOptions> {
@@ -56,21 +56,21 @@ export function* simulate(options: SimulationOptions): Generator<SimProgress, Si
   const world = new World(given)
   const reports: StrategyReport[] = []
   for (const strategy of strategies) {
-    const classes: ClassReport[] = []
+    const classes: QueryClassReport[] = []
     const count = queriesFor(strategy, options)
     for (const queryClass of QUERY_CLASSES) {
       const results: QueryResult[] = []
-      const queries = drawQueries(world, queryClass, count)
+      const queries = sampleQueries(world, queryClass, count)
       for (let i = 0; i < queries.length; i += together) {
-        results.push(...runTogether(world, queries.slice(i, i + together), strategy))
+        results.push(...runConcurrentQueries(world, queries.slice(i, i + together), strategy))
         yield { strategy: strategy.name, class: queryClass, done: results.length, of: queries.length }
       }
-      classes.push(classReport(queryClass, results))
+      classes.push(queryClassReport(queryClass, results))
     }
     reports.push({ strategy: strategy.name, classes })
   }
   const { nodes, seed, topology, filesPerNode, sessionMs, droppers, spammers, gang } = world.options
-  const sizes = Array.from({ length: nodes }, (_, node) => world.library.sizeOf(node))
+  const sizes = Array.from({ length: nodes }, (_, node) => world.library.fileCountOf(node))
     .filter(size => size > 0)
     .sort((a, b) => a - b)
   return {
@@ -93,7 +93,11 @@ function queriesFor({ session }: Strategy, { queries, floodQueries }: Simulation
   return floodQueries ?? Math.min(queries, session.ttl <= FEW_HOPS ? FLOOD_QUERIES : FAR_FLOOD_QUERIES)
 }
 
-export function runTogether(world: World, queries: readonly SimQuery[], strategy: Strategy): QueryResult[] {
+export function runConcurrentQueries(
+  world: World,
+  queries: readonly SimQuery[],
+  strategy: Strategy
+): QueryResult[] {
   const nodes = new VirtualNodes(world, strategy.limits, queries[0]?.requester ?? 0)
   const runs = queries.map((query, i) => {
     const routes = world.nat && new Routes(world, world.nat, query.requester)
@@ -107,7 +111,7 @@ export function runTogether(world: World, queries: readonly SimQuery[], strategy
     const { outcome } = run
     const succeeded = hasSucceeded(run, outcome)
     const shown = outcome.rows.slice(0, SHOWN_ROWS)
-    const found = outcome.rows.filter(row => run.exists(row)).length
+    const found = outcome.rows.filter(row => run.isRealFile(row)).length
     return {
       ...outcome,
       costs: shareOf(outcome.costs, runs.length),
@@ -115,14 +119,14 @@ export function runTogether(world: World, queries: readonly SimQuery[], strategy
       matches: run.matchCount,
       hasAll: found === run.matchCount || (!strategy.isExhaustive && found === DEFAULT_LIMIT),
       isSilentMiss: outcome.gaps.length === 0 && found < run.matchCount,
-      fetch: routes && fetchResult(world, routes, run, outcome, succeeded),
+      fetch: routes && simulateFetch(world, routes, run, outcome, succeeded),
       shown: shown.length,
-      fakesShown: shown.filter(row => !run.exists(row)).length
+      fakesShown: shown.filter(row => !run.isRealFile(row)).length
     }
   })
 }
 
-function shareOf({ messages, ...others }: Costs, parts: number): Costs {
+function shareOf({ messages, ...others }: QueryCosts, parts: number): QueryCosts {
   const divided = <Counts extends Record<string, number>>(counts: Counts): Counts =>
     Object.fromEntries(Object.entries(counts).map(([name, count]) => [name, count / parts])) as Counts
   return { messages: divided(messages), ...divided(others) }
@@ -130,5 +134,5 @@ function shareOf({ messages, ...others }: Costs, parts: number): Costs {
 
 function hasSucceeded(run: QueryRun, { query, rows, targetMs }: QueryOutcome): boolean {
   if (query.target === undefined) return rows.length === 0
-  return targetMs !== null || rows.filter(row => run.exists(row)).length >= ENOUGH_RESULTS
+  return targetMs !== null || rows.filter(row => run.isRealFile(row)).length >= ENOUGH_RESULTS
 }

@@ -2,7 +2,7 @@
  * The search strategies that the simulator compares.
  */
 import type { FloodLimits, SearchSessionOptions } from '../search/index.ts'
-import { MAX_QUERY_REACH } from '../wire/limits.ts'
+import { MAX_QUERY_HOPS } from '../wire/limits.ts'
 
 /** How a virtual node searches. */
 export interface Strategy {
@@ -20,33 +20,42 @@ export interface Strategy {
 const NO_BOUND = 1e15
 
 /** Limits under which a flood is bounded only by its ttl. */
-export const UNBOUNDED: FloodLimits = { budget: NO_BOUND, classicBudget: NO_BOUND, rate: undefined }
+export const UNBOUNDED_FLOOD_LIMITS: FloodLimits = {
+  budget: NO_BOUND,
+  classicBudget: NO_BOUND,
+  rate: undefined
+}
 
-export const AUTO: Strategy = { name: 'auto', session: { strategy: 'auto', ttl: MAX_QUERY_REACH } }
+export const AUTO_STRATEGY: Strategy = { name: 'auto', session: { strategy: 'auto', ttl: MAX_QUERY_HOPS } }
 
 /** The strategy of `search --wide`. */
-export const WIDE: Strategy = { name: 'wide', session: { ...AUTO.session, wide: true } }
+export const WIDE_STRATEGY: Strategy = { name: 'wide', session: { ...AUTO_STRATEGY.session, wide: true } }
 
 /** The strategy of `search --all`. */
-export const EXHAUSTIVE: Strategy = { ...WIDE, name: 'exhaustive', isExhaustive: true }
+export const EXHAUSTIVE_STRATEGY: Strategy = { ...WIDE_STRATEGY, name: 'exhaustive', isExhaustive: true }
 
-export const INDEX_ONLY: Strategy = { name: 'index', session: { strategy: 'index', ttl: MAX_QUERY_REACH } }
+export const INDEX_ONLY_STRATEGY: Strategy = {
+  name: 'index',
+  session: { strategy: 'index', ttl: MAX_QUERY_HOPS }
+}
 
 export function floodStrategy(ttl: number): Strategy {
-  return { name: `flood-${ttl}`, session: { strategy: 'flood', ttl }, limits: UNBOUNDED }
+  return { name: `flood-${ttl}`, session: { strategy: 'flood', ttl }, limits: UNBOUNDED_FLOOD_LIMITS }
 }
 
 export const ALL_STRATEGIES: readonly Strategy[] = [
-  AUTO,
-  INDEX_ONLY,
+  AUTO_STRATEGY,
+  INDEX_ONLY_STRATEGY,
   floodStrategy(4),
-  floodStrategy(MAX_QUERY_REACH)
+  floodStrategy(MAX_QUERY_HOPS)
 ]
 
 /** Returns the strategy with a name such as `auto`, `index` or `flood-4`, or undefined if the name is unknown. */
 export function strategyOf(name: string): Strategy | undefined {
-  const named = [AUTO, WIDE, EXHAUSTIVE, INDEX_ONLY].find(strategy => strategy.name === name)
+  const named = [AUTO_STRATEGY, WIDE_STRATEGY, EXHAUSTIVE_STRATEGY, INDEX_ONLY_STRATEGY].find(
+    strategy => strategy.name === name
+  )
   if (named !== undefined) return named
   const ttl = Number(/^flood-([1-9])$/.exec(name)?.[1])
-  return ttl >= 1 && ttl <= MAX_QUERY_REACH ? floodStrategy(ttl) : undefined
+  return ttl >= 1 && ttl <= MAX_QUERY_HOPS ? floodStrategy(ttl) : undefined
 }

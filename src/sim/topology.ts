@@ -17,7 +17,7 @@ export class Graph {
   }
 
   neighboursOf(node: number): Uint32Array {
-    return this.#neighbours.of(node)
+    return this.#neighbours.get(node)
   }
 }
 

@@ -59,7 +59,7 @@ export class VirtualNames {
   }
 
   /** Returns a fake entry, as sent by a spammer. */
-  fakeOf(liar: number, index: number, name: string): Entry {
+  fakeEntry(liar: number, index: number, name: string): Entry {
     return this.#entry(`fake ${liar} ${index}`, name, hash32(this.#seed, liar, index))
   }
 

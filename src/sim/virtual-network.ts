@@ -30,7 +30,7 @@ export const MESSAGE_KINDS = [
 export type MessageKind = (typeof MESSAGE_KINDS)[number]
 
 /** The cost of a query across the entire network. */
-export interface Costs {
+export interface QueryCosts {
   messages: Record<MessageKind, number>
   /** The total size of the messages, including framing. */
   bytes: number
@@ -61,8 +61,8 @@ interface NodeState {
 }
 
 export class VirtualNetwork {
-  readonly costs: Costs = {
-    messages: Object.fromEntries(MESSAGE_KINDS.map(kind => [kind, 0])) as Costs['messages'],
+  readonly costs: QueryCosts = {
+    messages: Object.fromEntries(MESSAGE_KINDS.map(kind => [kind, 0])) as QueryCosts['messages'],
     bytes: 0,
     dials: 0,
     dialBytes: 0
@@ -94,12 +94,12 @@ export class VirtualNetwork {
   }
 
   /** Schedules a task to run `ms` from now. */
-  after(ms: number, task: () => void): void {
+  schedule(ms: number, task: () => void): void {
     this.#heap.push(this.now + ms, task)
   }
 
   /** Adds a message to the costs without delivering it. */
-  count(kind: MessageKind, bytes: number): void {
+  countMessage(kind: MessageKind, bytes: number): void {
     this.costs.messages[kind]++
     this.costs.bytes += bytes
   }
@@ -124,8 +124,8 @@ export class VirtualNetwork {
 
   #send(from: number, to: number, message: SearchMessage): void {
     const isReceipt = message.type === 'hits' && message.hits.length === 0
-    this.count(isReceipt ? 'receipt' : (message.type as MessageKind), searchMessageBytes(message))
-    this.after(this.#options.world.latencyMs(from, to), () => this.#deliver(from, to, message))
+    this.countMessage(isReceipt ? 'receipt' : (message.type as MessageKind), searchMessageBytes(message))
+    this.schedule(this.#options.world.latencyMs(from, to), () => this.#deliver(from, to, message))
   }
 
   #deliver(from: number, to: number, message: SearchMessage): void {

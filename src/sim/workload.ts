@@ -24,7 +24,7 @@ const POPULAR = { share: 1 / 50, min: 10, max: 100 }
 const SPARE_TRIES = 1_000
 
 /** Draws `count` queries of one class, or fewer if the network lacks such files. The same world gives the same queries. */
-export function drawQueries(world: World, queryClass: QueryClass, count: number): SimQuery[] {
+export function sampleQueries(world: World, queryClass: QueryClass, count: number): SimQuery[] {
   const random = seededRandom(world.saltedSeed('queries') + QUERY_CLASSES.indexOf(queryClass))
   const targets = queryClass === 'none' ? [] : targetsOf(world, queryClass)
   const queries: SimQuery[] = []

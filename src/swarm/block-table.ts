@@ -7,13 +7,13 @@
  */
 import type { Bitset } from '../base/bitset.ts'
 import type { PeerKey } from '../base/ports.ts'
-import { PICK_CANDIDATES, PICK_STEPS } from './constants.ts'
+import { MAX_BLOCK_PICK_CANDIDATES, MAX_BLOCK_PICK_STEPS } from './constants.ts'
 
 const MISSING = 0
 const IN_FLIGHT = 1
 const DONE = 2
 
-export interface InFlight {
+export interface InFlightBlock {
   /** The peers with an outstanding request for the block, and the time of each request. */
   requestedFrom: Map<PeerKey, number>
   /** Whether the block has been received and is being verified. */
@@ -26,7 +26,7 @@ export type BlockAvailability = 'all' | Bitset
 export class BlockTable {
   readonly size: number
   readonly #status: Uint8Array
-  readonly #inFlight = new Map<number, InFlight>()
+  readonly #inFlight = new Map<number, InFlightBlock>()
   /** The number of partial sources that have each block, capped at 255. Complete sources would add the same to every block. */
   #copies: Uint8Array | undefined
   /** Missing blocks that a source is sending to another downloader. */
@@ -49,20 +49,20 @@ export class BlockTable {
     }
   }
 
-  get done(): number {
+  get doneCount(): number {
     return this.#done
   }
 
-  get missing(): number {
+  get missingCount(): number {
     return this.#missing
   }
 
-  get inFlight(): ReadonlyMap<number, InFlight> {
+  get inFlight(): ReadonlyMap<number, InFlightBlock> {
     return this.#inFlight
   }
 
   /** Whether the partial sources together have every missing block. */
-  get isCovered(): boolean {
+  get isAllMissingAvailable(): boolean {
     for (let at = this.#status.indexOf(MISSING); at >= 0; at = this.#status.indexOf(MISSING, at + 1))
       if (!this.#copies?.[at]) return false
     return true
@@ -80,16 +80,16 @@ export class BlockTable {
   }
 
   /** Returns the number of partial sources that have a block. A block in flight to another downloader counts as at least 1. */
-  copiesOf(block: number): number {
+  availabilityOf(block: number): number {
     return this.#copies?.[block] || Number(this.#taken.has(block))
   }
 
-  markTaken(block: number): void {
+  markInFlightElsewhere(block: number): void {
     if (!this.isDone(block)) this.#taken.add(block)
   }
 
   /** Updates the availability count of a block that a partial source has obtained (`by` 1), or turns out not to have (-1). */
-  countCopy(block: number, by: 1 | -1): void {
+  adjustAvailability(block: number, by: 1 | -1): void {
     this.#copies ??= new Uint8Array(this.size)
     this.#copies[block] = Math.min(255, Math.max(0, (this.#copies[block] as number) + by))
   }
@@ -150,16 +150,16 @@ export class BlockTable {
   }
 
   /** Adds (`by` 1) or removes (-1) a partial source's blocks in the availability counts. Complete sources need not be counted. */
-  countCopies(have: BlockAvailability, by: 1 | -1): void {
+  adjustSourceAvailability(have: BlockAvailability, by: 1 | -1): void {
     if (have === 'all') return
-    for (let i = 0; i < this.size; i++) if (have.has(i)) this.countCopy(i, by)
+    for (let i = 0; i < this.size; i++) if (have.has(i)) this.adjustAvailability(i, by)
   }
 
   /**
    * Returns the rarest missing block that a source has, searching from `start` and wrapping around at the end.
    *
    * Ties go to the first block found, so sources that start at random positions stay apart and each reads its disk in order.
-   * Examines at most PICK_STEPS blocks; `next` is where the following search should start.
+   * Examines at most MAX_BLOCK_PICK_STEPS blocks; `next` is where the following search should start.
    * Rarest first: Cohen, "Incentives Build Robustness in BitTorrent" (2003), on piece selection.
    */
   pickRarest(have: BlockAvailability, start: number): { block: number | undefined; next: number } {
@@ -169,7 +169,7 @@ export class BlockTable {
     let candidates = 0
     let at = start
     let wrapped = false
-    for (let steps = 0; steps < PICK_STEPS; steps++) {
+    for (let steps = 0; steps < MAX_BLOCK_PICK_STEPS; steps++) {
       const found = this.#status.indexOf(MISSING, at)
       if (found < 0 || (wrapped && found >= start)) {
         if (wrapped || found >= 0) break
@@ -179,12 +179,12 @@ export class BlockTable {
       }
       at = found + 1
       if (have !== 'all' && !have.has(found)) continue
-      const copies = this.copiesOf(found)
+      const copies = this.availabilityOf(found)
       if (copies < bestCopies) {
         best = found
         bestCopies = copies
       }
-      if (bestCopies <= least || ++candidates >= PICK_CANDIDATES) break
+      if (bestCopies <= least || ++candidates >= MAX_BLOCK_PICK_CANDIDATES) break
     }
     return { block: best, next: best === undefined ? at : best + 1 }
   }
@@ -192,7 +192,7 @@ export class BlockTable {
   /**
    * Returns the first missing block at or after `from` that a source has.
    *
-   * Examines at most PICK_STEPS blocks for a partial source; `next` is where the following search should start.
+   * Examines at most MAX_BLOCK_PICK_STEPS blocks for a partial source; `next` is where the following search should start.
    */
   pickFirst(have: BlockAvailability, from: number): { block: number | undefined; next: number } {
     const start = Math.max(from, this.#firstMissing)
@@ -200,13 +200,13 @@ export class BlockTable {
     const first = found < 0 ? this.size : found
     if (start === this.#firstMissing) this.#firstMissing = first
     if (have === 'all') return { block: found < 0 ? undefined : found, next: from }
-    const end = Math.min(this.size, first + PICK_STEPS)
+    const end = Math.min(this.size, first + MAX_BLOCK_PICK_STEPS)
     for (let block = first; block < end; block++)
       if (this.#status[block] === MISSING && have.has(block)) return { block, next: from }
     return { block: undefined, next: end }
   }
 
-  #requeueIfUnrequested(block: number, entry: InFlight): void {
+  #requeueIfUnrequested(block: number, entry: InFlightBlock): void {
     if (entry.requestedFrom.size > 0) return
     this.#inFlight.delete(block)
     this.#status[block] = MISSING

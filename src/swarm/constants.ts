@@ -5,14 +5,14 @@
 /** The maximum number of outstanding block requests per source: two streams of MAX_STREAM_BYTES each. */
 export const MAX_SOURCE_WINDOW = 4
 /** The maximum number of outstanding requests per source for pieces smaller than a block: the requests of one stream. */
-export const MAX_SMALL_WINDOW = 16
+export const MAX_SMALL_PIECE_WINDOW = 16
 /** The request window of a source whose rate is unknown: one block in flight and one queued behind it. */
 export const START_WINDOW = 2
 /**
  * How much work to keep queued at a source beyond one round trip, in ms. Covers disk and event-loop stalls on both sides; the
  * value is an estimate.
  */
-export const QUEUE_MS = 250
+export const SOURCE_QUEUE_TARGET_MS = 250
 /** The round-trip time assumed for a source until it is measured, in ms. */
 export const DEFAULT_ROUND_TRIP_MS = 100
 /** The maximum number of blocks per download that are requested or being verified. Four downloads then use at most 96 MiB. */
@@ -26,7 +26,7 @@ export const MAX_SOURCES = 32
 export const MIN_SILENCE_MS = 5_000
 export const MAX_SILENCE_MS = 30_000
 /** The inactivity timeout allows a source the time to send this many bytes at its measured rate: four socket reads. */
-export const SILENCE_BYTES = 256 * 1024
+export const SILENCE_ALLOWANCE_BYTES = 256 * 1024
 /** A gap this long between two ticks is a local stall (sleep, a busy disk), so no source times out because of it, in ms. */
 export const LOCAL_STALL_MS = 2_000
 /**
@@ -44,17 +44,17 @@ export const BUSY_RETRY_MS = 5_000
 export const MAX_BUSY_RETRY_MS = 15_000
 
 /** The delay before blocks that other peers have are requested again from a source that refused with `taken`, in ms. */
-export const TAKEN_RETRY_MS = 500
+export const TAKEN_BLOCK_RETRY_MS = 500
 /** For this long, a new source is assumed to have many concurrent downloaders, because they are still being discovered, in ms. */
-export const CROWD_FORMING_MS = 2_000
+export const DOWNLOADER_DISCOVERY_MS = 2_000
 /** With many concurrent downloaders, an uploader admits as many blocks of one file as its uplink can send in this time, in ms. */
-export const CROWD_BACKLOG_MS = 1_000
+export const UPLOAD_BACKLOG_MS = 1_000
 /** A block that takes longer than this to send no longer delays blocks for other peers, in ms. */
 export const SLOW_RECEIVER_MS = 5_000
 /** The time for which an uplink counts as contended after it refused a peer, which is expected to retry by then, in ms. */
 export const CONTENTION_MS = 2_000
 /** The number of blocks for which an uploader remembers the first receiver. */
-export const MAX_FIRST_COPIES = 16_384
+export const MAX_TRACKED_SENT_BLOCKS = 16_384
 
 /**
  * The number of blocks at a streaming reader's position that are requested before all others, and from a second source if the
@@ -65,8 +65,8 @@ export const URGENT_BLOCKS = 2
 export const READ_AHEAD_BLOCKS = 8
 
 /** The limits on choosing one block to request: the candidate blocks compared to find the rarest, and the blocks examined. */
-export const PICK_CANDIDATES = 256
-export const PICK_STEPS = 65_536
+export const MAX_BLOCK_PICK_CANDIDATES = 256
+export const MAX_BLOCK_PICK_STEPS = 65_536
 
 /** The number of peers that are served blocks concurrently. */
 export const UPLOAD_SLOTS = 8

@@ -1,9 +1,9 @@
 /** Transfer scheduling: which blocks a download requests from which source, and which peers an uploader serves. */
 export type { BlockAvailability } from './block-table.ts'
-export { CrowdBacklog } from './crowd-backlog.ts'
 export { SourceError } from './errors.ts'
-export { FirstCopies } from './first-copies.ts'
 export type { BlockSource, ServedFile } from './ports.ts'
 export { RateMeter } from './rate-meter.ts'
 export { type ReaderId, type SourceActivity, Swarm, type SwarmOptions, type WantedBlock } from './swarm.ts'
+export { UnsentBlocksFirstPolicy } from './unsent-blocks-first-policy.ts'
+export { UploadBacklog } from './upload-backlog.ts'
 export { type SlotDecision, UploadSlots } from './upload-slots.ts'

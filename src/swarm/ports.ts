@@ -2,10 +2,10 @@
  * The interfaces that transfers depend on.
  */
 import type { PeerKey } from '../base/ports.ts'
-import type { FileTraits } from '../wire/file-message.ts'
+import type { FileAttributes } from '../wire/file-message.ts'
 
 /** A file of which this node has some or all blocks. */
-export interface ServedFile extends FileTraits {
+export interface ServedFile extends FileAttributes {
   root: string
   name: string
   /** The file size, in bytes. */

@@ -17,7 +17,7 @@ export class RateMeter {
   }
 
   /** Excludes the time up to `now` from the average: with no requests outstanding, idle time says nothing about the rate. */
-  skip(now: number): void {
+  skipIdleTime(now: number): void {
     this.#at = Math.max(this.#at, now)
   }
 

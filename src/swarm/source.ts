@@ -8,11 +8,11 @@ import {
   DEFAULT_ROUND_TRIP_MS,
   END_GAME_TIMEOUT_MS,
   MAX_SILENCE_MS,
-  MAX_SMALL_WINDOW,
+  MAX_SMALL_PIECE_WINDOW,
   MAX_SOURCE_WINDOW,
   MIN_SILENCE_MS,
-  QUEUE_MS,
-  SILENCE_BYTES,
+  SILENCE_ALLOWANCE_BYTES,
+  SOURCE_QUEUE_TARGET_MS,
   START_WINDOW
 } from './constants.ts'
 import { RateMeter } from './rate-meter.ts'
@@ -69,19 +69,22 @@ export function hasBlock({ have }: SwarmSource, block: number): boolean {
 /** Returns the inactivity timeout after which the source is dropped, in ms. It doubles with each earlier timeout. */
 export function silenceTimeoutMs({ meter, roundTripMs }: SwarmSource, timeouts: number, now: number): number {
   const rate = meter.rate(now)
-  const expectedMs = rate === 0 ? 0 : (SILENCE_BYTES / rate) * 1000
+  const expectedMs = rate === 0 ? 0 : (SILENCE_ALLOWANCE_BYTES / rate) * 1000
   return Math.min(MAX_SILENCE_MS, Math.max(MIN_SILENCE_MS * 2 ** timeouts + roundTripMs, expectedMs))
 }
 
 /**
- * Returns the source's request window, in blocks: enough for one round trip plus QUEUE_MS at its rate, and one more to arrive
+ * Returns the source's request window, in blocks: enough for one round trip plus SOURCE_QUEUE_TARGET_MS at its rate, and one more to arrive
  * meanwhile.
  */
-export function windowOf({ meter, roundTripMs, blockBytes }: SwarmSource, now: number): number {
+export function requestWindowOf({ meter, roundTripMs, blockBytes }: SwarmSource, now: number): number {
   const rate = meter.rate(now)
   if (rate === 0) return START_WINDOW
-  const blocks = (rate * (roundTripMs + QUEUE_MS)) / 1000 / blockBytes
-  const maxWindow = Math.min(MAX_SMALL_WINDOW, Math.floor((MAX_SOURCE_WINDOW * BLOCK_BYTES) / blockBytes))
+  const blocks = (rate * (roundTripMs + SOURCE_QUEUE_TARGET_MS)) / 1000 / blockBytes
+  const maxWindow = Math.min(
+    MAX_SMALL_PIECE_WINDOW,
+    Math.floor((MAX_SOURCE_WINDOW * BLOCK_BYTES) / blockBytes)
+  )
   return Math.min(maxWindow, blocks < 0.1 ? 1 : 1 + Math.ceil(blocks))
 }
 

@@ -15,7 +15,7 @@ import { type BlockAvailability, BlockTable } from './block-table.ts'
 import {
   BUSY_RETRY_MS,
   BUSY_RETRY_PER_POSITION_MS,
-  CROWD_FORMING_MS,
+  DOWNLOADER_DISCOVERY_MS,
   LOCAL_STALL_MS,
   MAX_BUSY_RETRY_MS,
   MAX_END_GAME_SOURCES,
@@ -25,7 +25,7 @@ import {
   MAX_UNVERIFIED_BLOCKS,
   MIN_SILENCE_MS,
   READ_AHEAD_BLOCKS,
-  TAKEN_RETRY_MS,
+  TAKEN_BLOCK_RETRY_MS,
   URGENT_BLOCKS
 } from './constants.ts'
 import {
@@ -33,9 +33,9 @@ import {
   hasBlock,
   newSwarmSource,
   requestedBlockEtaMs,
+  requestWindowOf,
   type SwarmSource,
-  silenceTimeoutMs,
-  windowOf
+  silenceTimeoutMs
 } from './source.ts'
 
 export type SwarmAction =
@@ -102,17 +102,17 @@ export class Swarm {
   }
 
   get isDone(): boolean {
-    return this.#table.done === this.#table.size
+    return this.#table.doneCount === this.#table.size
   }
 
   /** Whether the sources together have every missing block. */
-  get isCovered(): boolean {
-    return this.#sources.values().some(({ have }) => have === 'all') || this.#table.isCovered
+  get isAllMissingAvailable(): boolean {
+    return this.#sources.values().some(({ have }) => have === 'all') || this.#table.isAllMissingAvailable
   }
 
   /** Whether the download can progress: no block is missing, a block is in flight, or a source has a missing block. */
   get canProgress(): boolean {
-    const isUnderway = this.#table.missing === 0 || this.#table.inFlight.size > 0
+    const isUnderway = this.#table.missingCount === 0 || this.#table.inFlight.size > 0
     return (
       isUnderway ||
       this.#sources.values().some(({ have }) => have === 'all') ||
@@ -121,13 +121,13 @@ export class Swarm {
   }
 
   /** Whether a source has refused blocks that it claimed to have, and nothing else can be requested. */
-  get isRefused(): boolean {
+  get isStalledByRefusals(): boolean {
     return this.#sources.values().some(({ refusals }) => refusals > 0) && !this.canProgress
   }
 
   /** Whether every block is done or in flight. */
   get hasRequestedAll(): boolean {
-    return this.#table.missing === 0
+    return this.#table.missingCount === 0
   }
 
   /** Whether the swarm has outstanding requests, unverified blocks or a reader. */
@@ -156,20 +156,21 @@ export class Swarm {
   }
 
   /** Whether the source may refuse requests for blocks that other concurrent downloaders can supply, so that all of them finish sooner. */
-  isInCrowd(peer: PeerKey, now: number): boolean {
+  maySourceRefuse(peer: PeerKey, now: number): boolean {
     const source = this.#sources.get(peer)
     if (source === undefined || this.#sequential || this.#readers.size > 0 || this.#table.size === 1)
       return false
     if (source.have !== 'all') return this.#groupBytes === undefined
     return (
-      now - source.addedAt < CROWD_FORMING_MS || this.#sources.values().some(({ have }) => have !== 'all')
+      now - source.addedAt < DOWNLOADER_DISCOVERY_MS ||
+      this.#sources.values().some(({ have }) => have !== 'all')
     )
   }
 
   /** Adds a source. Returns false if the peer already is one, or MAX_SOURCES has been reached. */
   addSource(peer: PeerKey, have: BlockAvailability, now: number): boolean {
     if (this.#sources.has(peer) || this.#sources.size >= MAX_SOURCES) return false
-    this.#table.countCopies(have, 1)
+    this.#table.adjustSourceAvailability(have, 1)
     const cursor = this.#sequential
       ? 0
       : (this.#interrupted.get(peer) ?? Math.floor(this.#random.next() * this.#table.size))
@@ -185,7 +186,7 @@ export class Swarm {
     const source = this.#sources.get(peer)
     if (source === undefined) return
     this.#sources.delete(peer)
-    this.#table.countCopies(source.have, -1)
+    this.#table.adjustSourceAvailability(source.have, -1)
     for (const block of source.requested) this.#table.release(block, peer)
     const [first] = source.requested
     if (first !== undefined) setMostRecent(this.#interrupted, peer, first, MAX_SOURCES)
@@ -195,9 +196,9 @@ export class Swarm {
   onHave(peer: PeerKey, have: BlockAvailability): void {
     const source = this.#sources.get(peer)
     if (source === undefined) return
-    this.#table.countCopies(source.have, -1)
+    this.#table.adjustSourceAvailability(source.have, -1)
     source.have = have
-    this.#table.countCopies(have, 1)
+    this.#table.adjustSourceAvailability(have, 1)
   }
 
   /** Records the blocks that a partial source has newly obtained. */
@@ -206,14 +207,14 @@ export class Swarm {
     if (have === undefined || have === 'all') return
     for (const { first, count } of runs)
       for (let block = first; block < first + count; block++) {
-        if (!have.has(block)) this.#table.countCopy(block, 1)
+        if (!have.has(block)) this.#table.adjustAvailability(block, 1)
         have.add(block)
       }
     if (have.count === have.size) this.onHave(peer, 'all')
   }
 
   /** Sets a reader's position. Until `endReading`, the blocks from `block` onwards are fetched first. */
-  readAt(reader: ReaderId, block: number): void {
+  setReaderPosition(reader: ReaderId, block: number): void {
     this.#readers.set(reader, block)
     if (typeof reader === 'symbol' && this.#table.isMissing(block)) this.#cancelQueuedRequests()
   }
@@ -240,8 +241,8 @@ export class Swarm {
     source.lastActiveAt = now
   }
 
-  /** Records that all bytes of a block have arrived. The block is not done until `onBlock`. */
-  onReceived(peer: PeerKey, block: number, now: number): void {
+  /** Records that all bytes of a block have arrived. The block is not done until `onBlockStored`. */
+  onBlockReceived(peer: PeerKey, block: number, now: number): void {
     const source = this.#sources.get(peer)
     if (source === undefined || !source.requested.delete(block)) return
     source.lastActiveAt = now
@@ -249,8 +250,8 @@ export class Swarm {
   }
 
   /** Records that a block was verified and written. Returns false if another source had already delivered it. */
-  onBlock(peer: PeerKey, block: number, now: number): boolean {
-    this.onReceived(peer, block, now)
+  onBlockStored(peer: PeerKey, block: number, now: number): boolean {
+    this.onBlockReceived(peer, block, now)
     if (this.#table.isDone(block)) {
       this.drops.add('duplicate-block')
       return false
@@ -264,14 +265,14 @@ export class Swarm {
 
   /** Discards a block that failed verification, and drops its sender. */
   onBadBlock(peer: PeerKey, block: number, now: number): void {
-    this.onReceived(peer, block, now)
+    this.onBlockReceived(peer, block, now)
     this.#table.reject(block)
     this.#drop(peer, 'bad-block')
   }
 
   /** Discards a received block that was incomplete or could not be stored, without penalising its sender. */
-  onDiscarded(peer: PeerKey, block: number, now: number): void {
-    this.onReceived(peer, block, now)
+  onBlockDiscarded(peer: PeerKey, block: number, now: number): void {
+    this.onBlockReceived(peer, block, now)
     this.#table.reject(block)
   }
 
@@ -343,8 +344,8 @@ export class Swarm {
 
   #onTaken(source: SwarmSource, blocks: number[], now: number): void {
     for (const block of blocks) {
-      if (this.#table.copiesOf(block) > 0) source.takenUntil = now + TAKEN_RETRY_MS
-      this.#table.markTaken(block)
+      if (this.#table.availabilityOf(block) > 0) source.takenUntil = now + TAKEN_BLOCK_RETRY_MS
+      this.#table.markInFlightElsewhere(block)
     }
   }
 
@@ -370,7 +371,7 @@ export class Swarm {
       for (const source of candidates) {
         const { peer, cursor } = source
         const block =
-          left > 0 && source.requested.size < windowOf(source, now)
+          left > 0 && source.requested.size < requestWindowOf(source, now)
             ? this.#pick(source, capacity > 0, now)
             : undefined
         if (block === undefined || !admit(this.#wanted(peer, block))) {
@@ -401,7 +402,7 @@ export class Swarm {
   #recordRequest(source: SwarmSource, block: number, now: number): void {
     if (source.requested.size === 0) {
       source.lastActiveAt = now
-      source.meter.skip(now)
+      source.meter.skipIdleTime(now)
     }
     source.requested.add(block)
     this.#table.request(block, source.peer, now)
@@ -409,7 +410,7 @@ export class Swarm {
 
   #pick(source: SwarmSource, mayBegin: boolean, now: number): number | undefined {
     const block = this.#pickBest(source, mayBegin, now)
-    const isDeferred = block !== undefined && source.takenUntil > now && this.#table.copiesOf(block) > 0
+    const isDeferred = block !== undefined && source.takenUntil > now && this.#table.availabilityOf(block) > 0
     return isDeferred ? undefined : block
   }
 
@@ -417,7 +418,7 @@ export class Swarm {
     const isUrgent = (block: number): boolean => this.#isNeededByReader(block, URGENT_BLOCKS)
     const late = this.#readers.size === 0 ? undefined : this.#pickLate(source, now, isUrgent)
     if (late !== undefined) return late
-    if (this.#table.missing === 0) return this.#pickLate(source, now, () => true)
+    if (this.#table.missingCount === 0) return this.#pickLate(source, now, () => true)
     if (!mayBegin) return undefined
     const next = this.#pickForReaders(source, false) ?? this.#pickForReaders(source, true)
     if (next !== undefined) return next
@@ -500,10 +501,10 @@ export class Swarm {
   #markUnavailable(source: SwarmSource, blocks: number[]): void {
     if (source.have === 'all') {
       source.have = Bitset.full(this.#table.size)
-      this.#table.countCopies(source.have, 1)
+      this.#table.adjustSourceAvailability(source.have, 1)
     }
     for (const block of blocks) {
-      if (source.have.has(block)) this.#table.countCopy(block, -1)
+      if (source.have.has(block)) this.#table.adjustAvailability(block, -1)
       source.have.delete(block)
     }
   }

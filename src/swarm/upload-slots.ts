@@ -32,7 +32,7 @@ export class UploadSlots {
     this.#slots = slots
   }
 
-  get waiting(): number {
+  get queueLength(): number {
     return this.#queue.size
   }
 
@@ -79,7 +79,7 @@ export class UploadSlots {
   }
 
   /** Releases the peer's slot and queue position after its last stream has ended. */
-  leave(peer: PeerKey): void {
+  release(peer: PeerKey): void {
     this.#active.delete(peer)
     this.#queue.delete(peer)
   }

@@ -5,7 +5,7 @@
 import { createHash, randomBytes } from 'node:crypto'
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { aborted } from '../base/abort.ts'
+import { untilAborted } from '../base/abort.ts'
 import { eventually } from './eventually.ts'
 import type { TestNode } from './test-node.ts'
 import { Testnet } from './testnet.ts'
@@ -23,7 +23,7 @@ export interface DemoOptions {
 /** Large enough that a source can be killed during the transfer. */
 const SONG_BYTES = 96 * 1024 * 1024
 /** Each node dials two earlier nodes. The fixed seed gives the same topology in every run. */
-export const DEMO_SHAPE = { topology: random(2), seed: 7 }
+export const DEMO_NETWORK = { topology: random(2), seed: 7 }
 /** The timeout for gossip to reach every node, in ms: a base value, plus an allowance per node for a busy machine. */
 const GOSSIP_TIMEOUT_MS = 60_000
 const GOSSIP_TIMEOUT_PER_NODE_MS = 3_000
@@ -39,11 +39,11 @@ export async function runDemo({ nodes, json, out, signal }: DemoOptions): Promis
     out(json ? JSON.stringify({ type: 'step', step, ...details }) : text)
 
   report('start', `Starting ${nodes} nodes, each in its own process …`, { nodes })
-  await using net = await Testnet.start({ nodes, isolation: 'process', signal, ...DEMO_SHAPE })
+  await using net = await Testnet.start({ nodes, isolation: 'process', signal, ...DEMO_NETWORK })
   const steps = runSteps(net, report)
   // An abort stops the nodes mid-operation, so the resulting rejection is expected.
   steps.catch(() => undefined)
-  await Promise.race([steps, aborted(signal)])
+  await Promise.race([steps, untilAborted(signal)])
   if (json && !signal.aborted) out(JSON.stringify({ type: 'done' }))
 }
 

@@ -12,7 +12,7 @@ import { abortable } from '../base/abort.ts'
 import { openClient } from '../client/client.ts'
 import { parseOptions } from '../daemon/core/library-options.ts'
 import { SETTING_ROWS } from '../daemon/core/settings.ts'
-import { startArguments, startVariables } from '../daemon/core/start-arguments.ts'
+import { startArguments, startEnvVariables } from '../daemon/core/start-arguments.ts'
 import type { StartOptions } from './memory-node.ts'
 import { type Printed, ProgramRun, type RunOptions } from './program-run.ts'
 import { remoteNode } from './remote-node.ts'
@@ -63,7 +63,7 @@ export async function startProcessNode(options: ProcessOptions): Promise<Process
     new ProgramRun(args, {
       prefix,
       program,
-      env: { ...WITHOUT_SETTINGS, ...startVariables({ join: options.node.join }) }
+      env: { ...WITHOUT_SETTINGS, ...startEnvVariables({ join: options.node.join }) }
     })
   )
   const ready = await abortable(

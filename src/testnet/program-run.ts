@@ -4,7 +4,7 @@
 
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { ALLOCATOR, type ChildProcess, HEAP_FLAG, spawn } from '../adapters/os/programs.ts'
+import { type ChildProcess, HEAP_FLAG, MALLOC_ENV, spawn } from '../adapters/os/programs.ts'
 
 export const BIN = fileURLToPath(new URL('../../bin/p2pnode', import.meta.url))
 
@@ -53,7 +53,7 @@ export class ProgramRun implements AsyncDisposable {
       // bin/p2pnode exits when the IPC channel closes. A node survives a closed stdout, but must not outlive this process.
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
       windowsHide: true,
-      env: { ...(flags.length > 0 && ALLOCATOR), ...process.env, P2PNODE_TAKEN_OVER: 'child', ...env },
+      env: { ...(flags.length > 0 && MALLOC_ENV), ...process.env, P2PNODE_TAKEN_OVER: 'child', ...env },
       ...(cwd === undefined ? {} : { cwd })
     })
     this.#child = child

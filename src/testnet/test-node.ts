@@ -110,7 +110,7 @@ export async function collectSearch(events: AsyncIterable<SearchEvent>): Promise
 }
 
 /** Consumes the events of a download, and returns the `done` event. */
-export async function collectGet(
+export async function awaitDownload(
   events: AsyncIterable<GetEvent>,
   onProgress: ((download: Download) => void) | undefined
 ): Promise<Download> {
@@ -150,7 +150,7 @@ export function testApi(node: NodeApi): TestApi {
       ),
     browse: async peer => await Array.fromAsync(node.browse(peer, { signal: never })),
     get: (request, options = {}) =>
-      collectGet(node.get(request, { signal: options.signal ?? never }), options.onProgress),
+      awaitDownload(node.get(request, { signal: options.signal ?? never }), options.onProgress),
     downloads: async () => node.downloads(),
     pause: id => node.pause(id),
     resume: id => node.resume(id),

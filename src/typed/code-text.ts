@@ -2,9 +2,9 @@
  * Finds transfer codes such as `4821-apricot-fox-violin` in text, including dictated and mistyped forms.
  */
 import { asciiDigits } from '../base/ascii-digits.ts'
-import { WORDS } from './code-words.ts'
+import { CODE_WORDS } from './code-words.ts'
 
-const KNOWN: ReadonlySet<string> = new Set(WORDS)
+const KNOWN: ReadonlySet<string> = new Set(CODE_WORDS)
 /** Code words that are frequent in the names of files. A few of these alone are more likely a query than part of a code. */
 const EVERYDAY: ReadonlySet<string> = new Set(
   `academy android animal answer apartment apple body camera computer desktop device dictionary directory ebook editor
@@ -97,9 +97,9 @@ export function resemblesCode(text: string): boolean {
 /** Returns the intended code word, or undefined if `typed` is more than one typo away from it. */
 export function nearestWord(typed: string): string | undefined {
   if (KNOWN.has(typed)) return typed
-  const near = WORDS.filter(word => isOneTypo(word, typed))
+  const near = CODE_WORDS.filter(word => isOneTypo(word, typed))
   // Y and Z are swapped when a German keyboard is used with an English layout, or vice versa.
-  return near.length === 1 ? near[0] : WORDS.find(word => withoutZ(word) === withoutZ(typed))
+  return near.length === 1 ? near[0] : CODE_WORDS.find(word => withoutZ(word) === withoutZ(typed))
 }
 
 /** Whether the parts contain a number and two code words, or three code words. */

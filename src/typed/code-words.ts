@@ -4,7 +4,7 @@
  *
  * 1,296 words. Any two have an edit distance of at least three. Changed: `yo-yo` has no dash here.
  */
-export const WORDS: readonly string[] = `
+export const CODE_WORDS: readonly string[] = `
 aardvark abandoned abbreviate abdomen abhorrence abiding abnormal abrasion absorbing abundant abyss
 academy accountant acetone achiness acid acoustics acquire acrobat actress acuteness aerosol aesthetic
 affidavit afloat afraid aftershave again agency aggressor aghast agitate agnostic agonizing agreeing
@@ -124,7 +124,7 @@ mortuary mugshot nastiness natives neoliberal obituary obnoxious opium pantyhose
 psychopath revolver savage sedative segregator siamese smelliness suffocate synagogue syringes underwear
 urologist virus widow wifeless womb wound yiddish zealot`
 
-/** Returns the words used to generate codes. Receivers still accept all of `WORDS`, which earlier versions use. */
+/** Returns the words used to generate codes. Receivers still accept all of `CODE_WORDS`, which earlier versions use. */
 export function wordsOfNewCodes(): string[] {
-  return [...new Set(WORDS).difference(new Set(AVOIDED.split(/\s/)))]
+  return [...new Set(CODE_WORDS).difference(new Set(AVOIDED.split(/\s/)))]
 }

@@ -78,11 +78,11 @@ export function parseTarget(typed: string): Target {
 }
 
 /** Returns the `--bootstrap` addresses in a pasted command, such as the one that `send` prints. */
-export function bootstrapIn(typed: string): string[] {
+export function bootstrapAddressesIn(typed: string): string[] {
   return flagValues(typed, 'bootstrap')
 }
 
-export function rendezvousIn(typed: string): string[] {
+export function rendezvousAddressesIn(typed: string): string[] {
   return flagValues(typed, 'rendezvous')
 }
 

@@ -11,23 +11,23 @@ import {
 } from '../base/decimal.ts'
 import type { PeerKey } from '../base/ports.ts'
 import { WireError } from './errors.ts'
-import { type Bytes, bytesToHex, checkCount, integer, textFromBytes, textToBytes } from './fields.ts'
+import { type Bytes, bytesToHex, checkCount, checkedInteger, textFromBytes, textToBytes } from './fields.ts'
 import * as form from './form.ts'
 import { codecOf, type FrameRules, parseFrame, writeFrame } from './frame.ts'
 import * as pb from './generated/aggregate.js'
 import {
+  MAX_AGGREGATE_HOPS,
+  MAX_AGGREGATE_NAMES,
+  MAX_AGGREGATE_WAIT_MS,
   MAX_CONTROL_FRAME_BYTES,
   MAX_COUNTED_NODES,
   MAX_COUNTED_VALUES,
   MAX_FAILED_LINKS,
   MAX_NODE_VALUES,
-  MAX_QUESTION_HOPS,
-  MAX_QUESTION_MS,
-  MAX_QUESTION_NAMES,
   MAX_SIGNED_NODES,
-  MAX_STATEMENT_BYTES,
   MAX_SUM_DIGITS,
   MAX_VALUE_NAME_BYTES,
+  MAX_VALUE_SUMMARIES_BYTES,
   QUERY_ID_BYTES,
   SIGNATURE_BYTES
 } from './limits.ts'
@@ -42,12 +42,12 @@ export interface ValueSummary {
   max: Decimal | null
 }
 
-export interface Question {
+export interface AggregateQuestion {
   /** First 16 bytes of sha2-256 over nonce and names, hex. Computed by the receiver, not on the wire. */
   id: string
   /** 16 random bytes chosen by the requester. */
   nonce: Uint8Array
-  /** 1 to MAX_QUESTION_NAMES names. Answers list their value summaries in this order. */
+  /** 1 to MAX_AGGREGATE_NAMES names. Answers list their value summaries in this order. */
   names: string[]
   /** The number of links crossed before this one; 0 when sent by the requester. */
   hops: number
@@ -58,7 +58,7 @@ export interface Question {
 /** One node's value summaries for the names in an aggregate query, signed for that query. */
 export interface Contribution {
   peer: PeerKey
-  /** The output of `encodeStatement`. */
+  /** The output of `encodeValueSummaries`. */
   statement: Uint8Array
   signature: Uint8Array
 }
@@ -93,15 +93,15 @@ export interface SubtreeAnswer {
 }
 
 export type AggregateMessage =
-  | ({ type: 'question' } & Question)
+  | ({ type: 'question' } & AggregateQuestion)
   | ({ type: 'answer' } & SubtreeAnswer)
   /** The peer will not answer. `counted`: it has already been counted through another route. */
   | { type: 'declined'; id: string; reason: 'counted' | 'over-rate' | 'busy' }
 
 const STATEMENT_RULES: FrameRules<pb.Statement> = {
   field: 'statement',
-  maxBytes: MAX_STATEMENT_BYTES,
-  lists: { figures: MAX_QUESTION_NAMES }
+  maxBytes: MAX_VALUE_SUMMARIES_BYTES,
+  lists: { figures: MAX_AGGREGATE_NAMES }
 }
 
 /** Encoded on the wire as the 1-based position in the list. */
@@ -113,25 +113,25 @@ const SIGNED_PREFIX = new TextEncoder().encode('/p2pnode/aggregate/1.0.0\n')
 
 const { queryId: id, peer } = form
 const NAME = form.checked(form.text(MAX_VALUE_NAME_BYTES), name => name !== '')
-const QUESTION = form.record<Omit<Question, 'id'>, pb.Question>({
+const QUESTION = form.record<Omit<AggregateQuestion, 'id'>, pb.Question>({
   nonce: form.fixedBytes(QUERY_ID_BYTES),
-  names: form.checked(form.list(NAME, MAX_QUESTION_NAMES, 1), all => new Set(all).size === all.length),
-  hops: form.integer(0, MAX_QUESTION_HOPS - 1),
-  timeLeftMs: form.integer(1, MAX_QUESTION_MS)
+  names: form.checked(form.list(NAME, MAX_AGGREGATE_NAMES, 1), all => new Set(all).size === all.length),
+  hops: form.integer(0, MAX_AGGREGATE_HOPS - 1),
+  timeLeftMs: form.integer(1, MAX_AGGREGATE_WAIT_MS)
 })
 const CONTRIBUTION = form.record<Contribution, pb.Contribution>({
   peer,
-  statement: form.bytes(MAX_STATEMENT_BYTES),
+  statement: form.bytes(MAX_VALUE_SUMMARIES_BYTES),
   signature: form.fixedBytes(SIGNATURE_BYTES)
 })
-const FAILED = form.record<FailedLink, pb.FailedLink>({ from: peer, to: peer, reason: form.word(FAILURES) })
+const FAILED = form.record<FailedLink, pb.FailedLink>({ from: peer, to: peer, reason: form.enumOf(FAILURES) })
 
 const MESSAGE = form.oneOf<AggregateMessage, pb.AggregateMessage>({
   question: {
     ...QUESTION,
     fromWire(wire, field) {
       const question = QUESTION.fromWire(wire, field)
-      return { id: questionId(question.nonce, question.names), ...question }
+      return { id: aggregateQuestionId(question.nonce, question.names), ...question }
     }
   },
   answer: form.record(
@@ -141,14 +141,14 @@ const MESSAGE = form.oneOf<AggregateMessage, pb.AggregateMessage>({
       subtotal: {
         toWire: subtotal => (subtotal === null ? undefined : subtotalToWire(subtotal)),
         fromWire: wire => (wire == null ? null : subtotalFromWire(wire)),
-        limits: { figures: MAX_QUESTION_NAMES }
+        limits: { figures: MAX_AGGREGATE_NAMES }
       },
       failed: form.list(FAILED, MAX_FAILED_LINKS),
       moreFailed: form.uint32
     },
     checkAnswer
   ),
-  declined: form.record({ id, reason: form.word(REASONS) })
+  declined: form.record({ id, reason: form.enumOf(REASONS) })
 })
 
 /** @throws WireError `too-long` with the field `frame` if the contributions do not fit; use `answerBytes` to check in advance */
@@ -159,7 +159,7 @@ export const [encodeAggregateMessage, decodeAggregateMessage] = codecOf(
 )
 
 /** Returns the id of an aggregate query. It hashes the names, so it cannot be reused for other names. */
-export function questionId(nonce: Uint8Array, names: readonly string[]): string {
+export function aggregateQuestionId(nonce: Uint8Array, names: readonly string[]): string {
   const hash = createHash('sha256').update(nonce)
   for (const name of names) {
     const bytes = NAME.toWire(name, 'names')
@@ -177,14 +177,14 @@ export function bytesToSign(id: string, statement: Uint8Array): Uint8Array {
   return bytes
 }
 
-export function encodeStatement(figures: readonly ValueSummary[]): Uint8Array {
-  checkCount(figures, 'figures', MAX_QUESTION_NAMES)
+export function encodeValueSummaries(figures: readonly ValueSummary[]): Uint8Array {
+  checkCount(figures, 'figures', MAX_AGGREGATE_NAMES)
   const wire = { figures: figures.map(summary => summaryToWire(summary, MAX_NODE_VALUES)) }
   return writeFrame(pb.Statement, wire, STATEMENT_RULES)
 }
 
 /** Decodes a statement. The caller must check that there is one value summary for each name. */
-export function decodeStatement(bytes: Uint8Array): ValueSummary[] {
+export function decodeValueSummaries(bytes: Uint8Array): ValueSummary[] {
   const { figures } = parseFrame(pb.Statement, bytes, STATEMENT_RULES)
   return figures.map(summary => summaryFromWire(summary, MAX_NODE_VALUES))
 }
@@ -227,8 +227,8 @@ function subtotalFromWire(wire: pb.Subtotal): Subtotal {
 }
 
 function checkSubtotal({ nodes, figures }: { nodes: number; figures: readonly unknown[] }): void {
-  integer(nodes, 'nodes', 1, MAX_COUNTED_NODES)
-  checkCount(figures, 'figures', MAX_QUESTION_NAMES)
+  checkedInteger(nodes, 'nodes', 1, MAX_COUNTED_NODES)
+  checkCount(figures, 'figures', MAX_AGGREGATE_NAMES)
 }
 
 function summaryToWire(summary: ValueSummary, maxValues: number): pb.Figure {
@@ -257,7 +257,7 @@ function summaryFromWire(wire: pb.Figure, maxValues: number): ValueSummary {
 
 /** Checks that the count, sum, minimum and maximum are consistent with one another. */
 function checkSummary({ values, sum, min, max }: ValueSummary, maxValues: number): void {
-  integer(values, 'values', 0, Math.min(maxValues, MAX_COUNTED_VALUES))
+  checkedInteger(values, 'values', 0, Math.min(maxValues, MAX_COUNTED_VALUES))
   if (values === 0) {
     if (sum.unscaled !== 0n || min !== null || max !== null) throw malformedSummaryError()
     return

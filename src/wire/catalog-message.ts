@@ -9,7 +9,7 @@ import {
   MAX_HEAD_HOPS,
   MAX_HEADS_PER_FRAME,
   MAX_PAGE_BYTES,
-  MAX_SINGLE_PAGES
+  MAX_SINGLE_PAGE_PROVIDERS
 } from './limits.ts'
 
 export interface HeadNotice {
@@ -65,7 +65,7 @@ const MESSAGE = form.oneOf<CatalogMessage, pb.CatalogMessage>({
   'get-pages': form.record({
     provider: form.peer,
     hashes,
-    single: form.orEmpty(form.list(form.peer, MAX_SINGLE_PAGES), []),
+    single: form.orEmpty(form.list(form.peer, MAX_SINGLE_PAGE_PROVIDERS), []),
     kept: form.optionalFlag
   }),
   page: {

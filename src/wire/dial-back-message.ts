@@ -15,7 +15,7 @@ export type DialBackMessage =
 const MESSAGE = form.oneOf<DialBackMessage, pb.CallMessage>({
   call: form.record({ addresses: form.list(form.address, MAX_DIAL_BACK_ADDRESSES) }),
   called: form.record({}),
-  declined: form.record({ reason: form.word(REASONS) })
+  declined: form.record({ reason: form.enumOf(REASONS) })
 })
 
 export const [encodeDialBackMessage, decodeDialBackMessage] = codecOf(

@@ -3,7 +3,7 @@ import { textFromBytes } from './fields.ts'
 import * as form from './form.ts'
 import { codecOf } from './frame.ts'
 import * as pb from './generated/direct.js'
-import { HASH_BYTES, MAX_DIRECT_FRAME_BYTES, MAX_END_ADDRESSES, MAX_ICE_CHARS } from './limits.ts'
+import { HASH_BYTES, MAX_DIRECT_FRAME_BYTES, MAX_ENDPOINT_ADDRESSES, MAX_ICE_CHARS } from './limits.ts'
 
 /** The reasons for declining a direct path. Encoded on the wire as the 1-based position in the list. */
 const REASONS = ['unable', 'over-rate', 'unwilling'] as const
@@ -44,7 +44,7 @@ const END = form.record<IceParameters, pb.End>({
   ufrag: { ...ICE_TEXT, fromWire: (bytes, field) => iceText(bytes, field, UFRAG) },
   password: { ...ICE_TEXT, fromWire: (bytes, field) => iceText(bytes, field, PASSWORD) },
   fingerprint: form.hex(HASH_BYTES),
-  addresses: form.list(form.address, MAX_END_ADDRESSES)
+  addresses: form.list(form.address, MAX_ENDPOINT_ADDRESSES)
 })
 const PATH: form.Form<{ end: IceParameters }, pb.End> = {
   ...END,
@@ -60,7 +60,7 @@ const PORT: form.Form<{ end: PunchEndpoint }, pb.PunchEnd> = {
     end: { address: form.address.fromWire(address, 'addresses'), hasRandomPorts: randomPorts }
   })
 }
-const declined = form.record<{ reason: DirectRefusal }, pb.Declined>({ reason: form.word(REASONS) })
+const declined = form.record<{ reason: DirectRefusal }, pb.Declined>({ reason: form.enumOf(REASONS) })
 const DIRECT = form.oneOf<DirectMessage, pb.DirectMessage>({ offer: PATH, answer: PATH, declined })
 const PUNCH = form.oneOf<PunchMessage, pb.PunchMessage>({ offer: PORT, answer: PORT, declined })
 

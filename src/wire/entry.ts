@@ -1,5 +1,5 @@
 import { WireError } from './errors.ts'
-import { type Bytes, checkText, count, textFromBytes, textToBytes } from './fields.ts'
+import { type Bytes, checkedCount, checkText, textFromBytes, textToBytes } from './fields.ts'
 import * as form from './form.ts'
 import type * as pb from './generated/catalog.js'
 import { cidFromBytes, cidToBytes } from './ids.ts'
@@ -39,7 +39,7 @@ export interface ListedEntry extends Entry {
 export type EntryKey = Pick<Entry, 'cid' | 'path'>
 
 /** A single path segment. */
-export const NAME = form.checked(form.text(MAX_PATH_BYTES), name => {
+export const PATH_SEGMENT_FORM = form.checked(form.text(MAX_PATH_BYTES), name => {
   checkPath(name)
   return !name.includes('/')
 })
@@ -54,19 +54,19 @@ export const ENTRY_KEY = { toWire: entryKeyToWire, fromWire: entryKeyFromWire }
  */
 export function checkEntry({ cid, path, size, mime, modified }: Entry): void {
   cidToBytes(cid)
-  checkOwnPath(path)
-  count(size, 'size')
+  checkEncodablePath(path)
+  checkedCount(size, 'size')
   checkText(mime, 'mime', MAX_MIME_BYTES)
   checkMime(mime)
-  count(modified, 'modified')
+  checkedCount(modified, 'modified')
 }
 
 export function entryToWire(entry: Entry): pb.Entry {
   return {
     ...entryKeyToWire(entry),
-    size: count(entry.size, 'size'),
+    size: checkedCount(entry.size, 'size'),
     mime: mimeToBytes(entry.mime),
-    modified: count(entry.modified, 'modified')
+    modified: checkedCount(entry.modified, 'modified')
   }
 }
 
@@ -77,9 +77,9 @@ export function entryFromWire(wire: pb.Entry | undefined): Entry {
     cid,
     name: nameOf(path),
     path,
-    size: count(wire.size, 'size'),
+    size: checkedCount(wire.size, 'size'),
     mime: mimeFromBytes(wire.mime),
-    modified: count(wire.modified, 'modified')
+    modified: checkedCount(wire.modified, 'modified')
   }
 }
 
@@ -101,7 +101,7 @@ function pathToBytes(path: string): Bytes {
 }
 
 /** Validates a path like `pathToBytes`, without encoding it. */
-export function checkOwnPath(path: string): void {
+export function checkEncodablePath(path: string): void {
   checkText(path, 'path', MAX_PATH_BYTES)
   checkPath(path)
 }

@@ -16,14 +16,14 @@ const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 export const MAX_UINT32 = 0xffff_ffff
 
 /** Returns `value` if it is an integer from `min` to `max`; throws `out-of-range` otherwise. */
-export function integer(value: number, field: string, min: number, max: number): number {
+export function checkedInteger(value: number, field: string, min: number, max: number): number {
   if (Number.isSafeInteger(value) && value >= min && value <= max) return value
   throw new WireError({ code: 'out-of-range', field, limit: value < min ? min : max })
 }
 
 /** Returns `value` if it is a non-negative safe integer; throws `out-of-range` otherwise. */
-export function count(value: number, field: string): number {
-  return integer(value, field, 0, Number.MAX_SAFE_INTEGER)
+export function checkedCount(value: number, field: string): number {
+  return checkedInteger(value, field, 0, Number.MAX_SAFE_INTEGER)
 }
 
 export function textToBytes(text: string, field: string, maxBytes: number): Bytes {
@@ -76,16 +76,12 @@ export function hexToBytes(hex: string, field: string, length: number): Bytes {
 }
 
 /** Returns the wire number of an enum value: its 1-based position in `words`. Such lists are therefore append-only. */
-export function wordToNumber<Word extends string>(words: readonly Word[], word: Word, field: string): number {
-  return integer(words.indexOf(word) + 1, field, 1, words.length)
+export function encodeEnum<Word extends string>(words: readonly Word[], word: Word, field: string): number {
+  return checkedInteger(words.indexOf(word) + 1, field, 1, words.length)
 }
 
-export function wordFromNumber<Word extends string>(
-  words: readonly Word[],
-  number: number,
-  field: string
-): Word {
-  return words[integer(number, field, 1, words.length) - 1] as Word
+export function decodeEnum<Word extends string>(words: readonly Word[], number: number, field: string): Word {
+  return words[checkedInteger(number, field, 1, words.length) - 1] as Word
 }
 
 /** Returns a copy of `bytes`, which must have exactly this length. A view would keep the entire frame in memory. */

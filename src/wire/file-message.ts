@@ -1,4 +1,4 @@
-import { type Bytes, checkLength, integer, MAX_UINT32 } from './fields.ts'
+import { type Bytes, checkedInteger, checkLength, MAX_UINT32 } from './fields.ts'
 import * as form from './form.ts'
 import { codecOf } from './frame.ts'
 import * as pb from './generated/file.js'
@@ -18,7 +18,7 @@ import {
 export type FileRefusal = 'not-found' | 'busy' | 'not-allowed' | 'changed' | 'bad-request' | 'taken'
 
 /** A file's metadata, as reported by its source. */
-export interface FileTraits {
+export interface FileAttributes {
   /** The modification time, in ms since the epoch. */
   modified?: number | undefined
   executable?: boolean | undefined
@@ -103,7 +103,7 @@ export type FileResponse =
       length: number
       skip?: number | undefined
       restricted?: boolean | undefined
-    } & FileTraits)
+    } & FileAttributes)
   /**
    * `length` bytes follow the frame. They decompress to `unpacked` bytes of complete responses, the first of which is for request
    * `id`.
@@ -131,7 +131,7 @@ const REFUSALS: readonly FileRefusal[] = [
 ]
 
 /** The maximum depth of the path to a shard. No valid folder has deeper shards. */
-export const MAX_SLOT_PATH = 16
+export const MAX_SHARD_PATH_DEPTH = 16
 
 const MAX_FILE_BYTES = MAX_FILE_BLOCKS * BLOCK_BYTES
 
@@ -144,7 +144,7 @@ const blocks = form.checked(
 /** The first block of the range that a `have` bitmap covers. */
 const first = form.checked(block, index => index % HAVE_WINDOW_BLOCKS === 0)
 const skip = form.symmetric<number | undefined>(bytes =>
-  bytes ? integer(bytes, 'skip', 0, BLOCK_BYTES) : undefined
+  bytes ? checkedInteger(bytes, 'skip', 0, BLOCK_BYTES) : undefined
 )
 const bits = form.symmetric((window: Uint8Array) => {
   checkLength(window, 'bits', HAVE_WINDOW_BLOCKS / 8)
@@ -157,7 +157,7 @@ const MESSAGE = form.oneOf<FileMessage, pb.FileMessage>({
   'get-manifest': form.record({
     id,
     root,
-    slots: form.optional<readonly number[], Bytes>(form.byteList(form.integer(0, 0xff), MAX_SLOT_PATH))
+    slots: form.optional<readonly number[], Bytes>(form.byteList(form.integer(0, 0xff), MAX_SHARD_PATH_DEPTH))
   }),
   'get-have': form.record({ id, root, first }),
   'get-blocks': form.record({ id, root, blocks, zstd: flag, crowd: flag, skip }),
@@ -172,14 +172,14 @@ const MESSAGE = form.oneOf<FileMessage, pb.FileMessage>({
   cancel: form.record({ id, rejected: form.optional(REJECTED) }),
   packed: form.record(
     { id, length: form.uint32, unpacked: form.integer(1, MAX_UNPACKED_BYTES) },
-    ({ length, unpacked }) => integer(length, 'length', 1, unpacked)
+    ({ length, unpacked }) => checkedInteger(length, 'length', 1, unpacked)
   ),
   pieces: form.record(
     { id, total: form.integer(0, MAX_FILE_BLOCKS), runs: form.list(RUN, MAX_PIECE_RUNS) },
     ({ total, runs }) => {
       for (const run of runs) {
-        integer(run.first, 'first', 0, total - 1)
-        integer(run.count, 'count', 1, total - run.first)
+        checkedInteger(run.first, 'first', 0, total - 1)
+        checkedInteger(run.count, 'count', 1, total - run.first)
       }
     }
   ),
@@ -200,14 +200,14 @@ const MESSAGE = form.oneOf<FileMessage, pb.FileMessage>({
       executable: flag,
       private: flag
     },
-    ({ skip, length }) => skip && integer(skip, 'skip', 0, length)
+    ({ skip, length }) => skip && checkedInteger(skip, 'skip', 0, length)
   ),
   have: form.record({ id, first, bits, total: form.integer(0, MAX_FILE_BYTES) }),
   sources: form.record({ id, sources: form.list(form.contact(MAX_SOURCE_ADDRESSES), MAX_SOURCES) }),
   end: form.record({ id }),
   refused: form.record({
     id,
-    reason: form.word(REFUSALS),
+    reason: form.enumOf(REFUSALS),
     block: form.optional(block),
     position: form.optional(form.integer(1, MAX_UINT32))
   })

@@ -2,12 +2,12 @@ import type { PeerKey } from '../base/ports.ts'
 import { WireError } from './errors.ts'
 import {
   checkCount,
-  count,
+  checkedCount,
+  decodeEnum,
+  encodeEnum,
   nonEmptyBytes,
   textFromBytes,
-  textToBytes,
-  wordFromNumber,
-  wordToNumber
+  textToBytes
 } from './fields.ts'
 import * as form from './form.ts'
 import { codecOf, type FrameRules, parseFrame, writeFrame } from './frame.ts'
@@ -22,7 +22,7 @@ import {
   MAX_UNREADABLE_PATHS,
   MAX_UPSTREAM_FOLDERS,
   MAX_VERSION_BYTES,
-  UNREADABLE_HASH_BYTES
+  UNREADABLE_PATH_HASH_BYTES
 } from './limits.ts'
 
 /** Encoded on the wire as the 1-based position in the list. */
@@ -40,7 +40,7 @@ export interface AuthorFolder extends FolderId {
 }
 
 /** The folders that a node follows into the requested folder, i.e. whose files it writes there. */
-export interface Upstream {
+export interface UpstreamFolders {
   folders: AuthorFolder[]
   isComplete: boolean
 }
@@ -53,10 +53,10 @@ export interface FolderByName {
   listed?: string | undefined
 }
 
-export const MAX_RUNS = 32
-export const RUN_BYTES = 8
-export const STORED_HASH_BYTES = 8
-export const MAX_KEPT_CIDS = 1_000
+export const MAX_HISTORY_POINTS = 32
+export const RUN_ID_BYTES = 8
+export const INBOX_RECEIPT_HASH_BYTES = 8
+export const MAX_RETAINED_CIDS_PER_PAGE = 1_000
 
 /** One run of the author's node (from start to stop), and the sequence number of that run's last change to a share. */
 export interface HistoryPoint {
@@ -91,7 +91,7 @@ export interface VersionRequest {
   held?: Uint8Array | undefined
   /** The maximum number of `unreadable` hashes that the sender accepts. Default: DEFAULT_UNREADABLE_PATHS. */
   maxUnreadable?: number | undefined
-  /** Requests the folder's `Upstream` instead of a version. */
+  /** Requests the folder's `UpstreamFolders` instead of a version. */
   trace?: boolean | undefined
   /** Makes the message a receipt instead of a request: the concatenated hashes of the files that an inbox's creator has stored. */
   stored?: Uint8Array | undefined
@@ -104,7 +104,7 @@ export interface VersionRequest {
   keptPage?: number | undefined
 }
 
-export interface KeptPage {
+export interface RetainedCidsPage {
   type: 'kept'
   /** The cids of files and folders. */
   cids: string[]
@@ -117,17 +117,17 @@ export type VersionResponse =
       type: 'no-newer'
       reason: NoNewerVersionReason
       root?: string | undefined
-      upstream?: Upstream | undefined
+      upstream?: UpstreamFolders | undefined
     }
-export type FollowMessage = ({ type: 'ask' } & VersionRequest) | VersionResponse | KeptPage
+export type FollowMessage = ({ type: 'ask' } & VersionRequest) | VersionResponse | RetainedCidsPage
 
 const RULES: FrameRules<pb.FollowMessage> = {
   field: 'frame',
   maxBytes: MAX_FOLLOW_FRAME_BYTES,
-  lists: { noNewer: { upstream: MAX_UPSTREAM_FOLDERS }, kept: { cids: MAX_KEPT_CIDS } }
+  lists: { noNewer: { upstream: MAX_UPSTREAM_FOLDERS }, kept: { cids: MAX_RETAINED_CIDS_PER_PAGE } }
 }
 
-const RUN_MARK = form.record<HistoryPoint, pb.RunMark>({ run: form.hex(RUN_BYTES), seq: form.count })
+const RUN_MARK = form.record<HistoryPoint, pb.RunMark>({ run: form.hex(RUN_ID_BYTES), seq: form.count })
 const VERSION = form.record<FolderVersion, pb.Version>({
   share: form.checked(form.text(MAX_SHARE_ID_BYTES), id => id !== ''),
   path: form.text(MAX_FOLLOWED_PATH_BYTES),
@@ -135,8 +135,8 @@ const VERSION = form.record<FolderVersion, pb.Version>({
   root: form.cid,
   issuedAt: form.count,
   restricted: form.bool,
-  unreadable: form.list(form.hex(UNREADABLE_HASH_BYTES), MAX_UNREADABLE_PATHS),
-  history: form.orEmpty(form.list(RUN_MARK, MAX_RUNS), [])
+  unreadable: form.list(form.hex(UNREADABLE_PATH_HASH_BYTES), MAX_UNREADABLE_PATHS),
+  history: form.orEmpty(form.list(RUN_MARK, MAX_HISTORY_POINTS), [])
 })
 
 export const [encodeVersion, decodeVersion] = codecOf(pb.Version, VERSION, MAX_VERSION_BYTES, 'version')
@@ -154,7 +154,7 @@ export function decodeFollowMessage(bytes: Uint8Array): FollowMessage {
   if (noNewer != null)
     return {
       type: 'no-newer',
-      reason: wordFromNumber(REASONS, noNewer.reason, 'reason'),
+      reason: decodeEnum(REASONS, noNewer.reason, 'reason'),
       ...(noNewer.root.length > 0 && { root: cidFromBytes(noNewer.root, 'root') }),
       ...((noNewer.upstreamComplete || noNewer.upstream.length > 0) && {
         upstream: upstreamFromWire(noNewer)
@@ -176,7 +176,7 @@ export function decodeFollowMessage(bytes: Uint8Array): FollowMessage {
     type: 'ask',
     author,
     folder,
-    after: count(ask.after, 'after'),
+    after: checkedCount(ask.after, 'after'),
     wait: ask.wait,
     ...held,
     ...(ask.stored != null && { stored: ask.stored }),
@@ -203,7 +203,7 @@ function toWire(message: FollowMessage): Partial<pb.FollowMessage> {
     }))
     return {
       noNewer: {
-        reason: wordToNumber(REASONS, message.reason, 'reason'),
+        reason: encodeEnum(REASONS, message.reason, 'reason'),
         root,
         upstream,
         upstreamComplete: isComplete
@@ -227,7 +227,7 @@ function toWire(message: FollowMessage): Partial<pb.FollowMessage> {
       ...named,
       stored: message.stored?.slice(),
       author: peerToBytes(author, 'author'),
-      after: count(after, 'after'),
+      after: checkedCount(after, 'after'),
       wait,
       held,
       maxUnreadable,
@@ -238,7 +238,7 @@ function toWire(message: FollowMessage): Partial<pb.FollowMessage> {
   }
 }
 
-function upstreamFromWire({ upstream, upstreamComplete }: pb.NoNewer): Upstream {
+function upstreamFromWire({ upstream, upstreamComplete }: pb.NoNewer): UpstreamFolders {
   if (upstream.some(({ share }) => share.length === 0))
     throw new WireError({ code: 'malformed', field: 'share' })
   const folders = upstream.map(each => ({

@@ -20,13 +20,13 @@ type Bytes = fields.Bytes
 type AnyForm = Form<unknown, unknown>
 type Fields<Value, Wire> = { [Key in keyof Required<Value>]: Form<Value[Key], Wire[Key & keyof Wire]> }
 type Camel<Name> = Name extends `${infer First}-${infer Rest}` ? `${First}${Capitalize<Camel<Rest>>}` : Name
-export type Body<Message, Type> = Message extends { type: infer Own }
+export type MessageBody<Message, Type> = Message extends { type: infer Own }
   ? Type extends Own
     ? Omit<Message, 'type'>
     : never
   : never
 type Variants<Message extends { type: string }, Wire> = {
-  [Type in Message['type']]: Form<Body<Message, Type>, NonNullable<Wire[Camel<Type> & keyof Wire]>>
+  [Type in Message['type']]: Form<MessageBody<Message, Type>, NonNullable<Wire[Camel<Type> & keyof Wire]>>
 }
 
 /**
@@ -95,7 +95,7 @@ function limitsOf(named: Array<[string, AnyForm]>): object {
 export function list<Value, Wire>(item: Form<Value, Wire>, max: number, min = 0): Form<Value[], Wire[]> {
   const counted = <Item>(items: Item[], field: string): Item[] => {
     fields.checkCount(items, field, max)
-    fields.integer(items.length, field, min, max)
+    fields.checkedInteger(items.length, field, min, max)
     return items
   }
   return {
@@ -165,7 +165,7 @@ export function symmetric<Value, Wire extends Value = Value>(
 }
 
 export function integer(min: number, max: number): Form<number, number> {
-  return symmetric((value, field) => fields.integer(value, field, min, max))
+  return symmetric((value, field) => fields.checkedInteger(value, field, min, max))
 }
 
 /** Returns the form of a byte string of 1 to `max` bytes. */
@@ -191,10 +191,10 @@ export function hex(length: number): Form<string, Bytes> {
   }
 }
 
-export function word<Word extends string>(words: readonly Word[]): Form<Word, number> {
+export function enumOf<Word extends string>(words: readonly Word[]): Form<Word, number> {
   return {
-    toWire: (value, field) => fields.wordToNumber(words, value, field),
-    fromWire: (wire, field) => fields.wordFromNumber(words, wire, field)
+    toWire: (value, field) => fields.encodeEnum(words, value, field),
+    fromWire: (wire, field) => fields.decodeEnum(words, wire, field)
   }
 }
 
@@ -214,7 +214,7 @@ export const flag = {
 }
 /** A flag that is true or absent, encoded as an `optional bool`. False is omitted, because it would take up bytes. */
 export const optionalFlag = { toWire: trueOrAbsent, fromWire: trueOrAbsent }
-export const count = symmetric(fields.count)
+export const count = symmetric(fields.checkedCount)
 export const uint32 = integer(0, fields.MAX_UINT32)
 export const cid: Form<string, Bytes> = { toWire: cidToBytes, fromWire: cidFromBytes }
 export const peer: Form<string, Bytes> = { toWire: peerToBytes, fromWire: peerFromBytes }

@@ -69,7 +69,7 @@ const MAX_CONTACTS = 1_024
 const MAX_TAKEN = 1_000_000
 
 /** Functions that return the encoded size of each part of a message in bytes, including its tag and length. */
-export const partBytes = {
+export const encodedPartSizes = {
   hit: (hit: IndexHit): number => sizeIn(pb.IndexHit.encode(HIT.toWire(hit, 'hits'))),
   contact: (contact: AddressedPeer): number =>
     sizeIn(pb.Contact.encode(CONTACT.toWire(contact, 'providers'))),
@@ -100,14 +100,14 @@ const MESSAGE = form.oneOf<IndexMessage, pb.IndexMessage>({
     nickname: form.nickname,
     addresses: form.list(form.address, MAX_CONTACT_ADDRESSES)
   }),
-  stored: form.record({ verdicts: form.byteList(form.word(VERDICTS), MAX_STORE_ENTRIES), closer }),
+  stored: form.record({ verdicts: form.byteList(form.enumOf(VERDICTS), MAX_STORE_ENTRIES), closer }),
   withdraw: form.record({
     words: form.checked(form.list(WORD, MAX_KEY_WORDS), checkWords),
     entries: form.list(ENTRY_KEY, MAX_STORE_ENTRIES)
   }),
   'hand-over': form.record({}),
   taken: form.record({ records: form.integer(0, MAX_TAKEN) }),
-  declined: form.record({ reason: form.word(REASONS) })
+  declined: form.record({ reason: form.enumOf(REASONS) })
 })
 
 /** @throws WireError `too-long` with the field `frame` if the message exceeds a frame; index-packing.ts computes how much fits */

@@ -4,11 +4,11 @@
 import type { PeerKey } from '../base/ports.ts'
 import {
   type AddressedPeer,
+  encodedPartSizes,
   encodeIndexMessage,
   type IndexHit,
   type IndexMessage,
-  type IndexProvider,
-  partBytes
+  type IndexProvider
 } from './index-message.ts'
 import { MAX_CONTROL_FRAME_BYTES, MAX_INDEX_HITS } from './limits.ts'
 
@@ -19,7 +19,7 @@ type ContactOf = (peer: PeerKey) => AddressedPeer | undefined
 const SPARE_BYTES = 32
 
 /** Returns a response with as many of the hits as fit, in order. Sets `full` if any are omitted. */
-export function packFound(
+export function packFindResponse(
   { hits, full, closer }: { hits: readonly IndexHit[]; full: boolean; closer: AddressedPeer[] },
   contactOf: ContactOf
 ): Found {
@@ -28,7 +28,7 @@ export function packFound(
   let freeBytes = MAX_CONTROL_FRAME_BYTES - encodeIndexMessage(message).length - SPARE_BYTES
   for (const hit of hits) {
     const contacts = newContacts(hit.providers, included, contactOf)
-    const bytes = partBytes.hit(hit) + sizeOf(contacts)
+    const bytes = encodedPartSizes.hit(hit) + sizeOf(contacts)
     if (bytes > freeBytes || message.hits.length === MAX_INDEX_HITS) return { ...message, full: true }
     freeBytes -= bytes
     message.hits.push(hit)
@@ -50,5 +50,5 @@ function newContacts(
 }
 
 function sizeOf(contacts: readonly AddressedPeer[]): number {
-  return contacts.reduce((sum, contact) => sum + partBytes.contact(contact), 0)
+  return contacts.reduce((sum, contact) => sum + encodedPartSizes.contact(contact), 0)
 }

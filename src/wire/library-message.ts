@@ -9,11 +9,11 @@ import * as pb from './generated/library.js'
 import {
   MAX_FOUND_ENTRIES,
   MAX_LIBRARY_FRAME_BYTES,
-  MAX_NEAR_ENTRIES,
+  MAX_NEAR_MATCHES,
   MAX_TYPED_QUERY_BYTES
 } from './limits.ts'
-import { type FolderPage, type FolderRequest, LIST, LISTED } from './list-message.ts'
-import { CURSOR, LISTING, type ListingState } from './listing.ts'
+import { type FolderPage, type FolderRequest, LIST_REQUEST_FORM, LIST_RESPONSE_FORM } from './list-message.ts'
+import { CURSOR, LISTING_STATE_FORM, type ListingState } from './listing.ts'
 import { type TaggedEntry, withTagFieldLists } from './tags.ts'
 import { GET_THUMBNAIL, THUMBNAIL, type Thumbnail, type ThumbnailRequest } from './thumbnail-message.ts'
 
@@ -49,8 +49,8 @@ export type LibraryMessage =
   | { type: 'unsupported' }
 
 const NEAR = withTagFieldLists(
-  MAX_NEAR_ENTRIES,
-  form.record<{ entries: TaggedEntry[] }, pb.Near>({ entries: form.list(ENTRY, MAX_NEAR_ENTRIES) })
+  MAX_NEAR_MATCHES,
+  form.record<{ entries: TaggedEntry[] }, pb.Near>({ entries: form.list(ENTRY, MAX_NEAR_MATCHES) })
 )
 
 const MESSAGE = form.oneOf<LibraryMessage, pb.LibraryMessage>(
@@ -59,20 +59,20 @@ const MESSAGE = form.oneOf<LibraryMessage, pb.LibraryMessage>(
       text: form.text(MAX_TYPED_QUERY_BYTES),
       cursor: CURSOR,
       limit: form.integer(1, MAX_FOUND_ENTRIES),
-      suggest: form.orEmpty(form.word(['public', 'visible']), 0)
+      suggest: form.orEmpty(form.enumOf(['public', 'visible']), 0)
     }),
     found: withTagFieldLists(
       MAX_FOUND_ENTRIES,
       form.record<FoundPage, pb.Found>({
         entries: form.list(ENTRY, MAX_FOUND_ENTRIES),
         cursor: CURSOR,
-        listing: LISTING,
+        listing: LISTING_STATE_FORM,
         files: form.count,
         near: form.optional(NEAR)
       })
     ),
-    list: LIST,
-    listed: LISTED,
+    list: LIST_REQUEST_FORM,
+    listed: LIST_RESPONSE_FORM,
     'get-thumbnail': GET_THUMBNAIL,
     thumbnail: THUMBNAIL,
     busy: form.record({ retryMs: form.uint32 }),

@@ -53,7 +53,7 @@ export const MAX_PEER_ID_BYTES = 64
 export const MAX_ADDRESS_BYTES = 512
 
 /** The maximum number of hops of a query; `ttl + hops` never exceeds it. */
-export const MAX_QUERY_REACH = 7
+export const MAX_QUERY_HOPS = 7
 /** The default and maximum number of messages that one query may cause. */
 export const QUERY_BUDGET = 512
 export const MAX_QUERY_BUDGET = 4_096
@@ -67,7 +67,7 @@ export const MAX_HIT_PROVIDERS = 8
 /** The maximum number of other peers' addresses in the message that refuses a new neighbour. */
 export const MAX_REFERRALS = 3
 /** The maximum number of forwarded queries that a report lists. They fit into a frame even with two of the longest PeerIds each. */
-export const MAX_VISITS = 400
+export const MAX_REPORTED_VISITS = 400
 /** The maximum of a count in a report, a uint32. Larger counts saturate at this value. */
 export const MAX_REPORT_COUNT = 0xffff_ffff
 /** The maximum time that a node waits for the reports of one query, in ms. */
@@ -107,7 +107,7 @@ export const MAX_UNPACKED_BYTES = BLOCK_BYTES + 16 * 1024
 /** The maximum number of runs in one `pieces` message. */
 export const MAX_PIECE_RUNS = 1_024
 /** Small files of a folder are grouped into pieces of up to this size. */
-export const GROUP_BYTES = 256 * 1024
+export const SMALL_FILE_PIECE_BYTES = 256 * 1024
 /** The maximum number of sources in one response. */
 export const MAX_SOURCES = 20
 /** The maximum number of addresses per source. 20 sources fit into a frame even with the longest addresses. */
@@ -122,14 +122,14 @@ export const MAX_HEAD_AGE_MS = MAX_HEAD_HOPS * MAX_HEAD_TTL_S * 1_000
 /** The maximum length of a value's name, in UTF-8 bytes. */
 export const MAX_VALUE_NAME_BYTES = 64
 /** The maximum number of names in one aggregate query. */
-export const MAX_QUESTION_NAMES = 8
+export const MAX_AGGREGATE_NAMES = 8
 /** The maximum number of hops that an aggregate query travels from the requester. */
-export const MAX_QUESTION_HOPS = 64
+export const MAX_AGGREGATE_HOPS = 64
 /**
  * The maximum time that a requester waits for an aggregate query, in ms. Every node remembers the query at least this long, so
  * that the node is counted only once.
  */
-export const MAX_QUESTION_MS = 2 * 60_000
+export const MAX_AGGREGATE_WAIT_MS = 2 * 60_000
 /** The maximum number of nodes whose signed values are sent individually. With one short value each, they take half a frame. */
 export const MAX_SIGNED_NODES = 256
 /** The length of an Ed25519 signature. */
@@ -145,7 +145,7 @@ export const MAX_COUNTED_VALUES = MAX_COUNTED_NODES * MAX_NODE_VALUES
  */
 export const MAX_SUM_DIGITS = 2_020
 /** The maximum size of one node's value summaries, in bytes: one per name, each with the longest sum, minimum and maximum. */
-export const MAX_STATEMENT_BYTES = MAX_QUESTION_NAMES * (MAX_SUM_DIGITS + 2 * 1_000 + 64)
+export const MAX_VALUE_SUMMARIES_BYTES = MAX_AGGREGATE_NAMES * (MAX_SUM_DIGITS + 2 * 1_000 + 64)
 /** The maximum number of failed links listed in one answer to an aggregate query; further ones are only counted. */
 export const MAX_FAILED_LINKS = 64
 
@@ -170,9 +170,9 @@ export const MAX_OFFER_FRAME_BYTES = 16 * 1024
 /** The maximum number of file names that a transfer offer lists. */
 export const MAX_OFFER_NAMES = 10
 /** The lengths of the session id, share and tag of CPace with ristretto255 and SHA-512, in bytes. */
-export const SID_BYTES = 16
-export const SHARE_BYTES = 32
-export const TAG_BYTES = 64
+export const CPACE_SESSION_ID_BYTES = 16
+export const CPACE_SHARE_BYTES = 32
+export const CPACE_TAG_BYTES = 64
 
 // Dial-back
 /** The maximum number of addresses in one dial-back request. */
@@ -181,22 +181,22 @@ export const MAX_DIAL_BACK_FRAME_BYTES = 2_048
 
 // Replicas
 /** The maximum number of replicas that an author can request, and of holders listed for one file. */
-export const MAX_COPIES = 16
+export const MAX_REPLICAS = 16
 /**
  * The maximum number of files in one request to a holder. With full holder lists they may exceed a frame, and are split across
  * requests.
  */
-export const MAX_KEEP_ITEMS = 100
+export const MAX_REPLICA_REQUEST_ITEMS = 100
 /** The length of a replica order's salt, in bytes. */
 export const SALT_BYTES = 16
 /**
  * The maximum number of source paths in one replica order, and their maximum encoded size, which leaves space for the rest of the
  * envelope.
  */
-export const MAX_ORIGINS = 48
-export const MAX_ORIGINS_BYTES = 1_400
+export const MAX_PUT_ORIGINS = 48
+export const MAX_PUT_ORIGINS_BYTES = 1_400
 export const PATH_ID_BYTES = 8
-/** The maximum size of a signed revocation, in bytes. MAX_KEEP_ITEMS of them fit into a frame. */
+/** The maximum size of a signed revocation, in bytes. MAX_REPLICA_REQUEST_ITEMS of them fit into a frame. */
 export const MAX_REVOCATION_BYTES = 512
 /** The largest time that a `Date` can hold, ms since the epoch. */
 export const MAX_TIME_MS = 8.64e15
@@ -205,7 +205,7 @@ export const MAX_LEASE_S = 7 * 24 * 60 * 60
 
 // Direct paths
 /** The maximum number of addresses per endpoint: one IPv4 and one IPv6. */
-export const MAX_END_ADDRESSES = 2
+export const MAX_ENDPOINT_ADDRESSES = 2
 export const MAX_DIRECT_FRAME_BYTES = 2_048
 /** The maximum length of an ICE username fragment or password (RFC 8839, 5.4). */
 export const MAX_ICE_CHARS = 256
@@ -217,7 +217,7 @@ export const MAX_RESTRICTED_FRAME_BYTES = 512 * 1024
 /** The maximum number of entries in one listing: as many as a public catalog holds. */
 export const MAX_RESTRICTED_ENTRIES = MAX_PAGES * MAX_PAGE_ENTRIES
 /** The maximum number of single-page providers whose page is requested with one `get_pages`. */
-export const MAX_SINGLE_PAGES = 64
+export const MAX_SINGLE_PAGE_PROVIDERS = 64
 
 // Following a folder
 
@@ -233,12 +233,12 @@ export const MAX_SHARE_ID_BYTES = 32
 export const MAX_UNREADABLE_PATHS = 4_096
 /** The limit on unavailable paths for a follower that states none, such as version 0.2.0. */
 export const DEFAULT_UNREADABLE_PATHS = 64
-export const UNREADABLE_HASH_BYTES = 8
+export const UNREADABLE_PATH_HASH_BYTES = 8
 
 /** The maximum number of files that an inbox's creator acknowledges in one receipt. */
-export const MAX_STORED_FILES = 4_096
+export const MAX_ACKNOWLEDGED_FILES = 4_096
 
 /** The maximum number of near matches in a response to `find`. */
-export const MAX_NEAR_ENTRIES = 4
+export const MAX_NEAR_MATCHES = 4
 /** The maximum number of additional paths in one `list` request. */
-export const MAX_ALSO_PATHS = 200
+export const MAX_EXTRA_LIST_PATHS = 200

@@ -2,22 +2,22 @@
  * The `list` request of the library protocol, and its response.
  */
 
-import { checkOwnPath, ENTRY, type Entry, MIME } from './entry.ts'
+import { checkEncodablePath, ENTRY, type Entry, MIME } from './entry.ts'
 import * as form from './form.ts'
 import type * as pb from './generated/library.js'
-import { MAX_ALSO_PATHS, MAX_FOUND_ENTRIES, MAX_PATH_BYTES, MAX_SHARE_ID_BYTES } from './limits.ts'
-import { LISTING, type ListingState } from './listing.ts'
+import { MAX_EXTRA_LIST_PATHS, MAX_FOUND_ENTRIES, MAX_PATH_BYTES, MAX_SHARE_ID_BYTES } from './limits.ts'
+import { LISTING_STATE_FORM, type ListingState } from './listing.ts'
 import { AUDIO_FIELDS, type AudioProperties, TAGS, type Tags } from './tags.ts'
 
 export const MAX_FOLDER_ENTRIES = 16
 /** The limits of a response to `newest`. */
-export const MAX_NEW_FOLDERS = 20
-export const MAX_NEW_BYTES = 8_192
+export const MAX_NEWEST_FOLDERS = 20
+export const MAX_NEWEST_RESPONSE_BYTES = 8_192
 const DEPTHS = ['item', 'children', 'all'] as const
 
-export type Depth = (typeof DEPTHS)[number]
+export type ListDepth = (typeof DEPTHS)[number]
 
-export interface Position {
+export interface ListPosition {
   path: string
   /** The share id. */
   share: string
@@ -26,9 +26,9 @@ export interface Position {
 export interface FolderRequest {
   /** The path to list, or empty for all shares. Its first segment is a share's name or `uniqueName`. */
   path: string
-  depth: Depth
+  depth: ListDepth
   /** The last item of the previous page. */
-  after?: Position | undefined
+  after?: ListPosition | undefined
   publicOnly?: boolean | undefined
   /** Further paths, whose items are listed without their content. Version 0.4.0 ignores them. */
   also?: string[] | undefined
@@ -37,7 +37,10 @@ export interface FolderRequest {
 }
 
 /** A file, or a folder with the totals of the files below it. */
-export interface Item extends Position, AudioProperties, Pick<Entry, 'size' | 'mime' | 'modified'> {
+export interface FolderPageItem
+  extends ListPosition,
+    AudioProperties,
+    Pick<Entry, 'size' | 'mime' | 'modified'> {
   /** Undefined for a folder whose cid has not been computed. */
   cid?: string | undefined
   files: number
@@ -59,7 +62,7 @@ export interface Item extends Position, AudioProperties, Pick<Entry, 'size' | 'm
 }
 
 export interface FolderPage {
-  items: Item[]
+  items: FolderPageItem[]
   more: boolean
   listing: ListingState
   /** Only in a response to `newest`: the provider's time, in ms since the epoch. */
@@ -69,22 +72,22 @@ export interface FolderPage {
 }
 
 const POSITION = {
-  path: form.checked(form.text(MAX_PATH_BYTES), checkOwnPath),
+  path: form.checked(form.text(MAX_PATH_BYTES), checkEncodablePath),
   share: form.checked(form.text(MAX_SHARE_ID_BYTES), id => /^[\w-]+$/.test(id))
 }
 
 export const REQUESTED_PATH = form.text(MAX_PATH_BYTES + MAX_SHARE_ID_BYTES + 1)
 
-export const LIST = form.record<FolderRequest, pb.List>({
+export const LIST_REQUEST_FORM = form.record<FolderRequest, pb.List>({
   path: REQUESTED_PATH,
-  depth: form.word(DEPTHS),
-  after: form.optional(form.record<Position, pb.Position>(POSITION)),
+  depth: form.enumOf(DEPTHS),
+  after: form.optional(form.record<ListPosition, pb.Position>(POSITION)),
   publicOnly: form.flag,
   newest: form.flag,
-  also: form.orEmpty(form.list(REQUESTED_PATH, MAX_ALSO_PATHS), [])
+  also: form.orEmpty(form.list(REQUESTED_PATH, MAX_EXTRA_LIST_PATHS), [])
 })
 
-const ITEM = form.record<Item, pb.Item>(
+const ITEM = form.record<FolderPageItem, pb.Item>(
   {
     ...POSITION,
     cid: form.orEmpty(form.cid, form.NO_BYTES),
@@ -104,23 +107,23 @@ const ITEM = form.record<Item, pb.Item>(
   item => (isFolder(item) ? item.entries.every(({ path }) => path === item.path) : item.cid !== undefined)
 )
 
-export const LISTED = form.record<FolderPage, pb.Listed>(
+export const LIST_RESPONSE_FORM = form.record<FolderPage, pb.Listed>(
   {
     items: form.list(ITEM, MAX_FOUND_ENTRIES),
     more: form.bool,
-    listing: LISTING,
+    listing: LISTING_STATE_FORM,
     now: form.orEmpty(form.count, 0),
     isCut: form.flag
   },
   ({ items, more }) => items.length > 0 || !more
 )
 
-export function isFolder({ mime }: Pick<Item, 'mime'>): boolean {
+export function isFolder({ mime }: Pick<FolderPageItem, 'mime'>): boolean {
   return mime === 'inode/directory'
 }
 
 /** Compares positions in listing order: by path, then by share id. */
-export function comparePositions(a: Position, b: Position): number {
+export function comparePositions(a: ListPosition, b: ListPosition): number {
   const [first, second] = a.path === b.path ? [a.share, b.share] : [a.path, b.path]
   return first < second ? -1 : Number(first > second)
 }
@@ -131,13 +134,13 @@ export function uniqueName(name: string, share: string, isFile: boolean): string
   return dot > 0 ? `${name.slice(0, dot)}~${share}${name.slice(dot)}` : `${name}~${share}`
 }
 
-export function uniquePath(item: Item): string {
+export function uniquePath(item: FolderPageItem): string {
   const [name = ''] = item.path.split('/', 1)
   return uniqueName(name, item.share, name === item.path && !isFolder(item)) + item.path.slice(name.length)
 }
 
 /** Whether the item's plain path could resolve to another share. */
-export function needsUniquePath({ hasNamesake, keepsName }: Item): boolean {
+export function needsUniquePath({ hasNamesake, keepsName }: FolderPageItem): boolean {
   return hasNamesake === true && !keepsName
 }
 

@@ -6,7 +6,10 @@ const LISTINGS = ['whole', 'scanning', 'partial'] as const
 /** Whether every public file has an entry. `scanning`: not yet. `partial`: some exceed a limit of the catalog. */
 export type ListingState = (typeof LISTINGS)[number]
 
-export const LISTING: form.Form<ListingState, number> = { toWire: listingToWire, fromWire: listingFromWire }
+export const LISTING_STATE_FORM: form.Form<ListingState, number> = {
+  toWire: listingToWire,
+  fromWire: listingFromWire
+}
 export const CURSOR = form.orEmpty(form.text(MAX_CURSOR_BYTES), form.NO_BYTES)
 
 export function listingToWire(listing: ListingState = 'whole'): number {

@@ -2,7 +2,7 @@ import type { PeerKey } from '../base/ports.ts'
 import { MAX_RENDEZVOUS_NODES } from '../base/rendezvous-nodes.ts'
 import {
   bytesToHex,
-  count,
+  checkedCount,
   fixedBytes,
   hexToBytes,
   nonEmptyBytes,
@@ -122,14 +122,14 @@ export const [encodeMembersMessage, decodeMembersMessage] = codecOf(
 export function encodeInternetOption({ seq, isOn, ...rendezvous }: InternetOption): Uint8Array {
   return writeFrame(
     pb.InternetOption,
-    { seq: count(seq, 'seq'), on: isOn, ...rendezvousToWire(rendezvous) },
+    { seq: checkedCount(seq, 'seq'), on: isOn, ...rendezvousToWire(rendezvous) },
     OPTION
   )
 }
 
 export function decodeInternetOption(bytes: Uint8Array): InternetOption {
   const { seq, on, secret, nodes } = parseFrame(pb.InternetOption, bytes, OPTION)
-  return { seq: count(seq, 'seq'), isOn: on, ...rendezvousFromWire(secret, nodes) }
+  return { seq: checkedCount(seq, 'seq'), isOn: on, ...rendezvousFromWire(secret, nodes) }
 }
 
 export function encodeFolderAnnouncement({ nonce, name, isInbox }: FolderAnnouncement): Uint8Array {
@@ -159,7 +159,7 @@ export function encodeDeviceRecord({
   folders = []
 }: DeviceRecord): Uint8Array {
   const record = {
-    seq: count(seq, 'seq'),
+    seq: checkedCount(seq, 'seq'),
     nickname: form.nickname.toWire(nickname, 'nickname'),
     ...checkedTicket(ticket),
     addresses: ADDRESSES.toWire(addresses, 'addresses'),
@@ -172,7 +172,7 @@ export function encodeDeviceRecord({
 export function decodeDeviceRecord(bytes: Uint8Array): DeviceRecord {
   const { seq, nickname, addresses, dhtKey, folders, ...ticket } = parseFrame(pb.DeviceRecord, bytes, RECORD)
   return {
-    seq: count(seq, 'seq'),
+    seq: checkedCount(seq, 'seq'),
     nickname: form.nickname.fromWire(nickname, 'nickname'),
     ticket: checkedTicket(ticket),
     addresses: ADDRESSES.fromWire(addresses, 'addresses'),

@@ -1,11 +1,11 @@
-import { NAME } from './entry.ts'
+import { PATH_SEGMENT_FORM } from './entry.ts'
 import * as form from './form.ts'
 import { codecOf } from './frame.ts'
 import * as pb from './generated/send.js'
 import { MAX_OFFER_FRAME_BYTES, MAX_OFFER_NAMES } from './limits.ts'
 import type { SentItem } from './send-message.ts'
 
-export interface Proposal extends SentItem {
+export interface OfferProposal extends SentItem {
   /** Identifies the offer, and is used to fetch its content once it is accepted. */
   code: string
   files: number
@@ -13,16 +13,16 @@ export interface Proposal extends SentItem {
   names: string[]
 }
 
-export interface Reply {
+export interface OfferReply {
   state: (typeof REPLIES)[number]
   /** The reason for a failure. */
   reason?: string | undefined
 }
 
 export type OfferMessage =
-  | ({ type: 'propose' } & Proposal)
+  | ({ type: 'propose' } & OfferProposal)
   | { type: 'withdraw'; code: string }
-  | ({ type: 'reply' } & Reply)
+  | ({ type: 'reply' } & OfferReply)
 
 const REPLIES = ['pending', 'accepted', 'declined', 'busy', 'failed'] as const
 const shortText = form.text(64)
@@ -31,13 +31,13 @@ const MESSAGE = form.oneOf<OfferMessage, pb.OfferMessage>({
   propose: form.record({
     code: shortText,
     cid: form.cid,
-    name: NAME,
+    name: PATH_SEGMENT_FORM,
     size: form.count,
     files: form.uint32,
-    names: form.list(NAME, MAX_OFFER_NAMES)
+    names: form.list(PATH_SEGMENT_FORM, MAX_OFFER_NAMES)
   }),
   withdraw: form.record({ code: shortText }),
-  reply: form.record({ state: form.word(REPLIES), reason: form.optional(shortText) })
+  reply: form.record({ state: form.enumOf(REPLIES), reason: form.optional(shortText) })
 })
 
 export const [encodeOfferMessage, decodeOfferMessage] = codecOf(

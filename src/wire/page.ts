@@ -5,7 +5,7 @@
 
 import { hash } from 'node:crypto'
 import { varint } from 'multiformats'
-import { checkEntry, checkOwnPath, type Entry, type EntryKey, entryFromWire } from './entry.ts'
+import { checkEncodablePath, checkEntry, type Entry, type EntryKey, entryFromWire } from './entry.ts'
 import { WireError } from './errors.ts'
 import { checkCount, checkLength, hashesToBytes } from './fields.ts'
 import { type FrameRules, parseFrame } from './frame.ts'
@@ -33,7 +33,7 @@ const MODIFIED_TAG = 5 << 3
  */
 export function pageKey(entry: EntryKey): Uint8Array {
   const cid = cidToBytes(entry.cid)
-  checkOwnPath(entry.path)
+  checkEncodablePath(entry.path)
   return keyOf(cid, entry.path)
 }
 

@@ -1,15 +1,15 @@
 import type { PeerKey } from '../base/ports.ts'
-import { integer } from './fields.ts'
+import { checkedInteger } from './fields.ts'
 import * as form from './form.ts'
 import { codecOf } from './frame.ts'
 import * as pb from './generated/replicas.js'
 import {
   MAX_CONTACT_ADDRESSES,
   MAX_CONTROL_FRAME_BYTES,
-  MAX_COPIES,
   MAX_ENVELOPE_BYTES,
-  MAX_KEEP_ITEMS,
   MAX_LEASE_S,
+  MAX_REPLICA_REQUEST_ITEMS,
+  MAX_REPLICAS,
   MAX_REVOCATION_BYTES
 } from './limits.ts'
 import type { OrderKey } from './replica-order.ts'
@@ -22,7 +22,7 @@ export interface HolderContact {
 }
 
 /** A status request for one replica. */
-export interface KeepItem extends OrderKey {
+export interface ReplicaStatusRequest extends OrderKey {
   /** Whether the sender relies on this replica, which renews the lease. */
   renew: boolean
   /** The full list of holders, if it has changed since the receiver was last notified. */
@@ -31,7 +31,7 @@ export interface KeepItem extends OrderKey {
   rehash?: boolean
 }
 
-export interface KeptItem {
+export interface ReplicaStatusResponse {
   state: ReplicaState
   /** The number of bytes that the holder has received. */
   bytes: number
@@ -41,13 +41,13 @@ export interface KeptItem {
   revocation?: Uint8Array
 }
 
-export interface DropItem extends OrderKey {
+export interface ReplicaDropRequest extends OrderKey {
   /** Signed by the author, so that any peer can forward it. */
   revocation?: Uint8Array
 }
 
 /** A replica order or a revocation signed by the requester. */
-export interface ListedItem {
+export interface ListedOrderEnvelope {
   cid: string
   envelope: Uint8Array
   revoked: boolean
@@ -63,16 +63,16 @@ export type ReplicaMessage =
    * the last of them.
    */
   | { type: 'offer'; order: Uint8Array; holders: HolderContact[] }
-  | { type: 'keep'; items: KeepItem[] }
-  | { type: 'drop'; items: DropItem[] }
+  | { type: 'keep'; items: ReplicaStatusRequest[] }
+  | { type: 'drop'; items: ReplicaDropRequest[] }
   /** `after`: the last cid of the previous page. */
   | { type: 'list'; after?: string }
   /** Sorted by cid. An empty page is the last. */
-  | { type: 'listed'; items: ListedItem[] }
+  | { type: 'listed'; items: ListedOrderEnvelope[] }
   | { type: 'accepted'; leaseS: number }
   | { type: 'refused'; reason: ReplicaRefusal }
   /** The response to `keep`, in request order. */
-  | { type: 'kept'; items: KeptItem[] }
+  | { type: 'kept'; items: ReplicaStatusResponse[] }
 
 /** Encoded on the wire as the 1-based position in the list. */
 const STATES = ['here', 'coming', 'gone'] as const
@@ -81,35 +81,35 @@ const REFUSALS = ['full', 'unwilling', 'too-many', 'dropped', 'busy'] as const
 
 const { cid, peer: author } = form
 const envelope = form.bytes(MAX_ENVELOPE_BYTES)
-const holders = form.list(form.contact(MAX_CONTACT_ADDRESSES), MAX_COPIES)
+const holders = form.list(form.contact(MAX_CONTACT_ADDRESSES), MAX_REPLICAS)
 const revocation = form.optional(form.bytes(MAX_REVOCATION_BYTES))
-const KEEP = form.record<KeepItem, pb.KeepItem>({
+const KEEP = form.record<ReplicaStatusRequest, pb.KeepItem>({
   cid,
   author,
   renew: form.bool,
   holders,
   rehash: form.optionalFlag
 })
-const DROP = form.record<DropItem, pb.DropItem>({ cid, author, revocation })
-const LISTED = form.record<ListedItem, pb.ListedItem>({ cid, envelope, revoked: form.bool })
-const KEPT = form.record<KeptItem, pb.KeptItem>({
-  state: form.word(STATES),
+const DROP = form.record<ReplicaDropRequest, pb.DropItem>({ cid, author, revocation })
+const LISTED = form.record<ListedOrderEnvelope, pb.ListedItem>({ cid, envelope, revoked: form.bool })
+const KEPT = form.record<ReplicaStatusResponse, pb.KeptItem>({
+  state: form.enumOf(STATES),
   bytes: form.count,
-  rehash: form.optional(form.word(REHASH_STATES)),
+  rehash: form.optional(form.enumOf(REHASH_STATES)),
   revocation
 })
 
 const MESSAGE = form.oneOf<ReplicaMessage, pb.ReplicaMessage>({
   offer: form.record({ order: envelope, holders }),
-  keep: form.record({ items: form.list(KEEP, MAX_KEEP_ITEMS) }),
-  drop: form.record({ items: form.list(DROP, MAX_KEEP_ITEMS) }),
+  keep: form.record({ items: form.list(KEEP, MAX_REPLICA_REQUEST_ITEMS) }),
+  drop: form.record({ items: form.list(DROP, MAX_REPLICA_REQUEST_ITEMS) }),
   list: form.record({ after: form.optional(cid) }),
-  listed: form.record({ items: form.list(LISTED, MAX_KEEP_ITEMS) }),
+  listed: form.record({ items: form.list(LISTED, MAX_REPLICA_REQUEST_ITEMS) }),
   accepted: form.record({
-    leaseS: form.symmetric((seconds: number) => integer(seconds, 'lease', 1, MAX_LEASE_S))
+    leaseS: form.symmetric((seconds: number) => checkedInteger(seconds, 'lease', 1, MAX_LEASE_S))
   }),
-  refused: form.record({ reason: form.word(REFUSALS) }),
-  kept: form.record({ items: form.list(KEPT, MAX_KEEP_ITEMS) })
+  refused: form.record({ reason: form.enumOf(REFUSALS) }),
+  kept: form.record({ items: form.list(KEPT, MAX_REPLICA_REQUEST_ITEMS) })
 })
 
 export const [encodeReplicaMessage, decodeReplicaMessage] = codecOf(

@@ -1,12 +1,12 @@
 import type { PeerKey } from '../base/ports.ts'
-import { NAME } from './entry.ts'
+import { PATH_SEGMENT_FORM } from './entry.ts'
 import * as form from './form.ts'
 import { codecOf } from './frame.ts'
 import * as pb from './generated/replicas.js'
 import {
-  MAX_COPIES,
   MAX_ENVELOPE_BYTES,
-  MAX_ORIGINS,
+  MAX_PUT_ORIGINS,
+  MAX_REPLICAS,
   MAX_REVOCATION_BYTES,
   MAX_TIME_MS,
   PATH_ID_BYTES,
@@ -48,16 +48,20 @@ export interface Revocation extends OrderKey {
 
 const { cid, peer: author } = form
 const TIME = form.integer(0, MAX_TIME_MS)
-const ORIGIN = form.record<PutOrigin, pb.Origin>({ pathId: form.hex(PATH_ID_BYTES), name: NAME, putAt: TIME })
+const ORIGIN = form.record<PutOrigin, pb.Origin>({
+  pathId: form.hex(PATH_ID_BYTES),
+  name: PATH_SEGMENT_FORM,
+  putAt: TIME
+})
 const ORDER = form.record<ReplicaOrder, pb.Order>({
   size: form.count,
-  copies: form.integer(1, MAX_COPIES),
+  copies: form.integer(1, MAX_REPLICAS),
   issuedAt: form.optional(TIME),
   cid,
   author,
-  name: NAME,
+  name: PATH_SEGMENT_FORM,
   salt: form.fixedBytes(SALT_BYTES),
-  origins: form.orEmpty(form.list(ORIGIN, MAX_ORIGINS), [])
+  origins: form.orEmpty(form.list(ORIGIN, MAX_PUT_ORIGINS), [])
 })
 const REVOCATION = form.record<Revocation, pb.Revocation>({ cid, author, issuedAt: TIME })
 

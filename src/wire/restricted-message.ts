@@ -13,7 +13,7 @@ import {
   MAX_RESTRICTED_PAGE_ENTRIES,
   MAX_TYPED_QUERY_BYTES
 } from './limits.ts'
-import { LISTING, type ListingState } from './listing.ts'
+import { LISTING_STATE_FORM, type ListingState } from './listing.ts'
 import { type TaggedEntry, withTagFieldLists } from './tags.ts'
 
 export interface ListRequest {
@@ -31,10 +31,10 @@ export type RestrictedMessage =
 
 const PAGE = withTagFieldLists(
   MAX_RESTRICTED_PAGE_ENTRIES,
-  form.record<form.Body<RestrictedMessage, 'listed'>, pb.Listed>({
+  form.record<form.MessageBody<RestrictedMessage, 'listed'>, pb.Listed>({
     entries: form.list(ENTRY, MAX_RESTRICTED_PAGE_ENTRIES),
     last: form.bool,
-    listing: form.orEmpty(LISTING, 0)
+    listing: form.orEmpty(LISTING_STATE_FORM, 0)
   })
 )
 

@@ -1,9 +1,9 @@
-import { NAME } from './entry.ts'
-import { textFromBytes, textToBytes, wordFromNumber, wordToNumber } from './fields.ts'
+import { PATH_SEGMENT_FORM } from './entry.ts'
+import { decodeEnum, encodeEnum, textFromBytes, textToBytes } from './fields.ts'
 import * as form from './form.ts'
 import { codecOf } from './frame.ts'
 import * as pb from './generated/send.js'
-import { MAX_SEND_FRAME_BYTES, SHARE_BYTES, SID_BYTES, TAG_BYTES } from './limits.ts'
+import { CPACE_SESSION_ID_BYTES, CPACE_SHARE_BYTES, CPACE_TAG_BYTES, MAX_SEND_FRAME_BYTES } from './limits.ts'
 
 /** The file or folder being sent. */
 export interface SentItem {
@@ -43,7 +43,7 @@ const OUTCOMES = ['saved', 'partial', 'failed', 'corrupt'] as const
 const MAX_CHANGED_BYTES = MAX_SEND_FRAME_BYTES - 32
 const PATH_OVERHEAD_BYTES = 3
 
-const share = form.fixedBytes(SHARE_BYTES)
+const share = form.fixedBytes(CPACE_SHARE_BYTES)
 const OFFER = form.record<Omit<SentItem, 'name'> & { acknowledges?: true }, pb.Offer>({
   cid: form.cid,
   size: form.count,
@@ -51,26 +51,32 @@ const OFFER = form.record<Omit<SentItem, 'name'> & { acknowledges?: true }, pb.O
 })
 
 const MESSAGE = form.oneOf<SendMessage, pb.SendMessage>({
-  ask: form.record({ address: form.cid, sid: form.fixedBytes(SID_BYTES), share }),
+  ask: form.record({ address: form.cid, sid: form.fixedBytes(CPACE_SESSION_ID_BYTES), share }),
   share: form.record({ share }),
-  tag: form.record({ tag: form.fixedBytes(TAG_BYTES) }),
+  tag: form.record({ tag: form.fixedBytes(CPACE_TAG_BYTES) }),
   offer: {
-    toWire: (offer, field) => ({ ...OFFER.toWire(offer, field), path: NAME.toWire(offer.name, 'name') }),
-    fromWire: (wire, field) => ({ ...OFFER.fromWire(wire, field), name: NAME.fromWire(wire.path, 'name') })
+    toWire: (offer, field) => ({
+      ...OFFER.toWire(offer, field),
+      path: PATH_SEGMENT_FORM.toWire(offer.name, 'name')
+    }),
+    fromWire: (wire, field) => ({
+      ...OFFER.fromWire(wire, field),
+      name: PATH_SEGMENT_FORM.fromWire(wire.path, 'name')
+    })
   },
   refused: {
     toWire: ({ reason, changed }) => ({
-      reason: wordToNumber(REFUSALS, reason, 'reason'),
+      reason: encodeEnum(REFUSALS, reason, 'reason'),
       changed: changed?.paths.map(path => textToBytes(path, 'changed', MAX_CHANGED_BYTES)) ?? [],
       changedTotal: changed?.total
     }),
     fromWire(wire) {
       const paths = wire.changed.map(path => textFromBytes(path, 'changed', MAX_CHANGED_BYTES))
       const changed = paths.length > 0 && { changed: { paths, total: wire.changedTotal ?? paths.length } }
-      return { reason: wordFromNumber(REFUSALS, wire.reason, 'reason'), ...changed }
+      return { reason: decodeEnum(REFUSALS, wire.reason, 'reason'), ...changed }
     }
   },
-  received: form.record({ bytes: form.count, all: form.bool, outcome: form.optional(form.word(OUTCOMES)) })
+  received: form.record({ bytes: form.count, all: form.bool, outcome: form.optional(form.enumOf(OUTCOMES)) })
 })
 
 export const [encodeSendMessage, decodeSendMessage] = codecOf(pb.SendMessage, MESSAGE, MAX_SEND_FRAME_BYTES)

@@ -74,7 +74,7 @@ export function withTags<Base extends object>(
 }
 
 /** The inverse of `withTags`. */
-export function musicOf(entry: Omit<TaggedEntry, keyof Entry>): MusicMetadata | undefined {
+export function musicMetadataOf(entry: Omit<TaggedEntry, keyof Entry>): MusicMetadata | undefined {
   return entry.tags || hasAudioProperties(entry) ? { ...entry.tags, ...audioPropertiesOf(entry) } : undefined
 }
 

@@ -35,7 +35,7 @@ export const GET_THUMBNAIL = form.record<ThumbnailRequest, pb.GetThumbnail>(
   {
     cid: form.orEmpty(form.cid, form.NO_BYTES),
     folder: form.orEmpty(REQUESTED_PATH, form.NO_BYTES),
-    size: form.word(['small', 'large']),
+    size: form.enumOf(['small', 'large']),
     publicOnly: form.flag
   },
   ({ cid, folder }) => (cid === undefined) !== (folder === undefined)

@@ -1,7 +1,7 @@
 /**
  * Messages of `/p2pnode/twin/1.0.0`, by which a node learns that another process has its key.
  */
-import { fixedBytes, nonEmptyBytes, wordFromNumber, wordToNumber } from './fields.ts'
+import { decodeEnum, encodeEnum, fixedBytes, nonEmptyBytes } from './fields.ts'
 import { type FrameRules, parseFrame, writeFrame } from './frame.ts'
 import * as pb from './generated/twin.js'
 
@@ -18,7 +18,7 @@ export type TwinMessage =
   | { type: 'answer'; proof?: Uint8Array | undefined }
 
 export function encodeTwinMessage(message: TwinMessage): Uint8Array {
-  const wire: Partial<pb.TwinMessage> = { type: wordToNumber(TYPES, message.type, 'type') }
+  const wire: Partial<pb.TwinMessage> = { type: encodeEnum(TYPES, message.type, 'type') }
   if ('nonce' in message) wire.nonce = fixedBytes(message.nonce, 'nonce', TWIN_NONCE_BYTES)
   if ('proof' in message && message.proof)
     wire.proof = nonEmptyBytes(message.proof, 'proof', MAX_TWIN_FRAME_BYTES)
@@ -27,7 +27,7 @@ export function encodeTwinMessage(message: TwinMessage): Uint8Array {
 
 export function decodeTwinMessage(bytes: Uint8Array): TwinMessage {
   const wire = parseFrame(pb.TwinMessage, bytes, RULES)
-  const type = wordFromNumber(TYPES, wire.type, 'type')
+  const type = decodeEnum(TYPES, wire.type, 'type')
   if (type === 'notice') return { type }
   if (type === 'answer') return { type, ...(wire.proof.length > 0 && { proof: wire.proof }) }
   return { type, nonce: fixedBytes(wire.nonce, 'nonce', TWIN_NONCE_BYTES) }

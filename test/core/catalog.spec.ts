@@ -58,7 +58,7 @@ describe('catalogs of real nodes', () => {
     await using cleo = await startCatalogNode('cleo')
     await connect(ana, bob)
     ana.pages.change(entries(11, 'ana/file'), [])
-    await eventually(() => assert.equal(bob.sync.filesOf(ana.id), 11))
+    await eventually(() => assert.equal(bob.sync.fileCountOf(ana.id), 11))
 
     await connect(cleo, bob)
     await eventually(() => assert.equal(cleo.sync.census().isJoining, false))
@@ -82,7 +82,7 @@ describe('catalogs of real nodes', () => {
     ana.pages.change(all, [])
     await connect(bob, ana)
     const signal = AbortSignal.timeout(30_000)
-    await eventually(() => bob.sync.filesOf(ana.id) === 600)
+    await eventually(() => bob.sync.fileCountOf(ana.id) === 600)
     const seen: string[] = []
     for await (const { path } of bob.sync.browse(ana.id, { signal })) seen.push(path)
     assert.deepEqual(seen.sort(), all.map(({ path }) => path).sort())

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { parseOptions } from '../../src/daemon/core/library-options.ts'
-import { TEMPORARY } from '../../src/daemon/core/options.ts'
+import { TEMPORARY_NODE_OPTIONS } from '../../src/daemon/core/options.ts'
 import { type RunningNode, startNode } from '../../src/daemon.ts'
 import { METHODS, methodOf } from '../../src/node/api/methods.ts'
 import { eventually } from '../../src/testnet/index.ts'
@@ -64,7 +64,7 @@ describe('A node assembled from features', () => {
     await full.node.share(path)
     const [{ cid } = assert.fail()] = await full.node.scan(undefined, { signal })
     await full.stop()
-    await using ana = (await startNode({ ...optionsOf('ana'), ...TEMPORARY })).running
+    await using ana = (await startNode({ ...optionsOf('ana'), ...TEMPORARY_NODE_OPTIONS })).running
     assert.deepEqual(
       [ana.node.shares().map(({ name, state }) => [name, state]), ana.node.entries()],
       [[['lake.jpg', 'paused']], []]

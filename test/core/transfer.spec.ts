@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { readPasted } from '../../src/content/index.ts'
+import { parsePastedLink } from '../../src/content/index.ts'
 import type { Download, GetRequest, OnExists } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
@@ -48,7 +48,7 @@ describe('transfer', () => {
     await using honest = await startSeed([gate.guard(served(file))])
     const log: string[] = []
     await using getter = await startGetter([liar, honest], {
-      onSource: (_cid, peer, state) => {
+      onSourceState: (_cid, peer, state) => {
         log.push(`${peer === liar.peer ? 'liar' : 'honest'} ${state}`)
         if (state.startsWith('banned')) gate.open()
       }
@@ -110,7 +110,7 @@ describe('transfer', () => {
       await using slow = await startSeed([new BlockGate(6).guard(served(file))])
       const first = await startGetter([slow], { data })
       for await (const { bytesDone } of first.downloads.get(
-        { target: readPasted(target) },
+        { target: parsePastedLink(target) },
         { signal: AbortSignal.timeout(30_000) }
       )) {
         if (bytesDone >= 6 * MIB) break

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import { BLOCK_ENTRIES, parseQuery } from '../../src/catalog/index.ts'
-import type { DownloadedPorts } from '../../src/node/listings/downloaded-files.ts'
+import { ENTRIES_PER_FILTER, parseQuery } from '../../src/catalog/index.ts'
+import type { DownloadedFilesPorts } from '../../src/node/listings/downloaded-files.ts'
 import { DISK_TIMEOUT_MS, LocalCopySearch } from '../../src/node/listings/local-copy-search.ts'
 import { type LocalCopy, newRow, type PlacedRow } from '../../src/node/placed/placed-index.ts'
 import { ManualClock } from '../support/manual-clock.ts'
@@ -13,7 +13,7 @@ function rowOf(path: string): PlacedRow {
 /** @returns a function that searches a followed folder and lists the matching names, grouped by the block of rows read */
 function follow(
   { placed, folder, files, reshares }: ShareFixture,
-  ports: Partial<DownloadedPorts> = {}
+  ports: Partial<DownloadedFilesPorts> = {}
 ): (text: string) => Promise<string[][]> {
   placed.create({
     id: 'copy',
@@ -22,7 +22,9 @@ function follow(
     isFolder: true,
     follow: {}
   } as LocalCopy)
-  placed.write('copy', { rows: Array.from({ length: 3 * BLOCK_ENTRIES }, (_, i) => rowOf(`scan n${i}`)) })
+  placed.write('copy', {
+    rows: Array.from({ length: 3 * ENTRIES_PER_FILTER }, (_, i) => rowOf(`scan n${i}`))
+  })
   const search = new LocalCopySearch({
     placed,
     files,
@@ -34,7 +36,8 @@ function follow(
     onError: () => {},
     ...ports
   })
-  return text => Array.fromAsync(search.matching(parseQuery(text, 0)), group => group.map(({ name }) => name))
+  return text =>
+    Array.fromAsync(search.matchingEntries(parseQuery(text, 0)), group => group.map(({ name }) => name))
 }
 
 describe('A search of followed folders', () => {
@@ -53,6 +56,6 @@ describe('A search of followed folders', () => {
     const clock = new ManualClock()
     const found = follow(net, { clock, files: { ...net.files, lstat: () => new Promise(() => {}) } })('scan')
     await clock.advance(DISK_TIMEOUT_MS)
-    assert.equal((await found).flat().length, 3 * BLOCK_ENTRIES)
+    assert.equal((await found).flat().length, 3 * ENTRIES_PER_FILTER)
   })
 })

@@ -8,7 +8,7 @@ import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { Key } from 'interface-datastore'
-import { describeOpenError, openDataFolder } from '../../src/adapters/system/data-folder.ts'
+import { openDataFolder, toOpenError } from '../../src/adapters/system/data-folder.ts'
 import { IS_WINDOWS } from '../support/platform.ts'
 import { type TemporaryFolder, temporaryFolder } from './files/temporary.ts'
 
@@ -93,7 +93,7 @@ describe('A data folder', () => {
   it('on a network disk without file locks is refused for that reason, not as in use by another node', async () => {
     // LevelDB's message is simulated, because no disk on a test machine causes this error.
     const message = 'IO error: lock /home/ann/data/datastore/LOCK: No locks available'
-    const { fault } = await describeOpenError(
+    const { fault } = await toOpenError(
       '/home/ann/data',
       Object.assign(new Error(message), { code: 'LEVEL_LOCKED' })
     )

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { partPath } from '../../src/adapters/files/download/part-file.ts'
 import type { DownloadRecord } from '../../src/node/download/download-record.ts'
 import { EarlierFiles } from '../../src/node/download/placing/earlier-files.ts'
-import { unknownFiles } from '../../src/node/download/placing/local-changes.ts'
+import { unindexedFiles } from '../../src/node/download/placing/local-changes.ts'
 import { manifestOf } from '../../src/node/download/placing/on-disk.ts'
 import { Placement } from '../../src/node/download/placing/placement.ts'
 import { Planner } from '../../src/node/download/placing/plan.ts'
@@ -37,14 +37,14 @@ describe('An update that follows a killed update', () => {
     const base = { files: net.files, placed: net.placed, holdings: net.served, clock: systemClock }
     const earlier = new EarlierFiles(record, { ...base, replaceable: new Set() }, signal)
     const row = { ...net.placed.row('copy', 'a')!, wanted: content('v3') }
-    return { record, copy: net.placed.copy('copy')!, ports: { ...base, earlier }, row }
+    return { record, copy: net.placed.localCopy('copy')!, ports: { ...base, earlier }, row }
   }
 
   async function assertWritesTo(name: string): Promise<void> {
     const { record, copy, ports, row } = nextRun()
     const placement = new Placement(record, copy, ports, signal)
     await placement.begin({ rows: [row] })
-    assert.equal(placement.missing()[0]?.target, join(root, name))
+    assert.equal(placement.missingFiles()[0]?.target, join(root, name))
   }
 
   it('replaces the conflict copy that was placed beside a concurrently saved file', async () => {
@@ -92,7 +92,7 @@ describe('An update that follows a killed update', () => {
       { ...ports, prepareTrash: () => assert.fail() },
       signal
     )
-    await killedAfterPlanning.examine([{ row, action: 'add', found: undefined }])
+    await killedAfterPlanning.decideActions([{ row, action: 'add', found: undefined }])
     assert.deepEqual(fs.readdirSync(root), ['a'])
     await assertWritesTo('a')
   })
@@ -100,6 +100,6 @@ describe('An update that follows a killed update', () => {
   it("does not list part files as the user's", async () => {
     leaveKilledUpdate({ a: 'v1', [partPath('a', '0123456789ab_Jz5d')]: 'v', 'own.part': 'own' })
     const { copy, ports } = nextRun()
-    assert.deepEqual(await Array.fromAsync(unknownFiles(copy, '', ports)), ['own.part'])
+    assert.deepEqual(await Array.fromAsync(unindexedFiles(copy, '', ports)), ['own.part'])
   })
 })

@@ -70,7 +70,7 @@ describe('The database of the private ledger', () => {
   it('is not created until there is a record to store', async () => {
     await reopen()
     store.markPathsImported()
-    assert.equal(store.mentions('1', 'a', '/a'), false)
+    assert.equal(store.hasRecordFor('1', 'a', '/a'), false)
     await reopen()
     assert.deepEqual([existsSync(join(data, 'private.db')), store.gap], [false, undefined])
   })
@@ -111,7 +111,7 @@ describe('The database of the private ledger', () => {
       await database.write('x'.repeat(3 * 4_096), 2 * 4_096)
     })
     const { revision, gap } = store
-    assert.deepEqual([gap, store.filesAt('1'), store.gap], [undefined, [], 'damaged'])
+    assert.deepEqual([gap, store.filesWithInode('1'), store.gap], [undefined, [], 'damaged'])
     assert.notEqual(store.revision, revision)
     await reopen()
     assert.deepEqual([store.gap, setAsidePaths.length], ['damaged', 1])
@@ -137,7 +137,7 @@ describe('The database of the private ledger', () => {
     for (const cid of ['first', 'second']) {
       await disk.fill()
       // Writes more than fits in the write-ahead log.
-      for (let i = 0; i < 1_000; i++) store.expect(cid, [String(i)])
+      for (let i = 0; i < 1_000; i++) store.expectCids(cid, [String(i)])
       store.putFile(file(cid))
       await assert.rejects(store.flush(), { reason: 'disk-full' })
       assert.equal(cids().at(-1), cid)
@@ -151,10 +151,10 @@ describe('The database of the private ledger', () => {
 
   it('imports the JSON files of the node for transfers outside the group once, and does not delete them', async () => {
     await reopen(() => writeTree(join(data, 'outside'), JSON_LEDGER))
-    await store.adoptOutside(AbortSignal.timeout(30_000))
+    await store.importOutsideRecords(AbortSignal.timeout(30_000))
     const { revision } = store
     await reopen()
-    await store.adoptOutside(AbortSignal.timeout(30_000))
+    await store.importOutsideRecords(AbortSignal.timeout(30_000))
     assert.deepEqual([cids(), store.revision], [['listed', 'journaled'], revision])
     assert.equal((await jsonFiles()).length, 6)
   })
@@ -180,7 +180,7 @@ describe('The database of the private ledger', () => {
     })
     for await (const text of outside.stdout) {
       const last = String(text).trim().split('\n').at(-1)
-      await store.adoptOutside(AbortSignal.timeout(30_000))
+      await store.importOutsideRecords(AbortSignal.timeout(30_000))
       assert.ok(cids().includes(last))
       if (last === '49') break
     }

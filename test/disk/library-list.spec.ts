@@ -2,7 +2,12 @@ import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import { folderPage, type ListedShare } from '../../src/node/library/folder-pages.ts'
 import { decodeLibraryMessage, encodeLibraryMessage } from '../../src/wire/library-message.ts'
-import { comparePositions, type FolderRequest, type Item, isFolder } from '../../src/wire/list-message.ts'
+import {
+  comparePositions,
+  type FolderPageItem,
+  type FolderRequest,
+  isFolder
+} from '../../src/wire/list-message.ts'
 import { openIndex, rowOf, sectionOf } from './index-fixture.ts'
 
 let index: ReturnType<typeof openIndex>
@@ -28,7 +33,7 @@ async function shareOf(name: string, paths: string[]): Promise<ListedShare> {
   }
 }
 
-function readAll(shares: ListedShare[], request: FolderRequest): Item[] {
+function readAll(shares: ListedShare[], request: FolderRequest): FolderPageItem[] {
   const bytes = encodeLibraryMessage({ type: 'listed', ...folderPage(shares, request) })
   const page = decodeLibraryMessage(bytes)
   assert.ok(page.type === 'listed')

@@ -39,7 +39,7 @@ describe('The index of placed files', () => {
     placed.write('b', { rows: rowsOf(3, 'Sub/') })
     placed.write('a', { dropped: ['Sub/7'], rows: rowsOf(2, 'Sub/') })
     reopen()
-    assert.equal(new Set([...placed.below('a', 'sub')].map(({ source }) => source)).size, 1_000)
+    assert.equal(new Set([...placed.rowsBelow('a', 'sub')].map(({ source }) => source)).size, 1_000)
     assert.equal([...placed.rows('a', 'Sub/')].length, 1_000)
     assert.deepEqual(placed.totals('a'), { files: 1_001, bytes: 10_010, written: 0 })
   })
@@ -58,13 +58,13 @@ describe('The index of placed files', () => {
     stop.abort(new Error('stopped'))
     await assert.rejects(writing, /stopped/)
     reopen()
-    assert.deepEqual([placed.copy('a')?.hasFinished, placed.copy('a')?.cid], [false, undefined])
+    assert.deepEqual([placed.localCopy('a')?.hasFinished, placed.localCopy('a')?.cid], [false, undefined])
   })
 
   it('keeps a local copy marked as finished after a large change', async () => {
     const change = { copy: { cid: 'next' }, rows: rowsOf(SLICE_ROWS + 1) }
     await writeInSlices(placed, 'a', change, new AbortController().signal)
-    assert.partialDeepStrictEqual(placed.copy('a'), { cid: 'next', hasFinished: true })
+    assert.partialDeepStrictEqual(placed.localCopy('a'), { cid: 'next', hasFinished: true })
     assert.equal(placed.totals('a').files, SLICE_ROWS + 1)
   })
 
@@ -74,7 +74,7 @@ describe('The index of placed files', () => {
       const files = rowsOf(count).map(row => ({ ...row, ...row.wanted }))
       const empty = { allFolders: [], folders: [], removed: [], unmatched: [], stored: [] }
       const listing = { ...empty, files, hasBase: true, isDifference: true } as unknown as FetchListing
-      const copy = { ...placed.copy('a'), follow: follow ? {} : undefined } as LocalCopy
+      const copy = { ...placed.localCopy('a'), follow: follow ? {} : undefined } as LocalCopy
       changesOf({ name: 'Photos' } as DownloadRecord, copy, listing, placed)
     }
     assert.doesNotThrow(adding(1, true))

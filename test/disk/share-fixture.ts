@@ -19,7 +19,7 @@ import {
 } from '../../src/adapters/files/index.ts'
 import { SqliteFileIndex, SqlitePlacedIndex, SqlitePublishedStore } from '../../src/adapters/sqlite/index.ts'
 import { seededRandom } from '../../src/base/random.ts'
-import { EVERYTHING } from '../../src/catalog/index.ts'
+import { MATCH_ALL_QUERY } from '../../src/catalog/index.ts'
 import type { Manifest } from '../../src/content/index.ts'
 import { cidText, sha256 } from '../../src/content/index.ts'
 import { ledgerStoreIn } from '../../src/daemon/features/ledger-store.ts'
@@ -162,7 +162,7 @@ export class ShareFixture implements AsyncDisposable {
   ): Promise<void> {
     const isFolder = Array.isArray(content)
     const files = isFolder ? content : [{ placed: path, manifest: content }]
-    const earlier = this.placed.copy(id)
+    const earlier = this.placed.localCopy(id)
     const copy = earlier ?? { id, target, root: isFolder ? path : dirname(path), isFolder, cid: 'version' }
     if (earlier === undefined) this.placed.create(copy)
     for (const { placed, manifest, wasThere } of files) {
@@ -226,7 +226,7 @@ export class ShareFixture implements AsyncDisposable {
 
   /** Returns the unannounced entries that `viewer` can find. */
   unannounced(viewer: Viewer): Entry[] {
-    return [...this.library.matching(viewer, EVERYTHING, { isUnannounced: true })].flat()
+    return [...this.library.matchingEntries(viewer, MATCH_ALL_QUERY, { isUnannounced: true })].flat()
   }
 
   /** Returns all announced entries, files before folders. */

@@ -143,7 +143,7 @@ describe('A share with unavailable published paths', () => {
   it('keeps its id, audience and private paths when it is moved', async () => {
     await writeTree(root, { a: '1', received: 'secret' })
     const received = join(root, 'received')
-    await net.ledger.finish({ target: received }, [{ path: received, cid: cidOf('secret') }])
+    await net.ledger.finishDownload({ target: received }, [{ path: received, cid: cidOf('secret') }])
     const { id } = await net.shares.share(root, { to: ['peer'] })
     await net.scan()
     const [before, copy] = [version(), net.folder.join('copy')]

@@ -35,9 +35,9 @@ describe('Private downloads in a share', () => {
     return id
   }
   async function receive(path: string, text: string, target = path): Promise<void> {
-    await net.ledger.begin({ id: text, target })
+    await net.ledger.beginDownload({ id: text, target })
     await writeTree(net.folder.path, { [path.slice(net.folder.path.length + 1)]: text })
-    await net.ledger.finish({ id: text, target }, [{ path, cid: cidOf(text) }])
+    await net.ledger.finishDownload({ id: text, target }, [{ path, cid: cidOf(text) }])
   }
   async function restart(meanwhile?: () => Promise<unknown>, more = {}): Promise<void> {
     await net.stop()
@@ -252,10 +252,10 @@ describe('Private downloads in a share', () => {
   it('are recognised when they are moved out of an unfinished or cancelled download', async () => {
     const download = { id: 'unfinished', target: net.folder.join('got') }
     await share()
-    await net.ledger.begin(download, [cidOf('early'), cidOf('late')])
+    await net.ledger.beginDownload(download, [cidOf('early'), cidOf('late')])
     await restart(() => writeFile(join(root, 'moved'), 'early'))
     assert.deepEqual(await shared(), ['album/own'])
-    await net.ledger.finish(download, [])
+    await net.ledger.finishDownload(download, [])
     await writeFile(join(root, 'moved later'), 'late')
     assert.deepEqual(await shared(), ['album/own'])
   })
@@ -278,7 +278,7 @@ describe('Private downloads in a share', () => {
       wasPublished: () => false
     }
     assert.equal(net.ledger.classify({ id: 'album' }, edited), 'private')
-    await net.ledger.release('album', [edited])
+    await net.ledger.allowPublishing('album', [edited])
     assert.equal(net.ledger.classify({ id: 'album' }, edited), 'released')
     // The next download gets the same inode number.
     await net.ledger.markPrivate(join(root, 'moved'), cidOf('next'))
@@ -319,7 +319,7 @@ describe('Private downloads in a share', () => {
     assertNew()
     await assertSurvivesRestart()
     await restart(() => copyFile(net.folder.join('data/private.db'), net.folder.join('older')))
-    await net.ledger.begin({ id: 'next', target: net.folder.join('next') }, [cidOf('next')])
+    await net.ledger.beginDownload({ id: 'next', target: net.folder.join('next') }, [cidOf('next')])
     assertNew()
     await restart(() => copyFile(net.folder.join('older'), net.folder.join('data/private.db')))
     assertNew()
@@ -333,7 +333,7 @@ describe('Private downloads in a share', () => {
   it('are no longer recorded by path once nothing exists at that path', async () => {
     await share()
     await receive(join(root, 'note'), 'received')
-    await net.ledger.begin({ id: 'cancelled', target: join(root, 'never') })
+    await net.ledger.beginDownload({ id: 'cancelled', target: join(root, 'never') })
     await rm(join(root, 'note'))
     await restart()
     await net.scan()

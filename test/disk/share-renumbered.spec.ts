@@ -23,7 +23,7 @@ describe('A private download on an exFAT disk', function () {
   async function receive(name: string): Promise<void> {
     await writeTree(at('got'), { [name]: name })
     const path = at(`got/${name}`)
-    await net.ledger.finish({ target: path }, [{ path, cid: cidOf(name) }])
+    await net.ledger.finishDownload({ target: path }, [{ path, cid: cidOf(name) }])
   }
   async function editAndMove(to: string): Promise<void> {
     await appendFile(at('got/salary'), ' and a note')

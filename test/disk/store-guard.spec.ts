@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdtempDisposableSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { guardStore } from '../../src/adapters/system/store-guard.ts'
+import { lockStore } from '../../src/adapters/system/store-guard.ts'
 import { requires } from '../support/platform.ts'
 
 describe('The guard of a store', function () {
@@ -12,7 +12,7 @@ describe('The guard of a store', function () {
     using folder = mkdtempDisposableSync(join(tmpdir(), 'p2pnode-guard-'))
     const thread = readdirSync('/proc/self/task').find(id => Number(id) !== process.pid)
     writeFileSync(join(folder.path, 'OWNER'), `${thread}\n`)
-    using _guard = guardStore(folder.path)
+    using _guard = lockStore(folder.path)
     assert.equal(Number(readFileSync(join(folder.path, 'OWNER'), 'utf8')), process.pid)
   })
 })

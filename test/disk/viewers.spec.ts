@@ -43,9 +43,9 @@ function seenBy({ library }: ShareFixture, viewer: Viewer) {
       .filter(name => items.some(({ cid }) => cid === CIDS[name]))
       .sort()
   return {
-    search: among([...library.matching(viewer, parseQuery('ext:txt', 0))].flat()),
+    search: among([...library.matchingEntries(viewer, parseQuery('ext:txt', 0))].flat()),
     list: among(library.list(viewer, { path: '', depth: 'all' }).items),
-    entries: among(Object.values(CIDS).flatMap(cid => library.entriesWith(viewer, cid))),
+    entries: among(Object.values(CIDS).flatMap(cid => library.entriesWithCid(viewer, cid))),
     lookup: among(
       Object.values(CIDS).flatMap(cid => (library.find(viewer, cid).some(() => true) ? { cid } : []))
     )
@@ -63,8 +63,8 @@ describe('Search, list and lookup by cid', () => {
     for (const name of ['friends', 'lan', 'unshared']) await folder.write(`${name}/${name}.txt`, name)
     await folder.write('open/.p2pignore', 'ignored.txt')
     const received = { id: 'r', target: folder.join('open/private.txt') }
-    await net.ledger.begin(received)
-    await net.ledger.finish(received, [
+    await net.ledger.beginDownload(received)
+    await net.ledger.finishDownload(received, [
       { path: await folder.write('open/private.txt', 'private'), cid: cidOf('private') }
     ])
     await shares.share(folder.join('open'))

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { readPasted } from '../../src/content/index.ts'
+import { parsePastedLink } from '../../src/content/index.ts'
 import type { Content } from '../../src/node/api/api.ts'
 import { NodeError } from '../../src/node/api/errors.ts'
 import { openContent } from '../../src/node/download/content-reader.ts'
@@ -27,7 +27,7 @@ async function open(
     download: (of: { cid: string }, options: { timeoutMs: number | undefined; signal: AbortSignal }) =>
       getter.downloads.read(of, options)
   }
-  const opened = await openContent({ target: readPasted(target), timeoutMs }, ports, leaving.signal)
+  const opened = await openContent({ target: parsePastedLink(target), timeoutMs }, ports, leaving.signal)
   const leave = (): void => {
     leaving.abort()
     opened.close()
@@ -148,7 +148,7 @@ describe('reading content', () => {
     await using getter = await startGetter([seed])
     const target = file.manifest.root
     const got = Array.fromAsync(
-      getter.downloads.get({ target: readPasted(target) }, { signal: AbortSignal.timeout(30_000) })
+      getter.downloads.get({ target: parsePastedLink(target) }, { signal: AbortSignal.timeout(30_000) })
     )
     await eventually(() => onlyDownload(getter).bytesDone > 0)
     const reading = await open(getter, target)
@@ -166,7 +166,7 @@ describe('reading content', () => {
     await using getter = await startGetter([seed])
     const target = file.manifest.root
     const got = Array.fromAsync(
-      getter.downloads.get({ target: readPasted(target) }, { signal: AbortSignal.timeout(30_000) })
+      getter.downloads.get({ target: parsePastedLink(target) }, { signal: AbortSignal.timeout(30_000) })
     )
     got.catch(() => undefined)
     await eventually(() => onlyDownload(getter).state === 'downloading')
@@ -204,7 +204,7 @@ describe('reading content', () => {
   })
 
   it('fails with busy if the source has too many readers, and proceeds once they have finished', async () => {
-    // Eight readers need no slot (`MAX_URGENT`), and four more take the slots of ordinary files.
+    // Eight readers need no slot (`MAX_URGENT_DOWNLOADS`), and four more take the slots of ordinary files.
     const [last, others] = [content(100, 99), Array.from({ length: 12 }, (_, i) => content(100, i + 1))]
     const gate = new BlockGate(0)
     await using seed = await startSeed([served(last), ...others.map(file => gate.guard(served(file)))])

@@ -8,8 +8,8 @@ import { multiaddr } from '@multiformats/multiaddr'
 import { createLibp2p } from 'libp2p'
 import type { Host } from '../../src/adapters/libp2p/host/host.ts'
 import { lanTcp } from '../../src/adapters/libp2p/host/lan-tcp.ts'
-import { MovedPeers } from '../../src/adapters/libp2p/host/moved-peers.ts'
 import { OwnAddresses } from '../../src/adapters/libp2p/host/own-addresses.ts'
+import { StaleConnectionPruner } from '../../src/adapters/libp2p/host/stale-connection-pruner.ts'
 import { directTls } from '../../src/adapters/tls/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { ifLan, LanNodes, skipWithoutLan, untilNeighbours } from '../network/lan-nodes.ts'
@@ -56,7 +56,7 @@ describe('a node whose machine moves from Wi-Fi to a cable', () => {
 
   it('dials its peers from the new address, and they drop the dead connection to the old address', async () => {
     const [ann, bob] = [await startHost(), await startHost()]
-    const movedPeers = new MovedPeers({ host: ann })
+    const movedPeers = new StaleConnectionPruner({ host: ann })
     movedPeers.start()
     test.use({ [Symbol.asyncDispose]: async () => movedPeers.stop() })
     const [ipv4, ipv6] = ann.getMultiaddrs()

@@ -7,7 +7,7 @@ import { randomBytes } from 'node:crypto'
 import { rmSync } from 'node:fs'
 import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { join, relative, sep } from 'node:path'
-import { ctrFrom, formatEncryptedLink } from '../../src/encryption/index.ts'
+import { createCtrCipher, formatEncryptedLink } from '../../src/encryption/index.ts'
 import type { Download } from '../../src/node/api/api.ts'
 import { eventually, type TestNode, Testnet } from '../../src/testnet/index.ts'
 import { SmallDisk, smallDiskSkipReason } from '../network/torture-disk.ts'
@@ -149,7 +149,12 @@ describe('a download', () => {
   it('is decrypted even after its caller disconnects and the node restarts, and then discards the key', async () => {
     const net = await start()
     const [key, plain] = [randomBytes(32), randomBytes(3 * MIB + 5)]
-    const { cid, addresses } = await shared(net.node(0), 'box', { 'a.p2pe': ctrFrom(key)(plain) }, 'a.p2pe')
+    const { cid, addresses } = await shared(
+      net.node(0),
+      'box',
+      { 'a.p2pe': createCtrCipher(key)(plain) },
+      'a.p2pe'
+    )
     const target = formatEncryptedLink({ cid, addresses, key, name: 'diary.bin' })
     await net.node(1).stop()
     const slow = await net.restart(1, { rates: { download: 1 } })

@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { zipOf } from '../../src/adapters/http/web-send/zip.ts'
-import { EXIT } from '../../src/client/exit-codes.ts'
+import { EXIT_CODES } from '../../src/client/exit-codes.ts'
 import { getSent } from '../network/send-nodes.ts'
 import { codeOf, SOON_MS, sendCommands } from '../support/send-commands.ts'
 import { zipEntries } from '../support/zip-entries.ts'
@@ -28,7 +28,7 @@ describe('a long send', () => {
     process.kill(sending.pid, 'SIGSTOP')
     await Promise.all([wait(120_000), getting.line(({ waiting }) => waiting !== undefined, SOON_MS)])
     process.kill(sending.pid, 'SIGCONT')
-    for (const side of [getting, sending]) assert.equal((await side.ended).code, EXIT.done, side.stderr)
+    for (const side of [getting, sending]) assert.equal((await side.ended).code, EXIT_CODES.done, side.stderr)
     assert.ok(content.equals(await readFile(join(nodes.folder, 'bob/downloads/film'))))
   })
 
@@ -40,7 +40,7 @@ describe('a long send', () => {
     const sending = run('ann', ['send', '--json', ...names], { cwd: join(nodes.folder, 'files') })
     const { path } = await getSent(hub, await codeOf(sending), SOON_MS)
     assert.deepEqual((await readdir(path)).sort(), names.sort())
-    assert.equal((await sending.ended).code, EXIT.done)
+    assert.equal((await sending.ended).code, EXIT_CODES.done)
   })
 })
 

@@ -7,8 +7,8 @@ import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { queryText } from '../../src/sim/query-matches.ts'
 import { QueryRun } from '../../src/sim/query-run.ts'
-import { AUTO, type Strategy } from '../../src/sim/strategies.ts'
-import { drawQueries, QUERY_CLASSES } from '../../src/sim/workload.ts'
+import { AUTO_STRATEGY, type Strategy } from '../../src/sim/strategies.ts'
+import { QUERY_CLASSES, sampleQueries } from '../../src/sim/workload.ts'
 import { World } from '../../src/sim/world.ts'
 import { type Edge, eventually, type TestNode, Testnet } from '../../src/testnet/index.ts'
 import { compareCosts, startNetOf, worldOf } from '../network/compare-costs.ts'
@@ -68,8 +68,8 @@ describe('60 real nodes over TCP', () => {
       await net.caughtUp(entries, 120_000)
     })
     let found = 0
-    for (const strategy of [flood(1), flood(2), flood(3), AUTO]) {
-      for (const query of QUERY_CLASSES.flatMap(name => drawQueries(world, name, 5))) {
+    for (const strategy of [flood(1), flood(2), flood(3), AUTO_STRATEGY]) {
+      for (const query of QUERY_CLASSES.flatMap(name => sampleQueries(world, name, 5))) {
         const { rows } = new QueryRun(world, query, strategy).run()
         const text = queryText(query.words)
         const { hits } = await net.node(query.requester).search({ text, ...strategy.session })
@@ -91,7 +91,7 @@ describe('60 real nodes on the memory transport', () => {
       const world = worldOf({ nodes: NODES, seed, filesPerNode: 4 })
       await using net = await startNetOf(world)
       let hits = 0
-      for (const strategy of [...[1, 2, 3, 4, 5, 6, 7].map(flood), AUTO]) {
+      for (const strategy of [...[1, 2, 3, 4, 5, 6, 7].map(flood), AUTO_STRATEGY]) {
         const sent = await compareCosts(world, net, strategy, 3)
         hits += sent.hits ?? 0
       }

@@ -3,10 +3,10 @@
  */
 
 import assert from 'node:assert/strict'
-import { IDLE_MS, MAX_QUEUED_MESSAGES } from '../../src/adapters/libp2p/values/aggregate-link.ts'
+import { IDLE_TIMEOUT_MS, MAX_QUEUED_MESSAGES } from '../../src/adapters/libp2p/values/aggregate-link.ts'
 import { AGGREGATE_PROTOCOL, Libp2pAggregateLinks } from '../../src/adapters/libp2p/values/aggregate-links.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { type AggregateMessage, questionId } from '../../src/wire/aggregate-message.ts'
+import { type AggregateMessage, aggregateQuestionId } from '../../src/wire/aggregate-message.ts'
 import { ManualClock } from '../support/manual-clock.ts'
 import { openProtocols } from '../support/open-protocols.ts'
 import { connect, link, type SearchNode, startSearchNode } from './search-hosts.ts'
@@ -14,7 +14,7 @@ import { connect, link, type SearchNode, startSearchNode } from './search-hosts.
 const nonce = new Uint8Array(16)
 const QUESTION: AggregateMessage = {
   type: 'question',
-  id: questionId(nonce, ['a']),
+  id: aggregateQuestionId(nonce, ['a']),
   nonce,
   names: ['a'],
   hops: 0,
@@ -122,7 +122,7 @@ describe('aggregate streams', () => {
       pair.send(from, DECLINED)
       pair.send(from, QUESTION)
       await pair.waitForMessages(1 - from, 2 * Math.ceil(count / 2))
-      await pair.clock.advance(IDLE_MS - 1)
+      await pair.clock.advance(IDLE_TIMEOUT_MS - 1)
       assert.equal(pair.streams(), 1, 'not yet')
       await pair.clock.advance(1)
       await eventually(() => pair.streams() === 0, { what: 'the end of the stream' })

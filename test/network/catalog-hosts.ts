@@ -88,7 +88,7 @@ export async function startCatalogNode(
     lastSeq: 0,
     limits
   })
-  pages.onChanged = count => sync.onChanged(count)
+  pages.onChanged = count => sync.onOwnEntriesChanged(count)
   host.addEventListener('peer:connect', ({ detail }) => sync.onNeighbourJoined(detail.toString()))
   host.addEventListener('peer:disconnect', ({ detail }) => sync.onNeighbourLeft(detail.toString()))
   await exchange.start()

@@ -10,7 +10,7 @@ import { QueryRun } from '../../src/sim/query-run.ts'
 import type { Strategy } from '../../src/sim/strategies.ts'
 import { Graph } from '../../src/sim/topology.ts'
 import { MESSAGE_KINDS } from '../../src/sim/virtual-network.ts'
-import { drawQueries, QUERY_CLASSES } from '../../src/sim/workload.ts'
+import { QUERY_CLASSES, sampleQueries } from '../../src/sim/workload.ts'
 import { nicknameOf, World } from '../../src/sim/world.ts'
 import { encodeSearchMessage, type SearchMessage } from '../../src/wire/search-message.ts'
 import type { Edge } from '../unit/search/flood/virtual-network.ts'
@@ -45,12 +45,12 @@ export async function startNetOf(world: World): Promise<TimedNet> {
     latencyMs: (a, b) => world.latencyMs(a, b),
     randomOf: (node, asker) => seededRandom(hash32(world.saltedSeed('engines'), node, asker)),
     censusOf: node => ({
-      own: { files: library.sizeOf(node), listing: 'whole' },
+      own: { files: library.fileCountOf(node), listing: 'whole' },
       providers: world.known.headsAt(node).map(({ provider, isCached, hops, via }) => ({
         peer: net.node(provider).id,
         nickname: nicknameOf(provider),
         seq: 1,
-        files: library.sizeOf(provider),
+        files: library.fileCountOf(provider),
         listing: 'whole',
         isLegacy: false,
         hops,
@@ -83,7 +83,7 @@ export async function compareCosts(
   queriesPerClass: number
 ): Promise<Record<string, number>> {
   const all: SearchMessage[] = []
-  for (const query of QUERY_CLASSES.flatMap(kind => drawQueries(world, kind, queriesPerClass))) {
+  for (const query of QUERY_CLASSES.flatMap(kind => sampleQueries(world, kind, queriesPerClass))) {
     const simulated = new QueryRun(world, query, { name, session }).run()
     const real = await net.search(query.requester, { text: queryText(query.words), ...session })
     compare(`${name}: node ${query.requester} asks for ${queryText(query.words)}`, real, simulated)

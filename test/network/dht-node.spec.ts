@@ -23,7 +23,7 @@ describe(`a DHT client that has only just started${ifDht}`, () => {
     // Same address format as the public bootstrap nodes, which the library tries one after another.
     const nodes = [...silent.map(socket => `127.0.0.1@localhost:${socket.address().port}`), dht.address]
     await using client = new DhtNode({ nodes, onDebug: () => {} })
-    await assert.doesNotReject(client.check(signal))
+    await assert.doesNotReject(client.checkReachable(signal))
   })
 
   it("sets the ping interval of hyperdht and stops its pings, using that library's private members", async () => {

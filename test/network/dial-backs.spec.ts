@@ -11,7 +11,7 @@ import { multiaddr } from '@multiformats/multiaddr'
 import { DialPolicy } from '../../src/adapters/libp2p/host/dial-policy.ts'
 import { createHost, type Host } from '../../src/adapters/libp2p/host/host.ts'
 import { loadIdentity } from '../../src/adapters/libp2p/host/identity.ts'
-import { Traffic } from '../../src/adapters/libp2p/host/traffic.ts'
+import { TrafficMeter } from '../../src/adapters/libp2p/host/traffic-meter.ts'
 import { DIAL_BACK_PROTOCOL, DialBacks } from '../../src/adapters/libp2p/reach/dial-backs.ts'
 import { openDataFolder } from '../../src/adapters/system/data-folder.ts'
 import { openProtocols } from '../support/open-protocols.ts'
@@ -31,7 +31,7 @@ async function startHost(resources: AsyncDisposableStack): Promise<Host> {
   const folder = await openDataFolder(path)
   resources.defer(() => folder.close())
   const host = await createHost({
-    traffic: new Traffic(),
+    traffic: new TrafficMeter(),
     privateKey: await loadIdentity(join(path, 'key')),
     datastore: folder.datastore,
     listen: ['/ip4/127.0.0.1/tcp/0'],

@@ -15,7 +15,7 @@ import { HostContacts } from '../../src/adapters/libp2p/host/contacts.ts'
 import { userFacingDialError } from '../../src/adapters/libp2p/host/dial-failure.ts'
 import { DialPolicy } from '../../src/adapters/libp2p/host/dial-policy.ts'
 import { createHost } from '../../src/adapters/libp2p/host/host.ts'
-import { Traffic } from '../../src/adapters/libp2p/host/traffic.ts'
+import { TrafficMeter } from '../../src/adapters/libp2p/host/traffic-meter.ts'
 import { createNode, type RunningNode } from '../../src/daemon.ts'
 import { NodeError } from '../../src/node/api/errors.ts'
 import { PEER } from '../support/api-samples.ts'
@@ -81,7 +81,7 @@ describe('connect', () => {
       strictListen: false,
       dht: false,
       policy,
-      traffic: new Traffic(),
+      traffic: new TrafficMeter(),
       userAgent: 'test'
     })
     await host.start()

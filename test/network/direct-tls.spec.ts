@@ -8,10 +8,10 @@ import type { Connection, PrivateKey } from '@libp2p/interface'
 import { noise } from '@libp2p/noise'
 import { generateCertificate, verifyPeerCertificate } from '@libp2p/tls/utils'
 import { multiaddr } from '@multiformats/multiaddr'
-import { Traffic } from '../../src/adapters/libp2p/host/traffic.ts'
+import { TrafficMeter } from '../../src/adapters/libp2p/host/traffic-meter.ts'
 import { FrameStream } from '../../src/adapters/libp2p/streams.ts'
 import { type DirectTlsOptions, directTls } from '../../src/adapters/tls/index.ts'
-import { ownCertificate } from '../../src/adapters/tls/own-certificate.ts'
+import { createNodeCertificate } from '../../src/adapters/tls/node-certificate.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { certificateWith } from '../support/certificates.ts'
 import { garbage } from '../support/hostile-host.ts'
@@ -82,7 +82,7 @@ describe('TLS directly on the socket handle', () => {
   it('lets Traffic count the bytes on the wire', async () => {
     await using ann = await start('direct')
     await using bob = await start('stock')
-    const traffic = new Traffic()
+    const traffic = new TrafficMeter()
     const connection = await dial(ann, bob)
     for (const socket of ann.taken) traffic.trackSocket(socket)
     await echo(connection, garbage(3 * MIB))
@@ -356,7 +356,7 @@ describe('TLS directly on the socket handle', () => {
 
   it('presents a certificate that the library accepts when its clock is hours or years behind', async () => {
     const key = await generateKeyPair('Ed25519')
-    const { raw } = new X509Certificate((await ownCertificate(key)).cert)
+    const { raw } = new X509Certificate((await createNodeCertificate(key)).cert)
     for (const now of [Date.now() - DAY_MS / 12, Date.now() - DAY_MS, 60_000]) {
       const peer = await at(now, () => verifyPeerCertificate(raw))
       assert.ok(peer.publicKey?.equals(key.publicKey))

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { cidText, formatLink, readPasted, sha256 } from '../../src/content/index.ts'
+import { cidText, formatLink, parsePastedLink, sha256 } from '../../src/content/index.ts'
 import type { RunningNode } from '../../src/daemon.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { writeTree } from '../support/file-tree.ts'
@@ -16,7 +16,7 @@ const { signal } = new AbortController()
  * recorded.
  */
 function withoutFolder(text: string, cid?: string): string {
-  const { folder: _, ...link } = readPasted(text)
+  const { folder: _, ...link } = parsePastedLink(text)
   return formatLink({ ...link, cid: cid ?? link.cid })
 }
 
@@ -49,7 +49,7 @@ describe("A follow's target folder", function () {
 
   it('is resolved from an outdated link, even without a share id and after a restart', async () => {
     const link = await linkTo('Work/Photos')
-    assert.deepEqual(readPasted(link).folder, { share: ana.node.shares()[0]!.id, path: 'Photos' })
+    assert.deepEqual(parsePastedLink(link).folder, { share: ana.node.shares()[0]!.id, path: 'Photos' })
     await change({ 'Work/Photos/later': 'later' })
     await ana.node.restart()
     for (const target of [link, withoutFolder(link)]) await followAndExpect(target, ['later', 'site'])

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { RunningNode } from '../../src/daemon.ts'
 import type { Follow } from '../../src/node/api/api.ts'
-import { Loops } from '../../src/node/follow/loops.ts'
+import { LoopDetector } from '../../src/node/follow/loop-detector.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { writeTree } from '../support/file-tree.ts'
 import { SendNodes } from './send-nodes.ts'
@@ -78,9 +78,9 @@ describe('Follows that form a loop', function () {
   for (const into of ['Docs', 'Docs/in'])
     it(`pause when files return to ${into} and peers do not support loop traces, as in version 0.3.0`, async () => {
       using undo = new DisposableStack()
-      const { respond } = Loops.prototype
-      undo.defer(() => void Object.assign(Loops.prototype, { respond }))
-      Loops.prototype.respond = async () => ({ type: 'no-newer', reason: 'current' })
+      const { respond } = LoopDetector.prototype
+      undo.defer(() => void Object.assign(LoopDetector.prototype, { respond }))
+      LoopDetector.prototype.respond = async () => ({ type: 'no-newer', reason: 'current' })
       if (into === 'Docs')
         for (const name of all.keys()) await writeTree(at(`${name}/Docs`), { notes: `by ${name}` })
       await follow('ana/Docs', `ben/${into}`)

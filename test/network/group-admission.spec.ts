@@ -13,8 +13,8 @@ import { GroupFile } from '../../src/adapters/files/common/group-file.ts'
 import { ADMISSION_PREFIX, GroupAdmission } from '../../src/adapters/libp2p/group/admission.ts'
 import { GROUP_SEALS } from '../../src/adapters/libp2p/group/group-seals.ts'
 import { DialPolicy } from '../../src/adapters/libp2p/host/dial-policy.ts'
-import { Access } from '../../src/node/peers/access.ts'
-import { Blocks } from '../../src/node/peers/blocks.ts'
+import { AccessPolicy } from '../../src/node/peers/access.ts'
+import { Blocklist } from '../../src/node/peers/blocklist.ts'
 import { withoutSecrets } from '../../src/node/secrets.ts'
 import { Testnet } from '../../src/testnet/index.ts'
 import { type Encrypter, GROUP_PROTOCOLS, membershipOf, statements } from '../support/group-tickets.ts'
@@ -66,8 +66,8 @@ describe('admission to a group', () => {
     const [own, member, nonMember] = await Promise.all([1, 2, 3].map(() => generateKeyPair('Ed25519')))
     const group = await membershipOf(own!, link)
     await group.admit(peerIdFromPrivateKey(member!).toString(), (await membershipOf(member!, link)).ticket)
-    const blocks = new Blocks({ load: async () => [], save: async () => {} })
-    const access = new Access({
+    const blocks = new Blocklist({ load: async () => [], save: async () => {} })
+    const access = new AccessPolicy({
       blocks,
       group,
       lan: undefined as never,
@@ -87,13 +87,16 @@ describe('admission to a group', () => {
   it('ignores an old or foreign removal list, and merges lists that have diverged', async () => {
     const { founder } = (await new GroupFile(join(net.node(0).folder, 'data', 'group.json')).load())!
     const [a = '', b = '', c = '', d = ''] = await Promise.all(
-      [1, 2, 3, 4].map(() => GROUP_SEALS.idOf(GROUP_SEALS.newSecret()))
+      [1, 2, 3, 4].map(() => GROUP_SEALS.publicIdOf(GROUP_SEALS.newSecret()))
     )
     const group = await membershipOf(await generateKeyPair('Ed25519'), link)
     for (const ids of [[a, b], [a], [a, c]])
-      await group.merge([await statements.removalList(founder!.secret, ids)])
-    await group.merge([await statements.removalList(GROUP_SEALS.newSecret(), [d]), group.ticket.invitation])
-    assert.deepEqual([[...group.removed].sort(), group.removals.length], [[a, b, c].sort(), 2])
+      await group.mergeRemovalLists([await statements.signRemovalList(founder!.secret, ids)])
+    await group.mergeRemovalLists([
+      await statements.signRemovalList(GROUP_SEALS.newSecret(), [d]),
+      group.ticket.invitation
+    ])
+    assert.deepEqual([[...group.removedInvitations].sort(), group.removalLists.length], [[a, b, c].sort(), 2])
   })
 
   it('keeps invitations out of logs', () => {

@@ -23,8 +23,8 @@ import {
   recordConnection,
   trimPeerStore
 } from '../../src/adapters/libp2p/host/recent-peers.ts'
-import { scopesFor } from '../../src/adapters/libp2p/host/reported-addresses.ts'
-import { Traffic } from '../../src/adapters/libp2p/host/traffic.ts'
+import { scopesVisibleTo } from '../../src/adapters/libp2p/host/reported-addresses.ts'
+import { TrafficMeter } from '../../src/adapters/libp2p/host/traffic-meter.ts'
 import { locateInDht } from '../../src/adapters/libp2p/word-index/dht-records.ts'
 import { IndexExchange } from '../../src/adapters/libp2p/word-index/index-exchange.ts'
 import { openDataFolder } from '../../src/adapters/system/data-folder.ts'
@@ -49,7 +49,7 @@ async function startHost(
     return put(key, ...rest)
   }
   const host = await createHost({
-    traffic: new Traffic(),
+    traffic: new TrafficMeter(),
     privateKey: await loadIdentity(join(path, 'key')),
     datastore: folder.datastore,
     listen,
@@ -151,7 +151,7 @@ describe('the libp2p host', () => {
     const [address] = bob.getMultiaddrs().map(String) as [string]
     const connection = await ann.dial(multiaddr(address.replace('/ip4/127.0.0.1', '/dns4/localhost')))
     assert.equal(String(connection.remoteAddr), address)
-    assert.ok(scopesFor(ann, String(bob.peerId)).includes('loopback'))
+    assert.ok(scopesVisibleTo(ann, String(bob.peerId)).includes('loopback'))
   })
 
   it('ranks known peers by their last connection, with never-connected peers last', async () => {
@@ -283,9 +283,9 @@ describe('the libp2p host', () => {
     )
     assert.equal(found.from, bob.peerId.toString())
     const untrustedPeer = peerIdFromPrivateKey(await generateKeyPair('Ed25519')).toString()
-    exchange.remember({ peer, addresses: found.addresses }, untrustedPeer)
+    exchange.recordServerAddresses({ peer, addresses: found.addresses }, untrustedPeer)
     assert.equal(exchange.canReach(peer), cid.getConnections(ann.peerId).length > 0)
-    exchange.remember({ peer, addresses: found.addresses }, found.from)
+    exchange.recordServerAddresses({ peer, addresses: found.addresses }, found.from)
     await exchange.ensureConnected(peer, signal)
     assert.equal(exchange.isConnected(peer), true)
   })

@@ -7,7 +7,13 @@ import { readFile } from 'node:fs/promises'
 import type { Random } from '../../src/base/ports.ts'
 import { parseCid } from '../../src/content/index.ts'
 import type { RunningNode } from '../../src/daemon.ts'
-import { addressCid, CodeGuard, ExchangeInitiator, MAX_WRONG_TAGS, readCode } from '../../src/send/index.ts'
+import {
+  addressCid,
+  CodeGuard,
+  ExchangeInitiator,
+  MAX_WRONG_TAGS,
+  parseSendCode
+} from '../../src/send/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { decodeSearchMessage, encodeSearchMessage } from '../../src/wire/search-message.ts'
 import { decodeSendMessage, encodeSendMessage } from '../../src/wire/send-message.ts'
@@ -103,7 +109,9 @@ describe('a transfer code among hostile peers', function () {
         { initiator: host.peerId, sender: ann.peerId },
         random
       )
-      stream.sendFrame(encodeSendMessage({ type: 'ask', address: addressCid(readCode(code)), ...request }))
+      stream.sendFrame(
+        encodeSendMessage({ type: 'ask', address: addressCid(parseSendCode(code)), ...request })
+      )
       await stream.frame()
     }
     await eventually(() => assert.rejects(getSent(bob, code, 1_000), { reason: 'code-busy' }))
@@ -160,7 +168,7 @@ describe('a transfer code among hostile peers', function () {
     await sent.ended
     const all = Buffer.concat(recorded)
     // The eavesdropper does receive the query for the code's address.
-    const address = addressCid(readCode(sent.code))
+    const address = addressCid(parseSendCode(sent.code))
     await eventually(async () => Buffer.concat(recorded).includes(address), { what: 'the query' })
     const secrets = [
       ...['plans', 'dawn', done.cid, String(size), ...sent.code.split('-').slice(2)].map(text =>

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict'
 import { connect } from 'node:net'
 import type { Connection, MessageStream, StreamMuxer } from '@libp2p/interface'
 import { ping } from '@libp2p/ping'
-import { Traffic } from '../../src/adapters/libp2p/host/traffic.ts'
+import { TrafficMeter } from '../../src/adapters/libp2p/host/traffic-meter.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { openDatastore, startNodeHost, startStockHost } from '../support/stock-hosts.ts'
 
@@ -25,7 +25,7 @@ describe('an unterminated length prefix', () => {
   it('closes a connection before the peer has authenticated', async () => {
     await using resources = new AsyncDisposableStack()
     const ended = Promise.withResolvers<string>()
-    const traffic = new Traffic()
+    const traffic = new TrafficMeter()
     traffic.trackMultiaddrConnection = connection => ended.resolve(closingError(connection))
     const host = await startNodeHost(resources, await openDatastore(resources), traffic)
     const [, port] = /\/tcp\/(\d+)/.exec(`${host.getMultiaddrs()[0]}`) ?? []

@@ -17,8 +17,8 @@ import type { Datastore } from 'interface-datastore'
 import { base32 } from 'multiformats/bases/base32'
 import { CID } from 'multiformats/cid'
 import { sha256 } from 'multiformats/hashes/sha2'
-import { PROVIDER_RECORDS } from '../../src/adapters/libp2p/host/record-quota.ts'
-import { Traffic } from '../../src/adapters/libp2p/host/traffic.ts'
+import { PROVIDER_KEY_PREFIX } from '../../src/adapters/libp2p/host/record-quota.ts'
+import { TrafficMeter } from '../../src/adapters/libp2p/host/traffic-meter.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { openDatastore, startStockHost, storedKeys } from '../support/stock-hosts.ts'
 
@@ -77,7 +77,7 @@ describe('private members of the libp2p packages', () => {
     }
     const host = await startStockHost(resources, {
       datastore: store,
-      metrics: () => Object.assign(new Traffic(), { traceFunction }),
+      metrics: () => Object.assign(new TrafficMeter(), { traceFunction }),
       services: {
         dht: kadDHT({ clientMode: false, peerInfoMapper: passthroughMapper, allowQueryWithZeroPeers: true }),
         ping: ping(),
@@ -108,7 +108,7 @@ describe('private members of the libp2p packages', () => {
     }
   })
 
-  it('own-addresses, moved-peers, channel-connection, plain-socket: the socket of a connection', () => {
+  it('own-addresses, stale-connection-pruner, channel-connection, plain-socket: the socket of a connection', () => {
     const socket = member(connection, 'maConn.socket')
     assert.ok(socket instanceof Socket)
     assert.equal(socket.listenerCount('data'), 1)
@@ -187,7 +187,7 @@ describe('private members of the libp2p packages', () => {
     const [puts, deletes] = [spy(datastore, 'put'), spy(datastore, 'delete')]
     const hash = await sha256.digest(Uint8Array.of(1))
     await Array.fromAsync(ann.services.dht.provide(CID.createV0(hash)))
-    const key = `${PROVIDER_RECORDS}/${base32.baseEncode(hash.bytes)}/${ann.peerId}`
+    const key = `${PROVIDER_KEY_PREFIX}/${base32.baseEncode(hash.bytes)}/${ann.peerId}`
     await eventually(async () => assert.deepEqual(await storedKeys(datastore, '/dht'), [key]))
     assert.ok(requests.some(([, message]) => member<string>(message, 'type') === 'ADD_PROVIDER'))
     assert.ok(puts.some(([stored]) => `${stored}` === key))

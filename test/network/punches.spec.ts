@@ -8,7 +8,7 @@ import { tcp } from '@libp2p/tcp'
 import { yamux } from '@libp2p/yamux'
 import { createLibp2p } from 'libp2p'
 import type { PunchComponents } from '../../src/adapters/libp2p/reach/direct/observed-port.ts'
-import { PUNCH, TcpPunches } from '../../src/adapters/libp2p/reach/direct/tcp-punches.ts'
+import { PUNCH_PROTOCOL, TcpPunches } from '../../src/adapters/libp2p/reach/direct/tcp-punches.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { openProtocols } from '../support/open-protocols.ts'
 
@@ -52,7 +52,7 @@ it('applies the dial-back rules to TCP hole-punch offers', async () => {
   const { signal } = new AbortController()
   const offer = async (address: string, hasRandomPorts = false): Promise<string> => {
     const message = { type: 'offer', end: { address, hasRandomPorts } } as const
-    const response = await openProtocols(ann).request(connection, PUNCH, message, signal)
+    const response = await openProtocols(ann).request(connection, PUNCH_PROTOCOL, message, signal)
     return response.type === 'declined' ? response.reason : response.type
   }
   assert.equal(await offer(PUBLIC), 'unwilling', 'on a direct connection')
@@ -60,9 +60,9 @@ it('applies the dial-back rules to TCP hole-punch offers', async () => {
   const inbound = await eventually(() => bob.getConnections()[0] ?? assert.fail())
   inbound.remoteAddr = inbound.remoteAddr.encapsulate('/p2p-circuit')
   for (const address of REFUSED) assert.equal(await offer(address), 'unwilling', address)
-  assert.equal(punches.obstacle(), undefined)
+  assert.equal(punches.symmetricNatPeer(), undefined)
   assert.equal(await offer(PUBLIC, true), 'unable')
-  assert.deepEqual(punches.obstacle(), { router: 'peer', peer: String(ann.peerId) })
+  assert.deepEqual(punches.symmetricNatPeer(), { router: 'peer', peer: String(ann.peerId) })
   // This offer is allowed, but its stream is then reset because there is no relay.
   await assert.rejects(offer(PUBLIC))
   assert.equal(await offer(PUBLIC), 'over-rate')

@@ -23,7 +23,7 @@ class Pair implements AsyncDisposable {
   readonly #hosts: Libp2p[] = []
   readonly reservations = new RelayReservations({
     clock: completeClock({ now: () => this.now }),
-    isKnown: () => true,
+    isKnownPeer: () => true,
     onReservation: () => {},
     onDebug: error => this.errors.push(error),
     onError: error => this.errors.push(error)

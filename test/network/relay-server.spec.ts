@@ -7,9 +7,9 @@ import type { Stream } from '@libp2p/interface'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import { LocalNetworks } from '../../src/adapters/libp2p/access/local-networks.ts'
 import { DialPolicy } from '../../src/adapters/libp2p/host/dial-policy.ts'
-import { createHost, type Host, type RelayParts } from '../../src/adapters/libp2p/host/host.ts'
+import { createHost, type Host, type RelayModules } from '../../src/adapters/libp2p/host/host.ts'
 import { loadIdentity } from '../../src/adapters/libp2p/host/identity.ts'
-import { Traffic } from '../../src/adapters/libp2p/host/traffic.ts'
+import { TrafficMeter } from '../../src/adapters/libp2p/host/traffic-meter.ts'
 import { RelayServer } from '../../src/adapters/libp2p/reach/relay-server.ts'
 import { openDataFolder } from '../../src/adapters/system/data-folder.ts'
 import { directTls } from '../../src/adapters/tls/index.ts'
@@ -18,7 +18,7 @@ import { RelayQuota } from '../../src/reach/relay-quota.ts'
 import { eventually } from '../../src/testnet/eventually.ts'
 
 const policy = new DialPolicy({ dial: true })
-const CLIENT: RelayParts = {
+const CLIENT: RelayModules = {
   transport: circuitRelayTransport({ reservationCompletionTimeout: 30_000 }),
   service: () => ({}),
   gater: () => ({}),
@@ -27,7 +27,7 @@ const CLIENT: RelayParts = {
 
 async function startHost(
   resources: AsyncDisposableStack,
-  reach: RelayParts,
+  reach: RelayModules,
   ...listen: string[]
 ): Promise<Host> {
   const path = await mkdtemp(join(tmpdir(), 'p2pnode-relay-'))
@@ -35,7 +35,7 @@ async function startHost(
   const folder = await openDataFolder(path)
   resources.defer(() => folder.close())
   const host = await createHost({
-    traffic: new Traffic(),
+    traffic: new TrafficMeter(),
     tls: directTls(),
     privateKey: await loadIdentity(join(path, 'key')),
     datastore: folder.datastore,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { buildDirectory, fileDagSize, parseCid, readPasted } from '../../src/content/index.ts'
+import { buildDirectory, fileDagSize, parseCid, parsePastedLink } from '../../src/content/index.ts'
 import type { Download } from '../../src/node/api/api.ts'
 import type { ServedFile } from '../../src/swarm/index.ts'
 import { eventually, type TestNode, Testnet } from '../../src/testnet/index.ts'
@@ -114,7 +114,7 @@ describe('A download that a source marks as restricted', () => {
   ): Promise<Download> {
     let last: Download | undefined
     for await (const event of downloads.get(
-      { target: readPasted(target) },
+      { target: parsePastedLink(target) },
       { signal: AbortSignal.timeout(30_000) }
     )) {
       last = event

@@ -9,7 +9,7 @@ import { tcp } from '@libp2p/tcp'
 import { tls } from '@libp2p/tls'
 import { yamux } from '@libp2p/yamux'
 import { createLibp2p } from 'libp2p'
-import { receiptSeal } from '../../src/adapters/libp2p/announce/statement-seal.ts'
+import { receiptSigner } from '../../src/adapters/libp2p/announce/statement-seal.ts'
 import { LibraryStreams } from '../../src/adapters/libp2p/search/library-streams.ts'
 import { Libp2pSearchLinks, type SearchLinksOptions } from '../../src/adapters/libp2p/search/search-links.ts'
 import { seededRandom } from '../../src/base/random.ts'
@@ -72,7 +72,7 @@ export async function startSearchNode(
       readPages: () => Promise.reject(new Error('these hosts exchange no catalogs'))
     },
     library,
-    seal: receiptSeal(privateKey),
+    seal: receiptSigner(privateKey),
     links: {
       neighbours: () => links.neighbours(),
       infoOf: peer => links.infoOf(peer),

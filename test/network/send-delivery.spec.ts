@@ -10,7 +10,7 @@ import { dirname, join, sep } from 'node:path'
 import type { RunningNode } from '../../src/daemon.ts'
 import type { Download, GetRequest } from '../../src/node/api/api.ts'
 import { IDLE_MS } from '../../src/node/send/send-session.ts'
-import { collectGet } from '../../src/testnet/test-node.ts'
+import { awaitDownload } from '../../src/testnet/test-node.ts'
 import { requires } from '../support/platform.ts'
 import { getSent, receiverOf, SendNodes, type Sent, send } from './send-nodes.ts'
 
@@ -36,7 +36,7 @@ describe('the delivery of a send', () => {
   after(() => nodes[Symbol.asyncDispose]())
 
   const get = ({ code }: Sent, more: Partial<GetRequest> = {}): Promise<Download> =>
-    collectGet(bob.node.get({ target: code, ...more }, { signal }), undefined)
+    awaitDownload(bob.node.get({ target: code, ...more }, { signal }), undefined)
   const waitForProgress = (sent: Sent): Promise<unknown> => receiverOf(sent, ({ bytes }) => bytes >= MIB)
   const film = (name: string): Promise<string> => nodes.write(name, randomBytes(7 * MIB))
   async function tree(name: string, files: readonly string[]): Promise<string> {

@@ -12,16 +12,16 @@ import { memory } from '@libp2p/memory'
 import { noise } from '@libp2p/noise'
 import { yamux } from '@libp2p/yamux'
 import { createLibp2p } from 'libp2p'
-import { receiptSeal } from '../../src/adapters/libp2p/announce/statement-seal.ts'
+import { receiptSigner } from '../../src/adapters/libp2p/announce/statement-seal.ts'
 import { Libp2pSearchLinks } from '../../src/adapters/libp2p/search/search-links.ts'
-import { frame } from '../../src/adapters/libp2p/streams.ts'
+import { encodeFrame } from '../../src/adapters/libp2p/streams.ts'
 import type { Random } from '../../src/base/ports.ts'
 import { seededRandom } from '../../src/base/random.ts'
 import type { SearchEvent, SearchRequest } from '../../src/node/api/api.ts'
 import type { LibraryServer } from '../../src/node/search/ports.ts'
 import { Searches } from '../../src/node/search/searches.ts'
 import { systemClock } from '../../src/node/timing/system-clock.ts'
-import type { Census, FindResponse } from '../../src/search/index.ts'
+import type { FindResponse, ProviderCensus } from '../../src/search/index.ts'
 import { EventHeap } from '../../src/sim/event-heap.ts'
 import { nicknameOf } from '../../src/sim/world.ts'
 import { encodeLibraryMessage, type FindRequest } from '../../src/wire/library-message.ts'
@@ -57,7 +57,7 @@ export interface TimedNetOptions {
   latencyMs: (from: number, to: number) => number
   /** Whether a node has a cid. */
   has: (node: number, cid: string) => boolean
-  censusOf: (node: number) => Census
+  censusOf: (node: number) => ProviderCensus
   /** Returns the random source that `node` uses during one search by `requester`. */
   randomOf: (node: number, requester: number) => Random
 }
@@ -184,8 +184,8 @@ export class TimedNet implements AsyncDisposable {
         serve: server => this.#servers.set(id, server),
         find: (peer, request, { onSent }) => this.#find(index, peer, request, onSent)
       },
-      seal: receiptSeal(privateKey),
-      knownNodes: () => 0,
+      seal: receiptSigner(privateKey),
+      knownNodeCount: () => 0,
       links: {
         neighbours: () => links.neighbours().map(({ peer }) => ({ peer, ...infoOf(peer) })),
         infoOf,
@@ -265,13 +265,13 @@ export class TimedNet implements AsyncDisposable {
   ): Promise<FindResponse> {
     const message = { type: 'find' as const, ...request }
     this.#finds++
-    onSent(frame(encodeLibraryMessage(message)).length)
+    onSent(encodeFrame(encodeLibraryMessage(message)).length)
     await new Promise<void>(resolve =>
       this.#after(4 * this.#options.latencyMs(from, this.#numberOf(peer)), resolve)
     )
     const response = this.#servers.get(peer)?.(this.node(from).id, message)
     if (response?.type !== 'found') throw new Error(`${peer} answers with ${response?.type}`)
-    return { kind: 'found', bytes: frame(encodeLibraryMessage(response)).length, ...response }
+    return { kind: 'found', bytes: encodeFrame(encodeLibraryMessage(response)).length, ...response }
   }
 
   #every(ms: number, task: () => void): () => void {

@@ -7,7 +7,7 @@ import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
 import { peerIdFromString } from '@libp2p/peer-id'
 import { multiaddr } from '@multiformats/multiaddr'
-import { readPasted } from '../../src/content/index.ts'
+import { parsePastedLink } from '../../src/content/index.ts'
 import type { Download } from '../../src/node/api/api.ts'
 import { NodeError } from '../../src/node/api/errors.ts'
 import { type Getter, startGetter } from './transfer-hosts.ts'
@@ -42,7 +42,7 @@ export async function fetchOn(
   try {
     const request = { target: cid, timeoutMs: patienceMs }
     for await (const event of downloads.get(
-      { ...request, target: readPasted(request.target) },
+      { ...request, target: parsePastedLink(request.target) },
       { signal: AbortSignal.timeout(untilMs) }
     )) {
       onProgress(event)
@@ -75,7 +75,7 @@ export async function fetchAndKill(job: TortureJob, atBytes: number): Promise<vo
 async function getterOf({ data, addresses }: TortureJob): Promise<Getter> {
   const own: { getter?: Getter } = {}
   const finder = {
-    known: async () => [],
+    knownProviders: async () => [],
     async *find() {
       for (const address of addresses) {
         const at = multiaddr(address)

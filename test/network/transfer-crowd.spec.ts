@@ -27,7 +27,8 @@ describe('A downloader in a swarm', () => {
     )
     const getter = test.use(
       await startGetter([stalled], {
-        introduce: async (_peer, named) => void (await getter.host.dial(named.map(each => multiaddr(each))))
+        addPeerAddresses: async (_peer, named) =>
+          void (await getter.host.dial(named.map(each => multiaddr(each))))
       })
     )
     await getter.host.dial(other.host.getMultiaddrs())
@@ -53,7 +54,7 @@ describe('A downloader in a swarm', () => {
       }
       const getter = test.use(
         await startGetter([seed], {
-          reshares: { add, uses: () => false, isPublic: () => false, isUnshared: () => false }
+          reshares: { add, usesCopy: () => false, isPublic: () => false, isUnshared: () => false }
         })
       )
       assert.equal((await fetched(getter, root)).error, null)

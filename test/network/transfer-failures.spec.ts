@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { mkdir, readdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { ContentError, readPasted } from '../../src/content/index.ts'
+import { ContentError, parsePastedLink } from '../../src/content/index.ts'
 import type { GetRequest } from '../../src/node/api/api.ts'
 import { content, type Getter, served, startGetter, startSeed } from './transfer-hosts.ts'
 import { failsWith } from './transfer-outcomes.ts'
@@ -10,7 +10,7 @@ const MIB = 1024 * 1024
 
 async function get({ downloads }: Getter, request: GetRequest): Promise<void> {
   for await (const _ of downloads.get(
-    { ...request, target: readPasted(request.target) },
+    { ...request, target: parsePastedLink(request.target) },
     { signal: AbortSignal.timeout(30_000) }
   ));
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { readdir, readFile, rm, utimes, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { DiskDownloadStore, diskPartFiles } from '../../src/adapters/files/index.ts'
-import { readPasted } from '../../src/content/index.ts'
+import { parsePastedLink } from '../../src/content/index.ts'
 import type { Download } from '../../src/node/api/api.ts'
 import type { DownloadRecord } from '../../src/node/download/download-record.ts'
 import type { ServedFile } from '../../src/swarm/index.ts'
@@ -42,7 +42,7 @@ describe('a folder download', () => {
       }
     })
     await Array.fromAsync(
-      getter.downloads.get({ target: readPasted(folder.cid) }, { signal: AbortSignal.timeout(30_000) })
+      getter.downloads.get({ target: parsePastedLink(folder.cid) }, { signal: AbortSignal.timeout(30_000) })
     )
     assert.deepEqual(synced, [
       { path: join(getter.folder, 'files', folder.cid), names: ['1.bin', '2.bin', '3.bin'] }
@@ -68,7 +68,7 @@ describe('a folder download', () => {
     await using seed = await startSeed([servedFolder(folder), ...seeded])
     await using getter = await startGetter([seed])
     await Array.fromAsync(
-      getter.downloads.get({ target: readPasted(folder.cid) }, { signal: AbortSignal.timeout(30_000) })
+      getter.downloads.get({ target: parsePastedLink(folder.cid) }, { signal: AbortSignal.timeout(30_000) })
     )
     assert.deepEqual(requested.sort(), ['1.bin', '2.bin', '3.bin'])
     const got = await readFile(join(getter.folder, 'files', folder.cid, '2.bin'))
@@ -100,7 +100,7 @@ describe('a folder download', () => {
       ])
       await using getter = await startGetter([seed])
       await Array.fromAsync(
-        getter.downloads.get({ target: readPasted(folder.cid) }, { signal: AbortSignal.timeout(30_000) })
+        getter.downloads.get({ target: parsePastedLink(folder.cid) }, { signal: AbortSignal.timeout(30_000) })
       )
       // A client that trusts such a small size requests too much concurrently, and the server resets its stream.
       assert.equal('too-much-asked' in seed.server.drops.toJSON(), said === 1)
@@ -120,7 +120,7 @@ describe('a folder download', () => {
     await using seed = await startSeed([servedFolder(folder), ...all.slice(0, 3).map(file => served(file))])
     await using getter = await startGetter([liar, seed])
     await Array.fromAsync(
-      getter.downloads.get({ target: readPasted(folder.cid) }, { signal: AbortSignal.timeout(30_000) })
+      getter.downloads.get({ target: parsePastedLink(folder.cid) }, { signal: AbortSignal.timeout(30_000) })
     )
     await assertSame(join(getter.folder, 'files', folder.cid), files)
   })
@@ -199,7 +199,7 @@ describe('a folder download', () => {
     await using getter = await startGetter([seed])
     const states: string[] = []
     const signal = AbortSignal.timeout(9_000)
-    for await (const event of getter.downloads.get({ target: readPasted(folder.cid) }, { signal })) {
+    for await (const event of getter.downloads.get({ target: parsePastedLink(folder.cid) }, { signal })) {
       if (event.type === 'progress' && event.bytesDone === 3_000) states.push(event.state)
       if (states.at(-1) === 'finding') break
     }
@@ -339,7 +339,7 @@ describe('a folder download', () => {
     const signal = AbortSignal.timeout(30_000)
     const getting = fetched(getter, folder.cid)
     await waitForFirstBytes(getter)
-    const opening = getter.downloads.read(readPasted(last.manifest.root), { signal })
+    const opening = getter.downloads.read(parsePastedLink(last.manifest.root), { signal })
     untilRead.open()
     const reading = await opening
     assert.equal(reading.name, '12.bin')

@@ -5,7 +5,13 @@
 import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { buildDirectory, type Directory, fileDagSize, parseCid, readPasted } from '../../src/content/index.ts'
+import {
+  buildDirectory,
+  type Directory,
+  fileDagSize,
+  parseCid,
+  parsePastedLink
+} from '../../src/content/index.ts'
 import type { Download } from '../../src/node/api/api.ts'
 import type { ServedFile } from '../../src/swarm/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
@@ -59,7 +65,7 @@ export async function fetched(
 ): Promise<Download> {
   const signal = AbortSignal.timeout(60_000)
   let last: Download | undefined
-  for await (const event of downloads.get({ target: readPasted(target), ...options }, { signal }))
+  for await (const event of downloads.get({ target: parsePastedLink(target), ...options }, { signal }))
     last = event
   return last as Download
 }

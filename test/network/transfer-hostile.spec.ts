@@ -4,7 +4,7 @@ import { setImmediate } from 'node:timers/promises'
 import { zstdCompressSync } from 'node:zlib'
 import { peerIdFromString } from '@libp2p/peer-id'
 import { multiaddr } from '@multiformats/multiaddr'
-import { FrameStream, frame } from '../../src/adapters/libp2p/streams.ts'
+import { encodeFrame, FrameStream } from '../../src/adapters/libp2p/streams.ts'
 import { FILE_PROTOCOL } from '../../src/adapters/libp2p/transfer/file-server.ts'
 import { completeClock } from '../../src/node/timing/system-clock.ts'
 import { eventually } from '../../src/testnet/index.ts'
@@ -16,7 +16,7 @@ import { get, MIB } from './transfer-outcomes.ts'
 function packed(id: number, responses: Uint8Array, unpacked = responses.length): Uint8Array {
   const bytes = zstdCompressSync(responses)
   return Buffer.concat([
-    frame(encodeFileMessage({ type: 'packed', id, length: bytes.length, unpacked })),
+    encodeFrame(encodeFileMessage({ type: 'packed', id, length: bytes.length, unpacked })),
     bytes
   ])
 }

@@ -23,7 +23,7 @@ import type { Clock } from '../../src/base/ports.ts'
 import { seededRandom } from '../../src/base/random.ts'
 import { blockLength, buildManifest, type Manifest, sha256 } from '../../src/content/index.ts'
 import { Destinations } from '../../src/node/destinations.ts'
-import type { DownloadsOptions, Reshared } from '../../src/node/download/download-ports.ts'
+import type { DownloadsOptions, ResharedDownload } from '../../src/node/download/download-ports.ts'
 import { Downloads } from '../../src/node/download/downloads.ts'
 import { systemClock } from '../../src/node/timing/system-clock.ts'
 import { Uploads } from '../../src/node/upload/uploads.ts'
@@ -177,7 +177,7 @@ export interface Getter extends AsyncDisposable {
   folder: string
   /** The sources that the getter can find; more may be added. */
   sources: Array<{ host: Libp2p; peer: string }>
-  finished: Reshared[]
+  finished: ResharedDownload[]
 }
 
 /** Starts a downloader. Each lookup finds the peers that are in `sources` at that time. */
@@ -190,7 +190,7 @@ export async function startGetter(
   const client = new FileClient({ host, responseTimeoutMs: options.responseTimeoutMs ?? 15_000 })
   const finished: Getter['finished'] = []
   const finder = {
-    async known() {
+    async knownProviders() {
       for (const source of sources)
         await host.peerStore.merge(source.host.peerId, { multiaddrs: source.host.getMultiaddrs() })
       return sources.map(({ peer }) => peer)
@@ -213,7 +213,7 @@ export async function startGetter(
     folder: join(data, 'files'),
     reshares: {
       add: async download => void finished.push(download),
-      uses: () => false,
+      usesCopy: () => false,
       isPublic: () => false,
       isUnshared: () => false
     },

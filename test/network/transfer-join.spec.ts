@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
-import { readPasted } from '../../src/content/index.ts'
+import { parsePastedLink } from '../../src/content/index.ts'
 import type { BlockSession } from '../../src/node/download/download-ports.ts'
 import { content, served, startGetter, startSeed } from './transfer-hosts.ts'
 
@@ -28,7 +28,7 @@ describe('a download that is being paused', () => {
     }
     let run = 0
     const finder = {
-      known: async () => [],
+      knownProviders: async () => [],
       async *find() {
         yield run === 0 ? HANGING : seed.peer
       }
@@ -44,7 +44,7 @@ describe('a download that is being paused', () => {
     const target = file.manifest.root
     const request = () =>
       Array.fromAsync(
-        getter.downloads.get({ target: readPasted(target) }, { signal: AbortSignal.timeout(30_000) })
+        getter.downloads.get({ target: parsePastedLink(target) }, { signal: AbortSignal.timeout(30_000) })
       )
     const first = request()
     await opened.promise

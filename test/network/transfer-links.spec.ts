@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { peerIdFromString } from '@libp2p/peer-id'
 import { multiaddr } from '@multiformats/multiaddr'
-import { readPasted } from '../../src/content/index.ts'
+import { parsePastedLink } from '../../src/content/index.ts'
 import type { Download, GetEvent } from '../../src/node/api/api.ts'
 import { DownloadLimit } from '../../src/node/download/sources/download-limit.ts'
 import { systemClock } from '../../src/node/timing/system-clock.ts'
@@ -33,7 +33,7 @@ async function get(
   const start = performance.now()
   let last: GetEvent | undefined
   for await (const event of downloads.get(
-    { target: readPasted(target) },
+    { target: parsePastedLink(target) },
     { signal: AbortSignal.timeout(30_000) }
   )) {
     last = event
@@ -141,7 +141,7 @@ describe('the sources of a download', () => {
     await using seed = await startSeed([new BlockGate(1).guard(served(file))], { knownSources })
     const getter: { host?: Getter['host'] } = {}
     await using ann = await startGetter([seed], {
-      introduce: async (peer, given, from) => {
+      addPeerAddresses: async (peer, given, from) => {
         assert.equal(from, seed.peer)
         const multiaddrs = given.map(address => multiaddr(address))
         await getter.host?.peerStore.merge(peerIdFromString(peer), { multiaddrs })
@@ -179,13 +179,15 @@ describe('data that exists locally', () => {
         await using seed = await startSeed([new BlockGate(5).guard(served(file))])
         await using first = await startGetter([seed], { data })
         for await (const { bytesDone } of first.downloads.get(
-          { target: readPasted(target), sequential: true },
+          { target: parsePastedLink(target), sequential: true },
           { signal: AbortSignal.timeout(30_000) }
         ))
           if (bytesDone >= 5 * MIB) break
       }
       await using alone = await startGetter([], { data })
-      const reading = await alone.downloads.read(readPasted(target), { signal: AbortSignal.timeout(30_000) })
+      const reading = await alone.downloads.read(parsePastedLink(target), {
+        signal: AbortSignal.timeout(30_000)
+      })
       const bytes = await reading.read(2, AbortSignal.timeout(30_000))
       assert.ok(Buffer.from(bytes).equals(file.bytes.subarray(2 * MIB, 3 * MIB)))
       reading.close()

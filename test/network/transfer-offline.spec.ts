@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
-import { readPasted } from '../../src/content/index.ts'
+import { parsePastedLink } from '../../src/content/index.ts'
 import type { Download } from '../../src/node/api/api.ts'
 import { completeClock } from '../../src/node/timing/system-clock.ts'
 import { eventually } from '../../src/testnet/index.ts'
@@ -11,7 +11,7 @@ const MIB = 1024 * 1024
 
 function get({ downloads }: Getter, target: string, timeoutMs = 300): Promise<unknown> {
   return Array.fromAsync(
-    downloads.get({ target: readPasted(target), timeoutMs }, { signal: AbortSignal.timeout(30_000) })
+    downloads.get({ target: parsePastedLink(target), timeoutMs }, { signal: AbortSignal.timeout(30_000) })
   )
 }
 
@@ -43,7 +43,7 @@ describe('a download whose source is offline', () => {
     const clock = completeClock({ now: () => Date.now() + skippedMs })
     await using seed = await startSeed([served(file)])
     const finder = {
-      known: async () => [],
+      knownProviders: async () => [],
       async *find(cid: string) {
         if (cid === file.manifest.root) yield seed.peer
       }

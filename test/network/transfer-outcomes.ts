@@ -3,7 +3,7 @@
  */
 
 import assert from 'node:assert/strict'
-import { readPasted } from '../../src/content/index.ts'
+import { parsePastedLink } from '../../src/content/index.ts'
 import type { Download, GetEvent, GetRequest } from '../../src/node/api/api.ts'
 import { NodeError } from '../../src/node/api/errors.ts'
 import { eventually } from '../../src/testnet/index.ts'
@@ -21,7 +21,7 @@ export async function get(
 ): Promise<Download> {
   let last: GetEvent | undefined
   for await (const event of downloads.get(
-    { ...request, target: readPasted(request.target) },
+    { ...request, target: parsePastedLink(request.target) },
     { signal: AbortSignal.timeout(30_000) }
   )) {
     last = event

@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { basename, dirname, join } from 'node:path'
 import { DiskDownloadStore } from '../../src/adapters/files/index.ts'
-import { readPasted } from '../../src/content/index.ts'
+import { parsePastedLink } from '../../src/content/index.ts'
 import type { DownloadRecord } from '../../src/node/download/download-record.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { content, type Getter, startGetter } from './transfer-hosts.ts'
@@ -19,7 +19,7 @@ async function storedRecords({ folder }: Getter): Promise<DownloadRecord[]> {
 /** Requests the file, and returns the download's ID as soon as the first event arrives. */
 async function requestDownload({ downloads }: Getter): Promise<string> {
   for await (const { id } of downloads.get(
-    { target: readPasted(TARGET) },
+    { target: parsePastedLink(TARGET) },
     { signal: AbortSignal.timeout(30_000) }
   ))
     return id

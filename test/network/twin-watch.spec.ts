@@ -7,7 +7,7 @@ import { plaintext } from '@libp2p/plaintext'
 import { yamux } from '@libp2p/yamux'
 import { createLibp2p } from 'libp2p'
 import { EnvelopeSeal } from '../../src/adapters/libp2p/announce/envelope.ts'
-import { TWIN, TWIN_PROOF, TwinWatch } from '../../src/adapters/libp2p/group/twin-watch.ts'
+import { TWIN_PROOF_ENVELOPE, TWIN_PROTOCOL, TwinWatch } from '../../src/adapters/libp2p/group/twin-watch.ts'
 import { Protocols } from '../../src/adapters/libp2p/protocols.ts'
 import { eventually } from '../../src/testnet/index.ts'
 
@@ -37,11 +37,11 @@ describe('the proof that another node has the same identity', () => {
     })
     await watch.start()
     const connection = await peer.host.dial(own.host.getMultiaddrs())
-    const send = (message: Parameters<typeof TWIN.encode>[0]) =>
-      peer.protocols.request(connection, TWIN, message, AbortSignal.timeout(30_000))
+    const send = (message: Parameters<typeof TWIN_PROTOCOL.encode>[0]) =>
+      peer.protocols.request(connection, TWIN_PROTOCOL, message, AbortSignal.timeout(30_000))
     const signedBy = (key: PrivateKey) => async (nonce: Uint8Array) => ({
       type: 'answer' as const,
-      proof: await new EnvelopeSeal(key, TWIN_PROOF).seal(nonce)
+      proof: await new EnvelopeSeal(key, TWIN_PROOF_ENVELOPE).seal(nonce)
     })
     const responses = [
       (nonce: Uint8Array) => send({ type: 'prove', nonce }),
@@ -51,7 +51,7 @@ describe('the proof that another node has the same identity', () => {
     ]
     // Checks on one connection do not overlap, so each check sees the outcome of the earlier ones.
     const foundBefore: number[] = []
-    await peer.protocols.serve(TWIN, async message => {
+    await peer.protocols.serve(TWIN_PROTOCOL, async message => {
       foundBefore.push(found)
       return message.type === 'ask' ? await responses.shift()?.(message.nonce) : undefined
     })

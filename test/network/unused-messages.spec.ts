@@ -15,8 +15,8 @@ import { sha256 } from 'multiformats/hashes/sha2'
 import { ANNOUNCE_TOPIC, GossipAnnounceTopic } from '../../src/adapters/libp2p/announce/announce-topic.ts'
 import { addressFilteringDht } from '../../src/adapters/libp2p/host/address-filtering-dht.ts'
 import { DHT_PROTOCOL } from '../../src/adapters/libp2p/host/host.ts'
-import { PROVIDER_RECORDS, withRecordQuota } from '../../src/adapters/libp2p/host/record-quota.ts'
-import { Traffic } from '../../src/adapters/libp2p/host/traffic.ts'
+import { PROVIDER_KEY_PREFIX, withRecordQuota } from '../../src/adapters/libp2p/host/record-quota.ts'
+import { TrafficMeter } from '../../src/adapters/libp2p/host/traffic-meter.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { openDatastore, startNodeHost, startStockHost, storedKeys } from '../support/stock-hosts.ts'
 
@@ -94,7 +94,7 @@ describe('the DHT server', () => {
     const datastore = await openDatastore(resources)
     const server = await startStockHost(resources, {
       datastore,
-      metrics: () => new Traffic(),
+      metrics: () => new TrafficMeter(),
       services: { ping: ping(), dht: addressFilteringDht({ ...DHT, clientMode: false }, 2) }
     })
     await Array.fromAsync(server.services.dht.provide(await cidOf('own')))
@@ -120,7 +120,7 @@ describe('the DHT server', () => {
   it('counts provider records from an earlier run towards its limit, but not deleted ones', async () => {
     await using resources = new AsyncDisposableStack()
     const datastore = await openDatastore(resources)
-    const key = (hash: string, peer = 'other'): Key => new Key(`${PROVIDER_RECORDS}/${hash}/${peer}`)
+    const key = (hash: string, peer = 'other'): Key => new Key(`${PROVIDER_KEY_PREFIX}/${hash}/${peer}`)
     const time = Uint8Array.of(1)
     for (const old of [key('a', 'self'), key('b'), key('c'), key('d')]) await datastore.put(old, time)
     const bounded = withRecordQuota(datastore, { self: 'self', max: 2, networkOf: () => 'lan' })

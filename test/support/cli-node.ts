@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { type ApiServer, newToken, startApi, writeApiFile } from '../../src/adapters/http/index.ts'
 import { packageVersion } from '../../src/adapters/system/version.ts'
 import { run } from '../../src/cli/main.ts'
-import type { ProcessContext, Screen } from '../../src/cli/process-context.ts'
+import type { OutputStream, ProcessContext } from '../../src/cli/process-context.ts'
 import { aProcessContext } from './cli-context.ts'
 import { FakeNode } from './fake-node.ts'
 
@@ -29,7 +29,7 @@ export interface CliNode extends AsyncDisposable {
   command(
     line: string | string[],
     given?: Partial<ProcessContext>,
-    screen?: Partial<Screen>
+    screen?: Partial<OutputStream>
   ): Promise<CommandResult>
 }
 

@@ -37,7 +37,7 @@ import type {
   Want,
   WatchRequest
 } from '../../src/node/api/api.ts'
-import { NodeError, notFound } from '../../src/node/api/errors.ts'
+import { NodeError, notFoundError } from '../../src/node/api/errors.ts'
 import type { Entry } from '../../src/wire/entry.ts'
 import { aDownload, aFollow, aHit, anAnswer, anEntry, aPeer, CID, PEER } from './api-samples.ts'
 import { fakeAccess } from './fake-access.ts'
@@ -376,9 +376,9 @@ export class FakeNode implements NodeApi {
 
   readonly offers: NodeApi['offers'] = {
     list: () => ({ offers: [], alwaysAccepted: [] }),
-    accept: id => Promise.reject(notFound(`no offer ${id}`)),
-    decline: id => Promise.reject(notFound(`no offer ${id}`)),
-    askAgain: device => Promise.reject(notFound(`no device ${device}`))
+    accept: id => Promise.reject(notFoundError(`no offer ${id}`)),
+    decline: id => Promise.reject(notFoundError(`no offer ${id}`)),
+    askAgain: device => Promise.reject(notFoundError(`no device ${device}`))
   }
 
   arrivals(): never[] {

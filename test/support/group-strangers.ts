@@ -14,7 +14,7 @@ import { yamux } from '@libp2p/yamux'
 import { multiaddr } from '@multiformats/multiaddr'
 import { createLibp2p } from 'libp2p'
 import { ADMISSION_PREFIX, GroupAdmission } from '../../src/adapters/libp2p/group/admission.ts'
-import type { ReachComponents } from '../../src/adapters/libp2p/host/host.ts'
+import type { RelayServiceComponents } from '../../src/adapters/libp2p/host/host.ts'
 import { Protocols } from '../../src/adapters/libp2p/protocols.ts'
 import { DirectPaths } from '../../src/adapters/libp2p/reach/direct/direct-paths.ts'
 import { LocalIceAgent } from '../../src/adapters/libp2p/reach/direct/local-ice-agent.ts'
@@ -61,7 +61,7 @@ const circuit = multiaddr(`${relayAddress}/p2p-circuit/p2p/${member.peerId}`)
 function stockHost(
   privateKey: PrivateKey,
   encrypter: Encrypter
-): Promise<Libp2p<{ own: { parts: ReachComponents } }>> {
+): Promise<Libp2p<{ own: { parts: RelayServiceComponents } }>> {
   return createLibp2p({
     privateKey,
     transports: [tcp(), circuitRelayTransport()],
@@ -69,7 +69,7 @@ function stockHost(
     streamMuxers: [yamux()],
     services: {
       identify: identify({ runOnConnectionOpen: false }),
-      own: (parts: ReachComponents) => ({ parts })
+      own: (parts: RelayServiceComponents) => ({ parts })
     }
   })
 }
@@ -128,9 +128,9 @@ async function overWebRtc(isRemoved: boolean): Promise<object> {
   }
   let isReached = false
   // An open data channel proves that ICE, DTLS and SCTP are complete. The member may close it before the guest sees it open.
-  const { opened } = LocalIceAgent.prototype
-  LocalIceAgent.prototype.opened = async function (signal) {
-    const channel = await opened.call(this, signal)
+  const { waitForChannel } = LocalIceAgent.prototype
+  LocalIceAgent.prototype.waitForChannel = async function (signal) {
+    const channel = await waitForChannel.call(this, signal)
     isReached = true
     return channel
   }

@@ -7,7 +7,7 @@
 
 import { randomBytes } from 'node:crypto'
 import type { PeerKey } from '../../src/base/ports.ts'
-import { loosePathWords, piecesOf } from '../../src/catalog/name-pieces.ts'
+import { loosePathWords, splitIntoTokens } from '../../src/catalog/name-pieces.ts'
 import { nameTermsOf } from '../../src/catalog/name-terms.ts'
 import type {
   EntryStore,
@@ -156,7 +156,7 @@ export class MemoryEntryStore implements EntryStore {
     const prefix = prefixOf(word)
     return this.#anyOf(
       prefix === undefined
-        ? [word, ...piecesOf(word).slice(0, 1), ...alike]
+        ? [word, ...splitIntoTokens(word).slice(0, 1), ...alike]
         : [...this.#words.keys().filter(other => other.startsWith(prefix))]
     )
   }

@@ -21,10 +21,10 @@ export class MemoryPages implements OwnPages {
   }
 
   count(): number {
-    return this.#tree.files
+    return this.#tree.entryCount
   }
 
-  folders(): number {
+  folderCount(): number {
     return this.entries().filter(isFolder).length
   }
 

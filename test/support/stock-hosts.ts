@@ -15,7 +15,7 @@ import type { Datastore } from 'interface-datastore'
 import { createLibp2p, type Libp2pOptions } from 'libp2p'
 import { DialPolicy } from '../../src/adapters/libp2p/host/dial-policy.ts'
 import { createHost, type Host } from '../../src/adapters/libp2p/host/host.ts'
-import { Traffic } from '../../src/adapters/libp2p/host/traffic.ts'
+import { TrafficMeter } from '../../src/adapters/libp2p/host/traffic-meter.ts'
 import { openDataFolder } from '../../src/adapters/system/data-folder.ts'
 
 const LOOPBACK = '/ip4/127.0.0.1/tcp/0'
@@ -35,7 +35,7 @@ export async function storedKeys(datastore: Datastore, prefix: string): Promise<
 export async function startNodeHost(
   resources: AsyncDisposableStack,
   datastore: Datastore,
-  traffic = new Traffic()
+  traffic = new TrafficMeter()
 ): Promise<Host> {
   const host = await createHost({
     traffic,

@@ -14,8 +14,8 @@ import { multiaddr } from '@multiformats/multiaddr'
 import { createLibp2p } from 'libp2p'
 import {
   EnvelopeSeal,
-  REPLICA_ORDER,
-  REPLICA_REVOCATION
+  REPLICA_ORDER_ENVELOPE,
+  REPLICA_REVOCATION_ENVELOPE
 } from '../../src/adapters/libp2p/announce/envelope.ts'
 import { ReplicaStreams } from '../../src/adapters/libp2p/replicas/replica-streams.ts'
 import { FileServer } from '../../src/adapters/libp2p/transfer/file-server.ts'
@@ -82,8 +82,8 @@ async function scriptedPeer(
   return {
     peerId: host.peerId.toString(),
     seals: {
-      order: new EnvelopeSeal(privateKey, REPLICA_ORDER),
-      revocation: new EnvelopeSeal(privateKey, REPLICA_REVOCATION)
+      order: new EnvelopeSeal(privateKey, REPLICA_ORDER_ENVELOPE),
+      revocation: new EnvelopeSeal(privateKey, REPLICA_REVOCATION_ENVELOPE)
     },
     request: message => links.request(node.peerId, message, signal),
     [Symbol.asyncDispose]: async () => await host.stop()

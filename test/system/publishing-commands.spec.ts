@@ -7,7 +7,7 @@ import { randomUUID } from 'node:crypto'
 import { copyFile, readFile, rename, symlink, truncate, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { run } from '../../src/cli/main.ts'
-import { EXIT } from '../../src/client/exit-codes.ts'
+import { EXIT_CODES } from '../../src/client/exit-codes.ts'
 import type { RunningNode } from '../../src/daemon.ts'
 import type { Share } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
@@ -91,7 +91,7 @@ describe('Publishing from the command line', function () {
       assert.match(node.printed.err, /entire home folder and was not shared/)
       for (const verb of ['put', 'send']) {
         const { ended, printed } = command([verb, '~'])
-        assert.equal(await ended, EXIT.usage)
+        assert.equal(await ended, EXIT_CODES.usage)
         assert.match(printed.err, /entire home folder.*--yes/)
       }
       assert.deepEqual(await sharedNames(), [])
@@ -145,7 +145,7 @@ describe('Publishing from the command line', function () {
       for (const { cid } of shares)
         await assert.rejects(getSent(other, `p2p:${cid}?p=${address}`, 300), /not shared with you|no source/)
       assert.deepEqual(await Array.fromAsync(other.node.browse(stopped.peerId, { signal })), [])
-      for (const verb of ['share', 'put']) assert.equal(await command([verb, extra]).ended, EXIT.usage)
+      for (const verb of ['share', 'put']) assert.equal(await command([verb, extra]).ended, EXIT_CODES.usage)
     }
     await using _node = await started(['start'])
     assert.deepEqual(await sharedNames(), ['diary.txt', 'holiday.jpg'])
@@ -157,7 +157,7 @@ describe('Publishing from the command line', function () {
     const { path } = await other.node.share(await nodes.write('letter', 'dear you'), { to: [stopped.peerId] })
     await other.node.scan(undefined, { signal })
     const { ended, printed } = command(['get', (await other.node.link(path)).plainLink])
-    assert.equal(await ended, EXIT.done, printed.err)
+    assert.equal(await ended, EXIT_CODES.done, printed.err)
     assert.equal(await readFile(printed.out.trim(), 'utf8'), 'dear you')
   })
 

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { EXIT } from '../../src/client/exit-codes.ts'
+import { EXIT_CODES } from '../../src/client/exit-codes.ts'
 import { getSent, receiverOf, send } from '../network/send-nodes.ts'
 import { requires } from '../support/platform.ts'
 import { codeOf, type SendCommands, SOON_MS, sendCommands } from '../support/send-commands.ts'
@@ -36,9 +36,10 @@ describe('send, get and cat with a code and no running node', function () {
     assert.match(key.stderr, /inside the data folder/)
 
     assert.equal((await readdir((await getSent(hub, code)).path)).length, photos.length)
-    assert.equal((await first.ended).code, EXIT.done, first.stderr)
+    assert.equal((await first.ended).code, EXIT_CODES.done, first.stderr)
     await getSent(hub, await codeOf(second))
-    for (const other of [second, getting]) assert.equal((await other.ended).code, EXIT.done, other.stderr)
+    for (const other of [second, getting])
+      assert.equal((await other.ended).code, EXIT_CODES.done, other.stderr)
     await incoming.ended
   })
 
@@ -51,7 +52,7 @@ describe('send, get and cat with a code and no running node', function () {
     const printing = run('bob', ['get', sent.code, '-o', '-'])
     assert.deepEqual(
       [(await printing.ended).code, printing.lines],
-      [EXIT.done, ['dear bob']],
+      [EXIT_CODES.done, ['dear bob']],
       printing.stderr
     )
     await sent.ended

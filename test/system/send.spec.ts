@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs'
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { EXIT } from '../../src/client/exit-codes.ts'
+import { EXIT_CODES } from '../../src/client/exit-codes.ts'
 import { Lan } from '../../src/testnet/index.ts'
 import { ProgramRun } from '../../src/testnet/program-run.ts'
 import { ifLan, skipWithoutLan } from '../network/lan-nodes.ts'
@@ -51,7 +51,10 @@ describe(`send and get on two machines of a LAN${ifLan}`, function () {
     const getting = run(1, 'get', ...code.toUpperCase().split('-'), '--json')
     await getting.line(({ bytesDone }) => Number(bytesDone) > 0, SOON_MS)
     console.log(`      first bytes ${Math.round(performance.now() - begunAt)} ms after the command`)
-    assert.deepEqual([(await getting.ended).code, (await sending.ended).code], [EXIT.done, EXIT.done])
+    assert.deepEqual(
+      [(await getting.ended).code, (await sending.ended).code],
+      [EXIT_CODES.done, EXIT_CODES.done]
+    )
     assert.deepEqual(await readFile(join(folder, 'got/film')), content)
     const last = JSON.parse(sending.lines.at(-1) as string)
     assert.deepEqual([last.type, last.receivers[0].hasAll], ['done', true])
@@ -71,7 +74,7 @@ describe(`send and get on two machines of a LAN${ifLan}`, function () {
     }
     const first = test.use(new ProgramRun(['get', code, '--json'], { prefix, env }))
     await first.line(({ bytesDone }) => Number(bytesDone) > 0, SOON_MS)
-    assert.equal((await first.end('SIGINT')).code, EXIT.interrupted)
+    assert.equal((await first.end('SIGINT')).code, EXIT_CODES.interrupted)
     assert.equal(existsSync(join(folder, 'got/film')), false)
     await sending.line(
       ({ receivers: [receiver] = [] }: { receivers?: { isThere: boolean }[] }) => receiver?.isThere === false,
@@ -83,7 +86,10 @@ describe(`send and get on two machines of a LAN${ifLan}`, function () {
       SOON_MS
     )
     assert.ok(Number(bytesDone) >= 1024 * 1024, `${bytesDone}`)
-    assert.deepEqual([(await second.ended).code, (await sending.ended).code], [EXIT.done, EXIT.done])
+    assert.deepEqual(
+      [(await second.ended).code, (await sending.ended).code],
+      [EXIT_CODES.done, EXIT_CODES.done]
+    )
     assert.deepEqual(await readFile(join(folder, 'got/film')), content)
   })
 })

@@ -3,7 +3,7 @@ import { open, readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { diskError } from '../../src/adapters/files/common/disk-error.ts'
 import { diskPartFiles } from '../../src/adapters/files/index.ts'
-import { readPasted } from '../../src/content/index.ts'
+import { parsePastedLink } from '../../src/content/index.ts'
 import type { Download } from '../../src/node/api/api.ts'
 import { NodeError } from '../../src/node/api/errors.ts'
 import type { PartFile, PartFiles } from '../../src/node/download/download-ports.ts'
@@ -57,7 +57,7 @@ class SickDisk {
 }
 
 function startDownload({ downloads }: Getter, target: string): Promise<Download | undefined> {
-  const events = downloads.get({ target: readPasted(target) }, { signal: AbortSignal.timeout(30_000) })
+  const events = downloads.get({ target: parsePastedLink(target) }, { signal: AbortSignal.timeout(30_000) })
   return Array.fromAsync(events).then(all => all.at(-1))
 }
 

@@ -3,9 +3,9 @@
  */
 
 import { readFile } from 'node:fs/promises'
-import { inData } from '../../node/stored-state.ts'
+import { dataPath } from '../../node/stored-state.ts'
 import { writeAtomically } from '../os/atomic-write.ts'
-import { removeToSpareBlock, writeInSpareBlock } from '../os/spare-block.ts'
+import { deleteAndReserveSpace, writeUsingReservedSpace } from '../os/spare-block.ts'
 
 export interface ApiAccess {
   /** `http://host:port` or `https://host:port`, without a path. */
@@ -31,16 +31,16 @@ const SPARE = 'datastore'
 
 /** Writes the file atomically. Only its owner can read it, because the token grants full control of the node. */
 export async function writeApiFile(dataFolder: string, access: ApiAccess): Promise<void> {
-  const [path, text] = [inData(dataFolder, FILE), `${JSON.stringify(access)}\n`]
+  const [path, text] = [dataPath(dataFolder, FILE), `${JSON.stringify(access)}\n`]
   await writeAtomically(path, text, { durable: false }).catch(error =>
-    writeInSpareBlock(path, text, inData(dataFolder, SPARE), error)
+    writeUsingReservedSpace(path, text, dataPath(dataFolder, SPARE), error)
   )
 }
 
 /** Reads the file. @returns undefined if it is missing or invalid */
 export async function readApiFile(dataFolder: string): Promise<ApiAccess | undefined> {
   try {
-    const access = JSON.parse(await readFile(inData(dataFolder, FILE), 'utf8')) as Partial<ApiAccess> | null
+    const access = JSON.parse(await readFile(dataPath(dataFolder, FILE), 'utf8')) as Partial<ApiAccess> | null
     const { url, token, pid, certificate, temporary, args, program, version } = access ?? {}
     if (typeof url !== 'string' || !URL.canParse(url) || typeof token !== 'string') return undefined
     return {
@@ -60,5 +60,5 @@ export async function readApiFile(dataFolder: string): Promise<ApiAccess | undef
 }
 
 export async function removeApiFile(dataFolder: string): Promise<void> {
-  removeToSpareBlock(inData(dataFolder, FILE), inData(dataFolder, SPARE))
+  deleteAndReserveSpace(dataPath(dataFolder, FILE), dataPath(dataFolder, SPARE))
 }

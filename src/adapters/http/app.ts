@@ -13,7 +13,7 @@ import {
 } from 'fastify-type-provider-zod'
 import type { Role } from '../../node/api/account-shapes.ts'
 import type { NodeApi } from '../../node/api/api.ts'
-import { conflict } from '../../node/api/errors.ts'
+import { conflictError } from '../../node/api/errors.ts'
 import { MAX_BODY_BYTES, MAX_PARAM_LENGTH } from '../../node/api/limits.ts'
 import type { LoginApi } from '../../node/api/setting-shapes.ts'
 import { inSubnets } from '../../node/peers/subnet.ts'
@@ -25,7 +25,7 @@ import { addBodyTimeout } from './body-timeout.ts'
 import { HEARTBEAT_MS } from './constants.ts'
 import { rejectUnparsableRequest, sendError } from './error-responses.ts'
 import { HttpError } from './errors.ts'
-import { checkSite, contentTicket, pageAddress, type Site, sessionOf, ticketKey } from './guard.ts'
+import { checkHostAndOrigin, contentTicket, pageAddress, type Site, sessionOf, ticketKey } from './guard.ts'
 import { limitNesting } from './json-nesting.ts'
 import { addAliases } from './lessons/aliases.ts'
 import { isLoopback } from './loopback.ts'
@@ -33,8 +33,8 @@ import { METRICS_TYPE, metricsText } from './monitoring/metrics.ts'
 import { type Api, addOperations } from './operations.ts'
 import { fileHandlers } from './page/file-routes.ts'
 import { OpenRequests } from './page/open-requests.ts'
-import { addPage, PAGE_PATHS } from './page/page-files.ts'
-import { type Callers, sessionHandlers } from './page/session-routes.ts'
+import { addPageRoutes, PAGE_PATHS } from './page/page-files.ts'
+import { type RequestAuth, sessionHandlers } from './page/session-routes.ts'
 import { type SavedSession, Sessions } from './page/sessions.ts'
 import { Responses } from './responses.ts'
 import { withOptionalBodies } from './route-docs.ts'
@@ -62,7 +62,7 @@ export interface ApiOptions {
   login?: LoginApi | undefined
   heartbeatMs?: number
   /** Returns a promise while the node restarts. Requests wait for it. */
-  restarting?(): Promise<void> | undefined
+  pendingRestart?(): Promise<void> | undefined
   /** Called with unexpected errors, which indicate bugs. */
   onError?: (error: unknown) => void
 }
@@ -87,7 +87,7 @@ export function buildApi(options: ApiOptions): Api {
   const { node, token, host, origin, tls, heartbeatMs = HEARTBEAT_MS, onError } = options
   const sessions = options.sessions ?? new Sessions({ load: async () => [], save: async () => undefined })
   const accounts = options.accounts ?? new Accounts({ load: async () => [], save: async () => undefined })
-  const site: Site = { host, origin, isCertified: name => tls?.isFor(name) ?? false }
+  const site: Site = { host, origin, hasCertificateFor: name => tls?.isValidFor(name) ?? false }
   const closing = new AbortController()
   const isProxy = inSubnets(['127.0.0.0/8', '::1/128', ...(options.trustedProxies ?? [])])
   const app = fastify({
@@ -139,7 +139,7 @@ export function buildApi(options: ApiOptions): Api {
 
   app.addHook('onRequest', (request, reply, done) => {
     if (closing.signal.aborted) throw new HttpError('stopping', 'the node is stopping')
-    checkSite(request, site)
+    checkHostAndOrigin(request, site)
     const path = request.routeOptions.url ?? ''
     if (OPEN_PATHS.has(path)) return done()
     const check = (role: Role): void => {
@@ -155,12 +155,12 @@ export function buildApi(options: ApiOptions): Api {
     done()
   })
   app.addHook('preHandler', (_request, _reply, done) => {
-    const restarting = options.restarting?.()
+    const restarting = options.pendingRestart?.()
     if (restarting === undefined) done()
     else restarting.then(() => done(), done)
   })
   app.addHook('preHandler', (request, reply, done) => {
-    if (ENDS_SESSIONS.test(request.routeOptions.url ?? '')) running.release(reply)
+    if (ENDS_SESSIONS.test(request.routeOptions.url ?? '')) running.untrack(reply)
     done()
   })
   addBodyTimeout(app, ({ routeOptions }) => routeOptions.schema?.consumes !== undefined)
@@ -215,7 +215,7 @@ export function buildApi(options: ApiOptions): Api {
     const ticket = contentTicket(sessionOf(request, token, sessions) ?? token, target)
     return `${API_PATH}/content/${encodeURIComponent(target)}?ticket=${ticket}`
   }
-  const callers: Callers = {
+  const callers: RequestAuth = {
     sessions,
     roleOf,
     nodeFor,
@@ -248,14 +248,16 @@ export function buildApi(options: ApiOptions): Api {
           'GET /service': async () => (await options.login?.state()) ?? { available: false, on: false },
           'PUT /service': ({ body }) => {
             if (options.login !== undefined) return options.login.set(body.on)
-            throw conflict('this node cannot start at login, because it was not started with `p2pnode start`')
+            throw conflictError(
+              'this node cannot start at login, because it was not started with `p2pnode start`'
+            )
           },
           'GET /openapi.json': () => app.swagger()
         }
       ),
     { prefix: API_PATH }
   )
-  addPage(app)
+  addPageRoutes(app)
   return app
 }
 

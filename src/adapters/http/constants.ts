@@ -13,7 +13,7 @@ export const HEARTBEAT_MS = 15_000
  * How long a stream waits for its first event, in ms, so that an immediate failure gets an error status instead of a 200. The
  * value is a guess.
  */
-export const FIRST_EVENT_MS = 50
+export const FIRST_EVENT_WAIT_MS = 50
 /** How long requests may continue after the server starts closing, in ms. Half of the time that a daemon has to exit. */
 export const CLOSE_GRACE_MS = 2_000
 /** The number of ports tried, from the requested one upwards, before the system chooses one. */
@@ -22,4 +22,4 @@ export const PORTS_TO_TRY = 20
 export const TOKEN_BYTES = 32
 
 /** The maximum number of characters of an invalid value that an error message quotes. */
-export const MAX_SHOWN_VALUE = 80
+export const MAX_QUOTED_VALUE_CHARS = 80

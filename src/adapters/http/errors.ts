@@ -5,11 +5,17 @@
 import type { FastifyError, FastifyRequest } from 'fastify'
 import { hasZodFastifySchemaValidationErrors } from 'fastify-type-provider-zod'
 import * as z from 'zod'
-import { firstFailure, isDiskFailure, type Reason, reasonOf, withReason } from '../../base/reasons.ts'
+import {
+  isDiskFailure,
+  type Reason,
+  reasonOf,
+  unwrapSuppressedError,
+  withReason
+} from '../../base/reasons.ts'
 import { NodeError, type NodeFault } from '../../node/api/errors.ts'
 import { reasonSchema } from '../../node/api/reason-shapes.ts'
 import { withoutSecrets } from '../../node/secrets.ts'
-import { MAX_SHOWN_VALUE } from './constants.ts'
+import { MAX_QUOTED_VALUE_CHARS } from './constants.ts'
 
 type HttpFault =
   | 'not-authorised'
@@ -86,7 +92,7 @@ export class HttpError extends Error {
  * log.
  */
 export function errorBody(thrown: unknown, request?: FastifyRequest): ErrorBody {
-  const error = firstFailure(thrown)
+  const error = unwrapSuppressedError(thrown)
   if (error instanceof NodeError) {
     const { fault } = error
     const field = 'field' in fault ? { field: fault.field } : {}
@@ -167,5 +173,5 @@ function exampleOf(schema: unknown, field: string): unknown {
 function quotedValue(value: unknown): string {
   if (value === undefined) return 'nothing'
   const text = withoutSecrets(JSON.stringify(value))
-  return text.length > MAX_SHOWN_VALUE ? `${text.slice(0, MAX_SHOWN_VALUE)}…` : text
+  return text.length > MAX_QUOTED_VALUE_CHARS ? `${text.slice(0, MAX_QUOTED_VALUE_CHARS)}…` : text
 }

@@ -35,7 +35,7 @@ export interface Site {
   /** The URL at which browsers reach this server, without a trailing slash. A proxy strips its path, if it has one. */
   origin?: string | undefined
   /** Whether the certificate of the server is for this name. */
-  isCertified?(name: string): boolean
+  hasCertificateFor?(name: string): boolean
 }
 
 /**
@@ -46,7 +46,7 @@ export function pageAddress({ host, origin }: Site, tls: Certificate | undefined
   if (origin !== undefined) return origin
   // A server that listens on all addresses is reachable on loopback.
   const own = host === undefined || host === '0.0.0.0' || host === '::' ? '127.0.0.1' : host
-  const name = tls === undefined || tls.isFor(own) ? own : (tls.name ?? own)
+  const name = tls === undefined || tls.isValidFor(own) ? own : (tls.name ?? own)
   return `http${tls === undefined ? '' : 's'}://${name.includes(':') ? `[${name}]` : name}:${port}`
 }
 
@@ -55,7 +55,7 @@ export function pageAddress({ host, origin }: Site, tls: Certificate | undefined
  *
  * @throws HttpError `forbidden`
  */
-export function checkSite(request: FastifyRequest, site: Site = {}): void {
+export function checkHostAndOrigin(request: FastifyRequest, site: Site = {}): void {
   const host = request.headers.host ?? ''
   if (!isOurHost(host, request, site)) {
     throw new HttpError(
@@ -119,7 +119,7 @@ function isOurHost(host: string, request: FastifyRequest, site: Site): boolean {
   const parsed = /^(\[[0-9a-f:.]+\]|[^:[\]/@]+)(?::(\d{1,5}))?$/i.exec(host)
   if (parsed == null) return false
   const name = (parsed[1] as string).toLowerCase().replace(/^\[|\]$/g, '')
-  if (isLoopback(name) || site.isCertified?.(name)) return true
+  if (isLoopback(name) || site.hasCertificateFor?.(name)) return true
   if (site.origin !== undefined && host.toLowerCase() === new URL(site.origin).host) return true
   const { localAddress, localPort } = request.socket
   if (Number(parsed[2] ?? (isEncrypted(request) ? 443 : 80)) !== localPort) return false

@@ -12,7 +12,7 @@ import type {
 import type { ZodTypeProvider } from 'fastify-type-provider-zod'
 import { splitOperation } from '../../base/operation-url.ts'
 import type { NodeApi } from '../../node/api/api.ts'
-import { type Implementation, methodOf } from '../../node/api/methods.ts'
+import { type MethodImplementation, methodOf } from '../../node/api/methods.ts'
 import {
   type ArgumentSource,
   type MethodCall,
@@ -21,9 +21,9 @@ import {
   type OperationName,
   type OperationOutput,
   type OperationsWith,
-  type Parsed
+  type ParsedPart
 } from '../../node/api/operations.ts'
-import { refuseAudience } from './publishing.ts'
+import { rejectRestrictedAudience } from './publishing.ts'
 import type { Responses } from './responses.ts'
 import { routeSchema } from './route-docs.ts'
 import { terminalOf } from './terminal.ts'
@@ -51,9 +51,9 @@ interface RouteContext {
 export type Handlers = {
   [Name in Handled]: (
     request: FastifyRequest<{
-      Params: Parsed<Name, 'params'>
-      Querystring: Parsed<Name, 'query'>
-      Body: Parsed<Name, 'body'>
+      Params: ParsedPart<Name, 'params'>
+      Querystring: ParsedPart<Name, 'query'>
+      Body: ParsedPart<Name, 'body'>
     }>,
     reply: FastifyReply,
     node: NodeApi
@@ -61,7 +61,7 @@ export type Handlers = {
 }
 
 /** Returns its argument unchanged; provides the types for the handlers of a subset of the operations. */
-export function handlers<Name extends Handled>(subset: Pick<Handlers, Name>): Pick<Handlers, Name> {
+export function defineHandlers<Name extends Handled>(subset: Pick<Handlers, Name>): Pick<Handlers, Name> {
   return subset
 }
 
@@ -92,7 +92,7 @@ function addOperation(
     url,
     schema: routeSchema(operation),
     ...(maxBodyBytes && { bodyLimit: maxBodyBytes }),
-    ...(isAlwaysPublic && { preValidation: refuseAudience }),
+    ...(isAlwaysPublic && { preValidation: rejectRestrictedAudience }),
     // A caller that is logging in has no role yet, and so gets no node methods.
     handler: (request, reply) =>
       handler(request, reply.code(status), name === 'POST /login' ? ({} as NodeApi) : nodeFor(request))
@@ -113,7 +113,7 @@ function plainHandler(
       return field === undefined ? fields : fields[field]
     }
     const call = (signal?: AbortSignal): unknown =>
-      (methodOf(node, name) as Implementation)(...sources.map(source => argument(source, signal)))
+      (methodOf(node, name) as MethodImplementation)(...sources.map(source => argument(source, signal)))
     if (events !== undefined)
       return await responses.stream(reply, signal => call(signal) as AsyncIterable<{ type: string }>)
     return list === undefined ? await call() : { [list]: await call() }

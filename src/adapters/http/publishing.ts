@@ -4,7 +4,7 @@
 
 import { homedir } from 'node:os'
 import type { FastifyRequest } from 'fastify'
-import { badInput } from '../../node/api/errors.ts'
+import { badInputError } from '../../node/api/errors.ts'
 import { isInside } from '../../node/share/share-refusals.ts'
 import { realpath } from '../os/user-fs.ts'
 
@@ -15,19 +15,28 @@ export async function containsHome(path: string): Promise<boolean> {
 }
 
 /** @throws NodeError `bad-input` if the path contains the whole home folder, unless the caller has confirmed it */
-export async function checkHome({ path, yes }: { path: string; yes?: boolean | undefined }): Promise<void> {
+export async function checkHomeFolderConfirmed({
+  path,
+  yes
+}: {
+  path: string
+  yes?: boolean | undefined
+}): Promise<void> {
   if (yes !== true && (await containsHome(path)))
-    throw badInput('path', `${path} contains your entire home folder; to share it, set "yes" to true`)
+    throw badInputError('path', `${path} contains your entire home folder; to share it, set "yes" to true`)
 }
 
 /**
  * A `preValidation` hook that rejects a restricted `to` on routes that take no audience. Validation would otherwise drop the
  * field, and the route would publish to everyone.
  */
-export async function refuseAudience({ query, body }: Pick<FastifyRequest, 'query' | 'body'>): Promise<void> {
+export async function rejectRestrictedAudience({
+  query,
+  body
+}: Pick<FastifyRequest, 'query' | 'body'>): Promise<void> {
   for (const fields of [query, body]) {
     const { to = 'all' } = (fields ?? {}) as { to?: unknown }
     if (to !== 'all')
-      throw badInput('to', 'this endpoint cannot restrict the audience; use POST /api/v1/shares')
+      throw badInputError('to', 'this endpoint cannot restrict the audience; use POST /api/v1/shares')
   }
 }

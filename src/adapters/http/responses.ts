@@ -4,10 +4,10 @@
  */
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Download, GetEvent, Hit, NumberedEvent, SearchEvent } from '../../node/api/api.ts'
-import { deniedLast } from '../../node/search/hit-order.ts'
+import { sortDeniedLast } from '../../node/search/hit-order.ts'
 import type { Entry } from '../../wire/entry.ts'
 import { HttpError } from './errors.ts'
-import { eventStream, listStream, prefetchFirst, type SentEvent } from './sse.ts'
+import { eventStream, listStream, prefetchFirst, type ServerSentEvent } from './sse.ts'
 
 export type SearchDone = Extract<SearchEvent, { type: 'done' }>
 
@@ -47,10 +47,10 @@ export class Responses {
   }
 
   /** Sends an event stream. @throws an error that `events` throws immediately; later errors become the last event */
-  async events(
+  async sendEvents(
     reply: FastifyReply,
     signal: AbortSignal,
-    events: AsyncIterable<SentEvent>
+    events: AsyncIterable<ServerSentEvent>
   ): Promise<FastifyReply> {
     const body = eventStream(await prefetchFirst(events), { signal, heartbeatMs: this.#heartbeatMs })
     return reply
@@ -68,11 +68,11 @@ export class Responses {
     call: (signal: AbortSignal) => AsyncIterable<{ type: string }>
   ): Promise<FastifyReply> {
     const signal = this.signal(reply)
-    return this.events(reply, signal, asEvents(call(signal)))
+    return this.sendEvents(reply, signal, asEvents(call(signal)))
   }
 
   /** Streams a JSON list. @param summary - further fields, which are read after the last item */
-  async list<T>(
+  async sendList<T>(
     reply: FastifyReply,
     name: string,
     items: AsyncIterable<T>,
@@ -95,7 +95,7 @@ export async function collectSearch(events: AsyncIterable<SearchEvent>): Promise
   for await (const event of events) {
     if (event.type === 'done')
       return {
-        hits: deniedLast(hits.values()),
+        hits: sortDeniedLast(hits.values()),
         ...(updated.size > 0 && { updated: [...updated.values()] }),
         done: event
       }
@@ -124,12 +124,14 @@ export async function startDownload(events: AsyncIterable<GetEvent>): Promise<Do
   return download
 }
 
-async function* asEvents<T extends { type: string }>(events: AsyncIterable<T>): AsyncGenerator<SentEvent> {
+async function* asEvents<T extends { type: string }>(
+  events: AsyncIterable<T>
+): AsyncGenerator<ServerSentEvent> {
   for await (const data of events) yield { data }
 }
 
 /** Converts the node's events to sent events with ids for Last-Event-ID, and adds `at` to each event's fields. */
-export async function* asNumbered(events: AsyncIterable<NumberedEvent>): AsyncGenerator<SentEvent> {
+export async function* withEventIds(events: AsyncIterable<NumberedEvent>): AsyncGenerator<ServerSentEvent> {
   for await (const { id, at, event } of events) {
     const data = { ...event, at }
     yield { id, data }
@@ -140,7 +142,7 @@ export async function* asNumbered(events: AsyncIterable<NumberedEvent>): AsyncGe
 export async function* asEntryEvents(
   entries: AsyncIterable<Entry>,
   summary?: object
-): AsyncGenerator<SentEvent> {
+): AsyncGenerator<ServerSentEvent> {
   let count = 0
   for await (const entry of entries) {
     count++

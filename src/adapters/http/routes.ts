@@ -4,28 +4,28 @@
  */
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Download, DownloadState, NodeApi } from '../../node/api/api.ts'
-import { badInput } from '../../node/api/errors.ts'
-import { filesNamed } from '../../node/named-files.ts'
+import { badInputError } from '../../node/api/errors.ts'
+import { findFilesByName } from '../../node/named-files.ts'
 import { isSentContent } from '../../node/send/code-receiver.ts'
 import { parseTarget } from '../../typed/parse-target.ts'
-import { checkDownload } from './accounts/rights.ts'
+import { authorizeDownload } from './accounts/rights.ts'
 import { sendContent, sendThumbnail } from './content.ts'
-import { handlers } from './operations.ts'
-import type { Callers } from './page/session-routes.ts'
-import { checkHome } from './publishing.ts'
+import { defineHandlers } from './operations.ts'
+import type { RequestAuth } from './page/session-routes.ts'
+import { checkHomeFolderConfirmed } from './publishing.ts'
 import {
   asAsyncIterable,
   asEntryEvents,
-  asNumbered,
   collectSearch,
   type Responses,
   startDownload,
-  wantsEvents
+  wantsEvents,
+  withEventIds
 } from './responses.ts'
 import { terminalOf } from './terminal.ts'
 import { Archives } from './web-send/archives.ts'
 
-export function nodeHandlers(responses: Responses, { contentPath, roleOf }: Callers) {
+export function nodeHandlers(responses: Responses, { contentPath, roleOf }: RequestAuth) {
   const archives = new Archives()
   const changeAll = async (
     node: NodeApi,
@@ -37,22 +37,22 @@ export function nodeHandlers(responses: Responses, { contentPath, roleOf }: Call
     await Promise.all(chosen.map(({ id }) => node[change](id)))
     return { downloads: node.downloads() }
   }
-  return handlers({
+  return defineHandlers({
     'GET /events': (request, reply, node) => {
       const signal = responses.signal(reply)
       // A reconnecting EventSource repeats its original URL, so the header takes precedence.
       const sinceId = lastEventId(request) ?? request.query.since
-      return responses.events(reply, signal, asNumbered(node.events({ signal, sinceId })))
+      return responses.sendEvents(reply, signal, withEventIds(node.events({ signal, sinceId })))
     },
-    'POST /leave': (request, reply, node) => leave(node, request, reply, request.body?.keep),
+    'POST /leave': (request, reply, node) => leaveNetworkAfterReply(node, request, reply, request.body?.keep),
     'POST /restart': (_request, _reply, node) => node.restart().then(() => ({ restarted: true as const })),
 
     'POST /shares': async ({ body: { path, yes, ...options } }, _reply, node) => {
-      await checkHome({ path, yes })
+      await checkHomeFolderConfirmed({ path, yes })
       return await node.share(path, options)
     },
     'POST /shares/:id/move': async ({ params, body }, _reply, node) => {
-      await checkHome(body)
+      await checkHomeFolderConfirmed(body)
       return await node.moveShare(params.id, body.path, body.ifRelated)
     },
     'POST /shares/preview': ({ body: { path, ...options } }, reply, node) =>
@@ -60,8 +60,8 @@ export function nodeHandlers(responses: Responses, { contentPath, roleOf }: Call
     'GET /entries': (request, reply, node) => {
       const entries = asAsyncIterable(node.entries())
       if (wantsEvents(request))
-        return responses.events(reply, responses.signal(reply), asEntryEvents(entries))
-      return responses.list(reply, 'entries', entries)
+        return responses.sendEvents(reply, responses.signal(reply), asEntryEvents(entries))
+      return responses.sendList(reply, 'entries', entries)
     },
 
     'GET /search': (request, reply, node) => {
@@ -72,7 +72,7 @@ export function nodeHandlers(responses: Responses, { contentPath, roleOf }: Call
         : collectSearch(search(responses.signal(reply)))
     },
     'GET /lookup': async (request, reply, node) => {
-      const { files, gaps } = await filesNamed(node, request.query.name, responses.signal(reply))
+      const { files, gaps } = await findFilesByName(node, request.query.name, responses.signal(reply))
       return { files, gaps }
     },
     'GET /browse/:peer': (request, reply, node) => {
@@ -84,8 +84,8 @@ export function nodeHandlers(responses: Responses, { contentPath, roleOf }: Call
         signal,
         terminal: terminalOf(request)
       })
-      if (wantsEvents(request)) return responses.events(reply, signal, asEntryEvents(entries, summary))
-      return responses.list(reply, 'entries', entries, summary)
+      if (wantsEvents(request)) return responses.sendEvents(reply, signal, asEntryEvents(entries, summary))
+      return responses.sendList(reply, 'entries', entries, summary)
     },
     'GET /thumbnail': async (request, reply, node) =>
       sendThumbnail(reply, await node.thumbnail(request.query, { signal: responses.signal(reply) })),
@@ -96,12 +96,12 @@ export function nodeHandlers(responses: Responses, { contentPath, roleOf }: Call
     },
 
     'POST /downloads': (request, reply, node) => {
-      checkDownload(roleOf(request), request.body)
+      authorizeDownload(roleOf(request), request.body)
       const get = (signal: AbortSignal) => node.get(request.body, { signal, terminal: terminalOf(request) })
       return wantsEvents(request) ? responses.stream(reply, get) : startDownload(get(responses.closing))
     },
     'POST /downloads/batch': (request, _reply, node) => {
-      for (const item of request.body.items) checkDownload(roleOf(request), item)
+      for (const item of request.body.items) authorizeDownload(roleOf(request), item)
       return node.getBatch(request.body.items, { signal: responses.closing, terminal: terminalOf(request) })
     },
     'POST /downloads/pause': (_request, _reply, node) =>
@@ -124,7 +124,7 @@ export function nodeHandlers(responses: Responses, { contentPath, roleOf }: Call
       const wanted = { target: request.params.cid, ...request.query, preview: true, ahead: true }
       // Reading a file that was sent with a code would notify its sender that it has arrived.
       if (parseTarget(wanted.target).kind !== 'link')
-        throw badInput('cid', 'only a cid or a p2p: link can be prefetched')
+        throw badInputError('cid', 'only a cid or a p2p: link can be prefetched')
       const content = await node.openContent(wanted, { signal: responses.signal(reply) })
       try {
         let size = 0
@@ -136,7 +136,7 @@ export function nodeHandlers(responses: Responses, { contentPath, roleOf }: Call
     },
     'POST /content/:cid/receipt': async (request, reply, node) => {
       if (parseTarget(request.params.cid).kind !== 'code')
-        throw badInput('cid', 'receipt can be confirmed only for a file sent with a code')
+        throw badInputError('cid', 'receipt can be confirmed only for a file sent with a code')
       const content = await node.openContent(
         { target: request.params.cid, ...request.query },
         { signal: responses.signal(reply) }
@@ -154,14 +154,14 @@ export function nodeHandlers(responses: Responses, { contentPath, roleOf }: Call
       node.replicas.list(request.query.cid, { isOwner: roleOf(request) === 'admin' }),
     'POST /replicas': ({ body: { yes, ...put } }, reply, node) =>
       responses.stream(reply, async function* (signal) {
-        await checkHome({ path: put.path, yes })
+        await checkHomeFolderConfirmed({ path: put.path, yes })
         yield* node.replicas.put(put, { signal })
       }),
 
     'DELETE /values': async (request, _reply, node) => {
       const { name, values } = request.body ?? request.query
       if (values === undefined)
-        throw badInput(
+        throw badInputError(
           'values',
           'values: specify the values to remove, or "all"; for example: /api/v1/values?name=temperature&values=12'
         )
@@ -171,7 +171,7 @@ export function nodeHandlers(responses: Responses, { contentPath, roleOf }: Call
 }
 
 /** Makes the node leave the network once the response has been sent, because leaving also stops this server. */
-export function leave(
+export function leaveNetworkAfterReply(
   node: NodeApi,
   request: FastifyRequest,
   reply: FastifyReply,

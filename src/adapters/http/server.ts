@@ -2,7 +2,7 @@
  * Starts the API server on the given port or, if that is in use and was not set explicitly, on a nearby one.
  */
 import type { AddressInfo } from 'node:net'
-import { badInput } from '../../node/api/errors.ts'
+import { badInputError } from '../../node/api/errors.ts'
 import { type ApiOptions, buildApi } from './app.ts'
 import { CLOSE_GRACE_MS, PORTS_TO_TRY } from './constants.ts'
 import type { Api } from './operations.ts'
@@ -47,7 +47,7 @@ async function listen(app: Api, { host, port, explicit }: ApiServerOptions): Pro
       const { code } = error as NodeJS.ErrnoException
       if (code === 'EADDRINUSE' && !explicit) continue
       await app.close()
-      throw badInput('api', listenErrorMessage(code, host, port, error), error as Error)
+      throw badInputError('api', listenErrorMessage(code, host, port, error), error as Error)
     }
   }
   throw new Error('port 0 was taken')

@@ -5,11 +5,11 @@
  * Living Standard, section 9.2.
  */
 import { Readable } from 'node:stream'
-import { FIRST_EVENT_MS } from './constants.ts'
+import { FIRST_EVENT_WAIT_MS } from './constants.ts'
 import { errorBody } from './errors.ts'
 
 /** One event: `data` is sent as JSON, its `type` is the event's name. */
-export interface SentEvent {
+export interface ServerSentEvent {
   id?: number
   data: { type: string } & object
 }
@@ -25,7 +25,7 @@ const ENTRIES_PER_CHUNK = 256
  * @param heartbeatMs - idle time after which a comment is sent
  */
 export function eventStream(
-  events: AsyncIterator<SentEvent>,
+  events: AsyncIterator<ServerSentEvent>,
   { signal, heartbeatMs }: { signal: AbortSignal; heartbeatMs: number }
 ): Readable {
   async function* frames(): AsyncGenerator<string> {
@@ -80,7 +80,7 @@ export function listStream<T>(name: string, items: AsyncIterator<T>, summary: ob
 export async function prefetchFirst<T>(items: AsyncIterable<T>): Promise<AsyncIterator<T>> {
   const iterator = items[Symbol.asyncIterator]()
   const first = iterator.next()
-  await withIdleTimeout(first, FIRST_EVENT_MS)
+  await withIdleTimeout(first, FIRST_EVENT_WAIT_MS)
   let pending: typeof first | undefined = first
   return {
     next: () => {
@@ -98,6 +98,6 @@ async function withIdleTimeout<T>(promise: Promise<T>, ms: number): Promise<T | 
   return await Promise.race([promise, silence.promise])
 }
 
-function frame({ id, data }: SentEvent, name = data.type): string {
+function frame({ id, data }: ServerSentEvent, name = data.type): string {
   return `${id === undefined ? '' : `id: ${id}\n`}event: ${name}\ndata: ${JSON.stringify(data)}\n\n`
 }

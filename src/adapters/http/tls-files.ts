@@ -4,7 +4,7 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { isIP } from 'node:net'
-import { badInput } from '../../node/api/errors.ts'
+import { badInputError } from '../../node/api/errors.ts'
 
 export interface TlsFiles {
   /** Paths of the PEM files. The certificate file may also contain the issuers' certificates. */
@@ -18,7 +18,7 @@ export interface Certificate {
   own: string
   key: string
   /** Whether the certificate is valid for this name or address. */
-  isFor(name: string): boolean
+  isValidFor(name: string): boolean
   /** A DNS name of the certificate that has no wildcard, if any. */
   name: string | undefined
 }
@@ -32,16 +32,16 @@ export async function readCertificate(files: TlsFiles): Promise<Certificate> {
   const certificate = parsed('api-cert', files.cert, 'certificate', () => new X509Certificate(cert))
   const privateKey = parsed('api-key', files.key, 'unencrypted private key', () => createPrivateKey(key))
   if (!certificate.checkPrivateKey(privateKey))
-    throw badInput('api-key', `the key in ${files.key} does not match the certificate in ${files.cert}`)
-  const isFor = (name: string): boolean =>
+    throw badInputError('api-key', `the key in ${files.key} does not match the certificate in ${files.cert}`)
+  const isValidFor = (name: string): boolean =>
     (isIP(name) ? certificate.checkIP(name) : certificate.checkHost(name)) !== undefined
   const [, name] = /(?:^|, )DNS:([^*",]+)/.exec(certificate.subjectAltName ?? '') ?? []
-  return { cert, own: certificate.toString(), key, isFor, name }
+  return { cert, own: certificate.toString(), key, isValidFor, name }
 }
 
 async function read(field: string, path: string): Promise<string> {
   return await readFile(path, 'utf8').catch(cause => {
-    throw badInput(field, `${path} cannot be read: ${(cause as Error).message}`, cause as Error)
+    throw badInputError(field, `${path} cannot be read: ${(cause as Error).message}`, cause as Error)
   })
 }
 
@@ -49,6 +49,6 @@ function parsed<T>(field: string, path: string, what: string, parse: () => T): T
   try {
     return parse()
   } catch (cause) {
-    throw badInput(field, `${path} contains no ${what} in PEM format`, cause as Error)
+    throw badInputError(field, `${path} contains no ${what} in PEM format`, cause as Error)
   }
 }

@@ -21,7 +21,7 @@ export abstract class HostService<Options> {
     for (const [protocol, protocols] of this.#served) await protocols.unhandle(protocol)
   }
 
-  protected every(ms: number, task: () => void): void {
+  protected runEvery(ms: number, task: () => void): void {
     this.#running.use(setInterval(task, ms).unref())
   }
 

@@ -23,15 +23,15 @@ export interface RequestProtocol<Message> extends Protocol {
   timeoutMs: number
 }
 
-export interface Inbound {
+export interface InboundContext {
   peer: PeerKey
   connection: Connection
   /** Aborts when the protocol is unregistered. */
   signal: AbortSignal
 }
 
-export type StreamHandler = (frames: FrameStream, inbound: Inbound) => Promise<void> | void
-export type Responder<Message> = (request: Message, inbound: Inbound) => Promise<Message | undefined>
+export type StreamHandler = (frames: FrameStream, inbound: InboundContext) => Promise<void> | void
+export type Responder<Message> = (request: Message, inbound: InboundContext) => Promise<Message | undefined>
 
 export interface ProtocolsOptions {
   host: Pick<Libp2p, 'handle' | 'unhandle'>

@@ -7,7 +7,7 @@
 import type { Stream, StreamCloseEvent, StreamMessageEvent } from '@libp2p/interface'
 import { varint } from 'multiformats'
 import { Uint8ArrayList } from 'uint8arraylist'
-import { moveInto } from '../../base/read-buffers.ts'
+import { chunkAppender } from '../../base/read-buffers.ts'
 import { WireError } from '../../wire/errors.ts'
 
 /** The number of unread bytes at which a stream is paused. Below yamux's read buffer size, and above one block plus its header. */
@@ -111,7 +111,7 @@ export class FrameStream {
   async readRaw(length: number, options: RawReadOptions = {}): Promise<Uint8Array[]> {
     const { into } = options
     const parts: Uint8Array[] = []
-    const keep = into === undefined ? (part: Uint8Array) => parts.push(part) : moveInto(into)
+    const keep = into === undefined ? (part: Uint8Array) => parts.push(part) : chunkAppender(into)
     let missing = length
     while (missing > 0) {
       if (this.#chunks.length === 0) await this.#waitForBytes(options, 'in the middle of a message')
@@ -142,7 +142,7 @@ export class FrameStream {
 
   /** Sends one frame. Resolves when the stream can accept more data. */
   async write(payload: Uint8Array, options: WriteOptions = {}): Promise<void> {
-    await this.writeRaw([frame(payload)], options)
+    await this.writeRaw([encodeFrame(payload)], options)
   }
 
   /**
@@ -351,7 +351,7 @@ export class FrameStream {
 }
 
 /** Returns `payload` with its length prefix, in a single buffer. */
-export function frame(payload: Uint8Array): Uint8Array {
+export function encodeFrame(payload: Uint8Array): Uint8Array {
   const start = varint.encodingLength(payload.byteLength)
   const bytes = varint.encodeTo(payload.byteLength, new Uint8Array(start + payload.byteLength))
   bytes.set(payload, start)

@@ -90,7 +90,7 @@ export function syncFolderSync(path: string): void {
 }
 
 /** Moves a damaged file or folder, if it still exists, to the first free `<path>.corrupt-<n>`, and returns that name. */
-export function setAside(path: string): string {
+export function quarantineFile(path: string): string {
   for (let number = 1; ; number++) {
     const aside = `${path}.corrupt-${number}`
     if (existsSync(aside)) continue

@@ -165,7 +165,7 @@ export class DiskGate {
   }
 }
 
-export function isHungDisk(error: unknown): boolean {
+export function isHungDiskError(error: unknown): boolean {
   return error instanceof Error && 'reason' in error && error.reason === REASON
 }
 
@@ -174,10 +174,10 @@ export function isHungDisk(error: unknown): boolean {
  * file may well exist then.
  */
 export function rethrowIfHung(error: unknown): undefined {
-  if (isHungDisk(error)) throw error
+  if (isHungDiskError(error)) throw error
 }
 
-export function onDiskReturned(listener: (mount: string) => void, signal: AbortSignal): void {
+export function onDiskRecovered(listener: (mount: string) => void, signal: AbortSignal): void {
   listeners.add(listener)
   signal.addEventListener('abort', () => listeners.delete(listener))
 }

@@ -28,18 +28,18 @@ let mounts: Array<{ prefix: string; gate: DiskGate }> | undefined
 /** The mount points of all disks, longest first. */
 let mountPoints: string[] = []
 /** The stable attributes by device number. */
-let devices = new Map<number, StableAttributes>()
+let devices = new Map<number, StableFileAttributes>()
 let table: string | undefined
 let tableReadAt = -Infinity
 let isTableFresh = false
 
 /** Which attributes of a file are the same after its disk is mounted again. */
-export interface StableAttributes {
+export interface StableFileAttributes {
   readonly inode: boolean
   readonly ctime: boolean
 }
 
-const ALL_STABLE: StableAttributes = { inode: true, ctime: true }
+const ALL_STABLE: StableFileAttributes = { inode: true, ctime: true }
 
 /**
  * Returns the stable attributes of a file. Without a birth time the inode number does not count as stable, because a new file can
@@ -48,7 +48,7 @@ const ALL_STABLE: StableAttributes = { inode: true, ctime: true }
 export function stableAttributesOf({
   dev,
   birthtimeMs
-}: Pick<Stats | BigIntStats, 'dev' | 'birthtimeMs'>): StableAttributes {
+}: Pick<Stats | BigIntStats, 'dev' | 'birthtimeMs'>): StableFileAttributes {
   const device = Number(dev)
   // The device may have been mounted since the table was read.
   if (!devices.has(device)) tableReadAt = -Infinity
@@ -60,20 +60,20 @@ export function stableAttributesOf({
 }
 
 /** Runs one file system call through the gate of its disk. @param followsLink - false for a call such as `lstat` */
-export function onDisk<T>(path: string, call: () => Promise<T>, followsLink = true): Promise<T> {
+export function runThroughDiskGate<T>(path: string, call: () => Promise<T>, followsLink = true): Promise<T> {
   if (networkMounts()?.length === 0) return call()
-  return gateOf(path, followsLink).then(gate => (gate === undefined ? call() : gate.run(call)))
+  return diskGateOf(path, followsLink).then(gate => (gate === undefined ? call() : gate.run(call)))
 }
 
-export async function gateOf(path: string, followsLink = true): Promise<DiskGate | undefined> {
+export async function diskGateOf(path: string, followsLink = true): Promise<DiskGate | undefined> {
   if (networkMounts()?.length === 0) return undefined
   const absolute = resolve(path)
   const named = join(await realFolder(dirname(absolute)), basename(absolute))
-  return gateOfReal(followsLink ? await followLink(named, { left: MAX_LINKS }) : named)
+  return diskGateOfRealPath(followsLink ? await followLink(named, { left: MAX_LINKS }) : named)
 }
 
 /** Returns the gate for a path without symlinks; undefined on a local disk. */
-export function gateOfReal(real: string): DiskGate | undefined {
+export function diskGateOfRealPath(real: string): DiskGate | undefined {
   const listed = networkMounts()
   if (listed !== undefined) return listed.find(({ prefix }) => `${real}/`.startsWith(prefix))?.gate
   const volume = VOLUME.exec(real)?.[0]
@@ -117,8 +117,8 @@ function realFolder(folder: string): Promise<string> {
 
 /** @param path - a path whose parent folder contains no symlinks */
 async function followLink(path: string, links: { left: number }): Promise<string> {
-  const gate = gateOfReal(path)
-  const isMountPoint = gate !== gateOfReal(dirname(path))
+  const gate = diskGateOfRealPath(path)
+  const isMountPoint = gate !== diskGateOfRealPath(dirname(path))
   if (isMountPoint || links.left <= 0) return path
   // A failure means that the path is not a link, or the gated call will get the same error.
   const target = await (gate?.run(() => readlink(path)) ?? readlink(path)).catch(() => undefined)
@@ -137,7 +137,7 @@ function networkMounts(): typeof mounts {
   if (performance.now() - tableReadAt < TABLE_TTL_MS) return mounts
   tableReadAt = performance.now()
   const topmost = new Map<string, string | undefined>()
-  const listed = new Map<number, StableAttributes>()
+  const listed = new Map<number, StableFileAttributes>()
   try {
     const text = readFileSync(MOUNT_TABLE, 'utf8')
     if (text === table) return mounts
@@ -149,7 +149,7 @@ function networkMounts(): typeof mounts {
       )
       const [type = '', , options = ''] = rest.slice(rest.indexOf('-') + 1)
       topmost.set(path, NETWORK_TYPES.test(type) ? device : undefined)
-      listed.set(deviceNumber(device), stableAttributesOn(type, options))
+      listed.set(deviceNumber(device), stableAttributesOfFsType(type, options))
     }
   } catch {
     // There is no mount table, or no file descriptor is free at the moment.
@@ -171,7 +171,7 @@ function networkMounts(): typeof mounts {
 }
 
 /** @param options - the superblock options from the mount table */
-export function stableAttributesOn(type: string, options: string): StableAttributes {
+export function stableAttributesOfFsType(type: string, options: string): StableFileAttributes {
   const renumbers = SMB_TYPES.test(type)
     ? !options.split(',').includes('serverino')
     : RENUMBERING_TYPES.test(type)

@@ -3,17 +3,17 @@
  */
 import { readdirSync, readlinkSync } from 'node:fs'
 import { hasPendingDiskCalls } from './disk-gate.ts'
-import { gateOfReal } from './disks.ts'
-import { exitByReplacement } from './programs.ts'
+import { diskGateOfRealPath } from './disks.ts'
+import { exitViaExec } from './programs.ts'
 
-export function abandonDisksOnExit(): void {
+export function forceExitIfDiskHangs(): void {
   process.once('exit', code => {
     if (!hasPendingDiskCalls()) return
     // Replacing the process image (execve) keeps the exit code, but is unavailable on Windows and blocks until open files are
     // closed. In those cases the process kills itself instead.
     if (process.platform === 'win32' || hasOpenNetworkFile())
       process.removeAllListeners('SIGTERM').kill(process.pid, 'SIGTERM')
-    exitByReplacement(code)
+    exitViaExec(code)
   })
 }
 
@@ -21,7 +21,7 @@ function hasOpenNetworkFile(): boolean {
   if (process.platform !== 'linux') return false
   return readdirSync('/proc/self/fd').some(fd => {
     try {
-      return gateOfReal(readlinkSync(`/proc/self/fd/${fd}`)) !== undefined
+      return diskGateOfRealPath(readlinkSync(`/proc/self/fd/${fd}`)) !== undefined
     } catch {
       // The descriptor has been closed, e.g. the one that `readdirSync` used.
       return false

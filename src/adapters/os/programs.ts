@@ -84,12 +84,12 @@ function isExecutable(path: string): boolean {
 export const HEAP_FLAG = '--max-semi-space-size=8'
 
 /** Environment for each process that runs a node. Without it, glibc retains free memory for each thread. */
-export const ALLOCATOR = { MALLOC_ARENA_MAX: '2' }
+export const MALLOC_ENV = { MALLOC_ARENA_MAX: '2' }
 
 /**
  * Replaces the process image with a shell that exits with `code`, which ends all threads without waiting for them. Not available
  * on Windows.
  */
-export function exitByReplacement(code: number): void {
+export function exitViaExec(code: number): void {
   process.execve?.('/bin/sh', ['sh', '-c', `exit ${code}`], {})
 }

@@ -11,7 +11,7 @@ const RETRY_DELAYS_MS = [10, 20, 50, 100, 200, 400, 800, 1_000, 1_000, 1_500]
 const IN_USE = new Set(['EPERM', 'EACCES', 'EBUSY'])
 
 export function renameFile(from: string, to: string): Promise<void> {
-  return retryWhileOpen(() => rename(from, to), to)
+  return retryWhileFileInUse(() => rename(from, to), to)
 }
 
 /** Like `renameFile`, but blocks the thread between attempts. */
@@ -32,7 +32,7 @@ export function renameFileSync(from: string, to: string): void {
  *
  * @param replaced - a file that `attempt` replaces; it is kept if it changes during the wait
  */
-export async function retryWhileOpen<T>(attempt: () => T | Promise<T>, replaced?: string): Promise<T> {
+export async function retryWhileFileInUse<T>(attempt: () => T | Promise<T>, replaced?: string): Promise<T> {
   const delayAfter = retryDelays(replaced)
   let before: string | undefined
   for (;;) {

@@ -125,6 +125,6 @@ export function serveRequests<Request, Reply>(handle: (request: Request) => Repl
 }
 
 /** Sends a notification from a worker to the main thread, independently of any request. */
-export function notify(notice: unknown): void {
+export function notifyMainThread(notice: unknown): void {
   parentPort?.postMessage([null, notice])
 }

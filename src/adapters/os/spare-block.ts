@@ -20,15 +20,15 @@ import { renameFileSync } from './rename.ts'
  * The text of a downgrade barrier, the file that replaces each legacy store. Versions up to 0.2.0 ignore `format.json`, but fail
  * on such a file.
  */
-export const DOWNGRADE_BARRIER = `This data folder needs p2pnode 0.5.0 or newer.
+export const DOWNGRADE_BARRIER_TEXT = `This data folder needs p2pnode 0.5.0 or newer.
 Do not delete this file: it keeps older versions from publishing private files.
 `
 
 const debug = debuglog('p2pnode')
 
-export function isNoSpace(error: unknown): boolean {
+export function isNoSpaceError(error: unknown): boolean {
   const { code, cause } = error as NodeJS.ErrnoException
-  return code === 'ENOSPC' || code === 'EDQUOT' || (cause instanceof Error && isNoSpace(cause))
+  return code === 'ENOSPC' || code === 'EDQUOT' || (cause instanceof Error && isNoSpaceError(cause))
 }
 
 /**
@@ -36,13 +36,13 @@ export function isNoSpace(error: unknown): boolean {
  *
  * @throws `failure` if it is not a lack of space, or the file still cannot be written
  */
-export function writeInSpareBlock(
+export function writeUsingReservedSpace(
   path: string,
   content: string | Uint8Array,
   barrier: string,
   failure: unknown
 ): void {
-  if (!isNoSpace(failure) || !sizeOf(barrier)) throw failure
+  if (!isNoSpaceError(failure) || !sizeOf(barrier)) throw failure
   const temporary = path + TEMPORARY_SUFFIX
   renameFileSync(barrier, temporary)
   try {
@@ -52,17 +52,17 @@ export function writeInSpareBlock(
   } catch (error) {
     debug('cannot write %s in a spare block: %s', path, error)
     renameFileSync(temporary, barrier)
-    overwrite(barrier, DOWNGRADE_BARRIER)
+    overwrite(barrier, DOWNGRADE_BARRIER_TEXT)
     throw failure
   }
 }
 
 /** Deletes a file, if it exists. If `barrier` is empty, it takes over the file's disk block. */
-export function removeToSpareBlock(path: string, barrier: string | undefined): void {
+export function deleteAndReserveSpace(path: string, barrier: string | undefined): void {
   try {
     if (barrier !== undefined && sizeOf(barrier) === 0 && sizeOf(path)) {
       renameFileSync(path, barrier)
-      overwrite(barrier, DOWNGRADE_BARRIER)
+      overwrite(barrier, DOWNGRADE_BARRIER_TEXT)
     }
   } catch (error) {
     debug('cannot return the block of %s: %s', path, error)

@@ -3,8 +3,8 @@
  */
 import fs, { type FileHandle } from 'node:fs/promises'
 import { join } from 'node:path'
-import { type DiskGate, isHungDisk } from './disk-gate.ts'
-import { gateOf, onDisk } from './disks.ts'
+import { type DiskGate, isHungDiskError } from './disk-gate.ts'
+import { diskGateOf, runThroughDiskGate } from './disks.ts'
 
 export { constants, type FileHandle } from 'node:fs/promises'
 
@@ -38,7 +38,7 @@ const FILE_CALLS = [
 ] as const
 
 export async function open(path: string, flags?: string | number, mode?: number): Promise<FileHandle> {
-  const gate = await gateOf(path)
+  const gate = await diskGateOf(path)
   if (gate === undefined) return await fs.open(path, flags, mode)
   let opening: Promise<FileHandle> | undefined
   try {
@@ -66,7 +66,8 @@ export function exists(path: string): Promise<boolean> {
  * concurrently.
  */
 export async function removeTree(path: string): Promise<void> {
-  if ((await gateOf(path, false)) === undefined) return await fs.rm(path, { recursive: true, force: true })
+  if ((await diskGateOf(path, false)) === undefined)
+    return await fs.rm(path, { recursive: true, force: true })
   try {
     if (!(await lstat(path)).isDirectory()) return await unlink(path)
     for (const name of await readdir(path)) await removeTree(join(path, name))
@@ -81,7 +82,7 @@ function gated<Name extends Exclude<keyof typeof fs, 'constants'>>(
   followsLink = true
 ): (typeof fs)[Name] {
   const call = (path: string, ...rest: unknown[]): unknown =>
-    onDisk(path, () => Reflect.apply(fs[name] as () => unknown, fs, [path, ...rest]), followsLink)
+    runThroughDiskGate(path, () => Reflect.apply(fs[name] as () => unknown, fs, [path, ...rest]), followsLink)
   return call as (typeof fs)[Name]
 }
 
@@ -93,7 +94,7 @@ function gateFile(file: FileHandle, gate: DiskGate): FileHandle {
   const close = file.close.bind(file)
   file.close = () =>
     gate.run(close).catch(error => {
-      if (!isHungDisk(error)) throw error
+      if (!isHungDiskError(error)) throw error
       // Closes the file once the disk responds. Until then, an abandoned write may still use the descriptor.
       void Promise.allSettled([gate.untilResponding().then(file.close)])
     })

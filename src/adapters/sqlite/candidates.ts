@@ -4,8 +4,8 @@
 
 import type { IdRange, ParsedQuery } from '../../catalog/index.ts'
 import { cidToBytes } from '../../wire/ids.ts'
-import { cheapPrefixes } from './prefixes.ts'
-import { matchText } from './row-words.ts'
+import { expandCheapPrefixes } from './prefixes.ts'
+import { buildFtsQuery } from './row-words.ts'
 import type { EntryRow, PreparedStatements } from './statements.ts'
 
 /** The maximum number of entries examined in one step: about 10 ms if each must be split into words. */
@@ -19,7 +19,7 @@ export interface CandidateRows {
 }
 
 /** @param wanted - reduces the maximum number of candidates, for queries that nearly every candidate matches */
-export function candidates(
+export function searchCandidates(
   sql: PreparedStatements,
   query: ParsedQuery,
   providers: readonly number[] | undefined,
@@ -47,7 +47,7 @@ function candidateIds(
     return [...new Set(query.cids)]
       .flatMap(cid => idsOf(sql.idsByCid.all(cidToBytes(cid), ...range)))
       .sort((a, b) => b - a)
-  const text = matchText(query, providers, cheapPrefixes(sql, query.words))
+  const text = buildFtsQuery(query, providers, expandCheapPrefixes(sql, query.words))
   return idsOf(text === undefined ? sql.ids.all(...range) : sql.idsByWords.all(text, ...range))
 }
 
@@ -56,7 +56,7 @@ function candidateIds(
  *
  * @param providers - an upper bound on the number of providers in the store
  */
-export function rowsOf(sql: PreparedStatements, cid: string, providers: number): EntryRow[] {
+export function rowsByCid(sql: PreparedStatements, cid: string, providers: number): EntryRow[] {
   const bytes = cidToBytes(cid)
   const rows = sql.byCid.all(bytes, MAX_CANDIDATES) as unknown as EntryRow[]
   // Avoids the second query if possible, because it reads every row of the cid, and this node's own store may have a million.

@@ -13,17 +13,17 @@ import { DataFolderGuard } from '../os/data-folder-guard.ts'
 import { renameFileSync } from '../os/rename.ts'
 import { connect } from './connection.ts'
 import {
+  createDatabaseFile,
   deleteDatabase,
   inTransaction,
   isBusy,
-  isDamage,
+  isCorruptionError,
+  isCorruptionOrSchemaError,
   isDiskFull,
-  isMemoryAddress,
+  isInMemoryPath,
   isSharedMemoryError,
   isTransientDiskError,
-  isUnusable,
-  makeFile,
-  setDatabaseAside
+  quarantineDatabase
 } from './database.ts'
 import { FileStamp } from './file-stamp.ts'
 
@@ -117,7 +117,7 @@ export class DatabaseFile implements Disposable {
   }
 
   /** The error that made the database fall back to memory. Undefined while it is on disk. */
-  get problem(): Error | undefined {
+  get fallbackError(): Error | undefined {
     return this.#problem
   }
 
@@ -132,7 +132,7 @@ export class DatabaseFile implements Disposable {
   }
 
   /** A cached statement whose rows are arrays, which takes half the time. */
-  rows(text: string): StatementSync {
+  arrayStatement(text: string): StatementSync {
     return this.#prepared(text, true)
   }
 
@@ -142,8 +142,8 @@ export class DatabaseFile implements Disposable {
     try {
       return run()
     } catch (error) {
-      if (!this.isDamage(error)) throw error
-      this.setAside(error)
+      if (!this.isCorruptionError(error)) throw error
+      this.quarantine(error)
       return run()
     }
   }
@@ -197,7 +197,7 @@ export class DatabaseFile implements Disposable {
     try {
       return this.#pragma('wal_checkpoint(full)')?.busy === 0
     } finally {
-      this.#stamp?.compare(() => true)
+      this.#stamp?.detectChange(() => true)
     }
   }
 
@@ -207,7 +207,7 @@ export class DatabaseFile implements Disposable {
    * @throws the error if it is not recoverable
    */
   recover(error: unknown): void {
-    if (this.isDamage(error)) this.setAside(error)
+    if (this.isCorruptionError(error)) this.quarantine(error)
     else this.#fallBackToMemory(error)
   }
 
@@ -222,7 +222,7 @@ export class DatabaseFile implements Disposable {
       this.#moveToMemory()
     } catch (cause) {
       if (!isRebuildable) throw cause
-      this.setAside(cause)
+      this.quarantine(cause)
       this.#moveToMemory()
     }
     this.#problem = error as Error
@@ -231,18 +231,18 @@ export class DatabaseFile implements Disposable {
   }
 
   /** Whether an error means that the database is damaged. While opening, an unexpected schema also counts as damage. */
-  isDamage(error: unknown): boolean {
-    return this.#connection === undefined ? isUnusable(error) : isDamage(error)
+  isCorruptionError(error: unknown): boolean {
+    return this.#connection === undefined ? isCorruptionOrSchemaError(error) : isCorruptionError(error)
   }
 
-  setAside(error: unknown): void {
+  quarantine(error: unknown): void {
     this.close()
-    const aside = setDatabaseAside(this.path)
+    const aside = quarantineDatabase(this.path)
     this.#options.onCorrupt?.(aside, error)
   }
 
   /** Replaces the file with the copy in memory, if there is one. @throws if the disk still fails; the copy stays in use */
-  returnToDisk(): void {
+  restoreFromMemory(): void {
     if (this.#problem === undefined) return
     this.#retryAt = performance.now() + RETRY_MS
     this.#rewrite(() => deleteDatabase(this.path))
@@ -267,7 +267,7 @@ export class DatabaseFile implements Disposable {
   #check(): void {
     if (this.#writers > 0 || !this.#checkForExternalChanges(false)) return
     try {
-      if (performance.now() >= this.#retryAt && !this.#connection?.isTransaction) this.returnToDisk()
+      if (performance.now() >= this.#retryAt && !this.#connection?.isTransaction) this.restoreFromMemory()
     } catch (error) {
       debug('cannot write %s: %s', this.path, error)
     }
@@ -279,9 +279,9 @@ export class DatabaseFile implements Disposable {
    * @returns false if the files were set aside
    */
   #checkForExternalChanges(hasWritten: boolean): boolean {
-    let change: ReturnType<FileStamp['compare']>
+    let change: ReturnType<FileStamp['detectChange']>
     try {
-      change = this.#stamp?.compare(
+      change = this.#stamp?.detectChange(
         file => this.#isUnsure || (hasWritten && (file !== 0 || this.#mayHaveCheckpointed()))
       )
       if (change === undefined && this.#isShared) {
@@ -299,7 +299,8 @@ export class DatabaseFile implements Disposable {
       return true
     }
     const error = new Error(`${this.path} was ${change} while it was in use`)
-    if (change === 'overwritten' || this.#options.isRebuildable || !this.#rescue(error)) this.setAside(error)
+    if (change === 'overwritten' || this.#options.isRebuildable || !this.#rescue(error))
+      this.quarantine(error)
     return false
   }
 
@@ -321,7 +322,7 @@ export class DatabaseFile implements Disposable {
     try {
       this.#rewrite(() => {
         this.close()
-        aside = setDatabaseAside(this.path)
+        aside = quarantineDatabase(this.path)
       })
     } catch (cause) {
       debug('cannot rewrite %s: %s', this.path, cause)
@@ -349,7 +350,7 @@ export class DatabaseFile implements Disposable {
     const draft = `${this.path}-draft`
     try {
       rmSync(draft, { force: true })
-      makeFile(draft)
+      createDatabaseFile(draft)
       this.#copyTo(draft)
       vacate()
       renameFileSync(draft, this.path)
@@ -369,9 +370,9 @@ export class DatabaseFile implements Disposable {
     const [connection, isShared] = this.#open(path, this.#options)
     this.close()
     this.#connection = connection
-    this.#isShared = isShared && !isMemoryAddress(path)
-    if (!isMemoryAddress(this.path)) opened.add(this)
-    if (isMemoryAddress(path)) return connection
+    this.#isShared = isShared && !isInMemoryPath(path)
+    if (!isInMemoryPath(this.path)) opened.add(this)
+    if (isInMemoryPath(path)) return connection
     this.#stamp = new FileStamp(path, this.#options.isWrittenUnannounced === true)
     this.#version = this.#readVersion()
     return connection
@@ -415,7 +416,7 @@ export class DatabaseFile implements Disposable {
 
   #openWith(path: string, options: DatabaseOptions): DatabaseSync {
     const { migrations, synchronous, isShared, lacksSharedMemory, busyMs = BUSY_MS, onOpen } = options
-    makeFile(path)
+    createDatabaseFile(path)
     using opening = new DisposableStack()
     const connection = opening.use(connect(path, { timeout: busyMs }))
     if (!isShared) connection.exec('pragma locking_mode = exclusive')

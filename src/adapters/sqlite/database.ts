@@ -5,13 +5,13 @@
 import { closeSync, existsSync, mkdirSync, openSync, rmSync } from 'node:fs'
 import { dirname } from 'node:path'
 import type { DatabaseSync } from 'node:sqlite'
-import { setAside } from '../os/atomic-write.ts'
+import { quarantineFile } from '../os/atomic-write.ts'
 import { DataFolderGuard } from '../os/data-folder-guard.ts'
 
 /** The file name suffixes of a database, its write-ahead log and its shared memory. */
-export const SUFFIXES = ['', '-wal', '-shm']
+export const DATABASE_FILE_SUFFIXES = ['', '-wal', '-shm']
 
-export function isMemoryAddress(path: string): boolean {
+export function isInMemoryPath(path: string): boolean {
   return path.startsWith('file:')
 }
 
@@ -19,8 +19,8 @@ export function isMemoryAddress(path: string): boolean {
  * Creates the database file with mode 0600, because it lists the user's files. SQLite gives its auxiliary files the same
  * permissions.
  */
-export function makeFile(path: string): void {
-  if (isMemoryAddress(path)) return
+export function createDatabaseFile(path: string): void {
+  if (isInMemoryPath(path)) return
   DataFolderGuard.checkWritable(path)
   mkdirSync(dirname(path), { recursive: true })
   if (existsSync(path)) return
@@ -43,25 +43,25 @@ export function inTransaction(database: DatabaseSync, run: () => void): void {
   }
 }
 
-/** Like `setAside`, but also deletes the log and shared-memory files. */
-export function setDatabaseAside(path: string): string {
-  const aside = setAside(path)
+/** Like `quarantineFile`, but also deletes the log and shared-memory files. */
+export function quarantineDatabase(path: string): string {
+  const aside = quarantineFile(path)
   deleteDatabase(path)
   return aside
 }
 
 /** Deletes a database with its log and shared-memory files, if they exist. */
 export function deleteDatabase(path: string): void {
-  for (const suffix of SUFFIXES) rmSync(path + suffix, { force: true })
+  for (const suffix of DATABASE_FILE_SUFFIXES) rmSync(path + suffix, { force: true })
 }
 
 /** Whether an error while opening means that the database is unusable: damage, or SQLITE_ERROR from an unexpected schema. */
-export function isUnusable(error: unknown): boolean {
-  return isDamage(error) || codeOf(error) === 1
+export function isCorruptionOrSchemaError(error: unknown): boolean {
+  return isCorruptionError(error) || codeOf(error) === 1
 }
 
 /** Whether the error is SQLITE_CORRUPT or SQLITE_NOTADB. */
-export function isDamage(error: unknown): boolean {
+export function isCorruptionError(error: unknown): boolean {
   return [11, 26].includes(codeOf(error))
 }
 

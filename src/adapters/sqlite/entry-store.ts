@@ -12,33 +12,33 @@ import type { DatabaseSync } from 'node:sqlite'
 import type { PeerKey } from '../../base/ports.ts'
 import {
   type CachedFolder,
-  EVERYTHING,
   type FoundEntries,
   folderNameTerms,
   hasWords,
   type KeptStore,
+  MATCH_ALL_QUERY,
   matchesFilters,
   type PageSummary,
   type ParsedQuery,
   type ProviderEntry,
-  piecesOf,
   prefixOf,
   type SearchRange,
+  splitIntoTokens,
   stepSearch
 } from '../../catalog/index.ts'
-import { RESERVE_BYTES } from '../../node/download/disk-full.ts'
+import { DISK_RESERVE_BYTES } from '../../node/download/disk-full.ts'
 import type { Entry } from '../../wire/entry.ts'
 import { cidFromBytes } from '../../wire/ids.ts'
 import { freeBytes } from '../os/free-space.ts'
-import { candidates, rowsOf } from './candidates.ts'
+import { rowsByCid, searchCandidates } from './candidates.ts'
 import { deleteDatabase, isBusy, isTransientDiskError } from './database.ts'
 import type { DatabaseFile } from './database-file.ts'
 import { entryDatabase } from './entry-database.ts'
-import { idsOf, Maintenance } from './maintenance.ts'
+import { decodeRowIds, Maintenance } from './maintenance.ts'
 import { MaintenanceSchedule } from './maintenance-thread.ts'
 import { PageIndex, readPages } from './page-index.ts'
 import { PageWriter } from './page-writer.ts'
-import { matchText } from './row-words.ts'
+import { buildFtsQuery } from './row-words.ts'
 import { type EntryRow, entryOf, type PreparedStatements, prepareStatements } from './statements.ts'
 
 /** Extra candidates to read, because some belong to dropped pages or only seem to have the requested extension. */
@@ -101,7 +101,7 @@ export class SqliteEntryStore implements KeptStore {
       this.#schedule = new MaintenanceSchedule({
         path,
         opening,
-        onSwept: page => this.#droppedCounts.delete(page)
+        onPagePurged: page => this.#droppedCounts.delete(page)
       })
     // Deletes a draft left by a node that ended while writing its in-memory copy back to the disk.
     rmSync(`${path}-draft`, { force: true })
@@ -127,7 +127,7 @@ export class SqliteEntryStore implements KeptStore {
 
   freeBytes(): number {
     if (this.problem !== undefined) return 0
-    return freeBytes(statfsSync(dirname(this.#file.path))) - RESERVE_BYTES
+    return freeBytes(statfsSync(dirname(this.#file.path))) - DISK_RESERVE_BYTES
   }
 
   providers(): PeerKey[] {
@@ -144,7 +144,7 @@ export class SqliteEntryStore implements KeptStore {
 
   dropProvider(provider: PeerKey): void {
     this.batch(() => {
-      for (const { hash } of this.#pages.of(provider)) this.dropPage(provider, hash)
+      for (const { hash } of this.#pages.pagesOf(provider)) this.dropPage(provider, hash)
     })
   }
 
@@ -154,7 +154,7 @@ export class SqliteEntryStore implements KeptStore {
 
   pageSummaries(provider: PeerKey): PageSummary[] {
     return this.#pages
-      .of(provider)
+      .pagesOf(provider)
       .map(({ hash, count, bytes, firstKey }) => ({ hash, count, bytes, firstKey }))
   }
 
@@ -162,7 +162,7 @@ export class SqliteEntryStore implements KeptStore {
     const page = this.#pages.get(provider, hash)
     if (page === undefined) return undefined
     return this.#read(sql => {
-      const ids = idsOf(sql.entriesOf.get(page.id)?.entries as Uint8Array)
+      const ids = decodeRowIds(sql.entriesOf.get(page.id)?.entries as Uint8Array)
       const rows = sql.entries.all(JSON.stringify([...ids])) as unknown as EntryRow[]
       return rows.map(row => {
         const entry = entryOf(row)
@@ -179,14 +179,14 @@ export class SqliteEntryStore implements KeptStore {
     const isInexact =
       query.phrases.length + query.excluded.length + query.cids.length > 0 || query.words.some(prefixOf)
     // The index has matched plain words exactly. The path is split into words only for conditions that the index cannot evaluate.
-    const needsWords = isInexact || query.words.some(word => piecesOf(word)[0] !== word)
+    const needsWords = isInexact || query.words.some(word => splitIntoTokens(word)[0] !== word)
     const isSelective =
       isInexact || query.minSize > 0 || Number.isFinite(query.maxSize) || Number.isFinite(query.newerThan)
     const wanted = isSelective ? undefined : limit + SPARE_CANDIDATES
     const matches: ProviderEntry[] = []
     let isFailed = false
-    const next = stepSearch({ run: this.#run, nextId: this.#writer.nextEntry }, cursor, range => {
-      const examined = this.#read(sql => candidates(sql, query, numbers, range, wanted))
+    const next = stepSearch({ run: this.#run, nextId: this.#writer.nextEntryId }, cursor, range => {
+      const examined = this.#read(sql => searchCandidates(sql, query, numbers, range, wanted))
       isFailed ||= examined === undefined
       for (const row of examined?.rows ?? []) {
         const page = this.#pages.byId(row[1])
@@ -207,7 +207,7 @@ export class SqliteEntryStore implements KeptStore {
     const number = this.#writer.numbers.get(provider)
     if (number === undefined) return undefined
     const marks = folderNameTerms(path.slice(path.lastIndexOf('/') + 1))
-    const values = [matchText({ ...EVERYTHING, marks }, [number]) as string, `${path}/`, `${path}0`]
+    const values = [buildFtsQuery({ ...MATCH_ALL_QUERY, marks }, [number]) as string, `${path}/`, `${path}0`]
     const { files, size } = this.#read(sql => sql.totalsBelow.get(...values)) ?? {}
     const cids = (limit: number): string[] =>
       (this.#read(sql => sql.cidsBelow.all(...values, limit)) ?? []).map(({ cid }) =>
@@ -238,7 +238,7 @@ export class SqliteEntryStore implements KeptStore {
   }
 
   byCid(cid: string): ProviderEntry[] {
-    return (this.#read(sql => rowsOf(sql, cid, this.#writer.numbers.size)) ?? []).flatMap(row => {
+    return (this.#read(sql => rowsByCid(sql, cid, this.#writer.numbers.size)) ?? []).flatMap(row => {
       const provider = this.#pages.byId(row[1])?.provider
       return provider === undefined ? [] : { provider, entry: entryOf(row) }
     })
@@ -270,7 +270,7 @@ export class SqliteEntryStore implements KeptStore {
   }
 
   #maintain(): void {
-    if (this.#file.problem === undefined) this.#schedule?.recordWrite(this.#droppedEntries)
+    if (this.#file.fallbackError === undefined) this.#schedule?.recordWrite(this.#droppedEntries)
     else this.#maintenance ??= new Maintenance(this.#database, page => this.#droppedCounts.delete(page))
     while (this.#maintenance?.sweep() || this.#maintenance?.merge());
   }
@@ -312,7 +312,7 @@ export class SqliteEntryStore implements KeptStore {
 
   /** The error that made the store fall back to memory, if any. */
   get problem(): Error | undefined {
-    return this.#file.problem
+    return this.#file.fallbackError
   }
 
   /** Replays the open batch, whose changes are missing from the database after a recovery. */

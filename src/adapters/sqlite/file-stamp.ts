@@ -5,8 +5,8 @@
  */
 import { type BigIntStats, existsSync, realpathSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { gateOfReal } from '../os/disks.ts'
-import { SUFFIXES } from './database.ts'
+import { diskGateOfRealPath } from '../os/disks.ts'
+import { DATABASE_FILE_SUFFIXES } from './database.ts'
 
 export class FileStamp {
   readonly #paths: string[]
@@ -16,13 +16,13 @@ export class FileStamp {
   /** @param isWrittenUnannounced - whether another thread may write at any time */
   constructor(path: string, isWrittenUnannounced: boolean) {
     this.#paths = existsSync(`${path}-wal`)
-      ? SUFFIXES.map(suffix => path + suffix).filter(existsSync)
+      ? DATABASE_FILE_SUFFIXES.map(suffix => path + suffix).filter(existsSync)
       : [path]
     // Windows and network disks may update the mtime long after the write.
     this.#trustsTimes =
       !isWrittenUnannounced &&
       process.platform !== 'win32' &&
-      gateOfReal(realpathSync.native(dirname(path))) === undefined
+      diskGateOfRealPath(realpathSync.native(dirname(path))) === undefined
     this.#last = this.#read()
   }
 
@@ -31,7 +31,7 @@ export class FileStamp {
    *
    * @param isOwnChange - whether SQLite may have changed the database (0), its log (1) or its shared memory (2) since then
    */
-  compare(isOwnChange: (file: number) => boolean): 'deleted' | 'replaced' | 'overwritten' | undefined {
+  detectChange(isOwnChange: (file: number) => boolean): 'deleted' | 'replaced' | 'overwritten' | undefined {
     const earlier = this.#last
     this.#last = this.#read()
     for (const [file, before] of earlier.entries()) {

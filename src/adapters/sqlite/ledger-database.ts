@@ -11,7 +11,7 @@ import type { SQLInputValue } from 'node:sqlite'
 import { debuglog } from 'node:util'
 import { NodeError } from '../../node/api/errors.ts'
 import type { LedgerGap } from '../../node/share/privacy/ports.ts'
-import { inData } from '../../node/stored-state.ts'
+import { dataPath } from '../../node/stored-state.ts'
 import { DataFolderGuard } from '../os/data-folder-guard.ts'
 import { renameFileSync } from '../os/rename.ts'
 import { deleteDatabase, isDiskFull } from './database.ts'
@@ -65,15 +65,15 @@ export class LedgerDatabase {
   #releasing: NodeJS.Immediate | undefined
 
   constructor(data: string, onCorrupt: (path: string, error: unknown) => void) {
-    this.#locksBriefly = inData(dirname(data), 'outside') === data
-    this.#file = new DatabaseFile(inData(data, 'private.db'), {
+    this.#locksBriefly = dataPath(dirname(data), 'outside') === data
+    this.#file = new DatabaseFile(dataPath(data, 'private.db'), {
       migrations: [SCHEMA],
       synchronous: 'full',
       // Disables cache spilling, so that only a commit writes to the disk and can fail on a full disk.
       onOpen: connection => connection.exec('pragma cache_spill = off'),
       onProblem: error => debug('cannot write %s: %s', this.path, error),
       onCorrupt: (path, error) => {
-        this.change({ doubt: 'damaged' })
+        this.updateState({ doubt: 'damaged' })
         onCorrupt(path, error)
       }
     })
@@ -100,12 +100,12 @@ export class LedgerDatabase {
       if (!this.#file.exists) return
       // Detects a truncated file, because SQLite would read the missing end of a page as zeros.
       if (statSync(path).size % PAGE_BYTES !== 0 && !existsSync(`${path}-wal`))
-        return this.#file.setAside(new Error(`${path} is truncated`))
+        return this.#file.quarantine(new Error(`${path} is truncated`))
       try {
-        const [json] = this.#use(() => this.#file.rows('select json from state').all()).flat()
+        const [json] = this.#use(() => this.#file.arrayStatement('select json from state').all()).flat()
         if (json !== undefined) this.state = JSON.parse(json as unknown as string)
       } catch (error) {
-        if (error instanceof SyntaxError) this.#file.setAside(error)
+        if (error instanceof SyntaxError) this.#file.quarantine(error)
         // Opening writes only to a file without tables, so a full disk means that there is no state to load.
         else if (!isDiskFull(error)) throw error
       }
@@ -120,12 +120,12 @@ export class LedgerDatabase {
   read<Row extends unknown[]>(sql: string, ...values: SQLInputValue[]): Row[] {
     if (!this.state.hasRecords) return []
     return this.#wrapErrors('read', () =>
-      this.#use(() => this.#file.rows(sql).all(...values) as unknown as Row[])
+      this.#use(() => this.#file.arrayStatement(sql).all(...values) as unknown as Row[])
     )
   }
 
   /** Updates the state and assigns a new revision. */
-  change(fields: Partial<LedgerState> = {}): void {
+  updateState(fields: Partial<LedgerState> = {}): void {
     Object.assign(this.state, fields).revision = `${this.#run}-${++this.#changes}`
     this.#isChanged = true
   }
@@ -146,7 +146,7 @@ export class LedgerDatabase {
     this.#pending.push([sql, values])
     this.state.hasRecords = true
     this.#isChanged = true
-    if (isRecord) this.change()
+    if (isRecord) this.updateState()
     return true
   }
 
@@ -163,7 +163,7 @@ export class LedgerDatabase {
         this.#pending = []
       }
       DataFolderGuard.checkWritable(this.path)
-      this.#file.returnToDisk()
+      this.#file.restoreFromMemory()
       this.#isChanged = false
     })
   }

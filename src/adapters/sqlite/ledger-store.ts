@@ -17,11 +17,11 @@ import type {
   PrivateFile,
   PrivatePath
 } from '../../node/share/privacy/ports.ts'
-import { containsReal } from '../../node/share/share-refusals.ts'
-import { inData } from '../../node/stored-state.ts'
+import { containsRealPath } from '../../node/share/share-refusals.ts'
+import { dataPath } from '../../node/stored-state.ts'
 import { mountOf } from '../os/disks.ts'
 import { connect } from './connection.ts'
-import { isBusy, isDamage } from './database.ts'
+import { isBusy, isCorruptionError } from './database.ts'
 import { LedgerDatabase, type LedgerState } from './ledger-database.ts'
 
 /**
@@ -91,13 +91,13 @@ export class SqliteLedgerStore implements LedgerStore {
     const database = this.#database
     const commits = await this.#evidence.expectedCommits()
     database.open()
-    if (database.state.commits < commits) database.change({ commits, doubt: 'damaged' })
+    if (database.state.commits < commits) database.updateState({ commits, doubt: 'damaged' })
     const json = this.#evidence.legacyLedgerIn(this.#data)
     if (json.stamp() !== '') {
       const { doubt, hasPaths, ...records } = json.read()
-      this.adopt(records)
+      this.importRecords(records)
       if (doubt !== undefined) this.setGap(doubt)
-      database.change({ hasPaths: hasPaths || this.hasPaths })
+      database.updateState({ hasPaths: hasPaths || this.hasPaths })
       this.#imported = json
     }
     // If the disk is full, the next start repeats these steps.
@@ -118,7 +118,7 @@ export class SqliteLedgerStore implements LedgerStore {
 
   async #onDurable(): Promise<void> {
     try {
-      await this.#evidence.expect(this.#database.state.commits)
+      await this.#evidence.setExpectedCommits(this.#database.state.commits)
       await this.#imported?.remove(this.#onCorrupt)
       this.#imported = undefined
     } catch (error) {
@@ -136,13 +136,13 @@ export class SqliteLedgerStore implements LedgerStore {
 
   /** Records why the ledger may lack records. `restored` never replaces `damaged`. */
   setGap(doubt: LedgerGap): void {
-    if (this.gap !== 'damaged') this.#database.change({ doubt })
+    if (this.gap !== 'damaged') this.#database.updateState({ doubt })
   }
 
   async confirm(): Promise<void> {
     const { gap } = this
     try {
-      if (gap !== undefined) this.#database.change({ doubt: undefined })
+      if (gap !== undefined) this.#database.updateState({ doubt: undefined })
       await this.flush()
       this.#evidence.markOriginal()
     } catch (error) {
@@ -153,7 +153,7 @@ export class SqliteLedgerStore implements LedgerStore {
 
   markPathsImported(): void {
     const { state } = this.#database
-    if (!state.hasPaths && state.revision !== '') this.#database.change()
+    if (!state.hasPaths && state.revision !== '') this.#database.updateState()
     state.hasPaths = true
   }
 
@@ -162,19 +162,19 @@ export class SqliteLedgerStore implements LedgerStore {
     return recordsIn(sql => this.#database.read(sql))
   }
 
-  adopt({ files, paths, places = [] }: LedgerRecords): void {
+  importRecords({ files, paths, places = [] }: LedgerRecords): void {
     for (const record of files) this.#writeFile('insert or ignore', record)
     for (const location of places) this.#writeLocation(location, false)
     for (const { expected = [], ...record } of paths) {
       const { kind, path, at, download = '' } = record
       const isNew = this.#database.write('insert or ignore into paths values (?, ?, ?)', pathRow(record))
       if (isNew && kind === 'file') this.#writeLocation({ path, id: '', number: '', modified: '', at }, false)
-      this.expect(download, expected)
+      this.expectCids(download, expected)
     }
   }
 
-  async adoptOutside(signal: AbortSignal): Promise<void> {
-    const folder = inData(this.#data, 'outside')
+  async importOutsideRecords(signal: AbortSignal): Promise<void> {
+    const folder = dataPath(this.#data, 'outside')
     if (!existsSync(folder)) return
     for (let attempt = 1; !signal.aborted; attempt++) {
       try {
@@ -194,11 +194,11 @@ export class SqliteLedgerStore implements LedgerStore {
   #adoptFrom(folder: string): void {
     const [jsonStamp = '', revision = ''] = this.#database.state.outside ?? []
     const adopt = ({ paths, ...records }: LedgerRecords): void =>
-      this.adopt({ ...records, paths: paths.filter(({ kind }) => kind === 'file') })
+      this.importRecords({ ...records, paths: paths.filter(({ kind }) => kind === 'file') })
     const json = this.#evidence.legacyLedgerIn(folder)
     const seen: [string, string] = [json.stamp(), '']
     if (seen[0] !== jsonStamp) adopt(json.read())
-    const path = inData(folder, 'private.db')
+    const path = dataPath(folder, 'private.db')
     try {
       if (existsSync(path)) {
         using connection = connect(path)
@@ -212,15 +212,15 @@ export class SqliteLedgerStore implements LedgerStore {
         if (seen[1] !== '' && seen[1] !== revision) adopt(recordsIn(read))
       }
     } catch (error) {
-      if (!isDamage(error)) throw error
+      if (!isCorruptionError(error)) throw error
       debug('cannot read %s: %s', path, error)
       seen[1] = 'damaged'
       if (revision !== 'damaged') this.setGap('damaged')
     }
-    if (seen[0] !== jsonStamp || seen[1] !== revision) this.#database.change({ outside: seen })
+    if (seen[0] !== jsonStamp || seen[1] !== revision) this.#database.updateState({ outside: seen })
   }
 
-  mentions(inode: string, cid: string, path: string): boolean {
+  hasRecordFor(inode: string, cid: string, path: string): boolean {
     if (!this.#database.state.hasRecords) return false
     const sql = `select 1 from files where inode = ?1
       union all select 1 from files where cid = ?2 and cid <> ''
@@ -229,11 +229,11 @@ export class SqliteLedgerStore implements LedgerStore {
     return this.#database.read(sql, inode, cid, path.normalize()).length > 0
   }
 
-  filesAt(inode: string): PrivateFile[] {
+  filesWithInode(inode: string): PrivateFile[] {
     return this.#database.read<FileRow>(`${FILES} where inode = ? order by rowid`, inode).map(fileOf)
   }
 
-  receiptsOf(cid: string): PrivateArrival[] {
+  earliestArrivalsOf(cid: string): PrivateArrival[] {
     const sql = `select min(at), allowed from files where cid = ? and cid <> '' group by allowed`
     return this.#database.read<[number, string | null]>(sql, cid).map(row => receiptOf(...row))
   }
@@ -251,7 +251,7 @@ export class SqliteLedgerStore implements LedgerStore {
     this.#database.write('delete from files where inode = ? and born = ? and cid = ?', [inode, born, cid])
   }
 
-  retireNumber(inode: string, born: string): void {
+  retireInode(inode: string, born: string): void {
     const retire = (where: string, ...values: string[]): boolean =>
       this.#database.write(
         `update or replace files set inode = '' where rowid = (select rowid from files where ${where} limit 1)`,
@@ -274,10 +274,10 @@ export class SqliteLedgerStore implements LedgerStore {
     return this.#database
       .read<PathRow>(`${PATHS} where key >= ? and key < ? and owner = 'file'`, key, end)
       .map(pathOf)
-      .filter(({ path }) => containsReal(folder, path))
+      .filter(({ path }) => containsRealPath(folder, path))
   }
 
-  writers(): PrivatePath[] {
+  activeDownloadPaths(): PrivatePath[] {
     return this.#database.read<PathRow>(`${PATHS} indexed by writers where owner <> 'file'`).map(pathOf)
   }
 
@@ -294,20 +294,20 @@ export class SqliteLedgerStore implements LedgerStore {
     return this.#database.read<[string]>('select download from expected where cid = ?', cid).flat()
   }
 
-  expectedBy(download: string): string[] {
+  expectedCidsOf(download: string): string[] {
     return this.#database.read<[string]>('select cid from expected where download = ?', download).flat()
   }
 
-  expect(download: string, cids: readonly string[]): void {
+  expectCids(download: string, cids: readonly string[]): void {
     for (const cid of cids)
       this.#database.write('insert or ignore into expected values (?, ?)', [cid, download])
   }
 
-  forgetExpected(download: string): void {
+  forgetExpectedCids(download: string): void {
     this.#database.write('delete from expected where download = ?', [download])
   }
 
-  arrivalOf(cid: string): number | undefined {
+  arrivalTimeOf(cid: string): number | undefined {
     const [begun] = this.#database.read<[number]>('select number from arrivals where cid = ?', cid)[0] ?? []
     // Earlier releases recorded no arrival times. Without a recorded time, any file that lacks a birth time makes the result 0
     // (unknown).
@@ -334,7 +334,7 @@ export class SqliteLedgerStore implements LedgerStore {
     return this.#disks
   }
 
-  hasUnexamined(disk: string): boolean {
+  hasUnexaminedFiles(disk: string): boolean {
     const sql = `select 1 from places indexed by unexamined where disk = ? and id = '' limit 1`
     return this.#database.read(sql, disk).length > 0
   }

@@ -5,7 +5,7 @@
 import type { Worker } from 'node:worker_threads'
 import { startWorker, workerScript } from '../os/workers.ts'
 import type { OpenOptions } from './entry-database.ts'
-import type { FromWorker, ToWorker } from './maintenance-worker.ts'
+import type { MaintenanceEvent, MaintenanceRequest } from './maintenance-worker.ts'
 
 /** Maintenance is requested after this many writes, or this many ms after the first write. */
 const WRITES_PER_RUN = 64
@@ -22,7 +22,7 @@ interface Database {
   path: string
   opening: OpenOptions
   /** Called when all entries of a dropped page have been deleted. */
-  onSwept(page: number): void
+  onPagePurged(page: number): void
 }
 
 class MaintenanceThread {
@@ -48,12 +48,12 @@ class MaintenanceThread {
     await promise
   }
 
-  #send(message: ToWorker): void {
+  #send(message: MaintenanceRequest): void {
     this.#worker?.postMessage(message)
   }
 
-  #onMessage(message: FromWorker): void {
-    if (message.kind === 'swept') this.#databases.get(message.path)?.onSwept(message.page)
+  #onMessage(message: MaintenanceEvent): void {
+    if (message.kind === 'swept') this.#databases.get(message.path)?.onPagePurged(message.page)
     else if (message.kind === 'closed') this.#onClosed(message.path)
     else {
       clearTimeout(this.#idleTimer)

@@ -8,11 +8,11 @@ import { isBusy, isTransientDiskError } from './database.ts'
 import { entryDatabase, type OpenOptions } from './entry-database.ts'
 import { Maintenance } from './maintenance.ts'
 
-export type ToWorker =
+export type MaintenanceRequest =
   /** `maintain` reports that a database has pending work. */
   { kind: 'maintain'; path: string; opening: OpenOptions } | { kind: 'close'; path: string } | { kind: 'end' }
 
-export type FromWorker =
+export type MaintenanceEvent =
   | { kind: 'swept'; path: string; page: number }
   | { kind: 'closed'; path: string }
   | { kind: 'idle' }
@@ -36,7 +36,7 @@ const open = new Map<string, OpenDatabase>()
 const waiting = new Set<OpenDatabase>()
 let busy = false
 
-parentPort?.on('message', (message: ToWorker) => {
+parentPort?.on('message', (message: MaintenanceRequest) => {
   if (message.kind === 'maintain') {
     const database = open.get(message.path) ?? openForWork(message.path, message.opening)
     if (database !== undefined) waiting.add(database)
@@ -50,7 +50,7 @@ parentPort?.on('message', (message: ToWorker) => {
   }
 })
 
-function send(message: FromWorker): void {
+function send(message: MaintenanceEvent): void {
   parentPort?.postMessage(message)
 }
 

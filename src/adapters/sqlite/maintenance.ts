@@ -69,11 +69,11 @@ export class Maintenance {
   #next(): { page: number; entries: Uint32Array; at: number } | undefined {
     const row = this.#nextDropped.get()
     if (row === undefined) return undefined
-    return { page: row.id as number, entries: idsOf(row.entries as Uint8Array), at: 0 }
+    return { page: row.id as number, entries: decodeRowIds(row.entries as Uint8Array), at: 0 }
   }
 }
 
 /** Decodes the row ids in a page's `entries` column. */
-export function idsOf(bytes: Uint8Array): Uint32Array {
+export function decodeRowIds(bytes: Uint8Array): Uint32Array {
   return new Uint32Array(bytes.slice().buffer)
 }

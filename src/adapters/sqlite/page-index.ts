@@ -41,7 +41,7 @@ export class PageIndex {
   }
 
   /** Records that one entry of a page has moved to another page. */
-  decrementLive(id: number): void {
+  decrementLiveEntries(id: number): void {
     const page = this.#byId.get(id)
     const group = page && this.#byProvider.get(page.provider)
     if (page === undefined || group === undefined) return
@@ -58,7 +58,7 @@ export class PageIndex {
     return this.#byId.get(id)
   }
 
-  of(provider: PeerKey): PageRecord[] {
+  pagesOf(provider: PeerKey): PageRecord[] {
     return [...(this.#byProvider.get(provider)?.pages.values() ?? [])]
   }
 

@@ -6,9 +6,9 @@ import { setMostRecent } from '../../base/set-most-recent.ts'
 import type { Entry } from '../../wire/entry.ts'
 import { cidToBytes } from '../../wire/ids.ts'
 import { pageKey } from '../../wire/page.ts'
-import { EntryNumbers } from './entry-numbers.ts'
+import { EntryRowIds } from './entry-row-ids.ts'
 import type { PageIndex, PageRecord } from './page-index.ts'
-import { providerWord, rowWords } from './row-words.ts'
+import { entryIndexTerms, providerTerm } from './row-words.ts'
 import type { PreparedStatements } from './statements.ts'
 
 /** Providers without pages are deleted when the provider count reaches this number plus twice the count after the last cleanup. */
@@ -21,7 +21,7 @@ export class PageWriter {
   readonly #pages: PageIndex
   readonly #onDropped: (page: number, entries: number) => void
   /** The row ids of the entry objects that were written or read. */
-  readonly ids = new EntryNumbers()
+  readonly ids = new EntryRowIds()
   /** The row ids of the providers. */
   numbers = new Map<PeerKey, number>()
   readonly #recentWords = new Map<string, string>()
@@ -40,7 +40,7 @@ export class PageWriter {
   }
 
   /** The row id of the next entry. */
-  get nextEntry(): number {
+  get nextEntryId(): number {
     return this.#nextEntry
   }
 
@@ -70,7 +70,7 @@ export class PageWriter {
     const fresh = this.#nextPage++
     if (known.size === 0) return { id: fresh, moved: known }
     const rows = this.#sql.pagesOf.all(JSON.stringify([...known])) as unknown as Array<[number, number]>
-    for (const [, before] of rows) this.#pages.decrementLive(before)
+    for (const [, before] of rows) this.#pages.decrementLiveEntries(before)
     // A page that only gained entries keeps its id. Otherwise one new file would rewrite up to 256 rows all over the table.
     const emptied = rows.map(([, before]) => this.#pages.byId(before)).find(page => page?.live === 0)
     const id = emptied?.id ?? fresh
@@ -91,9 +91,9 @@ export class PageWriter {
     const owner = mime === 'inode/directory' ? -provider : provider
     this.#sql.addEntry.run(id, page, cidToBytes(cid), path, size, mime, modified, owner)
     const key = `${mime}\0${path}`
-    const words = this.#recentWords.get(key) ?? rowWords(entry)
+    const words = this.#recentWords.get(key) ?? entryIndexTerms(entry)
     setMostRecent(this.#recentWords, key, words, MAX_RECENT_WORDS)
-    this.#sql.addWords.run(id, `${words} ${providerWord(provider)}`)
+    this.#sql.addWords.run(id, `${words} ${providerTerm(provider)}`)
     this.ids.set(entry, id)
     return id
   }

@@ -4,7 +4,7 @@
 
 import type { DatabaseSync, SQLInputValue, SQLOutputValue } from 'node:sqlite'
 import { cidText, sha256 } from '../../content/index.ts'
-import { conflict, NodeError, stoppingError } from '../../node/api/errors.ts'
+import { conflictError, NodeError, stoppingError } from '../../node/api/errors.ts'
 import type { FolderNodes } from '../../node/holdings/ports.ts'
 import {
   type FileOrigin,
@@ -19,7 +19,7 @@ import {
   savedPathOf
 } from '../../node/placed/placed-index.ts'
 import { batchPerTick } from '../os/batch-per-tick.ts'
-import { inTransaction, isDamage, isDiskFull } from './database.ts'
+import { inTransaction, isCorruptionError, isDiskFull } from './database.ts'
 import { DatabaseFile } from './database-file.ts'
 import { RowBlocks } from './row-blocks.ts'
 
@@ -114,7 +114,7 @@ export class SqlitePlacedIndex implements PlacedIndex {
     this.#open = undefined
   }
 
-  copy(id: string): LocalCopy | undefined {
+  localCopy(id: string): LocalCopy | undefined {
     return this.#existing()?.copies.get(id)?.copy
   }
 
@@ -143,7 +143,7 @@ export class SqlitePlacedIndex implements PlacedIndex {
     using _writing = this.#file.guardWrite()
     const open = this.#opened()
     const entry = open.copies.get(id)
-    if (entry === undefined) throw conflict('the record of the downloaded files was lost; try again')
+    if (entry === undefined) throw conflictError('the record of the downloaded files was lost; try again')
     const { number } = entry
     const run = (sql: string, ...values: SQLInputValue[]): unknown =>
       this.#file.sql(sql).run(number, ...values)
@@ -216,11 +216,11 @@ export class SqlitePlacedIndex implements PlacedIndex {
     return this.#where(id, 'source = ?', source)[0]
   }
 
-  at(id: string, path: string): PlacedRow[] {
+  rowsAt(id: string, path: string): PlacedRow[] {
     return this.#where(id, 'key = ?', pathKey(path))
   }
 
-  *below(id: string, path: string): Iterable<PlacedRow> {
+  *rowsBelow(id: string, path: string): Iterable<PlacedRow> {
     const prefix = path === '' ? '' : `${pathKey(path)}/`
     const sql = `select rowid, * from files indexed by files_by_key where copy = ? and (key, rowid) > (?, ?) and key < ?
       order by key, rowid limit ${PAGE_ROWS}`
@@ -244,13 +244,13 @@ export class SqlitePlacedIndex implements PlacedIndex {
     }
   }
 
-  blocks(id: string): Iterable<RowBlock> {
+  rowBlocks(id: string): Iterable<RowBlock> {
     const open = this.#existing()
     const { number } = open?.copies.get(id) ?? {}
     if (open === undefined || number === undefined) return []
     return this.#guarded(() => {
       open.blocks ??= new RowBlocks(this.#file.connection)
-      return open.blocks.of(number)
+      return open.blocks.blocksOf(number)
     })
   }
 
@@ -259,16 +259,16 @@ export class SqlitePlacedIndex implements PlacedIndex {
     return this.#select(id, sql, first, last).map(rowOf)
   }
 
-  withCid(id: string, cid: string): PlacedRow[] {
+  rowsWithCid(id: string, cid: string): PlacedRow[] {
     // A few rows are enough, however many files have this content.
     return this.#where(id, 'substr(cid, 9, 12) = substr(?, 9, 12) and cid = ? limit 8', cid, cid)
   }
 
-  withState(id: string, states: readonly RowState[], limit = -1): PlacedRow[] {
+  rowsWithState(id: string, states: readonly RowState[], limit = -1): PlacedRow[] {
     return states.flatMap(state => this.#where(id, 'state = ? limit ?', state, limit))
   }
 
-  renamed(id: string, limit = -1): PlacedRow[] {
+  renamedRows(id: string, limit = -1): PlacedRow[] {
     const sql = 'select * from files indexed by files_renamed where copy = ? and is_renamed limit ?'
     return this.#select(id, sql, limit).map(rowOf)
   }
@@ -322,8 +322,8 @@ export class SqlitePlacedIndex implements PlacedIndex {
       return work()
     } catch (cause) {
       if (cause instanceof NodeError) throw cause
-      const isLost = isDamage(cause) && this.#open !== undefined
-      if (isLost) this.#file.setAside(cause)
+      const isLost = isCorruptionError(cause) && this.#open !== undefined
+      if (isLost) this.#file.quarantine(cause)
       const message = `cannot use ${this.#file.path}: ${(cause as Error).message}`
       const why = isLost
         ? { isLasting: true as const }

@@ -6,14 +6,14 @@ import { prefixOf } from '../../catalog/index.ts'
 import type { PreparedStatements } from './statements.ts'
 
 /** The number of occurrences of a prefix that FTS5 merges in a few ms. */
-export const MAX_OCCURRENCES = 10_000
+export const MAX_PREFIX_OCCURRENCES = 10_000
 const MAX_COMPLETIONS = 24
 /** The maximum number of a query's prefixes that are used to narrow its candidates. */
 const MAX_PREFIXES = 4
 const LAST_CHARACTER = '\u{10ffff}'
 
 /** Maps each prefix among `words` that the index can look up cheaply to the terms to look up for it. */
-export function cheapPrefixes(
+export function expandCheapPrefixes(
   sql: Pick<PreparedStatements, 'occurrence'>,
   words: readonly string[]
 ): Map<string, string[]> {
@@ -21,7 +21,7 @@ export function cheapPrefixes(
   const cheap = new Map<string, string[]>()
   for (const word of prefixes.slice(0, MAX_PREFIXES)) {
     const prefix = prefixOf(word) as string
-    const isRare = sql.occurrence.get(prefix, prefix + LAST_CHARACTER, MAX_OCCURRENCES) === undefined
+    const isRare = sql.occurrence.get(prefix, prefix + LAST_CHARACTER, MAX_PREFIX_OCCURRENCES) === undefined
     const choice = isRare ? [word] : completionsOf(sql, prefix)
     if (choice.length <= MAX_COMPLETIONS) cheap.set(word, choice)
   }

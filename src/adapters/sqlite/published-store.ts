@@ -50,15 +50,15 @@ export class SqlitePublishedStore implements PublishedStore {
   }
 
   load(share: string): Map<string, string> {
-    return new Map(this.after(share, '', -1))
+    return new Map(this.pathsAfter(share, '', -1))
   }
 
-  after(share: string, path: string, limit: number): Array<[path: string, cid: string]> {
+  pathsAfter(share: string, path: string, limit: number): Array<[path: string, cid: string]> {
     if (!this.#database.exists) return []
     const query = 'select path, cid from published where share = ? and path > ? order by path limit +?'
-    return this.#database.use(() => this.#database.rows(query).all(share, path, limit)) as unknown as Array<
-      [string, string]
-    >
+    return this.#database.use(() =>
+      this.#database.arrayStatement(query).all(share, path, limit)
+    ) as unknown as Array<[string, string]>
   }
 
   cidAt(share: string, path: string): string | undefined {
@@ -106,7 +106,7 @@ export class SqlitePublishedStore implements PublishedStore {
     })
   }
 
-  linked(cid: string): FolderId[] {
+  linkedFolders(cid: string): FolderId[] {
     if (!this.#database.exists) return []
     const rows = this.#database.use(() =>
       this.#database.sql('select share, path from linked where cid = ?').all(cid)

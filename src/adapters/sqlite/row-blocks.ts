@@ -2,12 +2,12 @@
  * Divides the rows of each local copy in `placed.db` into blocks by rowid, and tracks which blocks change.
  */
 import type { DatabaseSync } from 'node:sqlite'
-import { BLOCK_ENTRIES } from '../../catalog/index.ts'
+import { ENTRIES_PER_FILTER } from '../../catalog/index.ts'
 import type { RowBlock } from '../../node/placed/placed-index.ts'
 
 export class RowBlocks {
   readonly #database: DatabaseSync
-  /** The blocks by local copy number, then by first rowid. Covers only local copies that were passed to `of`. */
+  /** The blocks by local copy number, then by first rowid. Covers only local copies that were passed to `blocksOf`. */
   readonly #blocks = new Map<number, Map<number, RowBlock>>()
 
   constructor(database: DatabaseSync) {
@@ -22,9 +22,9 @@ export class RowBlocks {
       )
   }
 
-  of(copy: number): Iterable<RowBlock> {
+  blocksOf(copy: number): Iterable<RowBlock> {
     if (!this.#blocks.has(copy)) {
-      const sql = `select distinct rowid - rowid % ${BLOCK_ENTRIES} as first from files where copy = ?`
+      const sql = `select distinct rowid - rowid % ${ENTRIES_PER_FILTER} as first from files where copy = ?`
       const rows = this.#database.prepare(sql).all(copy)
       this.#blocks.set(copy, new Map())
       for (const { first } of rows) this.#renew(copy, first as number)
@@ -37,7 +37,7 @@ export class RowBlocks {
   }
 
   #renew(copy: number, rowid: number): void {
-    const first = rowid - (rowid % BLOCK_ENTRIES)
-    this.#blocks.get(copy)?.set(first, { first, last: first + BLOCK_ENTRIES - 1 })
+    const first = rowid - (rowid % ENTRIES_PER_FILTER)
+    this.#blocks.get(copy)?.set(first, { first, last: first + ENTRIES_PER_FILTER - 1 })
   }
 }

@@ -6,9 +6,9 @@ import {
   loosePathWords,
   nameTermsOf,
   type ParsedQuery,
-  piecesOf,
   prefixOf,
   queryWordsOf,
+  splitIntoTokens,
   wordsOf
 } from '../../catalog/index.ts'
 import type { Entry } from '../../wire/entry.ts'
@@ -20,7 +20,7 @@ const MIME = /^[\w.+-]+(\/[\w.+-]+)*$/
 const LOOSE = '_'
 
 /** Returns the terms that the index stores for an entry. The caller adds the words of the tags. */
-export function rowWords({ path, mime }: Pick<Entry, 'path' | 'mime'>, tags?: Tags): string {
+export function entryIndexTerms({ path, mime }: Pick<Entry, 'path' | 'mime'>, tags?: Tags): string {
   return [...termsOf(wordsOf(path), loosePathWords(path)), ...mimeWords(mime), nameTermsOf(path, tags)].join(
     ' '
   )
@@ -38,12 +38,12 @@ export function termsOf(words: readonly string[], looseWords: readonly string[])
  *
  * @param prefixes - the terms to look up for each prefix; the caller checks the prefixes that are not listed
  */
-export function matchText(
+export function buildFtsQuery(
   query: ParsedQuery,
   providers?: readonly number[],
   prefixes?: ReadonlyMap<string, string[]>
 ): string | undefined {
-  const terms = query.words.flatMap(word => wordMatch(query, word, '', prefixes) ?? [])
+  const terms = query.words.flatMap(word => wordFtsQuery(query, word, '', prefixes) ?? [])
   for (const marks of query.marks ?? []) terms.push(anyOf(marks.map(quoted)))
   addChoice(
     terms,
@@ -54,7 +54,7 @@ export function matchText(
     terms,
     [...new Set(query.mimes)].map(mime => [`@${mime}`])
   )
-  if (providers !== undefined) terms.push(anyOf(providers.map(providerWord).map(quoted)))
+  if (providers !== undefined) terms.push(anyOf(providers.map(providerTerm).map(quoted)))
   if (terms.length === 0) return undefined
   const excluded = query.excluded
     .filter(words => words.length === 1)
@@ -70,7 +70,7 @@ export function matchText(
  *
  * @param scope - the prefix of the terms to look up; the keys of `prefixes` have it too
  */
-export function wordMatch(
+export function wordFtsQuery(
   { alike }: ParsedQuery,
   word: string,
   scope: string,
@@ -80,7 +80,7 @@ export function wordMatch(
     const completions = prefixes === undefined ? [scope + word] : (prefixes.get(scope + word) ?? [])
     return completions.length === 0 ? undefined : anyOf(completions.map(quoted))
   }
-  const pieces = piecesOf(word)
+  const pieces = splitIntoTokens(word)
   const loosely = pieces.map(piece => anyOf([scope + piece, scope + LOOSE + piece].map(quoted)))
   const spellings = [...(pieces[0] === word ? [] : [word]), ...(alike.get(word) ?? [])]
   return anyOf([...spellings.map(each => quoted(scope + each)), `(${loosely.join(' AND ')})`])
@@ -102,7 +102,7 @@ function mimeWords(mime: string): string[] {
   return prefixes.filter(prefix => MIME.test(prefix)).map(prefix => `@${prefix}`)
 }
 
-export function providerWord(provider: number): string {
+export function providerTerm(provider: number): string {
   return `@@${provider}`
 }
 

@@ -10,15 +10,15 @@ import { mkdir, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { debuglog } from 'node:util'
 import type { LevelDatastore } from 'datastore-level'
-import { conflict, NodeError } from '../../node/api/errors.ts'
-import { inData } from '../../node/stored-state.ts'
-import { setAside, syncFolder, TEMPORARY_SUFFIX } from '../os/atomic-write.ts'
+import { conflictError, NodeError } from '../../node/api/errors.ts'
+import { dataPath } from '../../node/stored-state.ts'
+import { quarantineFile, syncFolder, TEMPORARY_SUFFIX } from '../os/atomic-write.ts'
 import { DataFolderGuard } from '../os/data-folder-guard.ts'
 import { renameFile } from '../os/rename.ts'
-import { DOWNGRADE_BARRIER } from '../os/spare-block.ts'
+import { DOWNGRADE_BARRIER_TEXT } from '../os/spare-block.ts'
 import { checkFormat, storeFormat } from './data-format.ts'
 import { PeerStore } from './peer-store.ts'
-import { guardStore, StoreInUse } from './store-guard.ts'
+import { lockStore, StoreInUseError } from './store-guard.ts'
 
 /**
  * LevelDB IO errors that indicate corruption: a file listed in its manifest is missing, or a table is truncated. All other IO
@@ -45,13 +45,13 @@ export interface DataFolder {
   /** Set if the peer store was damaged. It has been moved to `path`, and `datastore` was recreated empty. */
   damage?: { path: string; error: unknown }
   /** Returns an error once the folder has disappeared. Nothing is written to the folder after that. */
-  loss(): NodeError | undefined
+  folderLostError(): NodeError | undefined
   close(): Promise<void>
 }
 
 /**
  * @param onError - receives the error if the format number cannot be stored, which is not fatal: a node must start on a full disk
- * @throws NodeError `conflict` for a newer format, or when another node uses the folder, naming its process; `disk` when it
+ * @throws NodeError `conflictError` for a newer format, or when another node uses the folder, naming its process; `disk` when it
  *   cannot be used
  */
 export async function openDataFolder(path: string, onError?: (error: unknown) => void): Promise<DataFolder> {
@@ -63,28 +63,28 @@ export async function openDataFolder(path: string, onError?: (error: unknown) =>
     throw new NodeError({ code: 'disk', message }, { cause })
   }
   const damage = await retireOldStores(path).catch(async error => {
-    throw error instanceof NodeError ? error : await describeOpenError(path, error)
+    throw error instanceof NodeError ? error : await toOpenError(path, error)
   })
-  const store = await openOrRecreate(path, inData(path, 'peers'))
+  const store = await openOrRecreate(path, dataPath(path, 'peers'))
   if (!hasFormat) await storeFormat(path).catch(error => onError?.(error))
   const folderGuard = new DataFolderGuard(
     path,
-    [inData(path, 'format.json'), inData(path, 'key')],
+    [dataPath(path, 'format.json'), dataPath(path, 'key')],
     folderLostError(path)
   )
   return {
     path,
     ...(damage && { damage }),
     ...store.contents,
-    loss: () => (folderGuard.isLost() ? folderLostError(path) : undefined),
+    folderLostError: () => (folderGuard.isLost() ? folderLostError(path) : undefined),
     close: () => store.close().finally(() => folderGuard[Symbol.dispose]())
   }
 }
 
-/** Returns a `conflict` error, because systemd does not restart the node after that error's exit code. */
+/** Returns a `conflictError` error, because systemd does not restart the node after that error's exit code. */
 function folderLostError(path: string): NodeError {
   const message = `the data folder ${path} was deleted, moved or replaced, so the node has stopped. Put the folder back before you start the node again; otherwise the next start creates a new identity outside any group`
-  return conflict(message, 'data-folder-lost')
+  return conflictError(message, 'data-folder-lost')
 }
 
 interface Store {
@@ -97,7 +97,7 @@ interface Store {
  * store takes the locks that every release uses, so this fails while an older node runs. Each step is safe to repeat.
  */
 async function retireOldStores(path: string): Promise<DataFolder['damage']> {
-  const stores = OLD_STORES.map(name => inData(path, name))
+  const stores = OLD_STORES.map(name => dataPath(path, name))
   const folders = stores.filter(isFolder)
   let damage: DataFolder['damage']
   {
@@ -110,7 +110,7 @@ async function retireOldStores(path: string): Promise<DataFolder['damage']> {
     // Windows cannot rename a folder with open files, so the locks are released first. If another node takes the lock in between,
     // its open files make the rename fail.
     if (process.platform === 'win32') await locks.disposeAsync()
-    const peers = inData(path, 'peers')
+    const peers = dataPath(path, 'peers')
     for (const store of stores) {
       if (folders.includes(store)) {
         await rm(store + TEMPORARY_SUFFIX, { recursive: true, force: true })
@@ -126,12 +126,12 @@ async function retireOldStores(path: string): Promise<DataFolder['damage']> {
 
 function writeBarrier(path: string): void {
   try {
-    writeFileSync(path, DOWNGRADE_BARRIER, {
+    writeFileSync(path, DOWNGRADE_BARRIER_TEXT, {
       flag: statSync(path, { throwIfNoEntry: false })?.size === 0 ? 'w' : 'wx'
     })
   } catch (error) {
     // Another node has just created its store at this path.
-    if (isFolder(path)) throw new StoreInUse(undefined)
+    if (isFolder(path)) throw new StoreInUseError(undefined)
     if (!existsSync(path)) throw error
     // On a full disk the barrier file may stay empty, which is enough to stop older versions.
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') debug('cannot write %s: %s', path, error)
@@ -147,21 +147,20 @@ async function openOrRecreate(path: string, store: string): Promise<Store> {
     return await openStore(store)
   } catch (error) {
     if (error instanceof NodeError) throw error
-    if (!isDamage(error) && !isWindowsDamage(error, store))
-      throw await describeOpenError(path, error as Error)
+    if (!isDamage(error) && !isWindowsDamage(error, store)) throw await toOpenError(path, error as Error)
     try {
-      const damage = { path: setAside(store), error }
+      const damage = { path: quarantineFile(store), error }
       const { contents, close } = await openStore(store)
       return { contents: { ...contents, damage }, close }
     } catch (cause) {
-      throw await describeOpenError(path, cause as Error)
+      throw await toOpenError(path, cause as Error)
     }
   }
 }
 
 async function openStore(path: string): Promise<Store> {
   using opening = new DisposableStack()
-  opening.use(guardStore(path))
+  opening.use(lockStore(path))
   const datastore = new (await loadLevel())(path)
   const peers = new PeerStore(datastore.db)
   datastore.db = peers as unknown as typeof datastore.db
@@ -209,23 +208,23 @@ function reasonOf(error: Error): NodeJS.ErrnoException {
 }
 
 /** Converts an error from opening the store to a user-facing error. */
-export async function describeOpenError(path: string, error: Error): Promise<NodeError> {
+export async function toOpenError(path: string, error: Error): Promise<NodeError> {
   const reason = reasonOf(error)
   const isLocked = reason.code === 'LEVEL_LOCKED' && !NO_LOCKS.test(reason.message)
-  if (!isLocked && !(error instanceof StoreInUse)) {
+  if (!isLocked && !(error instanceof StoreInUseError)) {
     const advice = reason.code === 'LEVEL_LOCKED' ? '; choose a folder on a local disk with --data' : ''
     const message = `the data folder ${path} cannot be used: ${reason.message}${advice}`
     return new NodeError({ code: 'disk', message }, { cause: error })
   }
-  const pid = (error instanceof StoreInUse ? error.pid : undefined) ?? (await pidOf(path))
+  const pid = (error instanceof StoreInUseError ? error.pid : undefined) ?? (await pidOf(path))
   const owner = pid === undefined ? 'another node' : `another node (process ${pid})`
   const message = `${owner} uses the data folder ${path}: stop that node, or choose another folder with --data`
-  return conflict(message, error as Error)
+  return conflictError(message, error as Error)
 }
 
 async function pidOf(path: string): Promise<number | undefined> {
   try {
-    const { pid } = JSON.parse(await readFile(inData(path, 'api.json'), 'utf8')) as { pid?: unknown }
+    const { pid } = JSON.parse(await readFile(dataPath(path, 'api.json'), 'utf8')) as { pid?: unknown }
     return typeof pid === 'number' ? pid : undefined
   } catch {
     // The other node has no API or is still starting, so the message omits its pid.

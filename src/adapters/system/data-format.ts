@@ -3,8 +3,8 @@
  * it would misread.
  */
 import { readFile } from 'node:fs/promises'
-import { conflict, NodeError } from '../../node/api/errors.ts'
-import { inData } from '../../node/stored-state.ts'
+import { conflictError, NodeError } from '../../node/api/errors.ts'
+import { dataPath } from '../../node/stored-state.ts'
 import { writeAtomically } from '../os/atomic-write.ts'
 import { packageVersion } from './version.ts'
 
@@ -13,7 +13,7 @@ export const DATA_FORMAT = 5
 
 /**
  * @returns whether the current number is stored. Releases up to 0.2.0 stored none.
- * @throws NodeError `conflict` for a newer format; `disk` if the number cannot be read
+ * @throws NodeError `conflictError` for a newer format; `disk` if the number cannot be read
  */
 export async function checkFormat(folder: string): Promise<boolean> {
   const text = await readFormat(folder)
@@ -22,7 +22,7 @@ export async function checkFormat(folder: string): Promise<boolean> {
   const message =
     `the data folder ${folder} was written by a newer p2pnode: it has format ${format}, and version ${packageVersion()} ` +
     `supports formats up to ${DATA_FORMAT}; upgrade p2pnode, or choose another folder with --data`
-  throw conflict(message)
+  throw conflictError(message)
 }
 
 /**
@@ -32,7 +32,7 @@ export async function checkFormat(folder: string): Promise<boolean> {
  */
 export function storeFormat(folder: string, hasLedger?: true): Promise<void> {
   const text = `${JSON.stringify({ format: DATA_FORMAT, hasLedger })}\n`
-  return writeAtomically(inData(folder, 'format.json'), text, { durable: true })
+  return writeAtomically(dataPath(folder, 'format.json'), text, { durable: true })
 }
 
 /**
@@ -45,7 +45,7 @@ export async function hadLedger(folder: string): Promise<boolean> {
 }
 
 function readFormat(folder: string): Promise<string> {
-  const path = inData(folder, 'format.json')
+  const path = dataPath(folder, 'format.json')
   return readFile(path, 'utf8').catch((cause: NodeJS.ErrnoException) => {
     if (cause.code === 'ENOENT' || cause.code === 'ENOTDIR') return ''
     const message = `the data folder ${folder} cannot be used: cannot read ${path}: ${cause.message}`

@@ -6,7 +6,7 @@ import { dirname } from 'node:path'
 import { type Problem, reasonOf, withReason } from '../../base/reasons.ts'
 import type { DoctorCheck } from '../../node/api/api.ts'
 import type { MachineCheck } from '../../node/node-ports.ts'
-import { isHungDisk } from '../os/disk-gate.ts'
+import { isHungDiskError } from '../os/disk-gate.ts'
 import { freeBytes } from '../os/free-space.ts'
 import { access, constants, mkdir, stat, statfs } from '../os/user-fs.ts'
 
@@ -35,7 +35,7 @@ export async function whyNotWritable(path: string): Promise<Problem | undefined>
     return undefined
   } catch (error) {
     // An unresponsive disk has its own warning, which clears when the disk recovers.
-    if (isHungDisk(error)) return undefined
+    if (isHungDiskError(error)) return undefined
     const exists = (error as NodeJS.ErrnoException).code !== 'ENOENT' || dirname(path) === path
     // Windows reports ENOENT, not ENOTDIR, for a path below a file.
     const isBelowFile = !exists && (await stat(dirname(path)).catch(() => undefined))?.isFile() === true

@@ -31,7 +31,7 @@ const DAMAGED = [11, 26]
 /** Strong references to the locked databases, which garbage collection would otherwise close. */
 const held = new Set<DatabaseSync>()
 
-export class StoreInUse extends Error {
+export class StoreInUseError extends Error {
   /** The id of the process that holds the lock. Undefined if it is unknown or this process. */
   readonly pid: number | undefined
 
@@ -41,8 +41,8 @@ export class StoreInUse extends Error {
   }
 }
 
-/** Creates the folder `store` if it is missing, and locks it. @throws StoreInUse */
-export function guardStore(store: string): Disposable {
+/** Creates the folder `store` if it is missing, and locks it. @throws StoreInUseError */
+export function lockStore(store: string): Disposable {
   mkdirSync(store, { recursive: true })
   // Checks write access first, because SQLite's error would not state the cause.
   accessSync(store, constants.W_OK)
@@ -51,13 +51,13 @@ export function guardStore(store: string): Disposable {
   const database = tryLock(path)
   const owner = ownerIn(ownerFile)
   if (database === undefined) {
-    if (supportsLocks(path)) throw new StoreInUse(owner)
+    if (supportsLocks(path)) throw new StoreInUseError(owner)
     // This file system does not support locks. LevelDB will report that.
     return guard
   }
   held.add(guard.use(database))
   guard.defer(() => void held.delete(database))
-  if (owner !== undefined && owner !== process.pid && hasOpen(owner, path)) throw new StoreInUse(owner)
+  if (owner !== undefined && owner !== process.pid && hasOpen(owner, path)) throw new StoreInUseError(owner)
   try {
     writeFileSync(ownerFile, `${process.pid}\n`)
   } catch {

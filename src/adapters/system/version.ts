@@ -14,6 +14,6 @@ export function packageVersion(root: string = packageFolder()): string {
   return (JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string }).version
 }
 
-export function isOlder(version: string, than: string = packageVersion()): boolean {
+export function isOlderVersion(version: string, than: string = packageVersion()): boolean {
   return version.localeCompare(than, 'en', { numeric: true }) < 0
 }

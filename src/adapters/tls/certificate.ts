@@ -12,7 +12,7 @@ import {
   UnexpectedPeerError
 } from '@libp2p/interface'
 import { peerIdFromPublicKey } from '@libp2p/peer-id'
-import { readDer, TAG } from './der.ts'
+import { DER_TAG, readDer } from './der.ts'
 
 /** OID 1.3.6.1.4.1.53594.1.1 in DER: the extension that holds the peer's public key and signature. */
 const PEER_EXTENSION = '2b0601040183a25a0101'
@@ -67,15 +67,15 @@ function proofIn(raw: Uint8Array): PeerProof {
   let proof: Uint8Array | undefined
   for (const extension of readDer(list?.content ?? new Uint8Array())) {
     const fields = readDer(extension.content)
-    const id = Buffer.from(fields.find(({ tag }) => tag === TAG.object)?.content ?? []).toString('hex')
+    const id = Buffer.from(fields.find(({ tag }) => tag === DER_TAG.object)?.content ?? []).toString('hex')
     // A third field is the `critical` flag, which DER omits when it is false.
-    if (id === PEER_EXTENSION) proof = fields.find(({ tag }) => tag === TAG.octets)?.content
+    if (id === PEER_EXTENSION) proof = fields.find(({ tag }) => tag === DER_TAG.octets)?.content
     else if (fields.length > 2) refuse('the peer certificate has an unknown critical extension')
   }
   const [sequence] = readDer(proof ?? new Uint8Array())
   const [peerKey, signature] = readDer(sequence?.content ?? new Uint8Array())
   const certificateKey = parts[KEY_INDEX]
-  if (peerKey === undefined || signature === undefined || certificateKey?.tag !== TAG.sequence)
+  if (peerKey === undefined || signature === undefined || certificateKey?.tag !== DER_TAG.sequence)
     refuse('the peer certificate contains no peer identity')
   return { certificateKey: certificateKey.encoded, peerKey: peerKey.content, signature: signature.content }
 }

@@ -3,7 +3,7 @@
  */
 import { InvalidCryptoExchangeError } from '@libp2p/interface'
 
-export const TAG = {
+export const DER_TAG = {
   bits: 0x03,
   octets: 0x04,
   object: 0x06,

@@ -25,8 +25,8 @@ import { toMessageStream, toNodeDuplex } from '@libp2p/tls/utils'
 import { abortable } from '../../base/abort.ts'
 import { trackTlsRecord } from '../../base/read-buffers.ts'
 import { peerOfCertificate } from './certificate.ts'
-import { joinWrites } from './joined-writes.ts'
-import { ownCertificate } from './own-certificate.ts'
+import { coalesceWrites } from './coalesce-writes.ts'
+import { createNodeCertificate } from './node-certificate.ts'
 import { takeSocket } from './plain-socket.ts'
 
 /** ALPN protocol name of a peer that does not negotiate the muxer during the handshake (spec: ALPN). */
@@ -92,7 +92,7 @@ class DirectTls implements ConnectionEncrypter {
       const remotePeer = await peerOfCertificate(secured.getPeerX509Certificate(), options.remotePeer)
       const streamMuxer = isServer ? chosen.muxer : this.#muxerOf(secured, muxers)
       if (socket !== undefined) secured.prependListener('data', trackTlsRecord)
-      joinWrites(secured, connection)
+      coalesceWrites(secured, connection)
       return {
         remotePeer,
         connection: toMessageStream(connection, secured),
@@ -121,7 +121,7 @@ class DirectTls implements ConnectionEncrypter {
   }
 
   async #makeContext(): Promise<SecureContext> {
-    const make = this.#options.certificate ?? ownCertificate
+    const make = this.#options.certificate ?? createNodeCertificate
     return createSecureContext({
       ...(await make(this.#components.privateKey)),
       // Spec, Handshake Protocol: TLS 1.3 or later.

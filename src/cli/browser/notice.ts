@@ -4,7 +4,7 @@
  */
 import { once } from 'node:events'
 import type { AddressInfo } from 'node:net'
-import { aborted } from '../../base/abort.ts'
+import { untilAborted } from '../../base/abort.ts'
 import { errorReport } from '../../client/errors.ts'
 import { withoutInvitations } from '../../typed/invitation-text.ts'
 import type { Context } from '../context.ts'
@@ -58,7 +58,7 @@ export async function showNotice(
     const { port } = server.address() as AddressInfo
     if (!(await showInBrowser(`http://127.0.0.1:${port}${path}`, proc))) return undefined
     const timeout = AbortSignal.timeout(choices.length > 0 ? ANSWER_WITHIN_MS : SHOW_WITHIN_MS)
-    return (await Promise.race([promise, aborted(signal), aborted(timeout)])) ?? undefined
+    return (await Promise.race([promise, untilAborted(signal), untilAborted(timeout)])) ?? undefined
   } finally {
     server.close().closeAllConnections()
   }

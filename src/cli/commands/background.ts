@@ -2,45 +2,45 @@
  * start --background: a node that outlives the terminal in which it was started.
  */
 
-import { EXIT } from '../../client/exit-codes.ts'
-import { startArguments, startVariables } from '../../daemon/core/start-arguments.ts'
+import { EXIT_CODES } from '../../client/exit-codes.ts'
+import { startArguments, startEnvVariables } from '../../daemon/core/start-arguments.ts'
 import type { DaemonOptions } from '../../daemon.ts'
 import type { Context } from '../context.ts'
 import { logPath, spawnNode } from '../node-process.ts'
-import { type ReadyNode, readyText } from '../render/ready-text.ts'
-import { safe } from '../render/safe-text.ts'
+import { readyText, type StartupInfo } from '../render/ready-text.ts'
+import { escapeForTerminal } from '../render/safe-text.ts'
 import { ifAvailable } from '../still-public.ts'
-import { explainLan } from './lan.ts'
+import { printLanNotices } from './lan.ts'
 
 /** Starts a node in a process of its own, and waits until it is ready. */
 export async function startInBackground(context: Context, options: DaemonOptions): Promise<number> {
   const { out, proc, dataFolder } = context
   const startedAt = Date.now()
   const path = logPath(dataFolder)
-  await spawnNode(context, startArguments(options), startVariables(options))
-  const { ready, shares, group } = await fetchReadyNode(context)
+  await spawnNode(context, startArguments(options), startEnvVariables(options))
+  const { ready, shares, group } = await fetchStartupInfo(context)
   const { SavedSettings } = await import('../../daemon/core/saved-settings.ts')
   const withSaved = { ...options, ...(await SavedSettings.open(options)).options() }
-  const warnings = await startWarnings(context)
+  const warnings = await fetchStartupWarnings(context)
   out.result({ type: 'ready', ...ready, log: path, ...(warnings.length > 0 && { warnings }) }, () =>
     readyText({ ready, shares, group, log: path }, withSaved, proc)
   )
-  for (const warning of warnings) out.warn(safe(warning))
-  await explainLan(context, startedAt)
+  for (const warning of warnings) out.warn(escapeForTerminal(warning))
+  await printLanNotices(context, startedAt)
   out.event({ type: 'done' })
-  return EXIT.done
+  return EXIT_CODES.done
 }
 
 /** Fetches the information that a node in another process would print when it is ready. */
-export async function fetchReadyNode({ client, dataFolder }: Context): Promise<ReadyNode> {
+export async function fetchStartupInfo({ client, dataFolder }: Context): Promise<StartupInfo> {
   const node = await client()
   const { peerId, nickname, addresses, group } = await node.request('GET /status')
   const { shares } = await node.request('GET /shares')
   return { ready: { peerId, nickname, addresses, api: node.url, data: dataFolder }, shares, group }
 }
 
-/** Returns the warnings of a node that does not log to this terminal, except those that `explainLan` prints. */
-export async function startWarnings({ client }: Context): Promise<string[]> {
+/** Returns the warnings of a node that does not log to this terminal, except those that `printLanNotices` prints. */
+export async function fetchStartupWarnings({ client }: Context): Promise<string[]> {
   const node = await client()
   const { warnings } = await node.request('GET /status')
   const lan = await ifAvailable(node.request('GET /lan'))

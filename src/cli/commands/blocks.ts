@@ -3,10 +3,10 @@
  */
 import type { Command } from 'commander'
 import type { Block } from '../../node/api/api.ts'
-import type { Context, Runner } from '../context.ts'
-import { safe } from '../render/safe-text.ts'
+import type { ActionRunner, Context } from '../context.ts'
+import { escapeForTerminal } from '../render/safe-text.ts'
 
-export function addBlockCommands(program: Command, run: Runner): void {
+export function addBlockCommands(program: Command, run: ActionRunner): void {
   program
     .command('block <target>')
     .description('block a peer (PeerId or name), a subnet, or a file (cid or link)')
@@ -33,13 +33,13 @@ async function unblock({ client, out }: Context, target: string): Promise<void> 
 async function list({ client, out }: Context): Promise<void> {
   const all = await (await client()).request('GET /blocks')
   out.table(all, all.blocks, [
-    { title: 'KIND', of: ({ kind }) => kind },
-    { title: 'TARGET', of: ({ target }) => target },
-    { title: 'NAME', of: ({ name = '' }) => name, spare: true }
+    { title: 'KIND', cellText: ({ kind }) => kind },
+    { title: 'TARGET', cellText: ({ target }) => target },
+    { title: 'NAME', cellText: ({ name = '' }) => name, spare: true }
   ])
   if (all.blocks.length === 0) out.note('nothing is blocked')
 }
 
 function describe({ kind, target, name }: Block): string {
-  return `${kind} ${target}${name ? ` (${safe(name)})` : ''}`
+  return `${kind} ${target}${name ? ` (${escapeForTerminal(name)})` : ''}`
 }

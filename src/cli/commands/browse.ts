@@ -4,7 +4,7 @@
 
 import { formatBytes } from '../../base/format-bytes.ts'
 import { CliError } from '../../client/errors.ts'
-import { EXIT } from '../../client/exit-codes.ts'
+import { EXIT_CODES } from '../../client/exit-codes.ts'
 import { MAX_LISTED_ROWS } from '../../node/api/limits.ts'
 import type { BrowseSummary } from '../../node/api/listing-shapes.ts'
 import { subfolderRows } from '../../node/search/folder-rows.ts'
@@ -12,8 +12,8 @@ import type { ListedEntry } from '../../wire/entry.ts'
 import type { Context } from '../context.ts'
 import { offlineMemberText, usesKeptLists } from '../kept-lists.ts'
 import { t } from '../language/language.ts'
-import type { Screen } from '../process-context.ts'
-import { jsonLine, safe, shortenMiddle } from '../render/safe-text.ts'
+import type { OutputStream } from '../process-context.ts'
+import { escapeForTerminal, jsonLine, shortenMiddle } from '../render/safe-text.ts'
 import { pad } from '../render/table.ts'
 
 /** Above this many files, a terminal shows one folder at a time. */
@@ -30,7 +30,7 @@ export async function browse(
   context: Context,
   typed: string,
   flags: { offline?: boolean } = {}
-): Promise<typeof EXIT.done> {
+): Promise<typeof EXIT_CODES.done> {
   const { client, out, proc } = context
   const { parseText } = await import('../../typed/parse-target.ts')
   const { kind, text } = parseText(typed)
@@ -56,7 +56,7 @@ export async function browse(
     if (summary.collapsed) out.note(t`only the first level is shown; open a folder with: p2pnode browse ROW`)
     if (entries > 0) out.note('download one with: p2pnode get ROW')
     else if (summary.incomplete === undefined) out.note('this peer shares no files with you')
-    return EXIT.done
+    return EXIT_CODES.done
   }
   throw new CliError('not-running', 'the node stopped before the list was complete')
 }
@@ -67,7 +67,7 @@ interface Printer {
 }
 
 /** Prints one JSON object on one line. A failure leaves it unclosed, so that no program mistakes it for the complete list. */
-function jsonPrinter(screen: Screen): Printer {
+function jsonPrinter(screen: OutputStream): Printer {
   const parts = ['{"entries":[']
   let count = 0
   return {
@@ -82,7 +82,7 @@ function jsonPrinter(screen: Screen): Printer {
   }
 }
 
-function rowPrinter(screen: Screen): Printer {
+function rowPrinter(screen: OutputStream): Printer {
   const numbered: ListedEntry[] = []
   const print = (cells: EntryCells): unknown => screen.write(entryRow(cells, screen))
   let row = 0
@@ -105,11 +105,15 @@ function rowPrinter(screen: Screen): Printer {
 }
 
 /** Formats an entry. On a terminal, the path is shortened to fit the line and the cid is omitted, because the row number suffices. */
-function entryRow([row, size, modified, cid, path]: EntryCells, { isTTY, columns = 0 }: Screen): string {
+function entryRow(
+  [row, size, modified, cid, path]: EntryCells,
+  { isTTY, columns = 0 }: OutputStream
+): string {
   const prefix = `${pad(row, 5, true)}  ${pad(size, 8, true)}  ${pad(modified, 10)}  `
-  if (isTTY !== true) return `${prefix}${pad(safe(cid), CID_COLUMNS)}  ${safe(path)}\n`
+  if (isTTY !== true)
+    return `${prefix}${pad(escapeForTerminal(cid), CID_COLUMNS)}  ${escapeForTerminal(path)}\n`
   const width = columns === 0 ? Infinity : Math.max(columns - 1 - prefix.length, MIN_PATH_COLUMNS)
-  return `${prefix}${shortenMiddle(safe(path), width)}\n`
+  return `${prefix}${shortenMiddle(escapeForTerminal(path), width)}\n`
 }
 
 function day(ms: number): string {

@@ -4,35 +4,35 @@
 
 import type { ApiClient } from '../../client/client.ts'
 import { CliError } from '../../client/errors.ts'
-import { EXIT } from '../../client/exit-codes.ts'
-import { MAX_GET_MS } from '../../node/api/limits.ts'
-import type { Parsed } from '../../node/api/operations.ts'
+import { EXIT_CODES } from '../../client/exit-codes.ts'
+import { MAX_SOURCE_WAIT_MS } from '../../node/api/limits.ts'
+import type { ParsedPart } from '../../node/api/operations.ts'
 import type { Context } from '../context.ts'
 import { parseDurationMs } from '../input/values.ts'
 import { t } from '../language/language.ts'
-import { type OwnNodeFlags, rendezvousOf, withNode } from '../own-node.ts'
-import type { Screen } from '../process-context.ts'
+import { type CommandNodeFlags, rendezvousOf, withNode } from '../own-node.ts'
+import type { OutputStream } from '../process-context.ts'
 
 /** How long a sender may be silent before the user is notified, in ms. */
-export const SENDER_SILENCE_MS = 8_000
+export const SENDER_IDLE_NOTICE_MS = 8_000
 
 export async function cat(
   context: Context,
   { target, isSent }: { target: string; isSent: boolean },
-  flags: OwnNodeFlags & { timeout?: string }
+  flags: CommandNodeFlags & { timeout?: string }
 ): Promise<number> {
   const { client, out, proc } = context
   const timeoutMs =
-    flags.timeout === undefined ? undefined : parseDurationMs('--timeout', flags.timeout, MAX_GET_MS)
+    flags.timeout === undefined ? undefined : parseDurationMs('--timeout', flags.timeout, MAX_SOURCE_WAIT_MS)
   if (!isSent) {
     for await (const bytes of bytesOf(await client(), target, { timeoutMs }, 0))
       await write(proc.stdout, bytes)
-    return EXIT.done
+    return EXIT_CODES.done
   }
   // After a broken pipe, the node still has to delete its buffer.
   proc.outlivesOutput = true
   const noteSilence = (): NodeJS.Timeout =>
-    setTimeout(() => out.note(t`waiting for the sender`), SENDER_SILENCE_MS)
+    setTimeout(() => out.note(t`waiting for the sender`), SENDER_IDLE_NOTICE_MS)
   const dht = flags.isInternet ? rendezvousOf(context, flags) : {}
   let at = 0
   await withNode(context, flags, async ({ client: node }) => {
@@ -51,13 +51,13 @@ export async function cat(
       clearTimeout(silence)
     }
   })
-  return EXIT.done
+  return EXIT_CODES.done
 }
 
 async function* bytesOf(
   node: ApiClient,
   target: string,
-  query: Parsed<'GET /content/:cid', 'query'>,
+  query: ParsedPart<'GET /content/:cid', 'query'>,
   start: number
 ): AsyncGenerator<Uint8Array> {
   const isSecret = query.confirm === false
@@ -82,7 +82,7 @@ async function* bytesOf(
 }
 
 /** Resolves when the write completes, so that a slow reader applies backpressure to the download. */
-function write(screen: Screen, bytes: Uint8Array): Promise<void> {
+function write(screen: OutputStream, bytes: Uint8Array): Promise<void> {
   const { promise, resolve, reject } = Promise.withResolvers<void>()
   screen.write(bytes, error => (error == null ? resolve() : reject(error)))
   return promise

@@ -3,11 +3,11 @@
  */
 import type { Command } from 'commander'
 import { parseChoice } from '../../node/api/typed-values.ts'
-import type { Context, Runner } from '../context.ts'
+import type { ActionRunner, Context } from '../context.ts'
 import { commandTreeOf } from '../reference/command-tree.ts'
 import { completionScript, SHELLS } from '../reference/completion.ts'
 
-export function addCompletionCommand(program: Command, run: Runner): void {
+export function addCompletionCommand(program: Command, run: ActionRunner): void {
   program
     .command('completion <shell>')
     .description('print a shell completion script')

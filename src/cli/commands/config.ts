@@ -9,18 +9,18 @@ import { type DaemonOptions, nicknameOf, settingsOf } from '../../daemon/core/op
 import type { SavedSettings } from '../../daemon/core/saved-settings.ts'
 import { hostPort, type NamedSetting, SETTING_ROWS, type SettingKey } from '../../daemon/core/settings.ts'
 import type { SettingValue, SettingView } from '../../node/api/api.ts'
-import type { Context, Runner } from '../context.ts'
-import { defaultDataFolder, typedPath } from '../input/paths.ts'
+import type { ActionRunner, Context } from '../context.ts'
+import { defaultDataFolder, parsePathInput } from '../input/paths.ts'
 import {
   addStartOptions,
   daemonOptions,
-  givenSetting,
+  explicitSetting,
   type StartFlags,
-  settingOf
+  settingFromEnvOrConfig
 } from '../input/start-options.ts'
 import { t } from '../language/language.ts'
 import { runningNode } from '../node-process.ts'
-import { safe } from '../render/safe-text.ts'
+import { escapeForTerminal } from '../render/safe-text.ts'
 import { formatPairs, table } from '../render/table.ts'
 
 /** Formatters for the settings that are shown by their effective value instead of their raw value. */
@@ -32,7 +32,7 @@ const EFFECTS: Partial<Record<SettingKey, (options: DaemonOptions) => unknown>> 
   api: ({ api }) => hostPort(api)
 }
 
-export function addConfigCommand(program: Command, run: Runner): void {
+export function addConfigCommand(program: Command, run: ActionRunner): void {
   const config = program.command('config').description('show, save or reset the settings of a node')
   addStartOptions(
     config
@@ -55,7 +55,7 @@ async function set(context: Context, name: string, words: string[] | null): Prom
   const { out, proc } = context
   const isPath = SETTING_ROWS.some(row => row.name === name && row.isPath)
   const text = words?.join(' ') ?? null
-  const value = isPath && text !== null ? typedPath(name, text, proc) : text
+  const value = isPath && text !== null ? parsePathInput(name, text, proc) : text
   const node = await runningNode(context)
   // A node that is too old for a setting is detected here, because the API description does not list the names of settings.
   const known = (await node?.request('GET /settings'))?.settings
@@ -64,7 +64,10 @@ async function set(context: Context, name: string, words: string[] | null): Prom
   const setting =
     (await node?.request('PUT /settings/:name', { params: { name }, body: { value } })) ??
     (await setOffline(context, name, value))
-  out.result(setting, () => `${setting.name}: ${safe([setting.value ?? 'none'].flat().join(', '))}\n`)
+  out.result(
+    setting,
+    () => `${setting.name}: ${escapeForTerminal([setting.value ?? 'none'].flat().join(', '))}\n`
+  )
   if (setting.needsRestart) out.note(t`saved; to apply it now: p2pnode restart`)
 }
 
@@ -97,18 +100,18 @@ async function show(
     ...SETTING_ROWS.map(row => ({
       name: row.name,
       value: displayValue(row, options) ?? null,
-      origin: givenSetting(row, flags, proc)?.field ?? (saved.isInEffect(row) ? 'config set' : 'default')
+      origin: explicitSetting(row, flags, proc)?.field ?? (saved.isInEffect(row) ? 'config set' : 'default')
     }))
   ]
   const isListed = ({ name, origin }: (typeof rows)[number]): boolean =>
     origin !== 'default' || SETTING_ROWS.find(row => row.name === name)?.help !== ''
-  const text = (value: unknown): string => safe([value].flat().join(', ') || 'none')
+  const text = (value: unknown): string => escapeForTerminal([value].flat().join(', ') || 'none')
   out.result({ settings: rows }, () =>
     flags.origin === true
       ? table(rows.filter(isListed), [
-          { title: 'SETTING', of: ({ name }) => name },
-          { title: 'VALUE', of: ({ value }) => text(value) },
-          { title: 'FROM', of: ({ origin }) => origin }
+          { title: 'SETTING', cellText: ({ name }) => name },
+          { title: 'VALUE', cellText: ({ value }) => text(value) },
+          { title: 'FROM', cellText: ({ origin }) => origin }
         ])
       : formatPairs(rows.filter(isListed).map(({ name, value }) => [name, text(value)]))
   )
@@ -121,8 +124,8 @@ function displayValue({ key, isSecret }: NamedSetting, options: DaemonOptions): 
 }
 
 function originOfData({ proc, dataFolder }: Pick<Context, 'proc' | 'dataFolder'>): string {
-  const found = settingOf('P2PNODE_DATA', proc)
-  if (found !== undefined && typedPath(found.field, String(found.value), proc) === dataFolder)
+  const found = settingFromEnvOrConfig('P2PNODE_DATA', proc)
+  if (found !== undefined && parsePathInput(found.field, String(found.value), proc) === dataFolder)
     return found.field
   return dataFolder === defaultDataFolder(proc) ? 'default' : '--data'
 }

@@ -2,14 +2,14 @@
  * demo: runs a few real nodes, each in its own process, that share, search and download while the user watches.
  */
 import type { Command } from 'commander'
-import type { Context, Runner } from '../context.ts'
+import type { ActionRunner, Context } from '../context.ts'
 import { parseInteger } from '../input/values.ts'
 
 const DEFAULT_NODES = 5
 /** Each node uses about 130 MB of memory. */
 const MAX_NODES = 64
 
-export function addDemoCommand(program: Command, run: Runner): void {
+export function addDemoCommand(program: Command, run: ActionRunner): void {
   program
     .command('demo [nodes]')
     .description(`watch ${DEFAULT_NODES} (or N) nodes find and download files`)

@@ -4,17 +4,17 @@
 
 import type { Command } from 'commander'
 import type { ApiClient } from '../../client/client.ts'
-import { nicknames } from '../../client/client.ts'
-import { EXIT } from '../../client/exit-codes.ts'
+import { fetchNicknames } from '../../client/client.ts'
+import { EXIT_CODES } from '../../client/exit-codes.ts'
 import type { DhtPeer } from '../../node/api/api.ts'
 import { peerName } from '../../typed/peer-name.ts'
-import type { Context, Runner } from '../context.ts'
+import type { ActionRunner, Context } from '../context.ts'
 import { table } from '../render/table.ts'
 
 /** The number of digits shown of each id. */
 const ID_DIGITS = 16
 
-export function addDhtCommands(program: Command, run: Runner): void {
+export function addDhtCommands(program: Command, run: ActionRunner): void {
   const dht = program.command('dht').description('inspect the distributed hash table')
   dht
     .command('table', { isDefault: true })
@@ -51,7 +51,7 @@ async function showTable(context: Context) {
 async function queryPeers(context: Context, request: (node: ApiClient) => Promise<{ peers: DhtPeer[] }>) {
   const found = await request(await context.client())
   await show(context, found, found.peers)
-  return found.peers.length === 0 ? EXIT.nothingFound : EXIT.done
+  return found.peers.length === 0 ? EXIT_CODES.nothingFound : EXIT_CODES.done
 }
 
 async function ring(context: Context) {
@@ -70,14 +70,14 @@ async function show(
   peers: readonly DhtPeer[],
   role?: (peer: DhtPeer) => string
 ) {
-  const names = out.json ? new Map<string, string | null>() : await nicknames(await client())
+  const names = out.json ? new Map<string, string | null>() : await fetchNicknames(await client())
   out.result(all, () =>
     table(peers, [
-      { title: 'ID', of: ({ id }) => id.slice(0, ID_DIGITS) },
-      { title: 'SAME BITS', of: ({ sharedBits }) => String(sharedBits), right: true },
-      { title: 'PEER', of: ({ peerId }) => peerName({ peerId, nickname: names.get(peerId) ?? null }) },
-      ...(role === undefined ? [] : [{ title: 'ROLE', of: role }]),
-      { title: 'PEER ID', of: ({ peerId }) => peerId }
+      { title: 'ID', cellText: ({ id }) => id.slice(0, ID_DIGITS) },
+      { title: 'SAME BITS', cellText: ({ sharedBits }) => String(sharedBits), right: true },
+      { title: 'PEER', cellText: ({ peerId }) => peerName({ peerId, nickname: names.get(peerId) ?? null }) },
+      ...(role === undefined ? [] : [{ title: 'ROLE', cellText: role }]),
+      { title: 'PEER ID', cellText: ({ peerId }) => peerId }
     ])
   )
   if (peers.length === 0) out.note('no peers are known yet')

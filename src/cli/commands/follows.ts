@@ -7,14 +7,14 @@ import { type Command, Option } from 'commander'
 import { formatBytes } from '../../base/format-bytes.ts'
 import { shellSafeName } from '../../base/shell-safe-name.ts'
 import type { Follow } from '../../node/api/api.ts'
-import { badInput } from '../../node/api/errors.ts'
+import { badInputError } from '../../node/api/errors.ts'
 import { MAX_LISTED_DIFFERENCES } from '../../node/api/limits.ts'
 import { peerName } from '../../typed/peer-name.ts'
-import type { Context, Runner } from '../context.ts'
-import { typedOutput, typedPath } from '../input/paths.ts'
-import { collect } from '../input/values.ts'
-import { safe } from '../render/safe-text.ts'
-import { count } from '../render/units.ts'
+import type { ActionRunner, Context } from '../context.ts'
+import { parseOutputPath, parsePathInput } from '../input/paths.ts'
+import { collectRepeatedFlag } from '../input/values.ts'
+import { escapeForTerminal } from '../render/safe-text.ts'
+import { formatCount } from '../render/units.ts'
 
 const MAX_SHOWN_PATHS = 10
 const OBSTACLES: Readonly<Record<NonNullable<Follow['obstacle']>, string>> = {
@@ -31,7 +31,7 @@ const OBSTACLES: Readonly<Record<NonNullable<Follow['obstacle']>, string>> = {
     'this folder belongs to another network; updates resume when this node rejoins that network. To follow the folder in the current network, unfollow it first'
 }
 
-export function addFollowCommands(program: Command, run: Runner): void {
+export function addFollowCommands(program: Command, run: ActionRunner): void {
   program
     .command('follow <target...>')
     .description(
@@ -41,7 +41,7 @@ export function addFollowCommands(program: Command, run: Runner): void {
     .option(
       '--only <pattern>',
       'download only files that match a pattern, such as *.jpg or docs/** (repeatable)',
-      collect
+      collectRepeatedFlag
     )
     .option('--keep-deleted', 'keep files that the author deletes')
     .option('--no-keep-deleted', 'stop keeping files that the author deletes')
@@ -77,15 +77,16 @@ async function follow(
   flags: { output?: string; only?: string[]; keepDeleted?: boolean }
 ): Promise<void> {
   const { client, out, proc } = context
-  const { typedTarget } = await import('../input/pasted.ts')
-  const target = (await typedTarget(words, proc, 'link: ')).target.text
-  const output = flags.output === undefined ? undefined : typedOutput('--output', flags.output, proc)
+  const { readTargetInput } = await import('../input/pasted.ts')
+  const target = (await readTargetInput(words, proc, 'link: ')).target.text
+  const output = flags.output === undefined ? undefined : parseOutputPath('--output', flags.output, proc)
   const added = await (await client()).request('POST /follows', {
     body: { target, output, only: flags.only, keepDeleted: flags.keepDeleted }
   })
   out.result(
     added,
-    () => `following ${safe(added.name)} from ${safe(peerName(added.author))} in ${safe(added.path)}\n`
+    () =>
+      `following ${escapeForTerminal(added.name)} from ${escapeForTerminal(peerName(added.author))} in ${escapeForTerminal(added.path)}\n`
   )
   out.note('updates are one-way: your changes are not sent to the author')
   out.note('the node updates the folder in the background; see: p2pnode follows')
@@ -97,10 +98,10 @@ async function list(
 ): Promise<void> {
   const { resolve, keep } = flags
   if ((resolve === undefined) !== (keep === undefined))
-    throw badInput('keep', 'use --resolve PATH together with --keep mine or --keep theirs')
+    throw badInputError('keep', 'use --resolve PATH together with --keep mine or --keep theirs')
   const node = await client()
   if (resolve !== undefined && keep !== undefined) {
-    const localPath = typedPath('--resolve', resolve, proc)
+    const localPath = parsePathInput('--resolve', resolve, proc)
     const isFollowed = (await node.request('GET /follows')).follows.some(({ path }) =>
       localPath.startsWith(path)
     )
@@ -125,11 +126,12 @@ async function list(
 }
 
 async function unfollow({ client, out, proc }: Context, named: string): Promise<void> {
-  const id = /[/\\]/.test(named) ? typedPath('id', named, proc).replace(/(?<=.)[/\\]$/, '') : named
+  const id = /[/\\]/.test(named) ? parsePathInput('id', named, proc).replace(/(?<=.)[/\\]$/, '') : named
   const removed = await (await client()).request('DELETE /follows/:id', { params: { id } })
   out.result(
     removed,
-    () => `no longer following ${safe(removed.name)}; its files stay in ${safe(removed.path)}\n`
+    () =>
+      `no longer following ${escapeForTerminal(removed.name)}; its files stay in ${escapeForTerminal(removed.path)}\n`
   )
   if (removed.pending !== null) out.warn('an update was cancelled, so the folder may be incomplete')
 }
@@ -140,7 +142,7 @@ function followText(follow: Follow): string {
     `${id}  ${name} from ${peerName(author)} in ${path}`,
     ...followDetails(follow).map(line => `  ${line}`)
   ]
-    .map(line => `${safe(line)}\n`)
+    .map(line => `${escapeForTerminal(line)}\n`)
     .join('')
 }
 
@@ -181,7 +183,7 @@ export function followDetails(follow: Follow): string[] {
     ),
     ...(kept.length > 0
       ? [
-          `to discard the ${count(kept.length + (follow.moreKept ?? 0), 'kept file')}: p2pnode follows --resolve "${shellSafeName(follow.path, 'PATH')}" --keep theirs`
+          `to discard the ${formatCount(kept.length + (follow.moreKept ?? 0), 'kept file')}: p2pnode follows --resolve "${shellSafeName(follow.path, 'PATH')}" --keep theirs`
         ]
       : []),
     ...capped(extra.map(path => `not in the author's folder: ${path}`)),

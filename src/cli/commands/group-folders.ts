@@ -5,17 +5,17 @@
 import { existsSync } from 'node:fs'
 import { basename, join as joinPath } from 'node:path'
 import type { Command } from 'commander'
-import type { GroupFolder, GroupFolderLocation, HandIn } from '../../node/api/group-folder-shapes.ts'
+import type { GroupFolder, GroupFolderLocation, InboxSubmission } from '../../node/api/group-folder-shapes.ts'
 import { shortFolderId } from '../../node/group-folders/folder-rules.ts'
 import { peerName } from '../../typed/peer-name.ts'
-import { MAX_STORED_FILES } from '../../wire/limits.ts'
-import type { Context, Runner } from '../context.ts'
-import { typedOutput, typedPath } from '../input/paths.ts'
-import { quoted } from '../invocation.ts'
-import { safe } from '../render/safe-text.ts'
-import { count } from '../render/units.ts'
+import { MAX_ACKNOWLEDGED_FILES } from '../../wire/limits.ts'
+import type { ActionRunner, Context } from '../context.ts'
+import { parseOutputPath, parsePathInput } from '../input/paths.ts'
+import { shellQuote } from '../invocation.ts'
+import { escapeForTerminal } from '../render/safe-text.ts'
+import { formatCount } from '../render/units.ts'
 import { followDetails } from './follows.ts'
-import { keptByFollowersText } from './shares.ts'
+import { recoverableFilesText } from './shares.ts'
 
 const MAX_SHOWN_STRAYS = 10
 const MAX_SHOWN_HAND_INS = 50
@@ -25,7 +25,7 @@ const OUTPUT = [
 ] as const
 const YES = ['--yes', 'share the files that are already in your subfolder'] as const
 
-export function addGroupFolderCommands(group: Command, run: Runner): void {
+export function addGroupFolderCommands(group: Command, run: ActionRunner): void {
   const folder = group.command('folder').description('manage folders that all members can add files to')
   folder
     .command('ls', { isDefault: true })
@@ -53,7 +53,7 @@ export function addGroupFolderCommands(group: Command, run: Runner): void {
 }
 
 function locationOf({ proc }: Context, { output, yes }: GroupFolderLocation): GroupFolderLocation {
-  return { output: output === undefined ? undefined : typedOutput('--output', output, proc), yes }
+  return { output: output === undefined ? undefined : parseOutputPath('--output', output, proc), yes }
 }
 
 async function create(
@@ -81,7 +81,8 @@ async function join(context: Context, id: string, flags: GroupFolderLocation): P
 function printJoined({ out }: Context, verb: string, folder: GroupFolder): void {
   out.result(
     folder,
-    () => `${safe(`${verb} ${folder.name} in ${folder.path}`)}\n${safe(purposeText(folder))}\n`
+    () =>
+      `${escapeForTerminal(`${verb} ${folder.name} in ${folder.path}`)}\n${escapeForTerminal(purposeText(folder))}\n`
   )
 }
 
@@ -90,7 +91,7 @@ async function leave({ client, out }: Context, id: string): Promise<void> {
   const folder = await node.request('POST /group/folders/:id/leave', { params: { id } })
   const isLost = folder.own !== null && !existsSync(folder.own.path)
   const kept = isLost ? '' : `; its files stay in ${folder.path}`
-  out.result(folder, () => `${safe(`left ${folder.name}${kept}`)}\n`)
+  out.result(folder, () => `${escapeForTerminal(`left ${folder.name}${kept}`)}\n`)
   if (folder.own !== null)
     out.warn(
       'other members keep the files that they have already downloaded from you; the rest of your files will not be delivered'
@@ -99,16 +100,22 @@ async function leave({ client, out }: Context, id: string): Promise<void> {
     out.warn('your subfolder is missing; to recover its files from the other members, join the folder again')
   for (const { id, path } of (await node.request('GET /shares')).shares)
     if (folder.members.some(member => member.path === path) && existsSync(path))
-      out.warn(safe(`${path} is still reshared with the group; to stop sharing it: p2pnode unshare ${id}`))
+      out.warn(
+        escapeForTerminal(
+          `${path} is still reshared with the group; to stop sharing it: p2pnode unshare ${id}`
+        )
+      )
 }
 
 async function move({ client, out, proc }: Context, id: string, typed: string[]): Promise<void> {
-  const paths = typed.length === 0 ? undefined : typed.map(path => typedPath('path', path, proc))
+  const paths = typed.length === 0 ? undefined : typed.map(path => parsePathInput('path', path, proc))
   const { moved } = await (await client()).request('POST /group/folders/:id/move', {
     params: { id },
     body: { paths }
   })
-  out.result({ moved }, () => moved.map(({ from, to }) => `${safe(`moved ${from} to ${to}`)}\n`).join(''))
+  out.result({ moved }, () =>
+    moved.map(({ from, to }) => `${escapeForTerminal(`moved ${from} to ${to}`)}\n`).join('')
+  )
   if (moved.length === 0) out.note('there is nothing to move')
 }
 
@@ -129,7 +136,7 @@ async function list({ client, out, proc }: Context): Promise<void> {
   for (const { name, creator } of handedIn)
     if (!online.some(({ peerId }) => peerId === creator.peerId))
       out.warn(
-        safe(
+        escapeForTerminal(
           `${peerName(creator)} is offline; new files in ${name} are delivered only while you are both online`
         )
       )
@@ -156,7 +163,7 @@ function folderText(folder: GroupFolder, proc: Context['proc']): string {
           `in ${path}`,
           problem?.message ?? purposeText(folder),
           ...(folder.own?.share && folder.own.kept && !problem
-            ? [keptByFollowersText(folder.own.share, folder.own.kept)]
+            ? [recoverableFilesText(folder.own.share, folder.own.kept)]
             : []),
           ...handInLines(folder, proc),
           ...members.flatMap(memberLines),
@@ -164,25 +171,25 @@ function folderText(folder: GroupFolder, proc: Context['proc']): string {
           ...(strays.length === 0
             ? []
             : [
-                `to share ${count(strays.length, 'item')} from outside your subfolder: p2pnode group folder move ${id}`
+                `to share ${formatCount(strays.length, 'item')} from outside your subfolder: p2pnode group folder move ${id}`
               ])
         ]
-  return [title, ...lines.map(line => `  ${line}`)].map(line => `${safe(line)}\n`).join('')
+  return [title, ...lines.map(line => `  ${line}`)].map(line => `${escapeForTerminal(line)}\n`).join('')
 }
 
 function handInLines({ handIns = [], creator, own }: GroupFolder, proc: Context['proc']): string[] {
   if (own === null || handIns.length === 0) return []
-  const text = ({ path, state, message = '' }: HandIn): string =>
+  const text = ({ path, state, message = '' }: InboxSubmission): string =>
     state === 'withheld'
-      ? `not handed in: ${path}: ${message.replace(/PATH$/, () => quoted(joinPath(own.path, path), proc))}`
+      ? `not handed in: ${path}: ${message.replace(/PATH$/, () => shellQuote(joinPath(own.path, path), proc))}`
       : `${state === 'received' ? 'received' : 'not yet received'}: ${path}`
   const received = handIns.filter(({ state }) => state === 'received').length
   return [
-    `${peerName(creator)} has received ${received} of ${count(handIns.length, 'file')}`,
+    `${peerName(creator)} has received ${received} of ${formatCount(handIns.length, 'file')}`,
     ...handIns.slice(0, MAX_SHOWN_HAND_INS).map(file => `  ${text(file)}`),
     ...(handIns.length > MAX_SHOWN_HAND_INS ? ['  use --json to list the rest'] : []),
-    ...(handIns.length > MAX_STORED_FILES
-      ? [`  delivery is confirmed for at most ${MAX_STORED_FILES} files`]
+    ...(handIns.length > MAX_ACKNOWLEDGED_FILES
+      ? [`  delivery is confirmed for at most ${MAX_ACKNOWLEDGED_FILES} files`]
       : [])
   ]
 }

@@ -10,25 +10,25 @@ import type { Group, GroupMember, Share } from '../../node/api/api.ts'
 import { parseYesNo } from '../../node/api/typed-values.ts'
 import { shortId } from '../../node/group/named-member.ts'
 import { peerName } from '../../typed/peer-name.ts'
-import type { Context, Runner } from '../context.ts'
-import { typedPath } from '../input/paths.ts'
-import { collect } from '../input/values.ts'
-import { commandFor, quoted } from '../invocation.ts'
+import type { ActionRunner, Context } from '../context.ts'
+import { parsePathInput } from '../input/paths.ts'
+import { collectRepeatedFlag } from '../input/values.ts'
+import { commandFor, shellQuote } from '../invocation.ts'
 import { t } from '../language/language.ts'
 import { runningNode } from '../node-process.ts'
 import { rendezvousOf } from '../own-node.ts'
 import { networkName } from '../render/network-name.ts'
 import { presenceText } from '../render/presence.ts'
 import { qrCode } from '../render/qr-code.ts'
-import { safe } from '../render/safe-text.ts'
-import { count } from '../render/units.ts'
+import { escapeForTerminal } from '../render/safe-text.ts'
+import { formatCount } from '../render/units.ts'
 import { addGroupFolderCommands } from './group-folders.ts'
 
 const FORCE = 'proceed even if the last copy of a replicated file would become unreachable'
 const RENDEZVOUS = [
   '--rendezvous <host:port>',
   'founder only: address of a private DHT to use instead of the public one (repeatable)',
-  collect
+  collectRepeatedFlag
 ] as const
 
 interface SwitchFlags {
@@ -44,7 +44,7 @@ interface RestoreFlags extends SwitchFlags {
   shares: boolean
 }
 
-export function addGroupCommands(program: Command, run: Runner): void {
+export function addGroupCommands(program: Command, run: ActionRunner): void {
   const group = program.command('group').description('create or join a private network')
   group
     .command('show', { isDefault: true })
@@ -100,7 +100,7 @@ export function addGroupCommands(program: Command, run: Runner): void {
     .option(
       '--moved <old=new>',
       'the old and new paths of a moved share, or of a folder that contains it (repeatable)',
-      collect
+      collectRepeatedFlag
     )
     .option('--no-shares', 'do not restore shares or followed folders')
     .option('--force', FORCE)
@@ -133,7 +133,7 @@ async function create(
   const group = await awaitNetworkChange(context, node.request('POST /group', { body }))
   context.out.result(
     group,
-    () => `${t`created the group ${safe(group.name)}; this node has left the open network`}\n`
+    () => `${t`created the group ${escapeForTerminal(group.name)}; this node has left the open network`}\n`
   )
   if (group.internet !== undefined) context.out.note(internetText(group))
   noteShares(context, (await node.request('GET /shares')).shares)
@@ -168,7 +168,7 @@ async function internet(context: Context, typed: string, flags: DhtFlags): Promi
 function internetText({ internet }: Group): string {
   if (internet === undefined)
     return t`the Internet option is off: members connect over a LAN or through a member with a public address`
-  const dht = safe(dhtName(internet.rendezvous))
+  const dht = escapeForTerminal(dhtName(internet.rendezvous))
   return internet.state === 'on'
     ? t`members find each other from anywhere through ${dht}, which sees IP addresses but no names or files`
     : t`the group uses ${dht}, but this node does not; to let this node use it: p2pnode group internet on`
@@ -183,12 +183,12 @@ async function invite({ client, out, proc }: Context, label: string): Promise<vo
     else out.note(t`the terminal is too small for a QR code of this link`)
   }
   out.note(
-    t`this link is a secret: anyone who has it can join as ${safe(invitation.label)}. It works for all of that person's devices`
+    t`this link is a secret: anyone who has it can join as ${escapeForTerminal(invitation.label)}. It works for all of that person's devices`
   )
   out.note(t`ask them to run: p2pnode group join LINK`)
   if (invitation.rendezvous !== undefined)
-    out.note(t`the link works from anywhere, through ${safe(dhtName(invitation.rendezvous))}`)
-  const word = safe(quoted(invitation.label, proc))
+    out.note(t`the link works from anywhere, through ${escapeForTerminal(dhtName(invitation.rendezvous))}`)
+  const word = escapeForTerminal(shellQuote(invitation.label, proc))
   if (invitation.isLocalOnly)
     out.warn(
       t`this link works only on the local network; to replace it with one that works over the Internet, run: p2pnode group internet on; p2pnode group remove ${word}; p2pnode group invite ${word}`
@@ -202,13 +202,15 @@ async function join(context: Context, words: string[], { force }: SwitchFlags): 
   const { shares, values, rendezvous } = await node.request('POST /group/preview', { body: { link } })
   if (rendezvous !== undefined)
     out.note(
-      t`members find each other from anywhere through ${safe(dhtName(rendezvous))}, which sees IP addresses but no names or files`
+      t`members find each other from anywhere through ${escapeForTerminal(dhtName(rendezvous))}, which sees IP addresses but no names or files`
     )
   noteShares(context, shares)
   if (values.length > 0)
-    out.note(t`members can include your values in aggregates such as sums: ${safe(values.join(', '))}`)
+    out.note(
+      t`members can include your values in aggregates such as sums: ${escapeForTerminal(values.join(', '))}`
+    )
   const group = await awaitNetworkChange(context, node.request('POST /group/join', { body: { link, force } }))
-  out.result(group, () => `${t`joined the group ${safe(group.name)}`}\n`)
+  out.result(group, () => `${t`joined the group ${escapeForTerminal(group.name)}`}\n`)
   if (group.replacedInvitation)
     out.warn(
       t`this link replaced this node's earlier invitation; revoking the earlier one no longer removes this node`
@@ -248,7 +250,7 @@ function noteShares({ out }: Context, shares: readonly Pick<Share, 'path' | 'to'
   if (shares.length === 0) out.note(t`this node shares nothing yet`)
   else
     out.note(
-      `${t`members will see:`}\n${shares.map(({ path, to }) => `  ${safe(path)}${audience(to)}`).join('\n')}`
+      `${t`members will see:`}\n${shares.map(({ path, to }) => `  ${escapeForTerminal(path)}${audience(to)}`).join('\n')}`
     )
 }
 
@@ -257,7 +259,7 @@ async function notePaused({ client, out }: Context): Promise<void> {
   const paused = downloads.filter(({ state }) => state === 'paused').length
   if (paused > 0)
     out.note(
-      t`${count(paused, 'download is', 'downloads are')} paused; resuming a download requests its content from this network`
+      t`${formatCount(paused, 'download is', 'downloads are')} paused; resuming a download requests its content from this network`
     )
 }
 
@@ -271,10 +273,10 @@ async function members({ client, out }: Context): Promise<void> {
     return names.join(', ') || t`none seen`
   }
   out.table(list, list.members, [
-    { title: 'INVITATION', of: invitationName },
-    { title: 'STATE', of: stateOf },
-    { title: 'DEVICES', of: devicesOf },
-    { title: 'ID', of: ({ id }) => shortId(id) }
+    { title: 'INVITATION', cellText: invitationName },
+    { title: 'STATE', cellText: stateOf },
+    { title: 'DEVICES', cellText: devicesOf },
+    { title: 'ID', cellText: ({ id }) => shortId(id) }
   ])
 }
 
@@ -283,7 +285,7 @@ async function hide({ client, out }: Context, device: string): Promise<void> {
   out.result(
     hidden,
     () =>
-      `${t`${safe(peerName(hidden))} is hidden until it is online again; it keeps its access, and its files stay`}\n`
+      `${t`${escapeForTerminal(peerName(hidden))} is hidden until it is online again; it keeps its access, and its files stay`}\n`
   )
 }
 
@@ -302,7 +304,7 @@ async function remove({ client, out }: Context, label: string, { force }: Switch
     params: { label },
     query: { force }
   })
-  const name = safe(invitationName(member))
+  const name = escapeForTerminal(invitationName(member))
   const { wasRemoved, devices, confirmations, lastCopies = [] } = member
   out.result(
     member,
@@ -312,15 +314,15 @@ async function remove({ client, out }: Context, label: string, { force }: Switch
   for (const { name: put, hasOriginal } of lastCopies)
     out.warn(
       hasOriginal
-        ? t`${name} held the last copy of ${safe(put)}; keep the original until it has new copies; see: p2pnode replicas`
-        : t`${name} holds the last copy of ${safe(put)}, which is now unreachable; to recover it, invite that device again`
+        ? t`${name} held the last copy of ${escapeForTerminal(put)}; keep the original until it has new copies; see: p2pnode replicas`
+        : t`${name} holds the last copy of ${escapeForTerminal(put)}, which is now unreachable; to recover it, invite that device again`
     )
   if (wasRemoved) return
   if (devices.length === 0)
     out.warn(
       t`this node has not seen any device with that invitation; to see which invitation each device uses, run: p2pnode group members`
     )
-  else out.note(t`this node has seen ${count(devices.length, 'device')} with that invitation`)
+  else out.note(t`this node has seen ${formatCount(devices.length, 'device')} with that invitation`)
   out.note(
     t`offline members are notified when they next connect; the removed devices keep the files that they have downloaded`
   )
@@ -341,7 +343,7 @@ function noteConfirmations(
 
 async function backup(context: Context, typed: string, { force = false }: SwitchFlags): Promise<void> {
   const { out, dataFolder } = context
-  const path = typedPath('file', typed, context.proc)
+  const path = parsePathInput('file', typed, context.proc)
   const node = await runningNode(context)
   const saved =
     node === undefined
@@ -352,7 +354,10 @@ async function backup(context: Context, typed: string, { force = false }: Switch
           logTo(out)
         )
       : await node.request('POST /group/backup', { body: { path, force } })
-  out.result(saved, () => `${t`saved the backup of ${safe(saved.name)} in ${safe(path)}`}\n`)
+  out.result(
+    saved,
+    () => `${t`saved the backup of ${escapeForTerminal(saved.name)} in ${escapeForTerminal(path)}`}\n`
+  )
   out.note(t`keep the backup private: it is not encrypted, and anyone who has it can act as this node`)
   out.note(
     t`the backup does not contain your files, accounts or settings (except the node name); make a new backup whenever your invitations, shares, followed folders or replicated files change`
@@ -361,14 +366,14 @@ async function backup(context: Context, typed: string, { force = false }: Switch
 
 async function restore(context: Context, typed: string, flags: RestoreFlags): Promise<void> {
   const { out, dataFolder, proc } = context
-  const path = typedPath('file', typed, proc)
+  const path = parsePathInput('file', typed, proc)
   const moved = flags.moved?.map(text => {
     const [, from, to] = /^([^=]+)=(.+)$/s.exec(text) ?? []
     if (from === undefined || to === undefined)
       throw new CliError('bad-input', t`--moved must be OLD=NEW, such as /home/ana=/Users/ana`, {
         field: 'moved'
       })
-    return { from, to: typedPath('--moved', to, proc) }
+    return { from, to: parsePathInput('--moved', to, proc) }
   })
   const options = { force: flags.force, shares: flags.shares, moved }
   const node = await runningNode(context)
@@ -383,7 +388,7 @@ async function restore(context: Context, typed: string, flags: RestoreFlags): Pr
       : await awaitNetworkChange(context, node.request('POST /group/restore', { body: { path, ...options } }))
   out.result(
     restored,
-    () => `${t`restored the group ${safe(restored.name)}; this node is ${restored.peerId}`}\n`
+    () => `${t`restored the group ${escapeForTerminal(restored.name)}; this node is ${restored.peerId}`}\n`
   )
   noteShares(context, restored.shares)
   out.note(
@@ -391,16 +396,20 @@ async function restore(context: Context, typed: string, flags: RestoreFlags): Pr
   )
   for (const share of restored.shares.filter(({ isMissing }) => isMissing))
     out.warn(
-      t`${safe(share.path)} is not on this machine; copy the files to that path, or repeat this command with --moved OLD=NEW`
+      t`${escapeForTerminal(share.path)} is not on this machine; copy the files to that path, or repeat this command with --moved OLD=NEW`
     )
   if (restored.shares.some(({ isMissing }) => isMissing))
     out.note(
       t`other members may have copies of the missing folders; for group folders, see: p2pnode group folder ls; for other shares, see: p2pnode shares`
     )
   for (const skipped of restored.skippedShares)
-    out.warn(t`${safe(skipped)} was not shared, because it overlaps another share or the data folder`)
+    out.warn(
+      t`${escapeForTerminal(skipped)} was not shared, because it overlaps another share or the data folder`
+    )
   if (restored.replaced !== undefined)
-    out.note(t`the identity or group files that the backup replaced are kept in ${safe(restored.replaced)}`)
+    out.note(
+      t`the identity or group files that the backup replaced are kept in ${escapeForTerminal(restored.replaced)}`
+    )
   out.note(
     t`followers keep files that are newer than the backup, but followers running version 0.3.0 or older move them to the trash`
   )
@@ -412,7 +421,7 @@ async function restore(context: Context, typed: string, flags: RestoreFlags): Pr
 /** Returns a logger that prints to `out`, for operations on the data folder of a stopped node. */
 function logTo(out: Context['out']): Log {
   const text = (...parts: unknown[]): string =>
-    safe(
+    escapeForTerminal(
       parts
         .map(part => (part as { err?: Error }).err?.message ?? String(part))
         .reverse()
@@ -431,7 +440,7 @@ async function leave(context: Context, { force }: SwitchFlags): Promise<void> {
   out.result(
     group,
     () =>
-      `${t`left the group ${safe(group.name)}; nothing is shared in the open network until you run: p2pnode share FOLDER`}\n`
+      `${t`left the group ${escapeForTerminal(group.name)}; nothing is shared in the open network until you run: p2pnode share FOLDER`}\n`
   )
   if (group.isStillListed) warnStillListed(context)
   if (group.isFounder)

@@ -4,10 +4,10 @@
 import type { Command } from 'commander'
 import { CliError } from '../../client/errors.ts'
 import type { Lan } from '../../node/api/api.ts'
-import type { Context, Runner } from '../context.ts'
+import type { ActionRunner, Context } from '../context.ts'
 import { ifAvailable } from '../still-public.ts'
 
-export function addLanCommands(program: Command, run: Runner): void {
+export function addLanCommands(program: Command, run: ActionRunner): void {
   const lan = program.command('lan').description('manage which local networks this node trusts')
   lan
     .command('ls', { isDefault: true })
@@ -27,7 +27,7 @@ export function addLanCommands(program: Command, run: Runner): void {
 }
 
 /** Prints the networks trusted since `startedAt` and the node's LAN warnings, for commands that depend on the LAN. */
-export async function explainLan({ client, out }: Context, startedAt: number): Promise<void> {
+export async function printLanNotices({ client, out }: Context, startedAt: number): Promise<void> {
   const { networks = [], warnings = [] } = (await ifAvailable((await client()).request('GET /lan'))) ?? {}
   for (const { subnet, since = 0 } of networks)
     if (since >= startedAt)
@@ -51,10 +51,10 @@ async function change(
 
 function print({ out }: Context, lan: Lan): void {
   out.table(lan, lan.networks, [
-    { title: 'SUBNET', of: ({ subnet }) => subnet },
-    { title: 'GATEWAY', of: ({ gateway }) => gateway ?? '' },
-    { title: 'PRESENT', of: ({ isPresent }) => (isPresent ? 'yes' : 'no') },
-    { title: 'TRUSTED', of: ({ isTrusted }) => (isTrusted ? 'yes' : 'no') }
+    { title: 'SUBNET', cellText: ({ subnet }) => subnet },
+    { title: 'GATEWAY', cellText: ({ gateway }) => gateway ?? '' },
+    { title: 'PRESENT', cellText: ({ isPresent }) => (isPresent ? 'yes' : 'no') },
+    { title: 'TRUSTED', cellText: ({ isTrusted }) => (isTrusted ? 'yes' : 'no') }
   ])
   if (lan.networks.length === 0) out.note('this machine is not on a local network')
 }

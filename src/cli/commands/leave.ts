@@ -5,17 +5,17 @@
 import type { Command } from 'commander'
 import { formatBytes } from '../../base/format-bytes.ts'
 import { CliError } from '../../client/errors.ts'
-import { EXIT } from '../../client/exit-codes.ts'
+import { EXIT_CODES } from '../../client/exit-codes.ts'
 import type { HandOverEvent, HandOverRequest } from '../../node/api/api.ts'
 import { formatPathList } from '../../node/api/errors.ts'
-import type { Context, Runner } from '../context.ts'
+import type { ActionRunner, Context } from '../context.ts'
 import { parseDurationMs } from '../input/values.ts'
 import { waitForExit } from '../node-process.ts'
-import { leftOutLines } from '../render/left-out.ts'
+import { excludedPathLines } from '../render/left-out.ts'
 import { commandProgress, type DescribedItem } from '../render/progress.ts'
-import { safe } from '../render/safe-text.ts'
+import { escapeForTerminal } from '../render/safe-text.ts'
 import { explainSlowStart } from '../render/slow-start.ts'
-import { count, formatDuration } from '../render/units.ts'
+import { formatCount, formatDuration } from '../render/units.ts'
 
 const MAX_WITHIN_MS = 7 * 24 * 3_600_000
 const MAX_NAMED = 10
@@ -29,7 +29,7 @@ interface LeaveFlags {
   within?: string
 }
 
-export function addLeaveCommand(program: Command, run: Runner): void {
+export function addLeaveCommand(program: Command, run: ActionRunner): void {
   program
     .command('leave')
     .description('hand over your replicated files, then stop the node')
@@ -51,7 +51,7 @@ async function leave(context: Context, flags: LeaveFlags) {
     flags.now === true ? NOTHING : await handOver(context, { allShares: flags.allShares === true, withinMs })
   const names = formatPathList(missing.slice(0, MAX_NAMED), missing.length)
   const named = { ...(missing.length > 0 && { missing }), ...(leftOut.length > 0 && { leftOut }) }
-  if (!out.json) proc.stderr.write(out.pasteable(leftOutLines('not handed over:', leftOut)))
+  if (!out.json) proc.stderr.write(out.rewriteCommandHints(excludedPathLines('not handed over:', leftOut)))
   if (missing.length > 0 && withinMs === undefined) {
     out.result({ left: false, ...named }, () => '')
     const message = `no other node has confirmed a copy of ${names}; to get space from other users, ask them to run: p2pnode start --pledge SIZE\nthe node keeps running; to stop it anyway: p2pnode leave --now`
@@ -60,9 +60,9 @@ async function leave(context: Context, flags: LeaveFlags) {
   const node = await client()
   await node.request('POST /leave')
   await waitForExit(node, signal)
-  if (missing.length > 0) out.note(`no other node has confirmed a copy of ${safe(names)}`)
+  if (missing.length > 0) out.note(`no other node has confirmed a copy of ${escapeForTerminal(names)}`)
   out.result({ left: true, ...named }, () => 'the node has left the network and stopped\n')
-  return missing.length > 0 ? EXIT.partlyDone : EXIT.done
+  return missing.length > 0 ? EXIT_CODES.partlyDone : EXIT_CODES.done
 }
 
 async function handOver({ client, out, proc }: Context, body: HandOverRequest): Promise<Outcome> {
@@ -77,7 +77,7 @@ async function handOver({ client, out, proc }: Context, body: HandOverRequest): 
       out.note('hashing shares and checking for copies on other nodes')
     )) {
       if (last === undefined && event.files > 0)
-        out.note(`to hand over: ${count(event.files, 'file')}, ${formatBytes(event.bytes)}`)
+        out.note(`to hand over: ${formatCount(event.files, 'file')}, ${formatBytes(event.bytes)}`)
       last = event
       progress.show(describeProgress(event))
     }
@@ -87,14 +87,17 @@ async function handOver({ client, out, proc }: Context, body: HandOverRequest): 
   if (last?.type !== 'done')
     throw new CliError('not-running', 'the node stopped before the hand-over was complete')
   if (last.missing.length === 0 && last.filesDone < last.files)
-    out.note(`${count(last.files - last.filesDone, 'file has', 'files have')} fewer copies than requested`)
+    out.note(
+      `${formatCount(last.files - last.filesDone, 'file has', 'files have')} fewer copies than requested`
+    )
   return last
 }
 
 function describeProgress(event: HandOverEvent): DescribedItem {
   const { files, filesDone, bytes, bytesDone, etaS, type } = event
-  const reason = event.type === 'progress' && event.reason !== undefined ? `, ${safe(event.reason)}` : ''
+  const reason =
+    event.type === 'progress' && event.reason !== undefined ? `, ${escapeForTerminal(event.reason)}` : ''
   const left = etaS === null ? '' : `, ${formatDuration(etaS * 1_000)} left`
-  const text = `${filesDone} of ${count(files, 'file')}, ${formatBytes(bytesDone)} of ${formatBytes(bytes)}${left}${reason}`
+  const text = `${filesDone} of ${formatCount(files, 'file')}, ${formatBytes(bytesDone)} of ${formatBytes(bytes)}${left}${reason}`
   return { name: 'handing over', size: bytes, bytesDone, state: type, text }
 }

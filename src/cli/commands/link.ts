@@ -6,19 +6,19 @@ import type { Command } from 'commander'
 import type { ApiClient } from '../../client/client.ts'
 import { CliError } from '../../client/errors.ts'
 import type { LinkView } from '../../node/api/api.ts'
-import type { Context, Runner } from '../context.ts'
+import type { ActionRunner, Context } from '../context.ts'
 import { t } from '../language/language.ts'
 import type { ProcessContext } from '../process-context.ts'
-import { noteOnlyLan } from '../reach-notes.ts'
+import { warnIfLanOnly } from '../reach-notes.ts'
 import { qrCode } from '../render/qr-code.ts'
-import { safe } from '../render/safe-text.ts'
+import { escapeForTerminal } from '../render/safe-text.ts'
 import { ifAvailable } from '../still-public.ts'
 import { resolveSharePath } from './shares.ts'
 
 /** The maximum number of paths listed when several files have the same name. */
 const MAX_NAMED = 5
 
-export function addLinkCommand(program: Command, run: Runner): void {
+export function addLinkCommand(program: Command, run: ActionRunner): void {
   program
     .command('link <name-path-id-or-cid>')
     .description('print a link and QR code for a shared file or folder')
@@ -33,7 +33,7 @@ async function link({ client, out, proc }: Context, typed: string) {
   const view = await linkTo(node, cidOrPath).catch(error => linkToNamed(node, target, error))
   // An older node that is still running after an update returns only the old link format.
   const { plainLink = view.link } = view
-  out.result(view, () => `${safe(plainLink)}\n`)
+  out.result(view, () => `${escapeForTerminal(plainLink)}\n`)
   if (view.unavailable !== undefined)
     out.warn(
       t`this link omits files that are currently unavailable, so downloading it with --update would delete them from an existing copy; followers keep them. See: p2pnode shares`
@@ -43,7 +43,7 @@ async function link({ client, out, proc }: Context, typed: string) {
     out.warn(
       `this content is blocked, so this node does not serve it; to unblock it: p2pnode unblock ${view.cid}`
     )
-  if (!out.json && !out.quiet) await noteOnlyLan(node, out, view.addresses)
+  if (!out.json && !out.quiet) await warnIfLanOnly(node, out, view.addresses)
   if (out.json || out.quiet || proc.stdout.isTTY !== true) return
   const code = await qrCode([plainLink, ...(await shorterLinks(plainLink))], proc.stdout)
   if (code !== undefined) proc.stdout.write(code)
@@ -73,9 +73,9 @@ async function pasted(proc: ProcessContext): Promise<string> {
 
 /** Returns the cid in a link, an IPFS URL or a bare cid; undefined for other text, such as a share or file name. */
 async function cidIn(text: string): Promise<string | undefined> {
-  const { readPasted } = await import('../../content/index.ts')
+  const { parsePastedLink } = await import('../../content/index.ts')
   try {
-    return readPasted(text).cid
+    return parsePastedLink(text).cid
   } catch {
     return undefined
   }
@@ -83,8 +83,8 @@ async function cidIn(text: string): Promise<string | undefined> {
 
 /** Returns shorter forms of a link for a small QR code, both without the name: with one address, and with none. */
 async function shorterLinks(text: string): Promise<string[]> {
-  const { formatPlainLink, readPasted } = await import('../../content/index.ts')
-  const { name: _, ...link } = readPasted(text)
+  const { formatPlainLink, parsePastedLink } = await import('../../content/index.ts')
+  const { name: _, ...link } = parsePastedLink(text)
   return [1, 0].map(count => formatPlainLink({ ...link, addresses: link.addresses.slice(0, count) }))
 }
 

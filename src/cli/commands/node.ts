@@ -4,21 +4,21 @@
 
 import type { Command } from 'commander'
 import { formatBytes } from '../../base/format-bytes.ts'
-import { EXIT } from '../../client/exit-codes.ts'
+import { EXIT_CODES } from '../../client/exit-codes.ts'
 import type { Status } from '../../node/api/api.ts'
 import { peerName } from '../../typed/peer-name.ts'
-import type { Context, Runner } from '../context.ts'
+import type { ActionRunner, Context } from '../context.ts'
 import { t } from '../language/language.ts'
 import { stopNode } from '../node-process.ts'
 import { eventLine } from '../render/event-line.ts'
 import { networkName } from '../render/network-name.ts'
-import { safe } from '../render/safe-text.ts'
+import { escapeForTerminal } from '../render/safe-text.ts'
 import { formatPairs, table } from '../render/table.ts'
-import { count, formatDuration, ratesText } from '../render/units.ts'
+import { formatCount, formatDuration, ratesText } from '../render/units.ts'
 import { ifAvailable } from '../still-public.ts'
-import { olderNode, upgradeNode, warnOfOlderNode } from '../upgrade.ts'
+import { findOlderNode, upgradeNode, warnOfOlderNode } from '../upgrade.ts'
 
-export function addNodeCommands(program: Command, run: Runner): void {
+export function addNodeCommands(program: Command, run: ActionRunner): void {
   program.command('id').description('show the name, PeerId and addresses of this node').action(run(id))
   program.command('status').description('show a summary of this node').action(run(status))
   program
@@ -57,7 +57,7 @@ async function status(context: Context) {
 function completeness({ complete, partial }: Status['catalogue']): string {
   if (complete) return t`complete`
   if (partial === 0) return t`still incomplete`
-  return t`incomplete: each search also queries ${count(partial, 'peer')} with no cached file list`
+  return t`incomplete: each search also queries ${formatCount(partial, 'peer')} with no cached file list`
 }
 
 /** @param reach - undefined for a node of version 0.1.0 */
@@ -72,7 +72,7 @@ function reachRows(reach: Status['reach'] | undefined): [name: string, value: st
 
 function statusText(nodeStatus: Status, now: number): string {
   const { shares, catalogue } = nodeStatus
-  const hashing = shares.pending > 0 ? t`, ${count(shares.pending, 'file')} to hash` : ''
+  const hashing = shares.pending > 0 ? t`, ${formatCount(shares.pending, 'file')} to hash` : ''
   const rows: [name: string, value: string][] = [
     [
       'node',
@@ -81,14 +81,17 @@ function statusText(nodeStatus: Status, now: number): string {
     ['id', nodeStatus.peerId],
     ['network', networkName(nodeStatus.group)],
     ...nodeStatus.addresses.map(address => ['address', address] as [string, string]),
-    ['peers', t`${nodeStatus.peers} connected (${count(nodeStatus.neighbours, 'neighbour')})`],
+    ['peers', t`${nodeStatus.peers} connected (${formatCount(nodeStatus.neighbours, 'neighbour')})`],
     ...reachRows(nodeStatus.reach),
     ['dht', t(nodeStatus.dht)],
     ['limits', ratesText(nodeStatus.rates) || t`none`],
-    ['shares', `${shares.count}, ${count(shares.files, 'file')}, ${formatBytes(shares.bytes)}${hashing}`],
+    [
+      'shares',
+      `${shares.count}, ${formatCount(shares.files, 'file')}, ${formatBytes(shares.bytes)}${hashing}`
+    ],
     [
       'catalogue',
-      t`${count(catalogue.entries, 'entry', 'entries')}, from this node and ${count(catalogue.providers, 'peer')}, ${completeness(catalogue)}`
+      t`${formatCount(catalogue.entries, 'entry', 'entries')}, from this node and ${formatCount(catalogue.providers, 'peer')}, ${completeness(catalogue)}`
     ],
     ['data', nodeStatus.data],
     ['downloads', nodeStatus.downloads],
@@ -104,9 +107,9 @@ async function stats({ client, out }: Context) {
   )
   out.result(all, () =>
     table(rows, [
-      { title: 'PART', of: row => row.part },
-      { title: 'WHAT', of: row => row.what },
-      { title: 'COUNT', of: row => row.value.toLocaleString('en'), right: true }
+      { title: 'PART', cellText: row => row.part },
+      { title: 'WHAT', cellText: row => row.what },
+      { title: 'COUNT', cellText: row => row.value.toLocaleString('en'), right: true }
     ])
   )
 }
@@ -122,9 +125,14 @@ async function events({ client, out, proc }: Context) {
 async function doctor({ client, out }: Context) {
   const { checks } = await (await client()).request('GET /doctor')
   out.result({ checks }, () =>
-    checks.map(({ name, ok, detail }) => `${ok ? 'ok  ' : 'BAD '}  ${safe(name)}: ${safe(detail)}\n`).join('')
+    checks
+      .map(
+        ({ name, ok, detail }) =>
+          `${ok ? 'ok  ' : 'BAD '}  ${escapeForTerminal(name)}: ${escapeForTerminal(detail)}\n`
+      )
+      .join('')
   )
-  return checks.every(check => check.ok) ? EXIT.done : EXIT.unexpected
+  return checks.every(check => check.ok) ? EXIT_CODES.done : EXIT_CODES.unexpected
 }
 
 async function restart(context: Context, flags: { upgrade?: boolean; yes?: boolean }) {
@@ -134,11 +142,13 @@ async function restart(context: Context, flags: { upgrade?: boolean; yes?: boole
   const needsNewProcess =
     flags.upgrade === true ||
     !(await node.supports('POST /restart')) ||
-    (await olderNode(context))?.isOrphan === true
+    (await findOlderNode(context))?.isOrphan === true
   await (needsNewProcess ? upgradeNode(context, flags.yes === true) : node.request('POST /restart'))
   out.result({ restarted: true }, () => 'the node has restarted\n')
   for (const { name } of served?.sends ?? [])
-    out.warn(`the code for ${safe(name)} no longer works; send the files again to get a new code`)
+    out.warn(
+      `the code for ${escapeForTerminal(name)} no longer works; send the files again to get a new code`
+    )
   await warnOfOlderNode(context)
 }
 

@@ -7,14 +7,14 @@ import { formatBytes } from '../../base/format-bytes.ts'
 import { CliError } from '../../client/errors.ts'
 import type { Download, Offer } from '../../node/api/api.ts'
 import { peerName } from '../../typed/peer-name.ts'
-import type { Context, Runner } from '../context.ts'
+import type { ActionRunner, Context } from '../context.ts'
 import { t } from '../language/language.ts'
 import { commandProgress } from '../render/progress.ts'
-import { safe } from '../render/safe-text.ts'
+import { escapeForTerminal } from '../render/safe-text.ts'
 
 const POLL_MS = 200
 
-export function addOfferCommands(program: Command, run: Runner): void {
+export function addOfferCommands(program: Command, run: ActionRunner): void {
   const offers = program
     .command('offers')
     .description('accept or decline files that members send to this device')
@@ -41,7 +41,7 @@ async function list({ client, out }: Context): Promise<void> {
     ...all.offers.flatMap(offerLines),
     ...all.alwaysAccepted.map(device => t`always accepted: ${peerName(device)}`)
   ]
-  out.result(all, () => lines.map(line => `${safe(line)}\n`).join(''))
+  out.result(all, () => lines.map(line => `${escapeForTerminal(line)}\n`).join(''))
   out.note(
     all.offers.length === 0
       ? t`no pending offers`
@@ -81,15 +81,18 @@ async function accept(
     download = current
   }
   progress.stop()
-  out.result(download, () => `${safe(download.path)}\n`)
+  out.result(download, () => `${escapeForTerminal(download.path)}\n`)
 }
 
 async function decline({ client, out }: Context, id: string): Promise<void> {
   const offer = await (await client()).request('DELETE /offers/:id', { params: { id } })
-  out.result(offer, () => `${t`declined ${safe(offer.name)}`}\n`)
+  out.result(offer, () => `${t`declined ${escapeForTerminal(offer.name)}`}\n`)
 }
 
 async function stopAutoAccept({ client, out }: Context, id: string): Promise<void> {
   const device = await (await client()).request('DELETE /offers/senders/:id', { params: { id } })
-  out.result(device, () => `${t`offers from ${safe(peerName(device))} now wait for your answer`}\n`)
+  out.result(
+    device,
+    () => `${t`offers from ${escapeForTerminal(peerName(device))} now wait for your answer`}\n`
+  )
 }

@@ -8,22 +8,22 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Command, Option } from 'commander'
 import { errorReport } from '../../client/errors.ts'
-import { EXIT } from '../../client/exit-codes.ts'
-import { startArguments, startVariables } from '../../daemon/core/start-arguments.ts'
-import { inData } from '../../node/stored-state.ts'
+import { EXIT_CODES } from '../../client/exit-codes.ts'
+import { startArguments, startEnvVariables } from '../../daemon/core/start-arguments.ts'
+import { dataPath } from '../../node/stored-state.ts'
 import { showNotice, withFailureNotice } from '../browser/notice.ts'
 import { showInBrowser } from '../browser/opener.ts'
-import { ownerRedirect, SOCKET_TABLE } from '../browser/owner-redirect.ts'
-import type { Context, Runner } from '../context.ts'
+import { SOCKET_TABLE, serveSameUserRedirect } from '../browser/same-user-redirect.ts'
+import type { ActionRunner, Context } from '../context.ts'
 import { daemonOptions } from '../input/start-options.ts'
 import { commandFor } from '../invocation.ts'
 import { escapeMarkup } from '../markup.ts'
 import { runningNode, spawnNode } from '../node-process.ts'
 import type { ProcessContext } from '../process-context.ts'
-import { safe } from '../render/safe-text.ts'
+import { escapeForTerminal } from '../render/safe-text.ts'
 import { startSessionAgent } from '../service/launchd.ts'
 import { LoginService } from '../service/login-service.ts'
-import { olderNode, upgradeNode, warnOfOlderNode } from '../upgrade.ts'
+import { findOlderNode, upgradeNode, warnOfOlderNode } from '../upgrade.ts'
 
 const FILE = 'open.html'
 /** The lifetime of a login code, ms. */
@@ -38,7 +38,7 @@ interface OpenFlags {
   desktop?: boolean
 }
 
-export function addOpenCommand(program: Command, run: Runner): void {
+export function addOpenCommand(program: Command, run: ActionRunner): void {
   program
     .command('open')
     .description('open the web interface, starting a node in the background if needed')
@@ -60,17 +60,19 @@ async function open(context: Context, flags: OpenFlags): Promise<number> {
   const given = await node.request('POST /login/codes')
   const url = `${given.url ?? node.url}/#${given.code}`
   const opens = flags.print !== true
-  using redirect = opens && usesSnaps(proc) ? await ownerRedirect(url, process.getuid?.() ?? -1) : undefined
+  using redirect =
+    opens && usesSnaps(proc) ? await serveSameUserRedirect(url, process.getuid?.() ?? -1) : undefined
   const isOpen =
     opens && (await showInBrowser(redirect?.url ?? (await writeRedirectPage(url, dataFolder)), proc))
-  out.result({ url, opened: isOpen }, () => `${safe(url)}\n`)
+  out.result({ url, opened: isOpen }, () => `${escapeForTerminal(url)}\n`)
   out.note(
     isOpen
       ? 'if your browser does not open, go to this address; it works once and expires in one minute'
       : 'open this address in your browser; it works once and expires in one minute'
   )
-  if (isOpen) await redirect?.followed(AbortSignal.any([signal, AbortSignal.timeout(BROWSER_WAIT_MS)]))
-  return EXIT.done
+  if (isOpen)
+    await redirect?.waitUntilFollowed(AbortSignal.any([signal, AbortSignal.timeout(BROWSER_WAIT_MS)]))
+  return EXIT_CODES.done
 }
 
 /** Starts a background node, with the flags and proxy settings of the login service if this data folder has one. */
@@ -81,12 +83,12 @@ async function startNode(context: Context, flags: OpenFlags): Promise<void> {
   const entry = await service.ownEntry()
   const options = daemonOptions({}, dataFolder, proc)
   const args = entry?.args ?? startArguments(options)
-  const variables = startVariables(options)
+  const variables = startEnvVariables(options)
   // The launchd agent's file does not include `variables`, so the agent is used only if there are none. If it fails, the start
   // below reports why.
   if (flags.desktop && proc.platform === 'darwin' && Object.keys(variables).length === 0)
     await startSessionAgent(context, args, () => runningNode(context)).catch((error: Error) =>
-      out.warn(`launchd did not start the node: ${safe(error.message)}`)
+      out.warn(`launchd did not start the node: ${escapeForTerminal(error.message)}`)
     )
   // Retries, because another process may be starting the node (a second double click, or login) or stopping it (Ctrl-C).
   for (let attempt = 1; (await runningNode(context)) === undefined; attempt++)
@@ -101,7 +103,7 @@ async function startNode(context: Context, flags: OpenFlags): Promise<void> {
 }
 
 async function offerUpgrade(context: Context): Promise<void> {
-  const older = await olderNode(context)
+  const older = await findOlderNode(context)
   if (older === undefined) return
   const sentences = [
     older.summary,
@@ -124,7 +126,7 @@ function usesSnaps({ platform, home, env }: ProcessContext): boolean {
 
 /** Writes a redirect page that only its owner can read, because other users could see the login code in a command's arguments. */
 async function writeRedirectPage(url: string, dataFolder: string): Promise<string> {
-  const path = inData(dataFolder, FILE)
+  const path = dataPath(dataFolder, FILE)
   const link = escapeMarkup(url)
   await rm(path, { force: true })
   await writeFile(

@@ -6,16 +6,16 @@ import type { Command } from 'commander'
 import type { ApiClient } from '../../client/client.ts'
 import type { GroupMember, Peer } from '../../node/api/api.ts'
 import { peerName } from '../../typed/peer-name.ts'
-import type { Context, Runner } from '../context.ts'
+import type { ActionRunner, Context } from '../context.ts'
 import { parseHostAddress } from '../input/host-address.ts'
 import { t } from '../language/language.ts'
 import { presenceText } from '../render/presence.ts'
-import { safe } from '../render/safe-text.ts'
+import { escapeForTerminal } from '../render/safe-text.ts'
 import { table } from '../render/table.ts'
 import { formatDuration } from '../render/units.ts'
 import { browse } from './browse.ts'
 
-export function addPeerCommands(program: Command, run: Runner): void {
+export function addPeerCommands(program: Command, run: ActionRunner): void {
   program.command('peers').description('list connected peers and other group members').action(run(peers))
   program
     .command('connect <address>')
@@ -44,9 +44,9 @@ async function peers({ client, out, proc }: Context) {
   const others = table(
     members ?? [],
     [
-      { title: 'MEMBER', of: member => peerName(member) },
-      { title: 'PEER ID', of: member => member.peerId, spare: true },
-      { title: 'STATE', of: member => presenceText(member, now) }
+      { title: 'MEMBER', cellText: member => peerName(member) },
+      { title: 'PEER ID', cellText: member => member.peerId, spare: true },
+      { title: 'STATE', cellText: member => presenceText(member, now) }
     ],
     proc.stdout
   )
@@ -56,13 +56,17 @@ async function peers({ client, out, proc }: Context) {
       table(
         list.peers,
         [
-          { title: 'PEER', of: peer => peerName(peer) },
-          { title: 'PEER ID', of: peer => peer.peerId, spare: true },
-          { title: 'ROLE', of: peer => (peer.neighbour ? t`neighbour` : t`contact`) },
-          { title: 'PATH', of: peer => t(peer.path) },
-          { title: 'RTT', of: ({ rttMs }) => (rttMs === null ? '' : formatDuration(rttMs)), right: true },
-          { title: 'AGE', of: ({ since }) => formatDuration(Math.max(0, now - since)), right: true },
-          { title: 'ADDRESS', of: addressText, cut: 'middle' }
+          { title: 'PEER', cellText: peer => peerName(peer) },
+          { title: 'PEER ID', cellText: peer => peer.peerId, spare: true },
+          { title: 'ROLE', cellText: peer => (peer.neighbour ? t`neighbour` : t`contact`) },
+          { title: 'PATH', cellText: peer => t(peer.path) },
+          {
+            title: 'RTT',
+            cellText: ({ rttMs }) => (rttMs === null ? '' : formatDuration(rttMs)),
+            right: true
+          },
+          { title: 'AGE', cellText: ({ since }) => formatDuration(Math.max(0, now - since)), right: true },
+          { title: 'ADDRESS', cellText: addressText, cut: 'middle' }
         ],
         proc.stdout
       ) + (members?.length ? `${list.peers.length > 0 ? '\n' : ''}${others}` : '')
@@ -99,12 +103,12 @@ function addressText({ direction, address, peerId }: Peer): string {
 async function connect({ client, out, signal }: Context, address: string) {
   const body = { address: await parseHostAddress('address', address, signal) }
   const contact = await (await client()).request('POST /peers', { body })
-  out.result(contact, () => `connected to ${safe(contact.peerId)}\n`)
+  out.result(contact, () => `connected to ${escapeForTerminal(contact.peerId)}\n`)
 }
 
 async function disconnect({ client, out }: Context, peer: string) {
   const contact = await (await client()).request('DELETE /peers/:peer', { params: { peer } })
-  const id = safe(contact.peerId)
+  const id = escapeForTerminal(contact.peerId)
   out.result(contact, () => `disconnected from ${id}\n`)
   out.note('the peer stays disconnected until this node restarts, or until you connect again:')
   out.note(`  p2pnode connect /p2p/${id}`)

@@ -6,28 +6,28 @@ import { basename } from 'node:path'
 import type { Command } from 'commander'
 import { formatBytes } from '../../base/format-bytes.ts'
 import { CliError } from '../../client/errors.ts'
-import { EXIT } from '../../client/exit-codes.ts'
+import { EXIT_CODES } from '../../client/exit-codes.ts'
 import type { Replica } from '../../node/api/api.ts'
 import { peerName } from '../../typed/peer-name.ts'
-import { MAX_COPIES } from '../../wire/limits.ts'
-import type { Context, Runner } from '../context.ts'
-import { confirmHome } from '../home-confirmation.ts'
-import { typedPath } from '../input/paths.ts'
+import { MAX_REPLICAS } from '../../wire/limits.ts'
+import type { ActionRunner, Context } from '../context.ts'
+import { confirmHomeFolderTransfer } from '../home-confirmation.ts'
+import { parsePathInput } from '../input/paths.ts'
 import { parseInteger } from '../input/values.ts'
-import { quoted } from '../invocation.ts'
-import { leftOutLines } from '../render/left-out.ts'
+import { shellQuote } from '../invocation.ts'
+import { excludedPathLines } from '../render/left-out.ts'
 import { commandProgress, type DescribedItem } from '../render/progress.ts'
-import { safe } from '../render/safe-text.ts'
+import { escapeForTerminal } from '../render/safe-text.ts'
 import { explainSlowStart } from '../render/slow-start.ts'
-import { count } from '../render/units.ts'
-import { secretAt } from '../secret-warning.ts'
+import { formatCount } from '../render/units.ts'
+import { detectSecretKind } from '../secret-warning.ts'
 import { warnStillShared } from '../still-public.ts'
-import { explainLan } from './lan.ts'
+import { printLanNotices } from './lan.ts'
 
 /** The fallback for a node that reports no reason for missing replicas. */
 const NO_SPACE = 'no other connected node has space (nodes offer space with: p2pnode start --pledge SIZE)'
 
-export function addPutCommand(program: Command, run: Runner): void {
+export function addPutCommand(program: Command, run: ActionRunner): void {
   program
     .command('put <path>')
     .description('share a file or folder with everyone, and have other nodes keep public copies')
@@ -51,23 +51,23 @@ async function put(
 ) {
   const { client, out, proc } = context
   const startedAt = Date.now()
-  const path = typedPath('path', typed, proc)
-  const replicas = parseInteger('--replicas', flags.replicas, { min: 1, max: MAX_COPIES })
+  const path = parsePathInput('path', typed, proc)
+  const replicas = parseInteger('--replicas', flags.replicas, { min: 1, max: MAX_REPLICAS })
   const node = await client()
-  const yes = flags.yes ?? (await confirmHome(context, 'put', [path]))
+  const yes = flags.yes ?? (await confirmHomeFolderTransfer(context, 'put', [path]))
   const body = { path, replicas, ...(flags.encrypt && { encrypt: true }), ...(yes && { yes }) }
-  const secret = flags.encrypt === true ? undefined : await secretAt(path)
+  const secret = flags.encrypt === true ? undefined : await detectSecretKind(path)
   if (secret !== undefined)
     out.warn(
-      `${safe(path)} looks like ${secret}, and its copies will be public; to delete the copies: p2pnode replicas --drop CID; then, to unshare the original: p2pnode unshare ${quoted(safe(path), proc)}`
+      `${escapeForTerminal(path)} looks like ${secret}, and its copies will be public; to delete the copies: p2pnode replicas --drop CID; then, to unshare the original: p2pnode unshare ${shellQuote(escapeForTerminal(path), proc)}`
     )
   if (flags.encrypt !== true)
     out.warn(
-      `anyone in this network will be able to find and read ${safe(path)}; use --encrypt to keep a file private`
+      `anyone in this network will be able to find and read ${escapeForTerminal(path)}; use --encrypt to keep a file private`
     )
   const progress = await commandProgress<DescribedItem>({ out, proc }, ({ text }) => text)
   const events = node.events('POST /replicas', { body })
-  const preparing = `${flags.encrypt === true ? 'encrypting' : 'hashing'} ${safe(path)}; see: p2pnode shares`
+  const preparing = `${flags.encrypt === true ? 'encrypting' : 'hashing'} ${escapeForTerminal(path)}; see: p2pnode shares`
   const plainName = flags.encrypt === true ? { name: basename(path) } : {}
   let hasPrintedLink = out.json
   let orderedCid: string | undefined
@@ -75,7 +75,8 @@ async function put(
     for await (const event of explainSlowStart(events, () => out.note(preparing))) {
       out.event(event)
       if (event.type === 'done') progress.stop()
-      if (orderedCid === undefined) for (const warning of event.warnings ?? []) out.warn(safe(warning))
+      if (orderedCid === undefined)
+        for (const warning of event.warnings ?? []) out.warn(escapeForTerminal(warning))
       orderedCid = event.cid
       // The node keeps replicating after Ctrl-C, so an encrypted link, which contains the key, is printed before waiting.
       if (!hasPrintedLink && event.link !== undefined && (event.type === 'done' || flags.encrypt === true)) {
@@ -92,14 +93,16 @@ async function put(
           'the unencrypted file is still shared with everyone; move it out of its share, or use: p2pnode unshare PATH'
         )
       if (!out.json)
-        proc.stderr.write(out.pasteable(leftOutLines('excluded from the copies:', event.leftOut)))
+        proc.stderr.write(
+          out.rewriteCommandHints(excludedPathLines('excluded from the copies:', event.leftOut))
+        )
       if (flags.encrypt === true)
         out.note(
           `back up this link: the copies cannot be decrypted without it\nto show the link again: p2pnode replicas ${event.cid}`
         )
       out.note('copies expire after this node has been offline for 90 days')
-      await explainLan(context, startedAt)
-      return event.copies < event.wanted ? EXIT.partlyDone : EXIT.done
+      await printLanNotices(context, startedAt)
+      return event.copies < event.wanted ? EXIT_CODES.partlyDone : EXIT_CODES.done
     }
   } finally {
     progress.stop()
@@ -114,15 +117,15 @@ async function put(
 
 function describeProgress({ name, size, wanted, copies, holders, state, reason }: Replica): DescribedItem {
   const bytesDone = holders.reduce((sum, { bytes }) => sum + bytes, 0)
-  const text = `${copies} of ${wanted} copies, ${formatBytes(bytesDone)} of ${formatBytes(size * wanted)}${reason === undefined ? '' : `, ${safe(reason)}`}`
+  const text = `${copies} of ${wanted} copies, ${formatBytes(bytesDone)} of ${formatBytes(size * wanted)}${reason === undefined ? '' : `, ${escapeForTerminal(reason)}`}`
   return { name, size: size * wanted, bytesDone, state: reason ?? state, text }
 }
 
 function holdersText({ name, wanted, copies, holders, reason = NO_SPACE }: Replica): string {
   const names = holders.filter(({ state }) => state === 'here').map(peerName)
-  const where = names.length === 0 ? '' : `: ${names.map(safe).join(', ')}`
-  const done = `${safe(name)} has ${count(copies, 'copy', 'copies')} elsewhere${where}`
+  const where = names.length === 0 ? '' : `: ${names.map(escapeForTerminal).join(', ')}`
+  const done = `${escapeForTerminal(name)} has ${formatCount(copies, 'copy', 'copies')} elsewhere${where}`
   if (copies >= wanted) return done
-  const needed = count(wanted - copies, 'more copy is', 'more copies are')
-  return `${done}\n${needed} needed: ${safe(reason)}\nthe node keeps trying; see: p2pnode replicas`
+  const needed = formatCount(wanted - copies, 'more copy is', 'more copies are')
+  return `${done}\n${needed} needed: ${escapeForTerminal(reason)}\nthe node keeps trying; see: p2pnode replicas`
 }

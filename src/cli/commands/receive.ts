@@ -8,13 +8,13 @@ import { CliError } from '../../client/errors.ts'
 import type { ReceiveEvent, Share } from '../../node/api/api.ts'
 import { formatPathList } from '../../node/api/errors.ts'
 import { isInside } from '../../node/share/share-refusals.ts'
-import type { Context, Runner } from '../context.ts'
-import { typedPath } from '../input/paths.ts'
+import type { ActionRunner, Context } from '../context.ts'
+import { parsePathInput } from '../input/paths.ts'
 import { t } from '../language/language.ts'
-import { addOwnNodeOptions, type CommandNode, type OwnNodeFlags, withNode } from '../own-node.ts'
+import { addCommandNodeOptions, type CommandNode, type CommandNodeFlags, withNode } from '../own-node.ts'
 import { commandProgress } from '../render/progress.ts'
-import { safe } from '../render/safe-text.ts'
-import { percent } from '../render/units.ts'
+import { escapeForTerminal } from '../render/safe-text.ts'
+import { formatPercent } from '../render/units.ts'
 import { showAddress } from './send.ts'
 
 /** Flags that apply only to transfer codes. They are accepted so that `send` and `receive` can be given the same flags. */
@@ -28,11 +28,11 @@ interface UploadProgress {
   state: string
 }
 
-export function addReceiveCommand(program: Command, run: Runner): void {
+export function addReceiveCommand(program: Command, run: ActionRunner): void {
   const command = program
     .command('receive [dir]')
     .description('receive files from a phone on this network (unencrypted)')
-  addOwnNodeOptions(command)
+  addCommandNodeOptions(command)
   for (const option of command.options) if (CODE_FLAGS.includes(option.name())) option.hideHelp()
   command
     .addHelpText(
@@ -42,7 +42,7 @@ export function addReceiveCommand(program: Command, run: Runner): void {
     .action(run(receive, { stream: true }))
 }
 
-async function receive(context: Context, dir: string | undefined, flags: OwnNodeFlags) {
+async function receive(context: Context, dir: string | undefined, flags: CommandNodeFlags) {
   const { parseText } = await import('../../typed/parse-target.ts')
   if (['code', 'link', 'encrypted', 'invitation'].includes(parseText(dir ?? '').kind))
     throw new CliError(
@@ -52,7 +52,7 @@ async function receive(context: Context, dir: string | undefined, flags: OwnNode
         field: 'dir'
       }
     )
-  const body = dir === undefined ? {} : { folder: typedPath('dir', dir, context.proc) }
+  const body = dir === undefined ? {} : { folder: parsePathInput('dir', dir, context.proc) }
   if (flags.outside === true || flags.rendezvous !== undefined)
     context.out.note(t`the receive command does not use a code, so --outside and --rendezvous have no effect`)
   const totals = { files: 0, bytes: 0, refused: 0 }
@@ -87,16 +87,16 @@ async function receiveUploads(
         progress.stop()
         if (event.type === 'refused') {
           totals.refused++
-          out.warn(t`${safe(event.name)} was not saved: ${safe(event.message)}`)
+          out.warn(t`${escapeForTerminal(event.name)} was not saved: ${escapeForTerminal(event.message)}`)
           continue
         }
         if (event.duplicate) {
-          out.note(t`${safe(event.path)} already exists`)
+          out.note(t`${escapeForTerminal(event.path)} already exists`)
           continue
         }
         totals.files++
         totals.bytes += event.size
-        if (!out.json) proc.stdout.write(`${safe(event.path)}\n`)
+        if (!out.json) proc.stdout.write(`${escapeForTerminal(event.path)}\n`)
       }
     }
   } catch (error) {
@@ -119,13 +119,13 @@ async function showReady(
     context.out.warn(t`this node is not listening on a LAN address, so only this machine can open the page`)
   context.out.note(
     isShared
-      ? t`files are saved in ${safe(folder)}, where received files are shared automatically; press Ctrl-C to stop`
-      : t`files are saved in ${safe(folder)} and are not shared; press Ctrl-C to stop`
+      ? t`files are saved in ${escapeForTerminal(folder)}, where received files are shared automatically; press Ctrl-C to stop`
+      : t`files are saved in ${escapeForTerminal(folder)} and are not shared; press Ctrl-C to stop`
   )
 }
 
 function progressText({ size, bytesDone, isPaused }: UploadProgress): string {
   if (isPaused) return t`connection lost at ${formatBytes(bytesDone)}; waiting for the phone`
   if (size === null) return formatBytes(bytesDone)
-  return `${percent(bytesDone, size)}, ${t`${formatBytes(bytesDone)} of ${formatBytes(size)}`}`
+  return `${formatPercent(bytesDone, size)}, ${t`${formatBytes(bytesDone)} of ${formatBytes(size)}`}`
 }

@@ -6,17 +6,17 @@ import { basename } from 'node:path'
 import type { Command } from 'commander'
 import { formatBytes } from '../../base/format-bytes.ts'
 import { CliError } from '../../client/errors.ts'
-import { EXIT } from '../../client/exit-codes.ts'
+import { EXIT_CODES } from '../../client/exit-codes.ts'
 import type { Replica, Replicas } from '../../node/api/api.ts'
 import { peerName } from '../../typed/peer-name.ts'
-import type { Context, Runner } from '../context.ts'
-import type { Screen } from '../process-context.ts'
-import { safe } from '../render/safe-text.ts'
+import type { ActionRunner, Context } from '../context.ts'
+import type { OutputStream } from '../process-context.ts'
+import { escapeForTerminal } from '../render/safe-text.ts'
 import { table } from '../render/table.ts'
-import { count, formatDuration } from '../render/units.ts'
+import { formatCount, formatDuration } from '../render/units.ts'
 import { restore } from './restore.ts'
 
-export function addReplicasCommand(program: Command, run: Runner): void {
+export function addReplicasCommand(program: Command, run: ActionRunner): void {
   program
     .command('replicas [cid]')
     .description('list your copies on other nodes and the copies that you store for others')
@@ -49,15 +49,18 @@ async function replicas(
   if (flags.drop !== undefined) {
     const dropped = await node.request('DELETE /replicas/:target', { params: { target: flags.drop } })
     const size = dropped.replicas.reduce((sum, each) => sum + each.size, 0)
-    out.result(dropped, () => `dropped ${count(dropped.replicas.length, 'file')}, ${formatBytes(size)}\n`)
+    out.result(
+      dropped,
+      () => `dropped ${formatCount(dropped.replicas.length, 'file')}, ${formatBytes(size)}\n`
+    )
     const offlineHolders = dropped.replicas.flatMap(({ isOwn, holders }) =>
       holders.filter(({ state }) => isOwn && state === 'away')
     )
     if (dropped.replicas.some(({ isOwn }) => isOwn))
       out.note('dropping copies does not unshare the original; to unshare it: p2pnode unshare PATH')
     for (const holder of offlineHolders)
-      out.note(`${safe(peerName(holder))} is offline; it deletes its copy when it reconnects`)
-    return EXIT.done
+      out.note(`${escapeForTerminal(peerName(holder))} is offline; it deletes its copy when it reconnects`)
+    return EXIT_CODES.done
   }
   const all = await node.request('GET /replicas', { query: { cid } })
   const isOne = cid !== undefined
@@ -65,22 +68,22 @@ async function replicas(
   if (all.replicas.length === 0)
     out.note(isOne ? 'no copies found for this cid' : 'no copies; create some with: p2pnode put PATH')
   if (!isOne) for (const hint of new Set(all.replicas.flatMap(hintsFor))) out.note(hint)
-  return EXIT.done
+  return EXIT_CODES.done
 }
 
-function fileLines({ replicas, pledge }: Replicas, screen: Screen): string {
+function fileLines({ replicas, pledge }: Replicas, screen: OutputStream): string {
   const spaceLine =
     pledge === null
       ? ''
       : `space for others: ${formatBytes(pledge.used)} of ${formatBytes(pledge.size)} used, ${formatBytes(Math.max(0, pledge.size - pledge.used))} free, for ${pledge.forAll ? 'everybody' : 'trusted LANs and named nodes'}\n`
   const columns = [
-    { title: 'COPIES', of: (each: Replica) => `${each.copies} of ${each.wanted}`, right: true },
-    { title: 'STATE', of: ({ state }: Replica) => state },
-    { title: 'SIZE', of: ({ size }: Replica) => formatBytes(size), right: true },
-    { title: 'AUTHOR', of: (each: Replica) => (each.isOwn ? 'you' : authorName(each)) },
-    { title: 'NAME', of: nameOf, cut: 'middle' as const },
-    { title: 'VERSION', of: versionOf },
-    { title: 'CID', of: ({ cid }: Replica) => cid }
+    { title: 'COPIES', cellText: (each: Replica) => `${each.copies} of ${each.wanted}`, right: true },
+    { title: 'STATE', cellText: ({ state }: Replica) => state },
+    { title: 'SIZE', cellText: ({ size }: Replica) => formatBytes(size), right: true },
+    { title: 'AUTHOR', cellText: (each: Replica) => (each.isOwn ? 'you' : authorName(each)) },
+    { title: 'NAME', cellText: nameOf, cut: 'middle' as const },
+    { title: 'VERSION', cellText: versionOf },
+    { title: 'CID', cellText: ({ cid }: Replica) => cid }
   ]
   return spaceLine + (replicas.length === 0 ? '' : table(replicas, columns, screen))
 }
@@ -88,20 +91,20 @@ function fileLines({ replicas, pledge }: Replicas, screen: Screen): string {
 function holderLines(replicas: readonly Replica[], now: number): string {
   return replicas
     .map(each => {
-      const ownership = each.isOwn ? 'yours' : `of ${safe(authorName(each))}, kept here`
-      const head = `${safe(nameOf(each))}, ${ownership}: ${each.copies} of ${each.wanted} copies, ${each.state}\n${detailLines(each)}`
+      const ownership = each.isOwn ? 'yours' : `of ${escapeForTerminal(authorName(each))}, kept here`
+      const head = `${escapeForTerminal(nameOf(each))}, ${ownership}: ${each.copies} of ${each.wanted} copies, ${each.state}\n${detailLines(each)}`
       return (
         head +
         table(each.holders, [
-          { title: 'PEER', of: holder => peerName(holder) },
+          { title: 'PEER', cellText: holder => peerName(holder) },
           {
             title: 'STATE',
-            of: ({ isDamaged, state }) => (isDamaged && state !== 'away' ? 'damaged' : state)
+            cellText: ({ isDamaged, state }) => (isDamaged && state !== 'away' ? 'damaged' : state)
           },
-          { title: 'FOR', of: ({ since }) => formatDuration(now - since) },
+          { title: 'FOR', cellText: ({ since }) => formatDuration(now - since) },
           {
             title: 'CHECKED',
-            of: ({ checkedAt: at }) => (at === null ? 'not yet' : `${formatDuration(now - at)} ago`)
+            cellText: ({ checkedAt: at }) => (at === null ? 'not yet' : `${formatDuration(now - at)} ago`)
           }
         ])
       )
@@ -117,12 +120,12 @@ function detailLines(replica: Replica): string {
     link = isEncrypted && 'not stored on this node; use the link printed by "p2pnode put"'
   } = replica
   const details = Object.entries({ reason, version: versionOf(replica), path, link })
-  return details.map(([label, text]) => (text ? `${label}: ${safe(text)}\n` : '')).join('')
+  return details.map(([label, text]) => (text ? `${label}: ${escapeForTerminal(text)}\n` : '')).join('')
 }
 
 function hintsFor({ isOwn, state, reason, isOld, hasChanged, isEncrypted }: Replica): string[] {
   const hints = [
-    reason !== undefined && state !== 'copying' && `${state}: ${safe(reason)}`,
+    reason !== undefined && state !== 'copying' && `${state}: ${escapeForTerminal(reason)}`,
     isOld && 'old: a newer version is stored; free the space with: p2pnode replicas --drop CID',
     hasChanged && !isOld && 'outdated: the original has changed; to store the new version: p2pnode put PATH',
     isEncrypted &&

@@ -3,22 +3,22 @@
  */
 import { formatBytes } from '../../base/format-bytes.ts'
 import { CliError } from '../../client/errors.ts'
-import { EXIT } from '../../client/exit-codes.ts'
+import { EXIT_CODES } from '../../client/exit-codes.ts'
 import type { RestoreEvent } from '../../node/api/api.ts'
 import type { Context } from '../context.ts'
-import { typedPath } from '../input/paths.ts'
+import { parsePathInput } from '../input/paths.ts'
+import { finishedDownloadNotes } from '../render/finished-download-notes.ts'
 import { commandProgress } from '../render/progress.ts'
-import { safe } from '../render/safe-text.ts'
-import { savedNotes } from '../render/saved-notes.ts'
+import { escapeForTerminal } from '../render/safe-text.ts'
 import { explainSlowStart } from '../render/slow-start.ts'
-import { count } from '../render/units.ts'
+import { formatCount } from '../render/units.ts'
 
 type RestoreEventOf<Type> = Extract<RestoreEvent, { type: Type }>
 
 export async function restore(context: Context, typed: string): Promise<number> {
   const { client, out, proc } = context
   out.streaming = true
-  const body = { folder: typedPath('--restore', typed, proc) }
+  const body = { folder: parsePathInput('--restore', typed, proc) }
   const events = (await client()).events('POST /replicas/restore', { body })
   using progress = await commandProgress({ out, proc }, progressText)
   for await (const event of explainSlowStart(events, () =>
@@ -43,12 +43,14 @@ function progressText({ state, bytesDone, size }: RestoreEventOf<'progress'>): s
 function report({ out, proc }: Context, event: RestoreEventOf<'restored' | 'failed'>): void {
   if (event.type === 'failed') {
     proc.stderr.write(
-      out.pasteable(`not restored: ${safe(event.name)} (${event.cid}): ${safe(event.reason)}\n`)
+      out.rewriteCommandHints(
+        `not restored: ${escapeForTerminal(event.name)} (${event.cid}): ${escapeForTerminal(event.reason)}\n`
+      )
     )
     return
   }
-  proc.stdout.write(`${safe(event.path)}\n`)
-  for (const note of savedNotes(event)) out.note(note)
+  proc.stdout.write(`${escapeForTerminal(event.path)}\n`)
+  for (const note of finishedDownloadNotes(event)) out.note(note)
 }
 
 function printSummary({ out }: Context, { restored, failed, unlisted }: RestoreEventOf<'done'>): number {
@@ -58,9 +60,9 @@ function printSummary({ out }: Context, { restored, failed, unlisted }: RestoreE
     out.note(
       "nothing to restore: no connected peer lists copies for this node's identity; to connect to a peer that stores your copies: p2pnode connect ADDRESS"
     )
-    return EXIT.nothingFound
+    return EXIT_CODES.nothingFound
   }
   if (restored > 0) out.note('unencrypted files are reshared like other downloads; see: p2pnode shares')
-  out.note(`restored ${restored} of ${count(restored + failed, 'put')}`)
-  return failed > 0 ? EXIT.partlyDone : EXIT.done
+  out.note(`restored ${restored} of ${formatCount(restored + failed, 'put')}`)
+  return failed > 0 ? EXIT_CODES.partlyDone : EXIT_CODES.done
 }

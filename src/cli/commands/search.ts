@@ -5,27 +5,27 @@
 import { writeFile } from 'node:fs/promises'
 import type { Command } from 'commander'
 import { asPrefixQuery } from '../../base/prefix-query.ts'
-import { nicknames } from '../../client/client.ts'
+import { fetchNicknames } from '../../client/client.ts'
 import { CliError } from '../../client/errors.ts'
-import { EXIT } from '../../client/exit-codes.ts'
+import { EXIT_CODES } from '../../client/exit-codes.ts'
 import type { Hit, ResultRow, SearchEvent, SearchQuery } from '../../node/api/api.ts'
-import { badValue } from '../../node/api/errors.ts'
+import { badValueError } from '../../node/api/errors.ts'
 import { MAX_LISTED_ROWS, MAX_SEARCH_LIMIT, MAX_SEARCH_MS } from '../../node/api/limits.ts'
 import { parseChoice } from '../../node/api/typed-values.ts'
-import { MAX_QUERY_REACH, MAX_TYPED_QUERY_BYTES } from '../../wire/limits.ts'
-import type { Context, Runner } from '../context.ts'
+import { MAX_QUERY_HOPS, MAX_TYPED_QUERY_BYTES } from '../../wire/limits.ts'
+import type { ActionRunner, Context } from '../context.ts'
 import { queryText } from '../input/argv.ts'
-import { typedPath } from '../input/paths.ts'
+import { parsePathInput } from '../input/paths.ts'
 import { parseDurationMs, parseInteger } from '../input/values.ts'
 import { usesKeptLists } from '../kept-lists.ts'
 import { t } from '../language/language.ts'
-import type { Screen } from '../process-context.ts'
+import type { OutputStream } from '../process-context.ts'
 import { coverageLine } from '../render/coverage.ts'
 import { floodSvg } from '../render/flood-svg.ts'
-import { safe } from '../render/safe-text.ts'
-import { pipeLines, terminalLines } from '../render/search-results.ts'
+import { escapeForTerminal } from '../render/safe-text.ts'
+import { pipedResultLines, terminalLines } from '../render/search-results.ts'
 import { stageNotes, stageTable } from '../render/stages.ts'
-import { count, formatDuration } from '../render/units.ts'
+import { formatCount, formatDuration } from '../render/units.ts'
 import { WaitingLine } from '../render/waiting-line.ts'
 
 export interface SearchFlags {
@@ -63,7 +63,7 @@ const HELP = `
   To download row N of the last search in this terminal: p2pnode get N
   To download several rows: p2pnode get 1-12. Folders are downloaded in full.`
 
-export function addSearchCommands(program: Command, run: Runner): void {
+export function addSearchCommands(program: Command, run: ActionRunner): void {
   program
     .command('search [words...]')
     .description('search the network by file name and music tags')
@@ -75,7 +75,7 @@ export function addSearchCommands(program: Command, run: Runner): void {
       '--offline',
       'also search the kept file lists of offline group members (the default in a terminal)'
     )
-    .option('--ttl <n>', `maximum number of hops for a flooded query, from 1 to ${MAX_QUERY_REACH}`)
+    .option('--ttl <n>', `maximum number of hops for a flooded query, from 1 to ${MAX_QUERY_HOPS}`)
     .option('--strategy <s>', 'search strategy: auto, flood or index')
     .option('--wide', 'query every reachable node, even in a large network')
     .option('--limit <n>', 'results per page; in a terminal, a folder counts as one result (default: 50)')
@@ -91,16 +91,16 @@ export function addSearchCommands(program: Command, run: Runner): void {
 export function searchRequest(text: string, flags: SearchFlags): SearchQuery {
   const { more, from, ttl, strategy, wide, limit, timeout } = flags
   if (text === '' && more !== true)
-    throw badValue('words', text, 'at least one word', 'p2pnode search summer')
+    throw badValueError('words', text, 'at least one word', 'p2pnode search summer')
   if (Buffer.byteLength(text) > MAX_TYPED_QUERY_BYTES) {
-    throw badValue('words', text, `at most ${MAX_TYPED_QUERY_BYTES} bytes`, 'summer holiday')
+    throw badValueError('words', text, `at most ${MAX_TYPED_QUERY_BYTES} bytes`, 'summer holiday')
   }
   const request: SearchQuery = { ...(text !== '' && { text }), ...(more === true && { after: 'last' }) }
   if (flags.all === true) request.all = true
   if (flags.network === true) request.network = true
   if (flags.offline === true) request.offline = true
   if (from !== undefined) request.from = from
-  if (ttl !== undefined) request.ttl = parseInteger('--ttl', ttl, { min: 1, max: MAX_QUERY_REACH })
+  if (ttl !== undefined) request.ttl = parseInteger('--ttl', ttl, { min: 1, max: MAX_QUERY_HOPS })
   if (strategy !== undefined)
     request.strategy = parseChoice('--strategy', strategy, ['auto', 'flood', 'index'])
   if (wide === true) request.wide = true
@@ -115,7 +115,7 @@ async function search(context: Context, words: string[], flags: SearchFlags) {
   const text = queryText(words)
   const offline = await usesKeptLists(context, 'GET /search', flags.offline)
   const request = searchRequest(text, { ...flags, offline })
-  const svg = flags.svg === undefined ? undefined : typedPath('--svg', flags.svg, proc)
+  const svg = flags.svg === undefined ? undefined : parsePathInput('--svg', flags.svg, proc)
   const events = (await client()).events('GET /search', {
     query: { ...request, ...(!out.json && foldersFor(proc.stdout)) }
   })
@@ -133,10 +133,10 @@ async function search(context: Context, words: string[], flags: SearchFlags) {
     if (svg !== undefined) {
       const node = await client()
       const { peerId, nickname } = await node.request('GET /status')
-      const names = new Map([...found, ...(await nicknames(node)), [peerId, nickname]])
+      const names = new Map([...found, ...(await fetchNicknames(node)), [peerId, nickname]])
       await saveFloodSvg(svg, peerId, names, text, event)
     }
-    return event.hits === 0 ? EXIT.nothingFound : EXIT.done
+    return event.hits === 0 ? EXIT_CODES.nothingFound : EXIT_CODES.done
   }
   throw new CliError('not-running', 'the node stopped during the search')
 }
@@ -155,8 +155,12 @@ async function explainEnd(context: Context, request: SearchQuery, done: SearchDo
   else if (isEmpty && (await (await client()).request('GET /status')).neighbours === 0)
     out.note(t`nothing found locally, and this node has no neighbours to query; see: p2pnode status`)
   else if (hits === 0) out.note(t`nothing found in ${formatDuration(elapsedMs)}`)
-  else out.note(t`${count(hits, 'hit')} in ${formatDuration(elapsedMs)}; download one with: p2pnode get ROW`)
-  if (done.suggestions !== undefined) out.note(t`did you mean: ${done.suggestions.map(safe).join(' | ')}`)
+  else
+    out.note(
+      t`${formatCount(hits, 'hit')} in ${formatDuration(elapsedMs)}; download one with: p2pnode get ROW`
+    )
+  if (done.suggestions !== undefined)
+    out.note(t`did you mean: ${done.suggestions.map(escapeForTerminal).join(' | ')}`)
   if (done.wholeWordsOnly && (hits === 0 || PREFIX_TERM.test(text)))
     out.note(t`most nodes in this network match whole words only: type the complete words`)
   if (text.includes('\ufffd')) out.note('\ufffd replaces characters that were not valid UTF-8; retype them')
@@ -190,7 +194,9 @@ async function showSimilar(
   }
   const events = await Array.fromAsync((await client()).events('GET /search', { query }))
   if (!events.some(({ type }) => type === 'hit')) return undefined
-  out.note(t`nothing matches ${safe(request.text ?? '')}; showing results for ${safe(text)}:`)
+  out.note(
+    t`nothing matches ${escapeForTerminal(request.text ?? '')}; showing results for ${escapeForTerminal(text)}:`
+  )
   for await (const event of printHits(events, proc.stderr, request)) reportRows(proc, event)
   return events.find(event => event.type === 'done')
 }
@@ -203,14 +209,14 @@ function reportRows({ onHit }: Context['proc'], event: SearchEvent): void {
 }
 
 /** Returns the folder grouping options. `group` is also sent, for older nodes that do not support `rows`. */
-function foldersFor({ isTTY }: Screen): Pick<SearchQuery, 'group' | 'folders' | 'rows'> {
+function foldersFor({ isTTY }: OutputStream): Pick<SearchQuery, 'group' | 'folders' | 'rows'> {
   return isTTY === true ? { group: true, rows: true } : { folders: true }
 }
 
 /** Yields every event and prints the hits once, at the end, or earlier if there are too many to buffer. */
 async function* printHits(
   events: AsyncIterable<SearchEvent> | SearchEvent[],
-  screen: Screen,
+  screen: OutputStream,
   { all }: SearchQuery
 ): AsyncGenerator<SearchEvent> {
   const hits = new Map<number, Hit>()
@@ -228,7 +234,7 @@ async function* printHits(
     }
     const lines = rows
       ? terminalLines(rows, view)
-      : pipeLines(results, screen.isTTY ? screen.columns : undefined)
+      : pipedResultLines(results, screen.isTTY ? screen.columns : undefined)
     waiting.clear()
     if (lines.length > 0) screen.write(`${lines.join('\n')}\n`)
     hits.clear()
@@ -245,7 +251,9 @@ async function* printHits(
         print()
       }
       if (hits.size > 0)
-        waiting.show(() => t`${count(hits.size, 'hit')} so far; still searching (Ctrl-C shows them now)`)
+        waiting.show(
+          () => t`${formatCount(hits.size, 'hit')} so far; still searching (Ctrl-C shows them now)`
+        )
       yield event
     }
   } finally {

@@ -13,27 +13,27 @@ import { removeAbandonedScratch, scratchFolder } from '../../adapters/system/scr
 import { formatBytes } from '../../base/format-bytes.ts'
 import { dhtName } from '../../base/rendezvous-nodes.ts'
 import { CliError } from '../../client/errors.ts'
-import { EXIT } from '../../client/exit-codes.ts'
+import { EXIT_CODES } from '../../client/exit-codes.ts'
 import type { SendEvent, SendProgress } from '../../node/api/api.ts'
 import { peerName } from '../../typed/peer-name.ts'
-import type { Context, Runner } from '../context.ts'
-import { confirmHome } from '../home-confirmation.ts'
-import { typedPath } from '../input/paths.ts'
+import type { ActionRunner, Context } from '../context.ts'
+import { confirmHomeFolderTransfer } from '../home-confirmation.ts'
+import { parsePathInput } from '../input/paths.ts'
 import { expandWildcards } from '../input/wildcards.ts'
-import { quoted } from '../invocation.ts'
+import { shellQuote } from '../invocation.ts'
 import { t } from '../language/language.ts'
 import {
-  addOwnNodeOptions,
+  addCommandNodeOptions,
+  type CommandNodeFlags,
   nodeForSend,
-  noteOnlyMembers,
-  type OwnNodeFlags,
+  noteGroupOnlyReach,
   rendezvousOf
 } from '../own-node.ts'
 import { bootstrapWarning } from '../reach-notes.ts'
 import { commandProgress, type DescribedItem, hashProgressText } from '../render/progress.ts'
 import { qrCode } from '../render/qr-code.ts'
-import { safe } from '../render/safe-text.ts'
-import { formatRate, percent } from '../render/units.ts'
+import { escapeForTerminal } from '../render/safe-text.ts'
+import { formatPercent, formatRate } from '../render/units.ts'
 
 /** Piped input up to this many bytes is sent as a text file if it is valid UTF-8. */
 const MAX_TEXT_BYTES = 1024 * 1024
@@ -42,7 +42,7 @@ const SLOW_SCAN_MS = 3_000
 /** The time that a new node gets to connect to its bootstrap addresses, in ms. */
 const BOOTSTRAP_MS = 4_000
 
-interface SendFlags extends OwnNodeFlags {
+interface SendFlags extends CommandNodeFlags {
   to?: string
   keep?: boolean
   web?: boolean
@@ -51,7 +51,7 @@ interface SendFlags extends OwnNodeFlags {
   withSecrets?: boolean
 }
 
-export function addSendCommand(program: Command, run: Runner): void {
+export function addSendCommand(program: Command, run: ActionRunner): void {
   const command = program
     .command('send [path...]')
     .description('send files, folders or piped text with a code, or to a group member')
@@ -61,7 +61,7 @@ export function addSendCommand(program: Command, run: Runner): void {
     .option('--web', 'send to a browser on this network, such as on a phone (unencrypted)')
     .option('--with-secrets', 'also send private keys, .env, .ssh and similar files found in folders')
     .option('--yes', 'allow sending your entire home folder')
-  addOwnNodeOptions(command)
+  addCommandNodeOptions(command)
     .addHelpText(
       'after',
       '\nThe receiver runs the printed command, such as: p2pnode get 4821-apricot-fox-violin'
@@ -76,9 +76,9 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
   await using piped = typed.length === 0 || typed[0] === '-' ? await pipedFile(context) : undefined
   const paths =
     piped === undefined
-      ? (await expandWildcards(typed, proc)).map(path => typedPath('path', path, proc))
+      ? (await expandWildcards(typed, proc)).map(path => parsePathInput('path', path, proc))
       : [piped.path]
-  if (flags.yes !== true) await confirmHome(context, 'send', paths)
+  if (flags.yes !== true) await confirmHomeFolderTransfer(context, 'send', paths)
   const { to, keep = false, web = false, withSecrets = false, internet = false } = flags
   if (!internet && flags.rendezvous !== undefined)
     throw new CliError('usage', '--rendezvous requires --internet', { field: 'rendezvous' })
@@ -133,7 +133,7 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
           noteBootstrap(context, event.command, flags)
           if (event.isLocalOnly)
             out.note(t`this code works only on this network; to send to another network, add --internet`)
-          await noteOnlyMembers(context, node.client)
+          await noteGroupOnlyReach(context, node.client)
         }
         continue
       }
@@ -147,14 +147,14 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
         proc.stdout.write(`p2pnode get ${event.code}\n`)
       }
       hasSentAll = event.receivers.some(({ hasAll }) => hasAll)
-      if (event.type === 'done') return EXIT.done
+      if (event.type === 'done') return EXIT_CODES.done
       progress.show(describeProgress(event, flags))
     }
   } catch (error) {
     // Ctrl-C is the normal way to end --keep, or the wait after a complete transfer in case a browser repeats the download.
     if (!(keep || hasSentAll) || !signal.aborted) throw error
     out.event({ type: 'done' })
-    return EXIT.done
+    return EXIT_CODES.done
   }
   throw new CliError(
     'not-running',
@@ -167,16 +167,16 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
  * line as the code.
  */
 function noteBootstrap({ out, proc }: Context, command: string, { bootstrap }: SendFlags): void {
-  const flags = [bootstrap ?? []].flat().map(address => ` --bootstrap ${quoted(String(address), proc)}`)
+  const flags = [bootstrap ?? []].flat().map(address => ` --bootstrap ${shellQuote(String(address), proc)}`)
   if (flags.length > 0)
     out.note(
-      t`a receiver on another network also needs your bootstrap address; ask them to run: ${command + safe(flags.join(''))}`
+      t`a receiver on another network also needs your bootstrap address; ask them to run: ${command + escapeForTerminal(flags.join(''))}`
     )
 }
 
 function noteDht({ out }: Context, nodes: readonly string[]): void {
   out.note(
-    t`this code works from anywhere: the receiver finds you through ${safe(dhtName(nodes))}, which sees IP addresses but no files`
+    t`this code works from anywhere: the receiver finds you through ${escapeForTerminal(dhtName(nodes))}, which sees IP addresses but no files`
   )
 }
 
@@ -186,15 +186,17 @@ function showSkippedAndRenamed(
   { errors = [], renamed = [] }: Extract<SendEvent, { type: 'code' }>
 ): void {
   const lines = [
-    ...errors.map(({ path, message }) => t`not sent: ${safe(path)}: ${safe(message)}`),
-    ...renamed.map(({ path, name }) => t`${safe(path)} is sent as ${safe(name)}`)
+    ...errors.map(
+      ({ path, message }) => t`not sent: ${escapeForTerminal(path)}: ${escapeForTerminal(message)}`
+    ),
+    ...renamed.map(({ path, name }) => t`${escapeForTerminal(path)} is sent as ${escapeForTerminal(name)}`)
   ]
-  if (!out.json && lines.length > 0) proc.stderr.write(out.pasteable(`${lines.join('\n')}\n`))
+  if (!out.json && lines.length > 0) proc.stderr.write(out.rewriteCommandHints(`${lines.join('\n')}\n`))
 }
 
 export async function showAddress({ out, proc }: Context, url: string): Promise<void> {
   if (out.json) return
-  proc.stdout.write(`${safe(url)}\n`)
+  proc.stdout.write(`${escapeForTerminal(url)}\n`)
   const code = proc.stdout.isTTY === true && !out.quiet ? await qrCode([url], proc.stdout) : undefined
   if (code !== undefined) proc.stdout.write(code)
   out.note(t`open this address on a phone on the same network; no app is needed`)
@@ -209,7 +211,7 @@ function describeProgress(
   const receiver = receivers.find(({ hasAll, isThere }) => isThere && !hasAll)
   const shown = { name, size, bytesDone: receiver?.bytes ?? 0, state }
   if (receiver !== undefined && size !== null && offer?.state !== 'offline') {
-    const done = `${percent(receiver.bytes, size)}, ${t`${formatBytes(receiver.bytes)} of ${formatBytes(size)}`}`
+    const done = `${formatPercent(receiver.bytes, size)}, ${t`${formatBytes(receiver.bytes)} of ${formatBytes(size)}`}`
     return { ...shown, text: t`${done}, ${formatRate(receiver.rate)}, to ${receiverName(receiver)}` }
   }
   if (!keep && receivers.some(({ hasAll }) => hasAll))
@@ -224,7 +226,7 @@ function describeProgress(
 }
 
 function offerText(offer: NonNullable<SendProgress['offer']>): string {
-  const peerLabel = safe(peerName(offer))
+  const peerLabel = escapeForTerminal(peerName(offer))
   switch (offer.state) {
     case 'offline':
       return t`${peerLabel} is offline or unreachable; waiting for a connection`
@@ -256,10 +258,10 @@ class SendNotes {
   }
 
   report({ name, errors, receivers, wrongCodes, offer, obstacle }: SendProgress): void {
-    if (obstacle !== undefined) this.#printOnce(safe(obstacle.message))
+    if (obstacle !== undefined) this.#printOnce(escapeForTerminal(obstacle.message))
     if (offer?.state === 'needs-code')
       this.#printOnce(
-        t`${safe(peerName(offer))} runs an older version of p2pnode; run this command on that device:`
+        t`${escapeForTerminal(peerName(offer))} runs an older version of p2pnode; run this command on that device:`
       )
     if (wrongCodes > 0)
       this.#printOnce(t`wrong codes tried: ${wrongCodes}; the code expires after 5 wrong attempts`)
@@ -270,11 +272,12 @@ class SendNotes {
     const except = errors.length > 0 ? t` (except the items listed above)` : ''
     for (const receiver of receivers) {
       const { hasAll, isBrowser, isThere, problem, warning } = receiver
-      const peerLabel = safe(receiverName(receiver))
-      if (warning !== undefined) this.#printOnce(`${peerLabel}: ${safe(warning)}`)
-      if (hasAll && isBrowser) this.#printOnce(t`${safe(name)} was sent to ${peerLabel}` + except)
-      else if (hasAll) this.#printOnce(t`${safe(name)} was received by ${peerLabel}` + except)
-      else if (problem !== undefined) this.#printOnce(`${peerLabel}: ${safe(problem)}`)
+      const peerLabel = escapeForTerminal(receiverName(receiver))
+      if (warning !== undefined) this.#printOnce(`${peerLabel}: ${escapeForTerminal(warning)}`)
+      if (hasAll && isBrowser)
+        this.#printOnce(t`${escapeForTerminal(name)} was sent to ${peerLabel}` + except)
+      else if (hasAll) this.#printOnce(t`${escapeForTerminal(name)} was received by ${peerLabel}` + except)
+      else if (problem !== undefined) this.#printOnce(`${peerLabel}: ${escapeForTerminal(problem)}`)
       else if (!isThere && !isBrowser && !offer)
         this.#printOnce(t`${peerLabel} disconnected; they can resume with the same code`)
     }

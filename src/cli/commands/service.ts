@@ -3,23 +3,23 @@
  */
 import type { Command } from 'commander'
 import { CliError } from '../../client/errors.ts'
-import { EXIT } from '../../client/exit-codes.ts'
+import { EXIT_CODES } from '../../client/exit-codes.ts'
 import { startArguments } from '../../daemon/core/start-arguments.ts'
 import { withFailureNotice } from '../browser/notice.ts'
-import type { Context, Runner } from '../context.ts'
+import type { ActionRunner, Context } from '../context.ts'
 import { addStartOptions, daemonOptions, type StartFlags } from '../input/start-options.ts'
 import { commandFor } from '../invocation.ts'
 import { runningNode } from '../node-process.ts'
 import { readyText } from '../render/ready-text.ts'
-import { safe } from '../render/safe-text.ts'
+import { escapeForTerminal } from '../render/safe-text.ts'
 import { formatPairs } from '../render/table.ts'
 import { warnOfSecrets } from '../secret-warning.ts'
 import { LoginService } from '../service/login-service.ts'
 import { dataFolderOf } from '../service/manager.ts'
-import { fetchReadyNode, startWarnings } from './background.ts'
-import { explainLan } from './lan.ts'
+import { fetchStartupInfo, fetchStartupWarnings } from './background.ts'
+import { printLanNotices } from './lan.ts'
 
-export function addServiceCommands(program: Command, run: Runner): void {
+export function addServiceCommands(program: Command, run: ActionRunner): void {
   const service = program.command('service').description('start the node at login')
   addStartOptions(
     service
@@ -59,7 +59,7 @@ async function install(context: Context, flags: StartFlags): Promise<void> {
   const isOwn = running && (await service.ownEntry()) !== undefined
   const isLeftRunning = !isOwn && (await runningNode(context)) !== undefined
   if (running) await manager.stop()
-  await service.turnOn(startArguments(options))
+  await service.installAndEnable(startArguments(options))
   const undo = `to remove the service: ${commandFor(proc, dataFolder, 'service uninstall')}`
   if (!isLeftRunning)
     await service.start().catch(cause => {
@@ -67,15 +67,15 @@ async function install(context: Context, flags: StartFlags): Promise<void> {
         ? new CliError(cause.code, `${cause.message}\n${undo}`, { cause })
         : cause
     })
-  const node = await fetchReadyNode(context)
+  const node = await fetchStartupInfo(context)
   out.result({ ...node.ready, unit: manager.location }, () =>
     isLeftRunning
       ? 'the service is installed; the running node is unchanged, and the service starts at your next login\n'
       : readyText({ ...node, log: manager.logLocation(dataFolder) }, options, proc)
   )
   await warnOfSecrets(context, options.shares)
-  for (const warning of await startWarnings(context)) out.warn(safe(warning))
-  if (!isLeftRunning) await explainLan(context, startedAt)
+  for (const warning of await fetchStartupWarnings(context)) out.warn(escapeForTerminal(warning))
+  if (!isLeftRunning) await printLanNotices(context, startedAt)
   if (proc.platform === 'linux')
     out.note(
       'the service runs while you are logged in; to keep it running after you log out: loginctl enable-linger'
@@ -112,13 +112,13 @@ async function status(context: Context): Promise<number> {
         : [['service', 'not installed']]
     )
   )
-  return running ? EXIT.done : EXIT.notRunning
+  return running ? EXIT_CODES.done : EXIT_CODES.notRunning
 }
 
 function atLogin(context: Context): Promise<number> {
   return withFailureNotice(context, async () => {
     const { manager } = new LoginService(context)
     if (!(await manager.state()).running) await manager.start()
-    return EXIT.done
+    return EXIT_CODES.done
   })
 }

@@ -10,32 +10,36 @@ import { readApiFile } from '../../adapters/http/api-file.ts'
 import { formatBytes } from '../../base/format-bytes.ts'
 import { reasonOf } from '../../base/reasons.ts'
 import { shellSafeName } from '../../base/shell-safe-name.ts'
-import { type ApiClient, nicknames } from '../../client/client.ts'
+import { type ApiClient, fetchNicknames } from '../../client/client.ts'
 import { CliError, errorReport } from '../../client/errors.ts'
-import { EXIT, exitCodeOf } from '../../client/exit-codes.ts'
-import { TEMPORARY_NOTICE } from '../../daemon/core/temporary-node.ts'
+import { EXIT_CODES, exitCodeOf } from '../../client/exit-codes.ts'
+import { TEMPORARY_NODE_NOTICE } from '../../daemon/core/temporary-node.ts'
 import type { Audience, Served, Share, SharePreview, WaitingFile } from '../../node/api/api.ts'
-import { badValue } from '../../node/api/errors.ts'
+import { badValueError } from '../../node/api/errors.ts'
 import { PEER_ID } from '../../node/api/typed-values.ts'
-import { ALSO_PUBLIC, DOWNLOADS_UNSHARED, MOVED_INTO_SHARE } from '../../node/share/share-summary.ts'
+import {
+  ALSO_PUBLIC_REMARK,
+  DOWNLOADS_UNSHARED_REMARK,
+  MOVED_INTO_SHARE
+} from '../../node/share/share-summary.ts'
 import { peerName, peersNamed } from '../../typed/peer-name.ts'
 import { changeAudience } from '../audience-change.ts'
-import type { Context, Runner } from '../context.ts'
+import type { ActionRunner, Context } from '../context.ts'
 import { confirmHomeShare, containsHomeFolder } from '../home-confirmation.ts'
 import { nextLine } from '../input/next-line.ts'
-import { typedPath } from '../input/paths.ts'
-import { collect } from '../input/values.ts'
+import { parsePathInput } from '../input/paths.ts'
+import { collectRepeatedFlag } from '../input/values.ts'
 import { expandWildcards } from '../input/wildcards.ts'
 import { formatInteger, t } from '../language/language.ts'
-import { noteLeftOut } from '../left-out-count.ts'
-import type { ProcessContext, Screen } from '../process-context.ts'
+import { noteExcludedCount } from '../left-out-count.ts'
+import type { OutputStream, ProcessContext } from '../process-context.ts'
 import { hashProgressText } from '../render/progress.ts'
-import { safe } from '../render/safe-text.ts'
+import { escapeForTerminal } from '../render/safe-text.ts'
 import { table } from '../render/table.ts'
-import { count } from '../render/units.ts'
+import { formatCount } from '../render/units.ts'
 import { warnIfSecret } from '../secret-warning.ts'
-import { ifAvailable, warnIfStillListed, warnOfReplicas, warnStillShared } from '../still-public.ts'
-import { explainLan } from './lan.ts'
+import { ifAvailable, warnIfWithdrawalPending, warnOfReplicas, warnStillShared } from '../still-public.ts'
+import { printLanNotices } from './lan.ts'
 
 /** The polling interval during a scan, in ms. */
 const POLL_MS = 500
@@ -68,14 +72,14 @@ interface ScanFlags {
   resume?: boolean
 }
 
-export function addShareCommands(program: Command, run: Runner): void {
+export function addShareCommands(program: Command, run: ActionRunner): void {
   program
     .command('share <path...>')
     .description('share folders or files in place')
     .option(
       '--to <who>',
       'who can find and download the share: all (the default), lan, a PeerId, or a peer name such as nick~7f3k (repeatable)',
-      collect
+      collectRepeatedFlag
     )
     .option(
       '--moved <old>',
@@ -138,7 +142,7 @@ function findPeers(name: string, known: Nicknames): string[] {
 
 function resolvePeer(name: string, known: Nicknames): string {
   if (name === '')
-    throw badValue('--to', name, 'all, lan, or a PeerId or name listed by `p2pnode peers`', 'bob~7f3k')
+    throw badValueError('--to', name, 'all, lan, or a PeerId or name listed by `p2pnode peers`', 'bob~7f3k')
   const [peer, ...others] = findPeers(name, known)
   if (peer === undefined)
     throw new CliError(
@@ -167,7 +171,7 @@ function refuseForgottenTo(paths: readonly string[], known: Nicknames, proc: Pro
   const isAudience = (word: string): boolean =>
     /^(lan|to|all)$/i.test(word) || PEER_ID.test(word) || findPeers(word, known).length > 0
   const word = paths.find(
-    typed => typed.split(',').some(isAudience) && !existsSync(typedPath('path', typed, proc))
+    typed => typed.split(',').some(isAudience) && !existsSync(parsePathInput('path', typed, proc))
   )
   if (word === undefined || paths.length === 1) return
   const audienceLabel = word.toLowerCase() === 'to' ? (paths[paths.indexOf(word) + 1] ?? 'WHO') : word
@@ -182,7 +186,7 @@ async function share(context: Context, paths: string[], flags: ShareFlags) {
   if (flags.moved !== undefined) return await move(context, flags.moved, paths, flags)
   const { client, out, proc } = context
   const node = await client()
-  const known = await nicknames(node)
+  const known = await fetchNicknames(node)
   refuseForgottenTo(paths, known, proc)
   const to = flags.to === undefined ? undefined : audience(flags.to, known)
   const included = {
@@ -195,7 +199,7 @@ async function share(context: Context, paths: string[], flags: ShareFlags) {
   const startedAt = Date.now()
   try {
     const code = await forEachArgument(context, paths, async typed => {
-      const path = typedPath('path', typed, proc)
+      const path = parsePathInput('path', typed, proc)
       const isHome = await containsHomeFolder(path, proc.home)
       if (isHome && flags.yes !== true) await confirmHomeShare(context, node, { path, ...included })
       const { includeReceived, tags } = flags
@@ -213,24 +217,25 @@ async function share(context: Context, paths: string[], flags: ShareFlags) {
         return (await changeAudience(context, node, { path, to, known, flags })) ?? Promise.reject(error)
       })
       shared.push(flags.wait === true ? await waitUntilHashed(context, node, share) : share)
-      warnIfStillListed(context, share)
+      warnIfWithdrawalPending(context, share)
       if (flags.withSecrets !== true) await warnIfSecret(context, path)
     })
     if (shared.length > 0) out.result({ shares: shared }, () => shareTable(shared, proc.stdout, known))
     if (shared.some(({ state }) => state === 'scanning'))
       out.note(t`the files are being listed and hashed; see: p2pnode shares`)
     context.signal.throwIfAborted()
-    await noteLeftOut(context, node, shared, flags.wait === true)
+    await noteExcludedCount(context, node, shared, flags.wait === true)
     await warnOfMoved(context, node, shared)
     if (shared.length > 0 && to !== undefined && to !== 'all') {
       const hasReplicas = await warnOfReplicas(context, node, shared)
-      const audienceLabel = to === 'lan' ? t('peers on trusted LANs') : safe(peerNames(to, known).join(', '))
-      if (!hasReplicas && !shared.some(({ remarks = [] }) => remarks.includes(ALSO_PUBLIC)))
+      const audienceLabel =
+        to === 'lan' ? t('peers on trusted LANs') : escapeForTerminal(peerNames(to, known).join(', '))
+      if (!hasReplicas && !shared.some(({ remarks = [] }) => remarks.includes(ALSO_PUBLIC_REMARK)))
         out.note(
           t`only ${audienceLabel} can find and download these files, and only while connected to this node; to get a link: p2pnode link PATH`
         )
     }
-    if (to === 'lan') await explainLan(context, startedAt)
+    if (to === 'lan') await printLanNotices(context, startedAt)
     return code
   } finally {
     if (context.signal.aborted && requested.length > 0) await warnStillShared(context, requested)
@@ -254,7 +259,7 @@ async function move(
       t`--moved takes exactly two paths and cannot change other share settings: p2pnode share --moved OLD NEW`
     )
   const node = await client()
-  const [id, path] = [await resolveSharePath(node, old, proc), typedPath('path', typed, proc)]
+  const [id, path] = [await resolveSharePath(node, old, proc), parsePathInput('path', typed, proc)]
   const isHome = await containsHomeFolder(path, proc.home)
   if (isHome && flags.yes !== true) await confirmHomeShare(context, node, { path })
   const request = (terms?: { ifRelated: true }): Promise<Share> =>
@@ -265,7 +270,7 @@ async function move(
   const moved = await request({ ifRelated: true }).catch(async error => {
     if (reasonOf(error) !== 'unrelated-folder') throw error
     out.warn(
-      t`${safe(path)} contains none of the files in ${safe(id)}; the files at the new path will be shared with the same audience and followers`
+      t`${escapeForTerminal(path)} contains none of the files in ${escapeForTerminal(id)}; the files at the new path will be shared with the same audience and followers`
     )
     if (proc.stdin.isTTY === true && !out.json && flags.yes !== true) {
       proc.stderr.write(`${t('move the share?')} [y/N] `)
@@ -278,11 +283,13 @@ async function move(
     return await request()
   })
   const shares = [flags.wait === true ? await waitUntilHashed(context, node, moved) : moved]
-  const known = await nicknames(node)
+  const known = await fetchNicknames(node)
   out.result({ shares }, () => shareTable(shares, proc.stdout, known))
   if (moved.configured)
-    out.warn(t`the config file still lists ${safe(id)}, so that path will be public again at the next start`)
-  return EXIT.done
+    out.warn(
+      t`the config file still lists ${escapeForTerminal(id)}, so that path will be public again at the next start`
+    )
+  return EXIT_CODES.done
 }
 
 /** Warns if a new share looks like a moved one, because followers stay bound to the old share. */
@@ -291,7 +298,7 @@ async function warnOfMoved({ out }: Context, node: ApiClient, added: readonly Sh
   for (const { id, path, state } of shares)
     if (state === 'paused' && added.some(each => each.id !== id && basename(each.path) === basename(path)))
       out.warn(
-        t`${safe(path)} is shared but cannot be found. If you moved it and want to keep its followers, unshare the new path and run: p2pnode share --moved ${id} NEW_PATH`
+        t`${escapeForTerminal(path)} is shared but cannot be found. If you moved it and want to keep its followers, unshare the new path and run: p2pnode share --moved ${id} NEW_PATH`
       )
 }
 
@@ -312,13 +319,13 @@ async function preview(context: Context, node: ApiClient, paths: string[], inclu
   const { out, proc } = context
   out.streaming = true
   return await forEachArgument(context, paths, async typed => {
-    const path = typedPath('path', typed, proc)
+    const path = parsePathInput('path', typed, proc)
     for await (const event of node.events('POST /shares/preview', {
       body: { path, ...included }
     })) {
       out.event(event)
-      if (event.type === 'remark') out.note(`note: ${safe(event.message)}`)
-      else if (!out.json) proc.stdout.write(`${safe(previewLine(event))}\n`)
+      if (event.type === 'remark') out.note(`note: ${escapeForTerminal(event.message)}`)
+      else if (!out.json) proc.stdout.write(`${escapeForTerminal(previewLine(event))}\n`)
     }
   })
 }
@@ -331,7 +338,7 @@ async function forEachArgument(
 ): Promise<number> {
   const typed = await expandWildcards(given, proc)
   let failed = 0
-  let code: number = EXIT.done
+  let code: number = EXIT_CODES.done
   for (const arg of typed) {
     try {
       await work(arg)
@@ -343,7 +350,7 @@ async function forEachArgument(
       code = exitCodeOf(report.code)
     }
   }
-  return failed > 0 && failed < typed.length ? EXIT.partlyDone : code
+  return failed > 0 && failed < typed.length ? EXIT_CODES.partlyDone : code
 }
 
 function previewLine(event: Exclude<SharePreview, { type: 'remark' }>): string {
@@ -356,7 +363,7 @@ function previewLine(event: Exclude<SharePreview, { type: 'remark' }>): string {
       return `refuse  ${event.path}  ${event.message}`
     case 'done': {
       const { files, bytes, ignored, refused } = event
-      return `${count(files, 'file')}, ${formatBytes(bytes)}; ${ignored} ignored, ${refused} refused; nothing was shared`
+      return `${formatCount(files, 'file')}, ${formatBytes(bytes)}; ${ignored} ignored, ${refused} refused; nothing was shared`
     }
   }
 }
@@ -374,20 +381,20 @@ async function unshare(context: Context, targets: string[]) {
       if (arriving === undefined || another !== undefined) throw error
       return await remove(arriving.path)
     })
-    out.result(share, () => `no longer shared: ${safe(share.path)}\n`)
-    if (share.remarks?.includes(DOWNLOADS_UNSHARED))
+    out.result(share, () => `no longer shared: ${escapeForTerminal(share.path)}\n`)
+    if (share.remarks?.includes(DOWNLOADS_UNSHARED_REMARK))
       out.note(
         t`the downloads inside that folder are no longer shared either; to share one: p2pnode share PATH`
       )
-    warnIfStillListed(context, share)
+    warnIfWithdrawalPending(context, share)
     if (share.configured)
       out.warn(
-        t`the config file still lists ${safe(share.path)}, so that path will be public again at the next start`
+        t`the config file still lists ${escapeForTerminal(share.path)}, so that path will be public again at the next start`
       )
     const { shares = [] } = (await ifAvailable(node.request('GET /shares'))) ?? {}
     for (const other of shares.filter(each => each.name === target || basename(each.path) === target))
       out.warn(
-        t`${safe(other.path)} is also called ${safe(target)}, and is still shared; to stop sharing it: p2pnode unshare ${other.id}`
+        t`${escapeForTerminal(other.path)} is also called ${escapeForTerminal(target)}, and is still shared; to stop sharing it: p2pnode unshare ${other.id}`
       )
     await warnOfReplicas(context, node, [share])
   })
@@ -405,7 +412,7 @@ export async function resolveSharePath(
   const { shares } = await node.request('GET /shares')
   const byId = shares.find(({ id }) => id === target)
   if (byId !== undefined) return byId.path
-  const path = typedPath('path', target, proc)
+  const path = parsePathInput('path', target, proc)
   if (shares.some(share => path === share.path || path.startsWith(share.path + sep))) return path
   const download = shares.find(({ name, reshared }) => reshared && target.startsWith(`${name}/`))
   if (download && !existsSync(path)) return join(download.path, target.slice(download.name.length))
@@ -431,13 +438,13 @@ async function shares(context: Context, flags: SharesFlags) {
     })
   if (flags.forgetDisk !== undefined) {
     const { id } = await node.request('POST /shares/forget-disk', {
-      body: { path: typedPath('path', flags.forgetDisk, proc) }
+      body: { path: parsePathInput('path', flags.forgetDisk, proc) }
     })
     await node.request('POST /shares/scan', { body: { id } })
   }
   const list = await node.request('GET /shares')
   const served = await alsoServed(node)
-  const known = await nicknames(node)
+  const known = await fetchNicknames(node)
   const tables = (): string[] => [
     confirmed ? confirmedText(confirmed) : '',
     shareTable(list.shares, proc.stdout, known),
@@ -446,7 +453,7 @@ async function shares(context: Context, flags: SharesFlags) {
   out.result({ ...list, ...served, ...(confirmed && { confirmed }) }, () =>
     tables().filter(Boolean).join('\n')
   )
-  if ((await readApiFile(dataFolder))?.temporary) out.note(`note: ${TEMPORARY_NOTICE}`)
+  if ((await readApiFile(dataFolder))?.temporary) out.note(`note: ${TEMPORARY_NODE_NOTICE}`)
   else if (list.shares.length + Object.keys(served).length === 0)
     out.note('nothing is shared; share a folder with: p2pnode share PATH')
 }
@@ -467,8 +474,8 @@ async function confirm(node: ApiClient, scope: true | string, proc: ProcessConte
 
 function confirmedText({ published, deleted }: Confirmed): string {
   const lines = [
-    ...published.map(path => t`published: ${safe(path)}`),
-    ...deleted.map(path => t`removed from the share: ${safe(path)}`)
+    ...published.map(path => t`published: ${escapeForTerminal(path)}`),
+    ...deleted.map(path => t`removed from the share: ${escapeForTerminal(path)}`)
   ]
   return `${lines.join('\n') || t`no files were published or deleted`}\n`
 }
@@ -482,7 +489,10 @@ async function alsoServed(node: ApiClient): Promise<Partial<Served>> {
   return Object.fromEntries(Object.entries<unknown[]>(served).filter(([, list]) => list.length > 0))
 }
 
-function servedTable({ sends = [], copies = [], downloads = [] }: Partial<Served>, screen: Screen): string {
+function servedTable(
+  { sends = [], copies = [], downloads = [] }: Partial<Served>,
+  screen: OutputStream
+): string {
   return table(
     [
       ...sends.map(send => ({ ...send, kind: 'send', to: 'whoever has the code' })),
@@ -490,10 +500,10 @@ function servedTable({ sends = [], copies = [], downloads = [] }: Partial<Served
       ...downloads.map(download => ({ ...download, kind: 'running download', to: 'all' }))
     ],
     [
-      { title: 'ALSO SERVED', of: ({ kind }) => t(kind) },
-      { title: 'NAME', of: ({ name }) => name, cut: 'end' },
-      { title: 'SIZE', of: ({ size }) => (size === null ? '' : formatBytes(size)), right: true },
-      { title: 'FOR', of: ({ to }) => t(to) }
+      { title: 'ALSO SERVED', cellText: ({ kind }) => t(kind) },
+      { title: 'NAME', cellText: ({ name }) => name, cut: 'end' },
+      { title: 'SIZE', cellText: ({ size }) => (size === null ? '' : formatBytes(size)), right: true },
+      { title: 'FOR', cellText: ({ to }) => t(to) }
     ],
     screen
   )
@@ -504,7 +514,7 @@ async function scan(context: Context, target: string | undefined, flags: ScanFla
   if (flags.pause === true && flags.resume === true)
     throw new CliError('usage', 'specify either --pause or --resume')
   const node = await client()
-  const known = await nicknames(node)
+  const known = await fetchNicknames(node)
   if (flags.pause === true || flags.resume === true) {
     const how = flags.pause === true ? 'pause' : 'resume'
     const list = await node.request(`POST /shares/${how}`)
@@ -540,8 +550,8 @@ async function withProgress<Result>(
       const pending = shares.reduce((sum, share) => sum + share.pending, 0)
       const speed = shares.flatMap(({ progress }) => (progress ? hashProgressText(progress) : [])).join('; ')
       const names = shares.flatMap(({ state, name }) => (state === 'scanning' ? name : []))
-      if (pending > 0) out.note(`${count(pending, 'file')} to hash: ${speed}`)
-      else if (names.length > 0) out.note(t`scanning ${safe(names.join(', '))}`)
+      if (pending > 0) out.note(`${formatCount(pending, 'file')} to hash: ${speed}`)
+      else if (names.length > 0) out.note(t`scanning ${escapeForTerminal(names.join(', '))}`)
     }
   }
   // `report` rejects when the scan ends or the node stops; `request` reports the latter.
@@ -568,26 +578,27 @@ function waitingText(root: string, { path, why, wasPublished }: WaitingFile, sho
     'disk-missing': t('its disk is not mounted')
   }[why]
   const line = wasPublished
-    ? t`waiting: ${safe(shown)}: ${cause}; followers keep their copy`
-    : t`waiting: ${safe(shown)}: ${cause}`
+    ? t`waiting: ${escapeForTerminal(shown)}: ${cause}; followers keep their copy`
+    : t`waiting: ${escapeForTerminal(shown)}: ${cause}`
   if (why !== 'disk-missing') return line
-  return `${line}\n  ${t`if the disk is gone for good: p2pnode shares --forget-disk "${shellSafeName(safe(join(root, path)), 'PATH')}"`}`
+  return `${line}\n  ${t`if the disk is gone for good: p2pnode shares --forget-disk "${shellSafeName(escapeForTerminal(join(root, path)), 'PATH')}"`}`
 }
 
-function shareTable(shares: readonly Share[], screen: Screen, known: Nicknames): string {
+function shareTable(shares: readonly Share[], screen: OutputStream, known: Nicknames): string {
   const lines = table(
     shares,
     [
-      { title: 'ID', of: share => share.id },
-      { title: 'NAME', of: share => share.name, spare: true },
-      { title: 'FILES', of: share => formatInteger(share.files), right: true },
-      { title: 'SIZE', of: share => formatBytes(share.bytes), right: true },
+      { title: 'ID', cellText: share => share.id },
+      { title: 'NAME', cellText: share => share.name, spare: true },
+      { title: 'FILES', cellText: share => formatInteger(share.files), right: true },
+      { title: 'SIZE', cellText: share => formatBytes(share.bytes), right: true },
       {
         title: 'STATE',
-        of: share => (share.pending > 0 ? t`${t(share.state)}, ${share.pending} to hash` : t(share.state))
+        cellText: share =>
+          share.pending > 0 ? t`${t(share.state)}, ${share.pending} to hash` : t(share.state)
       },
-      { title: 'FOR', of: share => audienceText(share, known) },
-      { title: 'PATH', of: share => share.path, cut: 'middle' }
+      { title: 'FOR', cellText: share => audienceText(share, known) },
+      { title: 'PATH', cellText: share => share.path, cut: 'middle' }
     ],
     screen
   )
@@ -598,46 +609,54 @@ function shareTable(shares: readonly Share[], screen: Screen, known: Nicknames):
     errors.map(({ path, message }) => {
       // A reshare of one file reports that file under its own name.
       const isRoot = reshared && files === 0 && path === name
-      return `${t`not shared: ${safe(isRoot ? root : shown(root, path))}: ${safe(message)}`}\n`
+      return `${t`not shared: ${escapeForTerminal(isRoot ? root : shown(root, path))}: ${escapeForTerminal(message)}`}\n`
     })
   )
-  if (more > 0) notes.push(`${t`not shared: ${count(more, 'more file')}`}\n`)
+  if (more > 0) notes.push(`${t`not shared: ${formatCount(more, 'more file')}`}\n`)
   for (const { path, moreErrors, reshared } of shares)
     if (moreErrors > 0 && !reshared)
-      notes.push(`  ${t`to list all files of ${safe(path)}, run: p2pnode share --dry-run PATH`}\n`)
+      notes.push(
+        `  ${t`to list all files of ${escapeForTerminal(path)}, run: p2pnode share --dry-run PATH`}\n`
+      )
   for (const { id, name, errors, reshared, remarks = [] } of shares)
     if (
       !reshared &&
       !remarks.includes(MOVED_INTO_SHARE) &&
       errors.some(({ path, reason }) => path === '' && reason === 'path-missing')
     )
-      notes.push(`${t`note: if you moved ${safe(name)}, run: p2pnode share --moved ${id} NEW_PATH`}\n`)
+      notes.push(
+        `${t`note: if you moved ${escapeForTerminal(name)}, run: p2pnode share --moved ${id} NEW_PATH`}\n`
+      )
   for (const { path, waiting = [], moreWaiting = 0 } of shares) {
     for (const file of waiting) notes.push(`${waitingText(path, file, shown(path, file.path))}\n`)
-    if (moreWaiting > 0) notes.push(`${t`waiting: ${count(moreWaiting, 'more file')}`}\n`)
+    if (moreWaiting > 0) notes.push(`${t`waiting: ${formatCount(moreWaiting, 'more file')}`}\n`)
   }
   for (const { path, warning } of shares)
-    if (warning !== null) notes.push(`${t`warning: ${safe(path)}: ${safe(warning)}`}\n`)
+    if (warning !== null)
+      notes.push(`${t`warning: ${escapeForTerminal(path)}: ${escapeForTerminal(warning)}`}\n`)
   for (const { path, includeReceived } of shares)
     if (includeReceived)
-      notes.push(`${t`note: ${safe(path)}: ${t('it includes the files that you receive')}`}\n`)
+      notes.push(`${t`note: ${escapeForTerminal(path)}: ${t('it includes the files that you receive')}`}\n`)
   for (const { path, tags, suggestsTags } of shares) {
     if (tags)
-      notes.push(`${t`note: ${safe(path)}: ${t('its music is searchable by artist, album and title')}`}\n`)
+      notes.push(
+        `${t`note: ${escapeForTerminal(path)}: ${t('its music is searchable by artist, album and title')}`}\n`
+      )
     if (suggestsTags)
       notes.push(
-        `${t`note: this share is mostly music; to let peers find it by artist, album and title: p2pnode share --tags "${shellSafeName(safe(path), 'PATH')}"`}\n`
+        `${t`note: this share is mostly music; to let peers find it by artist, album and title: p2pnode share --tags "${shellSafeName(escapeForTerminal(path), 'PATH')}"`}\n`
       )
   }
   for (const { id, path, kept } of shares)
-    if (kept) notes.push(`${t`note: ${safe(path)}: ${keptByFollowersText(id, kept)}`}\n`)
+    if (kept) notes.push(`${t`note: ${escapeForTerminal(path)}: ${recoverableFilesText(id, kept)}`}\n`)
   // An older node that is still running after an update may not report remarks.
   for (const { path, remarks = [] } of shares)
-    for (const remark of remarks) notes.push(`${t`note: ${safe(path)}: ${safe(remark)}`}\n`)
+    for (const remark of remarks)
+      notes.push(`${t`note: ${escapeForTerminal(path)}: ${escapeForTerminal(remark)}`}\n`)
   return lines + notes.join('')
 }
 
-export function keptByFollowersText(
+export function recoverableFilesText(
   share: string,
   { files, isFetching }: NonNullable<Share['kept']>
 ): string {

@@ -1,32 +1,36 @@
 /**
  * simulate --nat: parses the flag, and renders the tables of downloads and of the load on public nodes.
  */
-import { badInput, badValue } from '../../node/api/errors.ts'
+import { badInputError, badValueError } from '../../node/api/errors.ts'
 import type { NatReport, SimReport } from '../../sim/index.ts'
 import { parsePercent } from '../input/values.ts'
-import type { Screen } from '../process-context.ts'
+import type { OutputStream } from '../process-context.ts'
 import { table } from '../render/table.ts'
 
 /** @returns the fraction of nodes that are behind NAT; undefined without the flag */
-export function natOf(flags: { nat?: string; topology?: string; replicas?: string }): number | undefined {
+export function parseNatFraction(flags: {
+  nat?: string
+  topology?: string
+  replicas?: string
+}): number | undefined {
   const { nat, topology = 'random', replicas } = flags
   if (nat === undefined) return undefined
   if (replicas !== undefined) {
-    throw badInput('nat', '--nat cannot be combined with --replicas, which does not model connections')
+    throw badInputError('nat', '--nat cannot be combined with --replicas, which does not model connections')
   }
   if (topology !== 'random') {
-    throw badInput(
+    throw badInputError(
       'nat',
       `--nat cannot be combined with --topology ${topology}: nodes behind NAT link to random public nodes`
     )
   }
   if (!(Number.parseFloat(nat) < 100)) {
-    throw badValue('--nat', nat, 'a percentage below 100%, because a network needs public nodes', '80%')
+    throw badValueError('--nat', nat, 'a percentage below 100%, because a network needs public nodes', '80%')
   }
   return parsePercent('--nat', nat)
 }
 
-export function renderNat({ strategies }: SimReport, nat: NatReport, screen: Screen): string {
+export function renderNatReport({ strategies }: SimReport, nat: NatReport, screen: OutputStream): string {
   const percent = (part: number): string => `${(100 * part).toFixed(1)} %`
   const count = (value: number): string => value.toLocaleString('en')
   const rows = strategies.flatMap(({ strategy, classes }) =>
@@ -39,18 +43,18 @@ export function renderNat({ strategies }: SimReport, nat: NatReport, screen: Scr
   const fetches = table(
     rows,
     [
-      { title: 'STRATEGY', of: ({ strategy }) => strategy },
-      { title: 'QUERIES', of: ({ queries }) => queries },
-      { title: 'FETCHABLE', of: ({ fetchable }) => percent(fetchable), right: true },
+      { title: 'STRATEGY', cellText: ({ strategy }) => strategy },
+      { title: 'QUERIES', cellText: ({ queries }) => queries },
+      { title: 'FETCHABLE', cellText: ({ fetchable }) => percent(fetchable), right: true },
       {
         title: '95 % CERTAIN',
-        of: ({ fetchableInterval: [low, high] }) => `${(100 * low).toFixed(1)}-${percent(high)}`,
+        cellText: ({ fetchableInterval: [low, high] }) => `${(100 * low).toFixed(1)}-${percent(high)}`,
         right: true,
         spare: true
       },
-      { title: 'DIRECT', of: ({ direct }) => percent(direct), right: true },
-      { title: 'RELAYED', of: ({ relayed }) => percent(relayed), right: true },
-      { title: 'UNREACHABLE', of: ({ none }) => percent(none), right: true }
+      { title: 'DIRECT', cellText: ({ direct }) => percent(direct), right: true },
+      { title: 'RELAYED', cellText: ({ relayed }) => percent(relayed), right: true },
+      { title: 'UNREACHABLE', cellText: ({ none }) => percent(none), right: true }
     ],
     screen
   )
@@ -61,9 +65,9 @@ export function renderNat({ strategies }: SimReport, nat: NatReport, screen: Scr
       { name: 'index records', ...nat.records }
     ],
     [
-      { title: 'PER PUBLIC NODE', of: ({ name }) => name },
-      { title: 'MEAN', of: ({ mean }) => count(mean), right: true },
-      { title: 'MAXIMUM', of: ({ max }) => count(max), right: true }
+      { title: 'PER PUBLIC NODE', cellText: ({ name }) => name },
+      { title: 'MEAN', cellText: ({ mean }) => count(mean), right: true },
+      { title: 'MAXIMUM', cellText: ({ max }) => count(max), right: true }
     ],
     screen
   )

@@ -8,17 +8,17 @@ import { join } from 'node:path'
 import { setImmediate as rest } from 'node:timers/promises'
 import type { Command } from 'commander'
 import { formatBytes } from '../../base/format-bytes.ts'
-import { badValue } from '../../node/api/errors.ts'
+import { badValueError } from '../../node/api/errors.ts'
 import { parseChoice } from '../../node/api/typed-values.ts'
-import type { ClassReport, SimReport, SimulationOptions } from '../../sim/index.ts'
+import type { QueryClassReport, SimReport, SimulationOptions } from '../../sim/index.ts'
 import { TOPOLOGIES, WORLD_DEFAULTS } from '../../sim/options.ts'
 import { ALL_STRATEGIES, type Strategy, strategyOf } from '../../sim/strategies.ts'
-import type { Context, Runner } from '../context.ts'
-import { typedPath } from '../input/paths.ts'
+import type { ActionRunner, Context } from '../context.ts'
+import { parsePathInput } from '../input/paths.ts'
 import { parseDurationMs, parseInteger, parsePercent } from '../input/values.ts'
-import type { Screen } from '../process-context.ts'
+import type { OutputStream } from '../process-context.ts'
 import { type Column, table } from '../render/table.ts'
-import { natOf, renderNat } from './simulate-nat.ts'
+import { parseNatFraction, renderNatReport } from './simulate-nat.ts'
 
 interface SimulateFlags {
   nodes?: string
@@ -47,7 +47,7 @@ const DEFAULT_QUERIES = 100
 /** The interval between yields to the event loop, in ms, so that Ctrl-C is handled. A single query may take longer. */
 const YIELD_INTERVAL_MS = 50
 
-export function addSimulateCommand(program: Command, run: Runner): void {
+export function addSimulateCommand(program: Command, run: ActionRunner): void {
   program
     .command('simulate')
     .description('compare search strategies in a network of virtual nodes')
@@ -85,7 +85,7 @@ export function addSimulateCommand(program: Command, run: Runner): void {
 }
 
 async function simulateCommand(context: Context, flags: SimulateFlags) {
-  const nat = natOf(flags)
+  const nat = parseNatFraction(flags)
   if (flags.replicas !== undefined) {
     const { simulateReplicas } = await import('./simulate-replicas.ts')
     return await simulateReplicas(context, { ...flags, replicas: flags.replicas })
@@ -94,7 +94,7 @@ async function simulateCommand(context: Context, flags: SimulateFlags) {
   const options = { ...optionsOf(flags), nat }
   const report = await runSimulation(options, signal, text => out.note(text))
   if (flags.out !== undefined) {
-    const folder = typedPath('--out', flags.out, proc)
+    const folder = parsePathInput('--out', flags.out, proc)
     await mkdir(folder, { recursive: true })
     await writeFile(join(folder, 'simulation.json'), `${JSON.stringify(report, undefined, 2)}\n`)
     const { plot } = await import('../../sim/index.ts')
@@ -103,7 +103,9 @@ async function simulateCommand(context: Context, flags: SimulateFlags) {
   }
   out.result(report, () => {
     const searches = render(report, proc.stdout)
-    return report.nat === undefined ? searches : `${searches}\n${renderNat(report, report.nat, proc.stdout)}`
+    return report.nat === undefined
+      ? searches
+      : `${searches}\n${renderNatReport(report, report.nat, proc.stdout)}`
   })
 }
 
@@ -120,9 +122,9 @@ function optionsOf(flags: SimulateFlags): SimulationOptions {
   const droppers = percent('--droppers', flags.droppers)
   const spammers = percent('--spammers', flags.spammers)
   if (flags.files === 'heavy' && flags.nat !== undefined)
-    throw badValue('--files', flags.files, 'a number when --nat is given', '1000')
+    throw badValueError('--files', flags.files, 'a number when --nat is given', '1000')
   if (droppers + spammers > 0.9) {
-    throw badValue(
+    throw badValueError(
       '--spammers',
       flags.spammers ?? '0',
       'at most 90% for --droppers and --spammers combined',
@@ -159,7 +161,7 @@ function strategiesOf(text: string): readonly Strategy[] {
   return text.split(',').map(name => {
     const strategy = strategyOf(name.trim())
     if (strategy === undefined) {
-      throw badValue('--strategies', text, STRATEGY_NAMES, 'auto,flood-4')
+      throw badValueError('--strategies', text, STRATEGY_NAMES, 'auto,flood-4')
     }
     return strategy
   })
@@ -188,38 +190,42 @@ async function runSimulation(
   }
 }
 
-function render({ strategies, libraries }: SimReport, screen: Screen): string {
+function render({ strategies, libraries }: SimReport, screen: OutputStream): string {
   const rows = strategies.flatMap(({ strategy, classes }) =>
     classes.map(report => ({ ...report, strategy: report === classes[0] ? strategy : '' }))
   )
-  const columns: Column<ClassReport & { strategy: string }>[] = [
-    { title: 'STRATEGY', of: ({ strategy }) => strategy },
-    { title: 'QUERIES', of: ({ queries, class: name }) => `${queries} ${name}` },
-    { title: 'SUCCESS', of: ({ success }) => percentText(success === null ? null : [success]), right: true },
+  const columns: Column<QueryClassReport & { strategy: string }>[] = [
+    { title: 'STRATEGY', cellText: ({ strategy }) => strategy },
+    { title: 'QUERIES', cellText: ({ queries, class: name }) => `${queries} ${name}` },
+    {
+      title: 'SUCCESS',
+      cellText: ({ success }) => percentText(success === null ? null : [success]),
+      right: true
+    },
     {
       title: '95 % CERTAIN',
-      of: ({ successInterval }) => percentText(successInterval),
+      cellText: ({ successInterval }) => percentText(successInterval),
       right: true,
       spare: true
     },
     {
       title: 'TARGET FOUND',
-      of: ({ targetFound }) => percentText(targetFound === null ? null : [targetFound]),
+      cellText: ({ targetFound }) => percentText(targetFound === null ? null : [targetFound]),
       right: true,
       spare: true
     },
     {
       title: 'WITHIN A PAGE',
-      of: ({ withinPage: { targetFound } }) => percentText(targetFound === null ? null : [targetFound]),
+      cellText: ({ withinPage: { targetFound } }) => percentText(targetFound === null ? null : [targetFound]),
       right: true,
       spare: true
     },
-    { title: 'MESSAGES', of: ({ messages }) => messages.toLocaleString('en'), right: true },
-    { title: 'BYTES', of: ({ bytes }) => formatBytes(bytes), right: true },
-    { title: 'NEW LINKS', of: ({ dials }) => String(dials), right: true, spare: true },
-    { title: 'FIRST HIT', of: ({ firstHitMs }) => msText(firstHitMs.p50), right: true },
-    { title: 'P99', of: ({ firstHitMs }) => msText(firstHitMs.p99), right: true },
-    { title: 'FAKES', of: ({ fakesShown }) => `${Math.round(100 * fakesShown)} %`, right: true }
+    { title: 'MESSAGES', cellText: ({ messages }) => messages.toLocaleString('en'), right: true },
+    { title: 'BYTES', cellText: ({ bytes }) => formatBytes(bytes), right: true },
+    { title: 'NEW LINKS', cellText: ({ dials }) => String(dials), right: true, spare: true },
+    { title: 'FIRST HIT', cellText: ({ firstHitMs }) => msText(firstHitMs.p50), right: true },
+    { title: 'P99', cellText: ({ firstHitMs }) => msText(firstHitMs.p99), right: true },
+    { title: 'FAKES', cellText: ({ fakesShown }) => `${Math.round(100 * fakesShown)} %`, right: true }
   ]
   const [median, largest] = [libraries.median, libraries.largest].map(files => files.toLocaleString('en'))
   return `${table(rows, columns, screen)}\nfiles per sharing node: median ${median}, largest ${largest}\n`

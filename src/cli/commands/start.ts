@@ -6,19 +6,19 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { type Command, Option } from 'commander'
 import { readApiFile } from '../../adapters/http/api-file.ts'
 import { isLoopback } from '../../adapters/http/loopback.ts'
-import { aborted } from '../../base/abort.ts'
+import { untilAborted } from '../../base/abort.ts'
 import { CliError, errorReport } from '../../client/errors.ts'
-import { EXIT } from '../../client/exit-codes.ts'
+import { EXIT_CODES } from '../../client/exit-codes.ts'
 import { startArguments } from '../../daemon/core/start-arguments.ts'
 import type { DaemonOptions, RunningDaemon } from '../../daemon.ts'
 import { boundedLog } from '../bounded-log.ts'
-import type { Context, Runner } from '../context.ts'
+import type { ActionRunner, Context } from '../context.ts'
 import { parseHostAddress } from '../input/host-address.ts'
 import { addStartOptions, daemonOptions, type StartFlags } from '../input/start-options.ts'
 import { commandFor } from '../invocation.ts'
 import { eventLine } from '../render/event-line.ts'
-import { laterJoinLine, readyText } from '../render/ready-text.ts'
-import { safe } from '../render/safe-text.ts'
+import { newAddressJoinHint, readyText } from '../render/ready-text.ts'
+import { escapeForTerminal } from '../render/safe-text.ts'
 import { warnOfSecrets } from '../secret-warning.ts'
 import { LoginService } from '../service/login-service.ts'
 import { warnOfOlderNode } from '../upgrade.ts'
@@ -43,7 +43,7 @@ interface RunFlags extends StartFlags {
   logFile?: string
 }
 
-export function addStartCommand(program: Command, run: Runner): void {
+export function addStartCommand(program: Command, run: ActionRunner): void {
   const command = program
     .command('start')
     .description('run a node until Ctrl-C (the default command)')
@@ -93,7 +93,9 @@ async function startWithLoginService(
   await service
     .repair()
     .catch((error: Error) =>
-      context.out.warn(`the entry that starts the node at login could not be updated: ${safe(error.message)}`)
+      context.out.warn(
+        `the entry that starts the node at login could not be updated: ${escapeForTerminal(error.message)}`
+      )
     )
   return daemon
 }
@@ -112,7 +114,7 @@ export async function runNode(
     runDaemon({ protectedHome: proc.home, ...options, logTo }),
     signal
   )
-  if (daemon === undefined) return EXIT.done
+  if (daemon === undefined) return EXIT_CODES.done
   using _config =
     configFile === undefined
       ? undefined
@@ -135,21 +137,21 @@ export async function runNode(
   const eventsPrinted = printEvents(context, daemon, stopped.signal)
   const { tuneHeap } = await import('../heap-growth.ts')
   tuneHeap(daemon.node, stopped.signal).catch(error => out.log(`heap limit: ${error}\n`))
-  await Promise.race([daemon.closed, aborted(signal)])
+  await Promise.race([daemon.closed, untilAborted(signal)])
   await stopWithTimeout(daemon)
   stopped.abort()
   await eventsPrinted
   const failure = daemon.failure()
   if (failure !== undefined) throw failure
   out.event({ type: 'done' })
-  return EXIT.done
+  return EXIT_CODES.done
 }
 
 /** Polls until the node has a public address, then prints it. A router maps the port only after the ready text is printed. */
 function printPublicAddress({ proc }: Context, { node, ready }: RunningDaemon): Disposable {
   const timer = setInterval(() => {
     const { addresses, reach } = node.status()
-    const line = reach.by === 'address' ? laterJoinLine(ready.addresses, addresses, proc) : undefined
+    const line = reach.by === 'address' ? newAddressJoinHint(ready.addresses, addresses, proc) : undefined
     if (line === undefined) return
     clearInterval(timer)
     proc.stdout.write(`${line}\n`)
@@ -175,7 +177,7 @@ export async function awaitStartUnlessAborted(
   starting: Promise<RunningDaemon>,
   signal: AbortSignal
 ): Promise<RunningDaemon | undefined> {
-  const running = await Promise.race([starting, aborted(signal)])
+  const running = await Promise.race([starting, untilAborted(signal)])
   if (running !== undefined && !signal.aborted) return running
   const late = starting.then(stopWithTimeout, () => undefined)
   await Promise.race([late, delay(STOP_TIMEOUT_MS, undefined, { ref: false })])

@@ -3,13 +3,13 @@
  */
 import type { Command } from 'commander'
 import { readApiFile } from '../../adapters/http/api-file.ts'
-import { aborted } from '../../base/abort.ts'
+import { untilAborted } from '../../base/abort.ts'
 import { CliError } from '../../client/errors.ts'
 import { parseChoice } from '../../node/api/typed-values.ts'
-import { MAX_CHOSEN_NEIGHBOURS } from '../../node/peers/supervisor.ts'
+import { TARGET_NEIGHBOURS } from '../../node/peers/supervisor.ts'
 import type { ProcessNode } from '../../testnet/process-node.ts'
 import { complete, line, ring, star } from '../../testnet/topology.ts'
-import type { Context, Runner } from '../context.ts'
+import type { ActionRunner, Context } from '../context.ts'
 import { parseInteger } from '../input/values.ts'
 import { commandFor } from '../invocation.ts'
 import { table } from '../render/table.ts'
@@ -19,7 +19,7 @@ const SHAPES = Object.keys(TOPOLOGIES) as (keyof typeof TOPOLOGIES)[]
 /** Each node uses about 130 MB of memory, and the centre of a star accepts 32 neighbours. */
 const MAX_NODES = 32
 /** In a complete network, the last node opens a link to every other one. */
-const MAX_COMPLETE = MAX_CHOSEN_NEIGHBOURS + 1
+const MAX_COMPLETE = TARGET_NEIGHBOURS + 1
 
 interface ListedNode {
   name: string
@@ -29,7 +29,7 @@ interface ListedNode {
   data: string
 }
 
-export function addTestnetCommand(program: Command, run: Runner): void {
+export function addTestnetCommand(program: Command, run: ActionRunner): void {
   program
     .command('testnet <nodes>')
     .description('run a network of local nodes until Ctrl-C')
@@ -65,7 +65,7 @@ async function testnet(context: Context, given: string, flags: { topology?: stri
     const text = await readyText(context, nodes)
     out.result({ type: 'ready', nodes }, () => text)
     const reports = running.map(node => reportExit(context, node))
-    await Promise.race([aborted(signal), Promise.all(reports).then(() => aborted(signal))])
+    await Promise.race([untilAborted(signal), Promise.all(reports).then(() => untilAborted(signal))])
   }
   out.event({ type: 'done' })
 }
@@ -87,10 +87,10 @@ async function readyText({ proc }: Context, nodes: readonly ListedNode[]): Promi
   const [first, last] = [nodes[0], nodes.at(-1)] as [ListedNode, ListedNode]
   const token = (await readApiFile(first.data))?.token
   const rows = table(nodes, [
-    { title: 'NAME', of: ({ name }) => name },
-    { title: 'API', of: ({ api }) => api },
-    { title: 'DATA', of: ({ data }) => data },
-    { title: 'ADDRESS', of: ({ address }) => address }
+    { title: 'NAME', cellText: ({ name }) => name },
+    { title: 'API', cellText: ({ api }) => api },
+    { title: 'DATA', cellText: ({ data }) => data },
+    { title: 'ADDRESS', cellText: ({ address }) => address }
   ])
   return `${rows}
 In another terminal:

@@ -5,36 +5,36 @@
 import { basename } from 'node:path'
 import type { Command } from 'commander'
 import { formatBytes } from '../../base/format-bytes.ts'
-import { type ApiClient, nicknames } from '../../client/client.ts'
+import { type ApiClient, fetchNicknames } from '../../client/client.ts'
 import { CliError } from '../../client/errors.ts'
-import { EXIT } from '../../client/exit-codes.ts'
+import { EXIT_CODES } from '../../client/exit-codes.ts'
 import type { BatchItem, Download, GetEvent, GetRequest, TransferRates, Upload } from '../../node/api/api.ts'
-import { INCOMPLETE_SEARCH } from '../../node/api/errors.ts'
-import { MAX_GET_MS } from '../../node/api/limits.ts'
+import { INCOMPLETE_SEARCH_SUFFIX } from '../../node/api/errors.ts'
+import { MAX_SOURCE_WAIT_MS } from '../../node/api/limits.ts'
 import { parseChoice } from '../../node/api/typed-values.ts'
 import { peerName } from '../../typed/peer-name.ts'
-import type { Context, Runner } from '../context.ts'
+import type { ActionRunner, Context } from '../context.ts'
 import { enclosingShare } from '../enclosing-share.ts'
-import { type PathContext, typedOutput } from '../input/paths.ts'
+import { type PathContext, parseOutputPath } from '../input/paths.ts'
 import { parseRowRanges, type SelectedRow } from '../input/row-ranges.ts'
-import { collect, parseDurationMs } from '../input/values.ts'
+import { collectRepeatedFlag, parseDurationMs } from '../input/values.ts'
 import { t } from '../language/language.ts'
 import type { Output } from '../output.ts'
 import {
-  addOwnNodeOptions,
+  addCommandNodeOptions,
   type CommandNode,
-  type OwnNodeFlags,
+  type CommandNodeFlags,
   rendezvousOf,
   withNode
 } from '../own-node.ts'
-import { noteRelayed } from '../reach-notes.ts'
+import { noteRelayedDownload } from '../reach-notes.ts'
 import { gapCauseText } from '../render/coverage.ts'
 import { downloadTable, SHORT_ID_LENGTH, savedName } from '../render/download-table.ts'
+import { finishedDownloadNotes } from '../render/finished-download-notes.ts'
 import { commandProgress, pipedStateText, progressText } from '../render/progress.ts'
-import { safe } from '../render/safe-text.ts'
-import { savedNotes } from '../render/saved-notes.ts'
-import { count, formatDuration, formatRate, ratesText } from '../render/units.ts'
-import { cat, SENDER_SILENCE_MS } from './cat.ts'
+import { escapeForTerminal } from '../render/safe-text.ts'
+import { formatCount, formatDuration, formatRate, ratesText } from '../render/units.ts'
+import { cat, SENDER_IDLE_NOTICE_MS } from './cat.ts'
 
 /** The number of most recent finished uploads shown in the table. */
 const MAX_SHOWN_FINISHED = 20
@@ -42,7 +42,7 @@ const MAX_SHOWN_FINISHED = 20
 const ROW_TIMEOUT_MS = 30_000
 const RESTRICTED_LINK = /[+?&]restricted=1/
 
-export interface GetFlags extends OwnNodeFlags {
+export interface GetFlags extends CommandNodeFlags {
   output?: string
   onExists?: string
   only?: string[]
@@ -53,7 +53,7 @@ export interface GetFlags extends OwnNodeFlags {
   timeout?: string
 }
 
-export function addTransferCommands(program: Command, run: Runner): void {
+export function addTransferCommands(program: Command, run: ActionRunner): void {
   const getCommand = program
     .command('get <target...>')
     .description('download by code, link, cid, name, PEER/PATH or search result numbers (3, 1-12)')
@@ -73,7 +73,7 @@ export function addTransferCommands(program: Command, run: Runner): void {
     .option(
       '--only <pattern>',
       'download only the files in a folder that match a pattern, such as *.jpg or docs/** (repeatable)',
-      collect
+      collectRepeatedFlag
     )
     .option('--parents', 'also create the parent folders: ana/Music/Queen/Jazz is saved as Queen/Jazz')
     .option('--sequential', 'download each file in order, from start to end')
@@ -81,12 +81,12 @@ export function addTransferCommands(program: Command, run: Runner): void {
       '--timeout <t>',
       'how long to look for a source, such as 30s or 5m (default: 30s; 5m after a transfer by code has started)'
     )
-  addOwnNodeOptions(getCommand).action(run(get, { stream: true }))
+  addCommandNodeOptions(getCommand).action(run(get, { stream: true }))
   const catCommand = program
     .command('cat <target...>')
     .description('print a file while it downloads; takes the same targets as get')
     .option('--timeout <t>', 'how long to wait for a source, such as 30s or 5m (default: 30s)')
-  addOwnNodeOptions(catCommand).action(run(print))
+  addCommandNodeOptions(catCommand).action(run(print))
   const downloadsCommand = program.command('downloads').description('list downloads, including finished ones')
   downloadsCommand
     .command('ls', { isDefault: true })
@@ -114,14 +114,14 @@ export function addTransferCommands(program: Command, run: Runner): void {
 }
 
 /** @throws CliError naming the invalid flag */
-export function getRequest(target: string, flags: GetFlags, pathContext: PathContext): GetRequest {
+export function buildGetRequest(target: string, flags: GetFlags, pathContext: PathContext): GetRequest {
   const { output, onExists, only, sequential, timeout } = flags
   const request: GetRequest = { target }
   if (output === '-')
     throw new CliError('usage', '--output does not accept "-"; to print the file, use: p2pnode cat', {
       field: 'output'
     })
-  if (output !== undefined) request.output = typedOutput('--output', output, pathContext)
+  if (output !== undefined) request.output = parseOutputPath('--output', output, pathContext)
   if (onExists !== undefined) {
     request.onExists = parseChoice('--on-exists', onExists, ['rename', 'skip', 'overwrite', 'fail'])
   }
@@ -130,7 +130,7 @@ export function getRequest(target: string, flags: GetFlags, pathContext: PathCon
   if (flags.yes === true) request.yes = true
   if (flags.parents === true) request.parents = true
   if (sequential === true) request.sequential = true
-  if (timeout !== undefined) request.timeoutMs = parseDurationMs('--timeout', timeout, MAX_GET_MS)
+  if (timeout !== undefined) request.timeoutMs = parseDurationMs('--timeout', timeout, MAX_SOURCE_WAIT_MS)
   return request
 }
 
@@ -140,8 +140,8 @@ async function targetOf(
   { proc }: Context,
   flags: GetFlags
 ): Promise<{ target: string; isSent: boolean }> {
-  const { typedTarget } = await import('../input/pasted.ts')
-  const { target, bootstrap, rendezvous, isInternetCode } = await typedTarget(words, proc, t`code: `)
+  const { readTargetInput } = await import('../input/pasted.ts')
+  const { target, bootstrap, rendezvous, isInternetCode } = await readTargetInput(words, proc, t`code: `)
   if (target.kind === 'nothing')
     throw new CliError('usage', 'specify a link or a code, such as 4821-apricot-fox-violin', {
       field: 'code'
@@ -168,7 +168,7 @@ async function get(context: Context, words: string[], flags: GetFlags): Promise<
     return await cat(context, { target, isSent }, flags)
   }
   const body = {
-    ...getRequest(target, flags, context.proc),
+    ...buildGetRequest(target, flags, context.proc),
     ...(flags.isInternet && rendezvousOf(context, flags))
   }
   // A code or restricted link is given to one person, who may not be running a node.
@@ -199,7 +199,7 @@ async function getRows(context: Context, rows: SelectedRow[], flags: GetFlags): 
   const client = await context.client()
   const into =
     flags.output === undefined || flags.output === '-' ? flags : { ...flags, output: `${flags.output}/` }
-  const { timeoutMs = ROW_TIMEOUT_MS, ...request } = getRequest('', into, proc)
+  const { timeoutMs = ROW_TIMEOUT_MS, ...request } = buildGetRequest('', into, proc)
   const items = rows.map(({ row, isInRange }) => ({
     ...request,
     target: String(row),
@@ -223,7 +223,7 @@ async function downloadRows(
   const failures: CliError[] = []
   const fail = ({ target }: GetRequest, error: CliError): void => {
     failures.push(error)
-    out.note(t`row ${target}: ${safe(error.message)}`)
+    out.note(t`row ${target}: ${escapeForTerminal(error.message)}`)
   }
   const skipped: string[] = []
   for (const [i, item] of items.entries()) {
@@ -247,7 +247,7 @@ async function downloadRows(
     })
   }
   const [first] = failures
-  if (first === undefined) return EXIT.done
+  if (first === undefined) return EXIT_CODES.done
   const wanted = items.length - skipped.length
   const message = t`${failures.length} of ${wanted} rows were not downloaded`
   throw new CliError(failures.length < wanted ? 'incomplete' : first.code, message, { cause: first })
@@ -265,11 +265,11 @@ async function download(
 ): Promise<number> {
   const share = body.output === undefined ? undefined : await enclosingShare(node, body.output)
   if (share?.includeReceived)
-    out.warn(t`downloaded files will be shared with everyone who can read ${safe(share.path)}`)
+    out.warn(t`downloaded files will be shared with everyone who can read ${escapeForTerminal(share.path)}`)
   const noResponseNote = code
     ? t`no answer yet: the sender may be offline, or still reading its files`
     : t`still searching: the owner may be offline, or still scanning its files`
-  using silence = setTimeout(() => out.note(noResponseNote), SENDER_SILENCE_MS)
+  using silence = setTimeout(() => out.note(noResponseNote), SENDER_IDLE_NOTICE_MS)
   if (code) out.note(code === 'lan' ? t`looking for the sender` : t`looking for the sender through the DHT`)
   using progress = await commandProgress({ out, proc }, progressText)
   let running: Extract<GetEvent, { type: 'progress' }> | undefined
@@ -286,20 +286,20 @@ async function download(
       if (event.type === 'progress') {
         if (event.waiting !== undefined && running?.waiting === undefined) {
           progress.stop()
-          out.note(safe(t(event.waiting)))
+          out.note(escapeForTerminal(t(event.waiting)))
         }
         running = event
         progress.show(event)
-        if (!isRelayChecked) isRelayChecked = await noteRelayed(node, out, event)
+        if (!isRelayChecked) isRelayChecked = await noteRelayedDownload(node, out, event)
         if (event.state !== 'paused' || event.error === null || event.error === reportedError) continue
         reportedError = event.error
         progress.stop()
-        out.note(t`paused: ${safe(reportedError)}; the download resumes once this is fixed`)
+        out.note(t`paused: ${escapeForTerminal(reportedError)}; the download resumes once this is fixed`)
       } else {
         progress.stop()
         noteResult({ out, proc }, body, event)
-        if (!out.json) proc.stdout.write(`${safe(event.path)}\n`)
-        return EXIT.done
+        if (!out.json) proc.stdout.write(`${escapeForTerminal(event.path)}\n`)
+        return EXIT_CODES.done
       }
     }
   } catch (error) {
@@ -307,7 +307,7 @@ async function download(
     if (error instanceof CliError && error.code === 'incomplete') throw error
     if (error instanceof CliError && error.reason === 'unknown-name') {
       const [cause = '', ...folders] = error.message.split('\n')
-      error.message = cause.includes(INCOMPLETE_SEARCH)
+      error.message = cause.includes(INCOMPLETE_SEARCH_SUFFIX)
         ? t`no file named ${body.target} was found, but not every node could be searched; try: p2pnode search WORDS`
         : t`no file named ${body.target} was found; try: p2pnode search WORDS`
       if (folders.length > 0)
@@ -334,18 +334,22 @@ function noteResult({ out, proc }: Pick<Context, 'out' | 'proc'>, body: GetReque
   const { name, path, isFolder, renamed, skipped, unmatched, updated } = result
   // An update reports its own outcome.
   const isRepeated = result.alreadySaved === true && updated === undefined
-  const notes = savedNotes(isRepeated ? { skipped, unmatched } : result)
-  if (!out.json) for (const line of notes) proc.stderr.write(out.pasteable(`${line}\n`))
+  const notes = finishedDownloadNotes(isRepeated ? { skipped, unmatched } : result)
+  if (!out.json) for (const line of notes) proc.stderr.write(out.rewriteCommandHints(`${line}\n`))
   if (isRepeated)
     out.note(
       isFolder
-        ? t`${safe(name)}: the files were already there, so nothing was downloaded`
-        : t`${safe(name)}: the file was already there, so nothing was downloaded`
+        ? t`${escapeForTerminal(name)}: the files were already there, so nothing was downloaded`
+        : t`${escapeForTerminal(name)}: the file was already there, so nothing was downloaded`
     )
   else if (body.output === undefined && isFolder && !renamed && basename(path) !== name)
-    out.note(t`saved under a different name, because a folder named ${safe(name)} already exists`)
+    out.note(
+      t`saved under a different name, because a folder named ${escapeForTerminal(name)} already exists`
+    )
   if (body.only !== undefined && isFolder !== true)
-    out.warn(t`--only applies only to folders; ${safe(name)} is a single file, so it was not filtered`)
+    out.warn(
+      t`--only applies only to folders; ${escapeForTerminal(name)} is a single file, so it was not filtered`
+    )
   if (body.update && updated === undefined)
     out.note(t`there was nothing to update, so this is a new download`)
 }
@@ -370,7 +374,7 @@ async function downloads({ client, out, proc }: Context) {
 
 async function clear({ client, out }: Context) {
   const cleared = await (await client()).request('POST /downloads/clear')
-  out.result(cleared, () => `${t`cleared ${count(cleared.downloads.length, 'download')}`}\n`)
+  out.result(cleared, () => `${t`cleared ${formatCount(cleared.downloads.length, 'download')}`}\n`)
 }
 
 const change =
@@ -387,7 +391,7 @@ const change =
     const text = operation.startsWith('DELETE')
       ? removalText(download)
       : progressText(download, proc.stdout.isTTY ? undefined : pipedStateText(download))
-    out.result(download, () => `${safe(download.name)}: ${text}\n`)
+    out.result(download, () => `${escapeForTerminal(download.name)}: ${text}\n`)
   }
 
 function removalText({ state, isFolder, bytesDone, path }: Download): string {
@@ -395,7 +399,9 @@ function removalText({ state, isFolder, bytesDone, path }: Download): string {
     return isFolder
       ? t`removed from the list; the folder stays where it is`
       : t`removed from the list; the file stays where it is`
-  return isFolder && bytesDone > 0 ? t`cancelled; complete files remain in ${safe(path)}` : t`cancelled`
+  return isFolder && bytesDone > 0
+    ? t`cancelled; complete files remain in ${escapeForTerminal(path)}`
+    : t`cancelled`
 }
 
 /**
@@ -435,7 +441,7 @@ function idBeginningWith(text: string, downloads: readonly Download[]): string {
 async function uploads({ client, out }: Context) {
   const node = await client()
   const list = await node.request('GET /uploads')
-  const names = await nicknames(node)
+  const names = await fetchNicknames(node)
   const isFinished = ({ state }: Upload) => state === 'sent' || state === 'arrived'
   const finished = list.uploads.filter(isFinished)
   const shown = [
@@ -443,15 +449,15 @@ async function uploads({ client, out }: Context) {
     ...list.uploads.filter(upload => !isFinished(upload))
   ]
   out.table(list, shown, [
-    { title: 'PEER', of: ({ peerId }) => peerName({ peerId, nickname: names.get(peerId) }) },
-    { title: 'SENT', of: upload => formatBytes(upload.bytes), right: true },
+    { title: 'PEER', cellText: ({ peerId }) => peerName({ peerId, nickname: names.get(peerId) }) },
+    { title: 'SENT', cellText: upload => formatBytes(upload.bytes), right: true },
     {
       title: 'RATE',
-      of: upload => (upload.state === 'sending' ? formatRate(upload.rate) : ''),
+      cellText: upload => (upload.state === 'sending' ? formatRate(upload.rate) : ''),
       right: true
     },
-    { title: 'STATE', of: upload => uploadState(upload, Date.now()) },
-    { title: 'NAME', of: upload => upload.name, cut: 'end' }
+    { title: 'STATE', cellText: upload => uploadState(upload, Date.now()) },
+    { title: 'NAME', cellText: upload => upload.name, cut: 'end' }
   ])
   if (finished.length > MAX_SHOWN_FINISHED)
     out.note(`and ${finished.length - MAX_SHOWN_FINISHED} more; to list all uploads: p2pnode uploads --json`)

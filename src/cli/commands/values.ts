@@ -5,17 +5,17 @@
 import type { Command } from 'commander'
 import type { ApiClient } from '../../client/client.ts'
 import { CliError } from '../../client/errors.ts'
-import { EXIT } from '../../client/exit-codes.ts'
+import { EXIT_CODES } from '../../client/exit-codes.ts'
 import type { AggregateAnswer, AggregateOperation, NamedValue } from '../../node/api/api.ts'
-import { MAX_QUESTION_MS } from '../../wire/limits.ts'
-import type { Context, Runner } from '../context.ts'
+import { MAX_AGGREGATE_WAIT_MS } from '../../wire/limits.ts'
+import type { ActionRunner, Context } from '../context.ts'
 import { numbersIn } from '../input/number-file.ts'
-import { typedPath } from '../input/paths.ts'
-import { collect, parseDurationMs } from '../input/values.ts'
+import { parsePathInput } from '../input/paths.ts'
+import { collectRepeatedFlag, parseDurationMs } from '../input/values.ts'
 import { t } from '../language/language.ts'
-import { safe } from '../render/safe-text.ts'
+import { escapeForTerminal } from '../render/safe-text.ts'
 import { formatPairs, table } from '../render/table.ts'
-import { count, formatDuration } from '../render/units.ts'
+import { formatCount, formatDuration } from '../render/units.ts'
 
 interface NameFlags {
   as?: string
@@ -42,7 +42,7 @@ const HELP = `
   Built-in names: nodes, files, bytes.
   Exit status 9: the result may omit some nodes; the failed links are listed.`
 
-export function addValueCommands(program: Command, run: Runner): void {
+export function addValueCommands(program: Command, run: ActionRunner): void {
   const value = program
     .command('value')
     .description("manage this node's values, used by the sum, count, mean, min and max commands")
@@ -53,7 +53,7 @@ export function addValueCommands(program: Command, run: Runner): void {
     .option(
       '--file <file>',
       'a text file of numbers separated by line breaks, spaces, semicolons or dashes (repeatable)',
-      collect
+      collectRepeatedFlag
     )
     .action(run(add))
   value
@@ -92,7 +92,7 @@ async function add(
   const values =
     file === undefined
       ? given
-      : (await Promise.all(file.map(path => numbersIn(typedPath('--file', path, proc))))).flat()
+      : (await Promise.all(file.map(path => numbersIn(parsePathInput('--file', path, proc))))).flat()
   const body = { values, ...(name === undefined ? {} : { name }) }
   const added = await (await client()).request('POST /values', { body })
   out.result(added, () => valueTable(added))
@@ -115,14 +115,14 @@ async function remove(
   const body = { values: all ? ('all' as const) : values, ...(name === undefined ? {} : { name }) }
   const removed = await (await client()).request('DELETE /values', { body })
   out.result(removed, () => valueTable(removed))
-  out.note(`removed ${count(removed.values.length, 'value')}`)
+  out.note(`removed ${formatCount(removed.values.length, 'value')}`)
 }
 
 const aggregateAction =
   (op: AggregateOperation) =>
   async ({ client, out }: Context, names: string[], { audit = false, timeout }: AggregateFlags) => {
     const timeoutMs =
-      timeout === undefined ? undefined : parseDurationMs('--timeout', timeout, MAX_QUESTION_MS)
+      timeout === undefined ? undefined : parseDurationMs('--timeout', timeout, MAX_AGGREGATE_WAIT_MS)
     const answers = await queryAggregates(await client(), op, names, { audit, timeoutMs })
     if (answers.length > 1 && !out.json) {
       out.result(answers, () => formatPairs(answers.map(({ name, value }) => [name, value ?? t`none`])))
@@ -132,7 +132,7 @@ const aggregateAction =
       if (!out.json && audit) out.result(answer, () => auditTable(answer))
       for (const line of remarks(answer)) out.note(line)
     }
-    return answers.every(({ complete }) => complete) ? EXIT.done : EXIT.partlyDone
+    return answers.every(({ complete }) => complete) ? EXIT_CODES.done : EXIT_CODES.partlyDone
   }
 
 /** Runs one aggregate query per name, concurrently. Without names, queries the unnamed values. */
@@ -153,30 +153,34 @@ async function queryAggregates(
 function remarks(answer: AggregateAnswer): string[] {
   const { nodes, trusted, exact, complete, failedLinks, moreFailedLinks, elapsedMs, ageMs } = answer
   const parts = [
-    t`${count(nodes, 'node')} in ${formatDuration(elapsedMs)}`,
+    t`${formatCount(nodes, 'node')} in ${formatDuration(elapsedMs)}`,
     ...(ageMs >= 100 ? [t`${formatDuration(ageMs)} ago`] : []),
-    ...(trusted > 0 ? [t`${count(trusted, 'node')} counted only through subtotals from other nodes`] : []),
+    ...(trusted > 0
+      ? [t`${formatCount(trusted, 'node')} counted only through subtotals from other nodes`]
+      : []),
     ...(exact ? [] : [t`rounded`])
   ]
   if (complete) return [parts.join(', ')]
   return [
-    t`${parts.join(', ')}; incomplete: ${count(failedLinks.length + moreFailedLinks, 'link')} failed`,
-    ...failedLinks.map(({ from, to, reason }) => `  ${safe(t`${t(reason)}: ${to}, asked by ${from}`)}`),
+    t`${parts.join(', ')}; incomplete: ${formatCount(failedLinks.length + moreFailedLinks, 'link')} failed`,
+    ...failedLinks.map(
+      ({ from, to, reason }) => `  ${escapeForTerminal(t`${t(reason)}: ${to}, asked by ${from}`)}`
+    ),
     ...(moreFailedLinks > 0 ? [t`  and ${moreFailedLinks} more`] : [])
   ]
 }
 
 function auditTable({ op, contributions = [] }: AggregateAnswer): string {
   return table(contributions, [
-    { title: 'PEER ID', of: contribution => contribution.peerId },
-    { title: 'VALUES', of: contribution => String(contribution.values), right: true },
-    { title: op.toUpperCase(), of: contribution => contribution.value ?? t`none`, right: true }
+    { title: 'PEER ID', cellText: contribution => contribution.peerId },
+    { title: 'VALUES', cellText: contribution => String(contribution.values), right: true },
+    { title: op.toUpperCase(), cellText: contribution => contribution.value ?? t`none`, right: true }
   ])
 }
 
 function valueTable({ values }: ValueList): string {
   return table(values, [
-    { title: 'NAME', of: value => value.name },
-    { title: 'VALUE', of: ({ value }) => value, right: true }
+    { title: 'NAME', cellText: value => value.name },
+    { title: 'VALUE', cellText: ({ value }) => value, right: true }
   ])
 }

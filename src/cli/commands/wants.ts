@@ -4,20 +4,20 @@
 
 import type { Command } from 'commander'
 import { formatBytes } from '../../base/format-bytes.ts'
-import { nicknames } from '../../client/client.ts'
+import { fetchNicknames } from '../../client/client.ts'
 import type { Want, WantOptions } from '../../node/api/api.ts'
 import { peerName } from '../../typed/peer-name.ts'
-import type { Context, Runner } from '../context.ts'
+import type { ActionRunner, Context } from '../context.ts'
 import { queryText } from '../input/argv.ts'
-import type { Screen } from '../process-context.ts'
+import type { OutputStream } from '../process-context.ts'
 import { wantGapLine } from '../render/coverage.ts'
-import { safe } from '../render/safe-text.ts'
+import { escapeForTerminal } from '../render/safe-text.ts'
 import { table } from '../render/table.ts'
 
 /** The maximum number of matches shown for each want. */
 const MAX_SHOWN_MATCHES = 3
 
-export function addWantCommands(program: Command, run: Runner): void {
+export function addWantCommands(program: Command, run: ActionRunner): void {
   const want = program
     .command('want')
     .description('manage saved searches, which also match files shared later')
@@ -39,7 +39,7 @@ async function add({ client, out, proc }: Context, words: string[], { get, netwo
   const body = { text: queryText(words), ...(get && { get }), ...(network && { network }) }
   const node = await client()
   const want = await node.request('POST /wants', { body })
-  const names = await nicknames(node)
+  const names = await fetchNicknames(node)
   out.result(want, () => wantLines([want], names, proc.stdout))
   noteGaps(out, [want])
 }
@@ -47,7 +47,7 @@ async function add({ client, out, proc }: Context, words: string[], { get, netwo
 async function list({ client, out, proc }: Context) {
   const node = await client()
   const all = await node.request('GET /wants')
-  const names = await nicknames(node)
+  const names = await fetchNicknames(node)
   out.result(all, () => wantLines(all.wants, names, proc.stdout))
   noteGaps(out, all.wants)
   if (all.wants.length === 0) out.note('no saved searches; save one with: p2pnode want add WORDS')
@@ -55,7 +55,7 @@ async function list({ client, out, proc }: Context) {
 
 async function remove({ client, out }: Context, id: string) {
   const want = await (await client()).request('DELETE /wants/:id', { params: { id } })
-  out.result(want, () => `deleted the saved search: ${safe(want.text)}\n`)
+  out.result(want, () => `deleted the saved search: ${escapeForTerminal(want.text)}\n`)
 }
 
 function noteGaps(out: Context['out'], wants: readonly Want[]): void {
@@ -66,7 +66,7 @@ function noteGaps(out: Context['out'], wants: readonly Want[]): void {
 function wantLines(
   wants: readonly Want[],
   names: ReadonlyMap<string, string | null>,
-  screen: Screen
+  screen: OutputStream
 ): string {
   const uncached = new Map(
     wants.flatMap(({ gaps = [] }) =>
@@ -85,10 +85,10 @@ function wantLines(
   return table(
     rows,
     [
-      { title: 'ID', of: row => row.id },
-      { title: 'MATCHES', of: row => row.count, right: true },
-      { title: 'GET', of: row => row.get },
-      { title: 'WORDS', of: row => row.text, cut: 'middle' }
+      { title: 'ID', cellText: row => row.id },
+      { title: 'MATCHES', cellText: row => row.count, right: true },
+      { title: 'GET', cellText: row => row.get },
+      { title: 'WORDS', cellText: row => row.text, cut: 'middle' }
     ],
     screen
   )

@@ -6,13 +6,13 @@ import { basename, dirname } from 'node:path'
 import { readText } from '../../adapters/files/common/text-file.ts'
 import { CliError } from '../../client/errors.ts'
 import { SETTING_ROWS, type SettingRow } from '../../daemon/core/settings.ts'
-import { badValue } from '../../node/api/errors.ts'
+import { badValueError } from '../../node/api/errors.ts'
 import { parseYesNo } from '../../node/api/typed-values.ts'
-import { defaultDataFolder, defaultDownloadsFolder, typedPath } from '../input/paths.ts'
-import { variableOf } from '../input/start-options.ts'
+import { defaultDataFolder, defaultDownloadsFolder, parsePathInput } from '../input/paths.ts'
+import { envVariableOf } from '../input/start-options.ts'
 import type { ProcessContext, Setting } from '../process-context.ts'
-import { pathsOf, textsOf, type ValueContext } from './config-values.ts'
-import { canonicalName, isForThisNode, joinedAddress, SPLIT_ADDRESSES } from './course-names.ts'
+import { expandedValuesOf, pathsOf, type ValueContext } from './config-values.ts'
+import { canonicalName, HOST_PORT_SETTINGS, isForThisNode, joinHostPort } from './course-names.ts'
 import { type ConfigEntry, configError, type LineLabeler } from './entries.ts'
 import { iniEntries } from './ini-entries.ts'
 import { yamlEntries } from './yaml-entries.ts'
@@ -26,7 +26,7 @@ const NAMES = ['data', ...SETTING_ROWS.flatMap(({ name, help }) => (help === '' 
 const KINDS = new Map<string, Kind>([
   ['data', { isPath: true }],
   ...SETTING_ROWS.map(row => [row.name, row] as const),
-  ...SPLIT_ADDRESSES.flatMap(({ host, port }) => [host, port].map(name => [name, {}] as const))
+  ...HOST_PORT_SETTINGS.flatMap(({ host, port }) => [host, port].map(name => [name, {}] as const))
 ])
 const SWITCHES = new Set(SETTING_ROWS.filter(row => row.default === true).map(({ name }) => name))
 
@@ -36,7 +36,7 @@ const SWITCHES = new Set(SETTING_ROWS.filter(row => row.default === true).map(({
  * @throws CliError that names the file and the invalid line
  */
 export async function readConfig(file: string, proc: ProcessContext): Promise<Map<string, Setting>> {
-  const path = typedPath('--config', file, proc)
+  const path = parsePathInput('--config', file, proc)
   const text = await readText(path, MAX_BYTES).catch(cause => {
     throw new CliError('usage', `${path} cannot be read: ${(cause as Error).message}`, {
       field: 'config',
@@ -70,7 +70,7 @@ export async function readConfig(file: string, proc: ProcessContext): Promise<Ma
     add(settings, name, valueContext.field, values)
   }
   joinAddresses(settings, proc)
-  return new Map([...settings].map(([name, setting]) => [variableOf(name), setting]))
+  return new Map([...settings].map(([name, setting]) => [envVariableOf(name), setting]))
 }
 
 /** Whether a file is YAML: it has a YAML or JSON extension, starts like JSON, or contains `---` or a multi-line list or map. */
@@ -86,14 +86,17 @@ function interpretEntry(
   const { field } = valueContext
   const name = canonicalName(entry.section, entry.name)
   if (name.startsWith('no-') && SWITCHES.has(name.slice(3)))
-    return [name.slice(3), textsOf(entry, valueContext).map(text => (parseYesNo(field, text) ? 'off' : 'on'))]
+    return [
+      name.slice(3),
+      expandedValuesOf(entry, valueContext).map(text => (parseYesNo(field, text) ? 'off' : 'on'))
+    ]
   const kind = KINDS.get(name)
   if (kind === undefined)
     throw configError(
       `${labelLine(entry.line)}: unknown setting ${JSON.stringify(entry.name.slice(0, 80))}; valid settings: ${NAMES.join(', ')}, ip, port, api_port, directory, seed, superpeer`
     )
   if (kind.isPath) return [name, pathsOf(entry, valueContext, kind.isList === true)]
-  const texts = textsOf(entry, valueContext)
+  const texts = expandedValuesOf(entry, valueContext)
   return [name, kind.isList ? texts.flatMap(splitItems) : texts]
 }
 
@@ -119,17 +122,17 @@ function add(settings: Map<string, Setting>, name: string, field: string, values
 }
 
 function joinAddresses(settings: Map<string, Setting>, proc: ProcessContext): void {
-  for (const { name, anyHost, ...parts } of SPLIT_ADDRESSES) {
+  for (const { name, anyHost, ...parts } of HOST_PORT_SETTINGS) {
     const [host, port] = [settings.get(parts.host), settings.get(parts.port)]
     settings.delete(parts.host)
     settings.delete(parts.port)
     if (port !== undefined && !(/^\d+$/.test(String(port.value)) && Number(port.value) <= 65_535))
-      throw badValue(port.field, String(port.value), 'a port number', '5001')
+      throw badValueError(port.field, String(port.value), 'a port number', '5001')
     if (name === 'api' && host !== undefined && port === undefined)
       throw configError(`${host.field} requires api-port`)
     const field = (host ?? port)?.field
     if (field === undefined) continue
-    add(settings, name, field, [joinedAddress(String(host?.value ?? anyHost), port?.value.toString())])
+    add(settings, name, field, [joinHostPort(String(host?.value ?? anyHost), port?.value.toString())])
     if (name === 'listen') addCourseDefaults(settings, host, port, proc)
   }
 }

@@ -3,7 +3,7 @@
  */
 import { existsSync } from 'node:fs'
 import { splitPaths } from '../input/path-list.ts'
-import { type PathContext, typedPath } from '../input/paths.ts'
+import { type PathContext, parsePathInput } from '../input/paths.ts'
 import type { ProcessContext } from '../process-context.ts'
 import { type ConfigEntry, type ConfigValue, configError } from './entries.ts'
 
@@ -19,7 +19,7 @@ export interface ValueContext {
   pathContext: PathContext
 }
 
-export function textsOf({ values }: ConfigEntry, context: ValueContext): string[] {
+export function expandedValuesOf({ values }: ConfigEntry, context: ValueContext): string[] {
   return values.flatMap(value => {
     const text = isUnset(value) ? '' : expandVariables(value, context)
     return text === '' ? [] : text
@@ -33,7 +33,7 @@ export function textsOf({ values }: ConfigEntry, context: ValueContext): string[
 export function pathsOf({ values, isList }: ConfigEntry, context: ValueContext, maySplit: boolean): string[] {
   const { field, pathContext } = context
   const exists = (path: string): boolean =>
-    path.trim() !== '' && existsSync(typedPath(field, path, pathContext))
+    path.trim() !== '' && existsSync(parsePathInput(field, path, pathContext))
   return values.flatMap(value => {
     // An unambiguous path is not checked on disk, because the disk may be unresponsive.
     const isPlain = value.withComment === undefined && /^[^$%,]*[/\\][^$%,]*$/.test(value.text)
@@ -48,7 +48,7 @@ export function pathsOf({ values, isList }: ConfigEntry, context: ValueContext, 
       )
     const parts =
       maySplit && !isList && value.quote === undefined ? splitPaths(field, text, pathContext) : [text]
-    return parts.map(part => typedPath(field, part, pathContext))
+    return parts.map(part => parsePathInput(field, part, pathContext))
   })
 }
 

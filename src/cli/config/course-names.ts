@@ -15,7 +15,7 @@ const OWN_SECTION =
   /^(|(this-|my-)?(peer|node)-?\d*|p2p(node)?|network|config|settings|default|general|main|local|self|client|files?|shared?s?)$/
 
 /** Addresses that can be written as separate host and port settings. */
-export const SPLIT_ADDRESSES = [
+export const HOST_PORT_SETTINGS = [
   { name: 'listen', host: 'ip', port: 'port', anyHost: '0.0.0.0' },
   { name: 'bootstrap', host: 'seed-ip', port: 'seed-port', anyHost: '127.0.0.1' },
   { name: 'api', host: 'api-ip', port: 'api-port', anyHost: '127.0.0.1' }
@@ -45,7 +45,7 @@ export function isForThisNode(section: string, canonical: string): boolean {
   return OWN_SECTION.test(section) || (section === 'api' && canonical.startsWith('api'))
 }
 
-export function joinedAddress(host: string, port?: string): string {
+export function joinHostPort(host: string, port?: string): string {
   if (port === undefined && isIP(host) === 0 && host.includes(':')) return host
   return `${isIP(host) === 6 ? `[${host}]` : host}:${port ?? DEFAULT_PORT}`
 }

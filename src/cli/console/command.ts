@@ -3,14 +3,14 @@
  */
 import type { Command } from 'commander'
 import { CliError } from '../../client/errors.ts'
-import type { Context, Runner } from '../context.ts'
+import type { ActionRunner, Context } from '../context.ts'
 import { addStartOptions, type StartFlags } from '../input/start-options.ts'
 
 interface ConsoleFlags extends StartFlags {
   lang?: string
 }
 
-export function addConsoleCommand(program: Command, run: Runner): void {
+export function addConsoleCommand(program: Command, run: ActionRunner): void {
   const openConsole = async (context: Context, flags: ConsoleFlags) => {
     if (context.out.json) {
       throw new CliError(

@@ -2,9 +2,9 @@
  * Tab completion in the console: menu commands, paths, rows of the last search and value names.
  */
 import { readdir } from 'node:fs/promises'
-import { type PathContext, typedPath } from '../input/paths.ts'
+import { type PathContext, parsePathInput } from '../input/paths.ts'
 import type { Language } from '../language/language.ts'
-import { safe } from '../render/safe-text.ts'
+import { escapeForTerminal } from '../render/safe-text.ts'
 import { type ArgumentKind, argumentKindOf, commandsStartingWith, parseLine } from './menu.ts'
 
 /** The maximum number of completions; more would not fit on a screen. */
@@ -68,7 +68,7 @@ async function completeArgument(
 async function completePath(text: string, { pathContext }: CompletionSources): Promise<Completions> {
   const [, folder = '', start = ''] = /^["']?(.*\/)?([^/]*)$/s.exec(text) ?? []
   try {
-    const entries = await readdir(typedPath('path', folder || '.', pathContext), { withFileTypes: true })
+    const entries = await readdir(parsePathInput('path', folder || '.', pathContext), { withFileTypes: true })
     const names = entries
       .filter(({ name }) => name.startsWith(start) && name.startsWith('.') === start.startsWith('.'))
       .map(entry => (entry.isDirectory() ? `${entry.name}/` : entry.name))
@@ -81,5 +81,5 @@ async function completePath(text: string, { pathContext }: CompletionSources): P
 
 /** Deduplicates and limits the candidates. Names that need escaping are dropped, because they cannot be inserted into the line. */
 function usableCandidates(names: readonly string[]): string[] {
-  return [...new Set(names)].filter(name => safe(name) === name).slice(0, MAX_CANDIDATES)
+  return [...new Set(names)].filter(name => escapeForTerminal(name) === name).slice(0, MAX_CANDIDATES)
 }

@@ -2,9 +2,9 @@
  * The console's main loop: reads each line and runs it as a CLI command, until the user quits.
  */
 import { Readable } from 'node:stream'
-import { aborted } from '../../base/abort.ts'
+import { untilAborted } from '../../base/abort.ts'
 import { errorReport } from '../../client/errors.ts'
-import { EXIT } from '../../client/exit-codes.ts'
+import { EXIT_CODES } from '../../client/exit-codes.ts'
 import type { Status } from '../../node/api/api.ts'
 import { BUILT_IN_NAMES } from '../../node/values/values.ts'
 import { peerName } from '../../typed/peer-name.ts'
@@ -12,13 +12,13 @@ import type { Context } from '../context.ts'
 import type { StartFlags } from '../input/start-options.ts'
 import { inLanguage, type Language, languageOf, t } from '../language/language.ts'
 import { runCommandLine } from '../main.ts'
-import { fullNode } from '../own-node.ts'
+import { connectOrStartFullNode } from '../own-node.ts'
 import type { ProcessContext } from '../process-context.ts'
-import { safe, shorten } from '../render/safe-text.ts'
-import { count } from '../render/units.ts'
+import { escapeForTerminal, shorten } from '../render/safe-text.ts'
+import { formatCount } from '../render/units.ts'
 import { completionsFor } from './complete.ts'
 import { LineInput } from './line-input.ts'
-import { type ArgumentKind, argumentKindOf, type Choice, menuText, parseLine, shellArgs } from './menu.ts'
+import { type ArgumentKind, argumentKindOf, menuText, type ParsedLine, parseLine, shellArgs } from './menu.ts'
 
 /** The maximum width of user input quoted in a message, in columns. */
 const WORD_COLUMNS = 40
@@ -47,26 +47,28 @@ export async function runConsole(
 ): Promise<number> {
   const language = languageOf(flags.lang, context.proc.env)
   return await inLanguage(language, async () => {
-    await using node = await fullNode(context, flags)
+    await using node = await connectOrStartFullNode(context, flags)
     const status = await node.client.request('GET /status')
     if (node.owner === 'this-command') {
       context.out.note(t`No node was running, so this console started one. The node stops when you quit.`)
       for (const address of status.addresses) context.out.note(`  ${address}`)
-      for (const warning of status.warnings) context.out.warn(safe(warning))
+      for (const warning of status.warnings) context.out.warn(escapeForTerminal(warning))
     }
     using input = new LineInput(context.proc)
-    const signal = AbortSignal.any([context.proc.signal, input.interrupted])
+    const signal = AbortSignal.any([context.proc.signal, input.interruptSignal])
     const session: Session = { context, language, shell, input, signal, rows: [] }
     welcome(session, status)
-    const exitCode = await Promise.race([runLoop(session), aborted(signal)])
+    const exitCode = await Promise.race([runLoop(session), untilAborted(signal)])
     if (exitCode !== undefined) return exitCode
     context.proc.stderr.write('\n')
-    return EXIT.interrupted
+    return EXIT_CODES.interrupted
   })
 }
 
 function welcome({ context: { out }, language, input }: Session, status: Status): void {
-  out.note(safe(t`Connected to ${peerName(status)}, which has ${count(status.peers, 'peer')}.`))
+  out.note(
+    escapeForTerminal(t`Connected to ${peerName(status)}, which has ${formatCount(status.peers, 'peer')}.`)
+  )
   if (input.isInteractive) out.note(menuText(language))
   const tab = input.isTabLiteral
     ? t`Press Tab, then Enter, to list the completions.`
@@ -78,14 +80,14 @@ function welcome({ context: { out }, language, input }: Session, status: Status)
 async function runLoop(session: Session): Promise<number> {
   for (;;) {
     const line = await readLine(session, undefined)
-    if (line === undefined) return EXIT.done
+    if (line === undefined) return EXIT_CODES.done
     const choice = parseLine(line, session.language, session.shell)
-    if (choice.kind === 'command' && choice.command === 'quit') return EXIT.done
+    if (choice.kind === 'command' && choice.command === 'quit') return EXIT_CODES.done
     await handleChoice(session, choice)
   }
 }
 
-async function handleChoice(session: Session, choice: Choice): Promise<void> {
+async function handleChoice(session: Session, choice: ParsedLine): Promise<void> {
   const { out } = session.context
   switch (choice.kind) {
     case 'nothing':
@@ -177,5 +179,5 @@ function completionSources({ context, rows }: Session) {
 }
 
 function displayWord(word: string): string {
-  return shorten(safe(word), WORD_COLUMNS)
+  return shorten(escapeForTerminal(word), WORD_COLUMNS)
 }

@@ -4,7 +4,7 @@
  */
 import { createInterface, type Interface } from 'node:readline'
 import type { ProcessContext } from '../process-context.ts'
-import { safe } from '../render/safe-text.ts'
+import { escapeForTerminal } from '../render/safe-text.ts'
 import type { Completions } from './complete.ts'
 
 /** The number of history lines that the Up key can recall. */
@@ -49,7 +49,7 @@ export class LineInput implements Disposable {
   }
 
   /** Aborts on Ctrl-C when readline receives it as a keypress. Otherwise Ctrl-C sends SIGINT to the process. */
-  get interrupted(): AbortSignal {
+  get interruptSignal(): AbortSignal {
     return this.#interrupt.signal
   }
 
@@ -62,7 +62,7 @@ export class LineInput implements Disposable {
   async next(prompt: string, complete: Completer): Promise<string | undefined> {
     const buffered = this.#typeAhead.shift()
     if (buffered !== undefined) {
-      if (this.isInteractive) this.#proc.stderr.write(`${prompt}${safe(buffered)}\n`)
+      if (this.isInteractive) this.#proc.stderr.write(`${prompt}${escapeForTerminal(buffered)}\n`)
       return buffered
     }
     if (this.#isClosed) return undefined

@@ -113,7 +113,7 @@ export type CommandId = keyof typeof MENU
 export const COMMANDS = Object.keys(MENU) as CommandId[]
 const ITEMS: Readonly<Record<CommandId, MenuItem>> = MENU
 
-export type Choice =
+export type ParsedLine =
   | { kind: 'nothing' }
   | { kind: 'command'; command: CommandId; rest: string }
   | { kind: 'shell'; args: string[] }
@@ -126,7 +126,7 @@ export type Choice =
  * @param language - the user's language; words of the other language match only in full
  * @param shell - the names of other CLI commands
  */
-export function parseLine(line: string, language: Language, shell: readonly string[] = []): Choice {
+export function parseLine(line: string, language: Language, shell: readonly string[] = []): ParsedLine {
   // Strips a leading `p2pnode`, so that suggested shell commands can be entered verbatim.
   const typed = line.trim().replace(/^p2pnode\s+/, '')
   const [, word = '', rest = ''] = /^(\S*)\s*([\s\S]*)$/.exec(typed) ?? []
@@ -142,7 +142,7 @@ export function parseLine(line: string, language: Language, shell: readonly stri
 }
 
 /** Recognises a code, link or invitation that was pasted without a command. */
-function parsePasted(line: string): Choice | undefined {
+function parsePasted(line: string): ParsedLine | undefined {
   const { kind } = parseText(line)
   if (kind === 'invitation') return { kind: 'shell', args: ['group', 'join', '--', line] }
   return ['code', 'link', 'encrypted'].includes(kind)

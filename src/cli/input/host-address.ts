@@ -4,7 +4,7 @@
  */
 import { lookup } from 'node:dns/promises'
 import { abortable } from '../../base/abort.ts'
-import { badValue } from '../../node/api/errors.ts'
+import { badValueError } from '../../node/api/errors.ts'
 import { EXAMPLE_ADDRESS, parseMultiaddr, withDefaultPort } from '../../node/api/typed-values.ts'
 
 /** @returns a multiaddr @throws NodeError `bad-input` */
@@ -13,7 +13,7 @@ export async function parseHostAddress(field: string, text: string, signal: Abor
   if (address !== text)
     await abortable(lookup(text.trim()), signal).catch(({ code }) => {
       signal.throwIfAborted()
-      throw badValue(
+      throw badValueError(
         field,
         text,
         `HOST:PORT, or a host name that can be resolved (${code})`,

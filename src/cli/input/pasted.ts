@@ -4,14 +4,19 @@
 import { abortable } from '../../base/abort.ts'
 import { CliError } from '../../client/errors.ts'
 import { isInternetCode } from '../../typed/code-text.ts'
-import { bootstrapIn, parseTarget, rendezvousIn, type Target } from '../../typed/parse-target.ts'
+import {
+  bootstrapAddressesIn,
+  parseTarget,
+  rendezvousAddressesIn,
+  type Target
+} from '../../typed/parse-target.ts'
 import type { ProcessContext } from '../process-context.ts'
 
 const MAX_INPUT_CHARS = 64 * 1024
 /** The maximum gap between lines of the same paste, in ms. */
 const PASTE_GAP_MS = 200
 
-export interface TypedTarget {
+export interface TargetInput {
   target: Target
   /** The bootstrap addresses found in a pasted command. */
   bootstrap: string[]
@@ -25,11 +30,11 @@ export interface TypedTarget {
  *
  * @throws CliError `usage`
  */
-export async function typedTarget(
+export async function readTargetInput(
   words: readonly string[],
   proc: ProcessContext,
   prompt: string
-): Promise<TypedTarget> {
+): Promise<TargetInput> {
   const isFromStdin = words.join(' ') === '-'
   if (isFromStdin && proc.stdin.isTTY === true) proc.stderr.write(prompt)
   const text = isFromStdin ? await readPaste(proc) : words.join(' ')
@@ -45,7 +50,12 @@ export async function typedTarget(
   const isSeveral = 'isOneOfSeveral' in target && target.isOneOfSeveral
   if (isSeveral) throw new CliError('usage', 'this text contains several links or codes; give one at a time')
   const isInternet = target.kind === 'code' && isInternetCode(target.text)
-  return { target, bootstrap: bootstrapIn(text), rendezvous: rendezvousIn(text), isInternetCode: isInternet }
+  return {
+    target,
+    bootstrap: bootstrapAddressesIn(text),
+    rendezvous: rendezvousAddressesIn(text),
+    isInternetCode: isInternet
+  }
 }
 
 /** Reads all lines of a paste or pipe. A pipe that stays open counts as finished when it pauses after a line. */

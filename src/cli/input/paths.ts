@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join, resolve, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { CliError } from '../../client/errors.ts'
-import { badValue } from '../../node/api/errors.ts'
+import { badValueError } from '../../node/api/errors.ts'
 
 export interface UserEnvironment {
   env: Readonly<Record<string, string | undefined>>
@@ -56,7 +56,7 @@ export interface PathContext extends Pick<UserEnvironment, 'platform' | 'home'> 
  * @param field - the flag or variable, for the error message
  * @throws CliError for an empty path, e.g. from an unset script variable, and for a `file:` URL of another machine
  */
-export function typedPath(field: string, text: string, context: PathContext): string {
+export function parsePathInput(field: string, text: string, context: PathContext): string {
   const { cwd, home, platform } = context
   const transforms: ((path: string) => string)[] = [
     path => path.replace(/[\r\n]+$/, ''),
@@ -73,13 +73,13 @@ export function typedPath(field: string, text: string, context: PathContext): st
     if (!isAmbiguous || existsSync(resolve(cwd, path))) break
     path = transform(path)
   }
-  if (path.trim() === '') throw badValue(field, text, 'a path', './p2pnode')
+  if (path.trim() === '') throw badValueError(field, text, 'a path', './p2pnode')
   return resolve(cwd, path)
 }
 
-/** Like `typedPath`, but preserves a trailing slash, because `get -o music/` saves the result inside the folder. */
-export function typedOutput(field: string, text: string, context: PathContext): string {
-  const absolute = typedPath(field, text, context)
+/** Like `parsePathInput`, but preserves a trailing slash, because `get -o music/` saves the result inside the folder. */
+export function parseOutputPath(field: string, text: string, context: PathContext): string {
+  const absolute = parsePathInput(field, text, context)
   return /[/\\]["']?\s*$/.test(text) && !absolute.endsWith(sep) ? absolute + sep : absolute
 }
 
@@ -87,7 +87,7 @@ function fromUrl(field: string, url: string, platform: NodeJS.Platform): string 
   try {
     return fileURLToPath(url, { windows: platform === 'win32' })
   } catch {
-    throw badValue(field, url, 'a path on this machine', 'file:///home/ana/My%20Music')
+    throw badValueError(field, url, 'a path on this machine', 'file:///home/ana/My%20Music')
   }
 }
 

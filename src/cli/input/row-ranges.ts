@@ -1,7 +1,7 @@
 /**
  * Parses a target that selects several search result rows: `1-12`, `1,3,7-9`.
  */
-import { badValue } from '../../node/api/errors.ts'
+import { badValueError } from '../../node/api/errors.ts'
 
 const MAX_ROWS = 1_000
 
@@ -19,7 +19,7 @@ export function parseRowRanges(text: string): SelectedRow[] | undefined {
   for (const part of parts) {
     const [first = 0, last = first] = part.split('-').map(Number)
     if (first < 1 || last < first || rows.size + last - first >= MAX_ROWS)
-      throw badValue(
+      throw badValueError(
         'target',
         text,
         `row numbers from 1, in ascending ranges, with at most ${MAX_ROWS} rows in total`,

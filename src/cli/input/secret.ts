@@ -3,7 +3,7 @@
  */
 import { createInterface } from 'node:readline'
 import { Writable } from 'node:stream'
-import { aborted } from '../../base/abort.ts'
+import { untilAborted } from '../../base/abort.ts'
 import { CliError } from '../../client/errors.ts'
 import type { ProcessContext } from '../process-context.ts'
 
@@ -21,7 +21,7 @@ export async function readNewPassword(proc: ProcessContext): Promise<string> {
     if (isInteractive) stderr.write(prompt)
     const line = await Promise.race([
       lines.next(),
-      aborted(AbortSignal.any([proc.signal, interrupted.signal]))
+      untilAborted(AbortSignal.any([proc.signal, interrupted.signal]))
     ])
     if (isInteractive) stderr.write('\n')
     if (line === undefined) throw new CliError('interrupted', 'interrupted')

@@ -8,8 +8,8 @@ import { type NamedSetting, SETTING_ROWS, type SettingKey, settingsFrom } from '
 import { parseYesNo } from '../../node/api/typed-values.ts'
 import type { ProcessContext, Setting } from '../process-context.ts'
 import { splitPaths } from './path-list.ts'
-import { defaultDownloadsFolder, typedPath } from './paths.ts'
-import { collect } from './values.ts'
+import { defaultDownloadsFolder, parsePathInput } from './paths.ts'
+import { collectRepeatedFlag } from './values.ts'
 
 /** The flags as parsed by commander. A `--no-x` flag yields `x: true` unless it is given. */
 export type StartFlags = { [Key in SettingKey]?: string | string[] | boolean } & {
@@ -18,7 +18,7 @@ export type StartFlags = { [Key in SettingKey]?: string | string[] | boolean } &
   yes?: boolean
 }
 
-export const VARIABLES_HELP =
+export const ENV_VARIABLES_HELP =
   'Each flag also has an environment variable:\n  P2PNODE_NAME=ana, P2PNODE_BOOTSTRAP=A,B, P2PNODE_NO_LAN=1'
 
 export function addStartOptions(command: Command): Command {
@@ -30,17 +30,17 @@ export function addStartOptions(command: Command): Command {
     const option = new Option(flagOf(row), remarks === '' ? help : `${help} (${remarks})`).hideHelp(
       help === ''
     )
-    command.addOption(isList ? option.argParser(collect) : option)
+    command.addOption(isList ? option.argParser(collectRepeatedFlag) : option)
   }
   command.addOption(new Option('--default-downloads <dir>').hideHelp())
-  return command.addHelpText('after', `\n${VARIABLES_HELP}`)
+  return command.addHelpText('after', `\n${ENV_VARIABLES_HELP}`)
 }
 
 /** @throws NodeError `bad-input` that names the flag, the variable or the line */
 export function daemonOptions(flags: StartFlags, dataFolder: string, proc: ProcessContext): DaemonOptions {
   const fixedBy: DaemonOptions['fixedBy'] = {}
   const settings = settingsFrom(row => {
-    const given = givenSetting(row, flags, proc)
+    const given = explicitSetting(row, flags, proc)
     if (given !== undefined) fixedBy[row.key] = given.field
     return given && parseSetting(row, given, proc)
   })
@@ -56,7 +56,7 @@ export function daemonOptions(flags: StartFlags, dataFolder: string, proc: Proce
 }
 
 /** Returns a setting's raw value and its source, or undefined if the default applies. */
-export function givenSetting(
+export function explicitSetting(
   row: NamedSetting,
   flags: StartFlags,
   proc: ProcessContext
@@ -65,12 +65,12 @@ export function givenSetting(
   const flag = flags[key]
   if (flag === false) return { field: `--no-${name}`, value: 'off' }
   if (flag !== undefined && flag !== true) return { field: `--${name}`, value: flag }
-  const negatedVariable = variableOf(`no-${name}`)
+  const negatedVariable = envVariableOf(`no-${name}`)
   const isDisabled =
     argument === undefined ? parseYesNo(negatedVariable, proc.env[negatedVariable]) : undefined
-  if (isDisabled === true || (isDisabled === false && !proc.env[variableOf(name)]))
+  if (isDisabled === true || (isDisabled === false && !proc.env[envVariableOf(name)]))
     return { field: negatedVariable, value: isDisabled ? 'off' : 'on' }
-  return settingOf(variableOf(name), proc)
+  return settingFromEnvOrConfig(envVariableOf(name), proc)
 }
 
 /** Returns a setting's flag syntax: `--name <nick>`, or `--no-lan` for a switch. */
@@ -78,12 +78,12 @@ export function flagOf({ name, argument }: NamedSetting): string {
   return argument === undefined ? `--no-${name}` : `--${name} ${argument}`
 }
 
-export function variableOf(name: string): string {
+export function envVariableOf(name: string): string {
   return `P2PNODE_${name.toUpperCase().replaceAll('-', '_')}`
 }
 
 /** Returns a setting from its environment variable, or else from the config file. An empty variable counts as unset. */
-export function settingOf(
+export function settingFromEnvOrConfig(
   variable: string,
   { env, config }: Pick<ProcessContext, 'env' | 'config'>
 ): Setting | undefined {
@@ -95,7 +95,7 @@ function parseSetting(
   { field, value }: Setting,
   proc: ProcessContext
 ): unknown {
-  const parseOne = (text: string): unknown => parse(field, isPath ? typedPath(field, text, proc) : text)
+  const parseOne = (text: string): unknown => parse(field, isPath ? parsePathInput(field, text, proc) : text)
   if (!isList) return parseOne(String(value))
   if (Array.isArray(value)) return value.map(parseOne)
   const parts = isPath ? splitPaths(field, value, proc) : value.split(',').map(part => part.trim())

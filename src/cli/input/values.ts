@@ -3,7 +3,7 @@
  *
  * Every error names the field, the rejected value and a valid example.
  */
-import { badValue } from '../../node/api/errors.ts'
+import { badValueError } from '../../node/api/errors.ts'
 
 const MS_BY_UNIT: Readonly<Record<string, number>> = {
   '': 1_000,
@@ -19,7 +19,7 @@ export function parseDurationMs(field: string, text: string, maxMs: number): num
   const [, number = '', unit = ''] = /^(\d+(?:\.\d+)?)\s*(ms|s|m|h|d)?$/i.exec(text.trim()) ?? []
   const ms = Math.round(Number(number) * (MS_BY_UNIT[unit.toLowerCase()] as number))
   if (number === '' || ms < 1 || ms > maxMs) {
-    throw badValue(field, text, `a duration of at most ${maxMs / 1_000} s`, '10s, 2m or 1h')
+    throw badValueError(field, text, `a duration of at most ${maxMs / 1_000} s`, '10s, 2m or 1h')
   }
   return ms
 }
@@ -31,7 +31,7 @@ export function parseInteger(
 ): number {
   const value = /^-?\d+$/.test(text) ? Number(text) : Number.NaN
   if (!(value >= min && value <= max)) {
-    throw badValue(field, text, `a whole number from ${min} to ${max}`, String(Math.min(min + 3, max)))
+    throw badValueError(field, text, `a whole number from ${min} to ${max}`, String(Math.min(min + 3, max)))
   }
   return value
 }
@@ -39,11 +39,11 @@ export function parseInteger(
 /** Parses a percentage such as `10%` or `10` into a fraction from 0 to 1. */
 export function parsePercent(field: string, text: string): number {
   const percent = Number(/^(\d+(?:\.\d+)?)\s*%?$/.exec(text.trim())?.[1] ?? Number.NaN)
-  if (!(percent <= 100)) throw badValue(field, text, 'a percentage from 0% to 100%', '10%')
+  if (!(percent <= 100)) throw badValueError(field, text, 'a percentage from 0% to 100%', '10%')
   return percent / 100
 }
 
 /** Collects the values of a repeatable flag, as a commander argument parser. */
-export function collect(value: string, previous: string[] = []): string[] {
+export function collectRepeatedFlag(value: string, previous: string[] = []): string[] {
   return [...previous, value]
 }

@@ -5,10 +5,10 @@
 import { readdir } from 'node:fs/promises'
 import { basename, dirname, join, parse } from 'node:path'
 import { diskError, isMissing } from '../../adapters/files/common/disk-error.ts'
-import { HiddenFiles, listHidden } from '../../adapters/files/share/hidden-files.ts'
+import { HiddenFiles, listHiddenFiles } from '../../adapters/files/share/hidden-files.ts'
 import { isHiddenName } from '../../base/hidden-name.ts'
 import type { ProcessContext } from '../process-context.ts'
-import { typedPath } from './paths.ts'
+import { parsePathInput } from './paths.ts'
 
 type GlobContext = Pick<ProcessContext, 'cwd' | 'home' | 'platform' | 'signal'>
 
@@ -17,7 +17,7 @@ export async function expandWildcards(paths: readonly string[], context: GlobCon
   const expanded: string[][] = []
   for (const path of paths) {
     const isPattern = context.platform === 'win32' && /[*?]/.test(path)
-    const found = isPattern ? await matches(typedPath('path', path, context), context.signal) : []
+    const found = isPattern ? await matches(parsePathInput('path', path, context), context.signal) : []
     expanded.push(found.length > 0 ? found : [path])
   }
   return expanded.flat()
@@ -31,7 +31,8 @@ async function matches(pattern: string, signal: AbortSignal): Promise<string[]> 
   const wanted = new RegExp(`^${source.replaceAll('?', '.').replace(/\*+/g, '.*')}$`, 'isu')
   const found: string[] = []
   for (const folder of await matches(dirname(pattern), signal)) {
-    const hidden = listHidden && /[*?]/.test(last) ? new HiddenFiles(folder, listHidden, signal) : undefined
+    const hidden =
+      listHiddenFiles && /[*?]/.test(last) ? new HiddenFiles(folder, listHiddenFiles, signal) : undefined
     for (const name of (await namesIn(folder)).sort()) {
       if (!wanted.test(name) || (isHiddenName(name) && !last.startsWith('.'))) continue
       if (last.startsWith('.') || !(await hidden?.has(name))) found.push(join(folder, name))

@@ -1,10 +1,10 @@
 /**
  * The manual page, p2pnode(1), in roff.
  */
-import { EXIT } from '../../client/exit-codes.ts'
+import { EXIT_CODES } from '../../client/exit-codes.ts'
 import { type CommandInfo, commandsOf, descriptionAsSentence, type Flag } from './command-tree.ts'
 
-const MEANINGS: Readonly<Record<keyof typeof EXIT, string>> = {
+const MEANINGS: Readonly<Record<keyof typeof EXIT_CODES, string>> = {
   done: 'success',
   unexpected: 'unexpected error',
   usage: 'usage error: the message names the flag or argument',
@@ -18,8 +18,8 @@ const MEANINGS: Readonly<Record<keyof typeof EXIT, string>> = {
   interrupted: 'interrupted'
 }
 
-export const EXIT_MEANINGS: ReadonlyArray<[code: number, meaning: string]> = Object.entries(EXIT).map(
-  ([name, code]) => [code, MEANINGS[name as keyof typeof EXIT]]
+export const EXIT_MEANINGS: ReadonlyArray<[code: number, meaning: string]> = Object.entries(EXIT_CODES).map(
+  ([name, code]) => [code, MEANINGS[name as keyof typeof EXIT_CODES]]
 )
 
 /** @param date - the date of this version, e.g. 2026-01-31 */

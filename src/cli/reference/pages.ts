@@ -2,7 +2,7 @@
  * The generated pages of docs/reference, in Markdown. `npm run docs` writes them.
  */
 import { type NamedSetting, SETTING_ROWS } from '../../daemon/core/settings.ts'
-import { flagOf, VARIABLES_HELP, variableOf } from '../input/start-options.ts'
+import { ENV_VARIABLES_HELP, envVariableOf, flagOf } from '../input/start-options.ts'
 import { type CommandInfo, commandsOf, descriptionAsSentence, type Flag } from './command-tree.ts'
 import { EXIT_MEANINGS } from './manual.ts'
 
@@ -78,7 +78,7 @@ function details(path: string, { flags, notes }: CommandInfo, described: Describ
   const isSetting = (flag: Flag): boolean => SETTING_FLAGS.has(termOf(flag))
   const takesSettings = flags.filter(isSetting).length === SETTING_FLAGS.size
   const own = flags.filter(flag => flag.names[0] !== '--help' && !(takesSettings && isSetting(flag)))
-  const ownNotes = notes.replace(VARIABLES_HELP, '').trimEnd()
+  const ownNotes = notes.replace(ENV_VARIABLES_HELP, '').trimEnd()
   if (ownNotes !== '') {
     const sameAs = firstWith([ownNotes, ...own.map(flagLine)].join())
     if (sameAs !== path) return [`Options are as for ${linkTo(sameAs)}.`]
@@ -141,7 +141,7 @@ function settingCells(row: NamedSetting): string[] {
   return [
     code(row.name),
     code(flagOf(row)),
-    code(variableOf(row.name)),
+    code(envVariableOf(row.name)),
     prose(row.defaultText ?? (row.default === true ? 'on' : 'none')),
     prose(`${row.onHelp ?? row.help}${row.isList ? ' (list)' : ''}`),
     when(row.isLive === true),

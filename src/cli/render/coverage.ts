@@ -4,8 +4,8 @@
 import type { Gap, GapReason, SearchEvent, SearchQuery } from '../../node/api/api.ts'
 import { offlineMemberText } from '../kept-lists.ts'
 import { formatInteger, t } from '../language/language.ts'
-import { safe } from './safe-text.ts'
-import { count } from './units.ts'
+import { escapeForTerminal } from './safe-text.ts'
+import { formatCount } from './units.ts'
 
 type SearchDone = Extract<SearchEvent, { type: 'done' }>
 
@@ -31,23 +31,23 @@ function searchedText(done: SearchDone, request: SearchQuery): string {
   const { coverage, gaps } = done
   const { providers, covered, files, filesCovered } = coverage
   if (gaps.length === 0) {
-    if (files === 1) return t`searched ${count(files, 'file')} on ${count(providers, 'node')}`
-    if (files > 1) return t`searched all ${count(files, 'file')} on ${count(providers, 'node')}`
+    if (files === 1) return t`searched ${formatCount(files, 'file')} on ${formatCount(providers, 'node')}`
+    if (files > 1) return t`searched all ${formatCount(files, 'file')} on ${formatCount(providers, 'node')}`
     // Restricted files are searched, but not counted.
     if (providers > 0) return t`searched all files that are shared with you`
     return request.from === undefined
       ? t`no known node shares any public files`
-      : t`${safe(request.from)} shares no public files`
+      : t`${escapeForTerminal(request.from)} shares no public files`
   }
   const clauses = gaps.map(gap => `${gapCauseText(gap)}: ${remedyOf(gap.reason, done, request)}`)
   // A provider that has further matches counts as not searched, so the file counts would be misleading here.
   if (gaps.some(({ reason }) => reason === 'more')) return clauses.join('; ')
   const searched =
     covered === providers
-      ? t`searched ${count(files, 'file')} on ${count(providers, 'known node')}`
+      ? t`searched ${formatCount(files, 'file')} on ${formatCount(providers, 'known node')}`
       : filesCovered === files
-        ? t`searched ${count(files, 'file')}`
-        : t`searched ${formatInteger(filesCovered)} of ${count(files, 'file')}`
+        ? t`searched ${formatCount(files, 'file')}`
+        : t`searched ${formatInteger(filesCovered)} of ${formatCount(files, 'file')}`
   return [searched, ...clauses].join('; ')
 }
 

@@ -6,11 +6,11 @@ import { basename } from 'node:path'
 import { formatBytes } from '../../base/format-bytes.ts'
 import type { Download } from '../../node/api/api.ts'
 import { t } from '../language/language.ts'
-import type { Screen } from '../process-context.ts'
+import type { OutputStream } from '../process-context.ts'
 import { queuePosition, sourceCount, stateText } from './progress.ts'
-import { safe, width } from './safe-text.ts'
+import { displayWidth, escapeForTerminal } from './safe-text.ts'
 import { type Column, table } from './table.ts'
-import { count, formatRate, percent } from './units.ts'
+import { formatCount, formatPercent, formatRate } from './units.ts'
 
 /** The length of the id prefix that is shown on a terminal, and that commands accept instead of the full id. */
 export const SHORT_ID_LENGTH = 6
@@ -19,33 +19,39 @@ const LONG_STATE_COLUMNS = 31
 
 const DONE: Column<Download> = {
   title: 'DONE',
-  of: ({ bytesDone, size }) => percent(bytesDone, size),
+  cellText: ({ bytesDone, size }) => formatPercent(bytesDone, size),
   right: true
 }
 const SIZE: Column<Download> = {
   title: 'SIZE',
-  of: ({ size }) => (size === null ? '?' : formatBytes(size)),
+  cellText: ({ size }) => (size === null ? '?' : formatBytes(size)),
   right: true
 }
-const SOURCES: Column<Download> = { title: 'SOURCES', of: sourcesText, right: true }
-const PATH: Column<Download> = { title: 'PATH', of: ({ path }) => path }
+const SOURCES: Column<Download> = { title: 'SOURCES', cellText: sourcesText, right: true }
+const PATH: Column<Download> = { title: 'PATH', cellText: ({ path }) => path }
 
 const PIPED: readonly Column<Download>[] = [
-  { title: 'ID', of: ({ id }) => id },
-  { title: 'STATE', of: download => withRestrictedMark(t(download.state), download) },
+  { title: 'ID', cellText: ({ id }) => id },
+  { title: 'STATE', cellText: download => withRestrictedMark(t(download.state), download) },
   DONE,
   SIZE,
-  { title: 'RATE', of: ({ state, rate }) => (state === 'downloading' ? formatRate(rate) : ''), right: true },
+  {
+    title: 'RATE',
+    cellText: ({ state, rate }) => (state === 'downloading' ? formatRate(rate) : ''),
+    right: true
+  },
   SOURCES,
-  { title: 'NAME', of: ({ name }) => name },
+  { title: 'NAME', cellText: ({ name }) => name },
   PATH
 ]
 
 /** Renders the table, followed by one line per error. */
-export function downloadTable(downloads: readonly Download[], screen: Screen): string {
+export function downloadTable(downloads: readonly Download[], screen: OutputStream): string {
   const idOf = screen.isTTY ? shortIds(downloads) : ({ id }: Download) => id
   const errors = downloads.flatMap(download =>
-    download.error === null ? [] : `${idOf(download)}: ${safe(download.name)}: ${safe(download.error)}\n`
+    download.error === null
+      ? []
+      : `${idOf(download)}: ${escapeForTerminal(download.name)}: ${escapeForTerminal(download.error)}\n`
   )
   return table(downloads, screen.isTTY ? terminalColumns(downloads, idOf) : PIPED, screen) + errors.join('')
 }
@@ -62,14 +68,14 @@ function terminalColumns(
   return [
     {
       title: 'NAME',
-      of: download =>
-        savedName(download) + (download.names ? ` (${count(download.names.length, 'file')})` : ''),
+      cellText: download =>
+        savedName(download) + (download.names ? ` (${formatCount(download.names.length, 'file')})` : ''),
       cut: 'middle'
     },
-    { title: 'STATE', of: activityText },
+    { title: 'STATE', cellText: activityText },
     DONE,
-    { ...SIZE, spare: downloads.some(download => width(activityText(download)) > LONG_STATE_COLUMNS) },
-    { title: 'ID', of: idOf },
+    { ...SIZE, spare: downloads.some(download => displayWidth(activityText(download)) > LONG_STATE_COLUMNS) },
+    { title: 'ID', cellText: idOf },
     { ...SOURCES, spare: true },
     { ...PATH, spare: true }
   ]

@@ -6,11 +6,11 @@ import type { NodeEvent } from '../../node/api/api.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import { networkName } from './network-name.ts'
 import { hashProgressText, pipedStateText, progressText } from './progress.ts'
-import { safe } from './safe-text.ts'
-import { count } from './units.ts'
+import { escapeForTerminal } from './safe-text.ts'
+import { formatCount } from './units.ts'
 
 export function eventLine(event: NodeEvent): string {
-  return safe(text(event))
+  return escapeForTerminal(text(event))
 }
 
 function text(event: NodeEvent): string {
@@ -28,18 +28,18 @@ function text(event: NodeEvent): string {
     case 'share:updated': {
       const { path, files, hashed, state, progress } = event.share
       const speed = progress === null ? '' : `, ${hashProgressText(progress)}`
-      return `share ${path}: ${state}, ${hashed} of ${count(files, 'file')} hashed${speed}`
+      return `share ${path}: ${state}, ${hashed} of ${formatCount(files, 'file')} hashed${speed}`
     }
     case 'share:removed':
       return `no longer shared ${event.path}`
     case 'share:withheld':
       return `no longer shared, because it has changed since it was downloaded: ${event.path}`
     case 'catalogue:changed':
-      return `${peerName({ peerId: event.provider })} offers ${count(event.entries, 'file')}`
+      return `${peerName({ peerId: event.provider })} offers ${formatCount(event.entries, 'file')}`
     case 'search:started':
       return `search ${event.text}`
     case 'search:ended':
-      return `search ${event.text}: ${count(event.hits, 'hit')}`
+      return `search ${event.text}: ${formatCount(event.hits, 'hit')}`
     case 'download:updated':
       return `download ${event.download.name}: ${event.removed ? 'removed from the list' : progressText(event.download, pipedStateText(event.download))}`
     case 'upload:began':

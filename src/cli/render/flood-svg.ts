@@ -1,11 +1,11 @@
 /**
  * Renders a flood as an SVG image: rings are hops, lines are forwarded queries, and dashed lines are duplicates.
  */
-import { type FloodPlan, floodPlan, type NodePosition } from '../../base/flood-plan.ts'
+import { type FloodLayout, layOutFlood, type NodePosition } from '../../base/flood-layout.ts'
 import type { Visit } from '../../node/api/api.ts'
 import { peerName } from '../../typed/peer-name.ts'
-import { safe, shorten, width } from './safe-text.ts'
-import { count } from './units.ts'
+import { displayWidth, escapeForTerminal, shorten } from './safe-text.ts'
+import { formatCount } from './units.ts'
 
 const DOT = 7
 const MARGIN = 44
@@ -36,7 +36,7 @@ export function floodSvg(
   visits: readonly Visit[],
   nicknames: ReadonlyMap<string, string | null> = new Map()
 ): string {
-  const plan = floodPlan(origin, visits)
+  const plan = layOutFlood(origin, visits)
   const half = plan.rings * plan.ring + MARGIN
   const widthPx = Math.max(2 * half, CAPTION.width)
   const scale = Math.max(1, widthPx / FULL_WIDTH)
@@ -47,10 +47,10 @@ export function floodSvg(
   )
   return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="${box}">
 <style>${STYLE}</style>
-<title>${escaped(`${safe(text)}: ${summary(plan, visits)}`)}</title>
+<title>${escaped(`${escapeForTerminal(text)}: ${summary(plan, visits)}`)}</title>
 ${[...circles, ...linesOf(plan, visits), ...dotsOf(plan), ...labelsOf(plan, nicknames)].join('\n')}
 <g class="foot" transform="translate(${num((-CAPTION.width / 2) * scale)} ${num(half)}) scale(${num(scale)})">
-<text class="words" x="10" y="14">${escaped(shorten(safe(text), CAPTION.columns))}</text>
+<text class="words" x="10" y="14">${escaped(shorten(escapeForTerminal(text), CAPTION.columns))}</text>
 <text x="10" y="36">${summary(plan, visits)}</text>
 ${LEGEND}
 </g>
@@ -58,9 +58,9 @@ ${LEGEND}
 `
 }
 
-function summary({ positions }: FloodPlan, visits: readonly Visit[]): string {
+function summary({ positions }: FloodLayout, visits: readonly Visit[]): string {
   const duplicates = visits.filter(visit => visit.again).length
-  return `${count(positions.size - 1, 'node')}, ${count(visits.length, 'copy', 'copies')} of the query, ${duplicates} to nodes that had already received it`
+  return `${formatCount(positions.size - 1, 'node')}, ${formatCount(visits.length, 'copy', 'copies')} of the query, ${duplicates} to nodes that had already received it`
 }
 
 const LEGEND = [
@@ -81,7 +81,7 @@ const LEGEND = [
   })
   .join('\n')
 
-function linesOf(plan: FloodPlan, visits: readonly Visit[]): string[] {
+function linesOf(plan: FloodLayout, visits: readonly Visit[]): string[] {
   const positionOf = (peer: string): NodePosition =>
     plan.positions.get(peer) ?? (plan.positions.get(plan.asker) as NodePosition)
   return visits.map(({ peer, from, again }) => {
@@ -109,10 +109,10 @@ function pathBetween(a: NodePosition, b: NodePosition, ring: number): string {
   return `M${points.join('L')}`
 }
 
-function dotsOf({ positions }: FloodPlan): string[] {
+function dotsOf({ positions }: FloodLayout): string[] {
   return [...positions].map(([peer, { x, y, hops, hits }]) => {
     const kind = hops === 0 ? 'asker' : hits > 0 ? 'hit' : 'node'
-    const title = hops === 0 ? peer : `${peer}, ${count(hops, 'hop')} away, ${count(hits, 'hit')}`
+    const title = hops === 0 ? peer : `${peer}, ${formatCount(hops, 'hop')} away, ${formatCount(hits, 'hit')}`
     return `<circle class="${kind}" cx="${num(x)}" cy="${num(y)}" r="${DOT}"><title>${escaped(title)}</title></circle>`
   })
 }
@@ -125,12 +125,12 @@ interface Box {
 }
 
 /** Renders the node labels that fit without overlapping. Every dot also shows its PeerId on hover. */
-function labelsOf({ positions }: FloodPlan, nicknames: ReadonlyMap<string, string | null>): string[] {
+function labelsOf({ positions }: FloodLayout, nicknames: ReadonlyMap<string, string | null>): string[] {
   const taken: Box[] = [...positions.values()].map(({ x, y }) => boxAround(x, y, 2 * DOT, 2 * DOT))
   return [...positions].flatMap(([peerId, { x, y }]) => {
-    const nickname = shorten(safe(nicknames.get(peerId) ?? ''), NICKNAME_COLUMNS)
+    const nickname = shorten(escapeForTerminal(nicknames.get(peerId) ?? ''), NICKNAME_COLUMNS)
     for (const name of new Set([peerName({ peerId, nickname }), peerName({ peerId })])) {
-      const widthPx = width(name) * LETTER.width
+      const widthPx = displayWidth(name) * LETTER.width
       const beside = DOT + 4 + widthPx / 2
       const spots = [
         [0, DOT + 9],

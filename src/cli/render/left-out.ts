@@ -2,10 +2,10 @@
  * Lists the items that `put` and `leave` did not replicate.
  */
 import type { LeftOut } from '../../node/api/api.ts'
-import { safe } from './safe-text.ts'
+import { escapeForTerminal } from './safe-text.ts'
 
 /** Renders `title` followed by one indented line per item. Returns an empty string if there are no items. */
-export function leftOutLines(title: string, items: readonly LeftOut[] = []): string {
+export function excludedPathLines(title: string, items: readonly LeftOut[] = []): string {
   if (items.length === 0) return ''
-  return `${title}\n${items.map(({ path, reason }) => `  ${safe(path)}: ${safe(reason)}\n`).join('')}`
+  return `${title}\n${items.map(({ path, reason }) => `  ${escapeForTerminal(path)}: ${escapeForTerminal(reason)}\n`).join('')}`
 }

@@ -1,7 +1,7 @@
 /**
  * Formats a node's log records for humans: time, level and message.
  */
-import { safe } from './safe-text.ts'
+import { escapeForTerminal } from './safe-text.ts'
 
 const LEVELS: Readonly<Record<number, string>> = {
   10: 'trace',
@@ -26,6 +26,7 @@ interface LogRecord {
 export function logLine(json: string, withStack: boolean): string {
   const { level, time, msg = '', err } = JSON.parse(json) as LogRecord
   const parts = [...new Set([LEVELS[level] ?? level, msg, err?.message ?? ''])].filter(part => part !== '')
-  const stack = withStack && err !== undefined ? `${err.stack.split('\n').map(safe).join('\n')}\n` : ''
-  return `${new Date(time).toTimeString().slice(0, 8)} ${safe(parts.join(': '))}\n${stack}`
+  const stack =
+    withStack && err !== undefined ? `${err.stack.split('\n').map(escapeForTerminal).join('\n')}\n` : ''
+  return `${new Date(time).toTimeString().slice(0, 8)} ${escapeForTerminal(parts.join(': '))}\n${stack}`
 }

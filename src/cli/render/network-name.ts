@@ -1,11 +1,11 @@
 import type { Group } from '../../node/api/api.ts'
 import { t } from '../language/language.ts'
-import { safe } from './safe-text.ts'
+import { escapeForTerminal } from './safe-text.ts'
 
 /** @param group - undefined if the node runs an older version */
 export function networkName(group: Group | null | undefined): string {
   if (!group) return t`open network`
-  const name = safe(group.name)
+  const name = escapeForTerminal(group.name)
   if (group.isRemoved) return t`group ${name} (removed by its founder)`
   return group.isFounder ? t`group ${name} (founder)` : t`group ${name}`
 }

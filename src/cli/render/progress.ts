@@ -7,9 +7,9 @@ import type { Download, HashProgress } from '../../node/api/api.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import type { Context } from '../context.ts'
 import { t } from '../language/language.ts'
-import type { Screen } from '../process-context.ts'
-import { safe, shorten, width } from './safe-text.ts'
-import { count, formatDuration, formatRate, percent } from './units.ts'
+import type { OutputStream } from '../process-context.ts'
+import { displayWidth, escapeForTerminal, shorten } from './safe-text.ts'
+import { formatCount, formatDuration, formatPercent, formatRate } from './units.ts'
 
 /** The progress fields of a transfer. */
 type ProgressItem = Pick<Download, 'name' | 'size' | 'bytesDone' | 'bytesPending' | 'waitReason'> & {
@@ -57,7 +57,7 @@ export async function commandProgress<Item extends ProgressItem>(
  * @param textOf - returns the text shown after the name and the bar
  */
 export async function openProgress<Item extends ProgressItem>(
-  screen: Screen,
+  screen: OutputStream,
   textOf: (item: Item) => string
 ): Promise<Progress<Item>> {
   return screen.isTTY === true ? await barProgress(screen, textOf) : lineProgress(screen, textOf)
@@ -83,7 +83,7 @@ export function progressText(download: Download, state = stateText(download)): s
   const bytesDone = Math.min(download.bytesDone + bytesPending, size ?? Number.POSITIVE_INFINITY)
   const position = queuePosition(download)
   const from =
-    count(sourceCount(download), 'source') +
+    formatCount(sourceCount(download), 'source') +
     (position === undefined ? '' : t`, position ${position} in the queue`)
   const reason = download.waitReason === 'no-source' ? noSourceReason(download) : ''
   // The size is unknown until the first source responds or, for a single-block file, until the block arrives.
@@ -94,13 +94,13 @@ export function progressText(download: Download, state = stateText(download)): s
   if (download.state !== 'downloading' || download.waitReason) return `${state}, ${done}${reason}`
   const remaining = etaS === null ? '' : t`, ${formatDuration(etaS * 1_000)} left`
   const isStalled = rate < STALLED_RATE && (etaS === null ? size > bytesDone : etaS > 60)
-  return `${percent(bytesDone, size)}, ${done}, ${isStalled ? t`waiting for data` : formatRate(rate) + remaining}, ${from}`
+  return `${formatPercent(bytesDone, size)}, ${done}, ${isStalled ? t`waiting for data` : formatRate(rate) + remaining}, ${from}`
 }
 
 /** Describes a download's state or wait reason, with the same wording as the web interface. */
 export function stateText({ state, waitReason, reason, waitingFor = [] }: Download): string {
   const [first] = waitingFor
-  const peer = first && shorten(safe(first.nickname || first.peerId.slice(-4)), NICKNAME_COLUMNS)
+  const peer = first && shorten(escapeForTerminal(first.nickname || first.peerId.slice(-4)), NICKNAME_COLUMNS)
   // Nodes up to 0.5.0 report only `waitingFor`, without a wait reason.
   switch (waitReason ?? (peer && (state === 'queued' ? 'source-busy' : 'no-source'))) {
     case 'source-busy':
@@ -125,7 +125,7 @@ export function stateText({ state, waitReason, reason, waitingFor = [] }: Downlo
 
 /** Describes the state for scripts: `queued at ana~7f3k` if that peer is busy, and `waiting for ana~7f3k` if it is offline. */
 export function pipedStateText({ state, waitingFor = [] }: Download): string {
-  const peers = waitingFor.map(peer => safe(peerName(peer))).join(', ')
+  const peers = waitingFor.map(peer => escapeForTerminal(peerName(peer))).join(', ')
   if (peers === '') return t(state)
   return state === 'queued' ? t`queued at ${peers}` : t`waiting for ${peers}`
 }
@@ -148,7 +148,7 @@ export function hashProgressText({ bytesDone, filesPerS, bytesPerS, etaS }: Hash
 }
 
 async function barProgress<Item extends ProgressItem>(
-  screen: Screen,
+  screen: OutputStream,
   textOf: (item: Item) => string
 ): Promise<Progress<Item>> {
   const { default: progress } = await import('cli-progress')
@@ -166,7 +166,7 @@ async function barProgress<Item extends ProgressItem>(
   return {
     show: download => {
       const total = download.size ?? 0
-      const payload = { name: safe(download.name), text: textOf(download) }
+      const payload = { name: escapeForTerminal(download.name), text: textOf(download) }
       if (!running) single.start(total, download.bytesDone, payload)
       running = true
       single.setTotal(total)
@@ -182,18 +182,18 @@ async function barProgress<Item extends ProgressItem>(
 /** Renders the progress line. On a narrow terminal, the name and the bar are shortened before the status text is. */
 function barLine(name: string, done: number, text: string, columns: number): string {
   // Four columns are taken by two spaces and the bar's brackets.
-  const available = columns - width(text) - 4
+  const available = columns - displayWidth(text) - 4
   const shown = shorten(name, Math.min(NAME_COLUMNS, Math.max(MIN_NAME_COLUMNS, available - BAR_COLUMNS)))
-  const size = Math.min(BAR_COLUMNS, available - width(shown))
+  const size = Math.min(BAR_COLUMNS, available - displayWidth(shown))
   if (size < MIN_BAR_COLUMNS) {
-    const rest = columns - width(text) - 1
+    const rest = columns - displayWidth(text) - 1
     return rest > 1 ? `${shorten(name, rest)} ${text}` : shorten(text, columns)
   }
   return `${shown} [${'■'.repeat(Math.round(done * size)).padEnd(size)}] ${text}`
 }
 
 function lineProgress<Item extends ProgressItem>(
-  screen: Screen,
+  screen: OutputStream,
   textOf: (item: Item) => string
 ): Progress<Item> {
   let lastState = ''
@@ -207,7 +207,7 @@ function lineProgress<Item extends ProgressItem>(
       lastState = `${state} ${waitReason}`
       lastPrintedAt = now
       clearTimeout(queued)
-      const line = `${safe(download.name)}: ${textOf(download)}\n`
+      const line = `${escapeForTerminal(download.name)}: ${textOf(download)}\n`
       if (state === 'queued') queued = setTimeout(() => screen.write(line), QUEUED_AFTER_MS).unref()
       else screen.write(line)
     },

@@ -11,7 +11,7 @@ import { peerName } from '../../typed/peer-name.ts'
 import { commandFor, invocation } from '../invocation.ts'
 import type { ProcessContext } from '../process-context.ts'
 import { networkName } from './network-name.ts'
-import { width } from './safe-text.ts'
+import { displayWidth } from './safe-text.ts'
 import { formatPairs } from './table.ts'
 
 /** The width of a standard terminal. */
@@ -21,7 +21,7 @@ const LABEL_COLUMNS = 'downloads  '.length
 /** The maximum number of shares listed; the `shares` command lists all. */
 const MAX_LISTED_SHARES = 5
 
-export interface ReadyNode {
+export interface StartupInfo {
   ready: RunningDaemon['ready']
   shares: readonly Share[]
   group?: Group | null | undefined
@@ -30,7 +30,7 @@ export interface ReadyNode {
 }
 
 export function readyText(
-  { ready, shares, group, log }: ReadyNode,
+  { ready, shares, group, log }: StartupInfo,
   options: DaemonOptions,
   proc: ProcessContext
 ): string {
@@ -82,7 +82,7 @@ export function readyText(
 
 function pledgeRow(
   { size, forAll, peers }: NonNullable<DaemonOptions['pledge']>,
-  group: ReadyNode['group']
+  group: StartupInfo['group']
 ): [string, string[]] {
   const audience = group
     ? 'members of the group'
@@ -102,7 +102,7 @@ function wrapParts(parts: readonly string[]): string[] {
   const lines: string[] = []
   for (const part of parts) {
     const longer = `${lines.at(-1)}, ${part}`
-    if (lines.length > 0 && width(longer) <= COLUMNS - LABEL_COLUMNS) lines[lines.length - 1] = longer
+    if (lines.length > 0 && displayWidth(longer) <= COLUMNS - LABEL_COLUMNS) lines[lines.length - 1] = longer
     else lines.push(part)
   }
   return lines
@@ -122,7 +122,7 @@ function lanAddresses(addresses: readonly string[]): string[] {
 }
 
 /** Returns the join hint for a public address that the node obtained after startup, e.g. from a port mapping. */
-export function laterJoinLine(
+export function newAddressJoinHint(
   known: readonly string[],
   current: readonly string[],
   proc: ProcessContext

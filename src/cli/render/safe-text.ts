@@ -12,7 +12,7 @@ const JOINERS = new Set(['\u200c', '\u200d'])
 const SHORT_ESCAPES: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t' }
 
 /** Replaces each unsafe character in `text` with an escape, such as `\u{202e}`. */
-export function safe(text: string): string {
+export function escapeForTerminal(text: string): string {
   return text.replace(UNSAFE, char => {
     if (JOINERS.has(char)) return char
     return SHORT_ESCAPES[char] ?? `\\u{${(char.codePointAt(0) as number).toString(16)}}`
@@ -42,7 +42,7 @@ function graphemes(text: string): Iterable<Intl.SegmentData> {
 }
 
 /** Returns the display width of `text` in columns. Approximates Unicode TR 11: East Asian scripts and emoji take two. */
-export function width(text: string): number {
+export function displayWidth(text: string): number {
   if (/^[\x20-\x7e]*$/.test(text)) return text.length
   let columns = 0
   for (const { segment } of graphemes(text)) columns += columnsOf(segment)
@@ -51,7 +51,7 @@ export function width(text: string): number {
 
 /** Truncates `text` to fit `columns`, ending with an ellipsis if anything was removed. */
 export function shorten(text: string, columns: number): string {
-  if (width(text) <= columns) return text
+  if (displayWidth(text) <= columns) return text
   let used = 0
   let kept = ''
   for (const { segment } of graphemes(text)) {
@@ -64,11 +64,11 @@ export function shorten(text: string, columns: number): string {
 
 /** Like `shorten`, but also keeps the end, which is the most informative part of a path. */
 export function shortenMiddle(text: string, columns: number): string {
-  if (width(text) <= columns) return text
+  if (displayWidth(text) <= columns) return text
   const begin = shorten(text, Math.ceil(columns / 3))
   let end = ''
   for (const { segment } of [...graphemes(text)].reverse()) {
-    if (width(begin) + width(segment + end) > columns) break
+    if (displayWidth(begin) + displayWidth(segment + end) > columns) break
     end = segment + end
   }
   return begin + end

@@ -2,15 +2,15 @@
  * Renders search results as terminal-safe lines: the node's result rows for a terminal, or one hit per line for a pipe.
  */
 import { formatBytes } from '../../base/format-bytes.ts'
+import { formatDurationAndBitrate, formatTags } from '../../base/format-tags.ts'
 import { folderOf } from '../../base/hit-folders.ts'
-import { formatDurationAndBitrate, tagLine } from '../../base/tag-line.ts'
 import type { FileResult, FolderResult, Hit, ResultRow } from '../../node/api/api.ts'
-import { deniedLast, isDenied } from '../../node/search/hit-order.ts'
+import { isDeniedByAllProviders, sortDeniedLast } from '../../node/search/hit-order.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import { t } from '../language/language.ts'
-import { safe, shorten, shortenMiddle, width } from './safe-text.ts'
+import { displayWidth, escapeForTerminal, shorten, shortenMiddle } from './safe-text.ts'
 import { pad } from './table.ts'
-import { count } from './units.ts'
+import { formatCount } from './units.ts'
 
 const NAMED_HOLDERS = 2
 /** The width assumed for a terminal that does not report one, and the maximum width used. */
@@ -18,7 +18,7 @@ const DEFAULT_COLUMNS = 80
 const MAX_COLUMNS = 120
 const MIN_NAME_COLUMNS = 30
 
-export interface Results {
+export interface SearchResults {
   hits: readonly Hit[]
   folders: readonly FolderResult[]
 }
@@ -32,7 +32,7 @@ export interface TerminalView {
 type Holder = ResultRow['holders'][number]
 
 /** @param columns - the terminal width, if this format is used on a terminal because the node returns no rows */
-export function pipeLines({ hits, folders }: Results, columns?: number): string[] {
+export function pipedResultLines({ hits, folders }: SearchResults, columns?: number): string[] {
   const fileRows = new Set(hits.map(({ row }) => row))
   const folderLines = folders
     .filter(({ row }) => !fileRows.has(row))
@@ -41,7 +41,7 @@ export function pipeLines({ hits, folders }: Results, columns?: number): string[
       const holderText = nameOf(folder.holders[0] as Holder)
       return pipeLine(folder.row, t`folder`, `${folder.name}/`, totalsOf(folder), holderText, folder.path)
     })
-  const lines = [...deniedLast(hits).map(hitLine), ...folderLines]
+  const lines = [...sortDeniedLast(hits).map(hitLine), ...folderLines]
   return columns ? lines.map(line => shorten(line.replace(/(?<=[^\s\d]) {3,}/g, '  '), columns - 1)) : lines
 }
 
@@ -51,12 +51,12 @@ export function hitLine(hit: Hit): string {
   const first = providers.find(provider => provider.confirmed) ?? providers[0]
   const provider = first === undefined ? '' : nameOf({ ...first, isOwn: first.how === 'own' })
   const availability =
-    confirmed === 0 && providers.length > 0 && !isDenied(hit)
+    confirmed === 0 && providers.length > 0 && !isDeniedByAllProviders(hit)
       ? t`${providers.filter(({ denied }) => denied !== true).length} unconfirmed`
       : t`${confirmed} of ${providers.length} reachable`
-  const holderText = isDenied(hit) ? t`not available` : provider
+  const holderText = isDeniedByAllProviders(hit) ? t`not available` : provider
   const line = pipeLine(row, formatBytes(size), name, availability, holderText, first?.path ?? hit.path)
-  return tags === undefined ? line : `${line}  ${safe(tagLine(tags))}`
+  return tags === undefined ? line : `${line}  ${escapeForTerminal(formatTags(tags))}`
 }
 
 export function terminalLines(rows: readonly ResultRow[], view: TerminalView): string[] {
@@ -86,16 +86,16 @@ export function terminalLines(rows: readonly ResultRow[], view: TerminalView): s
     else {
       const aligned = details.get(result) ?? ''
       const widthBeside = (text: string): number =>
-        Math.max(MIN_NAME_COLUMNS / 2, maxWidth - indent.length - width(text) - 2)
+        Math.max(MIN_NAME_COLUMNS / 2, maxWidth - indent.length - displayWidth(text) - 2)
       // Drops the column padding to leave more space for a long name.
       const text =
-        width(result.name) < widthBeside(aligned) ? aligned : aligned.trim().replace(/ {3,}/g, '  ')
+        displayWidth(result.name) < widthBeside(aligned) ? aligned : aligned.trim().replace(/ {3,}/g, '  ')
       const left = widthBeside(text)
       const title = titleOf(indent === '' ? result.path : result.name, left)
       add(result.isRepeated ? undefined : result.row, `${pad(title, left)}  ${text}`)
     }
     if (result.offlineFiles)
-      add(undefined, `  ${t`a more complete copy is offline: ${count(result.offlineFiles, 'file')}`}`)
+      add(undefined, `  ${t`a more complete copy is offline: ${formatCount(result.offlineFiles, 'file')}`}`)
     const listed = matches.filter(({ row }) => row !== undefined)
     listed.forEach(addFile)
     if (result.showsMatches && listed.length < matches.length)
@@ -116,26 +116,28 @@ function folderDetails(
   const folders = rows.filter(({ kind }) => kind !== 'file')
   const table = (hasCounts: boolean, named: number): string[] => {
     const cells = folders.map(row => [
-      [shorten(safe(row.format ?? ''), 9), row.bitrate && Math.round(row.bitrate / 1_000)]
+      [shorten(escapeForTerminal(row.format ?? ''), 9), row.bitrate && Math.round(row.bitrate / 1_000)]
         .filter(Boolean)
         .join(' '),
       totalsOf(hasCounts ? row : { size: row.size }),
       [holdersOf(row, named, view), haveText(row)].filter(Boolean).join('  ')
     ])
-    const widths = [0, 1, 2].map(i => cells.reduce((max, row) => Math.max(max, width(row[i] ?? '')), 0))
+    const widths = [0, 1, 2].map(i =>
+      cells.reduce((max, row) => Math.max(max, displayWidth(row[i] ?? '')), 0)
+    )
     return cells.map(row =>
       row.flatMap((cell, i) => (widths[i] ? pad(cell, widths[i], i === 1) : [])).join('  ')
     )
   }
-  const fits = ([line = '']: string[]): boolean => maxWidth - width(line) - 2 >= MIN_NAME_COLUMNS
+  const fits = ([line = '']: string[]): boolean => maxWidth - displayWidth(line) - 2 >= MIN_NAME_COLUMNS
   const lines = [table(true, NAMED_HOLDERS), table(true, 1)].find(fits) ?? table(false, 1)
   return new Map(folders.map((row, i) => [row, lines[i] ?? '']))
 }
 
 /** Returns as many trailing components of a folder's path as fit. */
 function titleOf(path: string, maxWidth: number): string {
-  const title = `${safe(path)}/`
-  if (width(title) <= maxWidth || !path.includes('/')) return shortenMiddle(title, maxWidth)
+  const title = `${escapeForTerminal(path)}/`
+  if (displayWidth(title) <= maxWidth || !path.includes('/')) return shortenMiddle(title, maxWidth)
   return titleOf(path.slice(path.indexOf('/') + 1), maxWidth)
 }
 
@@ -144,7 +146,7 @@ function locationLine(file: ResultRow, maxWidth: number, view: TerminalView): st
   const folder = folderOf(file.path)
   return folder === ''
     ? holderText
-    : `${titleOf(folder, Math.max(MIN_NAME_COLUMNS, maxWidth - width(holderText) - 2))}  ${holderText}`
+    : `${titleOf(folder, Math.max(MIN_NAME_COLUMNS, maxWidth - displayWidth(holderText) - 2))}  ${holderText}`
 }
 
 /** Lists a row's holders. A heading row names only the peer from which its folder would be downloaded. */
@@ -154,7 +156,7 @@ function holdersOf({ kind, holders, restricted }: ResultRow, max: number, { offl
   const isReachable = shown.some(holder => holder.isReachable)
   const noteOn = ({ peerId }: Holder): string =>
     isReachable && offline.has(peerId) ? ` (${t`offline`})` : ''
-  const names = [...new Set(shown.map(holder => safe(nameOf(holder)) + noteOn(holder)))]
+  const names = [...new Set(shown.map(holder => escapeForTerminal(nameOf(holder)) + noteOn(holder)))]
   const isOffline = shown.every(({ peerId }) => offline.has(peerId))
   return [
     names.slice(0, max).join(', '),
@@ -177,10 +179,13 @@ function fileLines(file: FileResult, maxWidth: number): string[] {
   const note = [haveText(file), isUnavailable ? t`not available` : formatDurationAndBitrate(file)]
     .filter(Boolean)
     .join('  ')
-  const details = note !== '' && maxWidth - width(note) - 12 >= MIN_NAME_COLUMNS ? `${note}  ${size}` : size
-  const columns = Math.max(1, maxWidth - width(details) - 2)
-  const line = `${pad(shortenMiddle(safe(file.name), columns), columns)}  ${details}`
-  const below = [details === size ? note : '', safe(tagLine(tagsBeyondPath(file)))].filter(Boolean)
+  const details =
+    note !== '' && maxWidth - displayWidth(note) - 12 >= MIN_NAME_COLUMNS ? `${note}  ${size}` : size
+  const columns = Math.max(1, maxWidth - displayWidth(details) - 2)
+  const line = `${pad(shortenMiddle(escapeForTerminal(file.name), columns), columns)}  ${details}`
+  const below = [details === size ? note : '', escapeForTerminal(formatTags(tagsBeyondPath(file)))].filter(
+    Boolean
+  )
   return below.length === 0 ? [line] : [line, `  ${below.join('  ')}`]
 }
 
@@ -197,7 +202,7 @@ function tagsBeyondPath(hit: FileResult): NonNullable<Hit['tags']> {
 
 function totalsOf({ files, size }: Pick<ResultRow, 'files' | 'size'>): string {
   if (size === undefined) return t`size unknown`
-  return files === undefined ? formatBytes(size) : `${count(files, 'file')}, ${formatBytes(size)}`
+  return files === undefined ? formatBytes(size) : `${formatCount(files, 'file')}, ${formatBytes(size)}`
 }
 
 function nameOf(holder: Pick<Holder, 'peerId' | 'nickname' | 'isOwn'>): string {
@@ -215,10 +220,10 @@ function pipeLine(
   return [
     pad(String(row), 3, true),
     pad(size, 8, true),
-    pad(safe(name), 40),
+    pad(escapeForTerminal(name), 40),
     pad(state, 18),
-    pad(safe(holderText), 16),
-    safe(folderOf(path))
+    pad(escapeForTerminal(holderText), 16),
+    escapeForTerminal(folderOf(path))
   ]
     .join('  ')
     .trimEnd()

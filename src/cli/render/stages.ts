@@ -3,7 +3,7 @@
  */
 import { formatBytes } from '../../base/format-bytes.ts'
 import type { StageReport } from '../../node/api/api.ts'
-import { safe } from './safe-text.ts'
+import { escapeForTerminal } from './safe-text.ts'
 import { pad, table } from './table.ts'
 import { formatDuration } from './units.ts'
 
@@ -11,29 +11,35 @@ const STAGE_COLUMNS = 10
 
 export function stageTable(stages: readonly StageReport[]): string {
   return table(stages, [
-    { title: 'STAGE', of: report => report.stage },
-    { title: 'HITS', of: report => String(report.hits), right: true },
-    { title: 'MESSAGES', of: report => report.messages.toLocaleString('en'), right: true },
-    { title: 'BYTES', of: report => formatBytes(report.bytes), right: true },
+    { title: 'STAGE', cellText: report => report.stage },
+    { title: 'HITS', cellText: report => String(report.hits), right: true },
+    { title: 'MESSAGES', cellText: report => report.messages.toLocaleString('en'), right: true },
+    { title: 'BYTES', cellText: report => formatBytes(report.bytes), right: true },
     {
       title: 'DECOYS',
-      of: report => (report.decoys === undefined ? '' : String(report.decoys)),
+      cellText: report => (report.decoys === undefined ? '' : String(report.decoys)),
       right: true
     },
-    { title: 'NODES', of: report => (report.nodes === undefined ? '' : String(report.nodes)), right: true },
+    {
+      title: 'NODES',
+      cellText: report => (report.nodes === undefined ? '' : String(report.nodes)),
+      right: true
+    },
     {
       title: 'TWICE',
-      of: report => (report.duplicates === undefined ? '' : String(report.duplicates)),
+      cellText: report => (report.duplicates === undefined ? '' : String(report.duplicates)),
       right: true
     },
-    { title: 'TIME', of: report => formatDuration(report.elapsedMs), right: true }
+    { title: 'TIME', cellText: report => formatDuration(report.elapsedMs), right: true }
   ])
 }
 
 /** Renders notes on peers and drops, each prefixed with its stage. Returns an empty string if there are none. */
 export function stageNotes(stages: readonly StageReport[]): string {
   return stages
-    .flatMap(report => notesOf(report).map(note => `${pad(report.stage, STAGE_COLUMNS)}  ${safe(note)}\n`))
+    .flatMap(report =>
+      notesOf(report).map(note => `${pad(report.stage, STAGE_COLUMNS)}  ${escapeForTerminal(note)}\n`)
+    )
     .join('')
 }
 

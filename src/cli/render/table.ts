@@ -2,12 +2,12 @@
  * Renders aligned tables. Every cell is sanitised here, so that no command can forget to do it.
  */
 import { t } from '../language/language.ts'
-import type { Screen } from '../process-context.ts'
-import { safe, shorten, shortenMiddle, width } from './safe-text.ts'
+import type { OutputStream } from '../process-context.ts'
+import { displayWidth, escapeForTerminal, shorten, shortenMiddle } from './safe-text.ts'
 
 export interface Column<Row> {
   title: string
-  of(row: Row): string
+  cellText(row: Row): string
   /** Whether to right-align the column, as for numbers. */
   right?: boolean
   /** Whether the column is largely redundant, and so is omitted if the table would not fit the terminal. */
@@ -24,12 +24,12 @@ const GAP = 2
 export function table<Row>(
   rows: readonly Row[],
   columns: readonly Column<Row>[],
-  screen: Partial<Screen> = {}
+  screen: Partial<OutputStream> = {}
 ): string {
   if (rows.length === 0) return ''
   const all = columns.map(column => {
-    const cells = [t(column.title), ...rows.map(row => safe(column.of(row)))]
-    return { ...column, cells, columns: cells.reduce((most, cell) => Math.max(most, width(cell)), 0) }
+    const cells = [t(column.title), ...rows.map(row => escapeForTerminal(column.cellText(row)))]
+    return { ...column, cells, columns: cells.reduce((most, cell) => Math.max(most, displayWidth(cell)), 0) }
   })
   const shown = fitColumns(all, (screen.isTTY === true && screen.columns) || Number.POSITIVE_INFINITY)
   return ['', ...rows]
@@ -72,14 +72,14 @@ function cellOf({ cells, columns, cut }: SizedColumn, line: number): string {
 
 /** Renders aligned name and value pairs, one per line. */
 export function formatPairs(rows: readonly (readonly [name: string, value: string])[]): string {
-  const widest = Math.max(0, ...rows.map(([name]) => width(safe(name))))
+  const widest = Math.max(0, ...rows.map(([name]) => displayWidth(escapeForTerminal(name))))
   return rows
-    .map(([name, value]) => `${pad(safe(name), widest)}  ${safe(value)}`.trimEnd())
+    .map(([name, value]) => `${pad(escapeForTerminal(name), widest)}  ${escapeForTerminal(value)}`.trimEnd())
     .join('\n')
     .concat('\n')
 }
 
 export function pad(cell: string, columns: number, right = false): string {
-  const space = ' '.repeat(Math.max(0, columns - width(cell)))
+  const space = ' '.repeat(Math.max(0, columns - displayWidth(cell)))
   return right ? space + cell : cell + space
 }

@@ -34,12 +34,12 @@ export function formatDuration(ms: number): string {
 }
 
 /** Formats a count with its noun, e.g. `1 file` or `2 files`. */
-export function count(n: number, noun: string, plural = `${noun}s`): string {
+export function formatCount(n: number, noun: string, plural = `${noun}s`): string {
   return t(`{} ${n === 1 ? noun : plural}`, formatInteger(n))
 }
 
 /** Formats an integer percentage, rounded down so that 100% means complete. */
-export function percent(done: number, total: number | null): string {
+export function formatPercent(done: number, total: number | null): string {
   if (total === null) return '?'
   return total === 0 ? '100%' : `${Math.floor((100 * done) / total)}%`
 }

@@ -1,7 +1,7 @@
 /**
  * A status line on a terminal, which appears only if the wait is noticeable and is erased afterwards.
  */
-import type { Screen } from '../process-context.ts'
+import type { OutputStream } from '../process-context.ts'
 import { shorten } from './safe-text.ts'
 
 const UPDATE_MS = 500
@@ -9,11 +9,11 @@ const UPDATE_MS = 500
 const ERASE = '\r\x1b[K'
 
 export class WaitingLine implements Disposable {
-  readonly #screen: Screen
+  readonly #screen: OutputStream
   #timer: NodeJS.Timeout | undefined
   #isShown = false
 
-  constructor(screen: Screen) {
+  constructor(screen: OutputStream) {
     this.#screen = screen
   }
 

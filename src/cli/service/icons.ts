@@ -3,12 +3,12 @@
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { PROGRAM } from '../invocation.ts'
+import { PROGRAM_PATH } from '../invocation.ts'
 
-export const ICON = join(PROGRAM, '..', 'icon.png')
+export const ICON_PATH = join(PROGRAM_PATH, '..', 'icon.png')
 
 /** Builds an ICO file: an ICONDIR with one entry. A width and height of 0 mean 256. */
-export function windowsIcon(png: Buffer = readFileSync(ICON)): Buffer {
+export function windowsIcon(png: Buffer = readFileSync(ICON_PATH)): Buffer {
   const header = Buffer.from([0, 0, 1, 0, 1, 0, 0, 0, 0, 0, 1, 0, 32, 0, ...Array(8).fill(0)])
   header.writeUInt32LE(png.length, 14)
   header.writeUInt32LE(header.length, 18)
@@ -16,7 +16,7 @@ export function windowsIcon(png: Buffer = readFileSync(ICON)): Buffer {
 }
 
 /** Builds an ICNS file. Each element consists of a type, a length that includes the header, and data. */
-export function macIcon(png: Buffer = readFileSync(ICON)): Buffer {
+export function macIcon(png: Buffer = readFileSync(ICON_PATH)): Buffer {
   const element = (type: string, data: Buffer): Buffer => {
     const header = Buffer.alloc(8, type)
     header.writeUInt32BE(header.length + data.length, 4)

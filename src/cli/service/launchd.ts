@@ -7,12 +7,12 @@ import { dirname, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { writeAtomically } from '../../adapters/os/atomic-write.ts'
 import { HEAP_FLAG } from '../../adapters/os/programs.ts'
-import { PROGRAM } from '../invocation.ts'
+import { PROGRAM_PATH } from '../invocation.ts'
 import { logPath } from '../node-process.ts'
 import { BUNDLE_IDS } from './app-bundle.ts'
 import { LaunchdJob, POLL_MS } from './launchd-job.ts'
 import { ignoreMissingFile, type ServiceContext, type ServiceManager } from './manager.ts'
-import { networkVariables, type Variables } from './network-variables.ts'
+import { type EnvVariables, networkVariables } from './network-variables.ts'
 import { plistDictionary, plistStrings, plistText } from './plist.ts'
 import { stableNodePath } from './stable-paths.ts'
 
@@ -79,14 +79,14 @@ async function writeAgent(
   label: string,
   { dataFolder }: ServiceContext,
   args: readonly string[],
-  variables: Variables
+  variables: EnvVariables
 ): Promise<void> {
   const agent = {
     Label: label,
     ProgramArguments: [
       stableNodePath(),
       HEAP_FLAG,
-      PROGRAM,
+      PROGRAM_PATH,
       'start',
       `--log-file=${logPath(dataFolder)}`,
       ...args

@@ -3,19 +3,19 @@
  */
 import { existsSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
-import { isOlder, packageVersion } from '../../adapters/system/version.ts'
+import { isOlderVersion, packageVersion } from '../../adapters/system/version.ts'
 import { CliError } from '../../client/errors.ts'
-import { conflict, NodeError } from '../../node/api/errors.ts'
+import { conflictError, NodeError } from '../../node/api/errors.ts'
 import type { LoginApi, LoginState } from '../../node/api/setting-shapes.ts'
 import type { Context } from '../context.ts'
-import { PROGRAM } from '../invocation.ts'
+import { PROGRAM_PATH } from '../invocation.ts'
 import { runningNode } from '../node-process.ts'
-import { safe } from '../render/safe-text.ts'
+import { escapeForTerminal } from '../render/safe-text.ts'
 import { launchd } from './launchd.ts'
 import { dataFolderOf, type LoginEntry, type ServiceManager } from './manager.ts'
 import { removeMenuEntry, writeMenuEntry } from './menu-entry.ts'
-import { networkVariables, type Variables } from './network-variables.ts'
-import { runKey } from './run-key.ts'
+import { type EnvVariables, networkVariables } from './network-variables.ts'
+import { windowsRunKeyManager } from './run-key.ts'
 import { checkStableProgramPath } from './stable-paths.ts'
 import { systemd } from './systemd.ts'
 
@@ -28,7 +28,9 @@ export class LoginService {
   constructor(context: Context) {
     const { platform } = context.proc
     this.#context = context
-    this.manager = (platform === 'darwin' ? launchd : platform === 'win32' ? runKey : systemd)(context)
+    this.manager = (platform === 'darwin' ? launchd : platform === 'win32' ? windowsRunKeyManager : systemd)(
+      context
+    )
   }
 
   /** Returns the login entry if it belongs to this data folder. */
@@ -41,7 +43,7 @@ export class LoginService {
    * Returns the environment variables for a node started without the service manager. The terminal's values override the stored
    * ones.
    */
-  async nodeVariables(): Promise<Variables> {
+  async nodeVariables(): Promise<EnvVariables> {
     const stored = (await this.ownEntry()) && (await this.manager.variables())
     return { ...stored, ...networkVariables(this.#context.proc) }
   }
@@ -52,15 +54,17 @@ export class LoginService {
    * @param args - the flags of `start`
    * @param variables - defaults to the stored variables, because a repair or an upgrade may run in another environment
    */
-  async install(args: readonly string[], variables?: Variables): Promise<void> {
+  async install(args: readonly string[], variables?: EnvVariables): Promise<void> {
     checkStableProgramPath()
     await this.manager.write(args, variables ?? (await this.manager.variables()))
     await writeMenuEntry(this.#context).catch((error: Error) =>
-      this.#context.out.warn(`could not add p2pnode to the applications menu: ${safe(error.message)}`)
+      this.#context.out.warn(
+        `could not add p2pnode to the applications menu: ${escapeForTerminal(error.message)}`
+      )
     )
   }
 
-  async turnOn(args: readonly string[]): Promise<void> {
+  async installAndEnable(args: readonly string[]): Promise<void> {
     await this.install(args, networkVariables(this.#context.proc))
     await this.manager.enable()
   }
@@ -90,7 +94,9 @@ export class LoginService {
     const { program, node, args } = entry
     const isStale =
       [program, node].some(path => path !== undefined && !existsSync(path)) ||
-      (program !== undefined && program !== PROGRAM && isOlder(packageVersion(`${program}/../..`)))
+      (program !== undefined &&
+        program !== PROGRAM_PATH &&
+        isOlderVersion(packageVersion(`${program}/../..`)))
     if (isStale) await this.install(args)
   }
 
@@ -107,15 +113,15 @@ export class LoginService {
     }
     const set = async (isOn: boolean): Promise<LoginState> => {
       const current = await state()
-      if (!current.available) throw conflict('this system has no systemd user services')
+      if (!current.available) throw conflictError('this system has no systemd user services')
       if (current.on === isOn) return current
       const other = dataFolderOf((await this.manager.read()) ?? { args: [] }) ?? this.#context.dataFolder
       if (other !== this.#context.dataFolder)
-        throw conflict(
+        throw conflictError(
           `the node with the data folder ${other} already starts at login; first run: p2pnode service uninstall`
         )
-      await (isOn ? this.turnOn(args()) : this.uninstall()).catch((cause: Error) => {
-        if (cause instanceof CliError && cause.code === 'conflict') throw conflict(cause.message)
+      await (isOn ? this.installAndEnable(args()) : this.uninstall()).catch((cause: Error) => {
+        if (cause instanceof CliError && cause.code === 'conflict') throw conflictError(cause.message)
         throw new NodeError({ code: 'disk', message: cause.message }, { cause })
       })
       return await state()

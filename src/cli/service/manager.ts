@@ -3,7 +3,7 @@
  */
 
 import type { ProcessContext } from '../process-context.ts'
-import type { Variables } from './network-variables.ts'
+import type { EnvVariables } from './network-variables.ts'
 
 export interface ServiceContext {
   proc: ProcessContext
@@ -41,11 +41,11 @@ export interface ServiceManager {
   /** Reads the login entry. This only reads a file, so it is cheap enough to call on every start. */
   read(): Promise<LoginEntry | undefined>
   /** Returns the environment variables that `write` stored. */
-  variables(): Promise<Variables>
+  variables(): Promise<EnvVariables>
   /** @throws CliError `no-systemd` */
   state(): Promise<ServiceState>
   /** Points the entry to this program. Does not start the node or enable a disabled entry. */
-  write(args: readonly string[], variables: Variables): Promise<void>
+  write(args: readonly string[], variables: EnvVariables): Promise<void>
   /** Makes the entry start at login, even if the user had disabled it. */
   enable(): Promise<void>
   /** Starts or restarts the node, without necessarily waiting until it is ready. */

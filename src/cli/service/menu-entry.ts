@@ -4,10 +4,10 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { run } from '../../adapters/os/programs.ts'
-import { PROGRAM, quoted } from '../invocation.ts'
+import { PROGRAM_PATH, shellQuote } from '../invocation.ts'
 import type { ProcessContext } from '../process-context.ts'
 import { BUNDLE_IDS, writeAppBundle } from './app-bundle.ts'
-import { ICON, windowsIcon } from './icons.ts'
+import { ICON_PATH, windowsIcon } from './icons.ts'
 import type { ServiceContext } from './manager.ts'
 import { serviceFolder } from './run-key.ts'
 import { stableNodePath } from './stable-paths.ts'
@@ -26,7 +26,11 @@ link.WindowStyle = 7
 link.Save()
 `
 
-export function menuPath({ platform, env, home }: Pick<ProcessContext, 'platform' | 'env' | 'home'>): string {
+export function menuEntryPath({
+  platform,
+  env,
+  home
+}: Pick<ProcessContext, 'platform' | 'env' | 'home'>): string {
   // Avoids the name p2pnode.app, under which the user may have installed the program itself.
   if (platform === 'darwin') return join(home, 'Applications', 'Open p2pnode.app')
   if (platform === 'win32')
@@ -39,12 +43,12 @@ export function menuPath({ platform, env, home }: Pick<ProcessContext, 'platform
 }
 
 export async function writeMenuEntry({ proc, dataFolder, signal }: ServiceContext): Promise<void> {
-  const path = menuPath(proc)
-  const args = [PROGRAM, 'open', '--desktop', '--data', dataFolder]
+  const path = menuEntryPath(proc)
+  const args = [PROGRAM_PATH, 'open', '--desktop', '--data', dataFolder]
   const command = [stableNodePath(), ...args]
   await mkdir(dirname(path), { recursive: true })
   if (proc.platform === 'darwin') {
-    const script = `#!/bin/sh\nexec ${command.map(word => quoted(word, proc)).join(' ')}\n`
+    const script = `#!/bin/sh\nexec ${command.map(word => shellQuote(word, proc)).join(' ')}\n`
     return await writeAppBundle(path, BUNDLE_IDS.menu, script)
   }
   if (proc.platform !== 'win32') return await writeFile(path, desktopEntry(command))
@@ -55,7 +59,7 @@ export async function writeMenuEntry({ proc, dataFolder, signal }: ServiceContex
     ...proc.env,
     LINK_PATH: path,
     LINK_TARGET: process.execPath,
-    LINK_ARGUMENTS: args.map(word => quoted(word, { ...proc, env: {} })).join(' '),
+    LINK_ARGUMENTS: args.map(word => shellQuote(word, { ...proc, env: {} })).join(' '),
     LINK_ICON: icon
   }
   const cscript = (...flags: string[]) =>
@@ -66,11 +70,11 @@ export async function writeMenuEntry({ proc, dataFolder, signal }: ServiceContex
 }
 
 export function removeMenuEntry(proc: ProcessContext): Promise<void> {
-  return rm(menuPath(proc), { recursive: true, force: true })
+  return rm(menuEntryPath(proc), { recursive: true, force: true })
 }
 
 /** Renders a .desktop file (Desktop Entry Specification 1.5). An argument is quoted first, and then escaped like any other value. */
-export function desktopEntry(command: readonly string[], icon = ICON): string {
+export function desktopEntry(command: readonly string[], icon = ICON_PATH): string {
   const value = (text: string): string => text.replaceAll('\\', '\\\\').replaceAll('\n', '\\n')
   const argument = (word: string): string => `"${word.replace(/["`$\\]/g, '\\$&').replaceAll('%', '%%')}"`
   return `[Desktop Entry]

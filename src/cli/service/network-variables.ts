@@ -4,15 +4,15 @@
 import { delimiter, resolve } from 'node:path'
 import type { ProcessContext } from '../process-context.ts'
 
-export type Variables = Record<string, string>
+export type EnvVariables = Record<string, string>
 
 const PROXIES = ['HTTPS_PROXY', 'https_proxy', 'ALL_PROXY', 'all_proxy', 'NO_PROXY', 'no_proxy']
 const CERTIFICATES = ['NODE_EXTRA_CA_CERTS', 'SSL_CERT_FILE', 'SSL_CERT_DIR']
 
 /** Collects the variables. Paths are made absolute, because a service has a different working directory. */
-export function networkVariables(proc: Pick<ProcessContext, 'env' | 'cwd'>): Variables {
+export function networkVariables(proc: Pick<ProcessContext, 'env' | 'cwd'>): EnvVariables {
   const { env } = proc
-  const variables: Variables = {}
+  const variables: EnvVariables = {}
   for (const name of PROXIES) if (env[name]) variables[name] = env[name]
   for (const name of CERTIFICATES) {
     if (!env[name]) continue

@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { run } from '../../adapters/os/programs.ts'
 import { openClient } from '../../client/client.ts'
 import { CliError } from '../../client/errors.ts'
-import { PROGRAM } from '../invocation.ts'
+import { PROGRAM_PATH } from '../invocation.ts'
 import { logPath, runningNode, spawnNode, stopNode } from '../node-process.ts'
 import type { ProcessContext } from '../process-context.ts'
 import {
@@ -18,7 +18,7 @@ import {
   type ServiceContext,
   type ServiceManager
 } from './manager.ts'
-import type { Variables } from './network-variables.ts'
+import type { EnvVariables } from './network-variables.ts'
 
 const KEY = 'HKCU\\Software\\Microsoft\\Windows\\CurrentVersion\\Run'
 /** Where Task Manager and Settings record the entries that the user has disabled. */
@@ -28,7 +28,7 @@ const MAX_COMMAND_LENGTH = 260
 
 /** The entry as stored in service.json, which inherits the permissions of the user's profile. */
 interface StoredEntry extends LoginEntry {
-  variables?: Variables
+  variables?: EnvVariables
 }
 
 /** Returns the folder for the stored entry and the menu icon. Uninstalling removes it. */
@@ -37,7 +37,7 @@ export function serviceFolder({ env, home }: Pick<ProcessContext, 'env' | 'home'
 }
 
 /** @throws CliError if the command is too long for the Run key */
-export function runKeyCommand(node = process.execPath, program = PROGRAM): string {
+export function runKeyCommand(node = process.execPath, program = PROGRAM_PATH): string {
   const command = `"${node}" "${program}" service run`
   if (command.length <= MAX_COMMAND_LENGTH) return command
   const message = `the path ${program} is too long for Windows to start p2pnode at login; move the program to a shorter path`
@@ -49,7 +49,7 @@ export function isDisabled(approval = ''): boolean {
   return /REG_BINARY\s+[\da-f][13579bdf]/i.test(approval)
 }
 
-export function runKey({ proc, dataFolder, signal }: ServiceContext): ServiceManager {
+export function windowsRunKeyManager({ proc, dataFolder, signal }: ServiceContext): ServiceManager {
   const folder = serviceFolder(proc)
   const file = join(folder, 'service.json')
   const reg = (verb: string, key: string, ...args: string[]) =>
@@ -88,7 +88,7 @@ export function runKey({ proc, dataFolder, signal }: ServiceContext): ServiceMan
     },
     async write(args, variables) {
       const command = runKeyCommand()
-      const entry: StoredEntry = { node: process.execPath, program: PROGRAM, args: [...args], variables }
+      const entry: StoredEntry = { node: process.execPath, program: PROGRAM_PATH, args: [...args], variables }
       await mkdir(folder, { recursive: true })
       await writeFile(file, JSON.stringify(entry))
       await reg('add', KEY, '/t', 'REG_SZ', '/d', command, '/f')

@@ -3,7 +3,7 @@
  */
 import { existsSync } from 'node:fs'
 import { CliError } from '../../client/errors.ts'
-import { PROGRAM } from '../invocation.ts'
+import { PROGRAM_PATH } from '../invocation.ts'
 
 /**
  * Returns a path to Node that survives upgrades. Homebrew deletes `Cellar/FORMULA/VERSION` and points `opt/FORMULA` to the new
@@ -15,7 +15,7 @@ export function stableNodePath(node: string = process.execPath): string {
 }
 
 /** @throws CliError if Gatekeeper runs the application from a temporary path, as it does until the user moves it */
-export function checkStableProgramPath(program: string = PROGRAM): void {
+export function checkStableProgramPath(program: string = PROGRAM_PATH): void {
   if (!program.includes('/AppTranslocation/')) return
   throw new CliError(
     'conflict',

@@ -4,13 +4,19 @@
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { writeAtomically } from '../../adapters/os/atomic-write.ts'
-import { ALLOCATOR, HEAP_FLAG, run } from '../../adapters/os/programs.ts'
+import { HEAP_FLAG, MALLOC_ENV, run } from '../../adapters/os/programs.ts'
 import { CliError } from '../../client/errors.ts'
-import { EXIT } from '../../client/exit-codes.ts'
-import { archiveCommand, commandFor, invocation, PROGRAM, shellFolders } from '../invocation.ts'
+import { EXIT_CODES } from '../../client/exit-codes.ts'
+import {
+  commandFor,
+  invocation,
+  PROGRAM_PATH,
+  portableLauncherPath,
+  shellPathFolders
+} from '../invocation.ts'
 import type { ProcessContext } from '../process-context.ts'
 import { ignoreMissingFile, type LoginEntry, type ServiceContext, type ServiceManager } from './manager.ts'
-import type { Variables } from './network-variables.ts'
+import type { EnvVariables } from './network-variables.ts'
 
 const UNIT = 'p2pnode.service'
 const LOG = `journalctl --user -u ${UNIT}`
@@ -33,7 +39,7 @@ export function systemd(context: ServiceContext): ServiceManager {
     logHint: () => `for details, run: ${LOG} -n 20`,
     async read() {
       const text = await readFile(location, 'utf8').catch(ignoreMissingFile)
-      return text === undefined ? undefined : unitEntry(text)
+      return text === undefined ? undefined : parseUnitFile(text)
     },
     async state() {
       const { LoadState, ActiveState, UnitFileState, Result } = await properties()
@@ -96,13 +102,13 @@ function variablesPath(proc: ProcessContext): string {
 }
 
 /** Serialises variables in the `EnvironmentFile` format: systemd.exec(5). */
-function variablesText(variables: Variables): string {
+function variablesText(variables: EnvVariables): string {
   return Object.entries(variables)
     .map(([name, value]) => `${name}="${value.replace(/["\\`$]/g, '\\$&')}"\n`)
     .join('')
 }
 
-function parseVariables(text: string): Variables {
+function parseVariables(text: string): EnvVariables {
   const pairs = text.matchAll(/^(\w+)="((?:[^"\\]|\\.)*)"$/gm)
   return Object.fromEntries(pairs.map(([, name, value = '']) => [name, value.replace(/\\(.)/g, '$1')]))
 }
@@ -112,8 +118,9 @@ function parseVariables(text: string): Variables {
  * p2pnode or Node. The current Node comes first; if it is removed, any other works, because bin/p2pnode finds a newer one.
  */
 export function unitText(proc: ProcessContext, args: readonly string[], node = process.execPath): string {
-  const program = archiveCommand() === undefined && invocation(proc) === 'p2pnode' ? 'p2pnode' : PROGRAM
-  const path = [dirname(node), ...shellFolders(proc.env)].join(':')
+  const program =
+    portableLauncherPath() === undefined && invocation(proc) === 'p2pnode' ? 'p2pnode' : PROGRAM_PATH
+  const path = [dirname(node), ...shellPathFolders(proc.env)].join(':')
   // Escapes `$`, which starts a variable in a command line.
   const command = [program, 'start', ...args].map(word => quoted(word).replaceAll('$', '$$$$'))
   // EnvironmentFile takes a glob pattern without quotes.
@@ -126,13 +133,13 @@ Description=p2pnode: share, find and fetch files with nobody in the middle
 [Service]
 Environment=${quoted(`PATH=${path}`)}
 Environment=NODE_OPTIONS=${HEAP_FLAG}
-Environment=MALLOC_ARENA_MAX=${ALLOCATOR.MALLOC_ARENA_MAX}
+Environment=MALLOC_ARENA_MAX=${MALLOC_ENV.MALLOC_ARENA_MAX}
 EnvironmentFile=-${variables}
 ExecStart=/usr/bin/env ${command.join(' ')}
 Restart=on-failure
 RestartSec=10
 # Do not retry after an invalid flag, or when another node uses the data folder.
-RestartPreventExitStatus=${EXIT.usage}
+RestartPreventExitStatus=${EXIT_CODES.usage}
 
 [Install]
 WantedBy=default.target
@@ -140,7 +147,7 @@ WantedBy=default.target
 }
 
 /** Parses a unit file written by `unitText`. */
-export function unitEntry(text: string): LoginEntry {
+export function parseUnitFile(text: string): LoginEntry {
   const [line = ''] = /^ExecStart=.*$/m.exec(text) ?? []
   const [program, _start, ...args] = [...line.matchAll(/"((?:[^"\\]|\\.)*)"/g)].map(([, word = '']) =>
     word.replace(/\\x\w\w|\\.|%%|\$\$/g, found =>

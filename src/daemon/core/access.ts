@@ -4,20 +4,20 @@
 
 import { existsSync } from 'node:fs'
 import { peerIdFromString } from '@libp2p/peer-id'
-import { BlockFile, TrustFile } from '../../adapters/files/index.ts'
-import { AccessWatch } from '../../adapters/libp2p/access/access-watch.ts'
+import { BlocklistFile, TrustFile } from '../../adapters/files/index.ts'
+import { AccessEnforcer } from '../../adapters/libp2p/access/access-enforcer.ts'
 import { LocalNetworks } from '../../adapters/libp2p/access/local-networks.ts'
 import type { Host } from '../../adapters/libp2p/host/host.ts'
-import { Access, type AccessPorts } from '../../node/peers/access.ts'
-import { Blocks } from '../../node/peers/blocks.ts'
+import { AccessPolicy, type AccessPorts } from '../../node/peers/access.ts'
+import { Blocklist } from '../../node/peers/blocklist.ts'
 import { LanTrust } from '../../node/peers/lan-trust.ts'
-import { inData } from '../../node/stored-state.ts'
+import { dataPath } from '../../node/stored-state.ts'
 import type { Service } from './feature.ts'
 import type { HostContext } from './node-context.ts'
 
 export interface AccessParts {
-  access: Access
-  watch: AccessWatch
+  access: AccessPolicy
+  watch: AccessEnforcer
   services: Service[]
 }
 
@@ -32,9 +32,9 @@ export function createAccess(
     mayProbe: options.lan !== false,
     onError: err => log.debug({ err }, 'gateway lookup')
   })
-  const blocks = new Blocks(new BlockFile(inData(options.mainData ?? options.data, 'blocks.json')))
+  const blocks = new Blocklist(new BlocklistFile(dataPath(options.mainData ?? options.data, 'blocks.json')))
   const lan = new LanTrust({
-    store: new TrustFile(inData(options.data, 'networks.json'), {
+    store: new TrustFile(dataPath(options.data, 'networks.json'), {
       onCorrupt: (path, err) => {
         log.error({ err }, 'trusted networks')
         network.warn(`a damaged file was moved to ${path}`)
@@ -42,12 +42,12 @@ export function createAccess(
     }),
     networks,
     configured: options.trustLan ?? [],
-    hasRun: existsSync(inData(options.data, 'catalogue.db')),
+    hasRun: existsSync(dataPath(options.data, 'catalogue.db')),
     clock,
     onGranted: subnet => log.info(`the network ${subnet} is now trusted; see: p2pnode lan`),
     onError: err => log.warn({ err }, 'trusted networks')
   })
-  const access = new Access({
+  const access = new AccessPolicy({
     blocks,
     lan,
     group,
@@ -58,7 +58,7 @@ export function createAccess(
         .getConnections(peerIdFromString(peer))
         .flatMap(connection => (connection.status === 'open' ? networks.originOf(connection) : []))
   })
-  const watch = new AccessWatch({ host, access, networks })
+  const watch = new AccessEnforcer({ host, access, networks })
   // LAN warnings are also logged, because in a container the log may be all that the owner sees.
   const logWarnings = async (): Promise<void> => {
     for (const { message } of lan.warnings()) log.warn(message)

@@ -44,14 +44,14 @@ export async function openCatalog(
   network: Network,
   browseRestricted: CatalogSyncInit['browseRestricted']
 ): Promise<CatalogParts> {
-  const { self, nickname, privateKey, inData, events, clock, log, closing } = context
+  const { self, nickname, privateKey, dataPath, events, clock, log, closing } = context
   const { host, links, access, protocols } = network
   const isBlocked = (id: string): boolean => access.isBlocked(id)
   const onSaveError = (err: unknown): void => log.warn({ err }, UNSAVED)
   const onError = (err: unknown): void => log.warn({ err }, 'file index')
   const onNetwork = isOnNetworkDisk(context.dataFolder)
   const { temporary = false, cachedEntries } = context.options
-  const index = new SqliteFileIndex(inData('files.db'), {
+  const index = new SqliteFileIndex(dataPath('files.db'), {
     onNetwork,
     now: () => clock.now(),
     onCorrupt: context.onCorrupt,
@@ -66,11 +66,11 @@ export async function openCatalog(
     index,
     blockedCids: () => access.blocks.list().flatMap(({ kind, target }) => (kind === 'cid' ? target : [])),
     onChanged(count, isWithdrawal) {
-      catalog.onChanged(count, isWithdrawal)
-      context.notify(on => on.ownEntries?.())
+      catalog.onOwnEntriesChanged(count, isWithdrawal)
+      context.notify(on => on.onOwnEntriesChanged?.())
     }
   })
-  const others = new SqliteEntryStore(inData('others.db'), {
+  const others = new SqliteEntryStore(dataPath('others.db'), {
     onNetwork,
     onCorrupt(path, err) {
       context.onCorrupt(path, err)
@@ -84,10 +84,10 @@ export async function openCatalog(
   const { members } = network
   const keptStore =
     members &&
-    new SqliteEntryStore(inData('kept.db'), { isKept: true, onNetwork, onCorrupt: context.onCorrupt })
+    new SqliteEntryStore(dataPath('kept.db'), { isKept: true, onNetwork, onCorrupt: context.onCorrupt })
   closing.defer(async () => await keptStore?.close())
 
-  const seqFile = new SeqFile(inData('seq.json'), { onCorrupt: context.onCorrupt })
+  const seqFile = new SeqFile(dataPath('seq.json'), { onCorrupt: context.onCorrupt })
   const exchange = new CatalogExchange({
     host,
     neighbours: network.neighbours,
@@ -108,27 +108,27 @@ export async function openCatalog(
     limits: cachedEntries === undefined ? {} : { maxEntries: cachedEntries },
     kept: keptStore && {
       store: keptStore,
-      heads: new KeptHeadsFile(inData('kept-heads.json'), context),
+      heads: new KeptHeadsFile(dataPath('kept-heads.json'), context),
       isMember: peer =>
         context.group?.isMember(peer) === true &&
         members?.records.recordOf(peer) !== undefined &&
         !isBlocked(peer) &&
         !context.group.state.hidden?.includes(peer),
-      onChange: provider => context.notify(on => on.keptList?.(provider)),
+      onChange: provider => context.notify(on => on.onKeptListChanged?.(provider)),
       limitHeapGrowth
     },
     lastSeq: temporary ? 0 : await seqFile.load(),
-    onSeq: seq =>
+    onHeadPublished: seq =>
       void seqFile.save(seq).catch(err => log.warn({ err }, 'the catalog sequence number was not saved')),
     onChange: (provider, entries) => events.emit({ type: 'catalogue:changed', provider, entries }),
     onEntries: (provider, entries) => {
       const shown = entries.filter(({ cid }) => !access.isHidden({ provider, cid }))
-      context.notify(on => on.entries?.(provider, shown))
+      context.notify(on => on.onEntriesReceived?.(provider, shown))
     },
-    onHints: (provider, entries) => context.notify(on => on.hints?.(provider, entries)),
-    listing: () => own.listing(),
+    onHints: (provider, entries) => context.notify(on => on.onUnsignedEntries?.(provider, entries)),
+    listingState: () => own.listing(),
     taggedShares: () => own.taggedShares(),
-    isUndecided: () => own.isUndecided(),
+    isCheckingOldEntries: () => own.isUndecided(),
     browseRestricted,
     onError: err => log.debug({ err }, 'catalog')
   })
@@ -164,14 +164,14 @@ export async function openCatalog(
       entries: () => own.entries().filter(entry => authorOf(entry) === undefined)
     },
     on: {
-      event(event) {
+      onEvent(event) {
         if (event.type === 'neighbour:joined') catalog.onNeighbourJoined(event.peerId)
         if (event.type === 'neighbour:left') catalog.onNeighbourLeft(event.peerId)
         if (event.type === 'group:changed') catalog.kept?.sweep()
       },
-      group: change => change === 'removals' && catalog.onBlocksChanged([]),
-      access(block) {
-        if (block?.kind === 'cid') own.onBlocksChanged()
+      onMembershipChanged: change => change === 'removals' && catalog.onBlocksChanged([]),
+      onAccessChanged(block) {
+        if (block?.kind === 'cid') own.onBlocklistChanged()
         if (block) catalog.onBlocksChanged(block.kind === 'peer' ? [block.target] : (block.peers ?? []))
       }
     },

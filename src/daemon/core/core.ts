@@ -7,7 +7,7 @@ import { existsSync } from 'node:fs'
 import pino from 'pino'
 import type { Random } from '../../base/ports.ts'
 import type { Reason } from '../../base/reasons.ts'
-import { inData, type StateName } from '../../node/stored-state.ts'
+import { dataPath, type StateName } from '../../node/stored-state.ts'
 import { type CatalogParts, openCatalog } from './catalog.ts'
 import { ContentSources } from './content-sources.ts'
 import type { Feature } from './feature.ts'
@@ -16,7 +16,7 @@ import { createMembers } from './members.ts'
 import { createNetwork, type Network } from './network.ts'
 import type { LongLivedContext, NodeContext, RunContext } from './node-context.ts'
 import { type Log, nicknameOf } from './options.ts'
-import { createRestricted, type RestrictedFeature } from './restricted.ts'
+import { createRestrictedSharesFeature, type RestrictedSharesFeature } from './restricted.ts'
 import { createSearch, type SearchFeature } from './search.ts'
 import { createTransfer, type TransferFeature } from './transfer.ts'
 
@@ -30,7 +30,7 @@ export interface Core {
   contentSources: ContentSources
   network: Network
   catalog: CatalogParts
-  restricted: RestrictedFeature
+  restricted: RestrictedSharesFeature
   search: SearchFeature
   transfer: TransferFeature
   /** The core features, in start order. */
@@ -45,7 +45,7 @@ export async function createCore(longLived: LongLivedContext, run: RunContext): 
   const catalog = await openCatalog(context, network, (peer, signal) =>
     restricted.listings.browse(peer, signal)
   )
-  const restricted: RestrictedFeature = createRestricted(context, network, catalog)
+  const restricted: RestrictedSharesFeature = createRestrictedSharesFeature(context, network, catalog)
   // Search
   const search = createSearch(context, network, catalog, restricted, contentSources)
   // Transfer
@@ -92,13 +92,13 @@ async function openNetwork(
     ...hostContext,
     self,
     dataFolder: folder.path,
-    inData: (name: StateName) => inData(folder.path, name),
+    dataPath: (name: StateName) => dataPath(folder.path, name),
     warn,
     onCorrupt
   }
   network.members = context.group && createMembers(context, network, context.group)
-  events.listen(event => run.notify(on => on.event?.(event)), run.signal)
-  network.access.onChange(block => run.notify(on => on.access?.(block)))
-  context.group?.onChange(change => run.notify(on => on.group?.(change)))
+  events.listen(event => run.notify(on => on.onEvent?.(event)), run.signal)
+  network.access.onChange(block => run.notify(on => on.onAccessChanged?.(block)))
+  context.group?.onChange(change => run.notify(on => on.onMembershipChanged?.(change)))
   return { context, network }
 }

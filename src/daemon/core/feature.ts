@@ -6,7 +6,7 @@ import type { PeerKey } from '../../base/ports.ts'
 import type { Block, NodeApi, NodeEvent } from '../../node/api/api.ts'
 import { buildApi, type MethodName, methodOf } from '../../node/api/methods.ts'
 import type { MembershipChange } from '../../node/group/membership.ts'
-import type { Reporter } from '../../node/node-summary.ts'
+import type { StatsReporter } from '../../node/node-summary.ts'
 import type { Entry } from '../../wire/entry.ts'
 
 export interface Service {
@@ -27,40 +27,43 @@ export interface Service {
 const PHASES = ['load', 'protocols', 'host', 'work', 'peers'] as const
 
 /** Callbacks through which the core notifies features of changes without depending on them. */
-interface Reactions {
-  event(event: NodeEvent): void
+interface FeatureHooks {
+  onEvent(event: NodeEvent): void
   /**
    * Called when the block list, trust or membership changes.
    *
    * @param block - the block list entry that was added, removed or extended
    */
-  access(block?: Block): void
-  group(change: MembershipChange): void
+  onAccessChanged(block?: Block): void
+  onMembershipChanged(change: MembershipChange): void
   /** Called when this node's public entries change. */
-  ownEntries(): void
+  onOwnEntriesChanged(): void
   /** Called when entries of another provider are received. */
-  entries(provider: PeerKey, entries: readonly Entry[]): void
+  onEntriesReceived(provider: PeerKey, entries: readonly Entry[]): void
   /** Called when the kept file list of a group member changes. */
-  keptList(provider: PeerKey): void
+  onKeptListChanged(provider: PeerKey): void
   /** Called with unsigned entries of a provider whose catalog is not cached. */
-  hints(provider: PeerKey, entries: readonly Entry[]): void
+  onUnsignedEntries(provider: PeerKey, entries: readonly Entry[]): void
   /** Called when a peer reports that it has restricted shares for this node. */
-  notice(peer: PeerKey): void
+  onRestrictedNotice(peer: PeerKey): void
 }
 
 /** Calls `react` with each feature's callbacks, in start order. */
-export type Notify = (react: (on: Partial<Reactions>) => void) => void
+export type NotifyFeatures = (react: (on: Partial<FeatureHooks>) => void) => void
 
-export interface Feature extends Reporter {
+export interface Feature extends StatsReporter {
   /** The node API methods that this feature implements. */
   api: Partial<NodeApi>
-  on?: Partial<Reactions>
+  on?: Partial<FeatureHooks>
   /** The services of each phase. An undefined entry is a service that an option has disabled. */
   services: Partial<Record<(typeof PHASES)[number], Array<Service | undefined>>>
 }
 
 /** Reduces a feature to its `load` phase and the given API methods. */
-export function loadOnly({ api, services: { load }, ...rest }: Feature, ...methods: MethodName[]): Feature {
+export function withLoadPhaseOnly(
+  { api, services: { load }, ...rest }: Feature,
+  ...methods: MethodName[]
+): Feature {
   return {
     api: buildApi(({ name }) => (methods.includes(name as MethodName) ? methodOf(api, name) : undefined)),
     services: { load },

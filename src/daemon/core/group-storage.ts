@@ -11,10 +11,10 @@ import { basename, join } from 'node:path'
 import * as z from 'zod'
 import { GroupFile, type SavedGroup } from '../../adapters/files/common/group-file.ts'
 import { JsonFile, type StateFileOptions } from '../../adapters/files/common/state-files.ts'
-import { makeFolder, syncFolder } from '../../adapters/files/common/sync-folder.ts'
+import { ensureFolderDurably, syncFolder } from '../../adapters/files/common/sync-folder.ts'
 import { DiskDownloadStore, JsonShareStore, JsonWantStore } from '../../adapters/files/index.ts'
 import { JsonConfiguredShareStore } from '../../adapters/files/share/configured-share-store.ts'
-import { isGroupIdentity, markIdentity } from '../../adapters/libp2p/host/identity.ts'
+import { isGroupIdentity, setIdentityNetwork } from '../../adapters/libp2p/host/identity.ts'
 import { freeBytes } from '../../adapters/os/free-space.ts'
 import { renameFile } from '../../adapters/os/rename.ts'
 import { SqlitePlacedIndex } from '../../adapters/sqlite/index.ts'
@@ -23,7 +23,13 @@ import type { PeerKey } from '../../base/ports.ts'
 import { NodeError } from '../../node/api/errors.ts'
 import type { GroupState } from '../../node/group/group-ports.ts'
 import { OPEN_NETWORK } from '../../node/share/share-ports.ts'
-import { inData, type NameIn, namesIn, type StateName, withCompanions } from '../../node/stored-state.ts'
+import {
+  dataPath,
+  type StateName,
+  type StateNameIn,
+  stateNamesIn,
+  withSidecarFiles
+} from '../../node/stored-state.ts'
 import type { Log } from './options.ts'
 
 const LEAVING = 'group-leaving.json'
@@ -35,9 +41,9 @@ const SWITCH_MIB = 2
  * Returns the state file that lists the paths which `--share` and the config file must not share again automatically after
  * leaving a group.
  */
-export function withheldShares(data: string, options: StateFileOptions): JsonFile<string[]> {
+export function withheldSharesFile(data: string, options: StateFileOptions): JsonFile<string[]> {
   return new JsonFile(
-    inData(data, 'withheld-shares.json'),
+    dataPath(data, 'withheld-shares.json'),
     { schema: z.array(z.string()), empty: [] },
     options
   )
@@ -115,7 +121,7 @@ export class GroupStorage {
     if (!hasKey && state.founder === undefined) throw this.file.missingIdentityError()
     // The group file may have been copied into a data folder that was in the open network.
     const wasOpen = hasKey && !(await isGroupIdentity(this.#pathOf('key')))
-    await markIdentity(this.#pathOf('key'), 'group')
+    await setIdentityNetwork(this.#pathOf('key'), 'group')
     if (isEntering || wasOpen) {
       await this.#forgetNetwork(data, 'enter', files)
       await this.#moveShares(state.id, files)
@@ -129,14 +135,14 @@ export class GroupStorage {
     move: 'enter' | 'leave',
     files: Required<Pick<StateFileOptions, 'onCorrupt'>>
   ): Promise<void> {
-    const edits: Record<NameIn<'edited'>, () => Promise<void>> = {
+    const edits: Record<StateNameIn<'edited'>, () => Promise<void>> = {
       peers: () => data.peers.clear(),
       downloads: () => this.#pauseDownloads(move, files),
       'placed.db': async () => (move === 'leave' ? this.#keepPlacedPrivate(files) : undefined),
       'wants.json': () => this.#forgetMatches(files)
     }
     for (const edit of Object.values(edits)) await edit()
-    for (const name of namesIn('learned')) await this.#delete(name)
+    for (const name of stateNamesIn('learned')) await this.#delete(name)
   }
 
   /** Assigns the open network's shares to the group. Shares of another group are unchanged. */
@@ -185,8 +191,8 @@ export class GroupStorage {
 
   async #leave(configured: readonly string[], files: StateFileOptions): Promise<void> {
     const archive = join(this.#pathOf(ARCHIVE), (await this.#leavingFile(files).load()) || String(Date.now()))
-    await makeFolder(archive)
-    const withheld = withheldShares(this.#path, files)
+    await ensureFolderDurably(archive)
+    const withheld = withheldSharesFile(this.#path, files)
     const shares = [
       ...(await new JsonShareStore(this.#pathOf('shares.json'), files).load()).filter(
         ({ kind }) => kind === 'share'
@@ -196,14 +202,14 @@ export class GroupStorage {
     await withheld.save([
       ...new Set([...(await withheld.load()), ...configured, ...shares.map(({ path }) => path)])
     ])
-    for (const path of namesIn('served').flatMap(name => withCompanions(this.#pathOf(name)))) {
+    for (const path of stateNamesIn('served').flatMap(name => withSidecarFiles(this.#pathOf(name)))) {
       if (!existsSync(path)) continue
       const archived = join(archive, basename(path))
       await renameFile(path, existsSync(archived) ? `${archived}.${Date.now()}` : archived)
     }
     await syncFolder(archive)
     await syncFolder(this.#path)
-    await markIdentity(this.#pathOf('key'), 'open')
+    await setIdentityNetwork(this.#pathOf('key'), 'open')
     await rm(this.#pathOf(LEAVING), { force: true })
     await syncFolder(this.#path)
   }
@@ -214,10 +220,10 @@ export class GroupStorage {
   }
 
   async #delete(name: StateName): Promise<void> {
-    for (const path of withCompanions(this.#pathOf(name))) await rm(path, { force: true })
+    for (const path of withSidecarFiles(this.#pathOf(name))) await rm(path, { force: true })
   }
 
   #pathOf(name: StateName): string {
-    return inData(this.#path, name)
+    return dataPath(this.#path, name)
   }
 }

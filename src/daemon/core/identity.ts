@@ -5,12 +5,12 @@ import { loadIdentity } from '../../adapters/libp2p/host/identity.ts'
 import type { DataFolder } from '../../adapters/system/data-folder.ts'
 import { Membership } from '../../node/group/membership.ts'
 import { GroupStatements } from '../../node/group/statements.ts'
-import { inData } from '../../node/stored-state.ts'
+import { dataPath } from '../../node/stored-state.ts'
 import { GroupStorage } from './group-storage.ts'
 import { peerOf } from './network.ts'
 import type { Log } from './options.ts'
 
-export const statements = new GroupStatements(GROUP_SEALS)
+export const groupStatements = new GroupStatements(GROUP_SEALS)
 
 /** Loads a data folder's identity, and its group if it has one. @throws NodeError `disk` */
 export async function openIdentity(
@@ -20,21 +20,23 @@ export async function openIdentity(
 ): Promise<{ privateKey: PrivateKey; group: Membership | undefined }> {
   const folder = new GroupStorage(data.path)
   const saved = await folder.completeSwitch(data, configuredShares, log)
-  const privateKey = await loadIdentity(inData(data.path, 'key'))
+  const privateKey = await loadIdentity(dataPath(data.path, 'key'))
   if (saved === undefined) return { privateKey, group: undefined }
   const self = peerIdFromPrivateKey(privateKey).toString()
   const damaged = (error: Error): never => {
     throw folder.file.unusableError(`is damaged: ${error.message}`)
   }
-  const holder = (await statements.holderOf(saved.ticket, saved.id).catch(damaged)) ?? self
+  const holder = (await groupStatements.holderOf(saved.ticket, saved.id).catch(damaged)) ?? self
   if (holder !== self && saved.founder === undefined) throw folder.file.missingIdentityError()
   const open = async (): Promise<Membership> => {
     for (const address of saved.addresses) checkMemberAddress(address)
     const state =
-      holder !== self && saved.founder ? await statements.reissued(saved, saved.founder, self) : saved
+      holder !== self && saved.founder
+        ? await groupStatements.reissueFounderTicket(saved, saved.founder, self)
+        : saved
     return await Membership.open(state, {
       self,
-      statements,
+      statements: groupStatements,
       save: next => folder.file.save(next),
       onError: err => log.warn({ err }, 'group')
     })

@@ -9,10 +9,10 @@ import { readText } from '../../adapters/files/common/text-file.ts'
 import { JsonReplicaStore } from '../../adapters/files/index.ts'
 import { GROUP_SEALS } from '../../adapters/libp2p/group/group-seals.ts'
 import type { DataFolder } from '../../adapters/system/data-folder.ts'
-import { conflict } from '../../node/api/errors.ts'
+import { conflictError } from '../../node/api/errors.ts'
 import { stateAfterInvitation } from '../../node/group/internet-option.ts'
 import { GroupStatements } from '../../node/group/statements.ts'
-import { inData } from '../../node/stored-state.ts'
+import { dataPath } from '../../node/stored-state.ts'
 import { GroupStorage } from './group-storage.ts'
 import { isMemberAddress, openIdentity } from './identity.ts'
 import type { Log, ParsedOptions } from './options.ts'
@@ -34,7 +34,7 @@ export async function joinAtStart(data: DataFolder, options: ParsedOptions, log:
   const { group: id, name, ...link } = await statements.readLink(text)
   const { privateKey, group } = await openIdentity(data, options.shares ?? [], log)
   if (group !== undefined && group.state.id !== id)
-    throw conflict(
+    throw conflictError(
       `the invitation is for the group ${name}, but this node is in another group, ${group.state.name}; start without --join or --join-file, or use another data folder (--data)`
     )
   if (group?.view().isRemoved === false) return
@@ -57,8 +57,8 @@ export async function joinAtStart(data: DataFolder, options: ParsedOptions, log:
 async function checkNoReplicas(data: string, log: Log): Promise<void> {
   const onCorrupt = (path: string, err: unknown): void =>
     log.error({ err }, `a damaged file was moved to ${path}`)
-  if ((await new JsonReplicaStore(inData(data, 'replicas.json'), { onCorrupt }).load()).length === 0) return
-  throw conflict(
+  if ((await new JsonReplicaStore(dataPath(data, 'replicas.json'), { onCorrupt }).load()).length === 0) return
+  throw conflictError(
     'this node has copies in the open network, and joining a group could make them unreachable; start the node without --join or --join-file, and then run: p2pnode group join LINK'
   )
 }

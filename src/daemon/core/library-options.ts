@@ -4,7 +4,7 @@
 import { existsSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { resolve } from 'node:path'
-import { badInput, badValue } from '../../node/api/errors.ts'
+import { badInputError, badValueError } from '../../node/api/errors.ts'
 import {
   type GroupedOptions,
   nicknameOf,
@@ -62,7 +62,7 @@ function parseSetting({ key, parse, isList, isPath }: NamedSetting, value: unkno
 
 /** Resolves a path against the working directory. `~` is the home folder, unless the literal path exists. */
 function absolute(field: string, path: unknown): string {
-  if (typeof path !== 'string') throw badInput(field, `${field} must be a path, such as './${field}'`)
-  if (path.trim() === '') throw badValue(field, path, 'a path', `./${field}`)
+  if (typeof path !== 'string') throw badInputError(field, `${field} must be a path, such as './${field}'`)
+  if (path.trim() === '') throw badValueError(field, path, 'a path', `./${field}`)
   return resolve(!path.startsWith('~') || existsSync(path) ? path : path.replace(/^~(?=$|[/\\])/, homedir))
 }

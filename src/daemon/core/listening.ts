@@ -3,7 +3,7 @@
  */
 import { isWebSocket, parseAddress } from '../../adapters/libp2p/host/addresses.ts'
 import type { Host } from '../../adapters/libp2p/host/host.ts'
-import { badInput } from '../../node/api/errors.ts'
+import { badInputError } from '../../node/api/errors.ts'
 import { DEFAULT_PORT } from '../../node/api/typed-values.ts'
 import type { ParsedOptions } from './options.ts'
 
@@ -27,7 +27,7 @@ export function checkAddresses(field: keyof typeof EXAMPLES, addresses: readonly
     } catch (cause) {
       const detail = (cause as Error).message
       const message = `${field} must be a multiaddr, got "${address}" (${detail}); for example: ${EXAMPLES[field]}`
-      throw badInput(field, message, cause as Error)
+      throw badInputError(field, message, cause as Error)
     }
   }
 }
@@ -47,7 +47,7 @@ export function listenWarnings({
 }
 
 /** Returns the default IPv4 and IPv6 listen addresses. The host falls back to a free port if the default is in use. */
-export function defaultListen(): string[] {
+export function defaultListenAddresses(): string[] {
   return [`/ip4/0.0.0.0/tcp/${DEFAULT_PORT}`, `/ip6/::/tcp/${DEFAULT_PORT}`]
 }
 
@@ -58,7 +58,7 @@ export async function startHost(host: Host, listen: string[] | undefined): Promi
   } catch (cause) {
     if ((cause as Error).name !== 'UnsupportedListenAddressesError') throw cause
     const message = `cannot listen on ${describeListenErrors((cause as Error).message) || listen?.join(', ')}`
-    throw badInput('listen', message, cause as Error)
+    throw badInputError('listen', message, cause as Error)
   }
 }
 

@@ -5,23 +5,23 @@
 import { RosterFile } from '../../adapters/files/common/roster-file.ts'
 import { EnvelopeSeal } from '../../adapters/libp2p/announce/envelope.ts'
 import { directConnection } from '../../adapters/libp2p/connected.ts'
-import { GROUP_SEALS, purposeOf } from '../../adapters/libp2p/group/group-seals.ts'
+import { envelopeKindOf, GROUP_SEALS } from '../../adapters/libp2p/group/group-seals.ts'
 import { isPublicDirectAddress } from '../../adapters/libp2p/host/addresses.ts'
 import type { RequestProtocol } from '../../adapters/libp2p/protocols.ts'
 import { GroupRendezvous } from '../../adapters/libp2p/rendezvous/group-rendezvous.ts'
 import { abortable } from '../../base/abort.ts'
-import { firstAddresses } from '../../base/join-addresses.ts'
+import { preferredAddresses } from '../../base/join-addresses.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import { type Problem, problemOf } from '../../base/reasons.ts'
 import { dhtName } from '../../base/rendezvous-nodes.ts'
 import type { NodeEvent } from '../../node/api/api.ts'
-import { formatPathList, RANDOM_PORTS } from '../../node/api/errors.ts'
+import { formatPathList, RANDOM_PORTS_MESSAGE } from '../../node/api/errors.ts'
 import { deriveKey, groupTopic } from '../../node/group/internet-option.ts'
 import type { Membership, MembershipChange } from '../../node/group/membership.ts'
 import { Roster } from '../../node/group/roster.ts'
 import { RosterSync } from '../../node/group/roster-sync.ts'
 import type { InternetStatus } from '../../node/reach/reach-view.ts'
-import { TaskLanes } from '../../node/timing/task-lanes.ts'
+import { KeyedTaskQueue } from '../../node/timing/keyed-task-queue.ts'
 import { timeLimit } from '../../node/timing/time-limit.ts'
 import {
   decodeMembersMessage,
@@ -50,7 +50,7 @@ const FLUSH_MS = 3_000
 export interface MembersFeature extends Feature {
   /** Returns the DHT rendezvous while the group's Internet option is in use. */
   rendezvous(): GroupRendezvous | undefined
-  internet(): InternetStatus | undefined
+  internetStatus(): InternetStatus | undefined
   /** Lists the group's other devices. */
   devices(): Array<{ peer: PeerKey; isOnline: boolean }>
   /** Whether neither this node nor a neighbour is connected to the peer. */
@@ -64,7 +64,7 @@ export interface MembersFeature extends Feature {
   /** Publishes the pointers to group folders in this device's roster record. */
   publishFolders(pointers: FolderPointer[]): void
   /** Called with the group folder pointers that this device signed but lost when it was restored from a backup. */
-  onForgottenFolders?(pointers: FolderPointer[]): Promise<void>
+  onLostFolderPointers?(pointers: FolderPointer[]): Promise<void>
   /** Starts or stops using the DHT to match the group's state, and resolves when done. */
   syncDht(): Promise<void>
 }
@@ -86,8 +86,8 @@ export function createMembers(
   const { host, protocols, links, access } = network
   const onDebug = (err: unknown, label: string): void => log.debug({ err }, label)
   const roster = new Roster(self)
-  const seal = new EnvelopeSeal(privateKey, purposeOf('device'))
-  const queue = new TaskLanes<'all'>(1)
+  const seal = new EnvelopeSeal(privateKey, envelopeKindOf('device'))
+  const queue = new KeyedTaskQueue<'all'>(1)
   let inUse: { nodes: string[]; rendezvous?: GroupRendezvous; failure?: Problem } | undefined
   let isRunning = false
   let folders: FolderPointer[] = []
@@ -100,14 +100,14 @@ export function createMembers(
     seal: payload => seal.seal(payload),
     ownRecord: () => ({
       nickname,
-      addresses: firstAddresses(
+      addresses: preferredAddresses(
         host.getMultiaddrs().filter(isPublicDirectAddress).map(String),
         MAX_DEVICE_ADDRESSES
       ),
       dhtKey: inUse?.rendezvous?.key,
       folders
     }),
-    connected: () => host.getPeers().map(String),
+    connectedPeers: () => host.getPeers().map(String),
     neighbours: () => links.neighbours().map(({ peer }) => peer),
     push: async (peer, message, signal) => {
       const connection = directConnection(host, peer)
@@ -117,13 +117,13 @@ export function createMembers(
         return undefined
       })
     },
-    store: new RosterFile(context.inData('members.json'), context),
+    store: new RosterFile(context.dataPath('members.json'), context),
     clock,
     onAddresses: (peer, addresses, from) =>
       void network.supervisor
         .onDiscovered(peer, addresses, from)
         .catch(err => onDebug(err, 'address of a member')),
-    onForgotten: async pointers => await network.members?.onForgottenFolders?.(pointers),
+    onFolderPointersRecovered: async pointers => await network.members?.onLostFolderPointers?.(pointers),
     onChange: () => events.emit({ type: 'group:changed', group: membership.view() }),
     onError: err => onDebug(err, 'roster')
   })
@@ -135,7 +135,7 @@ export function createMembers(
         upgrading: host.services.upgrading,
         nodes,
         seed: deriveKey(privateKey.raw, `device ${membership.view().id}`),
-        topic: groupTopic(membership.internet as NonNullable<Membership['internet']>),
+        topic: groupTopic(membership.internetState as NonNullable<Membership['internetState']>),
         roster,
         mayDial: peer =>
           options.dial !== false &&
@@ -182,7 +182,7 @@ export function createMembers(
         ? []
         : { peer, isOnline: roster.isOnline(peer) }
     )
-  const internet: MembersFeature['internet'] = () => {
+  const internetStatus: MembersFeature['internetStatus'] = () => {
     if (membership.view().isRemoved) return { state: 'removed' }
     if (inUse === undefined) return { state: membership.view().internet ? 'unanswered' : 'off' }
     return (inUse.failure ?? inUse.rendezvous?.problem)
@@ -215,7 +215,7 @@ export function createMembers(
     return [
       {
         reason: 'random-ports',
-        message: `${formatPathList([...new Set(names)])} cannot be reached: ${RANDOM_PORTS}`
+        message: `${formatPathList([...new Set(names)])} cannot be reached: ${RANDOM_PORTS_MESSAGE}`
       }
     ]
   }
@@ -226,7 +226,7 @@ export function createMembers(
     isOffline: peer => !roster.isOnline(peer) && network.contacts.connectedAt(peer) === undefined,
     lastSeenAt: peer => roster.lastSeenAt(peer),
     devices,
-    internet,
+    internetStatus,
     currentRoster: () => {
       sync.refresh()
       return roster
@@ -238,7 +238,7 @@ export function createMembers(
     },
     syncDht,
     api: {},
-    on: { event: onEvent, group: onChange },
+    on: { onEvent, onMembershipChanged: onChange },
     services: {
       protocols: [
         // Stops after the host, so that the host's connections are closed cleanly first.

@@ -5,20 +5,20 @@
 import { peerIdFromString } from '@libp2p/peer-id'
 import type { Datastore } from 'interface-datastore'
 import { CATALOG_PROTOCOL } from '../../adapters/libp2p/announce/catalog-exchange.ts'
-import { FOLLOW } from '../../adapters/libp2p/follow/follow-streams.ts'
+import { FOLLOW_PROTOCOL } from '../../adapters/libp2p/follow/follow-streams.ts'
 import { GroupAdmission } from '../../adapters/libp2p/group/admission.ts'
 import { RemovalExchange } from '../../adapters/libp2p/group/removal-exchange.ts'
 import { parseAddress } from '../../adapters/libp2p/host/addresses.ts'
 import { ConnectionGuard } from '../../adapters/libp2p/host/connection-guard.ts'
 import { ConnectionMonitor } from '../../adapters/libp2p/host/connection-monitor.ts'
 import { HostContacts } from '../../adapters/libp2p/host/contacts.ts'
-import { DialPolicy, peerAtEnd } from '../../adapters/libp2p/host/dial-policy.ts'
+import { DialPolicy, trailingPeerId } from '../../adapters/libp2p/host/dial-policy.ts'
 import { createHost, type Host, listenAddresses } from '../../adapters/libp2p/host/host.ts'
 import { Libp2pHostView } from '../../adapters/libp2p/host/host-view.ts'
-import { LanDiscovery, lanService } from '../../adapters/libp2p/host/lan-discovery.ts'
-import { MovedPeers } from '../../adapters/libp2p/host/moved-peers.ts'
+import { LanDiscovery, mdnsServiceName } from '../../adapters/libp2p/host/lan-discovery.ts'
 import { OwnAddresses } from '../../adapters/libp2p/host/own-addresses.ts'
-import { Traffic } from '../../adapters/libp2p/host/traffic.ts'
+import { StaleConnectionPruner } from '../../adapters/libp2p/host/stale-connection-pruner.ts'
+import { TrafficMeter } from '../../adapters/libp2p/host/traffic-meter.ts'
 import { Protocols } from '../../adapters/libp2p/protocols.ts'
 import { HOP_PROTOCOL, networkOf } from '../../adapters/libp2p/reach/circuits.ts'
 import { NatTraversal } from '../../adapters/libp2p/reach/nat-traversal.ts'
@@ -30,15 +30,15 @@ import { DhtView } from '../../adapters/libp2p/word-index/dht-view.ts'
 import { packageVersion } from '../../adapters/system/version.ts'
 import { directTls } from '../../adapters/tls/index.ts'
 import type { PeerKey } from '../../base/ports.ts'
-import type { Access } from '../../node/peers/access.ts'
+import type { AccessPolicy } from '../../node/peers/access.ts'
 import { MAX_NEIGHBOURS } from '../../node/peers/link-rules.ts'
-import { Supervisor } from '../../node/peers/supervisor.ts'
+import { ConnectionSupervisor } from '../../node/peers/supervisor.ts'
 import type { ReachStatus } from '../../node/reach/reach-view.ts'
 import { DEFAULT_RELAY_BYTES, MAX_PUBLIC_NEIGHBOURS } from '../../reach/limits.ts'
 import type { SearchStrike } from '../../search/index.ts'
 import { createAccess } from './access.ts'
 import type { Feature } from './feature.ts'
-import { defaultListen, listenWarnings, startHost } from './listening.ts'
+import { defaultListenAddresses, listenWarnings, startHost } from './listening.ts'
 import type { MembersFeature } from './members.ts'
 import type { HostContext } from './node-context.ts'
 
@@ -52,7 +52,7 @@ export interface Network extends Feature {
   /** Dials peers over the best available route. */
   dialer: PeerDialer
   policy: DialPolicy
-  access: Access
+  access: AccessPolicy
   protocols: Protocols
   /** The persistent store of the host and its services. */
   datastore: Datastore
@@ -60,12 +60,12 @@ export interface Network extends Feature {
   contacts: HostContacts
   guard: ConnectionGuard
   view: Libp2pHostView
-  supervisor: Supervisor
+  supervisor: ConnectionSupervisor
   /** Records a protocol violation. Three strikes ban the peer for ten minutes. */
   strike(peer: PeerKey, reason: SearchStrike): void
   /** Ends every exchange with peers and refuses new ones. Connections stay open for the goodbye message. */
-  withdraw(): Promise<unknown>
-  /** Returns the current neighbours or, after `withdraw`, the neighbours at the time of that call. */
+  stopExchanges(): Promise<unknown>
+  /** Returns the current neighbours or, after `stopExchanges`, the neighbours at the time of that call. */
   neighbours(): PeerKey[]
 }
 
@@ -74,7 +74,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
   const { options, privateKey, nickname, events, clock, random, log, group } = context
   const { dht = true, dial = true, maxNeighbours } = options
   const discovers = dial && options.lan !== false
-  const traffic = new Traffic()
+  const traffic = new TrafficMeter()
   // An injected clock also replaces the monotonic clock.
   const now = (): number => options.clock?.now() ?? performance.now()
   const accessParts = createAccess(context, {
@@ -83,7 +83,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     now,
     warn: message => view.warn(message)
   })
-  const access: Access = accessParts.access
+  const access: AccessPolicy = accessParts.access
   const policy = new DialPolicy({ dial, access })
   const admission = group && new GroupAdmission(group)
   const reach = new NatTraversal({
@@ -100,13 +100,13 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     onError: err => log.warn({ err }, 'reachability')
   })
   const host: Host = await createHost({
-    reach: reach.parts(),
+    reach: reach.relayModules(),
     admission,
     privateKey,
     traffic,
     tls: directTls({ onSocketDetached: socket => traffic.trackSocket(socket) }),
     datastore,
-    listen: options.listen ?? defaultListen(),
+    listen: options.listen ?? defaultListenAddresses(),
     announce: options.announce ?? [],
     trustedProxies: options.trustProxy,
     strictListen: options.listen !== undefined,
@@ -176,18 +176,18 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     onAddressAdded: () => {
       supervisor.resetBackoffs()
       network.members?.rendezvous()?.retry()
-      void view.readRoute()
+      void view.readDefaultRoute()
     },
     onError: err => log.warn({ err }, 'own addresses')
   })
-  const movedPeers = new MovedPeers({ host })
+  const movedPeers = new StaleConnectionPruner({ host })
   const guard = new ConnectionGuard({
     host,
     isNeighbour: peer => links.isNeighbour(peer),
-    protocols: [CATALOG_PROTOCOL, FILE_PROTOCOL, SEND_PROTOCOL, FOLLOW.id]
+    protocols: [CATALOG_PROTOCOL, FILE_PROTOCOL, SEND_PROTOCOL, FOLLOW_PROTOCOL.id]
   })
   const self = host.peerId.toString()
-  const supervisor = new Supervisor({
+  const supervisor = new ConnectionSupervisor({
     self,
     bootstrap: options.bootstrap ?? [],
     members: group?.state.addresses,
@@ -208,7 +208,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
   })
   const discovery = new LanDiscovery({
     self,
-    service: lanService(group?.view().id),
+    service: mdnsServiceName(group?.view().id),
     random,
     addresses: () => listenAddresses(host),
     onPeer: (peer, addresses) => {
@@ -234,7 +234,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     supervisor,
     strike,
     neighbours,
-    withdraw: () => {
+    stopExchanges: () => {
       lastNeighbours = neighbours()
       // Not awaited, because it waits for dials that are aborted only when the run ends.
       supervisor.stop().catch(err => log.debug({ err }, 'supervisor'))
@@ -247,11 +247,11 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
       status: () => ({
         ...reach.status(),
         ...view.status(supervisor.failures),
-        internet: network.members?.internet()
+        internet: network.members?.internetStatus()
       })
     },
     api: { dht: new DhtView(host) },
-    on: { access: block => block && supervisor.resetBackoffs() },
+    on: { onAccessChanged: block => block && supervisor.resetBackoffs() },
     services: {
       protocols: [
         group,
@@ -287,7 +287,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
 
 /** Returns the PeerId at the end of a multiaddr. */
 export function peerOf(address: string): string | undefined {
-  const peer = peerAtEnd(parseAddress(address))
+  const peer = trailingPeerId(parseAddress(address))
   // Validates the PeerId, because a multiaddr may end in a truncated one.
   if (peer !== undefined) peerIdFromString(peer)
   return peer

@@ -10,7 +10,7 @@ import type { NodeApi } from '../../node/api/api.ts'
 import type { EventLog } from '../../node/api/event-log.ts'
 import type { Membership } from '../../node/group/membership.ts'
 import type { StateName } from '../../node/stored-state.ts'
-import type { Notify } from './feature.ts'
+import type { NotifyFeatures } from './feature.ts'
 import type { Log, ParsedOptions, RunningNode } from './options.ts'
 import type { SavedSettings } from './saved-settings.ts'
 
@@ -42,7 +42,7 @@ export interface LongLivedContext {
   /** Rebuilds all features with the current settings. @param between - runs while the features are stopped */
   restart(between?: () => Promise<void>): Promise<void>
   /** Starts stopping the node without waiting for it, so that the stop runs outside any request. */
-  stopSoon(): void
+  requestStop(): void
   startNode(options: ParsedOptions): Promise<RunningNode>
 }
 
@@ -50,7 +50,7 @@ export interface RunContext {
   /** Collects the resources to close after the features have stopped. */
   closing: AsyncDisposableStack
   signal: AbortSignal
-  notify: Notify
+  notify: NotifyFeatures
   listenedOn: readonly string[] | undefined
 }
 
@@ -58,7 +58,7 @@ export interface NodeContext extends HostContext, LongLivedContext, Omit<RunCont
   self: PeerKey
   dataFolder: string
   /** Returns the path of a file in the data folder. */
-  inData(name: StateName): string
+  dataPath(name: StateName): string
   /** Adds a warning to `status`. Identical messages are listed once. */
   warn(message: string, reason?: Reason, isResolved?: () => boolean): void
   /** Reports that a state file was damaged and has been moved to `path`. */

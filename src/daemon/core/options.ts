@@ -9,7 +9,7 @@ import type { PartialClock, Random } from '../../base/ports.ts'
 import { MAX_RENDEZVOUS_NODES } from '../../base/rendezvous-nodes.ts'
 import type { NodeApi, TransferRates } from '../../node/api/api.ts'
 import type { NodeError } from '../../node/api/errors.ts'
-import { badInput } from '../../node/api/errors.ts'
+import { badInputError } from '../../node/api/errors.ts'
 import type { LoginApi } from '../../node/api/setting-shapes.ts'
 import type { StorageQuota } from '../../replicas/index.ts'
 import { MAX_NICKNAME_BYTES } from '../../wire/limits.ts'
@@ -109,7 +109,7 @@ export interface RunningDaemon {
 }
 
 /** Option overrides for a temporary node, which disable every setting that would publish data. */
-export const TEMPORARY = {
+export const TEMPORARY_NODE_OPTIONS = {
   temporary: true,
   shares: [],
   pledge: undefined,
@@ -118,7 +118,7 @@ export const TEMPORARY = {
 } satisfies Partial<DaemonOptions>
 
 /** Returns the listen addresses for a second node. @param taken - the addresses of the node that is already running */
-export function secondNodeListen(
+export function secondNodeListenAddresses(
   listen: string[] | undefined,
   taken: readonly string[]
 ): string[] | undefined {
@@ -139,9 +139,9 @@ export function optionsOf(settings: Settings): Omit<DaemonOptions, 'data' | 'dow
   if (cert !== undefined && key === undefined) throw missingSettingError('api-cert', 'api-key')
   if (key !== undefined && cert === undefined) throw missingSettingError('api-key', 'api-cert')
   if (plain.join !== undefined && plain.joinFile !== undefined)
-    throw badInput('join', 'give either --join or --join-file')
+    throw badInputError('join', 'give either --join or --join-file')
   if (plain.rendezvous.length > MAX_RENDEZVOUS_NODES)
-    throw badInput('rendezvous', `--rendezvous takes at most ${MAX_RENDEZVOUS_NODES} nodes`)
+    throw badInputError('rendezvous', `--rendezvous takes at most ${MAX_RENDEZVOUS_NODES} nodes`)
   const peers = pledgeFor.filter(audience => audience !== 'all' && audience !== 'lan')
   return {
     ...plain,
@@ -181,7 +181,7 @@ export function settingsOf({
 }
 
 function missingSettingError(given: string, needed: string): Error {
-  return badInput(given, `--${given} needs --${needed}, too`)
+  return badInputError(given, `--${given} needs --${needed}, too`)
 }
 
 /** Returns the given nickname or the host name, truncated to the protocol's length limit. */

@@ -12,26 +12,26 @@ import type { Feature } from './feature.ts'
 import type { Network } from './network.ts'
 import type { NodeContext } from './node-context.ts'
 
-export interface RestrictedFeature extends Feature {
+export interface RestrictedSharesFeature extends Feature {
   streams: RestrictedStreams
   listings: RestrictedListings
 }
 
 /** Creates the feature that discovers the restricted shares that other nodes share with this node. */
-export function createRestricted(
+export function createRestrictedSharesFeature(
   context: NodeContext,
   { host, protocols, access }: Network,
   catalog: CatalogParts
-): RestrictedFeature {
-  const { inData, log } = context
+): RestrictedSharesFeature {
+  const { dataPath, log } = context
   const streams = new RestrictedStreams({
     host,
     protocols,
-    onNotice: peer => context.notify(on => on.notice?.(peer))
+    onNotice: peer => context.notify(on => on.onRestrictedNotice?.(peer))
   })
   const cids = new RestrictedCids({
-    store: new SqliteRestrictedCidStore(inData('restricted.db'), context.onCorrupt),
-    legacyList: legacyCidList(inData('restricted.json'), context),
+    store: new SqliteRestrictedCidStore(dataPath('restricted.db'), context.onCorrupt),
+    legacyList: legacyCidList(dataPath('restricted.json'), context),
     catalog: catalog.store,
     clock: context.clock,
     onError: err => log.warn({ err }, 'the list of restricted cids was not saved')

@@ -7,13 +7,13 @@ import { isAbsolute, resolve } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import * as z from 'zod'
 import { JsonFile, type StateFileOptions } from '../../adapters/files/common/state-files.ts'
-import { makeFolder } from '../../adapters/files/common/sync-folder.ts'
+import { ensureFolderDurably } from '../../adapters/files/common/sync-folder.ts'
 import { whyNotWritable } from '../../adapters/system/machine-check.ts'
 import { MAX_RENDEZVOUS_NODES } from '../../base/rendezvous-nodes.ts'
-import { badInput, badValue, conflict } from '../../node/api/errors.ts'
+import { badInputError, badValueError, conflictError } from '../../node/api/errors.ts'
 import type { SettingValue, SettingView } from '../../node/api/setting-shapes.ts'
 import { isInside } from '../../node/share/share-refusals.ts'
-import { inData } from '../../node/stored-state.ts'
+import { dataPath } from '../../node/stored-state.ts'
 import { checkAddresses } from './listening.ts'
 import { nicknameOf, type ParsedOptions, settingsOf } from './options.ts'
 import { type NamedSetting, SETTING_ROWS, type Settings } from './settings.ts'
@@ -29,7 +29,7 @@ const AFTER_DAMAGE = { reshare: 'off', 'port-mapping': 'off' }
 const UNSET_VALUE = /^(none|off|unlimited|0)?$/i
 
 function settingsFileIn(data: string, options: StateFileOptions): JsonFile<z.infer<typeof TEXTS>> {
-  return new JsonFile(inData(data, FILE), { schema: TEXTS, empty: {} }, options)
+  return new JsonFile(dataPath(data, FILE), { schema: TEXTS, empty: {} }, options)
 }
 
 /** Returns the saved name of a stopped node, first saving `fallback` if no name is saved. */
@@ -118,13 +118,13 @@ export class SavedSettings {
     }))
   }
 
-  /** @returns the name as `list` spells it. @throws NodeError `bad-input`, `conflict` or `disk` */
+  /** @returns the name as `list` spells it. @throws NodeError `bad-input`, `conflictError` or `disk` */
   async set(name: string, value: SettingValue): Promise<string> {
     const row = rowNamed(name)
     const fixedBy = this.#fixedBy(row)
     const text = value === null ? undefined : await this.#validate(row, value)
     if (fixedBy !== undefined && text !== undefined)
-      throw conflict(
+      throw conflictError(
         `${row.name} is set by ${fixedBy}; to save a value, start the node without that override`
       )
     const { [row.name]: before, ...others } = this.#texts
@@ -162,11 +162,14 @@ export class SavedSettings {
       const values = parseSetting(row, items) as string[]
       if (row.key === 'bootstrap') checkAddresses(row.key, values)
       else if (values.length > MAX_RENDEZVOUS_NODES)
-        throw badInput(row.name, `${row.name} takes at most ${MAX_RENDEZVOUS_NODES} nodes`)
+        throw badInputError(row.name, `${row.name} takes at most ${MAX_RENDEZVOUS_NODES} nodes`)
       return items.length > 0 ? [...new Set(items)] : undefined
     }
     if (texts.length > 1)
-      throw badInput(row.name, `${row.name} takes one value; if the value contains spaces, put it in quotes`)
+      throw badInputError(
+        row.name,
+        `${row.name} takes one value; if the value contains spaces, put it in quotes`
+      )
     if (first === '' || (['rate', 'size'].includes(row.savedAs ?? '') && UNSET_VALUE.test(first)))
       return undefined
     if (row.savedAs === 'path') return await this.#validateFolder(row.name, first)
@@ -177,18 +180,18 @@ export class SavedSettings {
   async #validateFolder(field: string, text: string): Promise<string> {
     const typed = text.replace(/^~(?=$|[/\\])/, homedir)
     if (!isAbsolute(typed))
-      throw badValue(field, text, 'an absolute path', '~/Downloads/p2pnode', 'relative-path')
+      throw badValueError(field, text, 'an absolute path', '~/Downloads/p2pnode', 'relative-path')
     const path = resolve(typed)
     if (isInside(this.given.data, path))
-      throw badInput(
+      throw badInputError(
         field,
         `${path} is inside the data folder of this node; choose another folder`,
         'data-folder'
       )
     const unwritable = await whyNotWritable(path)
-    if (unwritable !== undefined) throw badInput(field, unwritable.message, unwritable.reason)
-    await makeFolder(path).catch((error: Error) => {
-      throw badInput(field, `${path} cannot be used as a folder: ${error.message}`, error)
+    if (unwritable !== undefined) throw badInputError(field, unwritable.message, unwritable.reason)
+    await ensureFolderDurably(path).catch((error: Error) => {
+      throw badInputError(field, `${path} cannot be used as a folder: ${error.message}`, error)
     })
     return path
   }
@@ -209,7 +212,7 @@ function rowNamed(typed: string): NamedSetting {
   const advice = elsewhere
     ? `use: p2pnode ${elsewhere}`
     : `valid settings: ${ROWS.map(each => each.name).join(', ')}. For other settings, use a flag, an environment variable or a config file`
-  throw badInput('name', `${typed} cannot be saved as a setting; ${advice}`)
+  throw badInputError('name', `${typed} cannot be saved as a setting; ${advice}`)
 }
 
 function parseSetting({ name, parse, isList }: NamedSetting, text: string | string[]): unknown {

@@ -3,7 +3,7 @@
  */
 
 import { JsonRowStore } from '../../adapters/files/index.ts'
-import { receiptSeal } from '../../adapters/libp2p/announce/statement-seal.ts'
+import { receiptSigner } from '../../adapters/libp2p/announce/statement-seal.ts'
 import { LibraryStreams } from '../../adapters/libp2p/search/library-streams.ts'
 import { FileClient } from '../../adapters/libp2p/transfer/file-client.ts'
 import { DhtRecords, locateInDht } from '../../adapters/libp2p/word-index/dht-records.ts'
@@ -20,7 +20,7 @@ import type { ContentSources } from './content-sources.ts'
 import type { Feature } from './feature.ts'
 import type { Network } from './network.ts'
 import type { NodeContext } from './node-context.ts'
-import type { RestrictedFeature } from './restricted.ts'
+import type { RestrictedSharesFeature } from './restricted.ts'
 
 export interface SearchFeature extends Feature {
   searches: Searches
@@ -40,7 +40,7 @@ export function createSearch(
   context: NodeContext,
   network: Network,
   { store, sync: catalog, library: own, kept }: CatalogParts,
-  { listings: restricted }: RestrictedFeature,
+  { listings: restricted }: RestrictedSharesFeature,
   contentSources: ContentSources
 ): SearchFeature {
   const { self, nickname, options, events, clock, random, log } = context
@@ -72,7 +72,7 @@ export function createSearch(
     links: indexExchange,
     store,
     neighbours: links,
-    catalog: () => ({ complete: catalog.status().complete, providers: catalog.providers().length }),
+    catalogStatus: () => ({ complete: catalog.status().complete, providers: catalog.providers().length }),
     isBlocked: peer => !network.access.mayConnect(peer),
     onRateAbuse: peer => strike(peer, 'flooding'),
     smallNetwork: options.smallNetwork,
@@ -80,7 +80,7 @@ export function createSearch(
     clock,
     random
   })
-  network.view.onRole(role => index.setRole(role))
+  network.view.onDhtRole(role => index.setRole(role))
   const { dht: kademlia } = host.services
   /**
    * Looks up a peer's addresses. DHT results are filtered like those from the index, so an untrusted peer cannot make this node
@@ -89,7 +89,8 @@ export function createSearch(
   const locate = async (peer: string, signal: AbortSignal): Promise<void> => {
     if ((await indexExchange.loadAddresses(peer)) || kademlia === undefined) return
     const found = await locateInDht(kademlia, peer, signal)
-    if (found !== undefined) indexExchange.remember({ peer, addresses: found.addresses }, found.from)
+    if (found !== undefined)
+      indexExchange.recordServerAddresses({ peer, addresses: found.addresses }, found.from)
   }
   const providers = new ProviderProbe({
     client: probeClient,
@@ -122,13 +123,13 @@ export function createSearch(
     catalog,
     links,
     library,
-    seal: receiptSeal(context.privateKey),
+    seal: receiptSigner(context.privateKey),
     subfolder: cid => own.subfolder('public', cid),
-    unlisted: (viewer, query) => own.matching(viewer, query, { usesTags: true, isUnannounced: true }),
+    unlisted: (viewer, query) => own.matchingEntries(viewer, query, { usesTags: true, isUnannounced: true }),
     near: (viewer, query, isUnannounced) => own.suggestionEntries(viewer, query, clock.now(), isUnannounced),
     folderPage: (peer, request) => own.list({ peer }, request),
-    knownNodes: () => index.peersKnown,
-    joiningMs: () => network.supervisor.joiningMs(),
+    knownNodeCount: () => index.knownPeerCount,
+    remainingJoinMs: () => network.supervisor.remainingJoinMs(),
     index: index.search,
     providers,
     isBlocked: id => network.access.isBlocked(id),
@@ -146,7 +147,7 @@ export function createSearch(
     dht &&
     new ProviderRecords({
       routing: dht,
-      shared: () =>
+      sharedCids: () =>
         contentSources.all(source => source.openRoots?.()).filter(cid => !network.access.isBlocked(cid)),
       // With dialling disabled, no records are published, but those left by an earlier run are still withdrawn.
       isNeeded: () => dial && index.needsProviderRecords,
@@ -163,7 +164,7 @@ export function createSearch(
     restricted,
     routing: dial ? dht : undefined
   })
-  const rowStore = new JsonRowStore(context.inData('last-search.json'), context)
+  const rowStore = new JsonRowStore(context.dataPath('last-search.json'), context)
   const rows = new ListedRows(rowStore, err =>
     log.warn({ err }, 'the results of the last search could not be saved')
   )
@@ -178,7 +179,7 @@ export function createSearch(
     finder,
     records,
     api: {},
-    on: { ownEntries: () => index.onEntriesChanged() },
+    on: { onOwnEntriesChanged: () => index.onEntriesChanged() },
     services: {
       protocols: [library],
       work: [{ stop: () => rows.flush() }, indexExchange, index, records, searches, client, probeClient]

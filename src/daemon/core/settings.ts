@@ -4,7 +4,7 @@
  */
 
 import { isRendezvousNode } from '../../base/rendezvous-nodes.ts'
-import { badValue } from '../../node/api/errors.ts'
+import { badValueError } from '../../node/api/errors.ts'
 import type { SettingView } from '../../node/api/setting-shapes.ts'
 import {
   DEFAULT_PORT,
@@ -275,7 +275,7 @@ function parseListen(field: string, text: string): string {
 function parseRendezvous(field: string, text: string): string {
   const node = text.trim().toLowerCase()
   if (isRendezvousNode(node)) return node
-  throw badValue(
+  throw badValueError(
     field,
     text,
     'HOST:PORT, with a host name or an IPv4 address',
@@ -286,31 +286,31 @@ function parseRendezvous(field: string, text: string): string {
 
 function parsePledgeAudience(field: string, audience: string): string {
   if (audience === 'all' || audience === 'lan' || PEER_ID.test(audience)) return audience
-  throw badValue(field, audience, '"lan", "all" or a PeerId', 'all')
+  throw badValueError(field, audience, '"lan", "all" or a PeerId', 'all')
 }
 
 function parseTrusted(field: string, subnet: string): string {
   if (subnet === 'any' || parseSubnet(subnet) !== undefined) return subnet
-  throw badValue(field, subnet, 'a subnet or "any"', '192.168.1.0/24')
+  throw badValueError(field, subnet, 'a subnet or "any"', '192.168.1.0/24')
 }
 
 function parseProxy(field: string, text: string): string {
   const subnet = parseSubnet(text)
   if (subnet !== undefined) return subnet
-  throw badValue(field, text, 'an IP address or a subnet', '127.0.0.1')
+  throw badValueError(field, text, 'an IP address or a subnet', '127.0.0.1')
 }
 
 /** Rejects an empty link, because an unset shell variable would otherwise start the node in the open network. */
 function parseJoin(field: string, link: string): string {
   if (link.trim() === '')
-    throw badValue(field, link, 'an invitation link', 'the output of p2pnode group invite')
+    throw badValueError(field, link, 'an invitation link', 'the output of p2pnode group invite')
   return link
 }
 
 function parseName(field: string, name: string): string {
   if (name.trim() !== '' && Buffer.byteLength(name) <= MAX_NICKNAME_BYTES && !/\p{Cc}/u.test(name))
     return name
-  throw badValue(
+  throw badValueError(
     field,
     name,
     `1 to ${MAX_NICKNAME_BYTES} bytes without control characters`,
@@ -321,7 +321,7 @@ function parseName(field: string, name: string): string {
 
 function parseCount(field: string, text: string): number {
   if (/^\d{1,9}$/.test(text)) return Number(text)
-  throw badValue(field, text, 'a whole number', '12')
+  throw badValueError(field, text, 'a whole number', '12')
 }
 
 function parseTimes(field: string, text: string): Partial<ReplicaOptions> {
@@ -329,7 +329,12 @@ function parseTimes(field: string, text: string): Partial<ReplicaOptions> {
   const times = text.split(',').map(pair => {
     const [name = '', ms = ''] = pair.trim().split('=')
     if (!names.includes(name) || !/^[1-9]\d*$/.test(ms))
-      throw badValue(field, pair, `NAME=MILLISECONDS, where NAME is one of ${names.join(', ')}`, 'pollMs=500')
+      throw badValueError(
+        field,
+        pair,
+        `NAME=MILLISECONDS, where NAME is one of ${names.join(', ')}`,
+        'pollMs=500'
+      )
     return [name, Number(ms)] as const
   })
   return Object.fromEntries(times)
@@ -345,7 +350,7 @@ function parseRelay(field: string, text: string): number {
   if (/^off$/i.test(text.trim())) return 0
   const isAddress = /^\/|:\d+$|^\d+(\.\d+){3}$|\.[a-z]{2,}$/i.test(text.trim())
   if (!isAddress) return parseSizeBytes(field, text)
-  throw badValue(
+  throw badValueError(
     field,
     text,
     'a size or "off"',

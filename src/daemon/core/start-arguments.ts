@@ -6,7 +6,7 @@ import { type DaemonOptions, settingsOf } from './options.ts'
 import { SETTING_ROWS } from './settings.ts'
 
 /** Returns environment variables for the settings that `startArguments` omits, because other users can read a command line. */
-export function startVariables({ join }: Partial<DaemonOptions>): Record<string, string> {
+export function startEnvVariables({ join }: Partial<DaemonOptions>): Record<string, string> {
   return join === undefined ? {} : { P2PNODE_JOIN: join }
 }
 

@@ -44,10 +44,10 @@ export function createTransfer({
     onError: err => log.debug({ err }, 'block digests')
   })
   const reader = new DiskReader(
-    file => digests.of(file),
+    file => digests.forFile(file),
     digest => index.locate(digest)
   )
-  const holdings = new Holdings(self, reader, library, () => server.recheck())
+  const holdings = new Holdings(self, reader, library, () => server.recheckAccess())
   const rates = { ...NO_LIMITS, ...options.rates }
   const limit = new DownloadLimit(rates.download, clock)
   const uploads = new Uploads({
@@ -56,8 +56,8 @@ export function createTransfer({
     peerBytesPerSecond: rates.peerUpload ?? undefined,
     isProvider: (peer, root) => catalog.store.byCid(root).some(({ provider }) => provider === peer),
     folderOf: (peer, root) => {
-      const [publicEntry] = library.entriesWith('public', root)
-      const folder = folderOf((publicEntry ?? library.entriesWith({ peer }, root)[0])?.path ?? '')
+      const [publicEntry] = library.entriesWithCid('public', root)
+      const folder = folderOf((publicEntry ?? library.entriesWithCid({ peer }, root)[0])?.path ?? '')
       return folder === '' ? {} : { folder, ...(publicEntry === undefined && { restricted: true }) }
     },
     onBegan: upload => events.emit({ type: 'upload:began', ...upload })
@@ -84,8 +84,8 @@ export function createTransfer({
       }),
     isBlocked
   })
-  access.onChange(() => server.recheck())
-  library.onRefresh(() => server.recheck())
+  access.onChange(() => server.recheckAccess())
+  library.onRefresh(() => server.recheckAccess())
   return {
     holdings,
     reader,

@@ -10,13 +10,13 @@ import type { Feature } from '../core/feature.ts'
 import type { NodeContext } from '../core/node-context.ts'
 
 export function createArrivals(
-  { clock, events, log, inData }: NodeContext,
+  { clock, events, log, dataPath }: NodeContext,
   follows: Pick<FollowsApi, 'list'>
 ): Feature & { arrivals: Arrivals } {
   const onError = (err: unknown): void => log.debug({ err }, 'arrivals')
   const arrivals = new Arrivals({
     store: new JsonFile(
-      inData('arrivals.json'),
+      dataPath('arrivals.json'),
       { schema: z.array(arrivalSchema), empty: [] },
       { onCorrupt: (_, err) => onError(err) }
     ),
@@ -30,7 +30,7 @@ export function createArrivals(
   return {
     arrivals,
     api: { arrivals: () => arrivals.list() },
-    on: { event: event => arrivals.onEvent(event) },
+    on: { onEvent: event => arrivals.onEvent(event) },
     services: { host: [arrivals] }
   }
 }

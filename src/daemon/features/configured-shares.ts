@@ -17,7 +17,7 @@ import { problemOf, reasonOf, type Warning } from '../../base/reasons.ts'
 import { shellSafeName } from '../../base/shell-safe-name.ts'
 import { isInside } from '../../node/share/share-refusals.ts'
 import type { Shares } from '../../node/share/shares.ts'
-import { withheldShares } from '../core/group-storage.ts'
+import { withheldSharesFile } from '../core/group-storage.ts'
 import type { NodeContext } from '../core/node-context.ts'
 
 const FILE = 'configured-shares.json'
@@ -33,7 +33,7 @@ export class ConfiguredShares {
   constructor(context: NodeContext, shares: Shares) {
     this.#context = context
     this.#shares = shares
-    this.#store = new JsonConfiguredShareStore(context.inData(FILE), context)
+    this.#store = new JsonConfiguredShareStore(context.dataPath(FILE), context)
   }
 
   async start(): Promise<void> {
@@ -51,7 +51,7 @@ export class ConfiguredShares {
     const { sharesFromFile: fromFile = false } = this.#context.options
     const before = await this.#store.load()
     // If the state file is missing (after an upgrade or damage), any share may have come from the config file.
-    const isUnknown = fromFile && !existsSync(this.#context.inData(FILE))
+    const isUnknown = fromFile && !existsSync(this.#context.dataPath(FILE))
     const byRealPath = new Map<string, string>()
     for (const path of paths) byRealPath.set(await realPathOrOriginal(path), path)
     this.#shares.configured = new Set(fromFile ? byRealPath.keys() : [])
@@ -109,7 +109,9 @@ export class ConfiguredShares {
         () => !this.#shares.list().some(({ id, to }) => id === enclosing.id && to !== 'all')
       )
     // Skip paths that overlap a suspended share; `status` already reports those shares.
-    if (this.#shares.suspended().some(share => isInside(share.path, real) || isInside(real, share.path)))
+    if (
+      this.#shares.suspendedShares().some(share => isInside(share.path, real) || isInside(real, share.path))
+    )
       return
     if (await this.#isWithheld(path, real))
       return this.#warn(
@@ -130,7 +132,7 @@ export class ConfiguredShares {
       this.#isWithheldUnknown = true
       this.#context.onCorrupt(aside, error)
     }
-    const file = withheldShares(this.#context.dataFolder, { onCorrupt })
+    const file = withheldSharesFile(this.#context.dataFolder, { onCorrupt })
     const withheld = await file.load()
     if (this.#isWithheldUnknown) {
       withheld.push(path)

@@ -1,12 +1,12 @@
 import { machineCheck } from '../../adapters/system/machine-check.ts'
 import { packageVersion } from '../../adapters/system/version.ts'
+import type { ActiveSends } from '../../node/active-sends.ts'
 import type { GuestApi, NodeApi, ReplicasApi } from '../../node/api/api.ts'
 import { apiOf } from '../../node/api/methods.ts'
 import type { SettingsApi, SettingView } from '../../node/api/setting-shapes.ts'
 import { GuestNode } from '../../node/guests/guest-node.ts'
 import type { GuestPorts } from '../../node/guests/guest-ports.ts'
 import { NodeSummary } from '../../node/node-summary.ts'
-import type { OpenSends } from '../../node/open-sends.ts'
 import { batchPorts } from '../core/batch-ports.ts'
 import type { Feature } from '../core/feature.ts'
 import type { FeatureBase } from './downloads.ts'
@@ -28,7 +28,7 @@ export function createSummary(
       host: network.view,
       catalog: catalog.sync,
       rates: transfer.rates,
-      machine: machineCheck({ data, downloads: options.downloads }, path => disks.check(path)),
+      machine: machineCheck({ data, downloads: options.downloads }, path => disks.checkMounted(path)),
       reporters: features,
       shares: () => node().shares(),
       group: () => groups?.current() ?? null
@@ -38,7 +38,7 @@ export function createSummary(
   const leave: NodeApi['leave'] = async ({ keep } = {}) => {
     events.emit({ type: 'node:leaving' })
     await Promise.all([catalog.sync.leave(keep), search.index.leave()])
-    context.stopSoon()
+    context.requestStop()
   }
   return { api: { ...apiOf(summary), events: options => events.follow(options), leave }, services: {} }
 }
@@ -82,7 +82,11 @@ export function createGuests(base: FeatureBase, more: Pick<GuestPorts, 'wants' |
 }
 
 /** Creates the API that lists the sends, replicas and downloads that the node serves in addition to its shares. */
-export function createServed({ downloads }: FeatureBase, sends: OpenSends, replicas?: ReplicasApi): Feature {
+export function createServedContentFeature(
+  { downloads }: FeatureBase,
+  sends: ActiveSends,
+  replicas?: ReplicasApi
+): Feature {
   const served: NodeApi['served'] = async () => ({
     sends: sends.list(),
     copies: ((await replicas?.list())?.replicas ?? []).flatMap(({ isOwn, cid, name, size, author }) =>

@@ -5,7 +5,7 @@ import * as z from 'zod'
 import { JsonFile } from '../../adapters/files/common/state-files.ts'
 import type { RequestProtocol } from '../../adapters/libp2p/protocols.ts'
 import type { PeerKey } from '../../base/ports.ts'
-import { badInput, hasFault } from '../../node/api/errors.ts'
+import { badInputError, hasErrorCode } from '../../node/api/errors.ts'
 import { AcceptedSenders } from '../../node/send/accepted-senders.ts'
 import type { CodeReceiver } from '../../node/send/code-receiver.ts'
 import { IncomingOffers } from '../../node/send/incoming-offers.ts'
@@ -25,14 +25,16 @@ const OFFER: RequestProtocol<OfferMessage> = {
   decode: decodeOfferMessage
 }
 
-export function outgoingOfferPorts(base: FeatureBase): Pick<SendsPorts, 'devices' | 'obstacle' | 'request'> {
+export function outgoingOfferPorts(
+  base: FeatureBase
+): Pick<SendsPorts, 'devices' | 'refusalReason' | 'request'> {
   const { group, self } = base.context
   const { dialer, protocols } = base.network
   return {
-    obstacle: peer => obstacleOf(base, peer),
+    refusalReason: peer => obstacleOf(base, peer),
     devices() {
       if (group === undefined)
-        throw badInput(
+        throw badInputError(
           'to',
           'only members of a group can send to a device by name; to send with a code, omit --to',
           'not-in-group'
@@ -70,10 +72,10 @@ export function createIncomingOffers(
   receiving: CodeReceiver
 ): { incoming: IncomingOffers; protocol: Service } {
   const { context, network, downloads } = base
-  const { inData, clock, random, events, log } = context
+  const { dataPath, clock, random, events, log } = context
   const onError = (err: unknown): void => log.debug({ err }, 'offers')
   const store = new JsonFile(
-    inData('accepted-senders.json'),
+    dataPath('accepted-senders.json'),
     { schema: z.array(z.string()), empty: [] },
     context
   )
@@ -89,7 +91,7 @@ export function createIncomingOffers(
     onChange: () => queueMicrotask(() => events.emit({ type: 'offers:changed' })),
     onFailure(error) {
       onError(error)
-      if (hasFault(error, 'disk'))
+      if (hasErrorCode(error, 'disk'))
         context.warn(
           'files from a member were not saved, because the downloads folder is full or cannot be written',
           error.reason

@@ -36,7 +36,7 @@ export type FeatureBase = Core & Omit<ShareFeature & DownloadFeature, keyof Feat
 
 export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeature {
   const { context, network, catalog, search, transfer, contentSources } = core
-  const { self, options, inData, events, clock, random, log, onCorrupt } = context
+  const { self, options, dataPath, events, clock, random, log, onCorrupt } = context
   const { shares, ledger, placed, reshares, destinations, disks, files } = sharing
   const { holdings, limit } = transfer
   const { contacts, access } = network
@@ -44,7 +44,7 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
   const { reshare = true, temporary } = options
   const isBlocked = (cid: string): boolean => access.isBlocked(cid)
   const onError = (err: unknown): void => log.debug({ err }, 'downloads')
-  const downloadStore = new DiskDownloadStore(inData('downloads'), onCorrupt)
+  const downloadStore = new DiskDownloadStore(dataPath('downloads'), onCorrupt)
   const downloads: Downloads = new Downloads({
     client,
     files,
@@ -56,19 +56,19 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
     isBlocked,
     isPrivate: (path, cid) => ledger.isPrivate(path, cid),
     reshare,
-    resumes: ({ code }) => !temporary || code !== undefined,
+    resumesAtStartup: ({ code }) => !temporary || code !== undefined,
     onError,
     self,
     clock,
     random,
     limit,
-    introduce: async (peer, addresses, from) =>
+    addPeerAddresses: async (peer, addresses, from) =>
       void (await contacts.addDiscoveredAddresses(peer, addresses, from)),
     connectedAt: peer => contacts.connectedAt(peer),
     neighbours: network.neighbours,
     nicknameOf: peer => targets.nickname(peer),
     remotePaths: {
-      resolve: (remotePath, signal) => targets.atRemotePath(remotePath, signal),
+      resolve: (remotePath, signal) => targets.resolveRemotePath(remotePath, signal),
       keptFolder: async remotePath => (await keptContentAt(catalog.kept?.library, remotePath))?.folder,
       async *filesAt({ peer, path, pinned = path }, signal) {
         const depth = path.split('/').length
@@ -81,13 +81,13 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
     reshares,
     destinations,
     emit: event => events.emit(event),
-    onSource: (cid, peer, state) => log.debug({ cid, peer, state }, 'source of a download')
+    onSourceState: (cid, peer, state) => log.debug({ cid, peer, state }, 'source of a download')
   })
   const previews = new Previews({
     clock,
     downloads,
     peers: { clock, client, finder, limit, isBlocked, onError },
-    folder: inData('previews'),
+    folder: dataPath('previews'),
     remove: addedFolders(disks).remove,
     mimeOf: mimeType,
     onError
@@ -115,7 +115,7 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
       own: holdings,
       peerOf,
       // A node without neighbours cannot know which members are offline.
-      kept: async remotePath =>
+      keptListContent: async remotePath =>
         network.neighbours().length > 0 ? await keptContentAt(catalog.kept?.library, remotePath) : undefined,
       uniqueName: (...share) => peerFolders.uniqueName(...share),
       resolveFolder: (...folder) => listings.resolve(...folder)
@@ -162,17 +162,17 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
     places,
     clock,
     isConnected: peer => search.library.isConnected(peer),
-    onFound: cids => downloads.recheck(cids),
-    findCopies: downloaded.matching,
+    onFound: cids => downloads.checkForMissingFiles(cids),
+    findCopies: downloaded.matchingEntries,
     ownPath: (cid, { publicOnly }) =>
-      catalog.library.entriesWith(publicOnly ? 'account' : 'owner', cid)[0]?.path,
+      catalog.library.entriesWithCid(publicOnly ? 'account' : 'owner', cid)[0]?.path,
     offlineMembers: () =>
       (network.members?.devices() ?? []).flatMap(({ peer, isOnline }) =>
         isOnline || context.group?.state.hidden?.includes(peer) ? [] : offlineMember(peer)
       )
   })
   contentSources.add({ partial: downloads })
-  const migration = { start: () => downloadStore.adoptReplicas(join(inData('replicas'), 'downloads')) }
+  const migration = { start: () => downloadStore.adoptReplicas(join(dataPath('replicas'), 'downloads')) }
   return {
     downloads,
     fetching,
@@ -197,7 +197,8 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
     },
     on: {
       ...listed.on,
-      access: block => block?.kind === 'cid' && isBlocked(block.target) && downloads.onBlocked(block.target)
+      onAccessChanged: block =>
+        block?.kind === 'cid' && isBlocked(block.target) && downloads.onBlocked(block.target)
     },
     services: {
       work: [

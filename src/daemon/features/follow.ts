@@ -4,11 +4,11 @@
 
 import { HistoryFile, JsonFollowStore, RecoveryFile } from '../../adapters/files/common/follow-files.ts'
 import { SeqFile } from '../../adapters/files/index.ts'
-import { EnvelopeSeal, FOLDER_VERSION } from '../../adapters/libp2p/announce/envelope.ts'
+import { EnvelopeSeal, FOLDER_VERSION_ENVELOPE } from '../../adapters/libp2p/announce/envelope.ts'
 import { FollowStreams } from '../../adapters/libp2p/follow/follow-streams.ts'
 import type { Block, NodeEvent } from '../../node/api/api.ts'
 import { Follows } from '../../node/follow/follows.ts'
-import { Loops } from '../../node/follow/loops.ts'
+import { LoopDetector } from '../../node/follow/loop-detector.ts'
 import { OwnHistory } from '../../node/follow/own-history.ts'
 import { OwnVersions } from '../../node/follow/own-versions.ts'
 import { Recoveries } from '../../node/follow/recoveries.ts'
@@ -21,16 +21,16 @@ export function createFollows(
 ): Feature & { follows: Follows; recoveries: Recoveries; links: FollowStreams } {
   const { context, network, shares, downloads, targets } = base
   const { finder } = base.search
-  const { self, options, privateKey, inData, events, clock, random, log } = context
+  const { self, options, privateKey, dataPath, events, clock, random, log } = context
   const { holdings } = base.transfer
-  const seal = new EnvelopeSeal(privateKey, FOLDER_VERSION)
+  const seal = new EnvelopeSeal(privateKey, FOLDER_VERSION_ENVELOPE)
   const peerChanges = new ChangeSignal()
   const neighbours = (): string[] => network.links.neighbours().map(({ peer }) => peer)
   const versions: OwnVersions = new OwnVersions({
     self,
     shares: shares.folders,
     seal,
-    seqStore: new SeqFile(inData('version-seq.json'), context),
+    seqStore: new SeqFile(dataPath('version-seq.json'), context),
     history: new OwnHistory({
       random,
       store: new HistoryFile(context.dataFolder, context),
@@ -39,8 +39,8 @@ export function createFollows(
     }),
     forwardableVersion: request => follows.forwardableVersion(request),
     onRequested: folder => loops.onRequested(folder, folder.root),
-    isDelayed: share => recoveries.delaysVersions(share),
-    isForgotten: share => recoveries.forgottenShares.has(share),
+    withholdsVersions: share => recoveries.delaysVersions(share),
+    awaitsGroupFolderRejoin: share => recoveries.forgottenShares.has(share),
     safeName: base.files.safeName,
     onError: err => log.debug({ err }, 'cannot publish a version'),
     clock
@@ -66,10 +66,10 @@ export function createFollows(
     neighbours,
     files: base.files,
     destinations: base.destinations,
-    store: new RecoveryFile(inData('recoveries.json'), context),
+    store: new RecoveryFile(dataPath('recoveries.json'), context),
     onError: err => log.debug({ err }, 'recovery')
   })
-  const loops: Loops = new Loops({
+  const loops: LoopDetector = new LoopDetector({
     self,
     shares,
     links,
@@ -81,7 +81,7 @@ export function createFollows(
   const follows: Follows = new Follows({
     self,
     reshares: base.reshares,
-    store: new JsonFollowStore(inData('follows.json'), context),
+    store: new JsonFollowStore(dataPath('follows.json'), context),
     links,
     seal,
     targets,
@@ -104,7 +104,7 @@ export function createFollows(
     peerChanges,
     clock,
     random,
-    onForged: peer => network.strike(peer, 'malformed'),
+    onForgedVersion: peer => network.strike(peer, 'malformed'),
     onUpdated: (follow, removed) =>
       events.emit({ type: 'follow:updated', follow, ...(removed && { removed }) }),
     onError: err => log.debug({ err }, 'follow')
@@ -130,7 +130,7 @@ export function createFollows(
     recoveries,
     api: { follows, recoverShare: target => recoveries.recover(target) },
     warnings: () => follows.warnings(),
-    on: { event: onEvent, access: onAccess, group: onExclusions },
+    on: { onEvent, onAccessChanged: onAccess, onMembershipChanged: onExclusions },
     services: {
       load: [{ start: () => follows.load() }],
       // These services start after the shares have loaded; until then, every folder would appear to be unshared.

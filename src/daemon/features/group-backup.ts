@@ -19,9 +19,9 @@ import {
 import { HistoryFile, JsonFollowStore, NO_HISTORY } from '../../adapters/files/common/follow-files.ts'
 import type { SavedGroup } from '../../adapters/files/common/group-file.ts'
 import { GroupFolderFile } from '../../adapters/files/common/group-folder-file.ts'
-import { makeFolder } from '../../adapters/files/common/sync-folder.ts'
+import { ensureFolderDurably } from '../../adapters/files/common/sync-folder.ts'
 import {
-  BlockFile,
+  BlocklistFile,
   isOnNetworkDisk,
   JsonReplicaStore,
   JsonShareStore,
@@ -36,7 +36,7 @@ import { isGroupIdentity, loadIdentity } from '../../adapters/libp2p/host/identi
 import { writeAtomically } from '../../adapters/os/atomic-write.ts'
 import { type SqliteLedgerStore, SqlitePublishedStore } from '../../adapters/sqlite/index.ts'
 import type { PeerKey } from '../../base/ports.ts'
-import { badInput, conflict, formatPathList, NodeError } from '../../node/api/errors.ts'
+import { badInputError, conflictError, formatPathList, NodeError } from '../../node/api/errors.ts'
 import type { GroupBackup, RestoredGroup, RestoreOptions } from '../../node/api/group-shapes.ts'
 import type { SavedFollow } from '../../node/follow/ports.ts'
 import type { GroupState } from '../../node/group/group-ports.ts'
@@ -45,11 +45,11 @@ import { Membership } from '../../node/group/membership.ts'
 import { GroupStatements } from '../../node/group/statements.ts'
 import { subfolderOf } from '../../node/group-folders/folder-directory.ts'
 import type { SavedGroupFolder } from '../../node/group-folders/folder-ports.ts'
-import { pathsListedIn, withPrivatePaths } from '../../node/share/privacy/legacy-records.ts'
+import { privatePathsOfShare, withPrivatePaths } from '../../node/share/privacy/legacy-records.ts'
 import { futureRealPath } from '../../node/share/share-lookup.ts'
 import type { PublishedStore, SavedShare } from '../../node/share/share-ports.ts'
-import { isInside, overlapsReal } from '../../node/share/share-refusals.ts'
-import { inData, type StateName } from '../../node/stored-state.ts'
+import { isInside, realPathsOverlap } from '../../node/share/share-refusals.ts'
+import { dataPath, type StateName } from '../../node/stored-state.ts'
 import { GroupStorage } from '../core/group-storage.ts'
 import type { Log } from '../core/options.ts'
 import { savedNameIn } from '../core/saved-settings.ts'
@@ -100,13 +100,13 @@ export class GroupBackups {
     const shares = savedShares.filter(({ kind, network = id }) => kind === 'share' && network === id)
     const real = await this.#realPath(path)
     if (isInside(await this.#realPath(this.#data), real))
-      throw badInput('path', `${path} is inside the data folder; save the backup on another disk`)
+      throw badInputError('path', `${path} is inside the data folder; save the backup on another disk`)
     await this.#refuseShared(path, shares, 'save it')
     const key = await loadIdentity(this.#pathOf('key'))
     const self = peerIdFromPrivateKey(key).toString()
     const addresses = [...new Set([...group.state.addresses, ...(await memberAddresses(group, self, peers))])]
     const ledger = live?.ledgerStore.records() ?? (await this.#withLedger(store => store.records()))
-    const paths = [...shares.flatMap(pathsListedIn), ...ledger.paths]
+    const paths = [...shares.flatMap(privatePathsOfShare), ...ledger.paths]
     using stored = this.#published()
     const backup: Backup = {
       createdAt: Date.now(),
@@ -115,7 +115,7 @@ export class GroupBackups {
       shares: shares.map(share => ({ ...withPrivatePaths(share, paths), kind: 'share' })),
       published: Object.fromEntries(shares.map(({ id }) => [id, [...(live?.published ?? stored).load(id)]])),
       privateFiles: ledger.files.map(file => ({ ...file })),
-      blocks: await new BlockFile(this.#pathOf('blocks.json')).load(),
+      blocks: await new BlocklistFile(this.#pathOf('blocks.json')).load(),
       versionSeq: await this.#seqFile().load(),
       groupFolders: (await this.#folderFile().load()).filter(
         each => each.isJoined && each.group === group.view().id
@@ -148,7 +148,7 @@ export class GroupBackups {
     })
     const current = await this.#folder.file.load().catch(err => void this.#log.debug({ err }, 'group file'))
     if (current !== undefined && current.id !== backup.group.id)
-      throw conflict(
+      throw conflictError(
         `this backup is for the group ${backup.group.name}, but this node is in another group, ${current.name}; leave the current group first (p2pnode group leave), or use another data folder (--data)`
       )
     const isSelf = (await this.#identity()) === self
@@ -171,7 +171,7 @@ export class GroupBackups {
     const apply = async (): Promise<RestoredGroup> => {
       const replaced = !isSelf || current === undefined ? await this.#archive(isSelf) : undefined
       await this.#withLedger(ledger => {
-        ledger.adopt({ files: backup.privateFiles, paths: [] })
+        ledger.importRecords({ files: backup.privateFiles, paths: [] })
         if (!hasNewerState) ledger.setGap('restored')
       })
       await this.#addRecords(backup)
@@ -252,7 +252,7 @@ export class GroupBackups {
       },
       self
     )
-    await merged.merge(local.removals)
+    await merged.mergeRemovalLists(local.removals)
     return merged
   }
 
@@ -302,7 +302,7 @@ export class GroupBackups {
     const real = await this.#realPath(path)
     for (const share of shares)
       if (share.kind === 'share' && isInside(await this.#realPath(share.path), real))
-        throw badInput(
+        throw badInputError(
           'path',
           `${path} is inside the share ${share.path}, where members could read the keys in the backup; ${verb} outside all shares`
         )
@@ -332,7 +332,7 @@ export class GroupBackups {
     const names = replaced.filter(name => existsSync(this.#pathOf(name)))
     if (names.length === 0) return undefined
     const archive = join(this.#pathOf('left-groups'), String(Date.now()))
-    await makeFolder(archive)
+    await ensureFolderDurably(archive)
     for (const name of names)
       await writeAtomically(join(archive, name), await readFile(this.#pathOf(name)), { durable: true })
     return archive
@@ -342,7 +342,7 @@ export class GroupBackups {
     const keys = new PutKeyFiles(this.#pathOf('put-keys'), this.#files)
     for (const { copy, ...key } of putKeys)
       if ((await keys.find(copy)) === undefined) await keys.save(copy, key)
-    const blockFile = new BlockFile(this.#pathOf('blocks.json'))
+    const blockFile = new BlocklistFile(this.#pathOf('blocks.json'))
     const blocked = [...blocks, ...(await blockFile.load())]
     await blockFile.save([...new Map(blocked.map(block => [block.target, block])).values()])
     await this.#seqFile().save(Math.max(versionSeq, await this.#seqFile().load()))
@@ -415,7 +415,7 @@ export class GroupBackups {
       const path = groupFolder
         ? applied && folder?.isJoined && subfolderOf(folder, author)
         : (move ?? follow.path)
-      if (!path || follows.values().some(each => overlapsReal(each.path, path))) continue
+      if (!path || follows.values().some(each => realPathsOverlap(each.path, path))) continue
       follows.set(id, {
         ...follow,
         path,
@@ -509,7 +509,7 @@ export class GroupBackups {
   }
 
   #pathOf(name: StateName): string {
-    return inData(this.#data, name)
+    return dataPath(this.#data, name)
   }
 }
 
@@ -540,7 +540,7 @@ function checkMoves({ shares, groupFolders = [], follows = [] }: Backup, moved: 
   )
   for (const { from } of moved)
     if (!paths.some(path => segmentsBelow(from, path)))
-      throw badInput(
+      throw badInputError(
         'moved',
         `the backup has no share under ${from} (the old path must be absolute); its shares and folders are: ${formatPathList(paths)}`
       )

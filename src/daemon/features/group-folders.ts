@@ -6,7 +6,7 @@ import { mkdir } from 'node:fs/promises'
 import { diskError } from '../../adapters/files/common/disk-error.ts'
 import { GroupFolderFile } from '../../adapters/files/common/group-folder-file.ts'
 import { EnvelopeSeal } from '../../adapters/libp2p/announce/envelope.ts'
-import { GROUP_SEALS, purposeOf } from '../../adapters/libp2p/group/group-seals.ts'
+import { envelopeKindOf, GROUP_SEALS } from '../../adapters/libp2p/group/group-seals.ts'
 import type { NodeEvent } from '../../node/api/api.ts'
 import { Roster } from '../../node/group/roster.ts'
 import { GroupFolders } from '../../node/group-folders/group-folders.ts'
@@ -22,7 +22,7 @@ export function createGroupFolders(
   const { context } = base
   const { members } = base.network
   const { self, nickname, group, options, privateKey, events, random, log } = context
-  const seal = new EnvelopeSeal(privateKey, purposeOf('folder'))
+  const seal = new EnvelopeSeal(privateKey, envelopeKindOf('folder'))
   const onError = (err: unknown): void => log.debug({ err }, 'group folders')
   const folders = new GroupFolders({
     clock: context.clock,
@@ -32,7 +32,7 @@ export function createGroupFolders(
     roster: () => members?.records ?? new Roster(self),
     seals: GROUP_SEALS,
     seal: payload => seal.seal(payload),
-    store: new GroupFolderFile(context.inData('group-folders.json'), context),
+    store: new GroupFolderFile(context.dataPath('group-folders.json'), context),
     shares: base.shares,
     follows,
     recoveries,
@@ -51,21 +51,21 @@ export function createGroupFolders(
     },
     onError
   })
-  if (members) members.onForgottenFolders = pointers => folders.onForgotten(pointers)
+  if (members) members.onLostFolderPointers = pointers => folders.restoreLostPointers(pointers)
   const receipts = new InboxReceipts({
     clock: context.clock,
     follows,
     links,
     placed: base.placed,
-    forgottenInboxShares: () => folders.forgottenInboxShares(),
+    sharesOfLostInboxes: () => folders.sharesOfLostInboxes(),
     onError
   })
   links.onReceipt = (from, share, stored) => folders.onReceipt(from, share, stored)
   const onEvent = (event: NodeEvent): void => {
     if (event.type === 'group:changed' || event.type === 'share:removed') folders.scheduleSync()
     if (event.type === 'follow:updated') receipts.onUpdated(event.follow)
-    if (event.type === 'group-folders:changed') receipts.withdrawForgotten().catch(onError)
-    if (event.type === 'peer:connected') receipts.withdrawForgotten(event.peerId).catch(onError)
+    if (event.type === 'group-folders:changed') receipts.withdrawStaleReceipts().catch(onError)
+    if (event.type === 'peer:connected') receipts.withdrawStaleReceipts(event.peerId).catch(onError)
   }
   const load = async (): Promise<void> => {
     await folders.load()
@@ -73,7 +73,7 @@ export function createGroupFolders(
   }
   return {
     api: { groupFolders: folders },
-    on: { event: onEvent },
+    on: { onEvent },
     services: { load: [{ start: load }], peers: [folders, receipts] }
   }
 }

@@ -10,18 +10,18 @@ import {
   hasZone,
   ipOf,
   isCircuit,
+  isHolePunched,
   isPublicDirectAddress,
-  isPunchedPath,
   isWebSocket,
   parseAddress,
   scopeOf
 } from '../../adapters/libp2p/host/addresses.ts'
-import { withoutPeer } from '../../adapters/libp2p/host/reported-addresses.ts'
+import { withoutPeerId } from '../../adapters/libp2p/host/reported-addresses.ts'
 import { probeGroup } from '../../adapters/libp2p/join/probe.ts'
 import { DhtNode } from '../../adapters/libp2p/rendezvous/dht-node.ts'
 import { openDataFolder } from '../../adapters/system/data-folder.ts'
 import type { Problem } from '../../base/reasons.ts'
-import { conflict, stoppingError } from '../../node/api/errors.ts'
+import { conflictError, stoppingError } from '../../node/api/errors.ts'
 import type { GroupBackup, RestoredGroup, RestoreOptions } from '../../node/api/group-shapes.ts'
 import { GroupRequests } from '../../node/group/group-requests.ts'
 import { groupTopic } from '../../node/group/internet-option.ts'
@@ -30,7 +30,7 @@ import { Roster } from '../../node/group/roster.ts'
 import { GroupTrash } from '../../node/group-folders/group-trash.ts'
 import type { Feature } from '../core/feature.ts'
 import { GroupStorage } from '../core/group-storage.ts'
-import { isMemberAddress, openIdentity, statements } from '../core/identity.ts'
+import { groupStatements, isMemberAddress, openIdentity } from '../core/identity.ts'
 import { dhtNodes } from '../core/members.ts'
 import { type Network, peerOf } from '../core/network.ts'
 import type { Log } from '../core/options.ts'
@@ -54,7 +54,7 @@ export async function backUpDataFolder(
   replace: boolean,
   log: Log
 ): Promise<GroupBackup> {
-  const notInGroup = conflict('this data folder is not in a group')
+  const notInGroup = conflictError('this data folder is not in a group')
   if (!(await new GroupStorage(dataFolder).isInGroup())) throw notInGroup
   const data = await openDataFolder(dataFolder)
   try {
@@ -102,7 +102,7 @@ export function createGroup(base: FeatureBase): Feature & { isChanging(): boolea
   const withdraw = async (): Promise<boolean> => {
     base.shares.pauseHashing()
     const [, isReceived] = await Promise.all([
-      network.withdraw(),
+      network.stopExchanges(),
       catalog.sync.leave(),
       base.search.index.leave()
     ])
@@ -124,7 +124,7 @@ export function createGroup(base: FeatureBase): Feature & { isChanging(): boolea
     log.warn(message)
     context.warn(message)
   }
-  const twin = twinWarning(context.inData('key'), membership)
+  const twin = twinWarning(context.dataPath('key'), membership)
   const { host, protocols } = network
   const twins = new TwinWatch({
     host,
@@ -144,33 +144,33 @@ export function createGroup(base: FeatureBase): Feature & { isChanging(): boolea
   const requests = new GroupRequests({
     self,
     membership,
-    statements,
+    statements: groupStatements,
     node,
     hasContent: cid => base.transfer.holdings.isShared(cid),
     nicknameOf: peer => (peer === self ? nickname : targets.nickname(peer)),
-    filesOf: peer => catalog.sync.filesOf(peer),
+    fileCountOf: peer => catalog.sync.fileCountOf(peer),
     roster: () => members?.currentRoster() ?? new Roster(self),
     addresses: () => invitationAddresses(network),
     isAddress: isMemberAddress,
-    isPublic: addresses =>
+    hasPublicAddress: addresses =>
       addresses.some(text => {
         const address = parseAddress(text)
         const isOwn = peerOf(text) === self && !isCircuit(address)
         return scopeOf(address) === 'public' && (!isOwn || network.reach.status().test?.succeeded !== false)
       }),
-    rendezvous: () => settings.options().rendezvous ?? [],
+    rendezvousNodes: () => settings.options().rendezvous ?? [],
     checkDht: async nodes => {
       await using dht = new DhtNode({ nodes: dhtNodes(nodes, settings.options()), onDebug: onError })
-      await dht.check(stopped.signal)
+      await dht.checkReachable(stopped.signal)
     },
-    settleInternet: async () => await members?.syncDht(),
+    flushInternetOption: async () => await members?.syncDht(),
     clock: context.clock,
     archivedState: group => folder.archivedState(group, log),
     probe: (trial, addresses, usesDht) => {
       const direct = addresses
         .map(parseAddress)
         .filter(each => !isCircuit(each) && !network.policy.isBlocked(each))
-      const internet = usesDht ? trial.internet : undefined
+      const internet = usesDht ? trial.internetState : undefined
       const dht = internet && {
         nodes: dhtNodes(internet.nodes, settings.options()),
         topic: groupTopic(internet)
@@ -178,7 +178,7 @@ export function createGroup(base: FeatureBase): Feature & { isChanging(): boolea
       return probeGroup({ privateKey, membership: trial, addresses: direct, dht, onFailure: onError })
     },
     checkSpace: () => folder.checkSpace(log),
-    switchTo: async (decide, onSaved) => {
+    switchNetwork: async (decide, onSaved) => {
       const isReceived = await withdraw().catch(onError)
       await restart(async () => {
         await folder.switchTo(await decide())
@@ -207,7 +207,7 @@ export function createGroup(base: FeatureBase): Feature & { isChanging(): boolea
         return restored as RestoredGroup
       }
     },
-    firstContact: async isExpected => {
+    waitForFirstContact: async isExpected => {
       const end = performance.now() + (isExpected ? EXPECTED_MS : options.lan === false ? 0 : LAN_MS)
       const isWaiting = (): boolean => node().status().neighbours === 0 && !node().group.current()?.isRemoved
       while (performance.now() < end && isWaiting()) await wait(POLL_MS)
@@ -234,7 +234,7 @@ export function createGroup(base: FeatureBase): Feature & { isChanging(): boolea
         ]
   return {
     api: { group: requests, groupTrash },
-    on: { group: onChange },
+    on: { onMembershipChanged: onChange },
     services: { protocols: [twins], peers: [{ stop: () => stopped.abort(stoppingError()) }] },
     warnings: () => [
       ...switching(),
@@ -266,14 +266,14 @@ async function invitationAddresses({ host, view, contacts }: Network): Promise<s
     if (members.length >= MAX_OTHER_MEMBERS) break
     const [remote, id] = [parseAddress(address), peerIdFromString(peer)]
     const { addresses = [] } = (await host.peerStore.has(id)) ? await host.peerStore.get(id) : {}
-    const dialled = direction === 'outbound' && !isPunchedPath(remote) ? [remote] : []
+    const dialled = direction === 'outbound' && !isHolePunched(remote) ? [remote] : []
     const publicAddresses = [...dialled, ...addresses.map(({ multiaddr }) => multiaddr)].filter(
       isPublicDirectAddress
     )
     const isServer = publicAddresses.some(isWebSocket)
     const tcp = publicAddresses.find(each => !isWebSocket(each) && (isServer || ipOf(each) === ipOf(remote)))
     const usable = [tcp ?? [], publicAddresses.find(isWebSocket) ?? []].flat()
-    if (usable.length > 0) members.push(usable.map(each => `${withoutPeer(each)}/p2p/${peer}`))
+    if (usable.length > 0) members.push(usable.map(each => `${withoutPeerId(each)}/p2p/${peer}`))
   }
   const own = view
     .addresses()

@@ -1,5 +1,5 @@
 import { generateKeyPairFromSeed } from '@libp2p/crypto/keys'
-import { CodeHost } from '../../adapters/libp2p/rendezvous/code-host.ts'
+import { CodeReceiverHost } from '../../adapters/libp2p/rendezvous/code-receiver-host.ts'
 import { Rendezvous } from '../../adapters/libp2p/rendezvous/rendezvous.ts'
 import { openSendStream } from '../../adapters/libp2p/send/send-streams.ts'
 import { directTls } from '../../adapters/tls/index.ts'
@@ -34,7 +34,7 @@ export class InternetCodes {
     const nodes = [...(given ?? this.#setting())]
     const { upgrading } = this.#network.host.services
     const rendezvous = this.#rendezvous.use(new Rendezvous({ nodes, upgrading, onDebug: this.#onDebug }))
-    await rendezvous.dht.check(signal)
+    await rendezvous.dht.checkReachable(signal)
     return {
       nodes,
       announce: (topic, onObstacle) => void rendezvous.keepAnnounced(topic, { onObstacle })
@@ -44,7 +44,7 @@ export class InternetCodes {
   async openRendezvous(topic: Uint8Array, given: readonly string[] | undefined): Promise<CodeRendezvous> {
     // The key is deterministic per code, because a code is bound to its first receiver, which may resume after a restart.
     const seed = deriveKey(this.#context.privateKey.raw, `receiver ${Buffer.from(topic).toString('hex')}`)
-    const host = await CodeHost.create({
+    const host = await CodeReceiverHost.create({
       privateKey: await generateKeyPairFromSeed('Ed25519', seed),
       encrypter: directTls(),
       nodes: given ?? this.#setting(),
@@ -55,10 +55,10 @@ export class InternetCodes {
       self: host.self,
       links: { open: (peer, signal) => openSendStream(host, peer, signal) },
       changes: host.changes,
-      check: signal => host.check(signal),
-      find: signal => host.find(signal),
-      obstacle: () => host.obstacle(),
-      route: peer => void this.#network.routes.set(host, peer),
+      check: signal => host.checkDhtReachable(signal),
+      find: signal => host.findPeers(signal),
+      obstacle: () => host.connectionProblem(),
+      routeConnectionsTo: peer => void this.#network.routes.set(host, peer),
       [Symbol.asyncDispose]: async () => {
         this.#network.routes.delete(host)
         await host[Symbol.asyncDispose]()

@@ -5,22 +5,22 @@ import { JsonLedger } from '../../adapters/files/index.ts'
 import { SqliteLedgerStore } from '../../adapters/sqlite/index.ts'
 import { hadLedger, storeFormat } from '../../adapters/system/data-format.ts'
 import type { LedgerEvidence } from '../../node/share/privacy/ports.ts'
-import { inData } from '../../node/stored-state.ts'
+import { dataPath } from '../../node/stored-state.ts'
 
 /** Creates the store for a data folder's private ledger. The caller must hold the folder's lock. */
 export function ledgerStoreIn(
   data: string,
   onCorrupt: (path: string, error: unknown) => void
 ): SqliteLedgerStore {
-  const lossMarker = LossMarker.of(inData(data, 'private.db')) as LossMarker
+  const lossMarker = LossMarker.forFile(dataPath(data, 'private.db')) as LossMarker
   let isInFormatFile = false
   const evidence: LedgerEvidence = {
     async expectedCommits() {
       isInFormatFile = await hadLedger(data)
       return Math.max(lossMarker.expectedBytes(), Number(isInFormatFile))
     },
-    async expect(commits) {
-      await lossMarker.expect(commits)
+    async setExpectedCommits(commits) {
+      await lossMarker.setExpectedBytes(commits)
       if (!isInFormatFile) await storeFormat(data, true)
       isInFormatFile = true
       // Rewrite the marker file that identifies the original data folder, because earlier backups now lack a ledger commit. A
@@ -32,7 +32,7 @@ export function ledgerStoreIn(
       try {
         markOriginal(data)
       } catch (error) {
-        throw diskError(error, 'write', inData(data, 'witnesses'))
+        throw diskError(error, 'write', dataPath(data, 'witnesses'))
       }
     },
     legacyLedgerIn: folder => new JsonLedger(folder)

@@ -5,7 +5,7 @@
 import { mimeType, readRange, Scanner } from '../../adapters/files/index.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import type { NodeEvent } from '../../node/api/api.ts'
-import { NodeError, RANDOM_PORTS, stoppingError } from '../../node/api/errors.ts'
+import { NodeError, RANDOM_PORTS_MESSAGE, stoppingError } from '../../node/api/errors.ts'
 import { apiOf } from '../../node/api/methods.ts'
 import type { OfflineMember } from '../../node/api/search-shapes.ts'
 import { DownloadedFiles } from '../../node/listings/downloaded-files.ts'
@@ -26,7 +26,7 @@ const GROUP_FOLDER_EVENTS = new Set<NodeEvent['type']>([
 
 interface ListingsFeature extends Feature {
   listings: Listings
-  downloaded: Pick<DownloadedFiles, 'open'> & Pick<LocalCopySearch, 'matching'>
+  downloaded: Pick<DownloadedFiles, 'open'> & Pick<LocalCopySearch, 'matchingEntries'>
   peerFolders: PeerFolders
 }
 
@@ -63,7 +63,7 @@ export function createListings(
       const why = isRemoved
         ? ': this node was removed from the group'
         : hasRandomPorts
-          ? `: ${RANDOM_PORTS}`
+          ? `: ${RANDOM_PORTS_MESSAGE}`
           : '; it may be offline'
       const message = `${nameOf(peer)} cannot be reached${why}`
       const reason = isRemoved ? 'removed-from-group' : 'peer-unreachable'
@@ -75,7 +75,7 @@ export function createListings(
     clock,
     self,
     ownPage: request => catalog.library.list(request.publicOnly ? 'account' : 'owner', request),
-    kept: peer => {
+    keptListOf: peer => {
       const { library } = catalog.kept ?? {}
       const state = library?.stateOf(peer)
       if (library === undefined || state === undefined || state === 'no-room') return undefined
@@ -89,29 +89,29 @@ export function createListings(
     nameOf,
     onError: err => base.context.log.debug({ err }, 'cannot look up the name of a share')
   })
-  const held = (cids: readonly string[], isGuest: boolean): Set<string> => {
-    base.downloads.recheck(new Set(cids))
+  const heldCids = (cids: readonly string[], isGuest: boolean): Set<string> => {
+    base.downloads.checkForMissingFiles(new Set(cids))
     return new Set(
       cids.filter(cid => catalog.library.find(isGuest ? 'account' : 'owner', cid).some(() => true))
     )
   }
   const newFolders = new NewFolders({
-    connected: () =>
+    connectedPeers: () =>
       node()
         .peers()
         .map(({ peerId }) => peerId),
     folders: peerFolders,
-    held,
+    heldCids,
     clock,
     stopped: stopping.signal,
     onError: err => log.debug({ err }, 'a peer has not listed its new folders')
   })
   const listings = new Listings({
-    held,
+    heldCids,
     self,
-    peerNamed: text => targets.peer(text),
+    peerNamed: text => targets.resolvePeer(text),
     folders: peerFolders,
-    serves: (peer, cid, signal) => providers.has(peer, cid, signal),
+    peerServesCid: (peer, cid, signal) => providers.has(peer, cid, signal),
     clock,
     downloadEntries: (id, uneditedOnly) => downloaded.entries(id, uneditedOnly),
     groupFolderEntries: (id, isGuest) => grouped.entries(id, isGuest)
@@ -125,7 +125,7 @@ export function createListings(
   return {
     listings,
     downloaded: {
-      matching: query => copies.matching(query),
+      matchingEntries: query => copies.matchingEntries(query),
       open: (file, isGuest) => (file.isGroupFolder ? grouped : downloaded).open(file, isGuest)
     },
     peerFolders,
@@ -134,7 +134,7 @@ export function createListings(
       ...apiOf(newFolders),
       selectFiles: (selection, options) => listings.select(selection, options)
     },
-    on: { keptList: peer => listings.invalidate(peer) },
+    on: { onKeptListChanged: peer => listings.invalidate(peer) },
     services: {
       work: [
         listings,

@@ -14,9 +14,9 @@ import { inboxListener } from '../../adapters/http/index.ts'
 import type { GroupFoldersApi } from '../../node/api/group-folder-shapes.ts'
 import type { Arrivals } from '../../node/arrivals.ts'
 import { GuestItems } from '../../node/guests/guest-items.ts'
-import { Drops } from '../../node/receive/drops.ts'
+import { BrowserDrops } from '../../node/receive/drops.ts'
 import { IncomingFiles } from '../../node/receive/incoming-files.ts'
-import { Receives } from '../../node/receive/receives.ts'
+import { WebInboxes } from '../../node/receive/web-inboxes.ts'
 import type { Feature } from '../core/feature.ts'
 import type { FeatureBase } from './downloads.ts'
 import { lanAddress } from './send.ts'
@@ -26,11 +26,11 @@ export function createReceive(
   arrivals: Arrivals,
   groupFolders: GroupFoldersApi | undefined
 ): Feature & { drops: Feature & { incoming: IncomingFiles; guestItems: GuestItems } } {
-  const { self, dataFolder, nickname, clock, random, log, options, inData, onCorrupt } = context
+  const { self, dataFolder, nickname, clock, random, log, options, dataPath, onCorrupt } = context
   const onError = (err: unknown): void => log.debug({ err }, 'receive')
   const ports = {
     downloads: options.downloads,
-    files: new DiskReceivedFiles(inData('receiving.json'), { self, disks, onCorrupt, onError }),
+    files: new DiskReceivedFiles(dataPath('receiving.json'), { self, disks, onCorrupt, onError }),
     folders: addedFolders(disks),
     scanner: new Scanner(),
     shares,
@@ -40,11 +40,11 @@ export function createReceive(
   }
   const incoming = new IncomingFiles({ ...ports, ledger, writer: addedFileWriter(self, disks) })
   const staging = join(options.downloads, `.p2pnode-drops-${self.slice(-8)}`)
-  const guestItems = new GuestItems(new JsonGuestItemStore(inData('account-items.json'), { onCorrupt }))
-  const drops = new Drops({ ...ports, incoming, staging, holdings, guestItems, random })
+  const guestItems = new GuestItems(new JsonGuestItemStore(dataPath('account-items.json'), { onCorrupt }))
+  const drops = new BrowserDrops({ ...ports, incoming, staging, holdings, guestItems, random })
   const listener = inboxListener(() => lanAddress(view.addresses()))
   const groupName = (): string | undefined => context.group?.view().name
-  const receives = new Receives({ ...ports, incoming, nickname, dataFolder, listener, groupName })
+  const receives = new WebInboxes({ ...ports, incoming, nickname, dataFolder, listener, groupName })
   return {
     api: { receive: (request, options) => arrivals.watch(receives.receive(request, options)) },
     services: { work: [receives] },

@@ -12,7 +12,11 @@ import {
   PutKeyFiles,
   Scanner
 } from '../../adapters/files/index.ts'
-import { EnvelopeSeal, REPLICA_ORDER, REPLICA_REVOCATION } from '../../adapters/libp2p/announce/envelope.ts'
+import {
+  EnvelopeSeal,
+  REPLICA_ORDER_ENVELOPE,
+  REPLICA_REVOCATION_ENVELOPE
+} from '../../adapters/libp2p/announce/envelope.ts'
 import { ReplicaStreams } from '../../adapters/libp2p/replicas/replica-streams.ts'
 import type { IncomingFiles } from '../../node/receive/incoming-files.ts'
 import { BlockProofs } from '../../node/replicas/block-proofs.ts'
@@ -29,7 +33,7 @@ import type { FeatureBase } from './downloads.ts'
 
 export function createReplicas(base: FeatureBase, added: IncomingFiles): Feature {
   const { context, network, catalog, search, transfer, shares, downloads, targets } = base
-  const { self, privateKey, events, options, inData, clock, random, log, onCorrupt } = context
+  const { self, privateKey, events, options, dataPath, clock, random, log, onCorrupt } = context
   const { host, dialer, contacts, links, protocols, access } = network
   const { holdings: own } = transfer
   const onError = (err: unknown): void => log.warn({ err }, 'replicas')
@@ -38,7 +42,7 @@ export function createReplicas(base: FeatureBase, added: IncomingFiles): Feature
   const proofs = new BlockProofs({ clock, client: search.client, own, self, random, onDebug })
   const entries = new ReplicaEntries(catalog.index, mimeType, onError)
   const storage = new ReplicaStorage({
-    disk: new DiskReplicaFolders(inData('replicas'), self),
+    disk: new DiskReplicaFolders(dataPath('replicas'), self),
     reserveMs: options.replicaTimes?.reserveMs ?? REPLICA_DEFAULTS.reserveMs,
     downloads,
     holdings: own,
@@ -55,11 +59,11 @@ export function createReplicas(base: FeatureBase, added: IncomingFiles): Feature
     isBlocked: id => access.isBlocked(id),
     isRemoved: peer => context.group?.isRemoved(peer) === true || context.group?.view().isRemoved === true,
     seals: {
-      order: new EnvelopeSeal(privateKey, REPLICA_ORDER),
-      revocation: new EnvelopeSeal(privateKey, REPLICA_REVOCATION)
+      order: new EnvelopeSeal(privateKey, REPLICA_ORDER_ENVELOPE),
+      revocation: new EnvelopeSeal(privateKey, REPLICA_REVOCATION_ENVELOPE)
     },
-    store: new JsonReplicaStore(inData('replicas.json'), { onCorrupt }),
-    tombstoneStore: new JsonTombstoneStore(inData('replica-drops.json'), { onCorrupt }),
+    store: new JsonReplicaStore(dataPath('replicas.json'), { onCorrupt }),
+    tombstoneStore: new JsonTombstoneStore(dataPath('replica-drops.json'), { onCorrupt }),
     disk: storage,
     proofs,
     own,
@@ -89,7 +93,7 @@ export function createReplicas(base: FeatureBase, added: IncomingFiles): Feature
         error => void onDebug(error, `reading ${path}`)
       )
   })
-  const keys = new PutKeyFiles(inData('put-keys'), { onCorrupt })
+  const keys = new PutKeyFiles(dataPath('put-keys'), { onCorrupt })
   const files = base.files
   const requests = new ReplicaRequests({
     clock,
@@ -115,8 +119,8 @@ export function createReplicas(base: FeatureBase, added: IncomingFiles): Feature
   return {
     api: { replicas: requests },
     on: {
-      entries: (provider, found) => replicas.onEntries(provider, found),
-      access: () => replicas.onAccessChanged()
+      onEntriesReceived: (provider, found) => replicas.onEntries(provider, found),
+      onAccessChanged: () => replicas.onAccessChanged()
     },
     services: { protocols: [{ start: serve }], work: [replicas] },
     warnings: () => replicas.warnings()

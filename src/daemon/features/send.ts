@@ -6,11 +6,11 @@ import { rm } from 'node:fs/promises'
 import { basename } from 'node:path'
 import { mimeType, Scanner } from '../../adapters/files/index.ts'
 import { webSendServer } from '../../adapters/http/index.ts'
-import { interfaces, ipOf, isLan, parseAddress } from '../../adapters/libp2p/host/addresses.ts'
+import { interfaceAddresses, ipOf, isLan, parseAddress } from '../../adapters/libp2p/host/addresses.ts'
 import { SendStreams } from '../../adapters/libp2p/send/send-streams.ts'
 import { scratchFolder } from '../../adapters/system/scratch-folder.ts'
-import { OpenSends } from '../../node/open-sends.ts'
-import { isLocalOnly, unreachedBootstrap } from '../../node/reach/reach-view.ts'
+import { ActiveSends } from '../../node/active-sends.ts'
+import { isLocalOnly, unconnectedBootstrapAddresses } from '../../node/reach/reach-view.ts'
 import { CodeReceiver } from '../../node/send/code-receiver.ts'
 import { Sends } from '../../node/send/sends.ts'
 import { checkedTarget } from '../../node/targets.ts'
@@ -19,16 +19,16 @@ import type { Feature } from '../core/feature.ts'
 import { createIncomingOffers, outgoingOfferPorts } from './device-offers.ts'
 import type { FeatureBase } from './downloads.ts'
 import { InternetCodes } from './internet-codes.ts'
-import { OutsideSends } from './outside-sends.ts'
+import { TemporaryNodeSends } from './temporary-node-sends.ts'
 
-export function createSend(base: FeatureBase): Feature & { open: OpenSends } {
+export function createSend(base: FeatureBase): Feature & { open: ActiveSends } {
   const { context, network, search, transfer, downloads, fetching, contentSources } = base
   const { finder } = search
   const { hashPool, holdings } = transfer
   const { view, dialer, contacts, links, protocols } = network
   const internet = new InternetCodes(context, network, () => context.settings.options().rendezvous ?? [])
-  const outside = new OutsideSends(context, network)
-  const { self, dataFolder, nickname, clock, random, log, options, inData } = context
+  const outside = new TemporaryNodeSends(context, network)
+  const { self, dataFolder, nickname, clock, random, log, options, dataPath } = context
   const onError = (err: unknown): void => log.debug({ err }, 'send')
   const joins = new ChangeSignal()
   const streams = new SendStreams({ protocols, dialer })
@@ -59,15 +59,15 @@ export function createSend(base: FeatureBase): Feature & { open: OpenSends } {
     openRendezvous: (topic, nodes) => internet.openRendezvous(topic, nodes),
     downloads,
     find: (cid, signal) => finder.find(cid, signal),
-    neighbours: () => links.neighbours().length,
+    neighbourCount: () => links.neighbours().length,
     joins,
-    spool: inData('spool'),
+    spool: dataPath('spool'),
     scratchFolder,
     remove: path => rm(path, { recursive: true, force: true }),
     mimeOf: mimeType,
     onError,
-    contacts: () => contacts.list().length,
-    unreachedBootstrap: () => unreachedBootstrap(view.status()),
+    connectedPeerCount: () => contacts.list().length,
+    unreachedBootstrapAddresses: () => unconnectedBootstrapAddresses(view.status()),
     obstacle() {
       const { obstacle } = network.reach.status()
       if (obstacle === undefined) return undefined
@@ -80,7 +80,7 @@ export function createSend(base: FeatureBase): Feature & { open: OpenSends } {
   })
   const { incoming, protocol } = createIncomingOffers(base, receiving)
   contentSources.add({ openRoots: () => sends.addresses, respond: text => sends.hitFor(text) })
-  const open = new OpenSends(() => context.events.emit({ type: 'sends:changed' }))
+  const open = new ActiveSends(() => context.events.emit({ type: 'sends:changed' }))
   return {
     open,
     api: {
@@ -108,9 +108,9 @@ export function createSend(base: FeatureBase): Feature & { open: OpenSends } {
       resume: (id, options) => receiving.reconnect(id).then(() => downloads.resume(id, options))
     },
     on: {
-      event: ({ type }) => type === 'neighbour:joined' && joins.notify(),
-      access: () => incoming.dropExcluded(),
-      group: () => incoming.dropExcluded()
+      onEvent: ({ type }) => type === 'neighbour:joined' && joins.notify(),
+      onAccessChanged: () => incoming.dropExcludedDevices(),
+      onMembershipChanged: () => incoming.dropExcludedDevices()
     },
     services: {
       protocols: [internet, streams, protocol],
@@ -123,6 +123,6 @@ export function createSend(base: FeatureBase): Feature & { open: OpenSends } {
 /** Returns the node's first IPv4 address on a LAN, or the loopback address if it has none. */
 export function lanAddress(addresses: readonly string[]): string {
   const listening = addresses.map(parseAddress).map(ipOf)
-  const own = interfaces().filter(one => one.family === 'IPv4' && !one.internal && isLan(one))
+  const own = interfaceAddresses().filter(one => one.family === 'IPv4' && !one.internal && isLan(one))
   return listening.find(ip => own.some(({ address }) => address === ip)) ?? '127.0.0.1'
 }

@@ -4,7 +4,7 @@ import type { Feature } from '../core/feature.ts'
 import type { FeatureBase } from './downloads.ts'
 
 /** Serves listings of this node's restricted shares to their audiences. */
-export function serveRestricted({
+export function serveRestrictedListings({
   context,
   network,
   restricted: { streams },
@@ -18,7 +18,7 @@ export function serveRestricted({
   const responder = new ListingResponder({ library, budget: search.responseBudget, clock })
   streams.serve(
     (...request) => responder.respond(...request),
-    peer => library.listing({ peer }, true)
+    peer => library.listingState({ peer }, true)
   )
   const notices = new AudienceNotices({
     clock,
@@ -26,7 +26,7 @@ export function serveRestricted({
     events,
     links: streams,
     shares: () => shares.list(),
-    connected: () => host.getPeers().map(String),
+    connectedPeers: () => host.getPeers().map(String),
     onError
   })
   return { api: {}, services: { work: [notices] } }

@@ -9,8 +9,8 @@ import {
   TagThread,
   Watcher
 } from '../../adapters/files/index.ts'
-import { onDiskReturned } from '../../adapters/os/disk-gate.ts'
-import { gateOfReal } from '../../adapters/os/disks.ts'
+import { onDiskRecovered } from '../../adapters/os/disk-gate.ts'
+import { diskGateOfRealPath } from '../../adapters/os/disks.ts'
 import { deleteDatabase } from '../../adapters/sqlite/database.ts'
 import {
   type SqliteLedgerStore,
@@ -25,7 +25,7 @@ import { Reshares } from '../../node/reshare/reshares.ts'
 import { PrivateLedger } from '../../node/share/privacy/private-ledger.ts'
 import { ShareList } from '../../node/share/share-list.ts'
 import type { SharePorts } from '../../node/share/share-ports.ts'
-import { containsReal } from '../../node/share/share-refusals.ts'
+import { containsRealPath } from '../../node/share/share-refusals.ts'
 import { problemsOf, shareTotals, withheldWarnings } from '../../node/share/share-summary.ts'
 import { Shares } from '../../node/share/shares.ts'
 import type { Core } from '../core/core.ts'
@@ -54,7 +54,7 @@ export function createShares({
   transfer,
   contentSources
 }: Core): ShareFeature {
-  const { dataFolder, options, inData, events, clock, random, log, onCorrupt } = context
+  const { dataFolder, options, dataPath, events, clock, random, log, onCorrupt } = context
   const { holdings, hashPool } = transfer
   const { index, library } = catalog
   const { access } = network
@@ -62,15 +62,15 @@ export function createShares({
   const onError = (err: unknown): void => log.debug({ err }, 'downloaded files')
   const scanner = new Scanner()
   const destinations = new Destinations(scanner)
-  const disks = new MountedDisks(inData('disks.json'), {
+  const disks = new MountedDisks(dataPath('disks.json'), {
     onCorrupt,
     onError,
     topFolders: () => destinations.topFolders()
   })
   const files = diskPartFiles(disks, onError, transfer.reader)
-  const folders = new JsonFolderStore(inData('folders'))
-  const placed = new SqlitePlacedIndex(inData('placed.db'), onCorrupt)
-  const published = new SqlitePublishedStore(inData('published.db'), {
+  const folders = new JsonFolderStore(dataPath('folders'))
+  const placed = new SqlitePlacedIndex(dataPath('placed.db'), onCorrupt)
+  const published = new SqlitePublishedStore(dataPath('published.db'), {
     onNetwork: isOnNetworkDisk(dataFolder),
     onCorrupt,
     onError: err => log.debug({ err }, 'index of published content')
@@ -98,7 +98,7 @@ export function createShares({
     index,
     library,
     watcher: new Watcher(),
-    store: new JsonShareStore(inData('shares.json'), { onCorrupt }),
+    store: new JsonShareStore(dataPath('shares.json'), { onCorrupt }),
     published,
     holdings,
     folders,
@@ -125,7 +125,7 @@ export function createShares({
 
   const rescan = (mount: string, signal: AbortSignal): void => {
     for (const { id, path } of shares.list())
-      if (gateOfReal(path)?.mount === mount || containsReal(path, mount))
+      if (diskGateOfRealPath(path)?.mount === mount || containsRealPath(path, mount))
         shares.scan(id, { signal }).catch(err => log.debug({ err }, 'scan of a disk that has returned'))
   }
   /**
@@ -133,7 +133,7 @@ export function createShares({
    * until LAN trust has saved its upgraded state.
    */
   const endUpgrade = async (): Promise<void> => {
-    if (await access.lan.endUpgrade()) deleteDatabase(inData('catalogue.db'))
+    if (await access.lan.finishMigration()) deleteDatabase(dataPath('catalogue.db'))
   }
   /**
    * Sets `isStillListed` if no neighbour has received the withdrawal of a public share, because group members retain the names of
@@ -141,7 +141,7 @@ export function createShares({
    */
   const afterWithdrawal = async (share: Share, wasPublic: boolean): Promise<Share> => {
     const hasMembers = Boolean(network.members?.devices().length)
-    if (!wasPublic || !hasMembers || (!options.temporary && (await catalog.sync.deliver()))) return share
+    if (!wasPublic || !hasMembers || (!options.temporary && (await catalog.sync.publishNow()))) return share
     return { ...share, isStillListed: true }
   }
   return {
@@ -183,7 +183,7 @@ export function createShares({
       })),
       work: [
         { start: () => list.start(), stop: () => shares.stop() },
-        { start: signal => onDiskReturned(mount => rescan(mount, signal), signal) }
+        { start: signal => onDiskRecovered(mount => rescan(mount, signal), signal) }
       ],
       peers: [{ start: endUpgrade }]
     },

@@ -22,7 +22,7 @@ export function createThumbnails(
   const decoder = new ThumbnailProcess(onError)
   const maker = new ThumbnailMaker({
     decoder,
-    cache: new DiskThumbnailCache(context.inData('thumbnails'), onError),
+    cache: new DiskThumbnailCache(context.dataPath('thumbnails'), onError),
     queue: new ThumbnailQueue(clock, stopping.signal),
     onError
   })

@@ -3,7 +3,7 @@
  */
 
 import { JsonValueStore } from '../../adapters/files/index.ts'
-import { Ed25519Seal } from '../../adapters/libp2p/announce/statement-seal.ts'
+import { Ed25519Signer } from '../../adapters/libp2p/announce/statement-seal.ts'
 import { Libp2pAggregateLinks } from '../../adapters/libp2p/values/aggregate-links.ts'
 import { refuseSecrets } from '../../node/secrets.ts'
 import { Aggregates, builtInSummary } from '../../node/values/aggregates.ts'
@@ -12,9 +12,9 @@ import type { Feature } from '../core/feature.ts'
 import type { FeatureBase } from './downloads.ts'
 
 export function createValues({ context, network, shares }: FeatureBase): Feature {
-  const { self, options, privateKey, inData, clock, random, log, onCorrupt } = context
+  const { self, options, privateKey, dataPath, clock, random, log, onCorrupt } = context
   const values = new Values({
-    store: new JsonValueStore(inData('values.json'), { onCorrupt }),
+    store: new JsonValueStore(dataPath('values.json'), { onCorrupt }),
     onChanged: () => aggregates.invalidateCache()
   })
   const { host, protocols, links: neighbours } = network
@@ -26,7 +26,7 @@ export function createValues({ context, network, shares }: FeatureBase): Feature
     self,
     neighbours,
     links,
-    seal: new Ed25519Seal(privateKey),
+    seal: new Ed25519Signer(privateKey),
     summaryOf: name => builtInSummary(name, () => shares.content.totals()) ?? values.summaryOf(name),
     clock,
     random

@@ -7,10 +7,10 @@ import { JsonWantStore } from '../../adapters/files/index.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import { matches, matchingEntries, type ParsedQuery, type ProviderEntry } from '../../catalog/index.ts'
 import { PeerTasks } from '../../node/restricted/peer-tasks.ts'
-import { withoutLink } from '../../node/search/search-request.ts'
+import { linkToCidQuery } from '../../node/search/search-request.ts'
 import { WantCoverage } from '../../node/search/want-coverage.ts'
-import { fetchWanted } from '../../node/search/want-fetches.ts'
-import { WantPages } from '../../node/search/want-pages.ts'
+import { fetchWantedFile } from '../../node/search/want-fetches.ts'
+import { WantPageReader } from '../../node/search/want-page-reader.ts'
 import { WantSearches } from '../../node/search/want-searches.ts'
 import { Wants } from '../../node/search/wants.ts'
 import type { Entry } from '../../wire/entry.ts'
@@ -27,12 +27,12 @@ export function createWants({
 }: FeatureBase): Feature & { wants: Wants } {
   const { links, access } = network
   const { streams, listings } = restricted
-  const { self, inData, events, clock, random, log, onCorrupt, gated, signal } = context
+  const { self, dataPath, events, clock, random, log, onCorrupt, gated, signal } = context
   const onError = (err: unknown): void => log.debug({ err }, 'wants')
   const matching: PeerTasks = new PeerTasks(
     clock,
     async (peer, signal) => {
-      if (wants.saved().length === 0) return
+      if (wants.savedWants().length === 0) return
       for await (const page of listings.pages(peer, signal, { tags: true })) wants.onEntries(peer, page)
     },
     onError
@@ -42,7 +42,7 @@ export function createWants({
   }
   const visible = (provider: PeerKey, entries: readonly Entry[]): Entry[] =>
     entries.filter(({ cid }) => !access.isHidden({ provider, cid }))
-  const pages = new WantPages({
+  const pages = new WantPageReader({
     clock,
     catalog: catalog.sync,
     finds: searches.finds,
@@ -52,10 +52,11 @@ export function createWants({
   })
   const coverage: WantCoverage = new WantCoverage({
     clock,
-    wants: () => wants.saved(),
+    wants: () => wants.savedWants(),
     census: () => catalog.sync.census(),
     dependsOnTags: ({ id }) => wants.dependsOnTags(id),
-    unmatched: () => new Map([...matching.pending()].map(peer => [peer, links.nickname(peer) ?? ''])),
+    peersAwaitingMatch: () =>
+      new Map([...matching.pendingPeers()].map(peer => [peer, links.nickname(peer) ?? ''])),
     pages,
     searches: new WantSearches({
       searches,
@@ -85,7 +86,7 @@ export function createWants({
         )
     )
     const isKnown = (peer: PeerKey): boolean =>
-      links.isNeighbour(peer) || catalog.sync.filesOf(peer) !== undefined
+      links.isNeighbour(peer) || catalog.sync.fileCountOf(peer) !== undefined
     const recentResults = searches.found
       .values()
       .filter(({ provider, entry }) => !cached.has(provider) && isKnown(provider) && matches(query, entry))
@@ -97,7 +98,7 @@ export function createWants({
     ]
   }
   const wants: Wants = new Wants({
-    store: new JsonWantStore(inData('wants.json'), { onCorrupt }),
+    store: new JsonWantStore(dataPath('wants.json'), { onCorrupt }),
     search: searchKnown,
     gapsOf: want => coverage.gapsOf(want),
     self,
@@ -107,30 +108,31 @@ export function createWants({
     fetch: context.options.temporary
       ? () => Promise.reject(temporaryNodeError())
       : async (cid, account) => {
-          if (catalog.library.entriesWith(account === undefined ? 'owner' : 'account', cid).length > 0) return
-          await fetchWanted(account === undefined ? gated : gated.asGuest(account), cid, signal)
+          if (catalog.library.entriesWithCid(account === undefined ? 'owner' : 'account', cid).length > 0)
+            return
+          await fetchWantedFile(account === undefined ? gated : gated.asGuest(account), cid, signal)
         },
     onAdded: want => {
       matchAll()
       return coverage.onAdded(want)
     },
-    onRestricted: match => void listings.cids.add([match.peerId], [match]),
+    onRestrictedMatch: match => void listings.cids.add([match.peerId], [match]),
     onError: err => log.warn({ err }, 'wants')
   })
   return {
     wants,
     api: {
       wants: () => wants.list(),
-      addWant: (text, options) => wants.add(withoutLink(text), options),
+      addWant: (text, options) => wants.add(linkToCidQuery(text), options),
       removeWant: id => wants.remove(id)
     },
     on: {
-      entries: (provider, entries) => wants.onEntries(provider, entries),
-      hints(provider, entries) {
+      onEntriesReceived: (provider, entries) => wants.onEntries(provider, entries),
+      onUnsignedEntries(provider, entries) {
         const fresh = visible(provider, entries).filter(entry => wants.isNewMatch(provider, entry))
         pages.onHints(provider, fresh)
       },
-      notice: peer => matching.request(peer)
+      onRestrictedNotice: peer => matching.request(peer)
     },
     services: { work: [wants, coverage, matching, { start: matchAll }] }
   }

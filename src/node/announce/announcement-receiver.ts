@@ -75,7 +75,7 @@ export class AnnouncementReceiver {
     let checks = 0
     for (const { envelope, hops, noPages, ageS } of heads) {
       if (!opener.isCached(envelope)) {
-        if (!this.#headRates.of(from, clock.now()).take(1, clock.now())) {
+        if (!this.#headRates.forPeer(from, clock.now()).take(1, clock.now())) {
           this.counts.add('head-over-rate')
           continue
         }
@@ -96,7 +96,7 @@ export class AnnouncementReceiver {
   /** Handles an announcement from the topic. It is forwarded only while the channel's budget allows. */
   async onAnnouncement(bytes: Uint8Array, from: PeerKey): Promise<TopicVerdict> {
     const { known, opener, clock, onVerdict } = this.#init
-    if (!this.#announcementRates.of(from, clock.now()).take(1, clock.now())) {
+    if (!this.#announcementRates.forPeer(from, clock.now()).take(1, clock.now())) {
       return this.#count('announcement-over-rate', 'unread')
     }
     if (bytes.length > MAX_ANNOUNCEMENT_BYTES) return this.#count('announcement-too-long', 'reject')
@@ -110,7 +110,7 @@ export class AnnouncementReceiver {
 
     const now = clock.now()
     const verdict = known.onAnnouncement(opened.signed, announcement, from, now, entries =>
-      this.#changeRates.of(from, now).take(entries, now)
+      this.#changeRates.forPeer(from, now).take(entries, now)
     )
     if (verdict.kind === 'refused') {
       if (verdict.reason === 'bad-ttl') return 'reject'

@@ -6,7 +6,7 @@ import type { CatalogLinks, HeadOpener } from '../../catalog/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { Head } from '../../wire/head.ts'
 import { comparePageKeys, decodePage, pageHash, pageKey, pagesRoot } from '../../wire/page.ts'
-import { badContent, NodeError, notFound, unreachable } from '../api/errors.ts'
+import { badContentError, NodeError, notFoundError, unreachableError } from '../api/errors.ts'
 
 /**
  * The number of pages per request. Small, so that the first entries arrive quickly and little is wasted if the caller stops
@@ -28,7 +28,7 @@ export interface BrowseInit {
  * Yields the entries of `peer` in page order. An entry that changes during the listing is yielded in either its old or its new
  * state.
  *
- * @throws NodeError `unreachable` if the peer does not respond, `bad-content` if its response does not match its head
+ * @throws NodeError `unreachableError` if the peer does not respond, `bad-content` if its response does not match its head
  */
 export async function* browse(peer: PeerKey, init: BrowseInit, signal: AbortSignal): AsyncGenerator<Entry> {
   const request = init.links.request.bind(init.links)
@@ -51,13 +51,13 @@ export async function* browse(peer: PeerKey, init: BrowseInit, signal: AbortSign
     }
     if (hashes.every(hash => read.has(hash))) return
     // The peer retains old pages for only a minute, which is not enough for a slow reader of a large list.
-    if (lists === MAX_LISTS) throw badContent(`${peer} sent an incomplete file list: try again`)
+    if (lists === MAX_LISTS) throw badContentError(`${peer} sent an incomplete file list: try again`)
   }
 }
 
 export interface PageReader {
   /** Selects the hashes to read from all page hashes of the peer's newest head. */
-  choose(hashes: readonly string[]): string[]
+  selectPages(hashes: readonly string[]): string[]
   onPage(hash: string, entries: Entry[]): void
 }
 
@@ -76,7 +76,7 @@ export async function readPages(
   const list = await pageListOf(peer, request, signal)
   if (list === undefined) return { head: undefined, isWhole: true }
   const head = await verifyPageList(peer, list, init)
-  const chosen = reader.choose(list.hashes)
+  const chosen = reader.selectPages(list.hashes)
   let read = 0
   for await (const page of pagesOf(peer, chosen, request, signal))
     reader.onPage(chosen[read++] as string, entriesOf(peer, page))
@@ -109,10 +109,10 @@ async function verifyPageList(
 ): Promise<Head> {
   const opened = await opener.open(list.envelope)
   if (opened.kind === 'bad' || opened.signed.head.provider !== peer) {
-    throw badContent(`${peer} sent a file list without a valid signature`)
+    throw badContentError(`${peer} sent a file list without a valid signature`)
   }
   if (Buffer.compare(pagesRoot(list.hashes), opened.signed.head.pagesRoot) !== 0) {
-    throw badContent(`${peer} sent a file list that does not match its signed hash`)
+    throw badContentError(`${peer} sent a file list that does not match its signed hash`)
   }
   return opened.signed.head
 }
@@ -128,7 +128,7 @@ async function pageListOf(peer: PeerKey, request: CatalogLinks['request'], signa
   } catch (error) {
     throw requestFailed(peer, signal, error)
   }
-  throw unreachable(`${peer} did not send its file list`)
+  throw unreachableError(`${peer} did not send its file list`)
 }
 
 /** Yields pages in the order of `hashes`; ends early if the peer no longer has one of them. */
@@ -161,11 +161,11 @@ function entriesOf(peer: PeerKey, page: Uint8Array): Entry[] {
   try {
     return decodePage(page)
   } catch (cause) {
-    throw badContent(`${peer} sent an unreadable page of its file list`, cause as Error)
+    throw badContentError(`${peer} sent an unreadable page of its file list`, cause as Error)
   }
 }
 
-/** Wraps a request failure as `unreachable`. If this node aborted the request, the error is returned unchanged. */
+/** Wraps a request failure as `unreachableError`. If this node aborted the request, the error is returned unchanged. */
 function requestFailed(peer: PeerKey, signal: AbortSignal, cause: unknown): unknown {
   if (signal.aborted) return cause
   return new NodeError(
@@ -187,5 +187,5 @@ export async function* entriesBelow<E extends { path: string }>(
   }
   if (isFound) return
   const message = `${path} was not found; it may have been renamed or removed`
-  throw notFound(message, 'path-missing')
+  throw notFoundError(message, 'path-missing')
 }

@@ -9,7 +9,7 @@ import { Counters } from '../../base/counters.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { CatalogLinks, HeadOpener, KnownCatalog, PendingPull } from '../../catalog/index.ts'
 import type { SignedHead } from '../../wire/head.ts'
-import { MAX_SINGLE_PAGES } from '../../wire/limits.ts'
+import { MAX_SINGLE_PAGE_PROVIDERS } from '../../wire/limits.ts'
 import { pageHash, pagesRoot } from '../../wire/page.ts'
 import { DelayedTask } from '../timing/delayed-task.ts'
 import { timeLimit } from '../timing/time-limit.ts'
@@ -50,12 +50,12 @@ const PULL_TIMEOUT_MS = 10 * 60_000
 type PullOutcome = 'complete' | 'uncached' | 'outdated' | 'failed'
 
 export interface CatalogPullsInit {
-  known: Pick<KnownCatalog, 'head' | 'hasAllOf' | 'wanted' | 'onPageList' | 'onPage'>
+  known: Pick<KnownCatalog, 'head' | 'hasAllPagesOf' | 'pendingPulls' | 'onPageList' | 'onPage'>
   opener: HeadOpener
   links: Pick<CatalogLinks, 'request'>
   clock: Clock
   /** Called when a source responds with a later head than it advertised. */
-  onLaterHead(signed: SignedHead, source: PeerKey): void
+  onNewerHead(signed: SignedHead, source: PeerKey): void
   /** Called when entries of a provider were added or removed. */
   onChange(provider: PeerKey): void
   onError(error: unknown): void
@@ -96,7 +96,7 @@ export class CatalogPulls {
   wake(provider?: PeerKey): void {
     if (this.#signal.aborted) return
     if (provider != null) this.#backoffs.delete(provider)
-    this.#pump.within(PULL_DELAY_MS)
+    this.#pump.scheduleWithin(PULL_DELAY_MS)
   }
 
   /** Resolves when all pulls have ended; abort the signal first. */
@@ -114,10 +114,10 @@ export class CatalogPulls {
       if (this.#init.known.head(provider) == null) this.#backoffs.delete(provider)
     }
     for (const [provider, isRunning] of this.#batched)
-      if (!isRunning && (this.#init.known.head(provider) == null || this.#init.known.hasAllOf(provider)))
+      if (!isRunning && (this.#init.known.head(provider) == null || this.#init.known.hasAllPagesOf(provider)))
         this.#batched.delete(provider)
     const ends = Array.from(this.#backoffs.values(), ({ until }) => until).filter(until => until > now)
-    if (ends.length > 0) this.#pump.within(Math.min(...ends) - now)
+    if (ends.length > 0) this.#pump.scheduleWithin(Math.min(...ends) - now)
   }
 
   #startPulls(now: number): void {
@@ -125,7 +125,7 @@ export class CatalogPulls {
     const start = workTime()
     const isTaken = (provider: PeerKey): boolean => this.#active.has(provider) || isBackingOff(provider)
     const queued = this.#startBatches(isTaken)
-    const wanted = this.#init.known.wanted(
+    const wanted = this.#init.known.pendingPulls(
       (provider, sources) =>
         isTaken(provider) ||
         queued.has(provider) ||
@@ -144,7 +144,7 @@ export class CatalogPulls {
   #startBatches(isTaken: (provider: PeerKey) => boolean): Set<PeerKey> {
     const { known, onError } = this.#init
     const small = known
-      .wanted(provider => isTaken(provider) || this.#batched.has(provider))
+      .pendingPulls(provider => isTaken(provider) || this.#batched.has(provider))
       .take(MAX_EXAMINED)
       .filter(({ provider }) => known.head(provider)?.head.pageCount === 1)
     const queued = new Set<PeerKey>()
@@ -152,14 +152,14 @@ export class CatalogPulls {
       if (wants.length < MIN_BATCH) continue
       for (const { provider } of wants) queued.add(provider)
       if (this.#batches.has(source)) continue
-      const batch = wants.slice(0, MAX_SINGLE_PAGES)
+      const batch = wants.slice(0, MAX_SINGLE_PAGE_PROVIDERS)
       for (const { provider } of batch) this.#batched.set(provider, true)
       const running = this.#pullBatch(source, batch)
         .catch(onError)
         .finally(() => {
           this.#batches.delete(source)
           for (const { provider } of batch) this.#batched.set(provider, false)
-          if (!this.#signal.aborted) this.#pump.within(0)
+          if (!this.#signal.aborted) this.#pump.scheduleWithin(0)
         })
       this.#batches.set(source, running)
     }
@@ -187,7 +187,7 @@ export class CatalogPulls {
         const { provider, seq } = want
         if (this.#isOutdated(want)) continue
         if (known.onPageList(provider, seq, hashes).kind === 'pull') known.onPage(provider, response.bytes)
-        if (!known.hasAllOf(provider)) continue
+        if (!known.hasAllPagesOf(provider)) continue
         this.counts.add('complete')
         onChange(provider)
       }
@@ -214,7 +214,7 @@ export class CatalogPulls {
     }
     if (outcome !== 'failed') onChange(provider)
     if (!this.#signal.aborted)
-      this.#pump.within(Math.min(SELECTION_DELAY_FACTOR * this.#selectionMs, MAX_SELECTION_DELAY_MS))
+      this.#pump.scheduleWithin(Math.min(SELECTION_DELAY_FACTOR * this.#selectionMs, MAX_SELECTION_DELAY_MS))
   }
 
   async #pull(want: PendingPull): Promise<PullOutcome> {
@@ -267,7 +267,7 @@ export class CatalogPulls {
     if (response?.type !== 'page-list') return { kind: 'failed' }
     const opened = await opener.open(response.envelope)
     if (opened.kind === 'bad' || opened.signed.head.provider !== provider) return { kind: 'failed' }
-    if (opened.signed.head.seq > seq) this.#init.onLaterHead(opened.signed, source)
+    if (opened.signed.head.seq > seq) this.#init.onNewerHead(opened.signed, source)
     const verdict = known.onPageList(provider, opened.signed.head.seq, response.hashes)
     return verdict.kind === 'reject' ? { kind: 'failed' } : verdict
   }
@@ -308,7 +308,7 @@ export class CatalogPulls {
   }
 
   #isOutdated({ provider, seq }: PendingPull): boolean {
-    return this.#init.known.head(provider)?.head.seq !== seq || this.#init.known.hasAllOf(provider)
+    return this.#init.known.head(provider)?.head.seq !== seq || this.#init.known.hasAllPagesOf(provider)
   }
 }
 

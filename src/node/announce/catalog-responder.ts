@@ -100,7 +100,7 @@ export class CatalogResponder {
   async #throttle(from: PeerKey, bytes: number, signal: AbortSignal): Promise<void> {
     const { self, clock } = this.#init
     if (from === self) return
-    const bucket = this.#buckets.of(from, clock.now())
+    const bucket = this.#buckets.forPeer(from, clock.now())
     while (!bucket.take(bytes, clock.now())) {
       await sleep(clock, Math.max(1, bucket.waitMs(bytes, clock.now())), { signal, keepAlive: false })
     }

@@ -66,7 +66,7 @@ export class HeadPushes {
 
   start(signal: AbortSignal): void {
     this.#signal = signal
-    this.#pushTask.within(0)
+    this.#pushTask.scheduleWithin(0)
   }
 
   async stop(): Promise<void> {
@@ -84,7 +84,7 @@ export class HeadPushes {
   }
 
   /** Schedules a push for a changed head that is also forwarded on the topic. */
-  pushAfterTopic(): void {
+  pushAfterGossip(): void {
     this.#scheduleWithin(TOPIC_MS)
   }
 
@@ -101,7 +101,7 @@ export class HeadPushes {
 
   /** Pushes immediately, because this node's head has changed or a neighbour has joined. */
   pushNow(): void {
-    if (!this.#signal.aborted) this.#pushTask.within(0)
+    if (!this.#signal.aborted) this.#pushTask.scheduleWithin(0)
   }
 
   /** Forgets a neighbour's push state, so that it receives all heads again if it rejoins. */
@@ -110,9 +110,9 @@ export class HeadPushes {
   }
 
   /** Pushes this node's head to all neighbours. @returns for each neighbour, whether it received the head before `signal` aborted */
-  pushOwn(signal: AbortSignal): Array<Promise<boolean>> {
+  pushOwnHead(signal: AbortSignal): Array<Promise<boolean>> {
     const { own, links, onError } = this.#init
-    const envelope = own.current?.envelope
+    const envelope = own.currentHead?.envelope
     if (envelope == null) return []
     return links.neighbours().map(peer =>
       links.push(peer, { type: 'heads', heads: [{ envelope, hops: 0 }] }, signal).then(
@@ -128,7 +128,7 @@ export class HeadPushes {
   #scheduleWithin(ms: number): void {
     if (this.#signal.aborted) return
     this.#isScheduled = true
-    this.#pushTask.within(Math.max(ms, this.#rate.waitMs(1, this.#init.clock.now())))
+    this.#pushTask.scheduleWithin(Math.max(ms, this.#rate.waitMs(1, this.#init.clock.now())))
   }
 
   #pushAll(): void {
@@ -147,7 +147,7 @@ export class HeadPushes {
     try {
       while (this.#states.get(peer) === state && !this.#signal.aborted) {
         const { heads, ownSeq, version, isAll } = this.#pendingFor(peer, state)
-        const isLast = isAll && !state.hasAll && this.#init.links.hasLibrary(peer)
+        const isLast = isAll && !state.hasAll && this.#init.links.servesLibraryProtocol(peer)
         if (heads.length > 0 || isLast) await this.#send(peer, heads, isLast)
         state.hasAll ||= isAll
         state.ownSeq = ownSeq
@@ -165,9 +165,9 @@ export class HeadPushes {
 
   #mayPushAll(peer: PeerKey): boolean {
     const now = this.#init.clock.now()
-    const bucket = this.#fullPushRates.of(peer, now)
+    const bucket = this.#fullPushRates.forPeer(peer, now)
     const waitMs = bucket.waitMs(1, now)
-    if (waitMs > 0) this.#pushTask.within(waitMs)
+    if (waitMs > 0) this.#pushTask.scheduleWithin(waitMs)
     return bucket.take(1, now)
   }
 
@@ -178,11 +178,11 @@ export class HeadPushes {
     const { own, known, topic, links, clock } = this.#init
     // A new neighbour has missed the heads that were forwarded on the topic before it joined.
     const hasForwarded = state.version > 0 && topic.mesh().includes(peer)
-    const about = { hasForwarded, hasLibrary: links.hasLibrary(peer) }
-    const pending = known.notices(peer, state.version, clock.now(), about)
+    const about = { hasForwarded, hasLibrary: links.servesLibraryProtocol(peer) }
+    const pending = known.headNotices(peer, state.version, clock.now(), about)
     const isAll = state.version > 0 || pending.heads.length <= MAX_HEADS_PER_FRAME || this.#mayPushAll(peer)
     const { heads, version } = isAll ? pending : { heads: [] as HeadNotice[], version: 0 }
-    const current = own.current
+    const current = own.currentHead
     const ownSeq = current?.head.seq ?? 0
     if (current != null && ownSeq > state.ownSeq) heads.unshift({ envelope: current.envelope, hops: 0 })
     return { heads, ownSeq, version, isAll }

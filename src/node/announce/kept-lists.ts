@@ -88,13 +88,13 @@ export class KeptLists {
       ...init,
       known: {
         head: provider => catalog.head(provider),
-        hasAllOf: provider => catalog.hasAllOf(provider),
+        hasAllPagesOf: provider => catalog.hasAllPagesOf(provider),
         onPageList: (...list) => catalog.onPageList(...list),
         onPage: (...page) => catalog.onPage(...page),
-        wanted: skip => this.#wanted(skip)
+        pendingPulls: skip => this.#wanted(skip)
       },
       links: { request: (...request) => this.#request(...request) },
-      onLaterHead: (signed, source) => this.onHead(signed, source === init.self ? undefined : source),
+      onNewerHead: (signed, source) => this.onHead(signed, source === init.self ? undefined : source),
       onChange: provider => this.#onChanged(provider)
     })
   }
@@ -132,28 +132,28 @@ export class KeptLists {
     if (this.catalog.onHead(signed, source, clock.now())) {
       if (!isMember(provider)) this.#early.add(provider)
       this.#isUnsaved = true
-      this.#saving.within(0)
+      this.#saving.scheduleWithin(0)
       this.#onChanged(provider)
     }
-    if (!this.catalog.hasAllOf(provider)) this.#pulls.wake(provider)
+    if (!this.catalog.hasAllPagesOf(provider)) this.#pulls.wake(provider)
   }
 
   /** Called when the cache has gained or lost the pages of a provider. */
-  onCached(provider: PeerKey): void {
+  onCachedPagesChanged(provider: PeerKey): void {
     if (this.catalog.head(provider) !== undefined) this.#pulls.wake(provider)
   }
 
   /** Called when a peer has sent kept heads. @param wantsAll - whether the peer has requested all of this node's kept heads */
-  onKeeper(peer: PeerKey, wantsAll: boolean): void {
+  onKeptHeadsReceived(peer: PeerKey, wantsAll: boolean): void {
     if (!wantsAll && this.#keepers.has(peer)) return
     this.#keepers.set(peer, { version: undefined, isBusy: false })
     void this.#pushTo(peer)
   }
 
   onNeighbourJoined(peer: PeerKey): void {
-    if (!this.#init.links.hasLibrary(peer)) return
+    if (!this.#init.links.servesLibraryProtocol(peer)) return
     this.#unrequested.add(peer)
-    this.#pushing.within(0)
+    this.#pushing.scheduleWithin(0)
   }
 
   onNeighbourLeft(peer: PeerKey): void {
@@ -163,9 +163,9 @@ export class KeptLists {
   }
 
   /** Resolves when a neighbour has all pages of this node's head, when no neighbour keeps lists, or when `signal` aborts. */
-  async handOver(seq: number, signal: AbortSignal): Promise<void> {
+  async waitForReceipt(seq: number, signal: AbortSignal): Promise<void> {
     while (this.#keepers.size > 0 && this.#receiptSeq < seq && !signal.aborted)
-      await this.#receipts.after(this.#receipts.count, signal)
+      await this.#receipts.waitForChange(this.#receipts.count, signal)
   }
 
   /** Re-evaluates which lists to keep. Call it when the group's members or the blocklist have changed. */
@@ -178,25 +178,26 @@ export class KeptLists {
       if (store.count() > 0 && store.freeBytes() < 0) store.clear()
       for (const provider of stored) if (store.count(provider) === 0) onChange(provider)
       for (const provider of this.#early) {
-        if (isMember(provider)) this.catalog.onAdmitted(provider)
-        if (isMember(provider) || this.catalog.newest(provider) === undefined) this.#early.delete(provider)
+        if (isMember(provider)) this.catalog.onMemberAdmitted(provider)
+        if (isMember(provider) || this.catalog.newestHead(provider) === undefined)
+          this.#early.delete(provider)
       }
     } catch (error) {
       onError(error)
     }
     this.#pulls.wake()
-    this.#pushing.within(PUSH_MS)
+    this.#pushing.scheduleWithin(PUSH_MS)
   }
 
-  *#wanted(skip: Parameters<KeptCatalog['wanted']>[0]): Generator<PendingPull> {
+  *#wanted(skip: Parameters<KeptCatalog['pendingPulls']>[0]): Generator<PendingPull> {
     const { self, known } = this.#init
     let pulled: Set<PeerKey> | undefined
-    for (const want of this.catalog.wanted()) {
+    for (const want of this.catalog.pendingPulls()) {
       const { provider, seq } = want
       const isSame = known.head(provider)?.head.seq === seq
-      pulled ??= new Set(known.wanted().map(each => each.provider))
+      pulled ??= new Set(known.pendingPulls().map(each => each.provider))
       if (isSame && pulled.has(provider)) continue
-      const sources = isSame && known.hasAllOf(provider) ? [self] : want.senders
+      const sources = isSame && known.hasAllPagesOf(provider) ? [self] : want.senders
       if (sources.length > 0 && !skip?.(provider, sources)) yield { ...want, senders: sources }
     }
   }
@@ -227,8 +228,8 @@ export class KeptLists {
     this.#init.onChange(provider)
     if (this.#signal.aborted) return
     // A provider that is stopping waits for this push as confirmation that its list is stored.
-    if (this.catalog.hasAllOf(provider)) void this.#pushTo(provider)
-    this.#pushing.within(PUSH_MS)
+    if (this.catalog.hasAllPagesOf(provider)) void this.#pushTo(provider)
+    this.#pushing.scheduleWithin(PUSH_MS)
   }
 
   async #save(): Promise<void> {
@@ -236,7 +237,7 @@ export class KeptLists {
     this.#isUnsaved = false
     await this.#init.heads.save(this.catalog.heads().map(({ envelope }) => envelope)).catch(error => {
       this.#isUnsaved = true
-      if (!this.#signal.aborted) this.#saving.within(RETRY_MS)
+      if (!this.#signal.aborted) this.#saving.scheduleWithin(RETRY_MS)
       throw error
     })
   }
@@ -260,7 +261,7 @@ export class KeptLists {
     try {
       while (keeper.version !== this.catalog.version && this.#keepers.get(peer) === keeper) {
         const { version } = this.catalog
-        const heads = this.catalog.notices(peer, keeper.version ?? 0)
+        const heads = this.catalog.headNotices(peer, keeper.version ?? 0)
         for (
           let i = 0;
           i < heads.length || (i === 0 && keeper.version === undefined);
@@ -289,6 +290,6 @@ export class KeptLists {
 
   #onPushFailed(error: unknown): void {
     this.#init.onError(error)
-    if (!this.#signal.aborted) this.#pushing.within(RETRY_MS)
+    if (!this.#signal.aborted) this.#pushing.scheduleWithin(RETRY_MS)
   }
 }

@@ -3,7 +3,7 @@
  */
 
 import * as z from 'zod'
-import { failsWith } from './reason-shapes.ts'
+import { validationIssue } from './reason-shapes.ts'
 
 /** The roles, from least to most privileged. */
 export const ROLES = ['viewer', 'user', 'admin'] as const
@@ -17,14 +17,17 @@ const name = z
   .normalize()
   .refine(
     text => NAME.test(text),
-    failsWith('invalid-user-name', 'must be 1 to 32 letters or digits, optionally separated by . _ or -')
+    validationIssue(
+      'invalid-user-name',
+      'must be 1 to 32 letters or digits, optionally separated by . _ or -'
+    )
   )
   .meta({ pattern: NAME.source, description: 'name of the account', examples: ['ana'] })
 const newPassword = z
   .string()
   .refine(
     text => z.string().min(MIN_PASSWORD_LENGTH).safeParse(text).success,
-    failsWith('short-password', 'must have at least 8 characters')
+    validationIssue('short-password', 'must have at least 8 characters')
   )
   .max(1_024)
   .meta({

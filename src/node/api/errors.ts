@@ -58,15 +58,15 @@ export class NodeError extends Error {
  * @param message - explains what input would be valid
  * @param why - the reason, or the error that caused this one
  */
-export function badInput(field: string, message: string, why?: Reason | Error): NodeError {
+export function badInputError(field: string, message: string, why?: Reason | Error): NodeError {
   return explained({ code: 'bad-input', field, message }, why)
 }
 
-export const badContent = errorWith('bad-content')
-export const conflict = errorWith('conflict')
-export const forbidden = errorWith('forbidden')
-export const notFound = errorWith('not-found')
-export const unreachable = errorWith('unreachable')
+export const badContentError = errorWith('bad-content')
+export const conflictError = errorWith('conflict')
+export const forbiddenError = errorWith('forbidden')
+export const notFoundError = errorWith('not-found')
+export const unreachableError = errorWith('unreachable')
 
 function errorWith(code: Exclude<NodeFault['code'], 'bad-input'>) {
   return (message: string, why?: Reason | Error): NodeError => explained({ code, message }, why)
@@ -78,7 +78,7 @@ function explained(fault: Category, why: Reason | Error | undefined): NodeError 
 }
 
 /** Creates a `bad-input` error that names the field, the given value and a valid example. */
-export function badValue(
+export function badValueError(
   field: string,
   value: string,
   expected: string,
@@ -86,14 +86,14 @@ export function badValue(
   reason?: Reason
 ): NodeError {
   const shown = JSON.stringify(value.length > MAX_SHOWN ? `${value.slice(0, MAX_SHOWN)}…` : value)
-  return badInput(
+  return badInputError(
     field.replace(/^--/, ''),
     `${field} must be ${expected}, got ${shown}; for example: ${example}`,
     reason
   )
 }
 
-export function hasFault(error: unknown, code: NodeFault['code']): error is NodeError {
+export function hasErrorCode(error: unknown, code: NodeFault['code']): error is NodeError {
   return error instanceof NodeError && error.fault.code === code
 }
 
@@ -138,32 +138,33 @@ const SOURCE_REASONS = {
   unreachable: 'sources-unreachable'
 } as const
 
-export const RANDOM_PORTS =
+export const RANDOM_PORTS_MESSAGE =
   'both sides are behind routers that use random ports, which prevents a direct connection; move one side to another network, or connect both to a node with a public address'
 
 /** @param provider - the display name of a peer that has the content */
 export function noSourceError(name: string, reason: NoSourceReason, provider = 'somebody'): NodeError {
-  if (reason === 'lied') return badContent(`every source of ${name} sent corrupt data`, 'corrupt-sources')
+  if (reason === 'lied')
+    return badContentError(`every source of ${name} sent corrupt data`, 'corrupt-sources')
   const messages = {
     refused: `${name} has changed or is not shared with you; search for it again`,
     'not-dialled': `this node does not dial the peers that have ${name} (for example, because of --no-dial); connect to one of those peers with: p2pnode connect ADDRESS`,
     'behind-router': `${provider} has ${name}, but that node and yours are both behind routers that block inbound connections; both must be connected to the same relay (a node with a public address and relaying enabled), or both must be in a group with the Internet option (see: p2pnode doctor)`,
     'not-at-relay': `${provider} has ${name}, but cannot be reached through your relay; that node may be offline or use another relay, or the relay may be full`,
     'relay-used-up': `${provider} has ${name}, but the relay between you has used up its daily quota; try again later (the quota refills over 24 hours), or ask the owner of the relay to stop it and start it with a larger quota (--relay SIZE); a direct connection has no quota (to set one up, see: p2pnode doctor)`,
-    'random-ports': `${provider} has ${name}, but ${RANDOM_PORTS}`,
+    'random-ports': `${provider} has ${name}, but ${RANDOM_PORTS_MESSAGE}`,
     unreachable: `no source of ${name} could be reached`
   }
   return new NodeError({ code: 'no-source', reason: SOURCE_REASONS[reason], message: messages[reason] })
 }
 
 export function blockedContentError(name: string): NodeError {
-  return badInput('target', `${name} is blocked on this node; see: p2pnode blocks`, 'blocked-content')
+  return badInputError('target', `${name} is blocked on this node; see: p2pnode blocks`, 'blocked-content')
 }
 
 /** Creates the error for an attempt to read a folder's cid as a file. */
 export function notAFileError(cid: string): NodeError {
   const message = `${cid} is a folder, and only files can be read`
-  return badInput('target', message)
+  return badInputError('target', message)
 }
 
 /** The maximum number of paths listed in one message; the rest are only counted. */
@@ -175,4 +176,4 @@ export function formatPathList(paths: readonly string[], total = paths.length): 
 }
 
 /** Part of the message for a name that was not found, when the search had gaps. */
-export const INCOMPLETE_SEARCH = ', but not every node could be searched'
+export const INCOMPLETE_SEARCH_SUFFIX = ', but not every node could be searched'

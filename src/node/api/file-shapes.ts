@@ -4,9 +4,9 @@
 
 import { isAbsolute } from 'node:path'
 import * as z from 'zod'
-import { MAX_COPIES } from '../../wire/limits.ts'
+import { MAX_REPLICAS } from '../../wire/limits.ts'
 import { MAX_PARAM_LENGTH } from './limits.ts'
-import { failsWith } from './reason-shapes.ts'
+import { validationIssue } from './reason-shapes.ts'
 import { replicaSchema } from './replica-shapes.ts'
 
 export const addedFileSchema = z
@@ -46,7 +46,7 @@ export const addFileQuerySchema = z.object({
     .number()
     .int()
     .min(1)
-    .max(MAX_COPIES)
+    .max(MAX_REPLICAS)
     .optional()
     .meta({ description: 'the number of copies to store on other nodes; none by default', examples: [3] })
 })
@@ -55,7 +55,7 @@ export const folderQuerySchema = z.object({
   path: z
     .string()
     .max(MAX_PARAM_LENGTH)
-    .refine(isAbsolute, failsWith('relative-path', 'must be an absolute path'))
+    .refine(isAbsolute, validationIssue('relative-path', 'must be an absolute path'))
     .optional()
     .meta({ description: 'the folder to list; the home folder by default', examples: ['/home/ana'] })
 })

@@ -85,7 +85,7 @@ export const followParamsSchema = z.object({
     .meta({ description: 'the id, name or path of the followed folder', examples: ['Photos'] })
 })
 
-export const resolveBodySchema = z.strictObject({
+export const resolveConflictBodySchema = z.strictObject({
   path: z
     .string()
     .min(1)
@@ -96,7 +96,7 @@ export const resolveBodySchema = z.strictObject({
     }),
   keep: z.enum(['mine', 'theirs'])
 })
-export type ResolveRequest = z.infer<typeof resolveBodySchema>
+export type ResolveConflictRequest = z.infer<typeof resolveConflictBodySchema>
 
 export interface FollowRequest {
   /** A link, a row, or `PEERID/PATH`. */
@@ -125,5 +125,5 @@ export interface FollowsApi {
   /** Applies the pending update without its deletions. */
   decline(follow: string): Promise<Follow>
   /** Resolves a conflict, or discards an edit. The other version is moved to the trash. @throws NodeError `not-found` */
-  resolve(request: ResolveRequest): Promise<Follow>
+  resolve(request: ResolveConflictRequest): Promise<Follow>
 }

@@ -61,7 +61,7 @@ const handInSchema = problemSchema.partial().extend({
   /** The rule that excludes the file, as in the `errors` of a share. */
   rule: z.string().optional()
 })
-export type HandIn = z.infer<typeof handInSchema>
+export type InboxSubmission = z.infer<typeof handInSchema>
 
 export const groupFolderSchema = z
   .object({
@@ -106,8 +106,10 @@ export const groupFolderSchema = z
   .meta({ id: 'GroupFolder' })
 export type GroupFolder = z.infer<typeof groupFolderSchema>
 
-export const movedStraysSchema = z.object({ moved: z.array(z.object({ from: z.string(), to: z.string() })) })
-export type MovedStrays = z.infer<typeof movedStraysSchema>
+export const movedStrayFilesSchema = z.object({
+  moved: z.array(z.object({ from: z.string(), to: z.string() }))
+})
+export type MovedStrayFiles = z.infer<typeof movedStrayFilesSchema>
 
 /** A folder is identified by its id, or by its name if the name is unique. */
 export interface GroupFoldersApi {
@@ -120,5 +122,5 @@ export interface GroupFoldersApi {
   /** Stops sharing and receiving, and keeps all files. Resolves with the folder's state before leaving. */
   leave(folder: string): Promise<GroupFolder>
   /** Moves unshared files (`strays`) into this device's subfolder, where they are shared. Nothing is overwritten. */
-  move(folder: string, paths?: readonly string[]): Promise<MovedStrays>
+  move(folder: string, paths?: readonly string[]): Promise<MovedStrayFiles>
 }

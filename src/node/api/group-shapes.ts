@@ -23,7 +23,7 @@ const force = z
   .optional()
   .meta({ description: 'proceed even if the last copy of a file would become unreachable' })
 
-export const rendezvousChoice = z
+export const rendezvousNodesField = z
   .array(z.string().refine(isRendezvousNode, 'must be HOST:PORT, with a host name or an IPv4 address'))
   .min(1)
   .max(MAX_RENDEZVOUS_NODES)
@@ -32,7 +32,7 @@ export const rendezvousChoice = z
     description: 'bootstrap nodes of a private DHT; overrides the `rendezvous` setting',
     examples: [['dht.example.org:49737']]
   })
-export interface DhtChoice {
+export interface PrivateDhtOptions {
   /** The bootstrap nodes of a private DHT, overriding the `rendezvous` setting. Founder only. */
   rendezvous?: string[] | undefined
 }
@@ -40,11 +40,11 @@ export interface DhtChoice {
 export const groupCreateSchema = z.strictObject({
   name,
   force,
-  rendezvous: rendezvousChoice,
+  rendezvous: rendezvousNodesField,
   internet: z.boolean().optional().meta({ description: 'let members find each other through a DHT' })
 })
 export const groupInternetBodySchema = z.strictObject({
-  rendezvous: rendezvousChoice,
+  rendezvous: rendezvousNodesField,
   on: z.boolean().meta({
     description:
       'whether the Internet option is on; applies to the whole group if set by the founder, otherwise only to this node'
@@ -223,10 +223,10 @@ export interface GroupApi {
   current(): Group | null
   create(
     name: string,
-    options?: SwitchOptions & DhtChoice & { internet?: boolean | undefined }
+    options?: SwitchOptions & PrivateDhtOptions & { internet?: boolean | undefined }
   ): Promise<Group>
   /** On the founder, switches the Internet option for the group. On any other member, sets whether this node takes part. */
-  setInternet(isOn: boolean, options?: DhtChoice): Promise<Group>
+  setInternet(isOn: boolean, options?: PrivateDhtOptions): Promise<Group>
   /** Founder only. The link is a secret, and works for any number of devices. */
   invite(label: string): Promise<Invitation>
   /** Reports what joining would expose or make unreachable. Changes nothing and dials no peer. */

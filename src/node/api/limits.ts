@@ -15,7 +15,7 @@ export const MAX_LISTED_ROWS = 10_000
 /** The maximum duration of a search, in ms. */
 export const MAX_SEARCH_MS = 10 * 60_000
 /** The maximum time that a download may search for a source, in ms. */
-export const MAX_GET_MS = 24 * 60 * 60_000
+export const MAX_SOURCE_WAIT_MS = 24 * 60 * 60_000
 /** The maximum number of patterns that select files from a folder. */
 export const MAX_PATTERNS = 64
 /** The maximum size of a body with `MAX_BATCH_ITEMS` links and paths, in bytes. */

@@ -3,10 +3,10 @@
  */
 
 import * as z from 'zod'
-import { SORTS } from '../../base/item-order.ts'
+import { SORT_KEYS } from '../../base/item-comparator.ts'
 import type { Thumbnail } from '../../wire/thumbnail-message.ts'
 import { MAX_PARAM_LENGTH } from './limits.ts'
-import { hitSchema, offlineMemberSchema, soundFields } from './search-shapes.ts'
+import { audioFields, hitSchema, offlineMemberSchema } from './search-shapes.ts'
 
 /** The maximum number of items in one response. */
 const MAX_LISTING_LIMIT = 200
@@ -38,7 +38,7 @@ const folderSchema = z.object({
 
 export const listingQuerySchema = folderSchema.extend({
   sort: z
-    .enum(SORTS)
+    .enum(SORT_KEYS)
     .optional()
     .meta({ examples: ['name'] }),
   order: z
@@ -144,7 +144,7 @@ const contentFields = {
   have: z.literal(true).optional().meta({ description: 'this node has the same content' })
 }
 
-export const newsSchema = z
+export const recentFoldersSchema = z
   .object({
     folders: z
       .array(
@@ -179,7 +179,7 @@ export const newsSchema = z
       .meta({ description: 'peers that have not answered yet; their folders are missing or outdated' })
   })
   .meta({ id: 'News' })
-export type News = z.infer<typeof newsSchema>
+export type News = z.infer<typeof recentFoldersSchema>
 
 const listingItemSchema = z
   .object({
@@ -196,7 +196,7 @@ const listingItemSchema = z
     restricted: z.literal(true).optional(),
     ...contentFields,
     tags: hitSchema.shape.tags,
-    ...soundFields,
+    ...audioFields,
     /**
      * The author of a file in a group folder. For such a file, `modified` is the time at which a photo was taken, if its metadata
      * has it.

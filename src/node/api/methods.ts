@@ -11,10 +11,10 @@ import {
   type OperationName,
   type OperationOutput,
   type OperationsWith,
-  type Parsed
+  type ParsedPart
 } from './operations.ts'
 
-export interface Method {
+export interface ApiMethod {
   /** The method's name, such as `share` or `group.create`. */
   name: string
   rule: GateRule
@@ -22,7 +22,7 @@ export interface Method {
 }
 
 type AnyFunction = (...args: never[]) => unknown
-export type Implementation = (...args: unknown[]) => unknown
+export type MethodImplementation = (...args: unknown[]) => unknown
 
 const WITHOUT_ROUTE = [
   { name: 'entriesOf', rule: 'now' },
@@ -30,7 +30,7 @@ const WITHOUT_ROUTE = [
 ] as const
 
 /** All methods except `asGuest` and `leave`, which the gate (the entry point to a node) implements itself. */
-export const METHODS: readonly Method[] = [
+export const METHODS: readonly ApiMethod[] = [
   ...Object.entries<Operation>(OPERATIONS).flatMap(([route, { handled, call = handled }]) =>
     call === undefined ? [] : { name: call[1], rule: call[0], route: route as OperationName }
   ),
@@ -38,7 +38,9 @@ export const METHODS: readonly Method[] = [
 ]
 
 /** Builds an API object from the methods for which `implement` returns an implementation. */
-export function buildApi<Api = NodeApi>(implement: (method: Method) => Implementation | undefined): Api {
+export function buildApi<Api = NodeApi>(
+  implement: (method: ApiMethod) => MethodImplementation | undefined
+): Api {
   const api: Record<string, object> = {}
   for (const method of METHODS) {
     const [outer = '', inner] = method.name.split('.')
@@ -50,7 +52,7 @@ export function buildApi<Api = NodeApi>(implement: (method: Method) => Implement
 }
 
 /** Returns the method with the given dotted name, bound to its owner. */
-export function methodOf(api: object, name: string): Implementation | undefined {
+export function methodOf(api: object, name: string): MethodImplementation | undefined {
   const [outer = '', inner] = name.split('.')
   const owner = inner === undefined ? api : Reflect.get(api, outer)
   return owner?.[inner ?? outer]?.bind(owner)
@@ -77,7 +79,7 @@ type At<Value, Path> = Path extends `${infer Key}.${infer Rest}`
     ? Value[Path]
     : unknown
 type Request<Name extends OperationName> = {
-  [Part in 'params' | 'query' | 'body']: NonNullable<Parsed<Name, Part>>
+  [Part in 'params' | 'query' | 'body']: NonNullable<ParsedPart<Name, Part>>
 } & { options: { signal: AbortSignal } }
 type Argument<Name extends OperationName, Sources extends unknown[]> = {
   [I in keyof Sources]: At<Request<Name>, Sources[I]>

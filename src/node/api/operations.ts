@@ -9,7 +9,7 @@ import * as accounts from './account-shapes.ts'
 import { arrivalSchema } from './arrival-shapes.ts'
 import { batchBodySchema, batchSchema } from './batch-shapes.ts'
 import * as files from './file-shapes.ts'
-import { followParamsSchema, followSchema, resolveBodySchema } from './follow-shapes.ts'
+import { followParamsSchema, followSchema, resolveConflictBodySchema } from './follow-shapes.ts'
 import * as folders from './group-folder-shapes.ts'
 import * as group from './group-shapes.ts'
 import { MAX_BATCH_BODY_BYTES, MAX_PARAM_LENGTH, MAX_SEND_BODY_BYTES, MAX_VALUES_BYTES } from './limits.ts'
@@ -18,7 +18,7 @@ import {
   browseSummarySchema,
   listingQuerySchema,
   listingSchema,
-  newsSchema,
+  recentFoldersSchema,
   selectionSchema,
   thumbnailQuerySchema
 } from './listing-shapes.ts'
@@ -118,7 +118,7 @@ export const OPERATIONS = {
     summary: 'run diagnostic checks',
     call: ['wait', 'doctor', 'options'],
     role: 'viewer',
-    ...listOf('checks', shapes.checkSchema)
+    ...listOf('checks', shapes.diagnosticCheckSchema)
   },
   'GET /events': {
     summary: 'stream events',
@@ -173,14 +173,14 @@ export const OPERATIONS = {
   'POST /shares': {
     summary: 'share a file or folder',
     handled: ['wait, reveals', 'share', 'body.path', 'body'],
-    body: requests.shareBodySchema.extend(requests.homeConfirmation),
+    body: requests.shareBodySchema.extend(requests.confirmHomeFolderFields),
     status: 201,
     output: share
   },
   'GET /served': {
     summary: 'list content served in addition to shares',
     call: ['wait', 'served'],
-    output: shapes.servedSchema
+    output: shapes.servedContentSchema
   },
   'PATCH /shares/:id': {
     summary: "change a share's audience",
@@ -302,7 +302,7 @@ export const OPERATIONS = {
     summary: 'list folders recently shared by connected peers',
     call: ['wait, reveals', 'news', 'options'],
     role: 'user',
-    output: newsSchema
+    output: recentFoldersSchema
   },
   'GET /wants': {
     summary: 'list saved searches and their latest matches',
@@ -483,7 +483,7 @@ export const OPERATIONS = {
   'POST /follows/resolve': {
     summary: 'resolve a conflict in a followed folder and move the other version to the trash',
     call: ['wait, reveals', 'follows.resolve', 'body'],
-    body: resolveBodySchema,
+    body: resolveConflictBodySchema,
     output: followSchema
   },
   'POST /follows/:id/decline': {
@@ -567,9 +567,9 @@ export const OPERATIONS = {
   'POST /drops': {
     summary: 'open a private upload area (a drop); the client must stay connected',
     call: ['stream', 'drops.open', 'options', 'query.resume'],
-    query: requests.dropQuerySchema,
+    query: requests.uploadAreaQuerySchema,
     role: 'user',
-    events: shapes.dropEventSchema
+    events: shapes.uploadAreaEventSchema
   },
   'POST /drops/:id/share': {
     summary: 'share each file or folder in a drop',
@@ -577,7 +577,7 @@ export const OPERATIONS = {
     role: 'user',
     params: id,
     body: requests.audienceBodySchema,
-    output: shapes.sharedDropSchema
+    output: shapes.sharedUploadAreaSchema
   },
   'PUT /drops/:id/files': {
     summary: 'upload a file to a drop without sharing it',
@@ -718,7 +718,7 @@ export const OPERATIONS = {
     call: ['wait, reveals', 'groupFolders.move', 'params.id', 'body.paths'],
     params: folders.groupFolderParamsSchema,
     body: folders.groupFolderMoveSchema,
-    output: folders.movedStraysSchema
+    output: folders.movedStrayFilesSchema
   },
   'POST /group/folders/:id/trash': {
     summary: "move files from this device's subfolder to the trash",
@@ -764,7 +764,7 @@ export const OPERATIONS = {
   'POST /replicas': {
     summary: 'share a file or folder and store copies on peers',
     handled: ['stream, reveals', 'replicas.put', 'body', 'options'],
-    body: requests.putBodySchema.extend(requests.homeConfirmation),
+    body: requests.putBodySchema.extend(requests.confirmHomeFolderFields),
     isAlwaysPublic: true,
     events: replicas.putEventSchema
   },
@@ -777,7 +777,7 @@ export const OPERATIONS = {
   'DELETE /replicas/:target': {
     summary: 'drop the copies with a given cid or author, or all copies held for peers',
     call: ['wait, reveals', 'replicas.drop', 'params.target'],
-    params: requests.dropParamsSchema,
+    params: requests.dropReplicasParamsSchema,
     ...listOf('replicas', replicas.replicaSchema)
   },
   'POST /hand-over': {
@@ -872,14 +872,14 @@ export type OperationsWith<P extends Part | 'isUpload' | 'call' | 'handled'> = {
 }[OperationName]
 
 /** The type of a part of an operation after validation; `never` if the operation has no such part. */
-export type Parsed<Name extends OperationName, P extends Part> = Name extends unknown
+export type ParsedPart<Name extends OperationName, P extends Part> = Name extends unknown
   ? Table[Name] extends Record<P, infer Schema>
     ? z.output<Schema>
     : never
   : never
 
-export type OperationOutput<Name extends OperationName> = Parsed<Name, 'output'>
-export type EventOf<Name extends OperationName> = Parsed<Name, 'events'>
+export type OperationOutput<Name extends OperationName> = ParsedPart<Name, 'output'>
+export type EventOf<Name extends OperationName> = ParsedPart<Name, 'events'>
 
 /** One field of a call: absent if the operation has no such part, and optional if an empty object is valid. */
 type Field<Key extends string, Value> = [Value] extends [never]
@@ -889,9 +889,9 @@ type Field<Key extends string, Value> = [Value] extends [never]
     : { [K in Key]: Value }
 
 /** The input that a client passes to an operation. */
-export type OperationInput<Name extends OperationName> = Field<'params', Parsed<Name, 'params'>> &
-  Field<'query', Parsed<Name, 'query'>> &
+export type OperationInput<Name extends OperationName> = Field<'params', ParsedPart<Name, 'params'>> &
+  Field<'query', ParsedPart<Name, 'query'>> &
   Field<'body', Table[Name] extends { body: infer Schema } ? z.input<Schema> : never>
 
 /** The arguments after an operation's name. `Call` may be omitted if it has no required fields. */
-export type Arguments<Call> = Record<never, never> extends Call ? [call?: Call] : [call: Call]
+export type CallArguments<Call> = Record<never, never> extends Call ? [call?: Call] : [call: Call]

@@ -9,6 +9,9 @@ export const reasonSchema = z
   .meta({ id: 'Reason', description: 'a stable code for the cause; later versions may add codes' })
 
 /** Builds the second argument of zod's `refine`, for a validation failure that has a reason code. */
-export function failsWith(reason: Reason, message: string): { message: string; params: { reason: Reason } } {
+export function validationIssue(
+  reason: Reason,
+  message: string
+): { message: string; params: { reason: Reason } } {
   return { message, params: { reason } }
 }

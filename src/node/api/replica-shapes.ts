@@ -5,7 +5,7 @@
 import { isAbsolute } from 'node:path'
 import * as z from 'zod'
 import { MAX_PARAM_LENGTH } from './limits.ts'
-import { failsWith } from './reason-shapes.ts'
+import { validationIssue } from './reason-shapes.ts'
 import { downloadSchema } from './shapes.ts'
 
 const peerId = z.string()
@@ -112,7 +112,7 @@ export const restoreBodySchema = z.object({
     .string()
     .min(1)
     .max(MAX_PARAM_LENGTH)
-    .refine(isAbsolute, failsWith('relative-path', 'must be an absolute path'))
+    .refine(isAbsolute, validationIssue('relative-path', 'must be an absolute path'))
     .meta({
       description: 'the destination folder; existing files are never overwritten',
       examples: ['/home/ana/restored']

@@ -7,26 +7,26 @@ import { isAbsolute } from 'node:path'
 import * as z from 'zod'
 import { MAX_BATCH_ITEMS } from '../../base/batch-limit.ts'
 import {
-  MAX_COPIES,
+  MAX_AGGREGATE_WAIT_MS,
   MAX_PATH_BYTES,
-  MAX_QUERY_REACH,
-  MAX_QUESTION_MS,
+  MAX_QUERY_HOPS,
+  MAX_REPLICAS,
   MAX_TYPED_QUERY_BYTES
 } from '../../wire/limits.ts'
-import { rendezvousChoice as rendezvous } from './group-shapes.ts'
+import { rendezvousNodesField as rendezvous } from './group-shapes.ts'
 import {
   MAX_AUDIENCE,
   MAX_BODY_BYTES,
-  MAX_GET_MS,
   MAX_PARAM_LENGTH,
   MAX_PATTERNS,
   MAX_SEARCH_LIMIT,
   MAX_SEARCH_MS,
-  MAX_SENT_PATHS
+  MAX_SENT_PATHS,
+  MAX_SOURCE_WAIT_MS
 } from './limits.ts'
 import { offlineField } from './listing-shapes.ts'
-import { failsWith } from './reason-shapes.ts'
-import { operationSchema } from './shapes.ts'
+import { validationIssue } from './reason-shapes.ts'
+import { aggregateOperationSchema } from './shapes.ts'
 
 const EXAMPLE_CID = 'bafkreidgvpkjawlxz6sffxzwgooowe5yt7i6wsyg236mfoks77nywkptdq'
 const EXAMPLE_PEER = '12D3KooWSahP5pFRCEfaziPEba7urXGeif6T1y8jmodzdFUvzBHj'
@@ -35,9 +35,9 @@ export const absolutePath = z
   .string()
   .min(1)
   .max(MAX_PARAM_LENGTH)
-  .refine(isAbsolute, failsWith('relative-path', 'must be an absolute path'))
+  .refine(isAbsolute, validationIssue('relative-path', 'must be an absolute path'))
 const peerName = z.string().min(1).max(MAX_PARAM_LENGTH)
-const hops = { min: 1, max: MAX_QUERY_REACH }
+const hops = { min: 1, max: MAX_QUERY_HOPS }
 
 export const queryText = z
   .string()
@@ -231,7 +231,7 @@ export const getBodySchema = z.object({
     .number()
     .int()
     .min(1)
-    .max(MAX_GET_MS)
+    .max(MAX_SOURCE_WAIT_MS)
     .optional()
     .meta({ description: 'how long to look for a source, in ms', examples: [30_000] }),
   rendezvous
@@ -253,7 +253,7 @@ export const contentQuerySchema = z.object({
     .number()
     .int()
     .min(1)
-    .max(MAX_GET_MS)
+    .max(MAX_SOURCE_WAIT_MS)
     .optional()
     .meta({ description: 'how long to wait for a source, in ms', examples: [30_000] }),
   confirm: z
@@ -351,7 +351,7 @@ export const shareBodySchema = z.object({
 export const audienceBodySchema = shareBodySchema.pick({ to: true }).required()
 
 /** Extends the body of a request that publishes a path. */
-export const homeConfirmation = {
+export const confirmHomeFolderFields = {
   yes: z
     .union([z.boolean(), z.stringbool()])
     .optional()
@@ -402,7 +402,7 @@ export const putBodySchema = z.object({
   replicas: z
     .int()
     .min(1)
-    .max(MAX_COPIES)
+    .max(MAX_REPLICAS)
     .optional()
     .meta({ description: 'number of copies to store on other nodes; 3 by default', examples: [3] }),
   encrypt: z
@@ -424,7 +424,7 @@ export const replicasQuerySchema = z.object({
     .meta({ description: 'list only copies of this cid', examples: [EXAMPLE_CID] })
 })
 
-export const dropParamsSchema = z.object({
+export const dropReplicasParamsSchema = z.object({
   target: z
     .string()
     .min(1)
@@ -516,7 +516,7 @@ export const removeValuesQuerySchema = z.object({
 })
 
 export const aggregateQuerySchema = z.object({
-  op: operationSchema.meta({ examples: ['sum'] }),
+  op: aggregateOperationSchema.meta({ examples: ['sum'] }),
   name: valueName,
   /** Adds `contributions` to the answer. */
   audit: z
@@ -527,7 +527,7 @@ export const aggregateQuerySchema = z.object({
     .number()
     .int()
     .min(1)
-    .max(MAX_QUESTION_MS)
+    .max(MAX_AGGREGATE_WAIT_MS)
     .optional()
     .meta({ examples: [10_000] })
 })
@@ -602,7 +602,7 @@ export const confirmSharesBodySchema = z
   })
   .nullish()
 
-export const dropQuerySchema = z.object({
+export const uploadAreaQuerySchema = z.object({
   resume: z
     .string()
     .max(64)
@@ -614,7 +614,7 @@ export const dropQuerySchema = z.object({
 })
 
 export const moveShareBodySchema = shareBodySchema.pick({ path: true }).extend({
-  ...homeConfirmation,
+  ...confirmHomeFolderFields,
   ifRelated: z
     .boolean()
     .optional()

@@ -7,7 +7,7 @@ import { GAP_REASONS } from '../../search/gap-reasons.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
 import type { FolderResult, Gap, Hit, Provider, ResultRow, SearchEvent, StageReport } from './api.ts'
 
-export const soundFields = {
+export const audioFields = {
   duration: z
     .number()
     .optional()
@@ -36,7 +36,7 @@ export const entrySchema = z
     modified: z.number(),
     restricted: z.literal(true).optional(),
     uniquePath: z.string().optional(),
-    ...soundFields
+    ...audioFields
   })
   .meta({ id: 'Entry' }) satisfies z.ZodType<ListedEntry>
 
@@ -68,7 +68,7 @@ export const hitSchema = z
       .object({ artist: z.string().optional(), album: z.string().optional(), title: z.string().optional() })
       .optional()
       .meta({ description: 'music tags, as reported by a provider' }),
-    ...soundFields,
+    ...audioFields,
     matchingFolder: z
       .string()
       .optional()

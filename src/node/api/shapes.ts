@@ -75,7 +75,7 @@ export type TransferRates = Status['rates']
 export const statsSchema = z.record(z.string(), z.record(z.string(), z.number()))
 export type Stats = z.infer<typeof statsSchema>
 
-export const checkSchema = z
+export const diagnosticCheckSchema = z
   .object({
     name: z.string(),
     ok: z.boolean(),
@@ -84,7 +84,7 @@ export const checkSchema = z
     reason: reasonSchema.optional()
   })
   .meta({ id: 'DoctorCheck' })
-export type DoctorCheck = z.infer<typeof checkSchema>
+export type DoctorCheck = z.infer<typeof diagnosticCheckSchema>
 
 export const peerSchema = z
   .object({
@@ -434,7 +434,7 @@ const openSendSchema = sendProgressSchema.pick({ name: true, size: true, state: 
 export type OpenSend = z.infer<typeof openSendSchema>
 
 /** The content that a node serves besides its shares. Contains no codes or keys. */
-export const servedSchema = z
+export const servedContentSchema = z
   .object({
     sends: z.array(openSendSchema),
     /** Replicas stored for other nodes. */
@@ -443,12 +443,12 @@ export const servedSchema = z
     downloads: z.array(downloadSchema.pick({ id: true, cid: true, name: true, size: true }))
   })
   .meta({ id: 'Served' })
-export type Served = z.infer<typeof servedSchema>
+export type Served = z.infer<typeof servedContentSchema>
 
-export const dropEventSchema = z.object({ type: z.literal('opened'), id: z.string() })
-export type DropEvent = z.infer<typeof dropEventSchema>
+export const uploadAreaEventSchema = z.object({ type: z.literal('opened'), id: z.string() })
+export type DropEvent = z.infer<typeof uploadAreaEventSchema>
 
-export const sharedDropSchema = z
+export const sharedUploadAreaSchema = z
   .object({
     /** The current paths of the drop's top-level files and folders. */
     paths: z.array(z.string()),
@@ -458,7 +458,7 @@ export const sharedDropSchema = z
     alreadyPublic: z.array(z.string())
   })
   .meta({ id: 'SharedDrop' })
-export type SharedDrop = z.infer<typeof sharedDropSchema>
+export type SharedDrop = z.infer<typeof sharedUploadAreaSchema>
 
 export const uploadSchema = z
   .object({
@@ -517,12 +517,12 @@ export type Want = z.infer<typeof wantSchema>
 export const valueSchema = z.object({ name: z.string(), value: z.string() }).meta({ id: 'Value' })
 export type NamedValue = z.infer<typeof valueSchema>
 
-export const operationSchema = z.enum(['sum', 'count', 'mean', 'min', 'max'])
-export type AggregateOperation = z.infer<typeof operationSchema>
+export const aggregateOperationSchema = z.enum(['sum', 'count', 'mean', 'min', 'max'])
+export type AggregateOperation = z.infer<typeof aggregateOperationSchema>
 
 export const aggregateSchema = z
   .object({
-    op: operationSchema,
+    op: aggregateOperationSchema,
     name: z.string(),
     /** The result as a decimal; null for the mean, minimum or maximum of no values. */
     value: z.string().nullable(),

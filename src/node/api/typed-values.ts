@@ -4,7 +4,7 @@
  * Every error names the field, the value and a valid example.
  */
 import { isIP } from 'node:net'
-import { badValue } from './errors.ts'
+import { badValueError } from './errors.ts'
 
 /** The default listen port. It is fixed so that it can be opened in a firewall, and so that a host name is enough to dial a node. */
 export const DEFAULT_PORT = 4801
@@ -21,7 +21,7 @@ export function parseSizeBytes(field: string, text: string): number {
   const exponent = EXPONENT_BY_PREFIX[prefix.toLowerCase()] as number
   const bytes = Math.round(Number(number) * (binary === undefined ? 1_000 : 1_024) ** exponent)
   if (number === '' || (binary !== undefined && prefix === '') || !Number.isSafeInteger(bytes)) {
-    throw badValue(field, text, 'a size', '10MB or 1.5GiB', 'invalid-size')
+    throw badValueError(field, text, 'a size', '10MB or 1.5GiB', 'invalid-size')
   }
   return bytes
 }
@@ -33,7 +33,7 @@ const MIN_RATE = 8 * 1_024
 export function parseRate(field: string, text: string): number {
   const rate = parseSizeBytes(field, text.trim().replace(/\/s$/i, ''))
   if (rate < MIN_RATE)
-    throw badValue(
+    throw badValueError(
       field,
       text,
       `a rate of at least ${MIN_RATE / 1_024} KiB/s`,
@@ -45,7 +45,8 @@ export function parseRate(field: string, text: string): number {
 
 export function parseChoice<const T extends string>(field: string, text: string, choices: readonly T[]): T {
   const found = choices.find(choice => choice === text)
-  if (found === undefined) throw badValue(field, text, `one of ${choices.join(', ')}`, choices[0] as string)
+  if (found === undefined)
+    throw badValueError(field, text, `one of ${choices.join(', ')}`, choices[0] as string)
   return found
 }
 
@@ -56,7 +57,7 @@ export function parseHostPort(field: string, text: string): { host: string; port
   const host = bracketed ?? plain
   const port = Number(digits)
   if (host === undefined || !(port <= 65_535))
-    throw badValue(field, text, 'HOST:PORT', '127.0.0.1:4800', 'invalid-address')
+    throw badValueError(field, text, 'HOST:PORT', '127.0.0.1:4800', 'invalid-address')
   return { host, port }
 }
 
@@ -65,7 +66,7 @@ export function parseOrigin(field: string, text: string): string {
   const url = URL.canParse(text) ? new URL(text) : undefined
   if (url === undefined || !/^https?:$/.test(url.protocol) || url.href !== url.origin + url.pathname) {
     const example = 'https://files.example.org/p2p/ or http://192.168.1.20:4800'
-    throw badValue(
+    throw badValueError(
       field,
       text,
       'an http:// or https:// URL without credentials, a query string or a fragment',
@@ -102,7 +103,7 @@ export function parseMultiaddr(field: string, text: string, example: string): st
     (digits !== undefined || scheme !== '' || host.includes('.') || host === 'localhost')
   const protocol = { 0: isName ? 'dns' : undefined, 4: 'ip4', 6: 'ip6' }[isIP(host)]
   if (protocol === undefined || port > 65_535)
-    throw badValue(
+    throw badValueError(
       field,
       text,
       /^wss?:/i.test(given)
@@ -128,5 +129,5 @@ export function parseYesNo(field: string, text: string | undefined): boolean | u
   if (text === undefined || text === '') return undefined
   if (/^(1|true|yes|on)$/i.test(text)) return true
   if (/^(0|false|no|off)$/i.test(text)) return false
-  throw badValue(field, text, 'on or off', 'off')
+  throw badValueError(field, text, 'on or off', 'off')
 }

@@ -81,7 +81,7 @@ export function contentOf(
 }
 
 /** Returns the manifest of a file that this node serves. */
-export async function servedManifest(file: ServedFile): Promise<Manifest> {
+export async function manifestOfServedFile(file: ServedFile): Promise<Manifest> {
   const verifier = new ManifestVerifier(file.root)
   if (!verifier.done) for (const node of await file.innerNodes()) verifier.add(node)
   return verifier.manifest(file.size)
@@ -94,7 +94,7 @@ async function ownReader(
   const file = await own.find(cid, self)
   if (file === undefined) return undefined
   if (file.blocks === 0) throw notAFileError(cid)
-  const manifest = await servedManifest(file)
+  const manifest = await manifestOfServedFile(file)
   return { name: file.name, manifest, read: block => file.read(block), close: () => {} }
 }
 

@@ -4,8 +4,8 @@
 
 import { dirname, join, resolve } from 'node:path'
 import type { OnExists } from '../api/api.ts'
-import { badInput, NodeError } from '../api/errors.ts'
-import { containsReal, overlapsReal, pathInside } from '../share/share-refusals.ts'
+import { badInputError, NodeError } from '../api/errors.ts'
+import { containsRealPath, pathInside, realPathsOverlap } from '../share/share-refusals.ts'
 import type { DownloadsOptions, PartFiles, TargetStats } from './download-ports.ts'
 import type { Destination, DownloadRecord, DownloadRequest } from './download-record.ts'
 import { localNames } from './downloaded-directories.ts'
@@ -97,10 +97,10 @@ async function parentIn(folder: string, name: string, { files, destinations }: P
 async function refuseDataFolder(path: string, { destinations, dataFolder, folder }: Ports): Promise<void> {
   if (dataFolder === undefined) return
   const [real, data] = await Promise.all([destinations.realPath(path), destinations.realPath(dataFolder)])
-  if (!overlapsReal(data, real)) return
+  if (!realPathsOverlap(data, real)) return
   const downloads = await destinations.realPath(folder)
-  if (!containsReal(data, downloads) || !containsReal(downloads, real))
-    throw badInput(
+  if (!containsRealPath(data, downloads) || !containsRealPath(downloads, real))
+    throw badInputError(
       'parents',
       `${path} overlaps the data folder of this node; choose another folder with -o`,
       'data-folder'

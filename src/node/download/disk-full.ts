@@ -5,7 +5,7 @@ import { formatBytes } from '../../base/format-bytes.ts'
 import type { NodeFault } from '../api/errors.ts'
 
 /** Space reserved for the database and the log, which also write to the disk. The value is an estimate. */
-export const RESERVE_BYTES = 16 * 1024 * 1024
+export const DISK_RESERVE_BYTES = 16 * 1024 * 1024
 
 /**
  * Builds the `disk-full` fault.
@@ -20,9 +20,9 @@ export function diskFullFault(
   promisedBytes = 0
 ): NodeFault {
   const [needed, free] = [bytes + promisedBytes, freeBytes].map(each =>
-    formatBytes(Math.max(0, each + RESERVE_BYTES))
+    formatBytes(Math.max(0, each + DISK_RESERVE_BYTES))
   )
   const others = promisedBytes > 0 ? ` and ${formatBytes(promisedBytes)} for other downloads` : ''
-  const message = `not enough space on the disk that contains ${folder}: at least ${needed} needed, ${free} free (the amount needed includes a reserve of ${formatBytes(RESERVE_BYTES)}${others})`
+  const message = `not enough space on the disk that contains ${folder}: at least ${needed} needed, ${free} free (the amount needed includes a reserve of ${formatBytes(DISK_RESERVE_BYTES)}${others})`
   return { code: 'disk', reason: 'disk-full', message }
 }

@@ -24,11 +24,11 @@ import {
   type DownloadRecord,
   type DownloadRequest,
   type DownloadTarget,
-  identityOf,
+  folderIdentityOf,
   type RecordFields,
   type RemotePath,
   remotePathOf,
-  updateOf
+  updateOptionsOf
 } from './download-record.ts'
 import { DownloadRun, type FinishedRun } from './download-run.ts'
 import type { DiscoveredFields, JobPorts } from './job-ports.ts'
@@ -36,24 +36,24 @@ import { DownloadJob } from './jobs/download-job.ts'
 import { FolderJob } from './jobs/folder-job.ts'
 import type { Job } from './jobs/job.ts'
 import { ListingCache } from './jobs/listing-cache.ts'
-import { savedBytes } from './jobs/verified-blocks.ts'
+import { bytesInSavedBitmap } from './jobs/verified-blocks.ts'
 import type {
-  Decision,
   DiskClaim,
   DownloadKind,
   DownloadSnapshot,
+  ScheduleDecision,
   WaitReason
 } from './scheduling/scheduler-types.ts'
 import type { FetchedFile } from './sources/fetched-file.ts'
-import { type ConnectionOf, SourceCandidates } from './sources/source-candidates.ts'
-import { isBanned, listedSource } from './sources/source-state.ts'
+import { type ConnectionIdLookup, SourceCandidates } from './sources/source-candidates.ts'
+import { isBanned, toDownloadSource } from './sources/source-state.ts'
 
 /** The maximum number of sources stored per download. The sources that delivered the most bytes are retained. */
 const MAX_SOURCES = 64
 /** The maximum number of known providers saved with a record: as many as a link can name. */
 const MAX_PEERS = 16
 
-export interface Wait {
+export interface DownloadWait {
   reason: WaitReason
   /** The download's sources or, if it has none, the offline peers that have the content. */
   peers: readonly PeerKey[]
@@ -72,8 +72,8 @@ export type RunState =
   /** The download does not run until it is requested again. */
   | { status: 'dormant' }
   /** `wait` is absent until the scheduler has considered the download. */
-  | { status: 'waiting'; wait?: Wait }
-  | { status: 'searching'; wait: Wait }
+  | { status: 'waiting'; wait?: DownloadWait }
+  | { status: 'searching'; wait: DownloadWait }
   /** `turns`: the sources at which the download has a slot. `isBehindReader`: its sources serve another download's reader first. */
   | { status: 'running'; turns: readonly PeerKey[]; isBehindReader: boolean }
   /** All files have arrived, and the result is being recorded. */
@@ -90,7 +90,7 @@ export type RunState =
   | { status: 'done'; wasThere?: boolean; result?: DownloadResult | undefined; lack?: MissingState }
 
 interface DecisionContext {
-  connectionOf: ConnectionOf
+  connectionOf: ConnectionIdLookup
   now: number
   /** The disk problem to report, if the decision is to wait for the disk. */
   problem: Problem | undefined
@@ -144,7 +144,7 @@ export class DownloadItem {
     if (record.state === 'done') this.#ended.resolve()
     // After an interrupted run, the saved bitmap is newer than the record.
     else if (flags !== undefined && record.size !== null && !record.isFolder)
-      this.#record.bytesDone = savedBytes(flags, record.size)
+      this.#record.bytesDone = bytesInSavedBitmap(flags, record.size)
     this.#updateSizeEstimate()
   }
 
@@ -165,7 +165,7 @@ export class DownloadItem {
     return this.#run?.job
   }
 
-  get wait(): Readonly<Wait> | undefined {
+  get wait(): Readonly<DownloadWait> | undefined {
     return 'wait' in this.#state ? this.#state.wait : undefined
   }
 
@@ -183,7 +183,7 @@ export class DownloadItem {
     return this.#candidates
   }
 
-  get flags(): Uint8Array | undefined {
+  get verifiedBitmap(): Uint8Array | undefined {
     return this.job?.flags ?? this.#flags
   }
 
@@ -195,7 +195,7 @@ export class DownloadItem {
   get sources(): DownloadSource[] {
     const all = new Map(this.#record.sources.map(source => [source.peerId, source]))
     for (const view of this.job?.sources ?? [])
-      all.set(view.peer, listedSource({ ...view, bytes: (all.get(view.peer)?.bytes ?? 0) + view.bytes }))
+      all.set(view.peer, toDownloadSource({ ...view, bytes: (all.get(view.peer)?.bytes ?? 0) + view.bytes }))
     return [...all.values()].sort((a, b) => b.bytes - a.bytes).slice(0, MAX_SOURCES)
   }
 
@@ -212,7 +212,7 @@ export class DownloadItem {
   }
 
   /** The number of runs that ended with a disk fault since the user last resumed the download. */
-  get diskFaults(): number {
+  get diskFaultCount(): number {
     return this.#diskFaults
   }
 
@@ -221,7 +221,7 @@ export class DownloadItem {
     return this.#disk?.id
   }
 
-  get isListed(): boolean {
+  get isInUserList(): boolean {
     return this.#record.owner === 'user' || this.#record.owner === 'reader'
   }
 
@@ -230,7 +230,7 @@ export class DownloadItem {
   }
 
   /** Whether the download runs only while it has a reader. */
-  get isForReaders(): boolean {
+  get runsOnlyForReaders(): boolean {
     return this.#record.owner === 'reader' || this.#record.owner === 'preview'
   }
 
@@ -240,7 +240,7 @@ export class DownloadItem {
 
   /** Whether the download has lost its readers, and requests nothing until one returns. */
   get isAbandoned(): boolean {
-    return this.#hasLostReaders && this.isForReaders
+    return this.#hasLostReaders && this.runsOnlyForReaders
   }
 
   /** Whether the owner of the remote path has yet to report its cid. */
@@ -268,7 +268,8 @@ export class DownloadItem {
   get kind(): DownloadKind {
     const { code, isFolder, place } = this.#record
     if (this.isReplica) return 'replica'
-    if ((this.isForReaders && !this.isAbandoned) || this.hasReaders || code !== undefined) return 'urgent'
+    if ((this.runsOnlyForReaders && !this.isAbandoned) || this.hasReaders || code !== undefined)
+      return 'urgent'
     if (this.#isFollow) return 'follow'
     return (isFolder ?? place?.isFolder) && !this.#isSmall ? 'folder' : 'file'
   }
@@ -318,16 +319,16 @@ export class DownloadItem {
     if (record.recovery) record.selection = request.selection
     record.onExists = update ? 'rename' : (onExists ?? record.onExists)
     const becomesUpdate = update === true && record.update === undefined
-    if (update || onExists !== undefined) record.update = updateOf(request)
+    if (update || onExists !== undefined) record.update = updateOptionsOf(request)
     record.copy = request.copy ?? record.copy
-    if (target.restricted) this.restrict()
+    if (target.restricted) this.markRestricted()
     // A new run retries its sources immediately, instead of after their backoff.
     if (this.#run?.hasLostSources || becomesUpdate || (sources ?? record.sourcePolicy) !== undefined) {
       record.sourcePolicy = sources
       await this.interrupt('its sources have changed')
       await this.#run?.ended.promise
     }
-    if (!this.staysPausedFor(request)) this.reopen()
+    if (!this.staysPausedFor(request)) this.requeue()
   }
 
   /**
@@ -344,13 +345,13 @@ export class DownloadItem {
   }
 
   /** Adopts the code of a request that joins the download of an earlier send, so that the download reports to the new sender. */
-  adoptCode({ code, rendezvous, sources, offer }: DownloadRequest, now: number): void {
+  adoptSendCode({ code, rendezvous, sources, offer }: DownloadRequest, now: number): void {
     if (code !== undefined)
       Object.assign(this.#record, { code, rendezvous, offer, sourcePolicy: sources, codeAt: now })
   }
 
   /** Discards the code of a send that has ended. An unfinished download fails with `error`, and keeps its blocks for a new code. */
-  async endSend(code: string, error: unknown): Promise<void> {
+  async onSendEnded(code: string, error: unknown): Promise<void> {
     // The sender of an offer stops when this node's disk is full, so the disk problem remains the cause.
     const cause = this.#record.offer !== undefined && this.isWaitingForDisk ? this.problem : undefined
     await this.#suspend('its send has ended')
@@ -375,7 +376,7 @@ export class DownloadItem {
     if (record.cid === target.cid || !isSameDestination || !isSameAudience) return
     await this.#suspend('there is a newer version')
     if (record.state === 'done') return
-    Object.assign(record, { cid: target.cid, identity: identityOf(target), sources: [] })
+    Object.assign(record, { cid: target.cid, identity: folderIdentityOf(target), sources: [] })
     this.#forgetVersion()
   }
 
@@ -388,7 +389,7 @@ export class DownloadItem {
       cid: target.cid,
       place,
       places: [{ peer: place.peer, path: place.path }],
-      identity: identityOf(target),
+      identity: folderIdentityOf(target),
       isFolder: record.path === null ? undefined : record.isFolder,
       size: null,
       bytesDone: 0,
@@ -415,7 +416,7 @@ export class DownloadItem {
   }
 
   /** Marks the content as restricted. Returns false if it already was. */
-  restrict(): boolean {
+  markRestricted(): boolean {
     if (this.#restriction.signal.aborted) return false
     if (this.#record.finish === 'hold') this.#record.finish = 'keep-private'
     this.#restriction.abort()
@@ -433,11 +434,11 @@ export class DownloadItem {
 
   resume(): void {
     this.#diskFaults = 0
-    this.reopen()
+    this.requeue()
   }
 
   /** Requeues an unfinished download, to retry with all its sources and a new plan. */
-  reopen(): void {
+  requeue(): void {
     const { status } = this.#state
     if (status === 'done') return
     this.#record.error = null
@@ -473,7 +474,7 @@ export class DownloadItem {
   }
 
   /** Hides a finished download from the list. */
-  clear(): void {
+  markCleared(): void {
     this.#record.isCleared = true
   }
 
@@ -504,7 +505,7 @@ export class DownloadItem {
     if (status !== 'paused' && status !== 'failed') return
     this.#isBorrowed ||= this.#record.owner === 'user'
     if (this.#record.owner === 'user') this.#record.owner = 'reader'
-    this.reopen()
+    this.requeue()
   }
 
   abandon(): void {
@@ -516,7 +517,7 @@ export class DownloadItem {
    *
    * @returns whether the download was in the user's list before
    */
-  returnFromReaders(): boolean {
+  restoreUserOwnership(): boolean {
     const wasBorrowed = this.#isBorrowed
     if (wasBorrowed) this.#record.owner = 'user'
     this.#isBorrowed = false
@@ -532,11 +533,11 @@ export class DownloadItem {
     return {
       cid,
       name: record.name,
-      served: () => job()?.served(),
-      placed: () => (record.state === 'done' ? { path: record.path ?? record.target } : undefined),
-      readAt: (reader, block) => {
+      servedFile: () => job()?.servedFile(),
+      placedFile: () => (record.state === 'done' ? { path: record.path ?? record.target } : undefined),
+      setReadPosition: (reader, block) => {
         this.#readers.set(reader, block)
-        job()?.readAt(reader, block)
+        job()?.setReadPosition(reader, block)
       },
       endReading: reader => {
         this.#readers.delete(reader)
@@ -556,7 +557,7 @@ export class DownloadItem {
     const { finder, holdings, self } = this.#ports
     if (providers !== undefined) this.#candidates.update(this.#record, providers)
     this.#candidates.lookUpFiles(cid => [
-      ...(finder.announced?.(cid) ?? []),
+      ...(finder.announcedProviders?.(cid) ?? []),
       ...(holdings.isPublic?.(cid) ? [self] : [])
     ])
   }
@@ -566,7 +567,7 @@ export class DownloadItem {
    *
    * @returns the peers that respond again after being silent
    */
-  trackResponses(connectionOf: ConnectionOf, now: number): PeerKey[] {
+  trackResponses(connectionOf: ConnectionIdLookup, now: number): PeerKey[] {
     const [run, { status }] = [this.#run, this.#state]
     if (run === undefined || (status !== 'searching' && status !== 'running')) return []
     const recovered = this.#candidates.onResponded(run.responsivePeers)
@@ -579,7 +580,7 @@ export class DownloadItem {
     return recovered
   }
 
-  onRecovered(peers: readonly PeerKey[]): void {
+  onPeersRecovered(peers: readonly PeerKey[]): void {
     this.#candidates.onRecovered(peers)
   }
 
@@ -596,7 +597,7 @@ export class DownloadItem {
     return { id: claim.id, bytes: claim.bytes - bytes }
   }
 
-  snapshot(connectionOf: ConnectionOf, now: number): DownloadSnapshot {
+  snapshot(connectionOf: ConnectionIdLookup, now: number): DownloadSnapshot {
     const { id, account = '', position = 0, path, target } = this.#record
     const [state, run, job, { self }] = [this.#state, this.#run, this.job, this.#ports]
     const isActive = state.status === 'searching' || state.status === 'running'
@@ -626,14 +627,14 @@ export class DownloadItem {
       needsSlot: !(job?.isBusy || useful.includes(self)),
       turns: isRunning ? state.turns : [],
       // Many file systems are case-insensitive.
-      path: this.isForReaders
+      path: this.runsOnlyForReaders
         ? undefined
         : resolve(path ?? target)
             .normalize()
             .toLowerCase(),
       disk: this.#disk,
       group: this.#candidates.key,
-      isAwaited: this.#callers > 0 || this.isForReaders || this.hasReaders,
+      isAwaited: this.#callers > 0 || this.runsOnlyForReaders || this.hasReaders,
       startedAt: Math.max(this.#startedAt, job?.lastProgressAt ?? -Infinity)
     }
   }
@@ -644,7 +645,7 @@ export class DownloadItem {
    * @returns the run that the caller must perform, if a new one begins
    */
   applyDecision(
-    decision: Decision,
+    decision: ScheduleDecision,
     { kind, account, group, sources, hasSource }: DownloadSnapshot,
     { connectionOf, now, problem, isBehindReader }: DecisionContext
   ): DownloadRun | undefined {
@@ -707,12 +708,12 @@ export class DownloadItem {
     // withdrawn.
     const { holders } = this.#candidates
     const hasHolder = ports
-      .expected()
+      .expectedPeers()
       .some(peer => holders.includes(peer) && !this.#record.peers?.includes(peer))
     const listed = (hasHolder && this.#listing) || new ListingCache()
     this.#listing ??= listed
     const onJobEnded = (): void => {
-      this.#flags = this.flags
+      this.#flags = this.verifiedBitmap
       this.updateRecord({ bytesDone: this.bytesDone })
       this.#record.sources = this.sources.map(({ position: _, ...source }) => ({ ...source, rate: 0 }))
     }
@@ -721,7 +722,7 @@ export class DownloadItem {
       { ...ports, listed },
       { flags: this.#flags, readers: this.#readers, onJobEnded }
     )
-    if (!run.halted.aborted) this.#setState({ status: 'finishing' })
+    if (!run.haltSignal.aborted) this.#setState({ status: 'finishing' })
     return finished
   }
 
@@ -739,7 +740,7 @@ export class DownloadItem {
   }
 
   /** @param files - the cids of a folder's files */
-  onListed(bytes: number, files?: readonly string[]): void {
+  onFilesListed(bytes: number, files?: readonly string[]): void {
     const record = this.#record
     // An estimate for the download list, until the plan has the exact size.
     if (record.update === undefined && this.claimsDisk) record.size ??= bytes

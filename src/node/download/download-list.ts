@@ -8,8 +8,8 @@ import { DownloadItem } from './download-item.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import { type DownloadRecord, isOutdatedBy } from './download-record.ts'
 import { DownloadView } from './download-view.ts'
-import { dropUnused } from './placing/local-copies.ts'
-import { migrate } from './placing/migration.ts'
+import { dropUnusedCopies } from './placing/local-copies.ts'
+import { migrateRecord } from './placing/migration.ts'
 
 /** The maximum number of finished downloads retained. The oldest are removed first. */
 const MAX_FINISHED = 1_000
@@ -43,19 +43,25 @@ export class DownloadList {
       // A follow requests its update again if it still needs that version.
       const isFollowUpdate =
         record.update !== undefined && this.#options.destinations.follows.has(record.target)
-      if (!isFollowUpdate && record.recovery === undefined && this.#options.resumes?.(record) !== false)
+      if (
+        !isFollowUpdate &&
+        record.recovery === undefined &&
+        this.#options.resumesAtStartup?.(record) !== false
+      )
         item.queue()
       this.#items.set(record.id, item)
       this.#records = undefined
       this.#ordered = undefined
       this.#reported.set(item, this.viewOf(item).revision)
     }
-    this.dropUnused()
+    this.dropUnusedCopies()
   }
 
   async #migrated(record: DownloadRecord): Promise<DownloadRecord> {
     if (record.copy !== undefined) return record
-    return (await migrate(record, this.#options).catch(error => this.#options.onError?.(error))) ?? record
+    return (
+      (await migrateRecord(record, this.#options).catch(error => this.#options.onError?.(error))) ?? record
+    )
   }
 
   viewOf(item: DownloadItem): DownloadView {
@@ -90,7 +96,7 @@ export class DownloadList {
   /** Hides a finished download. Its record is retained, to track its files and for later updates. */
   async clear(item: DownloadItem): Promise<void> {
     await this.#options.store.save({ ...item.record, isCleared: true })
-    item.clear()
+    item.markCleared()
     this.#options.emit?.({ type: 'download:updated', download: this.viewOf(item).render(), removed: true })
   }
 
@@ -117,8 +123,8 @@ export class DownloadList {
   }
 
   /** Returns the downloads in the user's list, including cleared ones, whose destination is `target`. */
-  at(target: string): DownloadItem[] {
-    return [...this.items()].filter(item => item.record.target === target && item.isListed)
+  itemsAt(target: string): DownloadItem[] {
+    return [...this.items()].filter(item => item.record.target === target && item.isInUserList)
   }
 
   add(item: DownloadItem): void {
@@ -126,7 +132,7 @@ export class DownloadList {
     this.#items.set(item.record.id, item)
     this.#ordered &&= [...this.#ordered, item]
     this.#records &&= [...this.#records, item.record]
-    this.report(item)
+    this.emitIfChanged(item)
   }
 
   /** @param cleanUp - runs before the stored record is deleted, so that a crash leaves no unknown files */
@@ -135,7 +141,7 @@ export class DownloadList {
     this.#items.delete(item.record.id)
     this.#records = undefined
     this.#ordered &&= this.#ordered.filter(other => other !== item)
-    if (item.isListed && !item.record.isCleared)
+    if (item.isInUserList && !item.record.isCleared)
       this.#options.emit?.({ type: 'download:updated', download: this.viewOf(item).render(), removed: true })
     await cleanUp?.()
     await this.#options.store.remove(item.record.id)
@@ -145,7 +151,7 @@ export class DownloadList {
   async save(item: DownloadItem): Promise<void> {
     item.changes.notify()
     if (!this.has(item)) return
-    this.report(item)
+    this.emitIfChanged(item)
     await this.#options.store.save(item.record).catch(error => {
       if (item.record.error === null) item.setError(problemOf(error))
       item.changes.notify()
@@ -153,9 +159,10 @@ export class DownloadList {
   }
 
   /** Emits `download:updated` if the download has changed since its last event. */
-  report(item: DownloadItem): void {
-    const [{ revision }, { isListed }] = [this.viewOf(item), item]
-    if (!isListed || item.record.isCleared || this.#reported.get(item) === revision || !this.has(item)) return
+  emitIfChanged(item: DownloadItem): void {
+    const [{ revision }, { isInUserList }] = [this.viewOf(item), item]
+    if (!isInUserList || item.record.isCleared || this.#reported.get(item) === revision || !this.has(item))
+      return
     this.#reported.set(item, revision)
     this.#options.emit?.({ type: 'download:updated', download: this.viewOf(item).render() })
   }
@@ -163,13 +170,13 @@ export class DownloadList {
   /** Removes the finished downloads that `latest` supersedes, and the oldest ones beyond the limit. */
   async prune(latest: DownloadRecord): Promise<void> {
     if (latest.updated === undefined && this.#items.size <= MAX_FINISHED) return
-    const finished = [...this.items()].filter(item => item.isListed && item.record.state === 'done')
+    const finished = [...this.items()].filter(item => item.isInUserList && item.record.state === 'done')
     const outdated = finished.filter(({ record }) => isOutdatedBy(record, latest))
     const oldest = finished
       .slice(0, Math.max(0, finished.length - outdated.length - MAX_FINISHED))
       .filter(({ record }) => !this.#options.destinations.follows.has(record.target))
     const removals = [...outdated, ...oldest].map(item => this.remove(item))
-    if (oldest.length > 0) this.dropUnused(oldest.map(({ record }) => record.copy))
+    if (oldest.length > 0) this.dropUnusedCopies(oldest.map(({ record }) => record.copy))
     await Promise.all(removals)
   }
 
@@ -178,11 +185,11 @@ export class DownloadList {
    *
    * @param ids - the ids of the local copies to consider; all by default
    */
-  dropUnused(ids?: ReadonlyArray<string | undefined>): void {
+  dropUnusedCopies(ids?: ReadonlyArray<string | undefined>): void {
     const { placed, onError } = this.#options
     try {
-      const copies = ids?.flatMap(id => placed.copy(id ?? '') ?? []) ?? placed.copies()
-      dropUnused(copies, this.records(), this.#options)
+      const copies = ids?.flatMap(id => placed.localCopy(id ?? '') ?? []) ?? placed.copies()
+      dropUnusedCopies(copies, this.records(), this.#options)
     } catch (error) {
       onError?.(error)
     }

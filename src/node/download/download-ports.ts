@@ -6,8 +6,8 @@ import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import type { Manifest } from '../../content/index.ts'
 import type { ServedFile } from '../../swarm/index.ts'
 import type {
+  FileAttributes,
   FileRefusal,
-  FileTraits,
   KnownSource,
   PieceRun,
   RejectedBlock
@@ -26,19 +26,19 @@ import type { DownloadRecord, DownloadTarget, RemotePath } from './download-reco
 import type { Requester } from './scheduling/request-gate.ts'
 import type { DownloadLimit, RequestBudget } from './sources/download-limit.ts'
 
-export type Refused = { kind: 'refused'; reason: FileRefusal; position?: number | undefined }
+export type RefusedResponse = { kind: 'refused'; reason: FileRefusal; position?: number | undefined }
 export type BlockResponse =
   | {
       kind: 'block'
       /** The block's bytes, in an ArrayBuffer that is not shared with other data. */
       bytes: Uint8Array<ArrayBuffer>
       /** The metadata of the file that the block belongs to. */
-      traits?: FileTraits | undefined
+      traits?: FileAttributes | undefined
     }
-  | Refused
+  | RefusedResponse
 /** `private`: the folder is readable only by its owner. */
-export type ManifestResponse = { kind: 'end'; private?: boolean | undefined } | Refused
-export type HaveResponse = { kind: 'have'; bits: Uint8Array; total: number } | Refused
+export type ManifestResponse = { kind: 'end'; private?: boolean | undefined } | RefusedResponse
+export type HaveResponse = { kind: 'have'; bits: Uint8Array; total: number } | RefusedResponse
 
 export interface RequestOptions {
   signal: AbortSignal
@@ -64,7 +64,7 @@ export interface WatchOptions extends RequestOptions {
 }
 
 /** `ended`: the peer does not report its pieces, or has stopped reporting them. */
-export type WatchResponse = { kind: 'complete' } | { kind: 'ended'; cause?: unknown } | Refused
+export type WatchResponse = { kind: 'complete' } | { kind: 'ended'; cause?: unknown } | RefusedResponse
 
 /**
  * Sends requests to one peer. Every request fails with SourceError if the peer times out, violates the protocol or disconnects,
@@ -127,17 +127,17 @@ export interface BlockSessionOptions extends RequestOptions, SessionEvents {}
 
 export interface SessionEvents {
   /** Called periodically while any data arrives from the peer, including data for other sessions. */
-  onAlive?: (() => void) | undefined
+  onActivity?: (() => void) | undefined
   /** Called for each response that the peer marks as restricted, before the response is returned. */
   onRestricted?: (() => void) | undefined
 }
 
 /** Finds peers that may have a cid. */
-export interface FindProviders {
+export interface ProviderLookup {
   /** Returns the providers already known from a link, a search or the catalog. Sends no queries. */
-  known(cid: string): Promise<readonly PeerKey[]>
+  knownProviders(cid: string): Promise<readonly PeerKey[]>
   /** Returns the peers that list the cid publicly in the catalog. */
-  announced?(cid: string): readonly PeerKey[]
+  announcedProviders?(cid: string): readonly PeerKey[]
   /**
    * Queries untrusted peers, which learn the cid and the name. Ends when they know of no more providers; the caller retries
    * later.
@@ -161,7 +161,7 @@ export interface ExpectedFile extends Pick<TargetStats, 'stamp' | 'size'> {
   digests?: Uint8Array | undefined
 }
 
-export interface OldFile extends ExpectedFile {
+export interface ReplacedFile extends ExpectedFile {
   /** The file's path in the trash, from `Trash.prepare`. */
   trashed: string
 }
@@ -170,11 +170,11 @@ export interface OldFile extends ExpectedFile {
  * How to handle an existing file. An update replaces only the file in `replaces`; if any other file has the name, the new file is
  * saved under another name.
  */
-export type PlacePolicy = OnExists | { replaces: OldFile | undefined }
+export type PlacePolicy = OnExists | { replaces: ReplacedFile | undefined }
 
 export interface MoveOptions {
   expected?: ExpectedFile | undefined
-  replaces?: OldFile | undefined
+  replaces?: ReplacedFile | undefined
 }
 
 /** A partly downloaded file on disk. Disk faults are thrown as NodeError `disk`. */
@@ -190,7 +190,7 @@ export interface PartFile {
    *
    * @throws NodeError `conflict` with policy `fail`, when the name is taken
    */
-  finish(size: number, onExists: PlacePolicy, traits?: FileTraits): Promise<PlaceResult>
+  finish(size: number, onExists: PlacePolicy, traits?: FileAttributes): Promise<PlaceResult>
   /** Safe to call twice. */
   close(): Promise<void>
 }
@@ -202,10 +202,10 @@ export interface SmallFile {
   target: string
   onExists: PlacePolicy
   bytes: Uint8Array
-  traits?: FileTraits | undefined
+  traits?: FileAttributes | undefined
 }
 
-export interface StrayParts {
+export interface StrayPartsOptions {
   folder: string
   self: PeerKey
   /** Returns the ids of the downloads that may currently have a part file. */
@@ -219,7 +219,7 @@ export interface TargetStats {
   mtimeMs: number
   isFolder: boolean
   kind: 'file' | 'folder' | 'other'
-  traits?: FileTraits
+  traits?: FileAttributes
   /**
    * Combines the inode, size, mtime and ctime, so any write changes it. An inode number or ctime that is not stable across mounts
    * is recorded as 0.
@@ -241,7 +241,7 @@ export interface Trash {
    *
    * @returns false if the file was edited and is therefore kept
    */
-  add(root: string, path: string, old: OldFile): Promise<boolean>
+  add(root: string, path: string, old: ReplacedFile): Promise<boolean>
   /**
    * Moves a trashed file back to `path`.
    *
@@ -276,7 +276,7 @@ export interface PartFiles {
     key?: Uint8Array | undefined
   }): Promise<PartFile>
   /** Starts the write thread ahead of the first small files, because starting it takes as long as placing a hundred of them. */
-  expectSmall(): void
+  prepareForSmallFiles(): void
   /**
    * Writes complete small files to their final paths in one batch, which is much cheaper than separate calls. The caller makes
    * their names durable later, with `syncFolder`.
@@ -287,9 +287,9 @@ export interface PartFiles {
   /** Deletes a download's part file, which must not be open. Does nothing if the file is missing. */
   remove(options: { id: string; target: string }): Promise<void>
   /** Deletes all part files that a folder download has inside `folder`. */
-  removeIn(options: { id: string; folder: string }): Promise<void>
+  removeAllInFolder(options: { id: string; folder: string }): Promise<void>
   /** Deletes this node's part files in a folder that no longer belong to any download. Never rejects. */
-  removeStrays(options: StrayParts): Promise<void>
+  removeStrays(options: StrayPartsOptions): Promise<void>
   /** Returns the stats of a path, or undefined if it does not exist. */
   stat(path: string): Promise<TargetStats | undefined>
   /** Like `stat`, but does not follow a symlink, whose kind is `other`. */
@@ -391,7 +391,7 @@ export interface TransferPorts {
   files: PartFiles
   store: DownloadStore
   placed: PlacedIndex
-  finder: FindProviders
+  finder: ProviderLookup
   self: PeerKey
   clock: Clock
   random: Random
@@ -404,13 +404,13 @@ export interface TransferPorts {
   /** Returns the nickname that a peer has chosen. */
   nicknameOf?(peer: PeerKey): string | undefined
   /** Registers the addresses that the source `from` reported for another peer that has the file. */
-  introduce?(peer: PeerKey, addresses: string[], from: PeerKey): Promise<void>
+  addPeerAddresses?(peer: PeerKey, addresses: string[], from: PeerKey): Promise<void>
   /**
    * Reports a source's state change, for a log that helps to diagnose stalled downloads.
    *
    * @param state - `joined`, or a state as shown in the source list: `left: <why>` or `banned: <why>`
    */
-  onSource?(cid: string, peer: PeerKey, state: string): void
+  onSourceState?(cid: string, peer: PeerKey, state: string): void
 }
 
 /** The ports that the sources of one run need. */
@@ -431,7 +431,7 @@ export interface SourcePorts extends TransferPorts {
 }
 
 /** A download in the user's list whose placed files may be reshared. */
-export interface Reshared {
+export interface ResharedDownload {
   path: string
   /** The name that the author gave the file or folder. */
   name: string
@@ -447,7 +447,7 @@ export interface Reshared {
 
 export interface DownloadsOptions extends TransferPorts {
   /** Whether a stored download resumes at startup, instead of waiting until it is requested again. By default, all resume. */
-  resumes?(record: Readonly<DownloadRecord>): boolean
+  resumesAtStartup?(record: Readonly<DownloadRecord>): boolean
   /** Finds local content, which is copied instead of fetched. */
   holdings: Pick<Holdings, 'find' | 'findPublic'> & Partial<Pick<Holdings, 'publicBlock' | 'isPublic'>>
   destinations: Destinations
@@ -473,7 +473,7 @@ export interface DownloadsOptions extends TransferPorts {
   }
   /** Whether a file is a private download, or a copy of one. */
   isPrivate?(path: string, cid: string): Promise<boolean>
-  ledger?: Pick<PrivateLedger, 'begin' | 'finish'>
+  ledger?: Pick<PrivateLedger, 'beginDownload' | 'finishDownload'>
   /** Whether to serve the user's downloads while they run. Default: true. */
   reshare?: boolean
   limit?: DownloadLimit | undefined
@@ -482,8 +482,8 @@ export interface DownloadsOptions extends TransferPorts {
   /** The node's data folder. Downloads also pause while its disk is full. */
   dataFolder?: string
   reshares?: {
-    add(download: Reshared, signal: AbortSignal): Promise<void>
-    uses(copy: LocalCopy): boolean
+    add(download: ResharedDownload, signal: AbortSignal): Promise<void>
+    usesCopy(copy: LocalCopy): boolean
     isPublic(copy: LocalCopy): boolean
     isUnshared(copy: string): boolean
   }

@@ -188,7 +188,7 @@ export function newRecord(
   return {
     id,
     copy: request.copy ?? id,
-    identity: identityOf(target),
+    identity: folderIdentityOf(target),
     places: target.places,
     place: remotePathOf(request),
     cid: target.cid,
@@ -209,7 +209,7 @@ export function newRecord(
     names: request.names,
     account: request.account,
     ...(request.recovery && { recovery: request.recovery, selection: request.selection }),
-    update: updateOf(request),
+    update: updateOptionsOf(request),
     size: null,
     state: 'unfinished',
     error: null,
@@ -247,15 +247,18 @@ export function isReceivedPrivately({ finish, recovery }: DownloadRecord): boole
   return finish !== 'hold' && recovery?.isPrivate !== false
 }
 
-export function copyOf({ copy, id }: DownloadRecord): string {
+export function localCopyIdOf({ copy, id }: DownloadRecord): string {
   return copy ?? id
 }
 
-export function identityOf({ from, folder }: Pick<DownloadTarget, 'from' | 'folder'>): string | undefined {
+export function folderIdentityOf({
+  from,
+  folder
+}: Pick<DownloadTarget, 'from' | 'folder'>): string | undefined {
   return from && folder && JSON.stringify([from, folder.share, folder.path])
 }
 
-export function updateOf({ update, yes }: DownloadRequest): DownloadRecord['update'] {
+export function updateOptionsOf({ update, yes }: DownloadRequest): DownloadRecord['update'] {
   return update ? { isConfirmed: yes === true } : undefined
 }
 

@@ -6,19 +6,19 @@ import { resolve } from 'node:path'
 import { plainName } from '../../wire/list-message.ts'
 import { notAFileError } from '../api/errors.ts'
 import { isInside } from '../share/share-refusals.ts'
-import { TaskLanes } from '../timing/task-lanes.ts'
+import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import { destinationOf, fileToSkip } from './destination.ts'
 import { DownloadItem } from './download-item.ts'
 import type { DownloadList } from './download-list.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import {
-  copyOf,
   type Destination,
   type DownloadRecord,
   type DownloadRequest,
   type DownloadTarget,
-  identityOf,
+  folderIdentityOf,
   isSameRemotePath,
+  localCopyIdOf,
   newRecord,
   type RemotePath,
   satisfiesRequest
@@ -28,7 +28,7 @@ import { earlierVersions } from './earlier-versions.ts'
 import { chooseDestination } from './owners.ts'
 import { isUnchanged } from './placing/local-changes.ts'
 import type { RemotePathResolver } from './remote-path-resolver.ts'
-import { refuseBlocked } from './sources/usable-content.ts'
+import { assertNotBlocked } from './sources/usable-content.ts'
 
 export interface RequestOutcome {
   item: DownloadItem
@@ -42,7 +42,7 @@ export class DownloadRequests {
   readonly #options: DownloadsOptions
   readonly #resolver: RemotePathResolver
   /** Serialises identical requests, so that they share one download. */
-  readonly #requests = new TaskLanes(1)
+  readonly #requests = new KeyedTaskQueue(1)
 
   constructor(
     list: DownloadList,
@@ -72,7 +72,7 @@ export class DownloadRequests {
     const request: DownloadRequest = { target: of, owner: 'reader' }
     const destination = await destinationOf(request, this.#options)
     const items = [...this.#list.items()].filter(
-      ({ record, isListed }) => isListed && record.cid === of.cid && record.finish !== 'decrypt'
+      ({ record, isInUserList }) => isInUserList && record.cid === of.cid && record.finish !== 'decrypt'
     )
     await Promise.all(items.map(item => item.waitForEndingRun()))
     for (const item of items)
@@ -86,7 +86,7 @@ export class DownloadRequests {
 
   async isIntact({ id, copy: copyId = id, cid, skipped }: DownloadRecord): Promise<boolean> {
     try {
-      const copy = this.#options.placed.copy(copyId)
+      const copy = this.#options.placed.localCopy(copyId)
       const signal = this.#runner.stopped
       return copy?.cid === cid && skipped === undefined && (await isUnchanged(copy, this.#options, signal))
     } catch (error) {
@@ -102,7 +102,7 @@ export class DownloadRequests {
   #withEarlierOptions(request: DownloadRequest): DownloadRequest {
     const { target, output } = request
     const { folder } = this.#options
-    const identity = identityOf(target)
+    const identity = folderIdentityOf(target)
     const isEarlier = (record: DownloadRecord): boolean =>
       (identity !== undefined && record.identity === identity) ||
       isSameRemotePath(record.place, target.place) ||
@@ -120,7 +120,7 @@ export class DownloadRequests {
    * removed.
    */
   #withEarlierName(target: DownloadTarget): DownloadTarget {
-    const [identity, name = ''] = [identityOf(target), target.name]
+    const [identity, name = ''] = [folderIdentityOf(target), target.name]
     const names = this.#list
       .records()
       .flatMap(record => (identity && record.identity === identity ? record.name : []))
@@ -130,7 +130,7 @@ export class DownloadRequests {
 
   async #joinOrCreate(request: DownloadRequest, destination: Destination): Promise<RequestOutcome> {
     if (request.copy !== undefined)
-      for (const item of this.#list.at(destination.target)) await item.switchVersion(request)
+      for (const item of this.#list.itemsAt(destination.target)) await item.switchVersion(request)
     const { cid, place } = request.target
     const isEarlierVersion = ({ record, hasReaders }: DownloadItem): boolean =>
       isSameRemotePath(record.place, place) && !hasReaders && record.state !== 'done' && !record.update
@@ -153,13 +153,13 @@ export class DownloadRequests {
         const needsEarlier = request.update && item.record.replaces === undefined
         const earlier = needsEarlier ? await this.#earlierVersions(request, destination) : undefined
         if (cid !== '' && cid !== item.record.cid) await this.#resolver.restart(item)
-        await item.onRequested(request, earlier?.map(copyOf))
-        item.adoptCode(request, this.#options.clock.now())
+        await item.onRequested(request, earlier?.map(localCopyIdOf))
+        item.adoptSendCode(request, this.#options.clock.now())
         await this.#persist(item)
         return { item }
       }
       if (item.isReplica || !(await this.isIntact(item.record))) continue
-      item.adoptCode(request, this.#options.clock.now())
+      item.adoptSendCode(request, this.#options.clock.now())
       if (item.onReused() || request.code !== undefined) await this.#list.save(item)
       return { item, isReused: true }
     }
@@ -167,7 +167,7 @@ export class DownloadRequests {
   }
 
   async #create(request: DownloadRequest, destination: Destination): Promise<DownloadItem> {
-    refuseBlocked(request.target, this.#options)
+    assertNotBlocked(request.target, this.#options)
     const { target } = destination
     const skipped = await fileToSkip(target, request.onExists, this.#options.files)
     const { clock, random, self } = this.#options
@@ -214,13 +214,13 @@ export class DownloadRequests {
     const earlier = await this.#earlierVersions(request, record)
     const copy = request.copy ?? earlier?.[0]?.copy ?? record.id
     // Once a follow has ended, the user may update its folder.
-    if (request.copy === undefined && placed.copy(copy)?.follow !== undefined)
+    if (request.copy === undefined && placed.localCopy(copy)?.follow !== undefined)
       placed.write(copy, { copy: { follow: undefined } })
-    const isPaused = this.#list.at(record.target).some(other => other.staysPausedFor(request))
+    const isPaused = this.#list.itemsAt(record.target).some(other => other.staysPausedFor(request))
     const update: DownloadRecord = {
       ...record,
       copy,
-      replaces: earlier?.map(copyOf),
+      replaces: earlier?.map(localCopyIdOf),
       places: record.places ?? earlier?.[0]?.places,
       state: isPaused ? 'paused' : record.state
     }
@@ -233,8 +233,8 @@ export class DownloadRequests {
    * saved.
    */
   async #supersede({ target, replaces }: DownloadRecord): Promise<void> {
-    for (const item of this.#list.at(target))
-      if (item.record.state !== 'done' && replaces?.includes(copyOf(item.record)) !== false)
+    for (const item of this.#list.itemsAt(target))
+      if (item.record.state !== 'done' && replaces?.includes(localCopyIdOf(item.record)) !== false)
         await this.#runner.cancel(item)
   }
 
@@ -244,7 +244,9 @@ export class DownloadRequests {
     { target }: Destination
   ): Promise<DownloadRecord[] | undefined> {
     if (request.copy !== undefined) return undefined
-    const records = this.#list.at(target).flatMap(({ record }) => (record.finish === 'decrypt' ? [] : record))
+    const records = this.#list
+      .itemsAt(target)
+      .flatMap(({ record }) => (record.finish === 'decrypt' ? [] : record))
     return await earlierVersions(request, records, this.#options)
   }
 
@@ -253,7 +255,7 @@ export class DownloadRequests {
     const { record } = item
     const known = item.isUnresolved
       ? [(record.place as RemotePath).peer]
-      : await this.#options.finder.known(record.cid)
+      : await this.#options.finder.knownProviders(record.cid)
     item.addPeers(known)
     await this.#options.store.save(record)
   }

@@ -66,7 +66,7 @@ export class DownloadRun {
     return this.#servingJob
   }
 
-  get halted(): AbortSignal {
+  get haltSignal(): AbortSignal {
     return this.#halt.signal
   }
 
@@ -126,7 +126,7 @@ export class DownloadRun {
   }
 
   async fetch(record: DownloadRecord, ports: JobPorts, options: DownloadRunOptions): Promise<FinishedRun> {
-    this.halted.throwIfAborted()
+    this.haltSignal.throwIfAborted()
     const running = this.#runJobs(record, ports, options)
     // Drops the result to save memory, because it has an entry for each file of a folder.
     this.#jobsEnded = Promise.allSettled([running]).then(() => undefined)
@@ -144,8 +144,9 @@ export class DownloadRun {
       const job = await this.#jobFor(record, pool, ports, options.flags)
       this.#job = job
       this.#servingJob = job
-      if (job instanceof DownloadJob) for (const [reader, block] of options.readers) job.readAt(reader, block)
-      const result = await job.run(this.halted)
+      if (job instanceof DownloadJob)
+        for (const [reader, block] of options.readers) job.setReadPosition(reader, block)
+      const result = await job.run(this.haltSignal)
       const wasThere = isFirstRun && record.update === undefined && isAllFound(result)
       return { result, placement: job.placement as Placement, wasThere }
     } finally {
@@ -165,11 +166,11 @@ export class DownloadRun {
     const isKnown = isFolder || size !== null || parseCid(cid).codec === 'raw'
     const first = isKnown ? undefined : new RootJob(record, pool)
     this.#job = first
-    const root = await first?.run(ports, this.halted)
+    const root = await first?.run(ports, this.haltSignal)
     if (root?.isFolder) {
       if (owner === 'reader' || owner === 'preview' || finish === 'decrypt') throw notAFileError(cid)
       ports.progress.updateRecord({ isFolder: true })
-    } else if (root !== undefined) await ports.onListed(root.size ?? 0)
+    } else if (root !== undefined) await ports.onFilesListed(root.size ?? 0)
     if (record.isFolder) return new FolderJob(record, pool, ports)
     return new DownloadJob(record, pool, ports, {
       flags,

@@ -15,11 +15,11 @@ import { exceedsOffer, isReceivedPrivately } from './download-record.ts'
 import type { DownloadRun } from './download-run.ts'
 import { DownloadScheduling } from './download-scheduling.ts'
 import { finishDownload } from './finish-download.ts'
-import { placedSoFar } from './finished-result.ts'
-import { type JobPorts, localPorts } from './job-ports.ts'
-import { SINGLE_FILE } from './placing/local-copies.ts'
+import { filesPlacedSoFar } from './finished-result.ts'
+import { createLocalJobPorts, type JobPorts } from './job-ports.ts'
+import { SINGLE_FILE_SOURCE } from './placing/local-copies.ts'
 import type { RemotePathResolver } from './remote-path-resolver.ts'
-import { localContentFor, publicOnlyClient, refuseBlocked } from './sources/usable-content.ts'
+import { assertNotBlocked, localContentFor, publicOnlyClient } from './sources/usable-content.ts'
 
 /** Queue polling interval, ms. */
 const POLL_MS = 1_000
@@ -93,7 +93,7 @@ export class DownloadRunner {
       if (record.state === 'done') return
       item.cancel(new NodeError({ code: 'conflict', message: `download ${record.id} was cancelled` }))
       if (isReceivedPrivately(record))
-        await ledger?.finish(record, placedSoFar(record, placed)).catch(onError)
+        await ledger?.finishDownload(record, filesPlacedSoFar(record, placed)).catch(onError)
       await this.#removeParts(record).catch(error => {
         if (problemOf(error).reason !== 'disk-not-responding') throw error
         onError?.(error)
@@ -104,8 +104,8 @@ export class DownloadRunner {
 
   async #removeParts({ id, copy = id, target, path, isFolder }: DownloadRecord): Promise<void> {
     const { files, placed } = this.#options
-    if (isFolder) return await files.removeIn({ id, folder: path ?? target })
-    const beside = placed.row(copy, SINGLE_FILE)?.savedAs
+    if (isFolder) return await files.removeAllInFolder({ id, folder: path ?? target })
+    const beside = placed.row(copy, SINGLE_FILE_SOURCE)?.savedAs
     await files.remove({ id, target: beside ? join(dirname(target), beside) : target })
   }
 
@@ -114,7 +114,7 @@ export class DownloadRunner {
     const { record } = item
     const before = record.bytesDone
     try {
-      await this.#resolver.refresh(item, run.halted)
+      await this.#resolver.refresh(item, run.haltSignal)
       using _writing = this.#options.destinations.markAsWriting(record.copy)
       // An update whose destination does not exist is an ordinary download.
       const isNew =
@@ -126,7 +126,7 @@ export class DownloadRunner {
       if (isNew) finished.result.updated = undefined
       void this.scheduling.scheduleSoon()
       await this.#joinBatch(item)
-      await finishDownload(item, finished, this.#options, run.halted)
+      await finishDownload(item, finished, this.#options, run.haltSignal)
       this.track(this.#list.prune(record))
       this.track(this.#retryDisks(finished.result.path))
     } catch (error) {
@@ -154,17 +154,17 @@ export class DownloadRunner {
 
   async #portsFor(item: DownloadItem, run: DownloadRun): Promise<Omit<JobPorts, 'listed'>> {
     const { files, client, limit } = this.#options
-    refuseBlocked(item.record, this.#options)
+    assertNotBlocked(item.record, this.#options)
     await files.checkMounted(item.record.target)
     const local = await localContentFor(item.record, this.#options)
     if (local.isPrivate) this.#onRestricted(item)
     await this.#withhold(item)
     const replaceable = new Set(item.record.update && item.record.replaces)
-    const ports = await localPorts(
+    const ports = await createLocalJobPorts(
       item.record,
       local,
       { ...this.#options, replaceable, progress: item },
-      run.halted
+      run.haltSignal
     )
     // If the directory nodes of an offline owner's folder are cached, any peer that has the files can serve the download.
     const { place, cid, size, names, only } = item.record
@@ -178,13 +178,13 @@ export class DownloadRunner {
       ...ports,
       findLocal: async root => kept?.tree.find(root) ?? (await ports.findLocal(root)),
       ...this.scheduling.portsFor(item, run),
-      ...(item.isReplica && { client: publicOnlyClient(client), limit: limit?.background() }),
+      ...(item.isReplica && { client: publicOnlyClient(client), limit: limit?.backgroundBudget() }),
       progress: item,
       candidates: item.candidates,
       onRestricted: () => this.#onRestricted(item),
       restrictedSignal: item.restrictedSignal,
       onChange: () => {
-        if (!run.halted.aborted && exceedsOffer(item.record, item.job?.bytesDone))
+        if (!run.haltSignal.aborted && exceedsOffer(item.record, item.job?.bytesDone))
           this.track(this.cancel(item))
         item.changes.notify()
         this.#reportProgress(item)
@@ -193,27 +193,27 @@ export class DownloadRunner {
   }
 
   #reportProgress(item: DownloadItem): void {
-    if (this.#list.viewOf(item).isDue(this.#options.clock.steadyNow())) this.#list.report(item)
+    if (this.#list.viewOf(item).isProgressDue(this.#options.clock.steadyNow())) this.#list.emitIfChanged(item)
   }
 
   /** Saves the restriction immediately, because a later run may finish without contacting a source that would report it. */
   #onRestricted(item: DownloadItem): void {
-    if (!item.restrict()) return
+    if (!item.markRestricted()) return
     this.track(this.#list.save(item))
     this.track(this.#withhold(item))
   }
 
   async #withhold({ record }: DownloadItem): Promise<void> {
-    if (isReceivedPrivately(record)) await this.#options.ledger?.begin(record)
+    if (isReceivedPrivately(record)) await this.#options.ledger?.beginDownload(record)
   }
 
-  async #onFailure(item: DownloadItem, { halted }: DownloadRun, error: unknown): Promise<void> {
-    if (halted.aborted) return
+  async #onFailure(item: DownloadItem, { haltSignal }: DownloadRun, error: unknown): Promise<void> {
+    if (haltSignal.aborted) return
     if (!isTemporaryDiskError(error)) return item.fail(error)
-    const pause = await DiskPause.begin(item.record, item.diskFaults + 1, this.#options)
+    const pause = await DiskPause.begin(item.record, item.diskFaultCount + 1, this.#options)
     const isAway = 'isAway' in (error as NodeError).fault
     const problem = (!isAway && (await this.#movedFolderProblem(item.record))) || problemOf(error)
-    if (!halted.aborted) item.onDiskFault(problem, pause, isAway)
+    if (!haltSignal.aborted) item.onDiskFault(problem, pause, isAway)
   }
 
   /** Returns a problem if the download's folder was moved or deleted, which the error of a single file would not reveal. */
@@ -242,7 +242,7 @@ export class DownloadRunner {
       const isOver =
         state.pause.isOver(disk, clock.steadyNow(), written !== undefined) ||
         state.pause.isDataDiskFreed(await dataDisk)
-      if (isOver && item.state === state) item.reopen()
+      if (isOver && item.state === state) item.requeue()
     }
     if (dataDisk !== undefined) this.scheduling.scheduleNow()
   }
@@ -254,7 +254,7 @@ export class DownloadRunner {
       const { state, record } = item
       if (state.status !== 'disk-fault' || !state.isAway) continue
       const isMounted = (await this.#mountProblem(record.target)) === undefined
-      if (isMounted && item.state === state) item.reopen()
+      if (isMounted && item.state === state) item.requeue()
     }
     void this.scheduling.scheduleSoon()
   }

@@ -11,10 +11,10 @@ import type { DownloadsOptions } from './download-ports.ts'
 import type { DownloadRun } from './download-run.ts'
 import type { JobPorts } from './job-ports.ts'
 import { DiskSpace } from './scheduling/disk-space.ts'
-import { type Permissions, RequestGate } from './scheduling/request-gate.ts'
+import { type DownloadPermissions, RequestGate } from './scheduling/request-gate.ts'
 import { MAX_PREFETCHED_LISTINGS, type Schedule, schedule } from './scheduling/scheduler.ts'
 import type { DiskClaim, DownloadSnapshot } from './scheduling/scheduler-types.ts'
-import type { ConnectionOf } from './sources/source-candidates.ts'
+import type { ConnectionIdLookup } from './sources/source-candidates.ts'
 import { ENOUGH_SOURCES } from './sources/swarm-runner.ts'
 
 /** The number of cids looked up in the catalog per poll. */
@@ -25,7 +25,7 @@ const LOOKUPS_PER_POLL = 500
  */
 const RUNNING_LOOKUP_MS = 10_000
 
-type SchedulerPorts = Pick<JobPorts, 'onListed' | 'reserve' | 'requester' | 'hasSlot' | 'expected'>
+type SchedulerPorts = Pick<JobPorts, 'onFilesListed' | 'reserve' | 'requester' | 'hasSlot' | 'expectedPeers'>
 
 export class DownloadScheduling {
   readonly #list: DownloadList
@@ -104,7 +104,7 @@ export class DownloadScheduling {
         async ([id, items]) => {
           // A remounted disk may have a different id.
           if (((await this.#measure(items[0] as DownloadItem)) ?? id) === id) return
-          for (const item of items) if (item.wait?.reason === 'disk') item.reopen()
+          for (const item of items) if (item.wait?.reason === 'disk') item.requeue()
         }
       )
     )
@@ -116,8 +116,8 @@ export class DownloadScheduling {
     if (written !== undefined) this.#disks.onWritten(written.id, written.bytes)
   }
 
-  portsFor(item: DownloadItem, { halted }: DownloadRun): SchedulerPorts {
-    const permissions: Permissions = {
+  portsFor(item: DownloadItem, { haltSignal }: DownloadRun): SchedulerPorts {
+    const permissions: DownloadPermissions = {
       id: item.record.id,
       isAbandoned: () => item.isAbandoned,
       mayRun: () => {
@@ -127,20 +127,20 @@ export class DownloadScheduling {
       },
       hasSlot: peer =>
         ('turns' in item.state && item.state.turns.includes(peer)) ||
-        this.#schedule?.isFree(peer, item.kind) === true,
+        this.#schedule?.hasFreeSlot(peer, item.kind) === true,
       isSmall: () => item.isSmall,
-      onRequestedAll: () => void (item.kind === 'folder' && this.scheduleSoon())
+      onAllBlocksRequested: () => void (item.kind === 'folder' && this.scheduleSoon())
     }
     const admit = async (): Promise<void> => {
       await this.scheduleSoon()
-      halted.throwIfAborted()
+      haltSignal.throwIfAborted()
     }
     return {
       hasSlot: permissions.hasSlot,
       requester: wake => this.#gate.requester(permissions, wake),
-      expected: () => item.candidates.usablePeers(this.#connections()),
-      onListed: async (bytes, files) => {
-        item.onListed(bytes, files)
+      expectedPeers: () => item.candidates.usablePeers(this.#connections()),
+      onFilesListed: async (bytes, files) => {
+        item.onFilesListed(bytes, files)
         await admit()
       },
       reserve: async bytes => {
@@ -171,11 +171,11 @@ export class DownloadScheduling {
     const scheduled = items.filter(({ isScheduled }) => isScheduled)
     this.#front = scheduled
     const recovered = scheduled.flatMap(item => item.trackResponses(connectionOf, now))
-    if (recovered.length > 0) for (const item of this.#list.items()) item.onRecovered(recovered)
+    if (recovered.length > 0) for (const item of this.#list.items()) item.onPeersRecovered(recovered)
     for (const item of scheduled) this.reduceDiskClaim(item)
     const downloads = scheduled.map(item => item.snapshot(connectionOf, now))
     this.#schedule = schedule({ downloads, freeBytes: this.#disks.freeBytes, servedAt: this.#servedAt }, now)
-    const behindReaders = this.#gate.behindReaders()
+    const behindReaders = this.#gate.downloadsBehindReaders()
     let hasGranted = false
     for (const [i, snapshot] of downloads.entries()) {
       const [item, decision] = [scheduled[i] as DownloadItem, this.#schedule.decisions.get(snapshot.id)]
@@ -230,12 +230,12 @@ export class DownloadScheduling {
     for (let left = LOOKUPS_PER_POLL; left > 0 && this.#toLookUp.length > 0; ) {
       const item = this.#toLookUp.pop() as DownloadItem
       left -= 1 + item.candidates.files.size
-      if (item.isScheduled) item.updateCandidates(await this.#options.finder.known(item.record.cid))
+      if (item.isScheduled) item.updateCandidates(await this.#options.finder.knownProviders(item.record.cid))
     }
   }
 
   /** Returns a memoised lookup of the current connections. */
-  #connections(): ConnectionOf {
+  #connections(): ConnectionIdLookup {
     const known = new Map<PeerKey, number | undefined>([[this.#options.self, 0]])
     return peer => {
       if (!known.has(peer)) known.set(peer, this.#options.connectedAt?.(peer))

@@ -30,7 +30,7 @@ export class DownloadView {
   }
 
   /** Interval between two progress events, ms. */
-  get progressMs(): number {
+  get progressIntervalMs(): number {
     return Math.max(PROGRESS_MS, PROGRESS_MS_PER_SOURCE * this.#shownSources)
   }
 
@@ -39,9 +39,9 @@ export class DownloadView {
     return `${this.#item.changes.count} ${this.#state()}`
   }
 
-  /** Whether `progressMs` has elapsed since this method last returned true. */
-  isDue(now: number): boolean {
-    if (now - this.#reportedAt < this.progressMs) return false
+  /** Whether `progressIntervalMs` has elapsed since this method last returned true. */
+  isProgressDue(now: number): boolean {
+    if (now - this.#reportedAt < this.progressIntervalMs) return false
     this.#reportedAt = now
     const { state, bytesDone = 0, bytesPending = 0 } = this.#item.job ?? {}
     this.#recentRate.sample(state === 'downloading' ? bytesDone + bytesPending : undefined, now)
@@ -55,7 +55,7 @@ export class DownloadView {
     const bytesDone = state === 'done' ? (record.size ?? 0) : item.bytesDone
     const rate = Math.round(job?.rate ?? 0)
     const left = record.size === null ? null : Math.max(0, record.size - bytesDone - (job?.bytesPending ?? 0))
-    const flags = state === 'done' ? undefined : item.flags
+    const flags = state === 'done' ? undefined : item.verifiedBitmap
     const pieces = flags && record.size !== null ? progressMapOf(flags, blockCount(record.size)) : undefined
     this.#shownSources = sources.length
     const average = (job && this.#recentRate.value) ?? rate

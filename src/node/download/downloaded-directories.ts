@@ -7,10 +7,10 @@ import type { PeerKey } from '../../base/ports.ts'
 import { reasonOf } from '../../base/reasons.ts'
 import { MAX_DIRECTORY_ENTRIES } from '../../wire/limits.ts'
 import { isFolderRow } from '../placed/placed-index.ts'
-import { containsReal, pathInside } from '../share/share-refusals.ts'
+import { containsRealPath, pathInside } from '../share/share-refusals.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { DownloadsOptions } from './download-ports.ts'
-import { copyOf, type DownloadRecord, identityOf, type RemotePath } from './download-record.ts'
+import { type DownloadRecord, folderIdentityOf, localCopyIdOf, type RemotePath } from './download-record.ts'
 
 /** The timeout for listing a remote folder, in ms. After it, the folder's content is treated as unknown. */
 const LIST_TIMEOUT_MS = 10_000
@@ -96,13 +96,13 @@ export class DownloadedDirectories {
    * Returns the downloaded directories at or below `target`, or at or below a sibling whose name starts with the name of
    * `target`.
    */
-  async near(target: string): Promise<DownloadedDirectory[]> {
+  async withPathPrefix(target: string): Promise<DownloadedDirectory[]> {
     const [parent, prefix] = [dirname(target), target.toLowerCase()]
     const isNear = (other: { target: string }): boolean => other.target.toLowerCase().startsWith(prefix)
     const found: DownloadedDirectory[] = []
     for (const [order, download] of this.#downloads().entries()) {
       if (isNear(download)) found.push(this.#occupant(download, order))
-      else if (!download.isSelection && containsReal(download.target, parent)) {
+      else if (!download.isSelection && containsRealPath(download.target, parent)) {
         const outer = this.#occupant(download, order, pathInside(download.target, parent))
         for (const part of await siblingSubdirectories(target, outer)) if (isNear(part)) found.push(part)
       }
@@ -146,7 +146,7 @@ export class DownloadedDirectories {
 
   /** Returns all folder downloads, oldest first. */
   #downloads(): FolderDownload[] {
-    const listed = new Set(this.#records.map(copyOf))
+    const listed = new Set(this.#records.map(localCopyIdOf))
     const unlisted = this.#ports.placed
       .copies()
       .filter(({ id, isFolder, follow }) => isFolder && follow === undefined && !listed.has(id))
@@ -167,7 +167,7 @@ export class DownloadedDirectories {
         ...record,
         // Legacy records have only the path, in `places`.
         place: record.place ?? (record.places?.length === 1 ? record.places[0] : undefined),
-        copy: record.filtered ? undefined : copyOf(record),
+        copy: record.filtered ? undefined : localCopyIdOf(record),
         isDone: record.state === 'done',
         isSelection: record.names !== undefined
       }))
@@ -181,13 +181,13 @@ export class DownloadedDirectories {
     const load = async (): Promise<FolderContents | undefined> => {
       if (place !== undefined && placed.totals(copy).files === 0) return await this.list(place, apart)
       const tree = new FolderContents()
-      for (const row of placed.below(copy, inside))
+      for (const row of placed.rowsBelow(copy, inside))
         if (!isFolderRow(row) && row.wanted !== null)
           tree.add(foldersOf(row.source), foldersOf(row.path), row.wanted)
       return tree
     }
     let contents: ReturnType<typeof load> | undefined
-    const hasRenamed = apart !== undefined || placed.renamed(copy, 1).length > 0
+    const hasRenamed = apart !== undefined || placed.renamedRows(copy, 1).length > 0
     return { ...download, order, hasRenamed, contents: () => (contents ??= load()) }
   }
 }
@@ -212,7 +212,7 @@ export function subfolderOf(
       path: `${place.path}/${name}`,
       pinned: place.pinned && `${place.pinned}/${name}`
     },
-    identity: share && identityOf({ from, folder: { share, path: path ? `${path}/${name}` : name } }),
+    identity: share && folderIdentityOf({ from, folder: { share, path: path ? `${path}/${name}` : name } }),
     contents: async () => tree
   }
 }

@@ -8,7 +8,7 @@ import type { PeerKey } from '../../base/ports.ts'
 import type { Warning } from '../../base/reasons.ts'
 import type { BlockSource, ServedFile } from '../../swarm/index.ts'
 import type { Download, GetEvent } from '../api/api.ts'
-import { hasFault, NodeError, stoppingError } from '../api/errors.ts'
+import { hasErrorCode, NodeError, stoppingError } from '../api/errors.ts'
 import type { ResumeOptions } from '../api/requests.ts'
 import type { LocalCopy } from '../placed/placed-index.ts'
 import { hasUnsharedPart } from '../share/unshared-parts.ts'
@@ -16,8 +16,13 @@ import type { ReadOptions } from './content-reader.ts'
 import type { DownloadItem } from './download-item.ts'
 import { DownloadList } from './download-list.ts'
 import type { DownloadResult, DownloadsOptions } from './download-ports.ts'
-import { DownloadReading } from './download-reading.ts'
-import { copyOf, type DownloadRecord, type DownloadRequest, type DownloadTarget } from './download-record.ts'
+import { DownloadReader } from './download-reader.ts'
+import {
+  type DownloadRecord,
+  type DownloadRequest,
+  type DownloadTarget,
+  localCopyIdOf
+} from './download-record.ts'
 import { DownloadRequests } from './download-requests.ts'
 import { DownloadRunner } from './download-runner.ts'
 import { IdleReaderTimeout } from './idle-reader-timeout.ts'
@@ -26,19 +31,19 @@ import { FolderJob } from './jobs/folder-job.ts'
 import { followConflictError } from './owners.ts'
 import { recordOrigin } from './placing/local-copies.ts'
 import { RemotePathResolver } from './remote-path-resolver.ts'
-import { servedFrom } from './sources/fetched-file.ts'
-import type { FollowedDownloads, PieceLog } from './sources/piece-log.ts'
-import { refuseBlocked } from './sources/usable-content.ts'
+import { servePlacedFile } from './sources/fetched-file.ts'
+import type { PieceLog, PieceLogSource } from './sources/piece-log.ts'
+import { assertNotBlocked } from './sources/usable-content.ts'
 import { waitForDownload } from './wait-for-download.ts'
 
 const PRUNE_TRASH_MS = 24 * 60 * 60_000
 /** The default time for which a `get` waits for a source, in ms. */
 const DEFAULT_TIMEOUT_MS = 30_000
 
-/** The largest folder, in files, that `recheck` verifies. For a larger folder it checks only that the folder exists. */
+/** The largest folder, in files, that `checkForMissingFiles` verifies. For a larger folder it checks only that the folder exists. */
 const MAX_RECHECKED_FILES = 1_000
 
-export class Downloads implements BlockSource, FollowedDownloads {
+export class Downloads implements BlockSource, PieceLogSource {
   readonly #options: DownloadsOptions
   readonly #list: DownloadList
   readonly #runner: DownloadRunner
@@ -85,7 +90,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
     } catch (error) {
       // The link may be outdated. If the update kept waiting, it would roll the folder back whenever a source appeared.
       const isUnstarted =
-        item.record.update !== undefined && item.record.size === null && hasFault(error, 'no-source')
+        item.record.update !== undefined && item.record.size === null && hasErrorCode(error, 'no-source')
       if (isUnstarted && this.#list.has(item)) await this.cancel(item.record.id)
       throw error
     }
@@ -148,7 +153,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
 
   /** Returns the records of the downloads in the user's list whose destination is `target`. */
   recordsAt(target: string): Array<Readonly<DownloadRecord>> {
-    return this.#list.at(target).map(({ record }) => record)
+    return this.#list.itemsAt(target).map(({ record }) => record)
   }
 
   async cancelUnfinished(target: string, { exceptPaused = false } = {}): Promise<void> {
@@ -169,10 +174,10 @@ export class Downloads implements BlockSource, FollowedDownloads {
    * @throws NodeError `not-found`
    */
   finishedDownload(id: string): { record: Readonly<DownloadRecord>; copy: LocalCopy | undefined } {
-    const { record, isListed } = this.#list.item(id)
-    if (!isListed || record.state !== 'done' || record.path === null)
+    const { record, isInUserList } = this.#list.item(id)
+    if (!isInUserList || record.state !== 'done' || record.path === null)
       throw new NodeError({ code: 'not-found', message: `download ${id} has not finished` })
-    return { record, copy: this.#options.placed.copy(record.copy ?? id) }
+    return { record, copy: this.#options.placed.localCopy(record.copy ?? id) }
   }
 
   /** Cancels the replica downloads of a cid into a folder, and removes the records of finished ones. */
@@ -187,20 +192,20 @@ export class Downloads implements BlockSource, FollowedDownloads {
    * @param options.id - the id of the download to read from
    * @throws NodeError as `get` does; `busy` if too many other files are being read; `bad-input` for a folder
    */
-  async read(of: DownloadTarget, options: ReadOptions & { id?: string }): Promise<DownloadReading> {
+  async read(of: DownloadTarget, options: ReadOptions & { id?: string }): Promise<DownloadReader> {
     const { files, store, clock } = this.#options
-    refuseBlocked(of, this.#options)
+    assertNotBlocked(of, this.#options)
     const folder = this.#list
       .items()
-      .find(({ job, isListed }) => isListed && job instanceof FolderJob && job.file(of.cid))
+      .find(({ job, isInUserList }) => isInUserList && job instanceof FolderJob && job.file(of.cid))
     const item =
       options.id === undefined
         ? (folder ?? (await this.#requests.itemToRead(of)))
         : this.#list.item(options.id)
     this.#idleReaders.cancelTimers(item)
-    if (item.isForReaders) item.resumeForReader()
+    if (item.runsOnlyForReaders) item.resumeForReader()
     const { stopped } = this.#runner
-    const opening = DownloadReading.open(
+    const opening = DownloadReader.open(
       item,
       of.cid,
       { files, store, clock, stopped, onClose: () => this.#idleReaders.onReaderClosed(item) },
@@ -223,7 +228,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
   }
 
   /** Returns the downloads that recover a share's files from its followers. */
-  recoveries(): Array<Readonly<DownloadRecord>> {
+  recoveryRecords(): Array<Readonly<DownloadRecord>> {
     return this.#list.records().filter(({ recovery }) => recovery !== undefined)
   }
 
@@ -233,24 +238,24 @@ export class Downloads implements BlockSource, FollowedDownloads {
   }
 
   /** Discards the code of a send that has ended. An unfinished download fails with `error`, and keeps its blocks for a new code. */
-  async endSend(id: string, code: string, error: NodeError): Promise<void> {
+  async onSendEnded(id: string, code: string, error: NodeError): Promise<void> {
     const item = this.#list.find(id)
     if (item?.record.code !== code) return
-    await item.endSend(code, error)
+    await item.onSendEnded(code, error)
     await this.#list.save(item)
   }
 
   /** @param cid - only the downloads of this content */
   list(cid?: string): Download[] {
     const items = [...this.#list.items()].filter(({ record }) => cid === undefined || record.cid === cid)
-    return items.flatMap(item => (item.isListed ? this.#render(item) : []))
+    return items.flatMap(item => (item.isInUserList ? this.#render(item) : []))
   }
 
   /** Returns the downloads as the user sees them: in queue order, and without the cleared ones. */
   downloads(): Download[] {
     return this.#list
       .inOrder()
-      .flatMap(item => (item.isListed && !item.record.isCleared ? this.#render(item) : []))
+      .flatMap(item => (item.isInUserList && !item.record.isCleared ? this.#render(item) : []))
   }
 
   /**
@@ -262,14 +267,14 @@ export class Downloads implements BlockSource, FollowedDownloads {
   async clearDownloads(among?: (id: string) => boolean): Promise<Download[]> {
     const done = this.#list
       .inOrder()
-      .filter(({ isListed, record }) => isListed && record.state === 'done' && !record.isCleared)
+      .filter(({ isInUserList, record }) => isInUserList && record.state === 'done' && !record.isCleared)
       .filter(({ record }) => among?.(record.id) ?? true)
     for (const item of done) if (this.#list.has(item)) await this.#list.clear(item)
     return done.map(item => this.#render(item))
   }
 
   /** Checks in the background whether the finished downloads of these cids are still at their paths. */
-  recheck(cids: ReadonlySet<string>): void {
+  checkForMissingFiles(cids: ReadonlySet<string>): void {
     const check = async (item: DownloadItem): Promise<void> => {
       const { files, placed } = this.#options
       const { id, copy = id, path, target, isFolder } = item.record
@@ -277,7 +282,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
       const isChecked = !isMissing && isFolder && placed.totals(copy).files <= MAX_RECHECKED_FILES
       const isIncomplete = isChecked && !(await this.#requests.isIntact(item.record))
       if (item.setMissingState(isMissing ? 'missing' : isIncomplete ? 'incomplete' : undefined))
-        this.#list.report(item)
+        this.#list.emitIfChanged(item)
     }
     for (const item of this.#list.items())
       if (item.record.state === 'done' && cids.has(item.record.cid)) this.#runner.track(check(item))
@@ -294,7 +299,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
     const item = this.#unfinished(id)
     await item.pause()
     item.changes.notify()
-    this.#list.report(item)
+    this.#list.emitIfChanged(item)
     if (!this.#list.has(item)) return this.#render(item)
     await this.#options.store.save(item.record).catch(cause => {
       const message = `the download will stay paused only until the node restarts, because its state could not be saved: ${cause.message}`
@@ -318,7 +323,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
     if (first) this.#list.moveToFront(item, among)
     item.resume()
     this.#runner.scheduling.scheduleNow()
-    this.#list.report(item)
+    this.#list.emitIfChanged(item)
     await this.#options.store.save(item.record)
     return this.#render(item)
   }
@@ -330,8 +335,9 @@ export class Downloads implements BlockSource, FollowedDownloads {
     if (state === 'done' && update !== undefined && this.#options.destinations.follows.has(target))
       throw followConflictError(target, 'leave its last update in the list')
     await this.#runner.cancel(item)
-    const partial = state !== 'done' && item.record.place ? this.#options.placed.copy(copy ?? id) : undefined
-    this.#list.dropUnused([copy])
+    const partial =
+      state !== 'done' && item.record.place ? this.#options.placed.localCopy(copy ?? id) : undefined
+    this.#list.dropUnusedCopies([copy])
     try {
       if (partial?.isFolder && item.record.bytesDone > 0) recordOrigin(partial, this.#options)
     } catch (error) {
@@ -376,7 +382,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
   /** Returns the downloads in the user's list whose verified blocks other peers can fetch. */
   served(): Download[] {
     return [...this.#servable()]
-      .flatMap(item => (item.isListed ? this.#render(item) : []))
+      .flatMap(item => (item.isInUserList ? this.#render(item) : []))
       .filter(({ state, bytesDone }) => state !== 'done' && bytesDone > 0)
   }
 
@@ -386,11 +392,11 @@ export class Downloads implements BlockSource, FollowedDownloads {
     return this.#list
       .items()
       .filter(
-        ({ run, record, isListed, isReplica }) =>
-          run?.servingJob && record.finish === 'hold' && (isListed ? reshare !== false : isReplica)
+        ({ run, record, isInUserList, isReplica }) =>
+          run?.servingJob && record.finish === 'hold' && (isInUserList ? reshare !== false : isReplica)
       )
-      .filter(({ record }) => !reshares?.isUnshared(copyOf(record)))
-      .filter(({ record }) => !hasUnsharedPart(placed.copy(copyOf(record)), placed))
+      .filter(({ record }) => !reshares?.isUnshared(localCopyIdOf(record)))
+      .filter(({ record }) => !hasUnsharedPart(placed.localCopy(localCopyIdOf(record)), placed))
   }
 
   #render(item: DownloadItem): Download {
@@ -409,7 +415,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
    */
   async #endWithoutReaders(item: DownloadItem): Promise<void> {
     const { record, job, bytesDone } = item
-    const isKept = item.returnFromReaders()
+    const isKept = item.restoreUserOwnership()
     // A file that has all its bytes only needs to be placed, so its run continues.
     if (job !== undefined && bytesDone > 0 && bytesDone === record.size) return
     await (bytesDone === 0 && !isKept ? this.cancel(record.id) : this.pause(record.id))
@@ -443,12 +449,12 @@ function servedContentOf(
   const job = run?.servingJob
   if (job instanceof FolderJob) {
     const file = job.file(cid)
-    const served = file?.served() ?? job.folder(cid)
-    return served && { served, path: file?.placed()?.path }
+    const served = file?.servedFile() ?? job.servedFolder(cid)
+    return served && { served, path: file?.placedFile()?.path }
   }
   if (record.cid !== cid) return undefined
   const [file] = job?.placement?.files() ?? []
   // A file that already existed at the destination may be private.
-  const served = file && !file.wasThere ? servedFrom(record.name, file, files) : job?.served()
+  const served = file && !file.wasThere ? servePlacedFile(record.name, file, files) : job?.servedFile()
   return served && { served, path: file?.placed }
 }

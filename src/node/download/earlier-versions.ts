@@ -9,13 +9,13 @@ import { isFolderRow, type PlacedIndex } from '../placed/placed-index.ts'
 import { sleep } from '../timing/timers.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import {
-  copyOf,
   type DownloadRecord,
   type DownloadRequest,
   type DownloadTarget,
-  identityOf
+  folderIdentityOf,
+  localCopyIdOf
 } from './download-record.ts'
-import { cameFrom, replacedBy } from './owners.ts'
+import { cameFrom, downloadReplacedAt } from './owners.ts'
 
 /** The delays before listing the author's files again, in ms, because a link can be newer than the author's list. */
 const RELIST_DELAYS_MS = [250, 750, 2_000]
@@ -53,7 +53,7 @@ export async function earlierVersions(
 ): Promise<DownloadRecord[]> {
   const { target, code, yes } = request
   const peers = await authorsOf(request, ports)
-  const copies = [...Map.groupBy(records, copyOf).values()]
+  const copies = [...Map.groupBy(records, localCopyIdOf).values()]
   const verdicts = new Map(
     copies.map(history => [history.at(-1) as DownloadRecord, classifyByRecords(history, request, peers)])
   )
@@ -78,9 +78,9 @@ export async function earlierVersions(
 
   const [same, unknown] = [withVerdict('same'), withVerdict('unknown')]
   const lastOf = (some: DownloadRecord[]): DownloadRecord[] => {
-    const history = records.filter(record => some.some(each => copyOf(each) === copyOf(record)))
-    const last = history[0] && replacedBy(history[0], history)
-    return some.filter(each => last !== undefined && copyOf(each) === copyOf(last))
+    const history = records.filter(record => some.some(each => localCopyIdOf(each) === localCopyIdOf(record)))
+    const last = history[0] && downloadReplacedAt(history[0], history)
+    return some.filter(each => last !== undefined && localCopyIdOf(each) === localCopyIdOf(last))
   }
   if (same.length > 0 || unknown.length === 0)
     return [...new Set([...lastOf(proven), ...lastOf(same), ...same])]
@@ -94,7 +94,7 @@ async function authorsOf(
   { finder }: Ports
 ): Promise<readonly PeerKey[]> {
   if (sources !== undefined && 'only' in sources) return [sources.only]
-  return target.from === undefined ? await finder.known(target.cid) : [target.from]
+  return target.from === undefined ? await finder.knownProviders(target.cid) : [target.from]
 }
 
 /**
@@ -108,7 +108,7 @@ function classifyByRecords(
   authors: readonly PeerKey[]
 ): Verdict {
   const identity = history.findLast(record => record.identity !== undefined)?.identity
-  if (identity !== undefined && identity === identityOf(target)) return 'same'
+  if (identity !== undefined && identity === folderIdentityOf(target)) return 'same'
   if (history.at(-1)?.cid === target.cid) return 'same'
   // The sender of an Internet code has a new PeerId each time.
   if (isInternetCode(code)) return history.some(({ sourcePolicy }) => sourcePolicy) ? 'unknown' : 'other'
@@ -132,7 +132,7 @@ function classifyByList(
   const paths = pathsOf(record, list, placed)
   // Equal identities were matched earlier, so if both have an identity, they belong to different shares.
   const isCertain =
-    isUnique(candidates) && (record.identity === undefined || identityOf(target) === undefined)
+    isUnique(candidates) && (record.identity === undefined || folderIdentityOf(target) === undefined)
   if (paths === undefined) return isOnly && namesakes.length === 1 && isCertain ? 'same' : 'unknown'
   if (!candidates.some(({ path }) => paths.includes(path))) return 'other'
   return isCertain && paths.length === 1 ? 'same' : 'unknown'
@@ -156,7 +156,7 @@ function pathsOf(
   const [owner, , inShare]: string[] = JSON.parse(record.identity ?? '[]')
   const possible = namesakes.filter(({ path }) => owner !== author || insideShare(path) === inShare)
   if (possible.length === 0) return []
-  const rows = [...placed.rows(copyOf(record))].filter(row => !isFolderRow(row) && row.wanted !== null)
+  const rows = [...placed.rows(localCopyIdOf(record))].filter(row => !isFolderRow(row) && row.wanted !== null)
   const scores = possible.map(({ cids, files }) =>
     cids.has(record.cid) ? Infinity : rows.filter(row => files.get(row.source) === row.wanted?.cid).length
   )

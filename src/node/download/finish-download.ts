@@ -8,7 +8,7 @@ import type { DownloadItem } from './download-item.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import { isReceivedPrivately } from './download-record.ts'
 import type { FinishedRun } from './download-run.ts'
-import { filesOf, renamedAndSkippedOf, resharedOf } from './finished-result.ts'
+import { resharedDownloadOf, resultFieldsOf, savedFilesOf } from './finished-result.ts'
 
 /** @throws the error of an update that could not save some files, after the other files have been recorded */
 export async function finishDownload(
@@ -22,12 +22,12 @@ export async function finishDownload(
   if (!('files' in result) && result.outcome === 'written') await files.syncFolder(dirname(result.path))
   // The ledger is updated before the index, because a file that the index has recorded is not part of a later run's result.
   if (isReceivedPrivately(record))
-    await ports.ledger?.finish(record, await filesOf(record, result, files, halted))
-  await placement.record()
+    await ports.ledger?.finishDownload(record, await savedFilesOf(record, result, files, halted))
+  await placement.saveToIndex()
   // A file that already existed at the destination may be private.
   const isFetched = 'files' in result || result.outcome === 'written'
-  if (item.isListed && record.finish === 'hold' && isFetched)
-    await ports.reshares?.add(resharedOf(record, result, placement), halted).catch(error => {
+  if (item.isInUserList && record.finish === 'hold' && isFetched)
+    await ports.reshares?.add(resharedDownloadOf(record, result, placement), halted).catch(error => {
       if (error === halted.reason) return
       const { message, reason } = problemOf(error)
       item.setError({ message: `finished, but not shared: ${message}`, reason })
@@ -35,7 +35,7 @@ export async function finishDownload(
   if ('files' in result && result.failure !== undefined) throw result.failure
   const stats = await files.stat(result.path)
   const fields = {
-    ...renamedAndSkippedOf(record, result),
+    ...resultFieldsOf(record, result),
     path: result.path,
     size: record.size ?? ('manifest' in result ? result.manifest.size : 0),
     finishedAt: clock.now(),

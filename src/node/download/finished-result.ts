@@ -5,13 +5,13 @@
 import { basename, join } from 'node:path'
 import type { RenamedFile } from '../api/api.ts'
 import { type LocalCopy, type PlacedIndex, savedPathOf } from '../placed/placed-index.ts'
-import type { DownloadResult, PartFiles, Reshared } from './download-ports.ts'
+import type { DownloadResult, PartFiles, ResharedDownload } from './download-ports.ts'
 import type { DownloadRecord } from './download-record.ts'
-import { shownPath } from './jobs/folder-listing.ts'
+import { unescapeSourcePath } from './jobs/folder-listing.ts'
 import type { Placement } from './placing/placement.ts'
 
 /** Returns the record fields that describe a result, including the files that were renamed or skipped. */
-export function renamedAndSkippedOf(
+export function resultFieldsOf(
   record: DownloadRecord,
   result: DownloadResult
 ): Pick<DownloadRecord, 'renamed' | 'skipped' | 'updated' | 'trash' | 'wasWritten'> {
@@ -40,7 +40,7 @@ export function renamedAndSkippedOf(
 type SavedFiles = Array<{ path: string; cid: string }>
 
 /** Returns the saved files with the cids of their content on disk. A decrypted file is hashed to obtain its cid. */
-export async function filesOf(
+export async function savedFilesOf(
   record: DownloadRecord,
   result: DownloadResult,
   files: Pick<PartFiles, 'manifestOf'>,
@@ -55,25 +55,33 @@ export async function filesOf(
 }
 
 /** Returns the files that an unfinished download may have placed. */
-export function placedSoFar({ id, copy: copyId = id }: DownloadRecord, placed: PlacedIndex): SavedFiles {
-  const copy = placed.copy(copyId)
+export function filesPlacedSoFar({ id, copy: copyId = id }: DownloadRecord, placed: PlacedIndex): SavedFiles {
+  const copy = placed.localCopy(copyId)
   if (copy === undefined) return []
   return placed
-    .withState(copyId, ['pending'])
+    .rowsWithState(copyId, ['pending'])
     .flatMap(row =>
       row.placing === null ? [] : { path: join(copy.root, savedPathOf(row)), cid: row.placing }
     )
 }
 
 /** Returns the entries that were given a portable name. The contents of a renamed folder are not listed separately. */
-export function renamedIn({ id, root }: LocalCopy, placed: PlacedIndex, limit?: number): RenamedFile[] {
+export function renamedFilesIn({ id, root }: LocalCopy, placed: PlacedIndex, limit?: number): RenamedFile[] {
   return placed
-    .renamed(id, limit)
+    .renamedRows(id, limit)
     .filter(({ wanted }) => wanted !== null)
-    .map(row => ({ name: shownPath(row.source), path: join(root, savedPathOf(row)), reason: 'not-portable' }))
+    .map(row => ({
+      name: unescapeSourcePath(row.source),
+      path: join(root, savedPathOf(row)),
+      reason: 'not-portable'
+    }))
 }
 
-export function resharedOf(record: DownloadRecord, { path }: DownloadResult, placement: Placement): Reshared {
+export function resharedDownloadOf(
+  record: DownloadRecord,
+  { path }: DownloadResult,
+  placement: Placement
+): ResharedDownload {
   return {
     path,
     name: record.sourceName === undefined ? basename(record.target) : record.name,

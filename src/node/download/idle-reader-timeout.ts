@@ -27,10 +27,10 @@ export class IdleReaderTimeout {
   /** Called when a reader closes. Starts the timers if it was the last reader. */
   onReaderClosed(item: DownloadItem): void {
     this.cancelTimers(item)
-    if (item.hasReaders || !item.isForReaders) return
+    if (item.hasReaders || !item.runsOnlyForReaders) return
     const end = (): void => {
       this.#timers.delete(item)
-      if (!item.hasReaders && item.isForReaders && item.record.state !== 'done') this.#onEnd(item)
+      if (!item.hasReaders && item.runsOnlyForReaders && item.record.state !== 'done') this.#onEnd(item)
     }
     const { timers } = this.#clock
     this.#timers.set(item, [

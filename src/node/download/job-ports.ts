@@ -10,8 +10,8 @@ import { isReceivedPrivately } from './download-record.ts'
 import { changesOf } from './jobs/folder-changes.ts'
 import type { FetchListing } from './jobs/folder-listing.ts'
 import type { ListingCache } from './jobs/listing-cache.ts'
-import { EarlierFiles, type EarlierPorts } from './placing/earlier-files.ts'
-import { checkFiles, spellingIn } from './placing/local-changes.ts'
+import { EarlierFiles, type EarlierFilesPorts } from './placing/earlier-files.ts'
+import { checkFiles, createPathNormalizer } from './placing/local-changes.ts'
 import { openCopy, planSingleFile } from './placing/local-copies.ts'
 import { Placement } from './placing/placement.ts'
 import type { SourceCandidates } from './sources/source-candidates.ts'
@@ -41,7 +41,7 @@ export interface DownloadAdmission {
    *
    * @param files - the cids of a folder's files
    */
-  onListed(bytes: number, files?: readonly string[]): Promise<void>
+  onFilesListed(bytes: number, files?: readonly string[]): Promise<void>
   /** Claims disk space for the bytes that the plan has to fetch. */
   reserve(bytes: number): Promise<void>
 }
@@ -50,7 +50,7 @@ export interface JobPorts extends SourcePorts, DownloadAdmission {
   progress: { updateRecord(fields: DiscoveredFields): void }
   candidates: Pick<SourceCandidates, 'holders' | 'mayHave'>
   /** Returns the connected peers that may have some of the content. */
-  expected(): readonly PeerKey[]
+  expectedPeers(): readonly PeerKey[]
   hasSlot(peer: PeerKey): boolean
   /** The listing cached by an earlier run. */
   listed: ListingCache
@@ -65,14 +65,14 @@ export interface JobPorts extends SourcePorts, DownloadAdmission {
   plan(of: { size: number | null } | PlannedFolder): Promise<Placement>
 }
 
-export async function localPorts(
+export async function createLocalJobPorts(
   record: DownloadRecord,
   local: LocalContent,
-  options: DownloadsOptions & Pick<EarlierPorts, 'replaceable'> & Pick<JobPorts, 'progress'>,
+  options: DownloadsOptions & Pick<EarlierFilesPorts, 'replaceable'> & Pick<JobPorts, 'progress'>,
   signal: AbortSignal
 ): Promise<Pick<JobPorts, 'earlier' | 'findLocal' | 'plan' | 'publicBlock'>> {
   const { placed, holdings } = options
-  const copy = placed.copy(record.copy ?? record.id)
+  const copy = placed.localCopy(record.copy ?? record.id)
   // A download's files are not watched between updates, so they are checked for changes now.
   if (record.update !== undefined && copy?.isFolder && copy.follow === undefined)
     await checkFiles(copy, [''], options, signal)
@@ -89,16 +89,16 @@ export async function localPorts(
   const planFolder = async ({ path, isNew, listing }: PlannedFolder): Promise<Placement> => {
     const opened = open(path, isNew)
     if (opened.follow?.isAdopting && !isNew) {
-      const spell = await spellingIn(path, options)
+      const spell = await createPathNormalizer(path, options)
       for (const entry of [...listing.files, ...listing.allFolders, ...listing.folders])
         entry.path = spell(entry.path)
     }
     const placement = new Placement(record, opened, ports, signal)
     await placement.begin(changesOf(record, opened, listing, placed), isNew)
     if (isReceivedPrivately(record))
-      await options.ledger?.begin(
+      await options.ledger?.beginDownload(
         record,
-        placement.missing().flatMap(({ row: { wanted } }) => (wanted?.size ? wanted.cid : []))
+        placement.missingFiles().flatMap(({ row: { wanted } }) => (wanted?.size ? wanted.cid : []))
       )
     return placement
   }

@@ -3,18 +3,18 @@
  */
 import { basename, dirname, join, resolve } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
-import { badInput, conflict, NodeError } from '../api/errors.ts'
+import { badInputError, conflictError, NodeError } from '../api/errors.ts'
 import { destinationInTree, destinationOf } from './destination.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import type { Destination, DownloadRecord, DownloadRequest } from './download-record.ts'
-import { type SeparatePorts, separateFolder } from './separate-folders.ts'
+import { chooseSeparateFolder, type FolderSeparationPorts } from './separate-folders.ts'
 
-type Ports = Pick<DownloadsOptions, 'folder' | 'dataFolder'> & SeparatePorts
+type Ports = Pick<DownloadsOptions, 'folder' | 'dataFolder'> & FolderSeparationPorts
 
 /**
  * Chooses the destination of a request.
  *
- * @throws NodeError `bad-input`, or `conflict` if the download would replace the files of a follow
+ * @throws NodeError `bad-input`, or `conflictError` if the download would replace the files of a follow
  */
 export async function chooseDestination(
   request: DownloadRequest,
@@ -22,15 +22,16 @@ export async function chooseDestination(
   ports: Ports
 ): Promise<Destination> {
   if (request.update && request.onExists !== undefined)
-    throw badInput('update', '--update cannot be combined with --on-exists')
+    throw badInputError('update', '--update cannot be combined with --on-exists')
   if (request.update && request.key !== undefined)
-    throw badInput('update', '--update does not work with encrypted links')
+    throw badInputError('update', '--update does not work with encrypted links')
   if (request.destination !== undefined) return request.destination
   const named = await (request.parents
     ? destinationInTree(request, records, ports)
     : destinationOf(request, ports))
   if (request.offer !== undefined) return await unusedDestination(request.target.cid, named, records, ports)
-  const own = request.output === undefined ? await separateFolder(request, named, records, ports) : named
+  const own =
+    request.output === undefined ? await chooseSeparateFolder(request, named, records, ports) : named
   const destination = request.update && !request.parents ? earlierFolder(request, own, records) : own
   if (!(await ports.destinations.isFollowedPath(destination.target))) return destination
   const replaces = request.update || request.onExists === 'overwrite'
@@ -63,7 +64,7 @@ async function unusedDestination(
   if (await isUsable(named.target)) return named
   for (const target of numberedPaths(named.target, files))
     if (await isUsable(target)) return { ...named, target, sourceName: named.sourceName ?? named.name }
-  throw conflict(`${named.target} already exists`)
+  throw conflictError(`${named.target} already exists`)
 }
 
 /** Yields the numbered variants of a path: `name (2)`, `name (3)`, … */
@@ -72,7 +73,7 @@ export function* numberedPaths(path: string, files: Pick<Ports['files'], 'number
 }
 
 /** Returns the download that an update replaces: the last finished one, or else an interrupted one. */
-export function replacedBy(
+export function downloadReplacedAt(
   { target }: Destination,
   records: readonly DownloadRecord[]
 ): DownloadRecord | undefined {

@@ -4,8 +4,8 @@
  */
 import type { PeerKey } from '../../base/ports.ts'
 import { problemOf } from '../../base/reasons.ts'
-import { hasFault } from '../api/errors.ts'
-import { TaskLanes } from '../timing/task-lanes.ts'
+import { hasErrorCode } from '../api/errors.ts'
+import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import { parentsOf } from './destination.ts'
 import type { DownloadItem } from './download-item.ts'
 import type { DownloadList } from './download-list.ts'
@@ -22,7 +22,7 @@ export class RemotePathResolver {
   readonly #list: DownloadList
   readonly #options: DownloadsOptions
   /** Serialises requests for the same entry of the downloads folder, so that each sees the destinations chosen by the others. */
-  readonly #names = new TaskLanes(1)
+  readonly #names = new KeyedTaskQueue(1)
   readonly #querying = new Set<PeerKey>()
   /** The time at which each download's owner was last queried, by `steadyNow`. */
   readonly #queriedAt = new WeakMap<DownloadItem, number>()
@@ -105,7 +105,8 @@ export class RemotePathResolver {
       return target
     } catch (error) {
       onError?.(error)
-      if (signal.aborted || hasFault(error, 'unreachable') || hasFault(error, 'no-source')) return undefined
+      if (signal.aborted || hasErrorCode(error, 'unreachable') || hasErrorCode(error, 'no-source'))
+        return undefined
       if (item.isUnresolved) item.fail(error)
       // Another peer may still have the known version.
       else item.setRemoteProblem(problemOf(error))
@@ -120,9 +121,9 @@ export class RemotePathResolver {
   async #adopt(item: DownloadItem, target: DownloadTarget): Promise<void> {
     const { files, store, finder } = this.#options
     const { record } = item
-    if (target.restricted) item.restrict()
+    if (target.restricted) item.markRestricted()
     if (target.cid === record.cid) return
-    const known = await finder.known(target.cid)
+    const known = await finder.knownProviders(target.cid)
     if (!item.isUnresolved && !record.isFolder) {
       await files.remove(record)
       await store.removeData(record.id, ['have', 'hashes'])

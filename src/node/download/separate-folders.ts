@@ -11,7 +11,7 @@ import {
   type Destination,
   type DownloadRecord,
   type DownloadRequest,
-  identityOf,
+  folderIdentityOf,
   isSameRemotePath,
   type RemotePath
 } from './download-record.ts'
@@ -26,7 +26,8 @@ import {
   subfolderOf
 } from './downloaded-directories.ts'
 
-export type SeparatePorts = DownloadedDirectoryPorts & Pick<DownloadsOptions, 'destinations' | 'nicknameOf'>
+export type FolderSeparationPorts = DownloadedDirectoryPorts &
+  Pick<DownloadsOptions, 'destinations' | 'nicknameOf'>
 
 /** The downloaded directories that a folder may collide with in its parent directory. */
 interface CollisionContext {
@@ -52,18 +53,18 @@ interface Choice {
  *
  * @param named - the default destination
  */
-export async function separateFolder(
+export async function chooseSeparateFolder(
   request: DownloadRequest,
   named: Destination,
   records: readonly DownloadRecord[],
-  ports: SeparatePorts
+  ports: FolderSeparationPorts
 ): Promise<Destination> {
   const { cid, place, folder } = request.target
   if (!place?.isFolder && folder === undefined) return named
   const occupants = new DownloadedDirectories(records, ports)
-  const near = await occupants.near(named.target)
+  const near = await occupants.withPathPrefix(named.target)
   const contents = async () => place && (await occupants.list(place))
-  const wanted: SourceFolder = { cid, place, identity: identityOf(request.target), contents }
+  const wanted: SourceFolder = { cid, place, identity: folderIdentityOf(request.target), contents }
   const separation = new Separation(request.update === true, ports)
   const chosen = await separation.choose(wanted, {
     plain: named.target,
@@ -72,15 +73,15 @@ export async function separateFolder(
     // With `parents`, the clashing folders have the same parent, so its name would not distinguish them.
     label: named.tree === undefined ? place?.path.split('/').at(-2) : undefined
   })
-  const apart = request.names === undefined ? await separation.renameInside(wanted, chosen) : []
+  const apart = request.names === undefined ? await separation.subfolderRenames(wanted, chosen) : []
   return { ...named, target: chosen.target, ...(apart.length > 0 && { apart: Object.fromEntries(apart) }) }
 }
 
 class Separation {
   readonly #isUpdate: boolean
-  readonly #ports: SeparatePorts
+  readonly #ports: FolderSeparationPorts
 
-  constructor(isUpdate: boolean, ports: SeparatePorts) {
+  constructor(isUpdate: boolean, ports: FolderSeparationPorts) {
     this.#isUpdate = isUpdate
     this.#ports = ports
   }
@@ -123,7 +124,7 @@ class Separation {
   }
 
   /** Returns the subfolders, at any depth, that need another name, as pairs of their path in `wanted` and their new name. */
-  async renameInside(
+  async subfolderRenames(
     wanted: SourceFolder,
     { target, here, below }: Choice
   ): Promise<Array<[string, string]>> {
@@ -149,7 +150,7 @@ class Separation {
       const chosen = await this.choose(subfolder, { plain, occupants, isTaken })
       taken.add(chosen.target.toLowerCase())
       if (chosen.target !== plain) renamed.push([folder.name, basename(chosen.target)])
-      for (const [path, name] of await this.renameInside(subfolder, chosen))
+      for (const [path, name] of await this.subfolderRenames(subfolder, chosen))
         renamed.push([`${folder.name}/${path}`, name])
     }
     return renamed

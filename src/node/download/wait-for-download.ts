@@ -31,15 +31,15 @@ export async function* waitForDownload(
     if (item.changes.count !== seen) {
       seen = item.changes.count
       const isWaiting =
-        item.job?.pool.awaitsPath === true && clock.steadyNow() - since >= UNDIALABLE_TIMEOUT_MS
+        item.job?.pool.awaitsNetworkPath === true && clock.steadyNow() - since >= UNDIALABLE_TIMEOUT_MS
       const waiting = isWaiting ? `${item.job?.problem.message}; retrying until the timeout` : undefined
       yield { type: 'progress', ...view.render(), ...(waiting !== undefined && { waiting }) }
-      await Promise.race([item.ended, sleep(clock, view.progressMs)])
+      await Promise.race([item.ended, sleep(clock, view.progressIntervalMs)])
     } else if (timeoutMs === undefined || (stalledSince(item) === Infinity && item.run === undefined))
-      await item.changes.after(seen, signal)
+      await item.changes.waitForChange(seen, signal)
     else {
       using limit = timeLimit(clock, STALL_CHECK_MS, signal)
-      await item.changes.after(seen, limit.signal)
+      await item.changes.waitForChange(seen, limit.signal)
     }
     if (timeoutMs === undefined) continue
     const effectiveTimeoutMs =
@@ -62,7 +62,7 @@ export function failureOf({ state, problem }: DownloadItem): unknown {
 }
 
 /** Returns the disk error that a download is waiting on. */
-export function diskFaultOf({ problem }: DownloadItem): NodeError {
+export function diskErrorOf({ problem }: DownloadItem): NodeError {
   return new NodeError({
     code: 'disk',
     message: problem?.message ?? 'cannot write to disk',
@@ -87,7 +87,7 @@ function stalledSince({ isUnresolved, job, state, wait, hasSearched }: DownloadI
 function stallError(item: DownloadItem, view: DownloadView, hasTimedOut: boolean): NodeError | undefined {
   const { job, state, record } = item
   if (item.isWaitingForDisk)
-    return record.bytesDone === 0 && !('isAway' in state && state.isAway) ? diskFaultOf(item) : undefined
+    return record.bytesDone === 0 && !('isAway' in state && state.isAway) ? diskErrorOf(item) : undefined
   if (!hasTimedOut) return undefined
   if (item.isUnresolved) {
     const message = `${view.render().waitingFor?.[0]?.nickname || record.place?.peer} cannot be reached`

@@ -6,18 +6,18 @@
 import { basename, dirname, join, posix, relative, sep } from 'node:path'
 import { setImmediate as yieldTurn } from 'node:timers/promises'
 import type { DownloadsOptions } from '../download/download-ports.ts'
-import { identityOf } from '../download/download-record.ts'
+import { folderIdentityOf } from '../download/download-record.ts'
 import type { Downloads } from '../download/downloads.ts'
-import { replacedBy } from '../download/owners.ts'
+import { downloadReplacedAt } from '../download/owners.ts'
 import { entriesIn } from '../download/placing/local-changes.ts'
 import { inspectPath, isIntact } from '../download/placing/on-disk.ts'
-import { inheritedUnshare } from '../download/placing/unshared.ts'
+import { inheritedUnsharedState } from '../download/placing/unshared.ts'
 import {
   isFolderRow,
+  LOST_IN_RESTORE_NOTE,
   type LocalCopy,
   newRow,
   type PlacedRow,
-  RESTORED,
   savedPathOf,
   UNKNOWN_SHARE
 } from '../placed/placed-index.ts'
@@ -43,7 +43,7 @@ export async function claimCopy(
   signal: AbortSignal
 ): Promise<LocalCopy> {
   const { placed, files } = ports
-  const identity = identityOf({ from: version.signer, folder: version })
+  const identity = folderIdentityOf({ from: version.signer, folder: version })
   const isSame = (copy: LocalCopy): boolean =>
     copy.isFolder &&
     (copy.identity === identity || copy.cid === version.root || (saved.cid !== '' && copy.cid === saved.cid))
@@ -71,7 +71,7 @@ export async function claimCopy(
   }
   // The first update checks every selected row. A pending row that `only` excludes would stay pending forever.
   if (isReused)
-    for (const row of placed.withState(id, ['pending', 'waiting'])) rows.push({ ...row, state: null })
+    for (const row of placed.rowsWithState(id, ['pending', 'waiting'])) rows.push({ ...row, state: null })
   if (!saved.isNew) for (const row of unlistedRows(saved, id, ports)) rows.push(row)
   if (!isReused) {
     // Moving a group folder ends its reshares, which must not count as the user unsharing them.
@@ -80,7 +80,7 @@ export async function claimCopy(
       copy.isFolder &&
       (copy === moved || (copy.root === saved.path && (exists || isSame(copy))))
     const unknown = { id: UNKNOWN_SHARE, real: saved.path }
-    const inherited = saved.isUnshared ? unknown : inheritedUnshare(saved.path, isEarlier, ports)
+    const inherited = saved.isUnshared ? unknown : inheritedUnsharedState(saved.path, isEarlier, ports)
     const share = saved.isNew ? inherited : earlier ? earlier.share : unknown
     placed.drop(id)
     placed.create({ id, target: saved.path, root: saved.path, isFolder: true, share })
@@ -88,7 +88,7 @@ export async function claimCopy(
   const isAdopting = saved.isNew === true || (!isReused && saved.applied === version.root)
   const follow = { id: saved.id, cid: '', marks: [], keepsDeleted: saved.keepDeleted === true, isAdopting }
   placed.write(id, { copy: { follow, identity, hasFinished: false }, rows, isDurable: true })
-  return placed.copy(id) as LocalCopy
+  return placed.localCopy(id) as LocalCopy
 }
 
 /**
@@ -105,7 +105,7 @@ async function* unknownFileRows(
   for await (const { path, isFolder } of entriesIn(root, '', ports)) {
     signal.throwIfAborted()
     if (!isFolder && !explained.has(path) && !/(^|\/)\./.test(path))
-      yield { ...newRow(path.normalize(), path), state: 'kept', note: RESTORED }
+      yield { ...newRow(path.normalize(), path), state: 'kept', note: LOST_IN_RESTORE_NOTE }
   }
 }
 
@@ -142,7 +142,7 @@ export async function findRenamedPath(
   for (const folder of folders) {
     signal.throwIfAborted()
     const entries = (await files.list(folder).catch(onError)) ?? []
-    const isAlike = folder !== parent && entries.some(({ name }) => placed.at(copy.id, name).length > 0)
+    const isAlike = folder !== parent && entries.some(({ name }) => placed.rowsAt(copy.id, name).length > 0)
     if (isAlike && (await hasMovedTo(folder, copy, ports))) return folder
     if (folder === parent || dirname(folder) === parent)
       for (const { name, isFolder } of entries)
@@ -203,7 +203,7 @@ async function equalRows(
 
 function legacyCopy({ name, path }: SavedFollow, { downloads, placed }: ClaimPorts): LocalCopy | undefined {
   const updates = downloads.recordsAt(path).filter(({ update }) => update !== undefined)
-  return placed.copy(replacedBy({ name, target: path }, updates)?.copy ?? '')
+  return placed.localCopy(downloadReplacedAt({ name, target: path }, updates)?.copy ?? '')
 }
 
 /** Yields rows for the state that a legacy version stored outside the file list of its last finished update. */

@@ -5,13 +5,13 @@
 import { dirname, isAbsolute, join, relative, sep } from 'node:path'
 import { abortable } from '../../base/abort.ts'
 import type { Follow } from '../api/api.ts'
-import { badInput, conflict, NodeError } from '../api/errors.ts'
+import { badInputError, conflictError, NodeError } from '../api/errors.ts'
 import { MAX_LISTED_DIFFERENCES } from '../api/limits.ts'
 import type { Destinations } from '../destinations.ts'
-import type { OldFile } from '../download/download-ports.ts'
+import type { ReplacedFile } from '../download/download-ports.ts'
 import type { Downloads } from '../download/downloads.ts'
-import { renamedIn } from '../download/finished-result.ts'
-import { unknownFiles } from '../download/placing/local-changes.ts'
+import { renamedFilesIn } from '../download/finished-result.ts'
+import { unindexedFiles } from '../download/placing/local-changes.ts'
 import {
   AWAITING_CONFIRMATION,
   isFolderRow,
@@ -25,8 +25,8 @@ import {
 import type { CopyMonitor, CopyMonitors, CopyObserver } from '../reshare/copy-monitor.ts'
 import { isInside } from '../share/share-refusals.ts'
 import { type ClaimPorts, claimCopy, findRenamedPath } from './claim-copy.ts'
-import { KeptVersions, type KeptVersionsPorts } from './kept-versions.ts'
 import type { SavedFollow } from './ports.ts'
+import { RetainedVersions, type RetainedVersionsPorts } from './retained-versions.ts'
 import { type BackupPorts, TreeBackup } from './tree-backup.ts'
 import type { SignedVersion } from './version-rules.ts'
 
@@ -36,24 +36,24 @@ const CHECK_INTERVAL_FACTOR = 100
 
 export interface CopyPorts extends ClaimPorts, BackupPorts {
   monitors: CopyMonitors
-  holdings: KeptVersionsPorts['holdings']
+  holdings: RetainedVersionsPorts['holdings']
   destinations: Destinations
   downloads: Pick<Downloads, 'recordsAt' | 'cancelUnfinished'>
   /** Saves the follow, and resolves once it is durable. */
   save(): Promise<void>
 }
 
-export type Differences = Required<Pick<Follow, 'edited' | 'waiting' | 'unavailable' | 'extra' | 'kept'>>
+export type CopyDifferences = Required<Pick<Follow, 'edited' | 'waiting' | 'unavailable' | 'extra' | 'kept'>>
 
 export class FollowedCopy implements CopyObserver {
-  differences: Differences = { edited: [], waiting: [], unavailable: [], extra: [], kept: [] }
+  differences: CopyDifferences = { edited: [], waiting: [], unavailable: [], extra: [], kept: [] }
   /** The `uptime` at which `check` will next examine every file. */
   checkAt = 0
   /** Whether every file has been checked since the node started. */
   isChecked = false
   readonly onBackgroundCheck: () => void
   readonly backup: TreeBackup
-  readonly versions: KeptVersions
+  readonly versions: RetainedVersions
   /** The number of kept files beyond those listed in `differences`. */
   moreKept = 0
   readonly #saved: SavedFollow
@@ -75,7 +75,7 @@ export class FollowedCopy implements CopyObserver {
     this.#ports = ports
     this.onBackgroundCheck = onBackgroundCheck
     this.backup = new TreeBackup(saved, ports)
-    this.versions = new KeptVersions(saved, ports, () => this.#copy())
+    this.versions = new RetainedVersions(saved, ports, () => this.#copy())
   }
 
   /** Whether an update to this version would have nothing to do. */
@@ -83,7 +83,7 @@ export class FollowedCopy implements CopyObserver {
     const copy = this.#copy()
     if (copy?.cid !== root || !copy.hasFinished || this.#needsRun) return false
     const isSame = copy.follow?.cid === root && String(copy.follow.marks) === String(unreadable)
-    return isSame && this.#ports.placed.withState(copy.id, ['pending', 'waiting'], 1).length === 0
+    return isSame && this.#ports.placed.rowsWithState(copy.id, ['pending', 'waiting'], 1).length === 0
   }
 
   /** Ends the reshare of a folder that was public. */
@@ -91,13 +91,13 @@ export class FollowedCopy implements CopyObserver {
     const copy = this.#copy()
     if (copy?.origin !== 'public') return
     this.#ports.placed.write(copy.id, { copy: { origin: `from ${signer}` }, isDurable: true })
-    this.#monitor?.changed()
+    this.#monitor?.onFilesChanged()
   }
 
   /**
    * Switches to the new path of a local copy that was renamed.
    *
-   * @throws NodeError `conflict` if the follow cannot continue there
+   * @throws NodeError `conflictError` if the follow cannot continue there
    */
   async #relocate(signal: AbortSignal): Promise<void> {
     const { files, placed, destinations, downloads, reshares, save } = this.#ports
@@ -108,7 +108,7 @@ export class FollowedCopy implements CopyObserver {
     if (path === undefined) return
     const isTaken = [...destinations.follows].some(other => isInside(other, path) || isInside(path, other))
     if (isTaken || destinations.groupFolderName(dirname(path)) || saved.groupFolder)
-      throw conflict(
+      throw conflictError(
         `${saved.path} was moved to ${path}, where it cannot be updated because the move affects another followed folder or a group folder; move it back`,
         'path-missing'
       )
@@ -153,7 +153,7 @@ export class FollowedCopy implements CopyObserver {
     this.#needsRun = false
     this.#markAbandonedCopies(copy)
     this.#conflictCopies = placed
-      .withState(copy.id, ['conflict', 'pending', 'waiting'], MAX_LISTED_DIFFERENCES)
+      .rowsWithState(copy.id, ['conflict', 'pending', 'waiting'], MAX_LISTED_DIFFERENCES)
       .flatMap(({ savedAs }) => savedAs ?? [])
     await this.#joinMonitor()
     return copy.id
@@ -177,12 +177,12 @@ export class FollowedCopy implements CopyObserver {
     if (paths.length === 0) return
     const isAffected = (path: string): boolean =>
       paths.some(at => at === '' || path === at || path.startsWith(`${at}/`))
-    const skipped = placed.withState(copy.id, ['skipped'], MAX_LISTED_DIFFERENCES)
+    const skipped = placed.rowsWithState(copy.id, ['skipped'], MAX_LISTED_DIFFERENCES)
     if (!exists || ((!isFull || !this.isChecked) && skipped.some(({ path }) => isAffected(path))))
       this.#needsRun = true
     for (const path of this.#extra) if (isAffected(path)) this.#extra.delete(path)
     for (const inside of exists ? paths : [])
-      for await (const path of unknownFiles(copy, inside, this.#ports)) {
+      for await (const path of unindexedFiles(copy, inside, this.#ports)) {
         signal.throwIfAborted()
         if (this.#extra.size >= MAX_LISTED_DIFFERENCES) break
         this.#extra.add(path)
@@ -202,12 +202,12 @@ export class FollowedCopy implements CopyObserver {
     const copy = this.#copy()
     if (copy === undefined) return
     const rows = (...states: RowState[]): PlacedRow[] =>
-      placed.withState(copy.id, states, MAX_LISTED_DIFFERENCES).filter(row => !isFolderRow(row))
+      placed.rowsWithState(copy.id, states, MAX_LISTED_DIFFERENCES).filter(row => !isFolderRow(row))
     const pathOf = ({ path }: Pick<PlacedRow, 'path'>): string => join(copy.root, path)
     const conflicts = rows('conflict', 'orphan')
     for (const path of this.#extra)
       if (
-        placed.at(copy.id, path).some(row => savedPathOf(row) === path) ||
+        placed.rowsAt(copy.id, path).some(row => savedPathOf(row) === path) ||
         conflicts.some(row => row.path === path)
       )
         this.#extra.delete(path)
@@ -217,16 +217,16 @@ export class FollowedCopy implements CopyObserver {
         savedAs: row.savedAs && join(copy.root, row.savedAs)
       })),
       skipped: rows('skipped').map(pathOf),
-      renamed: renamedIn(copy, placed, MAX_LISTED_DIFFERENCES).map(({ name, path }) => ({ name, path }))
+      renamed: renamedFilesIn(copy, placed, MAX_LISTED_DIFFERENCES).map(({ name, path }) => ({ name, path }))
     })
     // In a group folder, `extra` is presented to the user as their own files.
     const kept = this.#saved.groupFolder === undefined ? rows('kept').filter(row => !isLostByAuthor(row)) : []
-    const rescued = (this.#saved.forgotten ? placed.withState(copy.id, ['kept']) : rows('kept')).filter(
+    const rescued = (this.#saved.forgotten ? placed.rowsWithState(copy.id, ['kept']) : rows('kept')).filter(
       isLostByAuthor
     )
     this.moreKept = Math.max(0, rescued.length - MAX_LISTED_DIFFERENCES)
     const waiting = placed
-      .withState(copy.id, ['waiting'])
+      .rowsWithState(copy.id, ['waiting'])
       .filter(row => row.note !== AWAITING_CONFIRMATION && !isFolderRow(row))
     this.differences = {
       edited: rows('edited').map(pathOf),
@@ -255,7 +255,7 @@ export class FollowedCopy implements CopyObserver {
     if (copy !== undefined && inside === '' && this.differences.kept.length > 0)
       return await this.#resolveKept(copy, keep)
     const row = placed
-      .withState(copy?.id ?? '', ['conflict', 'orphan', 'edited'])
+      .rowsWithState(copy?.id ?? '', ['conflict', 'orphan', 'edited'])
       .find(({ path, savedAs }) => [path.normalize(), savedAs?.normalize()].includes(inside))
     if (copy === undefined || row === undefined)
       throw new NodeError({
@@ -280,14 +280,14 @@ export class FollowedCopy implements CopyObserver {
       isDurable: true
     })
     this.refreshDifferences()
-    this.#monitor?.changed([row.path])
+    this.#monitor?.onFilesChanged([row.path])
   }
 
   async #resolveKept(copy: LocalCopy, keep: 'mine' | 'theirs'): Promise<void> {
     const { files, placed } = this.#ports
     if (keep === 'mine')
-      throw badInput('keep', 'these files are already kept; to discard them, use --keep theirs')
-    for (const row of placed.withState(copy.id, ['kept']).filter(isLostByAuthor)) {
+      throw badInputError('keep', 'these files are already kept; to discard them, use --keep theirs')
+    for (const row of placed.rowsWithState(copy.id, ['kept']).filter(isLostByAuthor)) {
       const path = join(copy.root, savedPathOf(row))
       const old = await this.#prepareTrash(copy, path)
       // An update may have written the author's file to this path in the meantime.
@@ -299,20 +299,21 @@ export class FollowedCopy implements CopyObserver {
     this.onBackgroundCheck()
   }
 
-  async #prepareTrash({ root }: LocalCopy, path: string): Promise<OldFile | undefined> {
+  async #prepareTrash({ root }: LocalCopy, path: string): Promise<ReplacedFile | undefined> {
     const { files, clock } = this.#ports
     const stats = await files.lstat(path)
     if (stats === undefined) return undefined
     const { kind, stamp, size } = stats
     if (kind !== 'file')
-      throw badInput('path', `${path} is not a regular file; move or delete it, then retry`)
+      throw badInputError('path', `${path} is not a regular file; move or delete it, then retry`)
     return { stamp, size, trashed: await files.trash.prepare(root, path, { at: clock.now(), size }) }
   }
 
   /** Backs up the directory nodes. Does nothing while an update is incomplete. */
   async backUp(): Promise<void> {
     const copy = this.#copy()
-    const isSettled = copy?.hasFinished && this.#ports.placed.withState(copy.id, ['pending'], 1).length === 0
+    const isSettled =
+      copy?.hasFinished && this.#ports.placed.rowsWithState(copy.id, ['pending'], 1).length === 0
     if (isSettled) await this.backup.save(copy)
   }
 
@@ -350,7 +351,7 @@ export class FollowedCopy implements CopyObserver {
 
   #markAbandonedCopies({ id }: LocalCopy): void {
     for (const path of this.#conflictCopies.splice(0))
-      if (!this.#ports.placed.at(id, path).some(row => savedPathOf(row) === path)) this.#changed.add(path)
+      if (!this.#ports.placed.rowsAt(id, path).some(row => savedPathOf(row) === path)) this.#changed.add(path)
   }
 
   async #joinMonitor(): Promise<CopyMonitor> {

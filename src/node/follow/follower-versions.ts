@@ -2,27 +2,32 @@
  * Queries a follower for the content that it has of versions that this node lost in a restore.
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
-import type { HeadSeal } from '../../catalog/index.ts'
-import { decodeVersion, type FolderId, type FolderVersion, MAX_KEPT_CIDS } from '../../wire/follow-message.ts'
+import type { HeadSigner } from '../../catalog/index.ts'
+import {
+  decodeVersion,
+  type FolderId,
+  type FolderVersion,
+  MAX_RETAINED_CIDS_PER_PAGE
+} from '../../wire/follow-message.ts'
 import { MAX_UNREADABLE_PATHS } from '../../wire/limits.ts'
 import { MAX_FOLLOWED_FILES } from '../download/jobs/folder-changes.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import { MAX_FORGOTTEN_VERSIONS } from './kept-versions.ts'
-import type { VersionLinks } from './ports.ts'
+import type { VersionClient } from './ports.ts'
 import type { FollowerVersion } from './recovery-plan.ts'
+import { MAX_RETAINED_VERSIONS } from './retained-versions.ts'
 import { isSameFolder } from './version-rules.ts'
 
 /** The timeout for all requests to one follower, which verifies each file that it lists. */
 const TIMEOUT_MS = 120_000
 /** The maximum number of pages of cids, which allows for as many folders as files. */
-const MAX_PAGES = (2 * MAX_FOLLOWED_FILES) / MAX_KEPT_CIDS
+const MAX_PAGES = (2 * MAX_FOLLOWED_FILES) / MAX_RETAINED_CIDS_PER_PAGE
 
 export interface FollowerVersionPorts {
   clock: Clock
   self: PeerKey
-  links: VersionLinks
-  seal: Pick<HeadSeal, 'open'>
-  versions: { hasForgotten(version: FolderVersion): Promise<boolean> }
+  links: VersionClient
+  seal: Pick<HeadSigner, 'open'>
+  versions: { isMissingFromHistory(version: FolderVersion): Promise<boolean> }
 }
 
 /**
@@ -49,14 +54,14 @@ export async function fetchFollowerVersions(
     throw new Error(`${peer} sent an incomplete list of kept files`)
   }
   const found: FollowerVersion[] = []
-  for (let count = 0; count <= MAX_FORGOTTEN_VERSIONS; count++) {
+  for (let count = 0; count <= MAX_RETAINED_VERSIONS; count++) {
     const response = await links.request(peer, request, limit.signal)
     if (response.type !== 'newer') break
     const opened = await seal.open(response.envelope)
     const version = opened?.signer === self ? decodeVersion(opened.payload) : undefined
     if (version === undefined || !isSameFolder(version, folder) || version.seq <= request.after)
       throw new Error(`${peer} sent a version that was not requested`)
-    if (await versions.hasForgotten(version)) found.push({ peer, version, cids: await listCids() })
+    if (await versions.isMissingFromHistory(version)) found.push({ peer, version, cids: await listCids() })
     request.after = version.seq
   }
   return found

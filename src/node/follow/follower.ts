@@ -8,15 +8,15 @@ import { reasonOf, withReason } from '../../base/reasons.ts'
 import type { Download, Follow } from '../api/api.ts'
 import { isTemporaryDiskError, NodeError } from '../api/errors.ts'
 import type { Downloads } from '../download/downloads.ts'
-import { NeedsConfirmation } from '../download/placing/deletion-guard.ts'
+import { NeedsConfirmationError } from '../download/placing/deletion-guard.ts'
 import type { ProviderFinder } from '../download/sources/provider-finder.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { disposableTimer, KEEP_ALIVE } from '../timing/timers.ts'
 import { type CopyPorts, FollowedCopy } from './followed-copy.ts'
 import { continuesHistory, historyPointOf } from './history.ts'
+import { followLoopError } from './loop-detector.ts'
 import { LOOP_CHECK_MS, LoopGuard, type LoopGuardPorts } from './loop-guard.ts'
-import { followLoopError } from './loops.ts'
 import type { SavedFollow } from './ports.ts'
 import type { SignedVersion } from './version-rules.ts'
 import { VersionWatch, type WatchPorts } from './version-watch.ts'
@@ -35,7 +35,7 @@ export interface FollowerPorts extends WatchPorts, Pick<LoopGuardPorts, 'loops'>
     Downloads,
     'add' | 'watch' | 'isStalled' | 'isSafeToInterrupt' | 'stalledMs' | 'recordsAt' | 'cancelUnfinished'
   >
-  finder: Pick<ProviderFinder, 'addHints' | 'known'>
+  finder: Pick<ProviderFinder, 'addHints' | 'knownProviders'>
   nicknameOf(peer: PeerKey): string | undefined
   onUpdated(follow: Follow): void
 }
@@ -54,7 +54,7 @@ export class Follower {
   /** The error that prevented the update to `root`. */
   #failure: { root: string; error: Error } | undefined
   /** An unanswered confirmation request, which stays pending while a newer version is examined. */
-  #earlierConfirmation: NeedsConfirmation | undefined
+  #earlierConfirmation: NeedsConfirmationError | undefined
   /** The user's answer to the confirmation request for an update. Without `root`, it applies to the next update. */
   #answer: { root?: string | undefined; choice: Choice } | undefined
   #running: { stop: AbortController; ended: Promise<unknown> } | undefined
@@ -77,7 +77,7 @@ export class Follower {
     if (this.watch.latest !== undefined && !this.saved.isNew)
       this.saved.mark ??= historyPointOf(this.watch.latest)
     if (this.watch.latest !== undefined) this.copy.versions.onVersion(this.watch.latest)
-    this.watch.reportKept(this.copy.versions.lostFiles().length)
+    this.watch.reportRetainedFiles(this.copy.versions.lostFiles().length)
     const stop = new AbortController()
     const ended = Promise.all([
       this.watch.run(() => this.#changes.notify(), stop.signal),
@@ -98,7 +98,7 @@ export class Follower {
    * asked about.
    * @throws NodeError `conflict`
    */
-  answer(choice: Choice): void {
+  answerConfirmation(choice: Choice): void {
     if (this.#pendingConfirmation() === undefined)
       throw new NodeError({ code: 'conflict', message: `no update of ${this.saved.name} needs confirmation` })
     if (choice === 'confirm' && this.#failure === undefined) {
@@ -113,7 +113,7 @@ export class Follower {
 
   /** Called when the author may have been blocked, removed or readmitted. */
   onAccessChanged(): void {
-    if (this.watch.exclusion !== undefined) this.#outdated?.abort()
+    if (this.watch.authorExclusion !== undefined) this.#outdated?.abort()
     this.#changes.notify()
   }
 
@@ -133,7 +133,8 @@ export class Follower {
       ...(groupFolder && { groupFolder }),
       state: this.#state(),
       asOf,
-      obstacle: this.watch.exclusion ?? this.watch.obstacle ?? (this.#lacksFiles() ? 'unreadable' : null),
+      obstacle:
+        this.watch.authorExclusion ?? this.watch.obstacle ?? (this.#lacksFiles() ? 'unreadable' : null),
       error: download?.error ?? this.#error(),
       ...withReason(download?.error == null ? reasonOf(this.#problem()) : download.reason),
       pending:
@@ -168,12 +169,12 @@ export class Follower {
   }
 
   #isSuspended(): boolean {
-    return this.watch.exclusion !== undefined || this.saved.loop !== undefined
+    return this.watch.authorExclusion !== undefined || this.saved.loop !== undefined
   }
 
-  #pendingConfirmation(): NeedsConfirmation | undefined {
+  #pendingConfirmation(): NeedsConfirmationError | undefined {
     const error = this.#failure?.error
-    if (error !== undefined) return error instanceof NeedsConfirmation ? error : undefined
+    if (error !== undefined) return error instanceof NeedsConfirmationError ? error : undefined
     return this.#earlierConfirmation && this.copy.isDeletionPending ? this.#earlierConfirmation : undefined
   }
 
@@ -185,7 +186,7 @@ export class Follower {
 
   #error(): string | null {
     const error = this.#problem()
-    return error instanceof NeedsConfirmation ? error.summary : (error?.message ?? null)
+    return error instanceof NeedsConfirmationError ? error.summary : (error?.message ?? null)
   }
 
   /** Runs the update loop until `signal` aborts. Never rejects. */
@@ -203,11 +204,11 @@ export class Follower {
       if (obstacle !== null && this.watch.obstacle === null) retryAt = 0
       obstacle = this.watch.obstacle
       const onlyNeedsConfirmation =
-        this.#failure?.error instanceof NeedsConfirmation && this.copy.differences.waiting.length === 0
+        this.#failure?.error instanceof NeedsConfirmationError && this.copy.differences.waiting.length === 0
       const mayRetry = this.#ports.clock.timers.uptime() >= retryAt && !onlyNeedsConfirmation
       const answer = this.#answer
       try {
-        if (latest !== undefined && this.watch.exclusion === undefined)
+        if (latest !== undefined && this.watch.authorExclusion === undefined)
           await this.#loopGuard.check(latest, signal)
         if (this.#isSuspended()) {
           this.#failure = undefined
@@ -229,7 +230,7 @@ export class Follower {
         this.#ports.onError(error)
         this.#currentVersion = undefined
         // The user answered while this version was examined.
-        if (error instanceof NeedsConfirmation && this.#answer !== answer) continue
+        if (error instanceof NeedsConfirmationError && this.#answer !== answer) continue
         this.#failure = { root: latest?.root ?? '', error: error as Error }
         const isDiskUnavailable = error instanceof NodeError && 'isAway' in error.fault
         // File watchers do not survive an unmount, and files may change while the disk is mounted elsewhere.
@@ -249,7 +250,7 @@ export class Follower {
         this.#failure === undefined ? Math.max(STALL_CHECK_MS, untilCheck) : FIRST_RETRY_MS,
         signal
       )
-      await this.#changes.after(seen, pause.signal)
+      await this.#changes.waitForChange(seen, pause.signal)
     }
   }
 
@@ -259,7 +260,7 @@ export class Follower {
     let isUpdated = false
     if (version.restricted) this.copy.onRestricted(version)
     if (saved.mark !== undefined && !continuesHistory(version, saved.mark)) {
-      await this.copy.versions.onForgotten()
+      await this.copy.versions.retainCurrentVersion()
       saved.isDiverged = true
     }
     this.copy.versions.onVersion(version)
@@ -282,7 +283,7 @@ export class Follower {
     if (!this.copy.isUpToDate(version) || !this.copy.isChecked)
       return void this.#ports.clock.timers.after(STALL_CHECK_MS, () => this.#changes.notify())
     this.#currentVersion = version
-    this.watch.reportKept(this.copy.versions.lostFiles().length)
+    this.watch.reportRetainedFiles(this.copy.versions.lostFiles().length)
     saved.isDiverged = undefined
     saved.applied = version.root
     const confirmed = this.watch.latest?.root === version.root ? this.watch.confirmedAt : confirmedAt
@@ -291,7 +292,7 @@ export class Follower {
     const past = (date: number | null): number | undefined =>
       date !== null && date <= now ? date : undefined
     saved.asOf = Math.max(past(saved.asOf) ?? 0, past(confirmed) ?? Math.min(version.issuedAt, now))
-    const others = version.restricted ? [] : await this.#ports.finder.known(version.root)
+    const others = version.restricted ? [] : await this.#ports.finder.knownProviders(version.root)
     saved.peers = [...new Set([...others, ...saved.peers])]
       .filter(peer => peer !== saved.author)
       .slice(0, MAX_PEERS)
@@ -328,7 +329,7 @@ export class Follower {
     const { root, restricted, signer, share, path } = version
     const { downloads, finder, save } = this.#ports
     const { saved } = this
-    if (this.watch.exclusion !== undefined) return false
+    if (this.watch.authorExclusion !== undefined) return false
     const outdated = new AbortController()
     this.#outdated = outdated
     if (this.#answer !== undefined) this.#answer.root ??= root

@@ -6,21 +6,21 @@ import { basename, isAbsolute, join, resolve } from 'node:path'
 import type { PeerKey, Random } from '../../base/ports.ts'
 import type { Problem } from '../../base/reasons.ts'
 import { parseCid } from '../../content/index.ts'
-import type { KeptPage, VersionRequest, VersionResponse } from '../../wire/follow-message.ts'
+import type { RetainedCidsPage, VersionRequest, VersionResponse } from '../../wire/follow-message.ts'
 import type { AskOptions, Follow, FollowRequest, FollowsApi } from '../api/api.ts'
-import { badInput, NodeError, stoppingError } from '../api/errors.ts'
-import type { ResolveRequest } from '../api/follow-shapes.ts'
+import { badInputError, NodeError, stoppingError } from '../api/errors.ts'
+import type { ResolveConflictRequest } from '../api/follow-shapes.ts'
 import { destinationOf } from '../download/destination.ts'
-import { type DownloadRecord, type DownloadTarget, identityOf } from '../download/download-record.ts'
+import { type DownloadRecord, type DownloadTarget, folderIdentityOf } from '../download/download-record.ts'
 import { cameFrom, numberedPaths } from '../download/owners.ts'
 import type { Holdings } from '../holdings/holdings.ts'
 import { isInside } from '../share/share-refusals.ts'
 import { checkedTarget, type Targets } from '../targets.ts'
-import { TaskLanes } from '../timing/task-lanes.ts'
+import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import { findMovedCopy } from './claim-copy.ts'
 import { Follower, type FollowerPorts } from './follower.ts'
 import { identifyFolder } from './identify-folder.ts'
-import { type FollowSource, followLoopError } from './loops.ts'
+import { type FollowSource, followLoopError } from './loop-detector.ts'
 import type { FollowStore, SavedFollow } from './ports.ts'
 import { isSameFolder, type SignedVersion } from './version-rules.ts'
 
@@ -49,7 +49,7 @@ export interface MemberFollow extends Pick<SavedFollow, 'author' | 'name' | 'pat
 export class Follows implements FollowsApi {
   readonly #ports: FollowsPorts
   readonly #followers = new Map<string, Follower>()
-  readonly #changes = new TaskLanes<'all'>(1)
+  readonly #changes = new KeyedTaskQueue<'all'>(1)
   #isStopped = false
 
   constructor(ports: FollowsPorts) {
@@ -109,7 +109,11 @@ export class Follows implements FollowsApi {
   followSources(): FollowSource[] {
     return [...this.#followers.values()].flatMap(({ saved, watch }) => {
       const folder = watch.latest ?? saved.folder
-      if (folder === undefined || saved.network !== this.#ports.network || watch.exclusion !== undefined)
+      if (
+        folder === undefined ||
+        saved.network !== this.#ports.network ||
+        watch.authorExclusion !== undefined
+      )
         return []
       const from = { author: saved.author, share: folder.share, path: folder.path }
       return { from, into: saved.path, isRestricted: watch.latest?.restricted !== false }
@@ -127,7 +131,7 @@ export class Follows implements FollowsApi {
       if (
         latest === undefined ||
         latest.restricted ||
-        watch.exclusion !== undefined ||
+        watch.authorExclusion !== undefined ||
         obstacle === 'not-shared' ||
         obstacle === 'other-network'
       )
@@ -141,10 +145,13 @@ export class Follows implements FollowsApi {
   }
 
   /** Responds to an author's request for its own folder. */
-  async respondToAuthor(request: VersionRequest, signal: AbortSignal): Promise<VersionResponse | KeptPage> {
+  async respondToAuthor(
+    request: VersionRequest,
+    signal: AbortSignal
+  ): Promise<VersionResponse | RetainedCidsPage> {
     const { author, folder } = request
-    const follower = this.#followers.values().find(({ watch: { latest, exclusion, obstacle } }) => {
-      const isActive = exclusion === undefined && obstacle !== 'other-network'
+    const follower = this.#followers.values().find(({ watch: { latest, authorExclusion, obstacle } }) => {
+      const isActive = authorExclusion === undefined && obstacle !== 'other-network'
       return isActive && latest?.signer === author && 'share' in folder && isSameFolder(folder, latest)
     })
     return (await follower?.copy.versions.respond(request, signal)) ?? { type: 'no-newer', reason: 'unknown' }
@@ -152,7 +159,7 @@ export class Follows implements FollowsApi {
 
   async add(request: FollowRequest, options: Partial<AskOptions> = {}): Promise<Follow> {
     if (['code', 'encrypted'].includes(checkedTarget(request.target).kind))
-      throw badInput(
+      throw badInputError(
         'target',
         'a code or an encrypted link never changes; only a shared folder can be followed'
       )
@@ -197,11 +204,11 @@ export class Follows implements FollowsApi {
       same.saved.keepDeleted = saved.keepDeleted ?? same.saved.keepDeleted
       same.saved.groupFolder ??= saved.groupFolder
       await this.#save()
-      if (saved.keepDeleted && same.view().state === 'needs-confirmation') same.answer('decline')
+      if (saved.keepDeleted && same.view().state === 'needs-confirmation') same.answerConfirmation('decline')
       return same.view()
     }
     if (this.#followers.size >= MAX_FOLLOWS)
-      throw badInput('target', `a node can follow at most ${MAX_FOLLOWS} folders`)
+      throw badInputError('target', `a node can follow at most ${MAX_FOLLOWS} folders`)
     const follower = this.#track(saved)
     await this.#save().catch(error => {
       this.#followers.delete(saved.id)
@@ -244,17 +251,17 @@ export class Follows implements FollowsApi {
 
   async confirm(named: string): Promise<Follow> {
     const follower = this.#find(named)
-    follower.answer('confirm')
+    follower.answerConfirmation('confirm')
     return follower.view()
   }
 
   async decline(named: string): Promise<Follow> {
     const follower = this.#find(named)
-    follower.answer('decline')
+    follower.answerConfirmation('decline')
     return follower.view()
   }
 
-  async resolve({ path, keep }: ResolveRequest): Promise<Follow> {
+  async resolve({ path, keep }: ResolveConflictRequest): Promise<Follow> {
     const all = [...this.#followers.values()]
     const [follower, another] = all.filter(({ saved, copy }) => {
       if (isAbsolute(path)) return isInside(saved.path, path)
@@ -270,7 +277,7 @@ export class Follows implements FollowsApi {
         message: `${path} has no conflict in a followed folder; see: p2pnode follows`
       })
     if (another !== undefined)
-      throw badInput('path', `several followed folders have a conflict in ${path}; use its full path`)
+      throw badInputError('path', `several followed folders have a conflict in ${path}; use its full path`)
     await this.#changes.run('all', () => follower.copy.resolve(path, keep))
     return follower.view()
   }
@@ -283,14 +290,14 @@ export class Follows implements FollowsApi {
     const { cid, name = cid, restricted = false } = target
     const isFile = targets.entriesOf(cid).some(({ mime }) => mime !== 'inode/directory')
     if (parseCid(cid).codec === 'raw' || isFile)
-      throw badInput('target', `${name} is a file; only folders can be followed`)
+      throw badInputError('target', `${name} is a file; only folders can be followed`)
     // The author controls what is written to this folder, so the author is never guessed from among several providers.
-    const [known, ...others] = await finder.known(cid)
+    const [known, ...others] = await finder.knownProviders(cid)
     const author = target.from ?? (others.length === 0 ? known : undefined)
     if (author === self)
-      throw badInput('target', `${name} is shared by this node, which cannot follow its own folders`)
+      throw badInputError('target', `${name} is shared by this node, which cannot follow its own folders`)
     if (author === undefined)
-      throw badInput(
+      throw badInputError(
         'target',
         `the author of ${name} cannot be determined; use the author's link, PEER/PATH, or a row number from search or browse`
       )
@@ -300,9 +307,9 @@ export class Follows implements FollowsApi {
       isInside(real, data) ||
       (isInside(data, real) && !isInside(await destinations.realPath(downloadsFolder), real))
     )
-      throw badInput('output', `${path} overlaps the data folder of this node`, 'data-folder')
+      throw badInputError('output', `${path} overlaps the data folder of this node`, 'data-folder')
     if ((await files.stat(real))?.isFolder === false)
-      throw badInput('output', `${path} is a file; choose another folder with -o`, 'not-a-folder')
+      throw badInputError('output', `${path} is a file; choose another folder with -o`, 'not-a-folder')
     return {
       ...this.#defaults(),
       name,
@@ -337,7 +344,7 @@ export class Follows implements FollowsApi {
         return true
       if (this.#ports.destinations.follows.has(path) || (await files.lstat(path)) === undefined) return false
       // The folder's downloads may have been removed from the list. Only `-o` continues the local copy of another share.
-      const folder = { identity: identityOf(target), name: target.name }
+      const folder = { identity: folderIdentityOf(target), name: target.name }
       const former = await findMovedCopy(path, folder, this.#ports)
       if (former !== undefined && former.identity !== folder.identity && former.cid !== target.cid)
         return true
@@ -353,7 +360,7 @@ export class Follows implements FollowsApi {
   /** Whether `output` is an existing local copy, rather than the parent folder in which to create the path `inside`. */
   async #isCopyAt(output: string, inside: string, target: DownloadTarget): Promise<boolean> {
     const { files, downloads } = this.#ports
-    const folder = { identity: identityOf(target), name: target.name }
+    const folder = { identity: folderIdentityOf(target), name: target.name }
     if ((await files.lstat(inside)) !== undefined) return false
     return (
       basename(output) === basename(inside) ||
@@ -418,7 +425,7 @@ export class Follows implements FollowsApi {
  */
 function isUnrelated(record: DownloadRecord, target: DownloadTarget): boolean {
   const { cid, identity, finish, update } = record
-  const wanted = identityOf(target)
+  const wanted = folderIdentityOf(target)
   if (cid === target.cid || (identity !== undefined && identity === wanted)) return false
   return (
     !cameFrom(record, target.from ?? '') ||

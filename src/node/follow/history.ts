@@ -2,14 +2,14 @@
  * Determines whether a version descends from an earlier one, as Couchbase's failover log does. A higher sequence number does not
  * prove that, because the author may have been restored from a backup. Pure.
  */
-import { type FolderVersion, type HistoryPoint, MAX_RUNS } from '../../wire/follow-message.ts'
+import { type FolderVersion, type HistoryPoint, MAX_HISTORY_POINTS } from '../../wire/follow-message.ts'
 
 /** The run id (see `HistoryPoint`) of all versions without a history. */
-export const FIRST_RUN = '0000000000000000'
+export const FIRST_RUN_ID = '0000000000000000'
 
 /** Returns the history point of the latest share change that a version contains. */
 export function historyPointOf({ history, seq }: FolderVersion): HistoryPoint {
-  return history?.[0] ?? { run: FIRST_RUN, seq }
+  return history?.[0] ?? { run: FIRST_RUN_ID, seq }
 }
 
 /** Whether a version's history includes the point `earlier`. A version without a history is assumed to include every point. */
@@ -21,5 +21,5 @@ export function continuesHistory(
 }
 
 export function withChange(history: readonly HistoryPoint[], change: HistoryPoint): HistoryPoint[] {
-  return [change, ...history.filter(({ run }) => run !== change.run)].slice(0, MAX_RUNS)
+  return [change, ...history.filter(({ run }) => run !== change.run)].slice(0, MAX_HISTORY_POINTS)
 }

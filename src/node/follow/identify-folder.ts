@@ -4,7 +4,7 @@
 import type { PeerKey } from '../../base/ports.ts'
 import { decodeVersion, type FolderByName, type FolderId } from '../../wire/follow-message.ts'
 import { MAX_UNREADABLE_PATHS } from '../../wire/limits.ts'
-import { badInput } from '../api/errors.ts'
+import { badInputError } from '../api/errors.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { WatchPorts } from './version-watch.ts'
 
@@ -30,7 +30,7 @@ export async function identifyFolder(
   const path = folder.listed?.split('/').slice(1).join('/')
   if (found !== 'ambiguous' && (path === undefined || found.path === path)) return found
   const advice = folder.listed === undefined ? ', or use PEER/PATH from: p2pnode browse PEER' : ''
-  throw badInput(
+  throw badInputError(
     'target',
     `${folder.name} matches several of its author's folders; ask for a new link${advice}`,
     'ambiguous-name'

@@ -4,7 +4,7 @@
  */
 import type { Clock } from '../../base/ports.ts'
 import { isFolderRow, type PlacedIndex } from '../placed/placed-index.ts'
-import { FOLLOWER_POLL_MS, type Loops, type LoopTrace } from './loops.ts'
+import { FOLLOWER_POLL_MS, type LoopDetector, type LoopTrace } from './loop-detector.ts'
 import { LONG_POLL_MS } from './own-versions.ts'
 import type { SavedFollow } from './ports.ts'
 import type { SignedVersion } from './version-rules.ts'
@@ -15,7 +15,7 @@ const SAMPLED_CONFLICTS = 100
 const NUMBER = / \(\d+\)/g
 
 export interface LoopGuardPorts {
-  loops: Pick<Loops, 'trace' | 'servedRootsAbove'>
+  loops: Pick<LoopDetector, 'trace' | 'servedRootsContaining'>
   placed: PlacedIndex
   clock: Clock
   /** Saves the follow, and resolves once it is durable. */
@@ -65,7 +65,7 @@ export class LoopGuard {
     }
     // A trace omits other restricted follows, so it cannot rule out a loop for a restricted follow.
     if (trace === 'none' && !restricted) return undefined
-    const roots = await this.#ports.loops.servedRootsAbove(path)
+    const roots = await this.#ports.loops.servedRootsContaining(path)
     const before = this.#echoes
     this.#echoes = new Set(this.#findEchoes(roots ?? []))
     if (loop === 'echo')
@@ -85,9 +85,9 @@ export class LoopGuard {
     const copy = placed.copies({ target: path }).find(({ follow }) => follow?.id === id)
     if (copy === undefined) return
     for (const root of roots)
-      for (const row of placed.withCid(copy.id, root)) if (isFolderRow(row)) yield `${root} ${row.source}`
-    for (const { source, wanted } of placed.withState(copy.id, ['conflict'], SAMPLED_CONFLICTS))
-      for (const row of wanted === null ? [] : placed.withCid(copy.id, wanted.cid))
+      for (const row of placed.rowsWithCid(copy.id, root)) if (isFolderRow(row)) yield `${root} ${row.source}`
+    for (const { source, wanted } of placed.rowsWithState(copy.id, ['conflict'], SAMPLED_CONFLICTS))
+      for (const row of wanted === null ? [] : placed.rowsWithCid(copy.id, wanted.cid))
         if (row.source !== source && row.source.replace(NUMBER, '') === source.replace(NUMBER, ''))
           yield row.source
   }

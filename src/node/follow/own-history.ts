@@ -2,8 +2,8 @@
  * Records which runs of this node have changed each share.
  */
 import type { Random } from '../../base/ports.ts'
-import { type HistoryPoint, RUN_BYTES } from '../../wire/follow-message.ts'
-import { FIRST_RUN, withChange } from './history.ts'
+import { type HistoryPoint, RUN_ID_BYTES } from '../../wire/follow-message.ts'
+import { FIRST_RUN_ID, withChange } from './history.ts'
 
 export interface ShareHistory {
   id: string
@@ -44,7 +44,7 @@ export class OwnHistory {
     if (state !== undefined && known.state === state) return known.runs
     const run =
       (known.runs.length > 0 && this.#runs.get(id)) ||
-      Buffer.from(this.#ports.random.bytes(RUN_BYTES)).toString('hex')
+      Buffer.from(this.#ports.random.bytes(RUN_ID_BYTES)).toString('hex')
     this.#runs.set(id, run)
     const runs = withChange(known.runs, { run, seq })
     await this.#store({ ...known, state, runs })
@@ -64,7 +64,7 @@ export class OwnHistory {
     const known = shares.find(share => share.id === id)
     // A different directory may be an older copy of the folder, so it starts with an empty history.
     if (known !== undefined) return known.path === path ? known : { id, path, runs: [] }
-    return { id, path, runs: firstRunSeq > 0 ? [{ run: FIRST_RUN, seq: firstRunSeq }] : [] }
+    return { id, path, runs: firstRunSeq > 0 ? [{ run: FIRST_RUN_ID, seq: firstRunSeq }] : [] }
   }
 
   async #load(): Promise<SavedHistory> {

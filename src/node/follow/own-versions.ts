@@ -5,7 +5,7 @@
 import { hash } from 'node:crypto'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
-import type { HeadSeal } from '../../catalog/index.ts'
+import type { HeadSigner } from '../../catalog/index.ts'
 import {
   decodeVersion,
   encodeVersion,
@@ -20,11 +20,11 @@ import {
   MAX_FOLLOWED_PATH_BYTES,
   MAX_UNREADABLE_PATHS
 } from '../../wire/limits.ts'
-import { hasFault } from '../api/errors.ts'
-import { collapseMarks, pathHash } from '../placed/marks.ts'
+import { hasErrorCode } from '../api/errors.ts'
+import { collapseUnreadablePaths, pathHash } from '../placed/marks.ts'
 import type { SharedFolder, SharedFolders } from '../share/shared-folders.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
-import { TaskLanes } from '../timing/task-lanes.ts'
+import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { continuesHistory, historyPointOf } from './history.ts'
 import type { OwnHistory } from './own-history.ts'
@@ -38,7 +38,7 @@ const MAX_SIGNED = 4_096
 export interface OwnVersionPorts {
   self: PeerKey
   shares: Pick<SharedFolders, 'folderFor' | 'findFolder'>
-  seal: HeadSeal
+  seal: HeadSigner
   /** Stores the last sequence number, which all folders share. `save` is durable. */
   seqStore: { load(): Promise<number>; save(seq: number): Promise<void> }
   history: Pick<OwnHistory, 'record' | 'get' | 'rewrite'>
@@ -47,9 +47,9 @@ export interface OwnVersionPorts {
   /** Called when a peer in a folder's audience has requested the folder. */
   onRequested?(folder: SharedFolder): void
   /** Whether versions of the share are temporarily withheld. */
-  isDelayed?(share: string): boolean
+  withholdsVersions?(share: string): boolean
   /** Whether the share is this device's subfolder in a group folder that the user has yet to join again, so its audience is unknown. */
-  isForgotten?(share: string): boolean
+  awaitsGroupFolderRejoin?(share: string): boolean
   safeName(name: string): string
   onError?(error: unknown): void
   clock: Clock
@@ -62,7 +62,7 @@ export class OwnVersions {
   readonly changes = new ChangeSignal()
   readonly #ports: OwnVersionPorts
   readonly #signed = new Map<string, Signed & { state: string }>()
-  readonly #signing = new TaskLanes<'all'>(1)
+  readonly #signing = new KeyedTaskQueue<'all'>(1)
   #seq: number | undefined
 
   constructor(ports: OwnVersionPorts) {
@@ -73,14 +73,14 @@ export class OwnVersions {
     try {
       return await this.#longPoll(request, requester, signal)
     } catch (error) {
-      if (!hasFault(error, 'disk')) throw error
+      if (!hasErrorCode(error, 'disk')) throw error
       this.#ports.onError?.(error)
       return { type: 'no-newer', reason: 'unavailable' }
     }
   }
 
   /** Whether a version that this node has signed is missing from its history. */
-  async hasForgotten(version: FolderVersion): Promise<boolean> {
+  async isMissingFromHistory(version: FolderVersion): Promise<boolean> {
     const { runs } = await this.#signing.run('all', () => this.#ports.history.get(version.share))
     return !continuesHistory({ history: runs }, historyPointOf(version))
   }
@@ -117,7 +117,7 @@ export class OwnVersions {
       if (response.type === 'newer' || !request.wait || hold.signal.aborted) return response
       // Keep waiting on `unavailable`: a share is unavailable during every change, and a new version follows.
       if (response.reason === 'unknown' || response.reason === 'ambiguous') return response
-      await this.changes.after(seen, hold.signal)
+      await this.changes.waitForChange(seen, hold.signal)
     }
   }
 
@@ -130,7 +130,8 @@ export class OwnVersions {
         'share' in folder ? folder : author === self ? shares.findFolder(requester, folder) : 'unknown'
       const own = author === self && typeof id !== 'string' ? shares.folderFor(requester, id) : undefined
       if (own !== undefined) this.#ports.onRequested?.(own)
-      const isDelayed = own === undefined ? this.#ports.isForgotten : this.#ports.isDelayed
+      const isDelayed =
+        own === undefined ? this.#ports.awaitsGroupFolderRejoin : this.#ports.withholdsVersions
       if (author === self && typeof id !== 'string' && isDelayed?.(id.share)) return 'unavailable'
       if (own !== undefined)
         return (
@@ -156,7 +157,8 @@ export class OwnVersions {
     held: Uint8Array | undefined
   ): Promise<Signed | undefined> {
     const { seqStore, safeName, clock } = this.#ports
-    const marks = root === undefined ? undefined : collapseMarks(paths, MAX_UNREADABLE_PATHS)?.sort()
+    const marks =
+      root === undefined ? undefined : collapseUnreadablePaths(paths, MAX_UNREADABLE_PATHS)?.sort()
     if (root === undefined || marks === undefined) return undefined
     if (Buffer.byteLength(folder.path) > MAX_FOLLOWED_PATH_BYTES) return undefined
     const key = `${folder.share}/${folder.path}`

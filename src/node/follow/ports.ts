@@ -6,7 +6,7 @@ import type { PeerKey } from '../../base/ports.ts'
 import type {
   FolderId,
   HistoryPoint,
-  KeptPage,
+  RetainedCidsPage,
   VersionRequest,
   VersionResponse
 } from '../../wire/follow-message.ts'
@@ -71,11 +71,11 @@ export interface FollowStore {
   save(follows: readonly SavedFollow[]): Promise<void>
 }
 
-export interface VersionLinks {
+export interface VersionClient {
   /** Sends a version request, dialling the peer if necessary. Rejects if the peer is unreachable. */
   request(
     peer: PeerKey,
     request: VersionRequest,
     signal: AbortSignal
-  ): Promise<VersionResponse | KeptPage | { type: 'unsupported' }>
+  ): Promise<VersionResponse | RetainedCidsPage | { type: 'unsupported' }>
 }

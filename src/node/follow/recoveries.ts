@@ -8,7 +8,7 @@ import { setMostRecent } from '../../base/set-most-recent.ts'
 import { shellSafeName } from '../../base/shell-safe-name.ts'
 import type { VersionRequest } from '../../wire/follow-message.ts'
 import type { Share } from '../api/api.ts'
-import { conflict } from '../api/errors.ts'
+import { conflictError } from '../api/errors.ts'
 import type { Destinations } from '../destinations.ts'
 import type { Shares } from '../share/shares.ts'
 import type { OwnVersions } from './own-versions.ts'
@@ -31,7 +31,7 @@ export interface SavedRecovery {
 
 export interface RecoveriesPorts extends RecoveryPorts {
   shares: Pick<Shares, 'folders' | 'scan' | 'hasId' | 'find'>
-  versions: Pick<OwnVersions, 'hasForgotten' | 'clearHistory' | 'restoreToHistory' | 'changes'>
+  versions: Pick<OwnVersions, 'isMissingFromHistory' | 'clearHistory' | 'restoreToHistory' | 'changes'>
   destinations: Pick<Destinations, 'groupFolderName'>
   /** `save` is durable. */
   store: { load(): Promise<SavedRecovery[]>; save(all: readonly SavedRecovery[]): Promise<void> }
@@ -110,19 +110,20 @@ export class Recoveries {
 
   /**
    * Starts a recovery, and resolves once the request is stored; the recovery continues in the background.
-   * @throws NodeError `not-found`, `conflict` or `disk`
+   * @throws NodeError `not-found`, `conflictError` or `disk`
    */
   async recover(target: string): Promise<Share> {
     const { shares, files, destinations } = this.#ports
     const { id, path, reshared } = await shares.find(target)
     const stats = await files.stat(path)
-    if (reshared || stats?.isFolder === false) throw conflict(`${path} is not one of your shared folders`)
+    if (reshared || stats?.isFolder === false)
+      throw conflictError(`${path} is not one of your shared folders`)
     if (stats === undefined) {
       const groupFolder = destinations.groupFolderName(dirname(path))
       const advice = groupFolder
         ? `recover it with: p2pnode group folder join "${shellSafeName(groupFolder, 'NAME')}"`
         : `create the folder first, or choose another folder with: p2pnode share --moved ${id} PATH`
-      throw conflict(`${path} is missing; ${advice}`, 'path-missing')
+      throw conflictError(`${path} is missing; ${advice}`, 'path-missing')
     }
     const [scanned] = await shares.scan(id, this.#stopped)
     const isMissing = shares.folders.isMissing(id)
@@ -130,7 +131,7 @@ export class Recoveries {
     const hasVersion = !isMissing && !scanned?.errors.some(({ reason }) => reason === 'not-in-backup')
     const { saved, keepers } = this.#stateOf(id)
     if (hasVersion && !saved.wanted && keepers.size > 0 && keepers.values().every(({ kept }) => kept === 0))
-      throw conflict(
+      throw conflictError(
         `no follower has reported files missing from ${path} after a restore; files that you deleted are not recovered`
       )
     await this.requestRecovery(id, isMissing ? 'folder' : 'files')

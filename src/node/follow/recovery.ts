@@ -23,8 +23,8 @@ const STALLED_MS = 10_000
 const STALL_CHECK_MS = 500
 
 export interface RecoveryPorts extends FollowerVersionPorts {
-  downloads: Pick<Downloads, 'add' | 'watch' | 'stalledMs' | 'recoveries' | 'cancel'>
-  files: Pick<PartFiles, 'stat' | 'removeIn'>
+  downloads: Pick<Downloads, 'add' | 'watch' | 'stalledMs' | 'recoveryRecords' | 'cancel'>
+  files: Pick<PartFiles, 'stat' | 'removeAllInFolder'>
   onError(error: unknown): void
 }
 
@@ -103,11 +103,11 @@ export class Recovery {
     try {
       for await (const { state } of downloads.watch(id, AbortSignal.any([signal, stall.signal])))
         this.isPaused = state === 'paused'
-      const isComplete = downloads.recoveries().some(record => record.id === id && !record.filtered)
+      const isComplete = downloads.recoveryRecords().some(record => record.id === id && !record.filtered)
       this.isPartial ||= !isComplete
       if (isComplete && version.path === '' && version.unreadable.length === 0) this.complete.push(version)
     } catch (error) {
-      this.isCancelled = !downloads.recoveries().some(record => record.id === id)
+      this.isCancelled = !downloads.recoveryRecords().some(record => record.id === id)
       if (!this.isCancelled) throw error
     }
   }
@@ -120,10 +120,10 @@ export async function cancelRecoveries(
   { downloads, files }: RecoveryPorts,
   resumes: (record: DownloadRecord) => boolean = () => false
 ): Promise<void> {
-  for (const record of downloads.recoveries()) {
+  for (const record of downloads.recoveryRecords()) {
     const { id, state, recovery } = record
     if (recovery?.share !== share || (state !== 'done' && resumes(record))) continue
     await downloads.cancel(id)
-    if (state !== 'done') await files.removeIn({ id, folder })
+    if (state !== 'done') await files.removeAllInFolder({ id, folder })
   }
 }

@@ -3,7 +3,7 @@
  */
 import { backoffMs } from '../../base/backoff.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
-import type { HeadSeal } from '../../catalog/index.ts'
+import type { HeadSigner } from '../../catalog/index.ts'
 import { decodeVersion, type VersionRequest } from '../../wire/follow-message.ts'
 import { MAX_ENVELOPE_BYTES, MAX_UNREADABLE_PATHS } from '../../wire/limits.ts'
 import type { Follow } from '../api/api.ts'
@@ -12,7 +12,7 @@ import { forEachLimit } from '../timing/for-each-limit.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { sleep } from '../timing/timers.ts'
 import { LONG_POLL_MS } from './own-versions.ts'
-import type { SavedFollow, VersionLinks } from './ports.ts'
+import type { SavedFollow, VersionClient } from './ports.ts'
 import { type SignedVersion, validateVersion } from './version-rules.ts'
 
 const REQUEST_TIMEOUT_MS = 20_000
@@ -33,15 +33,15 @@ const OBSTACLES = {
 } as const
 
 export interface WatchPorts {
-  links: VersionLinks
-  seal: Pick<HeadSeal, 'open'>
+  links: VersionClient
+  seal: Pick<HeadSigner, 'open'>
   neighbours(): PeerKey[]
   /** Returns the reason, if any, why versions signed by this peer must not be applied, even if another peer forwards them. */
   exclusionOf(peer: PeerKey): 'blocked' | 'removed' | undefined
   /** Notified for each new connection or neighbour, and when an exclusion may have changed. */
   peerChanges: ChangeSignal
   /** Called when a peer has sent a version with an invalid signature, or for another folder. */
-  onForged(peer: PeerKey): void
+  onForgedVersion(peer: PeerKey): void
   onError(error: unknown): void
   clock: Clock
 }
@@ -66,12 +66,12 @@ export class VersionWatch {
     this.#ports = ports
   }
 
-  get exclusion(): ReturnType<WatchPorts['exclusionOf']> {
+  get authorExclusion(): ReturnType<WatchPorts['exclusionOf']> {
     return this.#ports.exclusionOf(this.#saved.author)
   }
 
   /** Reports to the author how many of its lost files this node has. */
-  reportKept(files: number): void {
+  reportRetainedFiles(files: number): void {
     if (files === this.#kept) return
     this.#kept = files
     this.#outdated.abort()
@@ -89,10 +89,10 @@ export class VersionWatch {
     let isCurrent = false
     for (let failures = 0; !signal.aborted; ) {
       const seen = peerChanges.count
-      if (this.exclusion !== undefined) {
+      if (this.authorExclusion !== undefined) {
         isCurrent = false
         onChange()
-        await peerChanges.after(seen, signal)
+        await peerChanges.waitForChange(seen, signal)
         continue
       }
       // The author also holds a long poll for the first version, e.g. while its folder is empty.
@@ -110,7 +110,7 @@ export class VersionWatch {
       await sleep(this.#ports.clock, MIN_INTERVAL_MS * (isCurrent ? 1 : 5), { signal }).catch(onError)
       const longest = this.obstacle === 'unavailable' ? MAX_UNAVAILABLE_BACKOFF_MS : MAX_BACKOFF_MS
       using pause = timeLimit(this.#ports.clock, backoffMs(failures, MIN_INTERVAL_MS, longest), signal)
-      if (!isCurrent) await peerChanges.after(seen, pause.signal)
+      if (!isCurrent) await peerChanges.waitForChange(seen, pause.signal)
     }
   }
 
@@ -125,7 +125,7 @@ export class VersionWatch {
   }
 
   async #requestVersion(peer: PeerKey, wait: boolean, signal: AbortSignal): Promise<Follow['obstacle']> {
-    const { links, clock, onForged } = this.#ports
+    const { links, clock, onForgedVersion } = this.#ports
     const saved = this.#saved
     const { author, cid, name } = saved
     const folder =
@@ -159,7 +159,7 @@ export class VersionWatch {
     }
     const version = await this.#open(response.envelope)
     const verdict = version && validateVersion({ ...saved, latest: this.latest }, version, peer)
-    if (verdict === undefined || verdict === 'foreign') onForged(peer)
+    if (verdict === undefined || verdict === 'foreign') onForgedVersion(peer)
     if (version === undefined || verdict !== 'newer')
       throw new Error(`${peer} sent a version that is ${verdict ?? 'forged'}`)
     this.latest = version

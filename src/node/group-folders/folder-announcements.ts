@@ -4,7 +4,7 @@
 import { hash } from 'node:crypto'
 import type { PeerKey } from '../../base/ports.ts'
 import { decodeFolderAnnouncement } from '../../wire/members-message.ts'
-import type { GroupSeals } from '../group/group-ports.ts'
+import type { GroupSigner } from '../group/group-ports.ts'
 import type { RosterEntry } from '../group/roster.ts'
 import type { AnnouncedGroupFolder } from './folder-rules.ts'
 
@@ -16,11 +16,11 @@ export interface KnownFolder extends AnnouncedGroupFolder {
 }
 
 export class FolderAnnouncements {
-  readonly #seals: Pick<GroupSeals, 'open'>
+  readonly #seals: Pick<GroupSigner, 'open'>
   readonly #onError: (error: unknown) => void
   #opened = new Map<string, Promise<AnnouncedGroupFolder | undefined>>()
 
-  constructor(seals: Pick<GroupSeals, 'open'>, onError: (error: unknown) => void) {
+  constructor(seals: Pick<GroupSigner, 'open'>, onError: (error: unknown) => void) {
     this.#seals = seals
     this.#onError = onError
   }
@@ -39,7 +39,7 @@ export class FolderAnnouncements {
   }
 
   /** Returns the folders listed in the devices' records, by id. Invalid announcements are skipped. */
-  async listedBy(devices: readonly RosterEntry[]): Promise<Map<string, KnownFolder>> {
+  async foldersListedBy(devices: readonly RosterEntry[]): Promise<Map<string, KnownFolder>> {
     const folders = new Map<string, KnownFolder>()
     const used = new Map<string, Promise<AnnouncedGroupFolder | undefined>>()
     for (const { peer, record } of devices)

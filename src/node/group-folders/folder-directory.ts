@@ -5,8 +5,8 @@
 import { basename, dirname, join, relative, resolve, sep } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
 import { reasonOf } from '../../base/reasons.ts'
-import { badInput, conflict, formatPathList } from '../api/errors.ts'
-import type { MovedStrays } from '../api/group-folder-shapes.ts'
+import { badInputError, conflictError, formatPathList } from '../api/errors.ts'
+import type { MovedStrayFiles } from '../api/group-folder-shapes.ts'
 import { PEER_ID } from '../api/typed-values.ts'
 import { numberedPaths } from '../download/owners.ts'
 import { isInside } from '../share/share-refusals.ts'
@@ -59,7 +59,7 @@ export class FolderDirectories {
       const isItself =
         !isParent ||
         nameKey(basename(output)) === nameKey(safe) ||
-        (await this.isMarked({ id, path: output }))
+        (await this.hasMarker({ id, path: output }))
       return await realPath(
         isItself ? resolve(output) : ((await this.#markedIn(output, id, safe)) ?? join(output, safe))
       )
@@ -68,7 +68,7 @@ export class FolderDirectories {
     if (marked !== undefined) return await realPath(marked)
     let path = join(downloadsFolder, safe)
     if ((await this.#namedAfterDevices({ path, isInbox, creator })).length > 0)
-      throw conflict(
+      throw conflictError(
         `${path} looks like an earlier copy of ${name}; use -o to select that copy or a different directory`
       )
     for (const names = numberedPaths(path, files); (await files.lstat(path)) !== undefined; )
@@ -93,20 +93,22 @@ export class FolderDirectories {
   /**
    * Finds the directory in `parent` that has the folder's marker. If several do, chooses the directory called `name`.
    *
-   * @throws NodeError `conflict` if several have the marker and none is called `name`
+   * @throws NodeError `conflictError` if several have the marker and none is called `name`
    */
   async #markedIn(parent: string, id: string, name: string): Promise<string | undefined> {
     const marked: string[] = []
     for (const each of await this.#foldersIn(parent))
-      if (await this.isMarked({ id, path: join(parent, each) }).catch(this.#ports.onError)) marked.push(each)
+      if (await this.hasMarker({ id, path: join(parent, each) }).catch(this.#ports.onError)) marked.push(each)
     if (marked.includes(name)) return join(parent, name)
     if (marked.length > 1)
-      throw conflict(`${parent} has several copies of ${name}; choose one with -o: ${formatPathList(marked)}`)
+      throw conflictError(
+        `${parent} has several copies of ${name}; choose one with -o: ${formatPathList(marked)}`
+      )
     return marked[0] && join(parent, marked[0])
   }
 
   /** Adds to `folder` the subfolders that another device created in its directory, e.g. the device that this one replaces. */
-  async inherit(folder: SavedGroupFolder): Promise<void> {
+  async adoptSubfolders(folder: SavedGroupFolder): Promise<void> {
     const { isInbox, subfolders } = folder
     const found: Subfolder[] = []
     for (const peer of (await this.#foldersIn(markerOf(folder))).filter(name => PEER_ID.test(name)))
@@ -155,12 +157,12 @@ export class FolderDirectories {
     return (await this.#ports.files.list(path)).flatMap(({ name, isFolder }) => (isFolder ? name : []))
   }
 
-  async isMarked(folder: Pick<SavedGroupFolder, 'id' | 'path'>): Promise<boolean> {
+  async hasMarker(folder: Pick<SavedGroupFolder, 'id' | 'path'>): Promise<boolean> {
     return (await this.#ports.files.lstat(markerOf(folder))) !== undefined
   }
 
   /** Writes the marker. Never rejects, because the folder works without one. */
-  async mark(folder: SavedGroupFolder, subfolders = folder.subfolders): Promise<void> {
+  async writeMarker(folder: SavedGroupFolder, subfolders = folder.subfolders): Promise<void> {
     const { files, onError } = this.#ports
     for (const inside of ['', ...subfolders.map(({ peer, name }) => join(peer, name))])
       await files.openFolder(join(markerOf(folder), inside)).catch(onError)
@@ -178,9 +180,9 @@ export class FolderDirectories {
     const overlaps = (other: string): boolean => isInside(other, path) || isInside(path, other)
     const [data, downloads] = [await realPath(dataFolder), await realPath(downloadsFolder)]
     if (isInside(path, data) || (isInside(data, path) && !isInside(downloads, path)))
-      throw badInput('output', `${path} overlaps the data folder of this node`, 'data-folder')
+      throw badInputError('output', `${path} overlaps the data folder of this node`, 'data-folder')
     if ((await files.stat(path))?.isFolder === false)
-      throw badInput('output', `${path} is a file; choose another folder with -o`, 'not-a-folder')
+      throw badInputError('output', `${path} is a file; choose another folder with -o`, 'not-a-folder')
     await files.checkMounted(path).catch(error => {
       // A missing directory is allowed, because the user recreates it by joining.
       if (reasonOf(error) !== 'path-missing') throw error
@@ -194,7 +196,7 @@ export class FolderDirectories {
       if (!own.has(id) && overlaps(await realPath(other))) used.push(`the followed folder ${name}`)
     if (used.length === 0) return
     const message = `${path} overlaps ${used[0]}; choose another folder with -o`
-    throw conflict(message, 'group-folder-place')
+    throw conflictError(message, 'group-folder-place')
   }
 
   /**
@@ -219,7 +221,7 @@ export class FolderDirectories {
    *
    * @param extra - the files in other devices' subfolders that those devices do not share
    */
-  async strays(folder: SavedGroupFolder, extra: readonly string[]): Promise<string[]> {
+  async strayPaths(folder: SavedGroupFolder, extra: readonly string[]): Promise<string[]> {
     const known = new Set(folder.subfolders.map(({ name }) => nameKey(name)))
     const top = (await this.#ports.files.list(folder.path)).filter(({ name }) => !known.has(nameKey(name)))
     return [...top.map(({ name }) => join(folder.path, name)).sort(), ...extra]
@@ -227,9 +229,9 @@ export class FolderDirectories {
       .slice(0, MAX_STRAYS)
   }
 
-  async move(strays: readonly string[], into: string): Promise<MovedStrays> {
+  async move(strays: readonly string[], into: string): Promise<MovedStrayFiles> {
     const { files } = this.#ports
-    const moved: MovedStrays['moved'] = []
+    const moved: MovedStrayFiles['moved'] = []
     for (const from of strays) {
       let to = join(into, basename(from))
       for (const names = numberedPaths(to, files); (await files.lstat(to)) !== undefined; )

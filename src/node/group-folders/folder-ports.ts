@@ -7,7 +7,7 @@ import type { Destinations } from '../destinations.ts'
 import type { PartFiles } from '../download/download-ports.ts'
 import type { Follows } from '../follow/follows.ts'
 import type { Recoveries } from '../follow/recoveries.ts'
-import type { GroupSeals } from '../group/group-ports.ts'
+import type { GroupSigner } from '../group/group-ports.ts'
 import type { Membership } from '../group/membership.ts'
 import type { Roster } from '../group/roster.ts'
 import type { Shares } from '../share/shares.ts'
@@ -43,7 +43,7 @@ export interface GroupFolderPorts {
   /** This node's membership. Undefined in the open network. */
   membership: Pick<Membership, 'view' | 'isMember' | 'isRemoved' | 'state' | 'invitation'> | undefined
   roster(): Pick<Roster, 'entries' | 'recordOf'>
-  seals: Pick<GroupSeals, 'open'>
+  seals: Pick<GroupSigner, 'open'>
   /** Signs a `folder` statement with this node's key. */
   seal(payload: Uint8Array): Promise<Uint8Array>
   /** The storage of the group folders. `save` is durable. */

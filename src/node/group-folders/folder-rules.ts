@@ -3,7 +3,7 @@
  */
 import type { PeerKey } from '../../base/ports.ts'
 import type { FolderAnnouncement } from '../../wire/members-message.ts'
-import { conflict, formatPathList, notFound } from '../api/errors.ts'
+import { conflictError, formatPathList, notFoundError } from '../api/errors.ts'
 
 export interface AnnouncedGroupFolder extends Omit<FolderAnnouncement, 'nonce'> {
   /** A hash of the creator and the announcement. */
@@ -63,9 +63,9 @@ export function shortFolderId({ id }: { id: string }): string {
 /**
  * Finds a folder by id prefix or name.
  *
- * @throws NodeError `not-found`, or `conflict` if several folders match
+ * @throws NodeError `not-found`, or `conflictError` if several folders match
  */
-export function folderNamed<Folder extends { id: string; name: string }>(
+export function findFolderByIdOrName<Folder extends { id: string; name: string }>(
   text: string,
   folders: readonly Folder[]
 ): Folder {
@@ -73,8 +73,11 @@ export function folderNamed<Folder extends { id: string; name: string }>(
   const found = byId.length > 0 ? byId : folders.filter(({ name }) => nameKey(name) === nameKey(text.trim()))
   if (found.length === 1) return found[0] as Folder
   throw found.length === 0
-    ? notFound(`there is no such group folder: ${text}; see: p2pnode group folder ls`, 'unknown-group-folder')
-    : conflict(
+    ? notFoundError(
+        `there is no such group folder: ${text}; see: p2pnode group folder ls`,
+        'unknown-group-folder'
+      )
+    : conflictError(
         `several group folders are named ${text}; use the id of one: ${formatPathList(found.map(shortFolderId))}`,
         'group-folder-name'
       )

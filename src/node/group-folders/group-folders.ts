@@ -11,20 +11,20 @@ import {
   MAX_GROUP_FOLDERS,
   NONCE_BYTES
 } from '../../wire/members-message.ts'
-import { badInput, conflict, NodeError, notFound, stoppingError } from '../api/errors.ts'
+import { badInputError, conflictError, NodeError, notFoundError, stoppingError } from '../api/errors.ts'
 import {
   type GroupFolder,
   type GroupFolderLocation,
   type GroupFoldersApi,
   groupFolderCreateSchema,
-  type MovedStrays
+  type MovedStrayFiles
 } from '../api/group-folder-shapes.ts'
 import { DelayedTask } from '../timing/delayed-task.ts'
-import { TaskLanes } from '../timing/task-lanes.ts'
+import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import { FolderAnnouncements, type KnownFolder } from './folder-announcements.ts'
 import { FolderDirectories, subfolderOf } from './folder-directory.ts'
 import type { GroupFolderPorts, SavedGroupFolder } from './folder-ports.ts'
-import { type AnnouncedGroupFolder, folderNamed, nameKey, shortFolderId } from './folder-rules.ts'
+import { type AnnouncedGroupFolder, findFolderByIdOrName, nameKey, shortFolderId } from './folder-rules.ts'
 import { type HandInShare, handInsOf } from './hand-ins.ts'
 
 const BATCH_MS = 50
@@ -36,7 +36,7 @@ export class GroupFolders implements GroupFoldersApi {
   readonly #ports: GroupFolderPorts
   readonly #announcements: FolderAnnouncements
   readonly #directories: FolderDirectories
-  readonly #queue = new TaskLanes<'all'>(1)
+  readonly #queue = new KeyedTaskQueue<'all'>(1)
   readonly #syncing: DelayedTask
   /** The stored folders of all groups. */
   #saved: SavedGroupFolder[] = []
@@ -80,7 +80,7 @@ export class GroupFolders implements GroupFoldersApi {
 
   /** Schedules a sync, because a device record, a member's removal or a share may have changed. */
   scheduleSync(): void {
-    if (this.#isRunning && this.#ports.membership !== undefined) this.#syncing.within(BATCH_MS)
+    if (this.#isRunning && this.#ports.membership !== undefined) this.#syncing.scheduleWithin(BATCH_MS)
   }
 
   /** Returns the folder pointers for this device's record. */
@@ -96,7 +96,7 @@ export class GroupFolders implements GroupFoldersApi {
   }
 
   /** Stores the folder pointers that this device lost in a restore, so that other devices do not conclude that it has left the folders. */
-  onForgotten(pointers: readonly FolderPointer[]): Promise<void> {
+  restoreLostPointers(pointers: readonly FolderPointer[]): Promise<void> {
     const { membership, downloadsFolder, files, onChange } = this.#ports
     const group = membership?.view().id as string
     return this.#queue.run('all', async () => {
@@ -111,7 +111,7 @@ export class GroupFolders implements GroupFoldersApi {
   }
 
   /** Returns the members' shares in the inboxes that this device created but lost in a restore. */
-  async forgottenInboxShares(): Promise<HandInShare[]> {
+  async sharesOfLostInboxes(): Promise<HandInShare[]> {
     const inboxes = this.#saved.filter(
       ({ isInbox, creator, forgottenShare }) =>
         isInbox && creator === this.#ports.self && forgottenShare !== undefined
@@ -134,9 +134,10 @@ export class GroupFolders implements GroupFoldersApi {
     return this.#change(async () => {
       const { seal, random } = this.#ports
       const { data: name, error } = groupFolderCreateSchema.shape.name.safeParse(input)
-      if (name === undefined) throw badInput('name', `invalid group folder name: ${error.issues[0]?.message}`)
+      if (name === undefined)
+        throw badInputError('name', `invalid group folder name: ${error.issues[0]?.message}`)
       if ((await this.#known()).some(other => nameKey(other.name) === nameKey(name)))
-        throw conflict(
+        throw conflictError(
           `the group already has a folder named ${name}; join it, or choose another name`,
           'group-folder-name'
         )
@@ -150,7 +151,9 @@ export class GroupFolders implements GroupFoldersApi {
   }
 
   join(named: string, options: GroupFolderLocation = {}): Promise<GroupFolder> {
-    return this.#change(async () => await this.#join(folderNamed(named, await this.#known()), options))
+    return this.#change(
+      async () => await this.#join(findFolderByIdOrName(named, await this.#known()), options)
+    )
   }
 
   leave(named: string): Promise<GroupFolder> {
@@ -172,16 +175,16 @@ export class GroupFolders implements GroupFoldersApi {
     }, true)
   }
 
-  move(named: string, paths?: readonly string[]): Promise<MovedStrays> {
+  move(named: string, paths?: readonly string[]): Promise<MovedStrayFiles> {
     return this.#change(async () => {
       const [, { name, own, strays, problem }] = await this.#joinedNamed(named)
-      if (own === null) throw conflict(`${name} is your inbox, so you have no subfolder in it`)
+      if (own === null) throw conflictError(`${name} is your inbox, so you have no subfolder in it`)
       if (problem?.reason === 'own-subfolder-unshared') throw new NodeError({ code: 'conflict', ...problem })
       const chosen = new Set<string>()
       for (const given of paths ?? strays) {
         const path = join(await this.#ports.realPath(dirname(given)), basename(given))
         if (!strays.includes(path))
-          throw notFound(
+          throw notFoundError(
             `${given} is not one of the unshared files in ${name}; see: p2pnode group folder ls`,
             'path-missing'
           )
@@ -210,7 +213,7 @@ export class GroupFolders implements GroupFoldersApi {
       const group = this.#ports.membership?.view()
       if (!this.#isRunning) throw stoppingError()
       if (group === undefined || (group.isRemoved && !allowRemoved))
-        throw conflict(
+        throw conflictError(
           'this node is not a member of a group; first create one (p2pnode group create NAME) or join one (p2pnode group join LINK)',
           'not-in-group'
         )
@@ -226,10 +229,13 @@ export class GroupFolders implements GroupFoldersApi {
     const before = forgottenShare === undefined || saved?.subfolders.length ? saved : undefined
     const others = this.#joined().filter(each => each.id !== id)
     if (others.length >= MAX_GROUP_FOLDERS)
-      throw badInput('name', `a device can join at most ${MAX_GROUP_FOLDERS} group folders; leave one first`)
+      throw badInputError(
+        'name',
+        `a device can join at most ${MAX_GROUP_FOLDERS} group folders; leave one first`
+      )
     const folder = await this.#withPath(announced, before, output)
     await this.#directories.check(folder, others)
-    await this.#directories.inherit(folder)
+    await this.#directories.adoptSubfolders(folder)
     const sharesSubfolder = !isInbox || creator !== self
     if (sharesSubfolder && subfolderOf(folder, self) === undefined)
       folder.subfolders.push({
@@ -244,7 +250,7 @@ export class GroupFolders implements GroupFoldersApi {
       const isMoved = folder.path !== before?.path
       const isLost = isMoved ? !(await this.#directories.hasFiles(own)) : !(await files.stat(own))
       if (isLost) await recreate(own)
-      else if (isMoved && yes !== true && !(await this.#directories.isMarked(folder)))
+      else if (isMoved && yes !== true && !(await this.#directories.hasMarker(folder)))
         await this.#refuseFiles(folder, own)
       if (isMoved) await shares.setPath(folder.share, own)
       await this.#store(folder)
@@ -256,16 +262,16 @@ export class GroupFolders implements GroupFoldersApi {
       const share = await this.#shareOwn(folder, own, { id: forgottenShare, withPrivate: yes === true })
       if (share === forgottenShare) await recoveries.requestRecovery(share, 'folder')
     }
-    await this.#directories.mark(folder)
+    await this.#directories.writeMarker(folder)
     await this.#sync()
-    return await this.#view(folderNamed(id, await this.#known()))
+    return await this.#view(findFolderByIdOrName(id, await this.#known()))
   }
 
   async #refuseFiles({ isInbox, creator }: SavedGroupFolder, own: string): Promise<void> {
     if (!(await this.#directories.hasFiles(own))) return
     const audience = isInbox ? (this.#device(creator).nickname ?? creator) : 'the group'
     const message = `${own} already contains files, which would be shared with ${audience}; add --yes to share them, or choose another folder with -o`
-    throw conflict(message, 'existing-files')
+    throw conflictError(message, 'existing-files')
   }
 
   /** Shares this device's subfolder. On failure, removes the share and any empty directories. */
@@ -314,7 +320,7 @@ export class GroupFolders implements GroupFoldersApi {
       ? earlier
       : await this.#directories.choosePath({ id, name, isInbox, creator }, output)
     if (before?.isJoined && path !== before.path && (await files.stat(before.path)))
-      throw conflict(
+      throw conflictError(
         `this device has already joined ${name} at ${before.path}; to use another location, move that directory first, or leave the group folder`,
         'group-folder-place'
       )
@@ -369,7 +375,7 @@ export class GroupFolders implements GroupFoldersApi {
           await this.#follow(id, peer, share).catch(error => problems.set(`${id} ${peer}`, problemOf(error)))
     }
     this.#problems = problems
-    if (problems.size > 0 && this.#isRunning) this.#syncing.within(RETRY_MS)
+    if (problems.size > 0 && this.#isRunning) this.#syncing.scheduleWithin(RETRY_MS)
     const members = known.map(({ id, shares }) => [id, ...shares])
     const summary = JSON.stringify([
       members,
@@ -385,13 +391,13 @@ export class GroupFolders implements GroupFoldersApi {
    * directory may list more devices than the restored backup does.
    */
   async #reconcileMarker(id: string): Promise<void> {
-    await this.#directories.mark(await this.#withInherited(id))
+    await this.#directories.writeMarker(await this.#withInherited(id))
   }
 
   async #withInherited(id: string): Promise<SavedGroupFolder> {
     const saved = this.#saved.find(each => each.id === id) as SavedGroupFolder
     const folder = { ...saved, subfolders: [...saved.subfolders] }
-    await this.#directories.inherit(folder)
+    await this.#directories.adoptSubfolders(folder)
     if (folder.subfolders.length > saved.subfolders.length) await this.#store(folder)
     return folder
   }
@@ -405,7 +411,7 @@ export class GroupFolders implements GroupFoldersApi {
       })
       folder = { ...folder, subfolders: [...folder.subfolders, { peer, name }] }
       await this.#store(folder)
-      await this.#directories.mark(folder, [{ peer, name }])
+      await this.#directories.writeMarker(folder, [{ peer, name }])
     }
     const path = subfolderOf(folder, peer) as string
     const name = `${folder.name} (${basename(path)})`
@@ -433,7 +439,7 @@ export class GroupFolders implements GroupFoldersApi {
     const others = roster()
       .entries()
       .filter(({ peer }) => peer !== self && membership?.isMember(peer))
-    const known = await this.#announcements.listedBy(others)
+    const known = await this.#announcements.foldersListedBy(others)
     for (const folder of this.#joined())
       if (!known.has(folder.id)) known.set(folder.id, { ...folder, shares: new Map() })
     // Omit inboxes that their creator has left, because no device would receive the submitted files.
@@ -482,7 +488,7 @@ export class GroupFolders implements GroupFoldersApi {
       own: own === undefined ? null : { path: own, share, ...(kept && { kept }) },
       ...(isInbox && saved && own && { handIns: await handInsOf(saved, own, this.#ports) }),
       members,
-      strays: saved && own !== undefined ? await this.#directories.strays(saved, extra) : [],
+      strays: saved && own !== undefined ? await this.#directories.strayPaths(saved, extra) : [],
       ...(problem && { problem })
     }
   }
@@ -527,8 +533,8 @@ export class GroupFolders implements GroupFoldersApi {
   }
 
   async #joinedNamed(named: string): Promise<[SavedGroupFolder, GroupFolder]> {
-    const saved = folderNamed(named, this.#joined())
-    return [saved, await this.#view(folderNamed(saved.id, await this.#known()))]
+    const saved = findFolderByIdOrName(named, this.#joined())
+    return [saved, await this.#view(findFolderByIdOrName(saved.id, await this.#known()))]
   }
 
   /**

@@ -3,16 +3,16 @@
  */
 import { basename, dirname, join, relative, sep } from 'node:path'
 import type { Clock } from '../../base/ports.ts'
-import { badInput, conflict, notFound } from '../api/errors.ts'
+import { badInputError, conflictError, notFoundError } from '../api/errors.ts'
 import type { GroupFolder } from '../api/group-folder-shapes.ts'
 import type { GroupTrashApi, TrashPaths } from '../api/group-shapes.ts'
 import type { ExpectedFile, PartFiles } from '../download/download-ports.ts'
 import { numberedPaths } from '../download/owners.ts'
 import { TRASH_FOLDER } from '../download/placing/trash-rules.ts'
 import { pathInside } from '../share/share-refusals.ts'
-import { TaskLanes } from '../timing/task-lanes.ts'
+import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import { folderNamed } from './folder-rules.ts'
+import { findFolderByIdOrName } from './folder-rules.ts'
 
 /** How long a response waits for the rescan that updates the listings, in ms. */
 const SCAN_MS = 2_000
@@ -30,7 +30,7 @@ type OwnFile = ExpectedFile & { path: string }
 
 export class GroupTrash implements GroupTrashApi {
   readonly #ports: GroupTrashPorts
-  readonly #queue = new TaskLanes<'all'>(1)
+  readonly #queue = new KeyedTaskQueue<'all'>(1)
 
   constructor(ports: GroupTrashPorts) {
     this.#ports = ports
@@ -43,10 +43,11 @@ export class GroupTrash implements GroupTrashApi {
       const done: string[] = []
       try {
         for (const { path, ...expected } of found) {
-          if (originOf(root, path) !== undefined) throw badInput('paths', `${path} is already in the trash`)
+          if (originOf(root, path) !== undefined)
+            throw badInputError('paths', `${path} is already in the trash`)
           const trashed = await files.trash.prepare(root, path, { at, size: expected.size })
           if (!(await files.trash.add(root, path, { ...expected, trashed })))
-            throw conflict(`${path} is being modified; try again`, 'file-in-use')
+            throw conflictError(`${path} is being modified; try again`, 'file-in-use')
           done.push(trashed)
         }
       } catch (error) {
@@ -71,8 +72,8 @@ export class GroupTrash implements GroupTrashApi {
   ): Promise<TrashPaths> {
     const { folders, scan, onChange, onError } = this.#ports
     return this.#queue.run('all', async () => {
-      const { name, own } = folderNamed(named, await folders())
-      if (own === null) throw conflict(`this device has no subfolder in ${name}`)
+      const { name, own } = findFolderByIdOrName(named, await folders())
+      if (own === null) throw conflictError(`this device has no subfolder in ${name}`)
       const moved = await move(
         own.path,
         await Array.fromAsync(new Set(paths), path => this.#find(own.path, path))
@@ -90,16 +91,16 @@ export class GroupTrash implements GroupTrashApi {
     const [top = '', ...names] = listed.split('/')
     const isPlain = names.every(name => name === basename(name) && !/^\.{0,2}$|\0/.test(name))
     if (!isPlain || top.normalize() !== basename(root).normalize())
-      throw badInput('paths', `${listed} is not in your own subfolder, ${basename(root)}`)
+      throw badInputError('paths', `${listed} is not in your own subfolder, ${basename(root)}`)
     let path = root
     let stats = await files.lstat(path)
     for (const name of names) {
-      if (stats?.kind !== 'folder') throw notFound(`${listed} was not found`, 'path-missing')
+      if (stats?.kind !== 'folder') throw notFoundError(`${listed} was not found`, 'path-missing')
       path = join(path, await this.#nameOnDisk(path, name))
       stats = await files.lstat(path)
     }
-    if (stats === undefined) throw notFound(`${listed} was not found`, 'path-missing')
-    if (stats.kind !== 'file') throw badInput('paths', `${listed} is not a regular file`)
+    if (stats === undefined) throw notFoundError(`${listed} was not found`, 'path-missing')
+    if (stats.kind !== 'file') throw badInputError('paths', `${listed} is not a regular file`)
     return { path, stamp: stats.stamp, size: stats.size }
   }
 
@@ -113,7 +114,7 @@ export class GroupTrash implements GroupTrashApi {
   async #restoreFile(root: string, trashed: string): Promise<string> {
     const { files } = this.#ports
     const origin = originOf(root, trashed)
-    if (origin === undefined) throw badInput('paths', `${trashed} is not in the trash`)
+    if (origin === undefined) throw badInputError('paths', `${trashed} is not in the trash`)
     let to = origin
     for (const names = numberedPaths(origin, files); await files.lstat(to); ) to = names.next().value
     await files.move(trashed, to)

@@ -5,12 +5,12 @@
 
 import { hash } from 'node:crypto'
 import type { Clock, PeerKey } from '../../base/ports.ts'
-import { STORED_HASH_BYTES } from '../../wire/follow-message.ts'
-import { MAX_STORED_FILES } from '../../wire/limits.ts'
+import { INBOX_RECEIPT_HASH_BYTES } from '../../wire/follow-message.ts'
+import { MAX_ACKNOWLEDGED_FILES } from '../../wire/limits.ts'
 import type { Follow } from '../api/api.ts'
-import type { HandIn } from '../api/group-folder-shapes.ts'
+import type { InboxSubmission } from '../api/group-folder-shapes.ts'
 import type { Follows } from '../follow/follows.ts'
-import type { VersionLinks } from '../follow/ports.ts'
+import type { VersionClient } from '../follow/ports.ts'
 import { isFolderRow, type PlacedIndex } from '../placed/placed-index.ts'
 import { DelayedTask } from '../timing/delayed-task.ts'
 import { timeLimit } from '../timing/time-limit.ts'
@@ -28,9 +28,9 @@ export interface ReceiptPorts {
   clock: Clock
   follows: Pick<Follows, 'memberFollows'>
   placed: Pick<PlacedIndex, 'copies' | 'rows'>
-  links: VersionLinks
+  links: VersionClient
   /** Returns the members' shares in inboxes that this device created after its restored backup was made, and has not rejoined. */
-  forgottenInboxShares(): Promise<HandInShare[]>
+  sharesOfLostInboxes(): Promise<HandInShare[]>
   onError(error: unknown): void
 }
 
@@ -56,8 +56,8 @@ export class InboxReceipts {
   }
 
   /** Withdraws the receipts that a restore has invalidated. Call it when the folders change, and for each peer that connects. */
-  async withdrawForgotten(peer?: PeerKey): Promise<void> {
-    for (const each of await this.#ports.forgottenInboxShares())
+  async withdrawStaleReceipts(peer?: PeerKey): Promise<void> {
+    for (const each of await this.#ports.sharesOfLostInboxes())
       if (peer === undefined || peer === each.author)
         this.#schedule(`${each.author} ${each.share}`, () => this.#withdraw(each))
   }
@@ -66,7 +66,7 @@ export class InboxReceipts {
     if (this.#stopping.signal.aborted) return
     const task = this.#tasks.get(key) ?? new DelayedTask(this.#ports.clock, send, this.#ports.onError)
     this.#tasks.set(key, task)
-    task.within(BATCH_MS)
+    task.scheduleWithin(BATCH_MS)
   }
 
   async #send(id: string): Promise<void> {
@@ -77,7 +77,7 @@ export class InboxReceipts {
     const hashes = Iterator.from(copy ? placed.rows(copy.id) : [])
       .filter(row => !isFolderRow(row) && row.state !== 'pending' && row.state !== 'waiting')
       .flatMap(({ source, written }) => (written ? [hashOf(source, written.cid)] : []))
-    await this.#sendReceipt(follow, [...hashes.take(MAX_STORED_FILES)])
+    await this.#sendReceipt(follow, [...hashes.take(MAX_ACKNOWLEDGED_FILES)])
   }
 
   async #withdraw(handIn: HandInShare): Promise<void> {
@@ -102,7 +102,7 @@ export async function handInsOf(
   { share: id, receipt = '' }: SavedGroupFolder,
   own: string,
   { shares, files }: Pick<GroupFolderPorts, 'shares' | 'files'>
-): Promise<HandIn[]> {
+): Promise<InboxSubmission[]> {
   const errors =
     shares
       .list()
@@ -110,21 +110,21 @@ export async function handInsOf(
       ?.errors.filter(({ path }) => path !== '') ?? []
   const withheld = new Set(errors.map(({ path }) => path))
   const known = (shares.content.filesAt(own) ?? []).filter(({ path }) => !withheld.has(path))
-  const stored = new Set(receipt.match(new RegExp(`.{${2 * STORED_HASH_BYTES}}`, 'g')))
+  const stored = new Set(receipt.match(new RegExp(`.{${2 * INBOX_RECEIPT_HASH_BYTES}}`, 'g')))
   // The share may not have noticed an edit yet.
   const onDisk = await files.lstatAll(known.map(({ file }) => file.absolute))
-  const shared = known.map(({ path, file, cid }, i): HandIn => {
+  const shared = known.map(({ path, file, cid }, i): InboxSubmission => {
     const stats = onDisk[i]
     const isSame = stats?.size === file.size && Math.abs(stats.mtimeMs - Number(file.mtimeNs) / 1e6) <= 1
     return { path, state: isSame && cid && stored.has(hashOf(path, cid)) ? 'received' : 'waiting' }
   })
-  const rank = ({ state }: HandIn): number => Number(state === 'received')
+  const rank = ({ state }: InboxSubmission): number => Number(state === 'received')
   return [
-    ...errors.map((error): HandIn => ({ ...error, state: 'withheld' })),
+    ...errors.map((error): InboxSubmission => ({ ...error, state: 'withheld' })),
     ...shared.sort((a, b) => rank(a) - rank(b) || a.path.localeCompare(b.path))
   ]
 }
 
 function hashOf(path: string, cid: string): string {
-  return hash('sha256', `${cid}/${path.normalize()}`).slice(0, 2 * STORED_HASH_BYTES)
+  return hash('sha256', `${cid}/${path.normalize()}`).slice(0, 2 * INBOX_RECEIPT_HASH_BYTES)
 }

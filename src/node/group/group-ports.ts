@@ -26,9 +26,9 @@ export interface GroupState {
 export type StatementKind = 'invitation' | 'membership' | 'removals' | 'internet' | 'device' | 'folder'
 
 /** Signs and verifies group statements. A secret is the 32-byte seed of an Ed25519 key. */
-export interface GroupSeals {
+export interface GroupSigner {
   newSecret(): Uint8Array
-  idOf(secret: Uint8Array): Promise<PeerKey>
+  publicIdOf(secret: Uint8Array): Promise<PeerKey>
   seal(kind: StatementKind, secret: Uint8Array, payload: Uint8Array): Promise<Uint8Array>
   /** Verifies an envelope. Returns undefined unless it is a valid statement of this kind. */
   open(

@@ -3,15 +3,21 @@
  */
 
 import type * as z from 'zod'
-import { firstAddresses } from '../../base/join-addresses.ts'
+import { preferredAddresses } from '../../base/join-addresses.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { problemOf, withReason } from '../../base/reasons.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import { formatInvitation, MAX_INVITATION_ADDRESSES, MAX_INVITATIONS } from '../../wire/group-message.ts'
 import type { NodeApi, Replica } from '../api/api.ts'
-import { badInput, conflict, forbidden, formatPathList, hasFault, NodeError } from '../api/errors.ts'
 import {
-  type DhtChoice,
+  badInputError,
+  conflictError,
+  forbiddenError,
+  formatPathList,
+  hasErrorCode,
+  NodeError
+} from '../api/errors.ts'
+import {
   type Group,
   type GroupApi,
   type GroupBackup,
@@ -24,17 +30,23 @@ import {
   groupMemberParamsSchema,
   type Invitation,
   type JoinedGroup,
+  type PrivateDhtOptions,
   type RestoredGroup,
   type RestoreOptions,
   type SwitchOptions
 } from '../api/group-shapes.ts'
 import { refuseInvitation } from '../secrets.ts'
-import { TaskLanes } from '../timing/task-lanes.ts'
+import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { GroupState } from './group-ports.ts'
-import { type InternetState, internetUse, rendezvousSecret, stateAfterInvitation } from './internet-option.ts'
+import {
+  type InternetState,
+  internetConsent,
+  rendezvousSecret,
+  stateAfterInvitation
+} from './internet-option.ts'
 import { Membership } from './membership.ts'
-import { namedMember, offlineDevice } from './named-member.ts'
+import { resolveMember, resolveOfflineDevice } from './named-member.ts'
 import type { Roster } from './roster.ts'
 import type { GroupStatements } from './statements.ts'
 
@@ -51,19 +63,19 @@ export interface GroupRequestPorts {
   node(): NodeApi
   hasContent(cid: string): boolean
   nicknameOf(peer: PeerKey): string | undefined
-  filesOf(peer: PeerKey): number | undefined
+  fileCountOf(peer: PeerKey): number | undefined
   /** Returns the roster with refreshed online states. */
   roster(): Pick<Roster, 'isOnline' | 'lastSeenAt'>
   /** Returns the addresses at which a joining node can reach a member, best first. */
   addresses(): Promise<string[]>
   /** Whether one of these addresses works from another network. */
-  isPublic(addresses: readonly string[]): boolean
+  hasPublicAddress(addresses: readonly string[]): boolean
   /** Returns the DHT bootstrap nodes from the `rendezvous` setting. */
-  rendezvous(): readonly string[]
+  rendezvousNodes(): readonly string[]
   /** @throws NodeError `unreachable`, with the reason why this DHT cannot be used */
   checkDht(nodes: readonly string[]): Promise<void>
   /** Resolves when a change of the Internet option has been sent to the neighbours and applied. */
-  settleInternet(): Promise<void>
+  flushInternetOption(): Promise<void>
   clock: Clock
   isAddress(text: string): boolean
   /** Returns the state that the data folder has archived from an earlier membership of this group. */
@@ -79,18 +91,18 @@ export interface GroupRequestPorts {
    * @param onSaved - called once the switch is saved, so that every later start uses the new network
    * @returns false if no peer has received the withdrawal of this node's file list
    */
-  switchTo(decide: () => Promise<GroupState | undefined>, onSaved: () => void): Promise<boolean>
+  switchNetwork(decide: () => Promise<GroupState | undefined>, onSaved: () => void): Promise<boolean>
   backup(path: string, membership: Membership, replace: boolean): Promise<GroupBackup>
   /** Validates a restore. Returns a function that restarts the node with the identity and group of the backup. */
   planRestore(path: string, options: RestoreOptions): Promise<() => Promise<RestoredGroup>>
   /** Waits a few seconds for the first connection to a member after a network switch. */
-  firstContact(isExpected: boolean): Promise<boolean>
+  waitForFirstContact(isExpected: boolean): Promise<boolean>
   onError(error: unknown): void
 }
 
 export class GroupRequests implements GroupApi {
   readonly #ports: GroupRequestPorts
-  readonly #queue = new TaskLanes<'all'>(1)
+  readonly #queue = new KeyedTaskQueue<'all'>(1)
   /** A description of the network switch. Set once the node begins to stop for it. */
   #activity: string | undefined
   #pendingChanges = 0
@@ -121,7 +133,7 @@ export class GroupRequests implements GroupApi {
       this.#refuseOtherGroup(undefined)
       await this.#refuseStranding(options)
       const secret = statements.seals.newSecret()
-      const id = await statements.seals.idOf(secret)
+      const id = await statements.seals.publicIdOf(secret)
       // Members recognise the founder by an invitation that has the id of the group. It never becomes a link.
       const own = await statements.invite(secret, secret)
       const founder = { secret, invitations: [{ id: own.id, label: FOUNDER_LABEL }] }
@@ -136,9 +148,9 @@ export class GroupRequests implements GroupApi {
     })
   }
 
-  setInternet(isOn: boolean, { rendezvous }: DhtChoice = {}): Promise<Group> {
+  setInternet(isOn: boolean, { rendezvous }: PrivateDhtOptions = {}): Promise<Group> {
     return this.#enqueue(async () => {
-      if (typeof isOn !== 'boolean') throw badInput('on', '"on" must be true or false')
+      if (typeof isOn !== 'boolean') throw badInputError('on', '"on" must be true or false')
       const membership = this.#membership()
       const { founder, internet: current } = membership.state
       if (!isOn && current?.isOn !== true) return membership.view()
@@ -147,8 +159,8 @@ export class GroupRequests implements GroupApi {
           ? this.#withUserAnswer(membership, isOn)
           : await this.#signInternet(founder.secret, isOn, rendezvous, current)
       if (isOn) await this.#ports.checkDht(next.nodes)
-      await membership.setInternet(next)
-      await this.#ports.settleInternet()
+      await membership.setInternetState(next)
+      await this.#ports.flushInternetOption()
       return membership.view()
     })
   }
@@ -161,7 +173,7 @@ export class GroupRequests implements GroupApi {
     const rendezvous = isAlone && current?.answer && { secret: current.secret, nodes: current.answer.nodes }
     const state = rendezvous ? stateAfterInvitation(rendezvous, current, true) : undefined
     if (state !== undefined) return state
-    throw forbidden(
+    throw forbiddenError(
       `only the founder of ${name} can turn its Internet option on; if it is already on, ask the founder for a new invitation`
     )
   }
@@ -170,16 +182,16 @@ export class GroupRequests implements GroupApi {
   async #signInternet(
     secret: Uint8Array,
     isOn: boolean,
-    named: DhtChoice['rendezvous'],
+    named: PrivateDhtOptions['rendezvous'],
     current?: InternetState
   ): Promise<InternetState> {
     const { statements, clock } = this.#ports
     const rendezvous = checked('rendezvous', groupCreateSchema.shape.rendezvous.default([]), named)
-    if (rendezvous.length === 0) rendezvous.push(...this.#ports.rendezvous())
+    if (rendezvous.length === 0) rendezvous.push(...this.#ports.rendezvousNodes())
     const nodes = !isOn ? [] : rendezvous.length > 0 || current?.isOn !== true ? rendezvous : current.nodes
     const seq = Math.max((current?.seq ?? 0) + 1, Math.floor(clock.now()))
     const option = { seq, isOn, secret: rendezvousSecret(secret), nodes }
-    const statement = await statements.internetStatement(secret, option)
+    const statement = await statements.signInternetOption(secret, option)
     return { ...option, statement, answer: { isYes: isOn, nodes } }
   }
 
@@ -187,20 +199,21 @@ export class GroupRequests implements GroupApi {
     return this.#enqueue(async () => {
       const label = checked('label', groupLabelSchema.shape.label, input)
       const { membership, secret, invitations } = this.#founder('invite')
-      if (invitations.some(each => each.label === label && !membership.removed.has(each.id)))
-        throw conflict(
+      if (invitations.some(each => each.label === label && !membership.removedInvitations.has(each.id)))
+        throw conflictError(
           `${label} already has an invitation; choose another label, or revoke it with: p2pnode group remove ${/^[\w.-]+$/.test(label) ? label : 'LABEL'}`
         )
       if (invitations.length >= MAX_INVITATIONS)
-        throw conflict(`a group can issue at most ${MAX_INVITATIONS} invitations`)
+        throw conflictError(`a group can issue at most ${MAX_INVITATIONS} invitations`)
       const { id, ...credentials } = await this.#ports.statements.invite(secret)
-      const addresses = firstAddresses(await this.#ports.addresses(), MAX_INVITATION_ADDRESSES)
-      const rendezvous = internetUse(membership.internet) === 'on' ? membership.internet : undefined
+      const addresses = preferredAddresses(await this.#ports.addresses(), MAX_INVITATION_ADDRESSES)
+      const rendezvous =
+        internetConsent(membership.internetState) === 'on' ? membership.internetState : undefined
       const link = formatInvitation({ ...credentials, name: membership.view().name, addresses, rendezvous })
       // An invitation that is not on disk could never be revoked.
       await membership.addInvitation(id, label)
       if (rendezvous !== undefined) return { label, link, rendezvous: rendezvous.nodes }
-      return { label, link, ...(!this.#ports.isPublic(addresses) && { isLocalOnly: true as const }) }
+      return { label, link, ...(!this.#ports.hasPublicAddress(addresses) && { isLocalOnly: true as const }) }
     })
   }
 
@@ -252,7 +265,7 @@ export class GroupRequests implements GroupApi {
           })
         return trial.state
       })
-      const isConnected = await this.#ports.firstContact(isAdmitted)
+      const isConnected = await this.#ports.waitForFirstContact(isAdmitted)
       if (this.#ports.node().group.current()?.isRemoved)
         throw revoked(
           name,
@@ -268,7 +281,7 @@ export class GroupRequests implements GroupApi {
   }
 
   async members(): Promise<GroupMember[]> {
-    const { self, nicknameOf, filesOf } = this.#ports
+    const { self, nicknameOf, fileCountOf } = this.#ports
     const membership = this.#membership()
     const roster = this.#ports.roster()
     const { founder, devices, hidden } = membership.state
@@ -277,9 +290,9 @@ export class GroupRequests implements GroupApi {
     const members = [...new Set([...labels.keys(), ...seen.keys()])].map(id => ({
       id,
       label: labels.get(id) ?? null,
-      isRemoved: membership.removed.has(id),
+      isRemoved: membership.removedInvitations.has(id),
       devices: (seen.get(id) ?? []).map(({ peer }) => {
-        const [lastSeenAt, files] = [roster.lastSeenAt(peer), filesOf(peer)]
+        const [lastSeenAt, files] = [roster.lastSeenAt(peer), fileCountOf(peer)]
         return {
           peerId: peer,
           nickname: nicknameOf(peer) ?? null,
@@ -305,7 +318,7 @@ export class GroupRequests implements GroupApi {
   hide(input: string): Promise<GroupDevice> {
     return this.#enqueue(async () => {
       refuseInvitation('device', input)
-      const device = offlineDevice(
+      const device = resolveOfflineDevice(
         await this.members(),
         checked('device', groupHideSchema.shape.device, input)
       )
@@ -319,9 +332,9 @@ export class GroupRequests implements GroupApi {
       refuseInvitation('label', label)
       checked('label', groupMemberParamsSchema.shape.label, label)
       const { membership, secret } = this.#founder('remove')
-      const member = namedMember(await this.members(), label, this.#ports.self)
+      const member = resolveMember(await this.members(), label, this.#ports.self)
       if (member.id === membership.invitation)
-        throw badInput(
+        throw badInputError(
           'label',
           'this node uses that invitation; to revoke it, first switch this node to a new invitation (p2pnode group invite NEW-LABEL, then p2pnode group join LINK) and repeat this command; to leave the group: p2pnode group leave'
         )
@@ -338,11 +351,11 @@ export class GroupRequests implements GroupApi {
           field: 'force',
           message: `removing ${label} would make the last copy of a file unreachable: no other node is known to have your ${this.#withRemedy(stranded)}; to proceed anyway, use --force`
         })
-      const ids = new Set([...membership.removed, member.id])
-      await membership.merge([await this.#ports.statements.removalList(secret, ids)])
+      const ids = new Set([...membership.removedInvitations, member.id])
+      await membership.mergeRemovalLists([await this.#ports.statements.signRemovalList(secret, ids)])
       await membership.save()
       await this.#untilConfirmed(membership, member.id)
-      return { ...namedMember(await this.members(), member.id), wasRemoved: member.isRemoved, lastCopies }
+      return { ...resolveMember(await this.members(), member.id), wasRemoved: member.isRemoved, lastCopies }
     })
   }
 
@@ -381,7 +394,7 @@ export class GroupRequests implements GroupApi {
       const isAwaited = ({ peer }: { peer: PeerKey }): boolean =>
         !confirmers.has(peer) && membership.isMember(peer) && membership.isConnected(peer)
       if (!membership.state.devices.some(isAwaited)) return
-      await membership.confirmations.after(seen, limit.signal)
+      await membership.confirmations.waitForChange(seen, limit.signal)
     }
   }
 
@@ -428,7 +441,7 @@ export class GroupRequests implements GroupApi {
   #enqueue<T>(work: () => Promise<T>): Promise<T> {
     return this.#queue.run('all', async () => {
       if (this.#activity !== undefined)
-        throw conflict('the node has just switched networks; see: p2pnode group')
+        throw conflictError('the node has just switched networks; see: p2pnode group')
       return await work()
     })
   }
@@ -448,12 +461,12 @@ export class GroupRequests implements GroupApi {
     try {
       await this.#ports.checkSpace()
       this.#activity = activity
-      return await this.#ports.switchTo(decide, () => {
+      return await this.#ports.switchNetwork(decide, () => {
         outcome = `the change is saved, and the node will start in ${network(next)}`
       })
     } catch (cause) {
       // The error for a revoked invitation already states the outcome.
-      if (hasFault(cause, 'forbidden')) throw cause
+      if (hasErrorCode(cause, 'forbidden')) throw cause
       const message = `${problemOf(cause).message}; ${outcome}`
       throw cause instanceof NodeError
         ? new NodeError({ ...cause.fault, message }, { cause })
@@ -463,14 +476,14 @@ export class GroupRequests implements GroupApi {
 
   #membership(): Membership {
     if (this.#ports.membership !== undefined) return this.#ports.membership
-    throw conflict('this node is in the open network, not in a group; see: p2pnode group --help')
+    throw conflictError('this node is in the open network, not in a group; see: p2pnode group --help')
   }
 
   #founder(verb: string): NonNullable<GroupState['founder']> & { membership: Membership } {
     const membership = this.#membership()
     const { founder, name } = membership.state
     if (founder !== undefined) return { ...founder, membership }
-    throw forbidden(`only the founder of ${name} can ${verb} members`)
+    throw forbiddenError(`only the founder of ${name} can ${verb} members`)
   }
 
   #refuseOtherGroup(id: PeerKey | undefined): void {
@@ -478,7 +491,7 @@ export class GroupRequests implements GroupApi {
     if (group === null || group.id === id) return
     const what =
       id === undefined ? 'this node is already' : 'this invitation is for another group, and this node is'
-    throw conflict(
+    throw conflictError(
       `${what} in the group ${group.name}; leave it first (p2pnode group leave), or use another data folder (--data)`
     )
   }
@@ -520,10 +533,10 @@ function possibleHolders({ state, holders }: Replica): Replica['holders'] {
 
 function checked<Value>(field: string, schema: z.ZodType<Value>, input: unknown): Value {
   const { data, error } = schema.safeParse(input)
-  if (data === undefined) throw badInput(field, `${field}: ${error?.issues[0]?.message}`)
+  if (data === undefined) throw badInputError(field, `${field}: ${error?.issues[0]?.message}`)
   return data
 }
 
 function revoked(name: string, outcome: string): NodeError {
-  return forbidden(`the founder of ${name} has revoked this invitation; ${outcome}`)
+  return forbiddenError(`the founder of ${name} has revoked this invitation; ${outcome}`)
 }

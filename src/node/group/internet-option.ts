@@ -13,7 +13,7 @@ export interface InternetState extends InternetOption {
 }
 
 /** Returns whether the user has accepted, declined or not yet answered the option. Undefined while the option is off. */
-export function internetUse(state: InternetState | undefined): 'on' | 'asking' | 'declined' | undefined {
+export function internetConsent(state: InternetState | undefined): 'on' | 'asking' | 'declined' | undefined {
   if (state?.isOn !== true) return undefined
   if (state.answer?.nodes.join() !== state.nodes.join()) return 'asking'
   return state.answer.isYes ? 'on' : 'declined'

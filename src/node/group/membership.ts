@@ -8,7 +8,7 @@ import { stoppingError } from '../api/errors.ts'
 import type { Group } from '../api/group-shapes.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
 import type { GroupState } from './group-ports.ts'
-import { type InternetState, internetUse, supersedes } from './internet-option.ts'
+import { type InternetState, internetConsent, supersedes } from './internet-option.ts'
 import type { GroupStatements } from './statements.ts'
 
 /** The maximum number of devices per invitation. The holder of an invitation can create any number of tickets. */
@@ -65,11 +65,11 @@ export class Membership {
     const { statements, self } = ports
     const invitation = await statements.invitationOf(state.ticket, state.id, self)
     if (invitation === undefined) throw new Error('its proof of membership is not valid for this node')
-    if (state.founder !== undefined && (await statements.seals.idOf(state.founder.secret)) !== state.id)
+    if (state.founder !== undefined && (await statements.seals.publicIdOf(state.founder.secret)) !== state.id)
       throw new Error('its group key does not match the group')
     const membership = new Membership(state, invitation, ports)
     for (const envelope of state.removals) {
-      const ids = await statements.removedBy(envelope, state.id)
+      const ids = await statements.readRemovalList(envelope, state.id)
       if (ids === undefined) throw new Error('its removal list is not signed by the group')
       membership.#add(envelope, ids)
     }
@@ -78,14 +78,14 @@ export class Membership {
 
   get state(): GroupState {
     const devices = [...this.#devices].map(([peer, invitation]) => ({ peer, invitation }))
-    return { ...this.#state, removals: this.removals, devices }
+    return { ...this.#state, removals: this.removalLists, devices }
   }
 
   get devices(): Iterable<PeerKey> {
     return this.#devices.keys()
   }
 
-  get internet(): InternetState | undefined {
+  get internetState(): InternetState | undefined {
     return this.#state.internet
   }
 
@@ -93,11 +93,11 @@ export class Membership {
     return this.#state.ticket
   }
 
-  get removals(): Uint8Array[] {
+  get removalLists(): Uint8Array[] {
     return this.#lists.map(({ envelope }) => envelope)
   }
 
-  get removed(): ReadonlySet<PeerKey> {
+  get removedInvitations(): ReadonlySet<PeerKey> {
     return this.#removed
   }
 
@@ -109,8 +109,8 @@ export class Membership {
   view(): Group {
     const { id, name, founder } = this.#state
     const isRemoved = this.#removed.has(this.invitation)
-    const use = isRemoved ? undefined : internetUse(this.internet)
-    const internet = use && { state: use, rendezvous: this.internet?.nodes ?? [] }
+    const use = isRemoved ? undefined : internetConsent(this.internetState)
+    const internet = use && { state: use, rendezvous: this.internetState?.nodes ?? [] }
     return { id, name, isFounder: founder !== undefined, isRemoved, ...(internet && { internet }) }
   }
 
@@ -161,9 +161,9 @@ export class Membership {
   }
 
   /** Applies removal lists immediately. An old list changes nothing, and a list that the group has not signed is ignored. */
-  async merge(lists: readonly Uint8Array[]): Promise<void> {
+  async mergeRemovalLists(lists: readonly Uint8Array[]): Promise<void> {
     for (const envelope of lists) {
-      const ids = await this.#ports.statements.removedBy(envelope, this.#state.id)
+      const ids = await this.#ports.statements.readRemovalList(envelope, this.#state.id)
       if (ids === undefined)
         this.#ports.onError(new Error('a peer sent a removal list that the group has not signed'))
       else if (this.#add(envelope, ids)) this.#changed('removals')
@@ -174,14 +174,14 @@ export class Membership {
    * Applies an Internet option statement, retaining the user's answer. An older statement changes nothing, and one that the group
    * has not signed is ignored.
    */
-  async mergeInternet(statement: Uint8Array): Promise<void> {
-    const option = await this.#ports.statements.internetOption(statement, this.#state.id)
+  async mergeInternetOption(statement: Uint8Array): Promise<void> {
+    const option = await this.#ports.statements.readInternetOption(statement, this.#state.id)
     if (option === undefined)
       return this.#ports.onError(
         new Error('a peer sent a change to the Internet option that the group has not signed')
       )
-    if (!supersedes(option, this.internet)) return
-    this.#state.internet = { ...option, statement, answer: this.internet?.answer }
+    if (!supersedes(option, this.internetState)) return
+    this.#state.internet = { ...option, statement, answer: this.internetState?.answer }
     this.#changed('internet')
   }
 
@@ -190,8 +190,8 @@ export class Membership {
    *
    * @throws NodeError `disk`
    */
-  async setInternet(internet: InternetState): Promise<void> {
-    const before = this.internet
+  async setInternetState(internet: InternetState): Promise<void> {
+    const before = this.internetState
     this.#state.internet = internet
     await this.save().catch(error => {
       this.#state.internet = before
@@ -238,7 +238,7 @@ export class Membership {
   }
 
   /** Resolves when all pending saves have succeeded or failed. */
-  async settled(): Promise<void> {
+  async waitForSaves(): Promise<void> {
     await this.#saved
   }
 

@@ -2,7 +2,7 @@
  * Resolves a name that the user entered to an invitation or a device. Pure.
  */
 import { peerName } from '../../typed/peer-name.ts'
-import { conflict, formatPathList, notFound } from '../api/errors.ts'
+import { conflictError, formatPathList, notFoundError } from '../api/errors.ts'
 import type { GroupDevice, GroupMember } from '../api/group-shapes.ts'
 
 /** The number of characters that `group members` prints of an invitation's id, and of a PeerId. */
@@ -15,9 +15,9 @@ const SHORT_PEER = 4
  * @param input - a label (case-insensitive), an invitation's id or `~abcdef`, or a device: its PeerId, `ana~7f3k` or `~7f3k`. A
  *   bare nickname, which a device chooses itself, matches only an invitation whose label was lost.
  * @param self - this node, whose nickname matches its own invitation if nothing else matches
- * @throws NodeError `not-found`; `conflict` if several invitations match, because a removal cannot be undone
+ * @throws NodeError `not-found`; `conflictError` if several invitations match, because a removal cannot be undone
  */
-export function namedMember(members: readonly GroupMember[], input: string, self?: string): GroupMember {
+export function resolveMember(members: readonly GroupMember[], input: string, self?: string): GroupMember {
   const exact = members.filter(({ label, id, isRemoved }) => (label === input && !isRemoved) || id === input)
   const named = members.filter(member => isSameName(member.label, input) || isNamed(member, input))
   // A later invitation with the same label takes precedence over a revoked one.
@@ -33,7 +33,7 @@ export function namedMember(members: readonly GroupMember[], input: string, self
   if (found === undefined) return ownMember(members, input, self)
   if (another === undefined) return found
   const names = matches.map(({ id, label }) => shortId(id) + (label === null ? '' : ` (${label})`))
-  throw conflict(
+  throw conflictError(
     `${input} matches several invitations; use one of ${names.join(', ')} (see: p2pnode group members)`
   )
 }
@@ -42,19 +42,19 @@ export function namedMember(members: readonly GroupMember[], input: string, self
  * Returns the offline device that `input` identifies. Online matches are skipped, because a replaced device often has its
  * successor's nickname.
  *
- * @throws NodeError `not-found`, `conflict`
+ * @throws NodeError `not-found`, `conflictError`
  */
-export function offlineDevice(members: readonly GroupMember[], input: string): GroupDevice {
+export function resolveOfflineDevice(members: readonly GroupMember[], input: string): GroupDevice {
   const named = members
     .flatMap(({ devices }) => devices)
     .filter(device => isIdentified(device, input) || isSameName(device.nickname, input))
   if (named.length === 0)
-    throw notFound(`no device is named ${input}; see: p2pnode group members`, 'unknown-name')
+    throw notFoundError(`no device is named ${input}; see: p2pnode group members`, 'unknown-name')
   const offline = named.filter(({ isOnline }) => !isOnline)
   const [found, another] = offline
-  if (found === undefined) throw conflict(`${input} is online, so it cannot be hidden`, 'device-online')
+  if (found === undefined) throw conflictError(`${input} is online, so it cannot be hidden`, 'device-online')
   if (another === undefined) return found
-  throw conflict(
+  throw conflictError(
     `${input} matches several devices; use one of ${formatPathList(offline.map(peerName))}`,
     'ambiguous-name'
   )
@@ -80,7 +80,7 @@ function ownMember(members: readonly GroupMember[], input: string, self: string 
   )
   const rest =
     hints.length > 0 ? `but ${formatPathList(hints)}` : 'and no invitation id or device matches that text'
-  throw notFound(`no invitation has the label ${input}, ${rest}; see: p2pnode group members`)
+  throw notFoundError(`no invitation has the label ${input}, ${rest}; see: p2pnode group members`)
 }
 
 function isSameName(name: string | null, input: string): boolean {

@@ -11,7 +11,7 @@ import {
 } from '../../wire/members-message.ts'
 import { DelayedTask } from '../timing/delayed-task.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import type { GroupSeals } from './group-ports.ts'
+import type { GroupSigner } from './group-ports.ts'
 import type { Membership } from './membership.ts'
 import type { Roster, RosterEntry } from './roster.ts'
 
@@ -25,11 +25,11 @@ export interface RosterSyncPorts {
   self: PeerKey
   membership: Membership
   roster: Roster
-  seals: Pick<GroupSeals, 'open'>
+  seals: Pick<GroupSigner, 'open'>
   /** Signs a `device` statement with this node's key. */
   seal(payload: Uint8Array): Promise<Uint8Array>
   ownRecord(): Omit<DeviceRecord, 'seq' | 'ticket'>
-  connected(): PeerKey[]
+  connectedPeers(): PeerKey[]
   neighbours(): PeerKey[]
   /** Sends a message and returns the response. Undefined if the peer does not support the protocol. */
   push(peer: PeerKey, message: MembersMessage, signal: AbortSignal): Promise<MembersMessage | undefined>
@@ -40,7 +40,7 @@ export interface RosterSyncPorts {
    * Called with folder pointers that this device signed but lost in a restore. Its next record is signed after the promise
    * resolves.
    */
-  onForgotten?(folders: FolderPointer[]): Promise<void>
+  onFolderPointersRecovered?(folders: FolderPointer[]): Promise<void>
   /** Called when a device's record or online state has changed. */
   onChange(): void
   onError(error: unknown): void
@@ -84,7 +84,7 @@ export class RosterSync {
 
   /** Schedules a sync, because the state may have changed. */
   scheduleSync(): void {
-    if (!this.#running.aborted) this.#syncing.within(BATCH_MS)
+    if (!this.#running.aborted) this.#syncing.scheduleWithin(BATCH_MS)
   }
 
   onNeighbour(peer: PeerKey): void {
@@ -103,11 +103,11 @@ export class RosterSync {
 
   /** Brings the online states up to date, without waiting for the next batch. */
   refresh(): void {
-    const { roster, membership, connected, neighbours, clock } = this.#ports
+    const { roster, membership, connectedPeers, neighbours, clock } = this.#ports
     const state = {
       devices: new Set(membership.devices),
       isMember: (peer: PeerKey) => membership.isMember(peer),
-      connected: connected(),
+      connected: connectedPeers(),
       neighbours: neighbours()
     }
     if (roster.update(state, clock.now())) this.#hasChanges = true
@@ -136,7 +136,7 @@ export class RosterSync {
       this.#isLatest = true
       this.#signed = undefined
     }
-    if (internet !== undefined) await membership.mergeInternet(internet)
+    if (internet !== undefined) await membership.mergeInternetOption(internet)
     this.scheduleSync()
     return { states: [], records: [], wanted }
   }
@@ -150,7 +150,8 @@ export class RosterSync {
     const peer = opened.signer
     const { ticket, ...record } = decodeDeviceRecord(opened.payload)
     const isNewer = record.seq > (roster.recordOf(peer)?.seq ?? 0)
-    if (isNewer && peer === self) await this.#ports.onForgotten?.(record.folders ?? []).catch(onError)
+    if (isNewer && peer === self)
+      await this.#ports.onFolderPointersRecovered?.(record.folders ?? []).catch(onError)
     if (isNewer && (await this.#accepts(peer, ticket)) && roster.put(peer, { ...record, envelope })) {
       this.#hasChanges = true
       if (peer !== self && record.addresses.length > 0) onAddresses(peer, record.addresses, from)
@@ -178,7 +179,7 @@ export class RosterSync {
     this.refresh()
     if (this.#hasChanges) {
       this.#hasChanges = false
-      this.#saving.within(SAVE_MS)
+      this.#saving.scheduleWithin(SAVE_MS)
       onChange()
     }
     for (const peer of neighbours()) {
@@ -207,20 +208,20 @@ export class RosterSync {
     try {
       for (;;) {
         const updates = roster.updatesFor(peer, clock.now())
-        const statement = membership.internet?.statement
+        const statement = membership.internetState?.statement
         const internet = statement === this.#sentOption.get(peer) ? undefined : statement
         if (updates.states.length + updates.records.length === 0 && internet === undefined) return
         if (internet !== undefined) this.#sentOption.set(peer, internet)
         using limit = timeLimit(clock, PUSH_MS, this.#running)
         const response = await push(peer, { ...updates, internet, wanted: [] }, limit.signal)
         if (response === undefined) return void this.#unsupported.add(peer)
-        roster.onWanted(peer, response.wanted)
+        roster.onRecordsRequested(peer, response.wanted)
       }
     } catch (error) {
       onError(error)
       roster.resendAll(peer)
       this.#sentOption.delete(peer)
-      if (!this.#running.aborted) this.#syncing.within(RETRY_MS)
+      if (!this.#running.aborted) this.#syncing.scheduleWithin(RETRY_MS)
     }
   }
 }

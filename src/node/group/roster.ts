@@ -16,7 +16,7 @@ import {
 /** The maximum route length. It also bounds the count to infinity after a device has left a mesh. */
 export const MAX_HOPS = 8
 /** The maximum number of devices: four for each invitation that a group can issue. */
-export const MAX_ROSTER = 4_000
+export const MAX_ROSTER_SIZE = 4_000
 /** A reported last-seen time replaces the known one only if it is later by this many ms, because each hop adds latency. */
 const SEEN_SLACK_MS = 10_000
 const MAX_SEEN_S = 0xffff_ffff
@@ -63,7 +63,7 @@ export class Roster {
   }
 
   restore(entries: readonly RosterEntry[]): void {
-    for (const entry of entries.slice(0, MAX_ROSTER)) this.#entries.set(entry.peer, entry)
+    for (const entry of entries.slice(0, MAX_ROSTER_SIZE)) this.#entries.set(entry.peer, entry)
   }
 
   recordOf(peer: PeerKey): SignedRecord | undefined {
@@ -104,7 +104,7 @@ export class Roster {
     const reported = this.#neighbour(from).hops
     for (const { peer, hops, seenS } of states) {
       if (hops === 0 || hops > MAX_HOPS) reported.delete(peer)
-      else if (reported.size < MAX_ROSTER || reported.has(peer)) reported.set(peer, hops)
+      else if (reported.size < MAX_ROSTER_SIZE || reported.has(peer)) reported.set(peer, hops)
       const entry = this.#entries.get(peer)
       const seenAt = now - seenS * 1_000
       if (entry !== undefined && seenS > 0 && seenAt > (entry.seenAt ?? 0) + SEEN_SLACK_MS)
@@ -118,7 +118,7 @@ export class Roster {
     return lacking.sort((a, b) => Number(b === this.#self) - Number(a === this.#self))
   }
 
-  onWanted(by: PeerKey, peers: readonly PeerKey[]): void {
+  onRecordsRequested(by: PeerKey, peers: readonly PeerKey[]): void {
     for (const peer of peers) if (this.recordOf(peer) !== undefined) this.#neighbour(by).wanted.add(peer)
   }
 
@@ -191,12 +191,12 @@ export class Roster {
       const seenS = route !== undefined || seenAt === undefined ? 0 : Math.ceil((now - seenAt) / 1_000)
       states.push({ peer, seq, hops, seenS: Math.min(MAX_SEEN_S, Math.max(0, seenS)) })
     }
-    if (sent.size > MAX_ROSTER) sent.clear()
+    if (sent.size > MAX_ROSTER_SIZE) sent.clear()
     return { states, records }
   }
 
   #entryOf(peer: PeerKey): RosterEntry | undefined {
-    if (!this.#entries.has(peer) && this.#entries.size < MAX_ROSTER) this.#entries.set(peer, { peer })
+    if (!this.#entries.has(peer) && this.#entries.size < MAX_ROSTER_SIZE) this.#entries.set(peer, { peer })
     return this.#entries.get(peer)
   }
 

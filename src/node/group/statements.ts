@@ -16,8 +16,8 @@ import {
   encodeInternetOption,
   type InternetOption
 } from '../../wire/members-message.ts'
-import { badInput, NodeError } from '../api/errors.ts'
-import type { GroupSeals, GroupState } from './group-ports.ts'
+import { badInputError, NodeError } from '../api/errors.ts'
+import type { GroupSigner, GroupState } from './group-ports.ts'
 
 /** The length of the PeerId of an Ed25519 key. */
 const ID_BYTES = 38
@@ -26,9 +26,9 @@ const ID_PREFIX = Buffer.from('002408011220', 'hex')
 export type Credentials = Pick<InvitationLink, 'invitation' | 'secret'>
 
 export class GroupStatements {
-  readonly seals: GroupSeals
+  readonly seals: GroupSigner
 
-  constructor(seals: GroupSeals) {
+  constructor(seals: GroupSigner) {
     this.seals = seals
   }
 
@@ -36,7 +36,7 @@ export class GroupStatements {
     groupSecret: Uint8Array,
     secret: Uint8Array = this.seals.newSecret()
   ): Promise<Credentials & { id: PeerKey }> {
-    const id = await this.seals.idOf(secret)
+    const id = await this.seals.publicIdOf(secret)
     return { id, secret, invitation: await this.seals.seal('invitation', groupSecret, concatIds([id])) }
   }
 
@@ -48,7 +48,7 @@ export class GroupStatements {
   async readLink(input: string): Promise<InvitationLink & { group: PeerKey }> {
     const { kind, text } = parseText(input)
     if (kind !== 'invitation')
-      throw badInput(
+      throw badInputError(
         'link',
         `this is not an invitation to a group; invitations begin with ${INVITATION_SCHEME}`,
         'invalid-invitation'
@@ -64,8 +64,8 @@ export class GroupStatements {
       )
     }
     const opened = await this.seals.open('invitation', link.invitation)
-    if (opened === undefined || !concatIds([await this.seals.idOf(link.secret)]).equals(opened.payload))
-      throw badInput(
+    if (opened === undefined || !concatIds([await this.seals.publicIdOf(link.secret)]).equals(opened.payload))
+      throw badInputError(
         'link',
         'this invitation was not signed by its group; ask the founder for a new one',
         'invalid-invitation'
@@ -95,7 +95,7 @@ export class GroupStatements {
   }
 
   /** Returns the state for a founder that has a new identity, with a new invitation and ticket for that identity. */
-  async reissued(
+  async reissueFounderTicket(
     state: GroupState,
     { secret, invitations }: NonNullable<GroupState['founder']>,
     self: PeerKey
@@ -106,11 +106,11 @@ export class GroupStatements {
     return { ...state, ticket: await this.ticket(state.id, own, self), founder }
   }
 
-  removalList(groupSecret: Uint8Array, ids: Iterable<PeerKey>): Promise<Uint8Array> {
+  signRemovalList(groupSecret: Uint8Array, ids: Iterable<PeerKey>): Promise<Uint8Array> {
     return this.seals.seal('removals', groupSecret, concatIds([...ids].sort()))
   }
 
-  internetStatement(groupSecret: Uint8Array, option: InternetOption): Promise<Uint8Array> {
+  signInternetOption(groupSecret: Uint8Array, option: InternetOption): Promise<Uint8Array> {
     return this.seals.seal('internet', groupSecret, encodeInternetOption(option))
   }
 
@@ -119,13 +119,13 @@ export class GroupStatements {
    *
    * @throws WireError
    */
-  async internetOption(statement: Uint8Array, group: PeerKey): Promise<InternetOption | undefined> {
+  async readInternetOption(statement: Uint8Array, group: PeerKey): Promise<InternetOption | undefined> {
     const opened = await this.seals.open('internet', statement)
     return opened?.signer === group ? decodeInternetOption(opened.payload) : undefined
   }
 
   /** Returns the invitations that a removal list revokes. Undefined unless the group has signed the list. */
-  async removedBy(list: Uint8Array, group: PeerKey): Promise<PeerKey[] | undefined> {
+  async readRemovalList(list: Uint8Array, group: PeerKey): Promise<PeerKey[] | undefined> {
     const opened = await this.seals.open('removals', list)
     if (opened?.signer !== group || opened.payload.length % ID_BYTES !== 0) return undefined
     const ids = Array.from({ length: opened.payload.length / ID_BYTES }, (_, i) =>

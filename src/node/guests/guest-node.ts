@@ -3,7 +3,7 @@
  */
 
 import { isAbsolute, join, sep } from 'node:path'
-import { folderTarget } from '../../base/hit-folders.ts'
+import { remoteFolderPath } from '../../base/hit-folders.ts'
 import { formatLink } from '../../content/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type {
@@ -37,16 +37,16 @@ import type {
   WantOptions,
   WatchRequest
 } from '../api/api.ts'
-import { badInput, forbidden, type NodeError, notFound } from '../api/errors.ts'
+import { badInputError, forbiddenError, type NodeError, notFoundError } from '../api/errors.ts'
 import type { ReadRequest, ResumeOptions } from '../api/requests.ts'
 import { parentsOf } from '../download/destination.ts'
 import type { DownloadRequest } from '../download/download-record.ts'
-import { type BatchNode, DownloadBatch } from '../download-batch.ts'
-import { parseDownloaded } from '../listings/downloaded-files.ts'
+import { type BatchNodeApi, DownloadBatch } from '../download-batch.ts'
+import { parseLocalTarget } from '../listings/downloaded-files.ts'
 import { ListedRows } from '../search/listed-rows.ts'
-import { withoutLink } from '../search/search-request.ts'
+import { linkToCidQuery } from '../search/search-request.ts'
 import { isInside } from '../share/share-refusals.ts'
-import { checkedTarget, type Resolved, type ResolveOptions } from '../targets.ts'
+import { checkedTarget, type ResolvedTarget, type ResolveOptions } from '../targets.ts'
 import type { GuestItem } from './guest-items.ts'
 import { GuestPolicy, withoutPrivateNames } from './guest-policy.ts'
 import type { GuestPorts } from './guest-ports.ts'
@@ -110,7 +110,8 @@ export class GuestNode implements GuestApi {
   }
 
   async addFile(file: FileToAdd, options: { signal: AbortSignal }): Promise<AddedFile> {
-    if (IGNORE_FILE.test(file.path)) throw badInput('path', 'only an administrator can add a .p2pignore file')
+    if (IGNORE_FILE.test(file.path))
+      throw badInputError('path', 'only an administrator can add a .p2pignore file')
     const added = await this.#node.addFile(file, options)
     await this.#ports.guestItems.addUploads(this.#account, [added.path])
     return added
@@ -149,7 +150,7 @@ export class GuestNode implements GuestApi {
 
   async getBatch(items: readonly BatchItem[], options: AskOptions): Promise<Batch> {
     const { guestItems, batch } = this.#ports
-    const node: BatchNode = {
+    const node: BatchNodeApi = {
       rows: this.#rows,
       list: (request, requestOptions) => this.list(request, requestOptions),
       get: (request, requestOptions) =>
@@ -165,7 +166,7 @@ export class GuestNode implements GuestApi {
 
   async *watchDownload(id: string, request: WatchRequest, options: AskOptions): AsyncGenerator<GetEvent> {
     if (!this.#ports.downloads.list().some(each => each.id === id && this.#policy.maySee(each)))
-      throw notFound(`there is no download ${id}`)
+      throw notFoundError(`there is no download ${id}`)
     for await (const event of this.#node.watchDownload(id, request, options)) yield this.#visibleEvent(event)
   }
 
@@ -175,7 +176,7 @@ export class GuestNode implements GuestApi {
     options: AskOptions & ResolveOptions,
     record: (item: GuestItem) => unknown
   ): AsyncGenerator<GetEvent> {
-    if (request.update) throw badInput('update', 'only an administrator can update a download')
+    if (request.update) throw badInputError('update', 'only an administrator can update a download')
     refuseRendezvous(request)
     const { target: link, resolved } = await this.#resolve(request.target, {
       ...options,
@@ -184,7 +185,7 @@ export class GuestNode implements GuestApi {
       mayWait: true
     })
     const { place, name, gaps } = resolved ?? {}
-    const target = place ? folderTarget(place.peer, place.pinned ?? place.path) : link
+    const target = place ? remoteFolderPath(place.peer, place.pinned ?? place.path) : link
     const listedAt = request.listedAt ?? resolved?.listedAt
     const parents = request.parents && resolved ? parentsOf({ target: resolved, listedAt }) : []
     const output = await this.#outputFor(name, parents)
@@ -272,12 +273,12 @@ export class GuestNode implements GuestApi {
   }
 
   async addWant(text: string, options?: WantOptions): Promise<Want> {
-    return withPublicMatches(await this.#ports.wants.add(withoutLink(text), options, this.#account))
+    return withPublicMatches(await this.#ports.wants.add(linkToCidQuery(text), options, this.#account))
   }
 
   async removeWant(id: string): Promise<Want> {
     if (this.#policy.ownsWant(id)) return withPublicMatches(await this.#node.removeWant(id))
-    throw notFound(`there is no saved search ${id}`)
+    throw notFoundError(`there is no saved search ${id}`)
   }
 
   async *events(options: { signal: AbortSignal; sinceId?: number }): AsyncGenerator<NumberedEvent> {
@@ -291,7 +292,7 @@ export class GuestNode implements GuestApi {
   async #resolve(
     given: string,
     requestOptions: ResolveOptions
-  ): Promise<{ target: string; resolved?: Resolved }> {
+  ): Promise<{ target: string; resolved?: ResolvedTarget }> {
     if (isSecret(given)) return { target: given }
     const options = { rows: this.#rows, ...requestOptions, publicOnly: true }
     const resolved = await this.#ports.targets.resolve(given, options)
@@ -333,21 +334,22 @@ export class GuestNode implements GuestApi {
    * @throws if this account may not see that download
    */
   #checkDownloaded(text: string): boolean {
-    const { id } = parseDownloaded(text) ?? {}
+    const { id } = parseLocalTarget(text) ?? {}
     if (id !== undefined && !this.downloads().some(download => download.id === id)) throw unavailable()
     return id !== undefined
   }
 
   #checkOwn(id: string): string {
-    if (!this.downloads().some(download => download.id === id)) throw notFound(`there is no download ${id}`)
+    if (!this.downloads().some(download => download.id === id))
+      throw notFoundError(`there is no download ${id}`)
     if (this.#policy.mayChange(id)) return id
-    throw forbidden(`download ${id} was not started by your account`)
+    throw forbiddenError(`download ${id} was not started by your account`)
   }
 }
 
 function refuseRendezvous({ rendezvous }: { rendezvous?: string[] | undefined }): void {
   if (rendezvous !== undefined)
-    throw badInput('rendezvous', 'only an administrator can choose which DHT is used for Internet codes')
+    throw badInputError('rendezvous', 'only an administrator can choose which DHT is used for Internet codes')
 }
 
 function isSecret(target: string): boolean {
@@ -360,5 +362,5 @@ function withPublicMatches(want: Want): Want {
 }
 
 function unavailable(): NodeError {
-  return notFound('this content is not available to your account')
+  return notFoundError('this content is not available to your account')
 }

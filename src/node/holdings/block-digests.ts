@@ -34,7 +34,7 @@ export class BlockDigests {
   }
 
   /** @throws NodeError `busy` while a large file is being hashed, or the hasher's error */
-  async of(file: FileMetadata): Promise<Uint8Array> {
+  async forFile(file: FileMetadata): Promise<Uint8Array> {
     const known = this.#cached(file) ?? this.#rehashed.get(keyOf(file))
     if (known !== undefined) return await known
     const digests = this.#rehash(file)

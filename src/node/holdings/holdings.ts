@@ -31,7 +31,7 @@ export interface Holding {
 
 export interface SharedHoldings {
   find(viewer: Viewer, cid: string): Iterable<Holding>
-  hasAt(cid: string, absolute: string): boolean
+  hasCidAt(cid: string, absolute: string): boolean
 }
 
 export class Holdings implements BlockSource {
@@ -120,7 +120,7 @@ export class Holdings implements BlockSource {
 
   /** Whether a share serves this content from this path. */
   isSharedAt(cid: string, absolute: string): boolean {
-    return this.#shared?.hasAt(cid, absolute) === true
+    return this.#shared?.hasCidAt(cid, absolute) === true
   }
 
   /** Whether a file that was passed to `hold` has this path. */

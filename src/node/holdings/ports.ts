@@ -3,7 +3,7 @@
  */
 import type { PeerKey } from '../../base/ports.ts'
 import type { ServedFile } from '../../swarm/index.ts'
-import type { FileTraits } from '../../wire/file-message.ts'
+import type { FileAttributes } from '../../wire/file-message.ts'
 
 /**
  * Identifies one version of a file. Size, `mtimeNs` and `inode` are not sufficient, because programs that copy or unpack files
@@ -41,7 +41,7 @@ export interface HeldFile {
   /** sha2-256 of each block, packed. Default: from the hash cache. */
   digests?: Uint8Array | undefined
   /** Overrides for the date and mode on disk. */
-  traits?: FileTraits | undefined
+  traits?: FileAttributes | undefined
 }
 
 /** A block of a file that this node has hashed. */

@@ -8,14 +8,14 @@ import type { Entry } from '../../wire/entry.ts'
 import { MAX_FOUND_ENTRIES, MAX_LIBRARY_FRAME_BYTES } from '../../wire/limits.ts'
 import {
   comparePositions,
-  type Depth,
   type FolderPage,
+  type FolderPageItem,
   type FolderRequest,
-  type Item,
   isFolder,
+  type ListDepth,
   MAX_FOLDER_ENTRIES,
-  MAX_NEW_BYTES,
-  MAX_NEW_FOLDERS,
+  MAX_NEWEST_FOLDERS,
+  MAX_NEWEST_RESPONSE_BYTES,
   uniqueName
 } from '../../wire/list-message.ts'
 import type { ListingState } from '../../wire/listing.ts'
@@ -58,7 +58,7 @@ export const NO_CONTENT: ListedContent = {
   fileAt: () => undefined
 }
 
-export interface ListedShare extends ListedContent, Pick<Item, 'restricted' | 'isCopy'> {
+export interface ListedShare extends ListedContent, Pick<FolderPageItem, 'restricted' | 'isCopy'> {
   id: string
   name: string
   listing: ListingState
@@ -66,7 +66,7 @@ export interface ListedShare extends ListedContent, Pick<Item, 'restricted' | 'i
   isUnlisted?: boolean | undefined
 }
 
-type Naming = Pick<Item, 'hasNamesake' | 'keepsName'>
+type Naming = Pick<FolderPageItem, 'hasNamesake' | 'keepsName'>
 
 export function folderPage(
   visible: readonly ListedShare[],
@@ -93,12 +93,12 @@ export function folderPage(
   if (request.newest && path === '') {
     const newest = newestItems(all, namingOf)
       .filter(({ cid }) => cid === undefined || !isBlocked(cid))
-      .take(MAX_NEW_FOLDERS + 1)
+      .take(MAX_NEWEST_FOLDERS + 1)
       .toArray()
-    const items = withinNewLimits(newest.values()).sort(comparePositions)
+    const items = limitNewestFolders(newest.values()).sort(comparePositions)
     return { items, more: false, listing, ...(items.length < newest.length && { isCut: true }) }
   }
-  const listsAt = (requested: string, depth: Depth): Array<Iterator<Item>> =>
+  const listsAt = (requested: string, depth: ListDepth): Array<Iterator<FolderPageItem>> =>
     sharesAt(requested).map(share => {
       const naming = namingOf(share)
       const start = [share.name, ...requested.split('/').slice(1)].join('/')
@@ -109,7 +109,7 @@ export function folderPage(
     ...listsAt(path, path === '' && request.depth === 'children' ? 'item' : request.depth),
     ...(request.also ?? []).flatMap(other => (other === '' ? [] : listsAt(other, 'item')))
   ]
-  const items: Item[] = []
+  const items: FolderPageItem[] = []
   let bytes = 0
   for (const item of merged(lists)) {
     const last = items.at(-1) ?? after
@@ -121,17 +121,17 @@ export function folderPage(
   return { items, more: false, listing }
 }
 
-export function itemBytes({ path, mime, entries, tags }: Item): number {
+export function itemBytes({ path, mime, entries, tags }: FolderPageItem): number {
   const tagBytes = Buffer.byteLength(tagTexts(tags).join(''))
   return tagBytes + (1 + entries.length) * (ITEM_BYTES + Buffer.byteLength(path) + mime.length)
 }
 
 /** Returns the first items that fit into the response to a `newest` request. */
-export function withinNewLimits(items: IteratorObject<Item>): Item[] {
+export function limitNewestFolders(items: IteratorObject<FolderPageItem>): FolderPageItem[] {
   let bytes = 0
-  return [...items.take(MAX_NEW_FOLDERS)].filter(item => {
+  return [...items.take(MAX_NEWEST_FOLDERS)].filter(item => {
     bytes += itemBytes(item)
-    return bytes <= MAX_NEW_BYTES
+    return bytes <= MAX_NEWEST_RESPONSE_BYTES
   })
 }
 
@@ -139,12 +139,13 @@ export function withinNewLimits(items: IteratorObject<Item>): Item[] {
 function* newestItems(
   shares: readonly ListedShare[],
   namingOf: (share: ListedShare) => Naming
-): Generator<Item, undefined> {
+): Generator<FolderPageItem, undefined> {
   const folders = shares
     .filter(({ isCopy, isUnlisted }) => !isCopy && !isUnlisted)
     .flatMap(share => {
-      const albums = Map.groupBy(share.newestFolders?.(DISCS_PER_ALBUM * MAX_NEW_FOLDERS) ?? [], ([inside]) =>
-        albumOf(inside)
+      const albums = Map.groupBy(
+        share.newestFolders?.(DISCS_PER_ALBUM * MAX_NEWEST_FOLDERS) ?? [],
+        ([inside]) => albumOf(inside)
       )
       return [...albums].map(([inside, [newest]]) => ({ share, inside, since: newest?.[1] ?? 0 }))
     })
@@ -180,7 +181,7 @@ function* pathsBelow(share: ListedShare, prefix: string, request: FolderRequest)
 }
 
 /** Returns the item at a path, as an array of zero or one items. */
-function itemsAt(share: ListedShare, path: string, naming: Naming): Item[] {
+function itemsAt(share: ListedShare, path: string, naming: Naming): FolderPageItem[] {
   const { id, name, restricted, isCopy } = share
   const inside = path.slice(name.length + 1)
   const common = { path, share: id, restricted, isCopy, ...naming }
@@ -201,8 +202,10 @@ function itemsAt(share: ListedShare, path: string, naming: Naming): Item[] {
   return [{ ...common, ...shown, cid: original?.cid ?? built, mime: FOLDER_MIME, entries }]
 }
 
-function* merged(lists: ReadonlyArray<Iterator<Item>>): Generator<Item> {
-  const headOf = (list: Iterator<Item>): Array<{ item: Item; list: Iterator<Item> }> => {
+function* merged(lists: ReadonlyArray<Iterator<FolderPageItem>>): Generator<FolderPageItem> {
+  const headOf = (
+    list: Iterator<FolderPageItem>
+  ): Array<{ item: FolderPageItem; list: Iterator<FolderPageItem> }> => {
     const { done, value: item } = list.next()
     return done ? [] : [{ item, list }]
   }

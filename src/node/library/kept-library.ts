@@ -12,7 +12,7 @@ import type {
   SearchRange
 } from '../../catalog/index.ts'
 import type { Entry } from '../../wire/entry.ts'
-import type { FolderPage, FolderRequest, Item } from '../../wire/list-message.ts'
+import type { FolderPage, FolderPageItem, FolderRequest } from '../../wire/list-message.ts'
 import { FOLDER_MIME } from './folder-pages.ts'
 
 /** A placeholder share id, because kept lists do not contain share ids. */
@@ -23,7 +23,7 @@ const BATCH_FILES = 1_000
 const END = '\u{10ffff}'
 
 export interface KeptLibraryPorts {
-  catalog: Pick<KeptCatalog, 'providers' | 'isShown' | 'stateOf'>
+  catalog: Pick<KeptCatalog, 'providers' | 'hasConsistentPages' | 'stateOf'>
   store: KeptStore
   isOffline(peer: PeerKey): boolean
   clock: Pick<Clock, 'now'>
@@ -65,18 +65,18 @@ export class KeptLibrary {
   count(provider?: PeerKey): number {
     const { catalog, store, isOffline } = this.#ports
     if (provider === undefined) return this.providers().reduce((sum, peer) => sum + store.count(peer), 0)
-    return catalog.isShown(provider) && isOffline(provider) ? store.count(provider) : 0
+    return catalog.hasConsistentPages(provider) && isOffline(provider) ? store.count(provider) : 0
   }
 
   /** Returns the number of a peer's kept entries, excluding folders. */
-  filesOf(peer: PeerKey): number {
+  fileCountOf(peer: PeerKey): number {
     return this.count(peer) && this.count(peer) - this.#ports.store.foldersBetween(peer, '', END).length
   }
 
   /** Lists a folder as the peer would, except that folders have no cid and only depth `all` is paginated. */
   list(peer: PeerKey, { path, depth, after, also = [] }: FolderRequest): FolderPage {
     const listing = this.stateOf(peer) === 'whole' ? 'whole' : 'partial'
-    if (!this.#ports.catalog.isShown(peer)) return { items: [], more: false, listing }
+    if (!this.#ports.catalog.hasConsistentPages(peer)) return { items: [], more: false, listing }
     const tops =
       after !== undefined
         ? []
@@ -94,7 +94,9 @@ export class KeptLibrary {
 
   #shownWith(cid: string): ProviderEntry[] {
     const { catalog, store } = this.#ports
-    return store.count() === 0 ? [] : store.byCid(cid).filter(({ provider }) => catalog.isShown(provider))
+    return store.count() === 0
+      ? []
+      : store.byCid(cid).filter(({ provider }) => catalog.hasConsistentPages(provider))
   }
 
   /** Returns the next batch of files below a folder. Files with equal paths are returned in the same batch. */
@@ -110,15 +112,15 @@ export class KeptLibrary {
     ]
   }
 
-  #at(peer: PeerKey, path: string): Item[] {
+  #at(peer: PeerKey, path: string): FolderPageItem[] {
     const files = this.#ports.store.filesBetween(peer, path, pathAfter(path), BATCH_FILES)
     return [...files.map(fileItem), this.#folder(peer, path)].filter(({ files }) => files > 0)
   }
 
   /** Lists a folder's children. Skips the content of each subfolder, and doubles the batch size while it finds only files. */
-  #children(peer: PeerKey, folder: string): Item[] {
+  #children(peer: PeerKey, folder: string): FolderPageItem[] {
     const [prefix, to] = rangeBelow(folder)
-    const items: Item[] = []
+    const items: FolderPageItem[] = []
     for (let [from, limit] = [prefix, 1]; ; ) {
       const found = this.#ports.store.filesBetween(peer, from, to, limit)
       const nested = found.findIndex(({ path }) => path.includes('/', prefix.length))
@@ -132,7 +134,7 @@ export class KeptLibrary {
     }
   }
 
-  #folder(peer: PeerKey, path: string): Item {
+  #folder(peer: PeerKey, path: string): FolderPageItem {
     const { store } = this.#ports
     const entries = path.includes('/') ? [] : store.foldersBetween(peer, path, pathAfter(path))
     return {
@@ -145,7 +147,7 @@ export class KeptLibrary {
   }
 }
 
-function fileItem({ name: _, ...entry }: Entry): Item {
+function fileItem({ name: _, ...entry }: Entry): FolderPageItem {
   return { ...entry, share: SHARE, files: 1, entries: [] }
 }
 

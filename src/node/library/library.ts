@@ -6,10 +6,10 @@ import {
   bestMatches,
   entryId,
   type FoundEntries,
-  leadingEntries,
   matches,
   type ParsedQuery,
   type ProviderEntry,
+  rankEntries,
   type SearchRange,
   similarEntries
 } from '../../catalog/index.ts'
@@ -123,7 +123,7 @@ export class Library {
   }
 
   /** Returns the combined listing state of the viewer's collections: `whole` if each of their files has an index row. */
-  listing(viewer: Viewer, isUnannounced = false): ListingState {
+  listingState(viewer: Viewer, isUnannounced = false): ListingState {
     const states = new Set(this.collections(viewer, isUnannounced).map(({ listing }) => listing))
     return states.has('scanning') ? 'scanning' : states.has('partial') ? 'partial' : 'whole'
   }
@@ -148,7 +148,7 @@ export class Library {
         cursor,
         usesTags: usesTags && this.collections(viewer, isUnannounced).some(({ hasTags }) => hasTags),
         includes: section => isIncluded(this.#visibilityOf(filter, section)?.visibility, isUnannounced),
-        take: row => {
+        visit: row => {
           const visible = this.#visibilityOf(filter, row.section)
           const entry: ListedEntry =
             usesTags && visible?.collection.hasTags ? withTags(row.entry, row.tags) : row.entry
@@ -170,7 +170,7 @@ export class Library {
    *
    * @throws if the index cannot be read
    */
-  *matching(
+  *matchingEntries(
     viewer: Viewer,
     query: ParsedQuery,
     options: MatchOptions = {}
@@ -185,7 +185,7 @@ export class Library {
     const first = new Set(matches.map(({ entry }) => entryId(entry)))
     yield query.pieces.length === 0
       ? matches.map(({ entry }) => entry)
-      : leadingEntries(query, matches, STEP_MATCHES)
+      : rankEntries(query, matches, STEP_MATCHES)
     while (cursor !== undefined) {
       ;({ matches, cursor } = checked(store.search(query, { ...range, cursor })))
       yield matches.flatMap(({ entry }) => (first.has(entryId(entry)) ? [] : entry))
@@ -209,7 +209,7 @@ export class Library {
   list(viewer: Viewer, request: FolderRequest): FolderPage {
     const filter = filterFor(viewer, 'name')
     const shares = this.collections(viewer).flatMap(collection =>
-      collection.listed(viewer).map(share => ({
+      collection.listedShares(viewer).map(share => ({
         ...share,
         ...(!collection.isShown && NO_CONTENT),
         restricted: filter(collection, false) === 'restricted' || undefined,
@@ -226,7 +226,7 @@ export class Library {
     const { index, onError } = this.#ports
     const filter = filterFor(viewer, 'cid')
     try {
-      for (const { section, file } of index.withCid(cid)) {
+      for (const { section, file } of index.rowsWithCid(cid)) {
         const options = this.#visibilityOf(filter, section)?.collection.holdOptions
         if (options !== undefined && file !== undefined)
           yield { content: new IndexedFile(index, cid, file), options }
@@ -241,7 +241,7 @@ export class Library {
   }
 
   /** Whether a file that is served has this real path and this cid. */
-  hasAt(cid: string, absolute: string): boolean {
+  hasCidAt(cid: string, absolute: string): boolean {
     const filter = filterFor('owner', 'cid')
     return this.#ports.index
       .rowsAt(absolute)
@@ -249,10 +249,10 @@ export class Library {
   }
 
   /** Returns some entries with this cid, at least one from each share that has it. */
-  entriesWith(viewer: Viewer, cid: string): Entry[] {
+  entriesWithCid(viewer: Viewer, cid: string): Entry[] {
     const { index, isBlocked } = this.#ports
     const filter = filterFor(viewer, 'name')
-    const rows = isBlocked(cid) ? [] : [...index.withCid(cid)]
+    const rows = isBlocked(cid) ? [] : [...index.rowsWithCid(cid)]
     return rows.flatMap(row => (this.#visibilityOf(filter, row.section) ? row.entry : []))
   }
 

@@ -30,7 +30,7 @@ export interface Section extends SectionKey {
 }
 
 /** The reason why the private ledger prevents a file from being published. */
-export type Withheld = 'private' | 'damaged' | 'restored'
+export type WithholdReason = 'private' | 'damaged' | 'restored'
 
 export interface NewRow {
   path: string
@@ -49,7 +49,7 @@ export interface NewRow {
   /** Whether the file is music. Its tags are read later unless `tags` is set. */
   isMusic: boolean
   tags?: MusicMetadata | undefined
-  withheld?: Withheld | undefined
+  withheld?: WithholdReason | undefined
 }
 
 export interface FileRow {
@@ -59,7 +59,7 @@ export interface FileRow {
   readonly path: string
   readonly cid: string
   readonly size: number
-  readonly withheld: Withheld | undefined
+  readonly withheld: WithholdReason | undefined
   readonly since: number | null
   readonly entry: Entry
   /** The music tags. Undefined unless the file is music and its tags have been read. */
@@ -108,7 +108,7 @@ export interface CachedHash extends Pick<NewRow, 'cid' | 'tags'> {
 export interface HashCache {
   lookup(file: FileMetadata): CachedHash | undefined
   /** Returns the cid of a file, if its cached hash has `isCertain` set. */
-  find(file: FileMetadata): string | undefined
+  cidOf(file: FileMetadata): string | undefined
   /** Returns the block digests of a file, if its cached hash has `isCertain` set. */
   digests(file: FileMetadata): Uint8Array | undefined
   digestsOf(cid: string): Uint8Array | undefined
@@ -117,9 +117,9 @@ export interface HashCache {
   /** Caches the hashes of files that have no row. Never rejects. */
   put(files: readonly HashedFile[]): Promise<void>
   /** Returns the files that a legacy hash cache listed as shared and that have no row yet, in path order. */
-  imported(below: string): Iterable<{ absolute: string; cid: string }>
+  importedFiles(below: string): Iterable<{ absolute: string; cid: string }>
   /** Returns the last cached cid for a path that has no row, regardless of the file that is there now. */
-  lastAt(absolute: string): string | undefined
+  lastCidAt(absolute: string): string | undefined
 }
 
 export interface RowSearch {
@@ -130,7 +130,7 @@ export interface RowSearch {
   /** Whether rows may also match by their tags. */
   usesTags: boolean
   /** Receives each candidate row. Returning false stops the search, and the next step starts with this row. */
-  take(row: FileRow): boolean
+  visit(row: FileRow): boolean
 }
 
 export interface PageBuildRequest {
@@ -156,12 +156,12 @@ export interface FileIndex extends HashCache {
   rowsBelow(section: string, path: string, skips?: (id: number) => boolean): Iterable<FileRow[]>
   withheldRows(section: string): Iterable<FileRow>
   /** Returns the music rows whose tags have not been read, oldest first. */
-  untagged(section: string, afterId: number, limit: number): FileRow[]
+  untaggedRows(section: string, afterId: number, limit: number): FileRow[]
   links(section: string): Array<{ path: string; place: string }>
   /** Returns the rows for a real path, from the sections whose root contains it. */
   rowsAt(absolute: string): FileRow[]
   /** Returns some rows with this cid from each section that has it, excluding withheld rows. */
-  withCid(cid: string): Iterable<FileRow>
+  rowsWithCid(cid: string): Iterable<FileRow>
   /**
    * Visits a bounded number of rows, newest first within a section.
    *
@@ -213,5 +213,5 @@ export interface FileIndex extends HashCache {
    * @param listener - called when the database was found damaged and has been emptied, from within the read that detected the
    *   damage
    */
-  onLost(listener: () => void): void
+  onDatabaseReset(listener: () => void): void
 }

@@ -11,7 +11,7 @@ import type {
   ProviderEntry,
   SearchRange
 } from '../../catalog/index.ts'
-import { EVERYTHING } from '../../catalog/index.ts'
+import { MATCH_ALL_QUERY } from '../../catalog/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { ListingState } from '../../wire/listing.ts'
 import type { Library } from './library.ts'
@@ -42,7 +42,7 @@ export class PublicLibrary implements OwnPages {
   constructor(ports: PublicLibraryPorts) {
     this.#ports = ports
     ports.index.onChanged((section, count) => this.#onRows(section, count))
-    ports.index.onLost(() => this.#scheduleRefresh())
+    ports.index.onDatabaseReset(() => this.#scheduleRefresh())
     ports.library.onRefresh(() => this.#scheduleRefresh())
   }
 
@@ -52,7 +52,7 @@ export class PublicLibrary implements OwnPages {
 
   byCid(cid: string): ProviderEntry[] {
     const { self, library } = this.#ports
-    return library.entriesWith('public', cid).map(entry => ({ provider: self, entry }))
+    return library.entriesWithCid('public', cid).map(entry => ({ provider: self, entry }))
   }
 
   /** Returns the number of announced files and folders. */
@@ -61,16 +61,16 @@ export class PublicLibrary implements OwnPages {
   }
 
   /** Returns the number of announced folder entries. */
-  folders(): number {
+  folderCount(): number {
     return this.#sections.entries().reduce((sum, [id, rows]) => sum + (collectionOf(id)[1] ? 0 : rows), 0)
   }
 
   entries(): Entry[] {
-    return [...this.#ports.library.matching('public', EVERYTHING)].flat()
+    return [...this.#ports.library.matchingEntries('public', MATCH_ALL_QUERY)].flat()
   }
 
   listing(): ListingState {
-    return this.#ports.library.listing('public')
+    return this.#ports.library.listingState('public')
   }
 
   /** Ids of the shares that have tags. */
@@ -83,7 +83,7 @@ export class PublicLibrary implements OwnPages {
     return this.#ports.library.collections('public').some(({ isUndecided }) => isUndecided)
   }
 
-  onBlocksChanged(): void {
+  onBlocklistChanged(): void {
     this.#withdrawals++
     this.#ports.onChanged(1, true)
   }

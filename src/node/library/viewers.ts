@@ -19,7 +19,7 @@ export interface Collection {
   readonly isUnlisted?: boolean | undefined
   readonly hasTags?: boolean | undefined
   readonly listing: ListingState
-  listed(viewer: Viewer): ListedShare[]
+  listedShares(viewer: Viewer): ListedShare[]
 }
 
 /** `announced` rows are in the catalog. `unlisted` ones are public too, but not announced. */

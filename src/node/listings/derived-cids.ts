@@ -22,13 +22,13 @@ export function announcedCid(root: TreeFolder, item: TreeItem): string | undefin
   }
   const { entries, size, isAmbiguous } = item
   const complete = entries.length > 1 ? entries.find(entry => entry.size === size) : entries[0]
-  if (isAmbiguous || (complete === undefined && entries.length > 0)) refuseMergedShares(root, item)
+  if (isAmbiguous || (complete === undefined && entries.length > 0)) assertUnambiguousShare(root, item)
   return (complete ?? entries[0])?.cid
 }
 
 /** @throws NodeError `conflict` when different shares have the name of the item's top folder */
-export function refuseMergedShares(root: TreeFolder, { path }: TreeItem): void {
-  const top = root.at(path.split('/')[0] ?? '')
+export function assertUnambiguousShare(root: TreeFolder, { path }: TreeItem): void {
+  const top = root.itemAt(path.split('/')[0] ?? '')
   if (top instanceof TreeFolder && new Set(top.entries.map(({ cid }) => cid)).size > 1)
     throw ambiguous('shares', top.path, top.entries)
 }

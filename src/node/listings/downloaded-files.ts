@@ -19,7 +19,7 @@ import { forEachLimit } from '../timing/for-each-limit.ts'
 
 const CONCURRENT_STATS = 16
 
-export interface DownloadedPorts {
+export interface DownloadedFilesPorts {
   downloads: Pick<Downloads, 'finishedDownload' | 'list'>
   reshares: Pick<Reshares, 'isPublic'>
   placed: PlacedIndex
@@ -43,19 +43,19 @@ export interface LocalTarget {
   isGroupFolder?: true
 }
 
-export function downloadedTarget({ id, isGroupFolder }: LocalTarget, path: string): string {
+export function formatLocalTarget({ id, isGroupFolder }: LocalTarget, path: string): string {
   return `${isGroupFolder ? 'group-folder' : 'download'}:${id}/${path}`
 }
 
-export function parseDownloaded(text: string): LocalTarget | undefined {
+export function parseLocalTarget(text: string): LocalTarget | undefined {
   const target = parseText(text)
   return target.kind === 'download' ? target : undefined
 }
 
 export class DownloadedFiles {
-  readonly #ports: DownloadedPorts
+  readonly #ports: DownloadedFilesPorts
 
-  constructor(ports: DownloadedPorts) {
+  constructor(ports: DownloadedFilesPorts) {
     this.#ports = ports
   }
 
@@ -77,7 +77,7 @@ export class DownloadedFiles {
   /** @throws NodeError `not-found` */
   async open({ id, path }: LocalTarget, uneditedOnly: boolean): Promise<Content> {
     const { files, mimeOf } = this.#ports
-    const found = this.#filesOf(id, uneditedOnly, copy => this.#ports.placed.at(copy, path))
+    const found = this.#filesOf(id, uneditedOnly, copy => this.#ports.placed.rowsAt(copy, path))
     const file = found.find(({ row }) => savedPathOf(row) === path)
     const changedError = new NodeError({
       code: 'not-found',

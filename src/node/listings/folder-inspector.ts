@@ -4,9 +4,9 @@
  */
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import type { Clock, PeerKey } from '../../base/ports.ts'
-import { type CachedFolder, type EntryStore, EVERYTHING } from '../../catalog/index.ts'
-import type { Census } from '../../search/index.ts'
-import { type Item, isFolder, needsUniquePath, uniquePath } from '../../wire/list-message.ts'
+import { type CachedFolder, type EntryStore, MATCH_ALL_QUERY } from '../../catalog/index.ts'
+import type { ProviderCensus } from '../../search/index.ts'
+import { type FolderPageItem, isFolder, needsUniquePath, uniquePath } from '../../wire/list-message.ts'
 import type { AskOptions } from '../api/api.ts'
 import { FOLDER_MIME } from '../library/folder-pages.ts'
 import { type HitFolder, possibleDuplicates, type RemoteFolder } from '../search/folder-results.ts'
@@ -34,7 +34,7 @@ const READ_BATCH = 50
 
 export interface FolderInspectorPorts {
   cache: Pick<EntryStore, 'search'> & { folder(provider: PeerKey, path: string): CachedFolder | undefined }
-  census(): Pick<Census, 'providers'>
+  census(): Pick<ProviderCensus, 'providers'>
   restrictedProviders(): PeerKey[]
   isConnected(peer: PeerKey): boolean
   peerFolders: Pick<PeerFolders, 'pages' | 'items'> & Partial<Pick<PeerFolders, 'offlineOwner'>>
@@ -125,7 +125,7 @@ export class FolderInspector {
    */
   #duplicateNamesOf(provider: PeerKey): Set<string> | undefined {
     const { matches, cursor } = this.#ports.cache.search(
-      { ...EVERYTHING, mimes: [FOLDER_MIME] },
+      { ...MATCH_ALL_QUERY, mimes: [FOLDER_MIME] },
       { provider, limit: MAX_SHARES }
     )
     const byName = Map.groupBy(matches, ({ entry }) => entry.path)
@@ -140,9 +140,9 @@ export class FolderInspector {
     peer: PeerKey,
     folders: readonly HitFolder[],
     options: AskOptions
-  ): Promise<Map<string, Item[]>> {
+  ): Promise<Map<string, FolderPageItem[]>> {
     const { peerFolders, onError } = this.#ports
-    const items = new Map<string, Item[]>()
+    const items = new Map<string, FolderPageItem[]>()
     const read = async (paths: string[]): Promise<void> => {
       const missing = [...new Set(paths)].filter(path => !items.has(path))
       for await (const [path, found] of peerFolders.items(peer, missing, options)) items.set(path, found)
@@ -184,7 +184,7 @@ function foldersToList(
 }
 
 /** Returns one remote folder for each share that has the folder and some of its hits. */
-function foldersPerShare(folder: HitFolder, items: ReadonlyMap<string, Item[]>): RemoteFolder[] {
+function foldersPerShare(folder: HitFolder, items: ReadonlyMap<string, FolderPageItem[]>): RemoteFolder[] {
   const shares = items.get(folder.path)?.filter(isFolder) ?? []
   return shares.flatMap(item => {
     const isInShare = ({ hit, path }: HitFolder['hits'][number]): boolean =>

@@ -3,7 +3,7 @@
  */
 import { setImmediate as yieldTurn } from 'node:timers/promises'
 import type { PeerKey } from '../../base/ports.ts'
-import { type Item, isFolder } from '../../wire/list-message.ts'
+import { type FolderPageItem, isFolder } from '../../wire/list-message.ts'
 import type { KeptLibrary } from '../library/kept-library.ts'
 import { FolderTree } from '../share/entries/folder-tree.ts'
 import { runInSlices } from '../timing/run-in-slices.ts'
@@ -30,7 +30,7 @@ export async function keptContentAt(
   if (item === undefined || conflicting !== undefined) return undefined
   if (!isFolder(item)) return { cid: item.cid as string }
   const folder = { tree: new FolderTree(), files: [] as string[], size: item.size }
-  for (let after: Item | undefined, more = true; more; await yieldTurn()) {
+  for (let after: FolderPageItem | undefined, more = true; more; await yieldTurn()) {
     const page = library.list(peer, { path, depth: 'all', after })
     if (page.listing !== 'whole') return undefined
     for (const { path: each, cid, size } of page.items)

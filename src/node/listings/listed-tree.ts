@@ -1,8 +1,8 @@
 /**
  * A flat list of files as a tree of folders, sorted on demand. Pure.
  */
-import { itemOrder } from '../../base/item-order.ts'
-import { fold } from '../../catalog/index.ts'
+import { itemComparator } from '../../base/item-comparator.ts'
+import { foldText } from '../../catalog/index.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
 import type { Listing, ListingItem, ListingRequest } from '../api/listing-shapes.ts'
 import { FOLDER_MIME } from '../library/folder-pages.ts'
@@ -87,7 +87,7 @@ export class TreeFolder {
   }
 
   /** @param path - relative to this folder */
-  at(path: string): TreeItem | undefined {
+  itemAt(path: string): TreeItem | undefined {
     let item: TreeItem | undefined = this
     for (const part of path.split('/').filter(Boolean))
       item = item instanceof TreeFolder ? (item.#folders.get(part) ?? item.#files.get(part)) : undefined
@@ -108,16 +108,16 @@ export class TreeFolder {
     filter = ''
   }: Omit<ListingRequest, 'place'>): TreeItem[] {
     const key = `${sort} ${order} ${kind} ${album}`
-    const compare = itemOrder(sort, order)
+    const compare = itemComparator(sort, order)
     const unsorted = (): TreeItem[][] =>
       album
         ? [this.#filesOf(kind, true).filter(({ mime }) => /^(image|video)\//.test(mime))]
         : [kind === undefined ? [...this.#folders.values()] : [], this.#filesOf(kind)]
     const sorted = this.#sorted.get(key) ?? unsorted().flatMap(items => items.sort(compare))
     this.#sorted.set(key, sorted)
-    const words = fold(filter).split(/\s+/).filter(Boolean)
+    const words = foldText(filter).split(/\s+/).filter(Boolean)
     const isMatch = (name: string): boolean => words.every(word => name.includes(word))
-    return words.length === 0 ? sorted : sorted.filter(({ name }) => isMatch(fold(name)))
+    return words.length === 0 ? sorted : sorted.filter(({ name }) => isMatch(foldText(name)))
   }
 
   /** @param isDeep - count the files at any depth, and no folders */

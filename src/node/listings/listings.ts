@@ -4,26 +4,26 @@
 
 import { abortable } from '../../base/abort.ts'
 import { backoffMs } from '../../base/backoff.ts'
-import { folderTarget } from '../../base/hit-folders.ts'
+import { remoteFolderPath } from '../../base/hit-folders.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
 import { formatLink } from '../../content/index.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
-import { type Depth, isFolder, uniquePath } from '../../wire/list-message.ts'
+import { isFolder, type ListDepth, uniquePath } from '../../wire/list-message.ts'
 import { audioPropertiesOf } from '../../wire/tags.ts'
 import type { AskOptions } from '../api/api.ts'
-import { badInput, NodeError, stoppingError } from '../api/errors.ts'
+import { badInputError, NodeError, stoppingError } from '../api/errors.ts'
 import type { Listing, ListingItem, ListingRequest, SelectedFile, Selection } from '../api/listing-shapes.ts'
 import type { DownloadTarget } from '../download/download-record.ts'
 import { runInSlices } from '../timing/run-in-slices.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { sleep } from '../timing/timers.ts'
-import { announcedCid, cidOf, refuseMergedShares } from './derived-cids.ts'
-import { downloadedTarget, parseDownloaded } from './downloaded-files.ts'
-import { ambiguousNameError, type FolderReading, readCompleteTree, readFolder } from './folder-reading.ts'
+import { announcedCid, assertUnambiguousShare, cidOf } from './derived-cids.ts'
+import { formatLocalTarget, parseLocalTarget } from './downloaded-files.ts'
 import { type TreeEntry, TreeFolder, type TreeItem } from './listed-tree.ts'
 import { pathMissingError, stillScanningError } from './listing-errors.ts'
-import { ListUnsupported, type PeerFolders } from './peer-folders.ts'
+import { ambiguousNameError, type LoadedFolder, readCompleteTree, readFolder } from './loaded-folder.ts'
+import { ListUnsupportedError, type PeerFolders } from './peer-folders.ts'
 
 const OWN_SOURCE = 'shares'
 const DEFAULT_LIMIT = 100
@@ -44,9 +44,9 @@ export interface ListingPorts {
   peerNamed(text: string): PeerKey
   folders: Pick<PeerFolders, 'pages' | 'completeList'> & Partial<Pick<PeerFolders, 'offlineOwner'>>
   /** Whether the peer serves a cid. Null if the peer does not respond. */
-  serves(peer: PeerKey, cid: string, signal: AbortSignal): Promise<boolean | null>
+  peerServesCid(peer: PeerKey, cid: string, signal: AbortSignal): Promise<boolean | null>
   /** Returns the subset of `cids` whose content this node has. */
-  held(cids: readonly string[], isGuest: boolean): ReadonlySet<string>
+  heldCids(cids: readonly string[], isGuest: boolean): ReadonlySet<string>
   clock: Clock
   /** @throws NodeError `not-found` */
   downloadEntries(id: string, uneditedOnly: boolean): Promise<ListedEntry[]>
@@ -59,7 +59,7 @@ type ListedTarget = DownloadTarget & { listed: string }
 
 export class Listings {
   readonly #ports: ListingPorts
-  readonly #cache = new Map<string, Promise<FolderReading>>()
+  readonly #cache = new Map<string, Promise<LoadedFolder>>()
   readonly #stopped = new AbortController()
 
   constructor(ports: ListingPorts) {
@@ -90,7 +90,7 @@ export class Listings {
     const folder = folderIn(reading, path)
     const items = folder.items(request)
     const page = items.slice(offset, offset + limit).map(item => itemOf(source, item))
-    const own = this.#ports.held(
+    const own = this.#ports.heldCids(
       page.flatMap(({ cid }) => cid ?? []),
       options.publicOnly === true
     )
@@ -121,7 +121,7 @@ export class Listings {
     const folder = folderIn(await this.#read(source, path, 'children', options), path)
     const files = new Map<string, ListedEntry>()
     for (const name of selection.names ?? ['']) {
-      let item = folder.at(name)
+      let item = folder.itemAt(name)
       if (item === undefined || item instanceof TreeFolder) {
         const below = pathIn(source, [path, name].filter(Boolean).join('/'))
         const reading = await this.#read(source, below, 'all', options)
@@ -164,7 +164,7 @@ export class Listings {
       if (isUnscanned && given.isQueued) throw stillScanningError(path)
       const item = itemIn(reading, path)
       if (isFollow && !(item instanceof TreeFolder))
-        throw badInput('target', `${item.name} is a file; only folders can be followed`)
+        throw badInputError('target', `${item.name} is a file; only folders can be followed`)
       const [head] = reading.heads
       const folder = folderIdOf(reading, isFollow)
       let cid = head === undefined ? announcedCid(reading.root, item) : head.cid
@@ -186,7 +186,7 @@ export class Listings {
           ...(folder && { folder })
         }
       // Not on the first attempt, whose listing may have come from the cache.
-      if (attempts > 0) refuseMergedShares(reading.root, item)
+      if (attempts > 0) assertUnambiguousShare(reading.root, item)
       if (!mayWait) throw stillScanningError(path)
     }
   }
@@ -202,7 +202,9 @@ export class Listings {
   ): Promise<string | undefined> {
     const cid = await runInSlices(cidOf(folderIn(await this.#read(source, path, 'all', options), path)))
     const isCertain = source === OWN_SOURCE || options.isFollow
-    return isCertain || (await this.#ports.serves(source, cid, options.signal)) !== false ? cid : undefined
+    return isCertain || (await this.#ports.peerServesCid(source, cid, options.signal)) !== false
+      ? cid
+      : undefined
   }
 
   /**
@@ -212,16 +214,16 @@ export class Listings {
    */
   sourceOf(text: string): string {
     if (text === OWN_SOURCE || text === this.#ports.self) return OWN_SOURCE
-    return parseDownloaded(text) !== undefined || isPeerId(text) ? text : this.#ports.peerNamed(text)
+    return parseLocalTarget(text) !== undefined || isPeerId(text) ? text : this.#ports.peerNamed(text)
   }
 
   /** Reads a path from a source. The result may contain more than was requested. */
-  async #read(source: string, path: string, depth: Depth, options: AskOptions): Promise<FolderReading> {
+  async #read(source: string, path: string, depth: ListDepth, options: AskOptions): Promise<LoadedFolder> {
     const { self, folders, downloadEntries, groupFolderEntries } = this.#ports
     const { publicOnly = false } = options
     const offline = folders.offlineOwner?.(source, options) !== undefined
     const sourceKey = `${source} ${publicOnly} ${offline}`
-    const local = parseDownloaded(source)
+    const local = parseLocalTarget(source)
     if (local !== undefined) {
       const entriesOf = local.isGroupFolder ? groupFolderEntries : downloadEntries
       return await this.#cached(sourceKey, options, () =>
@@ -229,14 +231,14 @@ export class Listings {
       )
     }
     const peer = source === OWN_SOURCE ? self : source
-    const read = (signal: AbortSignal): Promise<FolderReading> =>
+    const read = (signal: AbortSignal): Promise<LoadedFolder> =>
       readFolder(folders.pages(peer, path, depth, { signal, publicOnly, offline }), path, depth)
     try {
       // A single item is not cached, because it is cheap to request, and a download needs its current cid.
       if (depth !== 'item') return await this.#cached(`${sourceKey} ${depth} ${path}`, options, read)
       return await read(AbortSignal.any([options.signal, this.#stopped.signal]))
     } catch (error) {
-      if (!(error instanceof ListUnsupported)) throw error
+      if (!(error instanceof ListUnsupportedError)) throw error
       return await this.#cached(sourceKey, options, signal =>
         readCompleteTree(folders.completeList(peer, { signal, publicOnly }))
       )
@@ -247,8 +249,8 @@ export class Listings {
   #cached(
     key: string,
     { signal }: AskOptions,
-    load: (signal: AbortSignal) => Promise<FolderReading>
-  ): Promise<FolderReading> {
+    load: (signal: AbortSignal) => Promise<LoadedFolder>
+  ): Promise<LoadedFolder> {
     const cached = this.#cache.get(key)
     if (cached !== undefined) return abortable(cached, signal)
     const startedAt = this.#ports.clock.timers.uptime()
@@ -268,7 +270,7 @@ export class Listings {
 }
 
 /** Returns the share and path of a folder. Undefined unless the item is a folder in exactly one of the peer's own shares. */
-function folderIdOf({ heads }: FolderReading, isFollow: boolean): DownloadTarget['folder'] {
+function folderIdOf({ heads }: LoadedFolder, isFollow: boolean): DownloadTarget['folder'] {
   const originals = heads.filter(({ isCopy }) => !isCopy)
   const [first, second] = originals
   // The shares have equal content now, but their later versions may differ.
@@ -279,7 +281,7 @@ function folderIdOf({ heads }: FolderReading, isFollow: boolean): DownloadTarget
 
 /** Normalises a path, except for downloaded files, which retain their spelling on disk. */
 function pathIn(source: string, path = ''): string {
-  return parseDownloaded(source) === undefined ? cleanPath(path) : path
+  return parseLocalTarget(source) === undefined ? cleanPath(path) : path
 }
 
 function itemOf(source: string, item: TreeItem): ListingItem {
@@ -306,12 +308,12 @@ function itemOf(source: string, item: TreeItem): ListingItem {
 
 function targetOf(source: string, item: TreeItem): string | null {
   if (!(item instanceof TreeFolder)) return fileTarget(source, item)
-  return isPeerId(source) && item.path !== '' ? folderTarget(source, item.path) : null
+  return isPeerId(source) && item.path !== '' ? remoteFolderPath(source, item.path) : null
 }
 
 function fileTarget(source: string, { cid, name, path, restricted }: ListedEntry): string {
-  const local = parseDownloaded(source)
-  if (local !== undefined) return downloadedTarget(local, path)
+  const local = parseLocalTarget(source)
+  if (local !== undefined) return formatLocalTarget(local, path)
   // The address lets a download find the provider even if the catalog does not have this entry.
   const addresses = source === OWN_SOURCE ? [] : [`/p2p/${source}`]
   return formatLink({ cid, name, ...(restricted && { restricted }), addresses })
@@ -321,13 +323,13 @@ function isPeerId(text: string): boolean {
   return /^12D3KooW\w{44}$/.test(text)
 }
 
-function itemIn({ root, listing }: FolderReading, path: string): TreeItem {
-  const item = root.at(path)
+function itemIn({ root, listing }: LoadedFolder, path: string): TreeItem {
+  const item = root.itemAt(path)
   if (item === undefined) throw pathMissingError(path, listing)
   return item
 }
 
-function folderIn(reading: FolderReading, path: string): TreeFolder {
+function folderIn(reading: LoadedFolder, path: string): TreeFolder {
   const item = itemIn(reading, path)
   if (item instanceof TreeFolder) return item
   throw new NodeError({

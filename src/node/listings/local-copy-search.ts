@@ -4,7 +4,7 @@
 import { basename, join } from 'node:path'
 import { abortable } from '../../base/abort.ts'
 import {
-  BLOCK_ENTRIES,
+  ENTRIES_PER_FILTER,
   matches,
   type ParsedQuery,
   type WordFilter,
@@ -21,7 +21,7 @@ import {
   savedPathOf
 } from '../placed/placed-index.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import type { DownloadedPorts } from './downloaded-files.ts'
+import type { DownloadedFilesPorts } from './downloaded-files.ts'
 
 /** After waiting this long for a disk, a search uses the recorded state of the files. */
 export const DISK_TIMEOUT_MS = 2_000
@@ -33,16 +33,16 @@ interface Candidate {
 }
 
 export class LocalCopySearch {
-  readonly #ports: DownloadedPorts
+  readonly #ports: DownloadedFilesPorts
   /** The word filter of each block of rows. It is valid for one root, because it includes the root's name. */
   readonly #filters = new WeakMap<RowBlock, { root: string; filter: WordFilter }>()
 
-  constructor(ports: DownloadedPorts) {
+  constructor(ports: DownloadedFilesPorts) {
     this.#ports = ports
   }
 
   /** Yields the matches of each block of rows that it reads, even if there are none. */
-  async *matching(query: ParsedQuery): AsyncGenerator<ListedEntry[]> {
+  async *matchingEntries(query: ParsedQuery): AsyncGenerator<ListedEntry[]> {
     let hasDiskTimedOut = false
     for (const copy of this.#copies())
       for (const candidates of this.#candidates(copy, query)) {
@@ -68,10 +68,13 @@ export class LocalCopySearch {
   *#candidates(copy: LocalCopy, query: ParsedQuery): Generator<Candidate[]> {
     const { placed, reshares } = this.#ports
     const { id, root } = copy
-    const pending = reshares.isPublic(copy) ? placed.withState(id, ['pending'], BLOCK_ENTRIES) : undefined
-    if (pending !== undefined && pending.length < BLOCK_ENTRIES) return yield this.#describe(copy, pending)
+    const pending = reshares.isPublic(copy)
+      ? placed.rowsWithState(id, ['pending'], ENTRIES_PER_FILTER)
+      : undefined
+    if (pending !== undefined && pending.length < ENTRIES_PER_FILTER)
+      return yield this.#describe(copy, pending)
     const mayMatch = wordFilterPredicate(query)
-    for (const block of placed.blocks(id)) {
+    for (const block of placed.rowBlocks(id)) {
       const known = this.#filters.get(block)
       if (known?.root === root && !mayMatch(known.filter)) continue
       const all = this.#describe(copy, placed.rowsIn(id, block))

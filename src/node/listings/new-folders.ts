@@ -2,10 +2,16 @@
  * Collects the newest folders of the connected peers. A slow peer does not block a call: its response is cached for the next one.
  */
 import { abortable } from '../../base/abort.ts'
-import { albumOfExtras, isAudio } from '../../base/hit-folders.ts'
+import { albumOfExtrasFolder, isAudio } from '../../base/hit-folders.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
-import { type Item, isFolder, MAX_NEW_FOLDERS, needsUniquePath, uniquePath } from '../../wire/list-message.ts'
+import {
+  type FolderPageItem,
+  isFolder,
+  MAX_NEWEST_FOLDERS,
+  needsUniquePath,
+  uniquePath
+} from '../../wire/list-message.ts'
 import type { AskOptions } from '../api/api.ts'
 import type { News } from '../api/listing-shapes.ts'
 import { bestCopyFirst, folderCopy, groupCopies } from '../search/folder-copies.ts'
@@ -22,15 +28,15 @@ const MAX_FUTURE_DATES = 2_000
 /** The number of files read from each folder, for detecting duplicates. */
 const MAX_FILES = 200
 
-export interface NewFoldersPorts extends Pick<ListingPorts, 'held'> {
-  connected(): PeerKey[]
-  folders: Pick<PeerFolders, 'newest' | 'pages'>
+export interface NewFoldersPorts extends Pick<ListingPorts, 'heldCids'> {
+  connectedPeers(): PeerKey[]
+  folders: Pick<PeerFolders, 'newestFolders' | 'pages'>
   clock: Clock
   stopped: AbortSignal
   onError(error: unknown): void
 }
 
-interface NewFolder extends Pick<Item, 'path' | 'cid' | 'files' | 'size' | 'restricted'> {
+interface NewFolder extends Pick<FolderPageItem, 'path' | 'cid' | 'files' | 'size' | 'restricted'> {
   /** The time when the folder was first shared, by this node's clock. */
   since: number
   /** The folder's first files, once they have been listed. */
@@ -64,9 +70,9 @@ export class NewFolders {
   }
 
   async news({ signal, publicOnly = false }: AskOptions): Promise<News> {
-    const { connected, clock, held, onError } = this.#ports
+    const { connectedPeers, clock, heldCids, onError } = this.#ports
     const responses = publicOnly ? this.#forAccounts : this.#forOwner
-    const peers = new Set(connected())
+    const peers = new Set(connectedPeers())
     for (const peer of responses.keys()) if (!peers.has(peer)) responses.delete(peer)
     for (const peer of peers) {
       const response = responses.get(peer) ?? { expiresAt: -Infinity }
@@ -84,7 +90,7 @@ export class NewFolders {
     const cids = found.flatMap(({ cid, content = [] }) =>
       [cid ?? [], ...content.map(file => file.cid)].flat()
     )
-    const own = held([...new Set(cids)], publicOnly)
+    const own = heldCids([...new Set(cids)], publicOnly)
     const copies = found.map(({ content = [], ...folder }, index) => ({
       ...folderCopy({ ...folder, nickname: '', isOwn: false, isReachable: true }, content),
       ...{ index, since: folder.since, hasAudio: content.some(isAudio) }
@@ -115,7 +121,7 @@ export class NewFolders {
     const options = { signal: stopped, publicOnly }
     const known = new Map(response.items?.map(({ cid, content }) => [cid, content]))
     response.expiresAt = clock.steadyNow() + REUSE_MS
-    const page = await folders.newest(peer, options).catch(error => void onError(error))
+    const page = await folders.newestFolders(peer, options).catch(error => void onError(error))
     const skew = (page?.now ?? clock.now()) - clock.now()
     const items = page?.items.map((item): NewFolder => {
       const { cid, files, size, restricted } = item
@@ -124,7 +130,7 @@ export class NewFolders {
       return { path, cid, files, size, since, restricted, content: cid ? known.get(cid) : undefined }
     })
     // Version 0.5.0 does not report whether it truncated its list, and lists artwork folders separately from their albums.
-    response.isCut = page?.now === undefined ? items?.length === MAX_NEW_FOLDERS : page.isCut === true
+    response.isCut = page?.now === undefined ? items?.length === MAX_NEWEST_FOLDERS : page.isCut === true
     response.items = items
     try {
       for (const item of items ?? []) item.content ??= await this.#contentOf(peer, item.path, options)
@@ -133,7 +139,7 @@ export class NewFolders {
     }
     const albums = new Set(items?.flatMap(({ path, content }) => (content?.some(isAudio) ? path : [])))
     response.items = items?.filter(({ path }) => {
-      const album = albumOfExtras(path, albums.has(path))
+      const album = albumOfExtrasFolder(path, albums.has(path))
       return album === path || !albums.has(album)
     })
     response.loading = undefined
@@ -143,7 +149,7 @@ export class NewFolders {
    * Returns an item's date by this node's clock. A future date is replaced by the time when it was first seen, so that it ages
    * normally.
    */
-  #dateOf(peer: PeerKey, { since = 0 }: Item, skew: number): number {
+  #dateOf(peer: PeerKey, { since = 0 }: FolderPageItem, skew: number): number {
     const now = this.#ports.clock.now()
     const key = `${peer} ${since}`
     const date = this.#futureDates.get(key) ?? Math.min(since - skew, now)

@@ -8,14 +8,14 @@ import { isDeepStrictEqual } from 'node:util'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
 import type { LibraryMessage } from '../../wire/library-message.ts'
-import { MAX_ALSO_PATHS, MAX_LIBRARY_FRAME_BYTES } from '../../wire/limits.ts'
+import { MAX_EXTRA_LIST_PATHS, MAX_LIBRARY_FRAME_BYTES } from '../../wire/limits.ts'
 import {
   comparePositions,
-  type Depth,
   type FolderPage,
+  type FolderPageItem,
   type FolderRequest,
-  type Item,
   isFolder,
+  type ListDepth,
   needsUniquePath,
   uniquePath
 } from '../../wire/list-message.ts'
@@ -25,7 +25,7 @@ import { entriesBelow, sortByPath } from '../announce/browse.ts'
 import type { AskOptions, BrowseOptions } from '../api/api.ts'
 import { NodeError } from '../api/errors.ts'
 import type { OfflineMember } from '../api/search-shapes.ts'
-import { withinNewLimits } from '../library/folder-pages.ts'
+import { limitNewestFolders } from '../library/folder-pages.ts'
 import type { RestrictedCids } from '../restricted/restricted-cids.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { sleep } from '../timing/timers.ts'
@@ -51,7 +51,7 @@ export interface PeerFoldersPorts {
   self: PeerKey
   ownPage(request: FolderRequest): FolderPage
   /** Returns a peer's kept list. Undefined unless the peer is an offline member of the group and this node stores its list. */
-  kept?(peer: PeerKey): { owner: OfflineMember; page(request: FolderRequest): FolderPage } | undefined
+  keptListOf?(peer: PeerKey): { owner: OfflineMember; page(request: FolderRequest): FolderPage } | undefined
   /** Dials the peer if necessary, and keeps that connection open. @throws NodeError `unreachable` */
   connect(peer: PeerKey, signal: AbortSignal): Promise<AsyncDisposable | undefined>
   request(peer: PeerKey, request: LibraryMessage, signal: AbortSignal): Promise<LibraryMessage>
@@ -64,7 +64,7 @@ export interface PeerFoldersPorts {
 }
 
 /** Thrown for a peer that runs version 0.3.0 or earlier, which can send only its complete file list. */
-export class ListUnsupported extends Error {}
+export class ListUnsupportedError extends Error {}
 
 export class PeerFolders {
   readonly #ports: PeerFoldersPorts
@@ -75,32 +75,37 @@ export class PeerFolders {
 
   /** Returns the offline member if a request with these options is served from its kept list, and otherwise undefined. */
   offlineOwner(peer: PeerKey, options: AskOptions): OfflineMember | undefined {
-    return options.offline ? this.#ports.kept?.(peer)?.owner : undefined
+    return options.offline ? this.#ports.keptListOf?.(peer)?.owner : undefined
   }
 
   /** Returns a function that reads the peer's pages locally, or undefined if the network is needed. */
   #localPages(peer: PeerKey, { offline }: AskOptions): PeerFoldersPorts['ownPage'] | undefined {
-    const { self, ownPage, kept } = this.#ports
-    return peer === self ? ownPage : offline ? kept?.(peer)?.page : undefined
+    const { self, ownPage, keptListOf } = this.#ports
+    return peer === self ? ownPage : offline ? keptListOf?.(peer)?.page : undefined
   }
 
   /**
    * Yields the pages of a listing, at least one.
    *
-   * @throws ListUnsupported before the first page; NodeError `unreachable` or `bad-content`
+   * @throws ListUnsupportedError before the first page; NodeError `unreachable` or `bad-content`
    */
-  async *pages(peer: PeerKey, path: string, depth: Depth, options: AskOptions): AsyncGenerator<FolderPage> {
+  async *pages(
+    peer: PeerKey,
+    path: string,
+    depth: ListDepth,
+    options: AskOptions
+  ): AsyncGenerator<FolderPage> {
     const { self, connect } = this.#ports
     const { signal, publicOnly } = options
     const local = this.#localPages(peer, options)
     await using connections = new AsyncDisposableStack()
     const pageOf = async (request: FolderRequest): Promise<FolderPage> =>
       local?.(request) ?? (await this.#requestPage(peer, { ...request, publicOnly }, signal))
-    const readTops = async (): Promise<Item[]> => (await pageOf({ path, depth: 'item' })).items
+    const readTops = async (): Promise<FolderPageItem[]> => (await pageOf({ path, depth: 'item' })).items
     let count = 0
-    let tops: Item[] | undefined
+    let tops: FolderPageItem[] | undefined
     let selectedShare: string | undefined
-    for (let after: Item | undefined; ; await yieldTurn(undefined, { signal })) {
+    for (let after: FolderPageItem | undefined; ; await yieldTurn(undefined, { signal })) {
       if (local === undefined) connections.use(await connect(peer, signal))
       const page = await pageOf({ path, depth, after })
       if (page.more)
@@ -126,7 +131,7 @@ export class PeerFolders {
     peer: PeerKey,
     paths: readonly string[],
     options: AskOptions
-  ): AsyncGenerator<[path: string, items: Item[]]> {
+  ): AsyncGenerator<[path: string, items: FolderPageItem[]]> {
     const { self, connect } = this.#ports
     const { signal, publicOnly } = options
     const local = this.#localPages(peer, options)
@@ -134,7 +139,7 @@ export class PeerFolders {
       local !== undefined || paths.length === 0 ? undefined : await connect(peer, signal)
     for (const remaining = new Set(paths); remaining.size > 0; await yieldTurn(undefined, { signal })) {
       let bytes = 0
-      const [path = '', ...also] = [...remaining.values().take(MAX_ALSO_PATHS)].filter(each => {
+      const [path = '', ...also] = [...remaining.values().take(MAX_EXTRA_LIST_PATHS)].filter(each => {
         bytes += Buffer.byteLength(each)
         return bytes < MAX_LIBRARY_FRAME_BYTES / 4
       })
@@ -152,13 +157,13 @@ export class PeerFolders {
   }
 
   /** The newest folders of a connected peer. @throws NodeError `unreachable` or `bad-content` */
-  async newest(peer: PeerKey, { signal, publicOnly }: AskOptions): Promise<FolderPage> {
+  async newestFolders(peer: PeerKey, { signal, publicOnly }: AskOptions): Promise<FolderPage> {
     const page = await this.#requestPage(
       peer,
       { path: '', depth: 'item', newest: true, after: END, publicOnly },
       signal
     )
-    const items = withinNewLimits(
+    const items = limitNewestFolders(
       page.items.values().filter(item => isFolder(item) && item.since !== undefined)
     )
     return await this.#admit(peer, { ...page, items })
@@ -213,7 +218,7 @@ export class PeerFolders {
             : [entryOf(item)]
       }
     } catch (error) {
-      if (!(error instanceof ListUnsupported)) throw error
+      if (!(error instanceof ListUnsupportedError)) throw error
       return yield* sortByPath(entriesBelow(path, this.completeList(peer, options)))
     }
     if (!isFound) throw pathMissingError(path, summary.incomplete)
@@ -245,8 +250,8 @@ export class PeerFolders {
           .find(entry => entry.cid === cid)?.uniquePath
     } catch (error) {
       given.throwIfAborted()
-      if (!hasFailed && !(error instanceof ListUnsupported)) unanswered?.set(peer, waitMs)
-      if (hasNamesake && !(error instanceof ListUnsupported)) {
+      if (!hasFailed && !(error instanceof ListUnsupportedError)) unanswered?.set(peer, waitMs)
+      if (hasNamesake && !(error instanceof ListUnsupportedError)) {
         const message = `${this.#ports.nameOf(peer)} has several items named ${name} and did not answer the request to identify the selected item; to save it separately, run: p2pnode get ${cid} -o DIRECTORY/`
         throw new NodeError({ code: 'unreachable', reason: 'peer-unreachable', message }, { cause: error })
       }
@@ -294,7 +299,7 @@ export class PeerFolders {
     const failure = request.after ? 'stopped sending its file list' : 'cannot be reached'
     const response = await this.#request(peer, { type: 'list', ...request }, failure, signal)
     if (response.type === 'unsupported' && request.newest) return { items: [], more: false, listing: 'whole' }
-    if (response.type === 'unsupported' && request.after === undefined) throw new ListUnsupported()
+    if (response.type === 'unsupported' && request.after === undefined) throw new ListUnsupportedError()
     if (response.type === 'listed' && isValidResponse(response, request)) return response
     throw new NodeError({ code: 'bad-content', message: `${nameOf(peer)} sent an invalid file list` })
   }
@@ -313,7 +318,7 @@ export class PeerFolders {
 }
 
 /** Converts an item to an entry. The cid is empty for a folder that has not been built yet. */
-export function entryOf(item: Item): ListedEntry {
+export function entryOf(item: FolderPageItem): ListedEntry {
   const { cid = '', path, size, mime, modified, restricted } = item
   const entry = { cid, name: posix.basename(path), path, size, mime, modified, ...audioPropertiesOf(item) }
   return {
@@ -324,7 +329,7 @@ export function entryOf(item: Item): ListedEntry {
 }
 
 /** Returns the item's path, in the same form as `requested`. Undefined if the item is not at or below `requested`. */
-export function pathWithin(requested: string, item: Item): string | undefined {
+export function pathWithin(requested: string, item: FolderPageItem): string | undefined {
   if (requested === '') return needsUniquePath(item) ? uniquePath(item) : item.path
   return [item.path, uniquePath(item)].find(path => `${path}/`.startsWith(`${requested}/`))
 }

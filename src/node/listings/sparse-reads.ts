@@ -6,10 +6,10 @@ import type { Clock } from '../../base/ports.ts'
 import { blockLength, ContentError, type Manifest, verifyBlock } from '../../content/index.ts'
 import { blockedContentError } from '../api/errors.ts'
 import type { BlockReader } from '../download/content-reader.ts'
-import type { BlockClient, BlockSession, FindProviders } from '../download/download-ports.ts'
+import type { BlockClient, BlockSession, ProviderLookup } from '../download/download-ports.ts'
 import type { DownloadTarget } from '../download/download-record.ts'
 import type { RequestBudget } from '../download/sources/download-limit.ts'
-import { requestManifest, SourceRefused } from '../download/sources/source-requests.ts'
+import { requestManifest, SourceRefusedError } from '../download/sources/source-requests.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { sleep } from '../timing/timers.ts'
 
@@ -18,10 +18,10 @@ const MAX_PEERS = 3
 const OPEN_MS = 10_000
 const LIMIT_POLL_MS = 100
 
-export interface SparsePorts {
+export interface SparseReadPorts {
   clock: Clock
   client: BlockClient
-  finder: Pick<FindProviders, 'known'>
+  finder: Pick<ProviderLookup, 'knownProviders'>
   limit: RequestBudget
   isBlocked(cid: string): boolean
   onError(error: unknown): void
@@ -36,12 +36,12 @@ export interface SparsePorts {
 export async function readSparsely(
   { cid, name = cid, from }: DownloadTarget,
   download: () => Promise<BlockReader>,
-  ports: SparsePorts,
+  ports: SparseReadPorts,
   signal: AbortSignal
 ): Promise<BlockReader> {
   const { clock, client, finder, isBlocked, onError } = ports
   if (isBlocked(cid)) throw blockedContentError(name)
-  const peers = new Set([...(from === undefined ? [] : [from]), ...(await finder.known(cid))])
+  const peers = new Set([...(from === undefined ? [] : [from]), ...(await finder.knownProviders(cid))])
   for (const peer of [...peers].slice(0, MAX_PEERS)) {
     let session: BlockSession | undefined
     try {
@@ -66,7 +66,7 @@ class SparseReader implements BlockReader {
   readonly manifest: Manifest
   readonly #session: BlockSession
   readonly #download: () => Promise<BlockReader>
-  readonly #ports: SparsePorts
+  readonly #ports: SparseReadPorts
   #fallback: Promise<BlockReader> | undefined
 
   constructor(
@@ -74,7 +74,7 @@ class SparseReader implements BlockReader {
     manifest: Manifest,
     session: BlockSession,
     download: () => Promise<BlockReader>,
-    ports: SparsePorts
+    ports: SparseReadPorts
   ) {
     this.name = name
     this.manifest = manifest
@@ -106,7 +106,7 @@ class SparseReader implements BlockReader {
     while (limit.allowedBlocks() === 0) await sleep(this.#ports.clock, LIMIT_POLL_MS, { signal })
     limit.onRequested(length)
     const response = await this.#session.block(this.manifest.root, block, { length, signal, isPrompt: true })
-    if (response.kind === 'refused') throw new SourceRefused(response)
+    if (response.kind === 'refused') throw new SourceRefusedError(response)
     if (!verifyBlock(this.manifest, block, response.bytes))
       throw new ContentError({ code: 'changed', name: this.name })
     return response.bytes

@@ -3,19 +3,19 @@
  */
 
 import type { Clock, PeerKey } from '../../base/ports.ts'
-import { ContentError, readPasted } from '../../content/index.ts'
+import { ContentError, parsePastedLink } from '../../content/index.ts'
 import { parseText } from '../../typed/parse-target.ts'
 import { distinctNames, peerName, peersNamed } from '../../typed/peer-name.ts'
 import { WireError } from '../../wire/errors.ts'
 import { peerToBytes } from '../../wire/ids.ts'
 import type { AccessApi, Block, Lan } from '../api/access-shapes.ts'
-import { badInput, conflict, notFound } from '../api/errors.ts'
-import type { Access } from './access.ts'
+import { badInputError, conflictError, notFoundError } from '../api/errors.ts'
+import type { AccessPolicy } from './access.ts'
 import { inSubnets, parseSubnet } from './subnet.ts'
 
 export interface AccessRequestsPorts {
   self: PeerKey
-  access: Access
+  access: AccessPolicy
   connections(): Array<{ peer: PeerKey; ip: string | undefined }>
   /** Peers whose entries are in the catalog. */
   providers(): PeerKey[]
@@ -40,12 +40,12 @@ export class AccessRequests implements AccessApi {
     const { self, access, connections, clock } = this.#ports
     const named = resolve(text, [...this.blocks(), ...this.#knownPeers()])
     if (named === undefined)
-      throw badInput(
+      throw badInputError(
         'target',
         'expected a PeerId, a name from `p2pnode peers`, a subnet such as 192.168.1.0/24, or a cid',
         'invalid-block-target'
       )
-    if (named.target === self) throw badInput('target', 'a node cannot block itself')
+    if (named.target === self) throw badInputError('target', 'a node cannot block itself')
     const block = { ...named, since: clock.now() }
     if (named.kind !== 'subnet') return await access.blocks.add(block)
     const isInside = inSubnets([named.target])
@@ -63,7 +63,7 @@ export class AccessRequests implements AccessApi {
     // Unrecognised input is not echoed, because it may be a secret.
     const peers = this.#knownPeers().map(({ target, name }) => ({ peerId: target, nickname: name }))
     const name = target ?? (peersNamed(text, peers).map(peerName).join(', ') || 'that name')
-    throw notFound(`${name} is not blocked; see: p2pnode blocks`)
+    throw notFoundError(`${name} is not blocked; see: p2pnode blocks`)
   }
 
   #knownPeers(): Named[] {
@@ -90,7 +90,7 @@ export class AccessRequests implements AccessApi {
 /**
  * Resolves input to a subnet, peer or cid. Nicknames are tried last, because peers choose their own.
  *
- * @throws NodeError `conflict` for an ambiguous name
+ * @throws NodeError `conflictError` for an ambiguous name
  */
 function resolve(input: string, known: readonly Named[]): Named | undefined {
   const text = input.trim()
@@ -99,7 +99,7 @@ function resolve(input: string, known: readonly Named[]): Named | undefined {
   const id = text.replace(/^\/(.*\/)?p2p\//, '')
   if (parsed(() => peerToBytes(id)))
     return known.find(({ target }) => target === id) ?? { kind: 'peer', target: id }
-  const cid = parsed(() => readPasted(parseText(text).text.replace(/^p2pe:/i, 'p2p:')).cid)
+  const cid = parsed(() => parsePastedLink(parseText(text).text.replace(/^p2pe:/i, 'p2p:')).cid)
   if (cid !== undefined) return { kind: 'cid', target: cid }
   const peers = known.flatMap(named =>
     named.kind === 'peer' ? { named, peerId: named.target, nickname: named.name } : []
@@ -107,7 +107,7 @@ function resolve(input: string, known: readonly Named[]): Named | undefined {
   const matches = peersNamed(text, peers)
   if (matches.length <= 1) return matches[0]?.named
   const message = `several peers are called ${text}; choose one: ${distinctNames(matches).join(', ')}`
-  throw conflict(message, 'ambiguous-name')
+  throw conflictError(message, 'ambiguous-name')
 }
 
 function parsed<T>(parse: () => T): T | undefined {

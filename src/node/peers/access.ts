@@ -5,7 +5,7 @@
 import type { PeerKey } from '../../base/ports.ts'
 import type { Audience, Block } from '../api/api.ts'
 import type { Membership } from '../group/membership.ts'
-import type { Blocks } from './blocks.ts'
+import type { Blocklist } from './blocklist.ts'
 import type { LanTrust, LocalNetwork } from './lan-trust.ts'
 import { StrikeList } from './strike-list.ts'
 
@@ -30,7 +30,7 @@ export function allows(audience: Audience, { peer, isBlocked, lan }: PeerTrust):
 }
 
 export interface AccessPorts {
-  blocks: Blocks
+  blocks: Blocklist
   lan: LanTrust
   /** The group membership. Undefined in the open network. */
   group?: Pick<Membership, 'isMember' | 'isRemoved' | 'onChange'> | undefined
@@ -41,8 +41,8 @@ export interface AccessPorts {
   now(): number
 }
 
-export class Access {
-  readonly blocks: Blocks
+export class AccessPolicy {
+  readonly blocks: Blocklist
   readonly lan: LanTrust
   readonly strikes = new StrikeList()
   /** Peers that the owner named with `--bootstrap`, `--pledge-for` or `connect`. */
@@ -100,12 +100,12 @@ export class Access {
    * Whether a peer may use `--pledge` storage without being listed in `--pledge-for`: a member of the group or, in the open
    * network, a peer on a trusted LAN.
    */
-  mayStore(peer: PeerKey): boolean {
+  mayUseStorage(peer: PeerKey): boolean {
     return this.allows(this.#ports.group === undefined ? 'lan' : 'all', peer)
   }
 
   /** Whether a peer may be chosen to hold replicas. */
-  mayHold(peer: PeerKey): boolean {
+  mayHoldReplicas(peer: PeerKey): boolean {
     const { isBlocked, lan } = this.trustOf(peer)
     return !isBlocked && (lan !== 'untrusted' || this.#ports.group !== undefined || this.named.has(peer))
   }

@@ -91,7 +91,7 @@ export class DialBook {
   }
 
   /** Returns the candidates that are due, best source first, except those that `skip` matches. */
-  due(now: number, skip: (candidate: DialCandidate) => boolean): DialCandidate[] {
+  dueCandidates(now: number, skip: (candidate: DialCandidate) => boolean): DialCandidate[] {
     return [...this.#candidates.values()]
       .filter(candidate => candidate.dialAt <= now && !skip(candidate))
       .sort((a, b) => RANK.indexOf(a.source) - RANK.indexOf(b.source) || a.failures - b.failures)

@@ -4,8 +4,8 @@
 import type { Clock } from '../../base/ports.ts'
 import type { Problem } from '../../base/reasons.ts'
 import type { Lan } from '../api/access-shapes.ts'
-import { badInput, conflict, notFound } from '../api/errors.ts'
-import { TaskLanes } from '../timing/task-lanes.ts'
+import { badInputError, conflictError, notFoundError } from '../api/errors.ts'
+import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import { containsSubnet, parseSubnet } from './subnet.ts'
 
 const UNKNOWN_GATEWAY = "its router's MAC address cannot be read"
@@ -68,7 +68,7 @@ export interface LanTrustPorts {
 export class LanTrust {
   readonly #ports: LanTrustPorts
   readonly #configured: string[]
-  readonly #changes = new TaskLanes<'trust'>(1)
+  readonly #changes = new KeyedTaskQueue<'trust'>(1)
   readonly #listeners: Array<() => void> = []
   #refreshing: Promise<void> | undefined
   #saved: { isDecided: boolean; networks: Grant[] } = { isDecided: false, networks: [] }
@@ -98,7 +98,7 @@ export class LanTrust {
    *
    * @returns false if the trusted networks could not be saved
    */
-  async endUpgrade(): Promise<boolean> {
+  async finishMigration(): Promise<boolean> {
     const saving = this.#isUpgrading ? this.#save(this.#saved) : Promise.resolve()
     const isSaved = await saving.then(() => true, this.#ports.onError)
     this.#isUpgrading = false
@@ -167,7 +167,7 @@ export class LanTrust {
           : present.filter(({ subnet }) => containsSubnet(checked(text), subnet))
       if (chosen.length === 0) {
         const which = text === undefined ? 'a private network' : checked(text)
-        throw badInput('subnet', `this machine is not on ${which}; choose a subnet from: p2pnode lan ls`)
+        throw badInputError('subnet', `this machine is not on ${which}; choose a subnet from: p2pnode lan ls`)
       }
       const others = this.#saved.networks.filter(
         saved => !chosen.some(network => matchesNetwork(saved, network))
@@ -181,7 +181,7 @@ export class LanTrust {
       const subnets = text === undefined ? present.map(({ subnet }) => subnet) : [checked(text)]
       const fixed = subnets.find(subnet => this.#configured.some(each => overlaps(each, subnet)))
       if (fixed !== undefined)
-        throw conflict(
+        throw conflictError(
           `${fixed} is trusted because of the --trust-lan option; to stop trusting the network, restart the node without that option`
         )
       const kept = this.#saved.networks.filter(saved =>
@@ -194,7 +194,7 @@ export class LanTrust {
           : !containsSubnet(checked(text), saved.subnet)
       )
       if (text !== undefined && kept.length === this.#saved.networks.length)
-        throw notFound(`${text} is not a trusted network; see: p2pnode lan ls`)
+        throw notFoundError(`${text} is not a trusted network; see: p2pnode lan ls`)
       return kept
     })
   }
@@ -329,6 +329,6 @@ function preferRouted(networks: LocalNetwork[]): LocalNetwork[] {
 function checked(text: string): string {
   const subnet = parseSubnet(text)
   if (subnet === undefined)
-    throw badInput('subnet', `${text} is not a subnet; use a value such as 192.168.1.0/24`)
+    throw badInputError('subnet', `${text} is not a subnet; use a value such as 192.168.1.0/24`)
   return subnet
 }

@@ -6,7 +6,7 @@ import type { PeerKey } from '../../base/ports.ts'
 /** The maximum number of neighbours, inbound and outbound. */
 export const MAX_NEIGHBOURS = 32
 /** Two links count as simultaneous if the second one is opened within this time, in ms. */
-export const CROSSING_MS = 5_000
+export const SIMULTANEOUS_OPEN_MS = 5_000
 
 export interface LinkRequestState {
   isStruckOut: boolean
@@ -22,7 +22,7 @@ export function refusalOf(state: LinkRequestState): 'blocked' | 'full' | undefin
 }
 
 /** The state of this node's outbound link to a peer when that peer sends Hello on another link. */
-export interface OwnLink {
+export interface OutboundLinkState {
   /** Whether this node has sent its Hello and is awaiting the response. */
   isHelloPending: boolean
   /** The time since the outbound link was accepted, in ms. */
@@ -33,6 +33,10 @@ export interface OwnLink {
  * Whether this node's link wins when both sides open one simultaneously. The link opened by the smaller PeerId wins. A link
  * counts as opened once its Hello is sent, so exactly one of the two is declined, regardless of message order.
  */
-export function keepsOwnLink(self: PeerKey, peer: PeerKey, { isHelloPending, age }: OwnLink): boolean {
-  return self < peer && (isHelloPending || (age !== undefined && age < CROSSING_MS))
+export function outboundLinkWins(
+  self: PeerKey,
+  peer: PeerKey,
+  { isHelloPending, age }: OutboundLinkState
+): boolean {
+  return self < peer && (isHelloPending || (age !== undefined && age < SIMULTANEOUS_OPEN_MS))
 }

@@ -24,7 +24,7 @@ export interface Contacts {
   ): Promise<PeerKey>
   hangUp(peer: PeerKey): Promise<void>
   /** Returns the peers stored by earlier runs. */
-  remembered(): Promise<PeerKey[]>
+  storedPeers(): Promise<PeerKey[]>
   /** Stores peer addresses that the user supplied. */
   remember(peer: PeerKey, addresses: string[]): Promise<void>
   /**

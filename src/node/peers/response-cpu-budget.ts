@@ -35,12 +35,12 @@ export class ResponseCpuBudget {
 
   /** Whether any budget is left for this peer. The cost of a response is known only afterwards. */
   hasBudget(peer: PeerKey, now: number, kind: ResponseKind = 'query'): boolean {
-    return this.#all.available(now) > 0 && this.#peers[kind].of(peer, now).available(now) > 0
+    return this.#all.available(now) > 0 && this.#peers[kind].forPeer(peer, now).available(now) > 0
   }
 
   /** Returns the time until the budget allows a request from this peer, in ms. */
   waitMs(peer: PeerKey, now: number): number {
-    return Math.max(this.#all.waitMs(1, now), this.#peers.request.of(peer, now).waitMs(1, now))
+    return Math.max(this.#all.waitMs(1, now), this.#peers.request.forPeer(peer, now).waitMs(1, now))
   }
 
   /**
@@ -59,6 +59,6 @@ export class ResponseCpuBudget {
 
   recordUsage(peer: PeerKey, ms: number, now: number, kind: ResponseKind = 'query'): void {
     this.#all.charge(ms, now)
-    this.#peers[kind].of(peer, now).charge(ms, now)
+    this.#peers[kind].forPeer(peer, now).charge(ms, now)
   }
 }

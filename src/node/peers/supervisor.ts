@@ -5,14 +5,14 @@
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import type { Warning } from '../../base/reasons.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import type { Access } from './access.ts'
+import type { AccessPolicy } from './access.ts'
 import { DialBook, type DialCandidate } from './dial-book.ts'
 import type { ConnectedPeer, Contacts, SupervisedLinks } from './ports.ts'
 
 /** Below this number of neighbours the supervisor looks for more. */
 export const MIN_NEIGHBOURS = 6
 /** This node opens links only while it has fewer neighbours than this. Inbound links may exceed the limit. */
-export const MAX_CHOSEN_NEIGHBOURS = 12
+export const TARGET_NEIGHBOURS = 12
 /** The maximum number of concurrent dials. */
 const MAX_DIALS = 8
 const DIAL_TIMEOUT_MS = 10_000
@@ -45,10 +45,10 @@ export interface SupervisorOptions {
   dial: boolean
   /** Whether LAN discovery is running. */
   discovers?: boolean
-  /** This node opens links only while it has fewer neighbours than this. Default: MAX_CHOSEN_NEIGHBOURS. */
+  /** This node opens links only while it has fewer neighbours than this. Default: TARGET_NEIGHBOURS. */
   maxChosen?: number | undefined
   /** Records the peers that the owner has specified by address, or has disconnected. */
-  access?: Pick<Access, 'named' | 'disconnected'>
+  access?: Pick<AccessPolicy, 'named' | 'disconnected'>
   contacts: Contacts
   links: SupervisedLinks
   clock: Clock
@@ -60,7 +60,7 @@ export interface SupervisorOptions {
   warn(message: string): void
 }
 
-export class Supervisor {
+export class ConnectionSupervisor {
   readonly #options: SupervisorOptions
   readonly #book: DialBook
   readonly #dialling = new Set<string>()
@@ -96,7 +96,7 @@ export class Supervisor {
       this.#book.add({ peer, source: 'user' }, now)
     }
     if (this.#options.dial) {
-      for (const peer of await this.#options.contacts.remembered())
+      for (const peer of await this.#options.contacts.storedPeers())
         this.#book.add({ peer, source: 'memory' }, now)
     }
     this.#cancelTimer = this.#options.clock.timers.every(TICK_MS, () => this.tick())
@@ -113,7 +113,7 @@ export class Supervisor {
    * Returns how long to wait for a first neighbour before calling this again, in ms. Zero or negative once no neighbour is
    * expected.
    */
-  joiningMs(): number {
+  remainingJoinMs(): number {
     // A node that gets no neighbour can still search through the word index.
     if (this.#wasRefused || this.#maxChosen === 0) return 0
     const { bootstrap, discovers } = this.#options
@@ -197,7 +197,7 @@ export class Supervisor {
   }
 
   get #maxChosen(): number {
-    return this.#options.maxChosen ?? MAX_CHOSEN_NEIGHBOURS
+    return this.#options.maxChosen ?? TARGET_NEIGHBOURS
   }
 
   #addAddress(address: string, now: number): void {
@@ -213,7 +213,7 @@ export class Supervisor {
       (peer !== undefined &&
         (contacts.has(peer) || this.#disconnected.has(peer) || peer === this.#options.self))
     let chosen = this.#options.links.neighbours().length + this.#dialling.size
-    for (const candidate of this.#book.due(now, skip)) {
+    for (const candidate of this.#book.dueCandidates(now, skip)) {
       if (this.#dialling.size >= MAX_DIALS) return
       const target = candidate.source === 'lan' ? this.#maxChosen : MIN_NEIGHBOURS
       if (candidate.source !== 'user' && chosen >= target) continue

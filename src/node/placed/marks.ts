@@ -4,7 +4,7 @@
 
 import { sha256 } from '../../content/index.ts'
 import { bytesToHex } from '../../wire/fields.ts'
-import { UNREADABLE_HASH_BYTES } from '../../wire/limits.ts'
+import { UNREADABLE_PATH_HASH_BYTES } from '../../wire/limits.ts'
 
 /** Returns a hash that is the same for the author's spelling of a path and for its portable form on a follower's disk. */
 export function pathHash(parts: readonly string[], safeName: (name: string) => string): string {
@@ -14,14 +14,14 @@ export function pathHash(parts: readonly string[], safeName: (name: string) => s
       .toLowerCase()
       .replace(/ \(\d+\)/g, '')
   )
-  return bytesToHex(sha256(Buffer.from(portable.join('/'))).subarray(0, UNREADABLE_HASH_BYTES))
+  return bytesToHex(sha256(Buffer.from(portable.join('/'))).subarray(0, UNREADABLE_PATH_HASH_BYTES))
 }
 
 /**
  * Returns at most `limit` marks that cover all of `paths`. The deepest paths are replaced by their parent folder first, starting
  * with the folders that contain the most marks. Returns undefined if even the top level has too many.
  */
-export function collapseMarks(paths: readonly string[], limit: number): string[] | undefined {
+export function collapseUnreadablePaths(paths: readonly string[], limit: number): string[] | undefined {
   const marks = new Set(paths)
   const depthOf = (path: string): number => path.split('/').length
   for (
@@ -42,7 +42,7 @@ export function collapseMarks(paths: readonly string[], limit: number): string[]
 }
 
 /** Whether the author cannot currently serve a path or one of its ancestors. @param marks - the version's `unreadable` list */
-export function isMarked(
+export function isMarkedUnreadable(
   marks: ReadonlySet<string>,
   parts: readonly string[],
   safeName: (name: string) => string

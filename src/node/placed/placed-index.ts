@@ -165,7 +165,7 @@ export interface IndexChange {
 
 /** Paths are compared without regard to case and Unicode form. Every method may throw NodeError `disk`. */
 export interface PlacedIndex {
-  copy(id: string): LocalCopy | undefined
+  localCopy(id: string): LocalCopy | undefined
   /** Returns the matching local copies, oldest first. */
   copies(of?: { target: string } | { share: string }): LocalCopy[]
   create(copy: LocalCopy): void
@@ -178,16 +178,16 @@ export interface PlacedIndex {
   totals(id: string): { files: number; bytes: number; written: number }
   row(id: string, source: string): PlacedRow | undefined
   /** Returns the rows whose file is saved at a path (`savedAs` if set, otherwise `path`). */
-  at(id: string, path: string): PlacedRow[]
-  /** Like `at`, but returns the rows of everything inside a folder. */
-  below(id: string, path: string): Iterable<PlacedRow>
+  rowsAt(id: string, path: string): PlacedRow[]
+  /** Like `rowsAt`, but returns the rows of everything inside a folder. */
+  rowsBelow(id: string, path: string): Iterable<PlacedRow>
   /** Returns the rows whose source begins with `prefix`. */
   rows(id: string, prefix?: string): Iterable<PlacedRow>
-  blocks(id: string): Iterable<RowBlock>
+  rowBlocks(id: string): Iterable<RowBlock>
   rowsIn(id: string, block: RowBlock): PlacedRow[]
-  withCid(id: string, cid: string): PlacedRow[]
-  withState(id: string, states: readonly RowState[], limit?: number): PlacedRow[]
-  renamed(id: string, limit?: number): PlacedRow[]
+  rowsWithCid(id: string, cid: string): PlacedRow[]
+  rowsWithState(id: string, states: readonly RowState[], limit?: number): PlacedRow[]
+  renamedRows(id: string, limit?: number): PlacedRow[]
   /** Returns the rows of the folders that have stored directory nodes. */
   folders(id: string): PlacedRow[]
   node(id: string, folder: string, slots: string): Uint8Array | undefined
@@ -215,11 +215,11 @@ export function newRow(source: string, path: string): PlacedRow {
 
 /** The note of a `waiting` row whose change needs the user's confirmation. */
 export const AWAITING_CONFIRMATION = 'held'
-export const RESTORED = 'restored'
+export const LOST_IN_RESTORE_NOTE = 'restored'
 
 /** Whether the author lost the file when restoring a backup, so that it may exist only on this node. */
 export function isLostByAuthor({ note }: PlacedRow): boolean {
-  return note === RESTORED
+  return note === LOST_IN_RESTORE_NOTE
 }
 
 export function isFolderRow({ source }: Pick<PlacedRow, 'source'>): boolean {

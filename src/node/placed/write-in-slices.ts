@@ -19,7 +19,7 @@ export async function writeInSlices(
   { rows, ...change }: IndexChange & { rows: Iterable<PlacedRow> },
   signal: AbortSignal
 ): Promise<void> {
-  const hasFinished = placed.copy(id)?.hasFinished
+  const hasFinished = placed.localCopy(id)?.hasFinished
   const slice: PlacedRow[] = []
   for (const row of rows) {
     if (slice.push(row) < SLICE_ROWS) continue

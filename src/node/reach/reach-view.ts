@@ -9,14 +9,14 @@ import type { QuotaUse } from '../../reach/relay-quota.ts'
 import type { ReachView } from '../api/api.ts'
 
 /** The reason why a router that responds to port mapping requests provides no complete mapping. */
-export type RouterObstacle =
+export type PortMappingProblem =
   | { kind: 'refused'; reason: string }
   /** `ip` is the router's private external address, if it reports one. */
   | { kind: 'double-nat'; ip: string | undefined }
   | { kind: 'tcp-only' }
 
 /** A peer whose connection is relayed because a router assigns a different port to each connection (symmetric NAT). */
-export interface RandomPorts {
+export interface SymmetricNatPeer {
   router: 'own' | 'peer'
   peer: PeerKey
 }
@@ -44,7 +44,7 @@ export type InternetStatus =
 export interface ReachStatus extends HostStatus {
   /** Undefined in the open network. */
   internet?: InternetStatus | undefined
-  router?: RouterObstacle | undefined
+  router?: PortMappingProblem | undefined
   mappedPort?: ReachView['mappedPort']
   isMappingOff?: boolean
   /** Whether this node announces a public address. */
@@ -57,7 +57,7 @@ export interface ReachStatus extends HostStatus {
   relays: readonly PeerKey[]
   /** Whether WebRTC is available, for direct connections that TCP hole punching cannot open. */
   findsPaths: boolean
-  randomPorts?: RandomPorts | undefined
+  randomPorts?: SymmetricNatPeer | undefined
   /** Whether this node is connected to any peer on the Internet. */
   isOnline: boolean
   /** Whether a peer on the Internet has dialled this node and is still connected. */
@@ -100,7 +100,7 @@ export function reachView(status: ReachStatus, nameOf: (peer: PeerKey) => string
     rendezvous: `from anywhere, by members, through ${dht}`,
     lan: `from this ${isLoopbackOnly ? 'machine' : 'LAN'} only${failed}`
   }
-  const missing = unreachedBootstrap(status)
+  const missing = unconnectedBootstrapAddresses(status)
   return {
     by,
     detail: details[by],
@@ -129,7 +129,7 @@ export function quotaWarnings({
   ]
 }
 
-export function unreachedBootstrap({ bootstrap = [] }: HostStatus): string[] {
+export function unconnectedBootstrapAddresses({ bootstrap = [] }: HostStatus): string[] {
   return bootstrap.filter(({ isConnected }) => !isConnected).map(({ address }) => address)
 }
 
@@ -154,7 +154,7 @@ function isReachableWithRelayOff({ isRelayOff, hasInbound }: ReachStatus): boole
 /** Returns advice on bootstrap addresses that are not connected, or undefined if there is none to give. */
 export function bootstrapAdvice(status: ReachStatus): string | undefined {
   const { bootstrap = [], proxyVariable, isOnline, isIPv6Only, obstacle } = status
-  const missing = unreachedBootstrap(status)
+  const missing = unconnectedBootstrapAddresses(status)
   if (missing.length === 0)
     return obstacle && !isOnline ? `${obstacle.advice}: ${obstacle.message}` : undefined
   const refused = bootstrap.find(({ isConnected, refusal }) => !isConnected && refusal !== undefined)
@@ -194,7 +194,7 @@ function adviceFor(status: ReachStatus, by: ReachView['by']): string | null {
   return findsPaths ? routerAdvice(status) : `${routerAdvice(status)}; also ${INSTALL_ADVICE}`
 }
 
-function randomPortsNote(found: RandomPorts | undefined, nameOf: (peer: PeerKey) => string): string {
+function randomPortsNote(found: SymmetricNatPeer | undefined, nameOf: (peer: PeerKey) => string): string {
   if (found === undefined) return ''
   const router = found.router === 'own' ? 'your router' : 'its router'
   return `; the connection to ${nameOf(found.peer)} is relayed because ${router} picks a random port for each connection (symmetric NAT)`

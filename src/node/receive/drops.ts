@@ -5,7 +5,7 @@
 
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
-import { aborted } from '../../base/abort.ts'
+import { untilAborted } from '../../base/abort.ts'
 import type { Clock, Random } from '../../base/ports.ts'
 import type {
   AddedFile,
@@ -16,15 +16,15 @@ import type {
   FileToAdd,
   SharedDrop
 } from '../api/api.ts'
-import { badInput, NodeError } from '../api/errors.ts'
+import { badInputError, NodeError } from '../api/errors.ts'
 import type { Holdings } from '../holdings/holdings.ts'
-import { leftOutError } from '../share/left-out.ts'
+import { excludedItemError } from '../share/left-out.ts'
 import type { ShareScanner } from '../share/share-ports.ts'
 import { pathInside } from '../share/share-refusals.ts'
 import type { Shares } from '../share/shares.ts'
-import { TaskLanes } from '../timing/task-lanes.ts'
+import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import { type AddedFolders, type IncomingFiles, SHARED_FOLDER } from './incoming-files.ts'
+import { type IncomingFiles, type IncomingFolders, SHARED_FOLDER } from './incoming-files.ts'
 
 /** The subfolder of the downloads folder that stores shared items. */
 const FOLDER = 'dropped'
@@ -49,17 +49,17 @@ export interface DropPorts {
   }
   scanner: Pick<ShareScanner, 'preview' | 'inspect'>
   incoming: Pick<IncomingFiles, 'write'>
-  folders: AddedFolders
+  folders: IncomingFolders
   random: Random
   onError(error: unknown): void
 }
 
-export class Drops implements DropsApi {
+export class BrowserDrops implements DropsApi {
   readonly #ports: DropPorts
   /** The open drops by id: each drop's real path, and the signal of the latest stream that keeps it open. */
   readonly #open = new Map<string, { folder: string; signal: AbortSignal }>()
   /** Serialises the operations on each drop, and the changes to the staging folder. */
-  readonly #lanes = new TaskLanes(1)
+  readonly #lanes = new KeyedTaskQueue(1)
 
   constructor(ports: DropPorts) {
     this.#ports = ports
@@ -90,7 +90,7 @@ export class Drops implements DropsApi {
         })
       this.#open.set(id, { folder: join(await folders.createPrivate(staging), id), signal })
     })
-    const closed = aborted(signal).then(() => this.#close(id))
+    const closed = untilAborted(signal).then(() => this.#close(id))
     yield { type: 'opened', id }
     await closed
   }
@@ -156,7 +156,7 @@ export class Drops implements DropsApi {
     if (enclosing === undefined) return false
     const advice = 'Stop sharing that folder, or send the files with a code.'
     if (!isDeepStrictEqual(enclosing.to, to))
-      throw badInput(
+      throw badInputError(
         'to',
         `Nothing was shared. Dropped files are stored in your downloads folder, which is shared with another audience. ${advice}`
       )
@@ -203,18 +203,18 @@ export class Drops implements DropsApi {
     const files: string[] = []
     for await (const found of this.#ports.scanner.preview(folder, { signal, leaveOutSecrets: true })) {
       if (found.kind !== 'remark' && /^\.p2pignore/i.test(found.path))
-        throw badInput(
+        throw badInputError(
           'id',
           'a .p2pignore file would not apply to items that are shared individually: drop its folder instead'
         )
-      if (found.kind === 'error' || found.kind === 'ignored') leftOut.push(leftOutError(found))
+      if (found.kind === 'error' || found.kind === 'ignored') leftOut.push(excludedItemError(found))
       else if (found.kind === 'file') {
         files.push(found.path)
         items.add(itemOf(found.path))
       }
     }
     if (items.size > MAX_ITEMS)
-      throw badInput(
+      throw badInputError(
         'id',
         `you can drop at most ${MAX_ITEMS} items at once: put them in a folder and drop the folder`
       )

@@ -5,14 +5,14 @@
 import { join } from 'node:path'
 import type { Clock } from '../../base/ports.ts'
 import type { AddedFile, FileToAdd } from '../api/api.ts'
-import { badInput, conflict, NodeError, notFound, stoppingError } from '../api/errors.ts'
+import { badInputError, conflictError, NodeError, notFoundError, stoppingError } from '../api/errors.ts'
 import type { GroupFolderUpload } from '../api/file-shapes.ts'
 import type { GroupFolder } from '../api/group-folder-shapes.ts'
 import type { PrivateLedger } from '../share/privacy/private-ledger.ts'
 import { futureRealPath } from '../share/share-lookup.ts'
 import type { ShareScanner } from '../share/share-ports.ts'
 import type { Shares } from '../share/shares.ts'
-import { TaskLanes } from '../timing/task-lanes.ts'
+import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import type { ReceivedFile, ReceivedFiles } from './receive-ports.ts'
 
 /** This folder name is visible to peers. */
@@ -35,7 +35,7 @@ export interface FileWriter {
 }
 
 /** Folder operations for uploads. Every method except `remove` throws NodeError `disk` on failure. */
-export interface AddedFolders {
+export interface IncomingFolders {
   /** Creates an empty folder. Returns false if something other than an empty folder exists at the path. */
   createEmpty(path: string): Promise<boolean>
   /** Creates a folder that other users cannot read and no share includes. @returns its real path */
@@ -52,10 +52,10 @@ export interface IncomingPorts {
   downloads: string
   shares: Pick<Shares, 'shareContaining' | 'share' | 'recheck' | 'paths'>
   writer: FileWriter
-  folders: Pick<AddedFolders, 'createEmpty'>
+  folders: Pick<IncomingFolders, 'createEmpty'>
   files: ReceivedFiles
   scanner: Pick<ShareScanner, 'inspect'>
-  ledger: Pick<PrivateLedger, 'markPrivate' | 'finish'>
+  ledger: Pick<PrivateLedger, 'markPrivate' | 'finishDownload'>
   groupFolders(): Promise<GroupFolder[]>
   clock: Clock
   onError(error: unknown): void
@@ -64,7 +64,7 @@ export interface IncomingPorts {
 export class IncomingFiles {
   readonly #ports: IncomingPorts
   /** Prevents two concurrent first uploads from both sharing the folder. */
-  readonly #lanes = new TaskLanes(1)
+  readonly #lanes = new KeyedTaskQueue(1)
   readonly #stopping = new AbortController()
 
   constructor(ports: IncomingPorts) {
@@ -77,14 +77,14 @@ export class IncomingFiles {
 
   /**
    * Saves and publishes the file.
-   * @throws NodeError `bad-input` for a missing name; `not-found` or `conflict` for a folder that is not shared; `disk`
+   * @throws NodeError `bad-input` for a missing name; `not-found` or `conflictError` for a folder that is not shared; `disk`
    */
   async add(
     { groupFolder, modified, ...file }: FileToAdd & GroupFolderUpload,
     { signal }: { signal: AbortSignal }
   ): Promise<AddedFile> {
     const { files, shares } = this.#ports
-    const subfolders = namesOf(file.path).map(text => files.nameOf(text))
+    const subfolders = namesOf(file.path).map(text => files.safeName(text))
     if (groupFolder !== undefined) {
       const name = subfolders.pop() as string
       return await this.savePrivate({
@@ -99,7 +99,7 @@ export class IncomingFiles {
     const folder = await this.#lanes.run(SHARED_FOLDER, () => this.#sharedFolder())
     const added = await this.write(folder, file, signal)
     if ((await shares.shareContaining(folder)) === undefined)
-      throw conflict(`${added.path} was saved, but its folder is no longer shared`)
+      throw conflictError(`${added.path} was saved, but its folder is no longer shared`)
     shares.recheck(added.path)
     return added
   }
@@ -134,7 +134,7 @@ export class IncomingFiles {
       }
     })
     const { path, duplicate } = saved
-    if (!duplicate) await ledger.finish({ target: path }, [{ path, cid: content }]).catch(onError)
+    if (!duplicate) await ledger.finishDownload({ target: path }, [{ path, cid: content }]).catch(onError)
     return saved
   }
 
@@ -146,9 +146,10 @@ export class IncomingFiles {
     const { scanner, groupFolders } = this.#ports
     const { own, problem } = (await groupFolders()).find(each => each.id === id) ?? {}
     if (problem !== undefined) throw new NodeError({ code: 'conflict', ...problem })
-    if (own?.share == null) throw notFound(`this device has no shared subfolder in the group folder ${id}`)
+    if (own?.share == null)
+      throw notFoundError(`this device has no shared subfolder in the group folder ${id}`)
     if ((await scanner.inspect(own.path)) === 'missing')
-      throw notFound(`${own.path} was not found`, 'path-missing')
+      throw notFoundError(`${own.path} was not found`, 'path-missing')
     return await futureRealPath(own.path, scanner)
   }
 
@@ -171,6 +172,6 @@ export class IncomingFiles {
 /** Splits an upload's path into its folders and file name. @throws NodeError `bad-input` if the path is empty */
 function namesOf(path: string): string[] {
   const names = path.split('/').filter(name => name !== '')
-  if (names.length === 0) throw badInput('path', 'the file needs a name, such as summer.jpg')
+  if (names.length === 0) throw badInputError('path', 'the file needs a name, such as summer.jpg')
   return names
 }

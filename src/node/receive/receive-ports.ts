@@ -53,9 +53,9 @@ export interface InboxListener {
 
 export interface ReceivedFile extends Omit<FileToAdd, 'path'> {
   folder: string
-  /** The file name, sanitised by `nameOf`. */
+  /** The file name, sanitised by `safeName`. */
   name: string
-  /** The folders between `folder` and the file, sanitised by `nameOf`. */
+  /** The folders between `folder` and the file, sanitised by `safeName`. */
   subfolders: readonly string[]
   /** Milliseconds since the epoch. */
   modified: number | undefined
@@ -66,7 +66,7 @@ export interface ReceivedFile extends Omit<FileToAdd, 'path'> {
 
 export interface ReceivedFiles {
   /** Returns a file name that is safe on every system, and not hidden. */
-  nameOf(text: string): string
+  safeName(text: string): string
   /** Creates the folder if necessary. @throws NodeError `disk` when nothing can be saved there */
   prepare(folder: string): Promise<void>
   /**

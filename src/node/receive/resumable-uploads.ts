@@ -6,7 +6,7 @@ import { crc32 } from 'node:zlib'
 import { abortable } from '../../base/abort.ts'
 import type { Clock } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
-import { badInput } from '../api/errors.ts'
+import { badInputError } from '../api/errors.ts'
 
 /** Each paused upload has a part file. Beyond this limit, the oldest upload is deleted. */
 export const MAX_PAUSED_UPLOADS = 16
@@ -32,22 +32,22 @@ export interface UploadChunk {
   abort(): void
 }
 
-interface Ports {
+interface ResumableUploadsPorts {
   clock: Clock
   signal: AbortSignal
   onError(error: unknown): void
 }
 
 export class ResumableUploads<Saved> {
-  readonly #ports: Ports
+  readonly #ports: ResumableUploadsPorts
   readonly #results = new Map<string, Promise<Saved>>()
   /** The unfinished uploads, oldest first. `state` is the state after the latest chunk. */
   readonly #unfinished = new Map<
     string,
-    { bytes: JoinedBytes; saved: Promise<Saved>; state: Promise<UploadState<Saved>> }
+    { bytes: UploadStream; saved: Promise<Saved>; state: Promise<UploadState<Saved>> }
   >()
 
-  constructor(ports: Ports) {
+  constructor(ports: ResumableUploadsPorts) {
     this.#ports = ports
   }
 
@@ -65,7 +65,7 @@ export class ResumableUploads<Saved> {
       return await this.#append(chunk, known.bytes, known.saved)
     }
     if (chunk.offset > 0 || this.#unfinished.has(id)) return undefined
-    const bytes = new JoinedBytes(chunk, this.#ports)
+    const bytes = new UploadStream(chunk, this.#ports)
     const saved = save(bytes)
     const end = (): void => {
       this.#unfinished.delete(bytes.chunk.id)
@@ -95,7 +95,7 @@ export class ResumableUploads<Saved> {
   }
 
   /** Returns the paused uploads, oldest first. */
-  paused(): JoinedBytes[] {
+  paused(): UploadStream[] {
     return [...this.#unfinished.values()].flatMap(({ bytes }) => (bytes.pausedAt === undefined ? [] : bytes))
   }
 
@@ -109,14 +109,14 @@ export class ResumableUploads<Saved> {
       if (now >= deadlineOf(bytes.pausedAt ?? now) || age >= MAX_PAUSED_UPLOADS) bytes.abandon()
   }
 
-  #append(chunk: UploadChunk, bytes: JoinedBytes, saved: Promise<Saved>): Promise<UploadState<Saved>> {
+  #append(chunk: UploadChunk, bytes: UploadStream, saved: Promise<Saved>): Promise<UploadState<Saved>> {
     const state = Promise.race([saved, bytes.append(chunk)])
     this.#unfinished.set(chunk.id, { bytes, saved, state })
     return state
   }
 }
 
-class JoinedBytes implements UploadBytes {
+class UploadStream implements UploadBytes {
   /** The most recent chunk. */
   chunk: UploadChunk
   /** The count and the CRC-32 of the bytes that the reader has consumed. */
@@ -125,11 +125,11 @@ class JoinedBytes implements UploadBytes {
   /** The time at which the stream paused. Set only while it waits for the next chunk. */
   pausedAt: number | undefined
   onPause?: (offset: number) => void
-  readonly #ports: Ports
+  readonly #ports: ResumableUploadsPorts
   readonly #abandoned = new AbortController()
   #next = Promise.withResolvers<(state: { offset: number }) => void>()
 
-  constructor(chunk: UploadChunk, ports: Ports) {
+  constructor(chunk: UploadChunk, ports: ResumableUploadsPorts) {
     this.chunk = chunk
     this.#ports = ports
   }
@@ -143,7 +143,7 @@ class JoinedBytes implements UploadBytes {
 
   abandon(): void {
     this.pausedAt = undefined
-    this.#abandoned.abort(badInput('body', 'the connection was lost during the upload'))
+    this.#abandoned.abort(badInputError('body', 'the connection was lost during the upload'))
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<Uint8Array> {

@@ -13,8 +13,8 @@ import {
   type RemoteReplica,
   type ReplicatedFile
 } from '../../replicas/index.ts'
-import type { KeptItem } from '../../wire/replica-message.ts'
-import { TaskLanes } from '../timing/task-lanes.ts'
+import type { ReplicaStatusResponse } from '../../wire/replica-message.ts'
+import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import type { ReplicaContext } from './replica-context.ts'
 import type { ReplicaPlacer } from './replica-placer.ts'
 
@@ -29,7 +29,7 @@ const UNSERVED_MS = 15_000
 
 export class Auditor {
   readonly #ports: ReplicaContext & { placer: ReplicaPlacer }
-  readonly #proofs = new TaskLanes<PeerKey>(PROOFS_PER_PEER)
+  readonly #proofs = new KeyedTaskQueue<PeerKey>(PROOFS_PER_PEER)
   /** The holders that were made to fetch a file again, and have not passed an audit since. */
   readonly #refetching = new WeakMap<ReplicatedFile, Set<PeerKey>>()
 
@@ -63,7 +63,7 @@ export class Auditor {
   onResponse(
     replica: RemoteReplica,
     audit: Audit,
-    { state, bytes, rehash }: KeptItem,
+    { state, bytes, rehash }: ReplicaStatusResponse,
     heldBytes: number
   ): void {
     const { uptime, options, onError } = this.#ports
@@ -76,7 +76,7 @@ export class Auditor {
       state !== 'here' && holder.isSampledOnly && bytes > 0
         ? UNSERVED_MS + file.order.size / SLOWEST_REHASH
         : Math.max(UNSERVED_MS, options.reserveMs) + heldBytes / SLOWEST_REHASH
-    if (uptime() - audit.completeAt > limitMs) this.conclude(replica, 'failed')
+    if (uptime() - audit.completeAt > limitMs) this.recordVerdict(replica, 'failed')
     else if (state !== 'here') return
     else if (rehash === 'running') audit.step = 'await-rehash'
     else if (rehash === 'none' && audit.begunAt !== null) audit.step = 'request-rehash'
@@ -87,7 +87,7 @@ export class Auditor {
   }
 
   /** Records the verdict. A failed replica is replaced but stays listed, because it may be repaired or be the last one left. */
-  conclude({ file, holder }: RemoteReplica, verdict: 'passed' | 'failed'): void {
+  recordVerdict({ file, holder }: RemoteReplica, verdict: 'passed' | 'failed'): void {
     const { files, placer, clock } = this.#ports
     if (verdict === 'passed') {
       holder.checkedAt = holder.audit?.begunAt ?? holder.checkedAt
@@ -112,7 +112,7 @@ export class Auditor {
       signal
     })
     if (!isCurrent()) return
-    if (proof.verdict === 'passed') return this.conclude(replica, 'passed')
+    if (proof.verdict === 'passed') return this.recordVerdict(replica, 'passed')
     if (proof.verdict !== 'failed') {
       audit.step = 'await-rehash'
       return files.notify(file)
@@ -124,7 +124,7 @@ export class Auditor {
     // A rehash makes the holder find the damage and repair it.
     if (holder.isSampledOnly !== true && isFirstFailure) return this.begin(replica)
     if (holder.isSampledOnly === true) await this.#refetch(replica)
-    this.conclude(replica, 'failed')
+    this.recordVerdict(replica, 'failed')
   }
 
   /**

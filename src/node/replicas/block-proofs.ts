@@ -18,14 +18,14 @@ import {
 import type { AuditSample, BlockRef } from '../../replicas/index.ts'
 import type { BlockSource } from '../../swarm/index.ts'
 import { MAX_PATH_DEPTH } from '../../wire/limits.ts'
-import type { BlockClient, BlockSession, Refused } from '../download/download-ports.ts'
+import type { BlockClient, BlockSession, RefusedResponse } from '../download/download-ports.ts'
 import { localSession } from '../download/sources/local-session.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { ErrorReporter, Proof, Proofs } from './ports.ts'
 
 /** Enough for a block at 2 KiB/s. The session times out much sooner if the peer sends nothing. */
 const REQUEST_TIMEOUT_MS = 10 * 60_000
-const NOT_FOUND: Refused = { kind: 'refused', reason: 'not-found' }
+const NOT_FOUND: RefusedResponse = { kind: 'refused', reason: 'not-found' }
 
 type Session = Pick<BlockSession, 'manifest' | 'block' | 'close'>
 
@@ -150,7 +150,7 @@ class ProofWalk {
 
   async #request<Reply extends { kind: 'end' | 'block' }>(
     at: BlockRef,
-    send: (signal: AbortSignal) => Promise<Reply | Refused>
+    send: (signal: AbortSignal) => Promise<Reply | RefusedResponse>
   ): Promise<Reply> {
     this.#signal.throwIfAborted()
     this.at = at

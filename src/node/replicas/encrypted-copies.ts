@@ -4,9 +4,9 @@
 
 import { basename } from 'node:path'
 import type { Random } from '../../base/ports.ts'
-import { ctrFrom, KEY_BYTES } from '../../encryption/index.ts'
+import { createCtrCipher, KEY_BYTES } from '../../encryption/index.ts'
 import { BLOCK_BYTES } from '../../wire/limits.ts'
-import { badInput, conflict } from '../api/errors.ts'
+import { badInputError, conflictError } from '../api/errors.ts'
 import type { PartFiles } from '../download/download-ports.ts'
 import { stampOf } from '../holdings/stamp.ts'
 import type { IncomingFiles } from '../receive/incoming-files.ts'
@@ -57,7 +57,7 @@ export class EncryptedCopies {
    * Stores a new key, then writes and shares an encrypted copy under a random name.
    *
    * @returns the path of the copy
-   * @throws NodeError `conflict` if the file changes meanwhile
+   * @throws NodeError `conflictError` if the file changes meanwhile
    */
   async make(path: string, signal: AbortSignal): Promise<string> {
     const { added, keys, random } = this.#ports
@@ -72,26 +72,26 @@ export class EncryptedCopies {
   async #metadataOf(path: string): Promise<FileMetadata> {
     const { scanner } = this.#ports
     const root = await scanner.inspect(path)
-    if (root === 'missing') throw badInput('path', `${path} does not exist`, 'path-missing')
+    if (root === 'missing') throw badInputError('path', `${path} does not exist`, 'path-missing')
     if (typeof root !== 'string' && root.kind === 'folder')
-      throw badInput(
+      throw badInputError(
         'path',
         `${path} is a folder; to encrypt it, first pack it into one file, such as a zip archive`
       )
     const metadata = typeof root === 'string' ? undefined : await scanner.metadata(root.real)
-    if (metadata === undefined) throw badInput('path', `${path} is not a readable file`)
+    if (metadata === undefined) throw badInputError('path', `${path} is not a readable file`)
     return metadata
   }
 
   async *#encrypt(file: FileMetadata, key: Uint8Array): AsyncGenerator<Uint8Array> {
     const { files, scanner } = this.#ports
     const { absolute, size } = file
-    const cipher = ctrFrom(key)
+    const cipher = createCtrCipher(key)
     for (let block = 0; block * BLOCK_BYTES < size; block++) {
       const bytes = await files.readBlock(absolute, block)
       const current = await scanner.metadata(absolute)
       if (current === undefined || stampOf(current) !== stampOf(file))
-        throw conflict(`${absolute} changed while it was being encrypted; try again`)
+        throw conflictError(`${absolute} changed while it was being encrypted; try again`)
       yield cipher(bytes)
     }
   }

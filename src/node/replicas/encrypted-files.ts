@@ -2,12 +2,12 @@
  * Reads and downloads the file that the link of an encrypted put refers to.
  */
 import { ContentError, formatLink, type Link } from '../../content/index.ts'
-import { ctrFrom, parseEncryptedLink } from '../../encryption/index.ts'
+import { createCtrCipher, parseEncryptedLink } from '../../encryption/index.ts'
 import type { Content, ContentRequest, GetEvent, GetRequest } from '../api/api.ts'
-import { badInput } from '../api/errors.ts'
+import { badInputError } from '../api/errors.ts'
 import type { Downloads } from '../download/downloads.ts'
 
-export interface EncryptedPorts {
+export interface EncryptedFilesPorts {
   downloads: Pick<Downloads, 'get'>
   mimeOf(name: string): string
   /** Records the provider addresses that a link gives for its file. */
@@ -15,9 +15,9 @@ export interface EncryptedPorts {
 }
 
 export class EncryptedFiles {
-  readonly #ports: EncryptedPorts
+  readonly #ports: EncryptedFilesPorts
 
-  constructor(ports: EncryptedPorts) {
+  constructor(ports: EncryptedFilesPorts) {
     this.#ports = ports
   }
 
@@ -51,7 +51,7 @@ export class EncryptedFiles {
       return { key, link }
     } catch (cause) {
       if (!(cause instanceof ContentError)) throw cause
-      throw badInput('target', cause.message, cause)
+      throw badInputError('target', cause.message, cause)
     }
   }
 }
@@ -61,6 +61,6 @@ async function* decrypt(
   key: Uint8Array,
   position = 0
 ): AsyncGenerator<Uint8Array> {
-  const cipher = ctrFrom(key, position)
+  const cipher = createCtrCipher(key, position)
   for await (const chunk of bytes) yield cipher(chunk)
 }

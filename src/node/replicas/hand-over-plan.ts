@@ -6,7 +6,7 @@ import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { EntryStore } from '../../catalog/index.ts'
 import { AUDIT_SAMPLES, MAX_REPLICAS_HELD, type ReplicatedFile } from '../../replicas/index.ts'
 import type { LeftOut, Share } from '../api/api.ts'
-import { conflict, NodeError } from '../api/errors.ts'
+import { conflictError, NodeError } from '../api/errors.ts'
 import type { Shares } from '../share/shares.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
 import { isEncryptedName } from './encrypted-copies.ts'
@@ -113,14 +113,14 @@ export class HandOverPlan {
     await forEachLimit(this.#covered, CONCURRENT_PATHS, ({ original, provider }) =>
       this.#attempt(original, deadline, async () => {
         const { cid, path } = original
-        if ((await originals.current(path, deadline)).cid !== cid)
-          throw conflict('it changed during the hand-over')
+        if ((await originals.currentVersion(path, deadline)).cid !== cid)
+          throw conflictError('it changed during the hand-over')
         if (
           provider !== undefined &&
           (await proofs.request(provider, cid, { sample: AUDIT_SAMPLES.spot, signal: deadline })).verdict !==
             'passed'
         )
-          throw conflict('the other node that had it no longer serves it')
+          throw conflictError('the other node that had it no longer serves it')
       })
     )
   }
@@ -134,7 +134,7 @@ export class HandOverPlan {
         path,
         'the original is missing; only the version from the last put has copies'
       )
-    const original = await originals.current(path, signal).catch(error => {
+    const original = await originals.currentVersion(path, signal).catch(error => {
       if (!originals.isEmptyShare(path)) throw error
     })
     if (original === undefined) return void this.excluded.set(path, 'it contains no shared files')

@@ -45,11 +45,11 @@ export async function* handOver(
       files.sort((a, b) => remoteReplicaCount(a) - remoteReplicaCount(b) || a.order.size - b.order.size)
       for (const file of files) audited.add(file)
       for await (const _ of replicas.maintainer.ensureReplicated(files, 'leave', limit.signal)) {
-        const awaited = files.find(file => replicas.maintainer.isUnsettled(file))
+        const awaited = files.find(file => replicas.maintainer.mayReplicaCountChange(file))
         yield {
           type: 'progress',
           ...progress.view(),
-          ...(awaited && { reason: replicas.maintainer.reasonFor(awaited) })
+          ...(awaited && { reason: replicas.maintainer.underReplicationReason(awaited) })
         }
       }
       if (allShares && (await replicas.hasCandidates()))
@@ -60,7 +60,7 @@ export async function* handOver(
   }
   const hasTimedOut = limit.signal.aborted
   await plan.recheck(grace.signal)
-  await replicas.maintainer.pollVerified(plan.files(), grace.signal)
+  await replicas.maintainer.pollVerifiedHolders(plan.files(), grace.signal)
   signal.throwIfAborted()
   const losses = [...(await unconfirmed(ports, plan, hasTimedOut)), ...plan.losses]
   const reasons = new Map([...plan.excluded, ...losses.map(({ path, reason }) => [path, reason] as const)])
@@ -99,7 +99,7 @@ async function unconfirmed(
       losses.push({
         name,
         path,
-        reason: hasTimedOut ? 'the hand-over timed out' : replicas.maintainer.reasonFor(file)
+        reason: hasTimedOut ? 'the hand-over timed out' : replicas.maintainer.underReplicationReason(file)
       })
   }
   return losses

@@ -18,15 +18,15 @@ import {
   sizeOf
 } from '../../replicas/index.ts'
 import type {
-  DropItem,
   HolderContact,
-  KeepItem,
-  KeptItem,
+  ReplicaDropRequest,
   ReplicaMessage,
-  ReplicaRefusal
+  ReplicaRefusal,
+  ReplicaStatusRequest,
+  ReplicaStatusResponse
 } from '../../wire/replica-message.ts'
 import type { OrderKey, ReplicaOrder } from '../../wire/replica-order.ts'
-import { TaskLanes } from '../timing/task-lanes.ts'
+import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import type {} from './ports.ts'
 import type { ReplicaContext } from './replica-context.ts'
 import { ReplicaJobs } from './replica-jobs.ts'
@@ -51,7 +51,7 @@ export interface HeldReplicasPorts extends ReplicaContext {
 export class HeldReplicas {
   readonly #ports: HeldReplicasPorts
   readonly #jobs: ReplicaJobs
-  readonly #removals = new TaskLanes<ReplicatedFile | 'surplus'>(1)
+  readonly #removals = new KeyedTaskQueue<ReplicatedFile | 'surplus'>(1)
   /** The replicas whose accepted offer is still being saved. */
   readonly #accepting = new Set<ReplicatedFile>()
   #progressCountAtTick = 0
@@ -64,19 +64,19 @@ export class HeldReplicas {
     })
   }
 
-  get used(): number {
-    return sizeOf(this.#ports.files.held().map(({ order }) => order))
+  get usedBytes(): number {
+    return sizeOf(this.#ports.files.heldReplicas().map(({ order }) => order))
   }
 
   /** Serves the replicas on disk, including any that are missing from a damaged replica list. */
   async start(): Promise<void> {
     const { files, disk, signers, self, signal } = this.#ports
-    for (const envelope of await disk.start(files.held(), signal)) {
+    for (const envelope of await disk.start(files.heldReplicas(), signal)) {
       const order = await signers.order.open(envelope)
       if (order !== undefined && order.author !== self && files.get(order) === undefined)
         this.#add({ order, envelope }, { isRepair: true })
     }
-    for (const file of files.held()) {
+    for (const file of files.heldReplicas()) {
       // The replica's completion may have been acknowledged, but not stored before a crash.
       if (!file.copy.hasAll && (await disk.has(file.order))) file.copy.isRepair = true
     }
@@ -88,18 +88,18 @@ export class HeldReplicas {
   }
 
   /** Resumes unfinished fetches and failed repairs, and rehashes the replicas that no peer audits. */
-  review(): void {
+  resumeAndRehash(): void {
     const { files, clock, options } = this.#ports
-    const replicas = files.held()
+    const replicas = files.heldReplicas()
     for (const file of replicas) if (!file.copy.hasAll && !this.#removals.isBusy(file)) this.#resume(file)
     for (const file of replicasDueForRehash(replicas, clock.now(), options.checkMs))
       if (this.#jobs.rehashState(file) !== 'running') this.#jobs.rehash(file)
   }
 
   /** Cancels the first fetch of each replica whose author is excluded. Complete replicas are retained. */
-  cancelExcluded(): void {
+  cancelExcludedFetches(): void {
     const { files, isExcluded, onError } = this.#ports
-    for (const file of files.held())
+    for (const file of files.heldReplicas())
       if (!file.copy.hasAll && file.copy.isRepair !== true && isExcluded(file.order.author))
         this.remove(file).catch(onError)
   }
@@ -119,13 +119,14 @@ export class HeldReplicas {
     return { type: 'accepted', leaseS: Math.max(1, Math.floor(options.leaseMs / 1000)) }
   }
 
-  async onKeep(from: PeerKey, item: KeepItem): Promise<KeptItem> {
+  async onKeepRequest(from: PeerKey, item: ReplicaStatusRequest): Promise<ReplicaStatusResponse> {
     const file = this.#replicaOf(item)
     const isTrusted = file !== undefined && isAuthorOrHolder(file, from)
     if (isTrusted) {
       this.#renew(file, from, item.renew)
       this.#addHolders(file, item.holders)
-      if (item.rehash !== true && this.#jobs.rehashState(file) !== 'running') await this.#jobs.inspect(file)
+      if (item.rehash !== true && this.#jobs.rehashState(file) !== 'running')
+        await this.#jobs.repairIfDamaged(file)
       await this.#recordContacts(from, item.holders)
     }
     if (file === undefined || this.#replicaOf(item) !== file) {
@@ -141,7 +142,7 @@ export class HeldReplicas {
     }
   }
 
-  async onDrop(from: PeerKey, items: readonly DropItem[]): Promise<void> {
+  async onDrop(from: PeerKey, items: readonly ReplicaDropRequest[]): Promise<void> {
     for (const item of items) {
       const file = this.#replicaOf(item)
       if (file === undefined) continue
@@ -155,7 +156,7 @@ export class HeldReplicas {
     const { files, options, clock, onError } = this.#ports
     const isProgressing = this.#jobs.progressCount !== this.#progressCountAtTick
     this.#progressCountAtTick = this.#jobs.progressCount
-    for (const file of files.held()) {
+    for (const file of files.heldReplicas()) {
       file.authorAwayMs += elapsedMs
       // A replica that is queued behind others is not stalled.
       const isQueued = isProgressing && file.copy.bytes === 0
@@ -177,7 +178,7 @@ export class HeldReplicas {
       if (file.copy !== undefined) await this.#jobs.cancel(file, () => disk.remove(file.order))
       if (isRefused) {
         files.markChanged(Object.assign(file, { copy: undefined, holders: [] }))
-        for (const oldest of files.refused().slice(0, -MAX_REPLICAS_HELD)) files.delete(oldest)
+        for (const oldest of files.droppedReplicas().slice(0, -MAX_REPLICAS_HELD)) files.delete(oldest)
       } else files.delete(file)
       await files.save()
     })
@@ -258,7 +259,7 @@ export class HeldReplicas {
     freeBytes: number
   ): ReplicaRefusal | undefined {
     const { files, pledge, onError } = this.#ports
-    const replicas = files.held()
+    const replicas = files.heldReplicas()
     const claims = replicas.map(({ order, copy }) => ({
       author: order.author,
       size: order.size,
@@ -324,7 +325,7 @@ export class HeldReplicas {
   async #removeSurplus(bytes: number): Promise<void> {
     const { files, proofs, clock, signal } = this.#ports
     let freed = 0
-    for (const file of files.held()) {
+    for (const file of files.heldReplicas()) {
       if (freed >= bytes) return
       if (!isSurplus(file, clock.now())) continue
       const { order, holders } = file

@@ -11,9 +11,13 @@ import {
   type ReplicatedFile,
   recordMissedPoll
 } from '../../replicas/index.ts'
-import { MAX_COPIES, MAX_KEEP_ITEMS } from '../../wire/limits.ts'
-import type { HolderContact, KeepItem, KeptItem } from '../../wire/replica-message.ts'
-import { TaskLanes } from '../timing/task-lanes.ts'
+import { MAX_REPLICA_REQUEST_ITEMS, MAX_REPLICAS } from '../../wire/limits.ts'
+import type {
+  HolderContact,
+  ReplicaStatusRequest,
+  ReplicaStatusResponse
+} from '../../wire/replica-message.ts'
+import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import type { Auditor } from './auditor.ts'
 import type { ReplicaContext } from './replica-context.ts'
 import type { ReplicaPlacer } from './replica-placer.ts'
@@ -36,7 +40,7 @@ export interface HolderPollsPorts extends ReplicaContext {
 
 export class HolderPolls {
   readonly #ports: HolderPollsPorts
-  readonly #rounds = new TaskLanes<PeerKey>(1)
+  readonly #rounds = new KeyedTaskQueue<PeerKey>(1)
   /** The uptime until which each peer's progress is not polled. */
   readonly #pausedUntil = new Map<PeerKey, number>()
 
@@ -59,7 +63,7 @@ export class HolderPolls {
   }
 
   /** Stops counting the replicas on excluded peers. Those holders stay listed, and count again once they respond. */
-  discountExcluded(): void {
+  markExcludedHoldersUnresponsive(): void {
     const { files, isExcluded } = this.#ports
     for (const file of files.active())
       for (const holder of file.holders) if (isExcluded(holder.peer)) this.#onNoResponse({ file, holder })
@@ -80,7 +84,7 @@ export class HolderPolls {
         each => isInProgress(each) && !isOverdue(each) && waited(each.holder) >= intervalOf(each.holder)
       )
       .sort((a, b) => waited(b.holder) - waited(a.holder))
-    return [...held.filter(isOverdue), ...inProgress.slice(0, MAX_KEEP_ITEMS)]
+    return [...held.filter(isOverdue), ...inProgress.slice(0, MAX_REPLICA_REQUEST_ITEMS)]
   }
 
   async #round(peer: PeerKey, held: readonly RemoteReplica[]): Promise<void> {
@@ -95,7 +99,7 @@ export class HolderPolls {
       for (const replica of held) this.#onNoResponse(replica)
       return
     }
-    const unfinished = Math.min(MAX_KEEP_ITEMS, due.filter(isInProgress).length)
+    const unfinished = Math.min(MAX_REPLICA_REQUEST_ITEMS, due.filter(isInProgress).length)
     this.#pausedUntil.set(peer, uptime() + unfinished * DELAY_PER_REPLICA_MS)
   }
 
@@ -106,12 +110,12 @@ export class HolderPolls {
     const audits = batch.map(({ holder }) => holder.audit)
     for (const replica of batch) if (!(await this.#updateOrder(replica))) return false
     const contacts = new Map<PeerKey, HolderContact>()
-    const items: KeepItem[] = []
+    const items: ReplicaStatusRequest[] = []
     for (const replica of batch) items.push(await this.#keepItemFor(replica, contacts))
     const response = await client.request(peer, { type: 'keep', items })
     if (response?.type !== 'kept' || response.items.length !== batch.length) return false
     for (const [i, replica] of batch.entries()) {
-      const item = response.items[i] as KeptItem
+      const item = response.items[i] as ReplicaStatusResponse
       const audit = audits[i]
       if (item.revocation !== undefined) await tombstones.receive(item.revocation)
       if (isExcluded(peer)) return false
@@ -139,13 +143,13 @@ export class HolderPolls {
   async #keepItemFor(
     { file, holder }: RemoteReplica,
     contacts: Map<PeerKey, HolderContact>
-  ): Promise<KeepItem> {
+  ): Promise<ReplicaStatusRequest> {
     const { placer, links } = this.#ports
     const { cid, author } = file.order
     const { isResponsible, needed } = placer.repairPlan(file)
     const others = file.holders
       .filter(each => each !== holder)
-      .slice(-MAX_COPIES)
+      .slice(-MAX_REPLICAS)
       .map(({ peer }) => peer)
     const holders: HolderContact[] = []
     if (isResponsible && holder.told !== others.join()) {
@@ -165,14 +169,14 @@ export class HolderPolls {
     }
   }
 
-  #onResponse({ file, holder }: RemoteReplica, item: KeptItem): void {
+  #onResponse({ file, holder }: RemoteReplica, item: ReplicaStatusResponse): void {
     const { files, placer, uptime } = this.#ports
     const { awayMs, hasAll, bytes, polledAt, verdict, checkedAt } = holder
     holder.polledAt = uptime()
     applyPollResponse(file, holder.peer, item)
     const isGone = item.state === 'gone'
     if (isGone && (verdict === 'failed' || (polledAt !== undefined && checkedAt === null)))
-      placer.onGaveUp(file, holder.peer)
+      placer.onHolderFailed(file, holder.peer)
     if (isGone || polledAt === undefined) placer.requestReplicas(file)
     if (isGone || awayMs > 0 || verdict !== holder.verdict) files.markChanged(file)
     else if (bytes !== holder.bytes || hasAll !== holder.hasAll) files.reportProgress(file)
@@ -213,8 +217,8 @@ function* batchesOf(due: readonly RemoteReplica[]): Generator<RemoteReplica[]> {
   let batch: RemoteReplica[] = []
   let contacts = 0
   for (const replica of due) {
-    const others = Math.min(MAX_COPIES, Math.max(0, replica.file.holders.length - 1))
-    if (batch.length === MAX_KEEP_ITEMS || contacts + others > MAX_CONTACTS) {
+    const others = Math.min(MAX_REPLICAS, Math.max(0, replica.file.holders.length - 1))
+    if (batch.length === MAX_REPLICA_REQUEST_ITEMS || contacts + others > MAX_CONTACTS) {
       yield batch
       batch = []
       contacts = 0

@@ -6,9 +6,9 @@ import type { PeerKey } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
 import { addHolder, MAX_REPLICAS_HELD } from '../../replicas/index.ts'
 import type { Entry } from '../../wire/entry.ts'
-import { MAX_CONTROL_FRAME_BYTES, MAX_COPIES, MAX_KEEP_ITEMS } from '../../wire/limits.ts'
-import type { ListedItem } from '../../wire/replica-message.ts'
-import { TaskLanes } from '../timing/task-lanes.ts'
+import { MAX_CONTROL_FRAME_BYTES, MAX_REPLICA_REQUEST_ITEMS, MAX_REPLICAS } from '../../wire/limits.ts'
+import type { ListedOrderEnvelope } from '../../wire/replica-message.ts'
+import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import type { ReplicaContext } from './replica-context.ts'
 import { authorOf } from './replica-name.ts'
 import type { Tombstones } from './tombstones.ts'
@@ -18,7 +18,7 @@ const ITEM_BYTES = 64
 /** A holder has at most this many replicas and tombstones. */
 const MAX_LISTED = 2 * MAX_REPLICAS_HELD
 /** The maximum number of holders per file. Further peers that claim to hold the file are ignored. */
-const MAX_HOLDERS = 2 * MAX_COPIES
+const MAX_HOLDERS = 2 * MAX_REPLICAS
 
 /** A catalog entry that claims to be a replica of one of this node's puts. Unlike a signed replica order, any peer can forge it. */
 export interface AnnouncedReplica {
@@ -28,7 +28,7 @@ export interface AnnouncedReplica {
 
 export class OrderLists {
   readonly #ports: ReplicaContext & { tombstones: Tombstones }
-  readonly #reads = new TaskLanes<PeerKey>(1)
+  readonly #reads = new KeyedTaskQueue<PeerKey>(1)
   /** The announced replicas, by cid. */
   readonly #announced = new Map<string, AnnouncedReplica>()
 
@@ -41,10 +41,10 @@ export class OrderLists {
   }
 
   /** Returns one page of the replica orders and revocations by `author` that this node holds. */
-  page(author: PeerKey, after = ''): ListedItem[] {
+  page(author: PeerKey, after = ''): ListedOrderEnvelope[] {
     const { files, tombstones } = this.#ports
     const orders = files
-      .held()
+      .heldReplicas()
       .filter(({ order, copy }) => order.author === author && (copy.hasAll || copy.isRepair === true))
       .map(({ order, envelope }) => ({ cid: order.cid, envelope, revoked: false }))
     const revocations = tombstones
@@ -55,14 +55,14 @@ export class OrderLists {
       .filter(({ cid }) => cid > after)
       .sort((a, b) => (a.cid < b.cid ? -1 : 1))
     let bytes = 0
-    return items.slice(0, MAX_KEEP_ITEMS).filter(({ envelope }) => {
+    return items.slice(0, MAX_REPLICA_REQUEST_ITEMS).filter(({ envelope }) => {
       bytes += ITEM_BYTES + envelope.length
       return bytes <= MAX_CONTROL_FRAME_BYTES
     })
   }
 
   /** Records announced replicas of this node's puts. @returns whether `provider` announces any that it is not known to hold */
-  recordAnnounced(provider: PeerKey, entries: readonly Entry[]): boolean {
+  recordAnnouncedReplicas(provider: PeerKey, entries: readonly Entry[]): boolean {
     const { files, self } = this.#ports
     const unknown = entries.filter(
       ({ cid, path }) =>
@@ -77,7 +77,7 @@ export class OrderLists {
   }
 
   /** Returns the announced replicas for which this node has neither a replica order nor a revocation. */
-  unrecovered(): AnnouncedReplica[] {
+  replicasWithoutOrder(): AnnouncedReplica[] {
     const { files, tombstones, self: author } = this.#ports
     return [...this.#announced].flatMap(([cid, replica]) =>
       (files.get({ cid, author }) ?? tombstones.get({ cid, author })) ? [] : replica
@@ -87,7 +87,7 @@ export class OrderLists {
   /** Reads the lists of all connected or announced holders. @returns the peers whose list did not arrive */
   async readAll(): Promise<PeerKey[]> {
     const connected = (await this.#ports.links.candidates()).map(({ peer }) => peer)
-    const peers = [...new Set([...connected, ...this.unrecovered().map(({ provider }) => provider)])]
+    const peers = [...new Set([...connected, ...this.replicasWithoutOrder().map(({ provider }) => provider)])]
     const arrived = await Promise.all(peers.map(peer => this.read(peer)))
     return peers.filter((_, i) => !arrived[i])
   }
@@ -121,14 +121,14 @@ export class OrderLists {
     return false
   }
 
-  async #mergeRevocation({ cid, envelope }: ListedItem): Promise<boolean> {
+  async #mergeRevocation({ cid, envelope }: ListedOrderEnvelope): Promise<boolean> {
     const { tombstones, files, self } = this.#ports
     const key = { cid, author: self }
     if (!hasEnvelope(tombstones.get(key), envelope)) await tombstones.receive(envelope)
     return (tombstones.get(key) ?? files.get(key)) !== undefined
   }
 
-  async #mergeOrder(peer: PeerKey, { cid, envelope }: ListedItem): Promise<boolean> {
+  async #mergeOrder(peer: PeerKey, { cid, envelope }: ListedOrderEnvelope): Promise<boolean> {
     const { tombstones, files, signers, self, clock } = this.#ports
     const known = files.get({ cid, author: self })
     const order = hasEnvelope(known, envelope) ? known?.order : await signers.order.open(envelope)

@@ -9,7 +9,7 @@ import { cidText, DirectoryVerifier } from '../../content/index.ts'
 import type { BlockSource } from '../../swarm/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { LeftOut } from '../api/api.ts'
-import { badInput, conflict, hasFault, NodeError, notFound } from '../api/errors.ts'
+import { badInputError, conflictError, hasErrorCode, NodeError, notFoundError } from '../api/errors.ts'
 import type { PrivateLedger } from '../share/privacy/private-ledger.ts'
 import { RECEIVED_PRIVATELY } from '../share/privacy/verdicts.ts'
 import type { ShareScanner } from '../share/share-ports.ts'
@@ -100,33 +100,33 @@ export class OriginalFiles {
         ]
   }
 
-  /** Like `current`, but shares the path if necessary. @throws NodeError as `Shares.share` */
+  /** Like `currentVersion`, but shares the path if necessary. @throws NodeError as `Shares.share` */
   async share(path: string, signal: AbortSignal): Promise<OriginalFile> {
     try {
-      return await this.current(path, signal)
+      return await this.currentVersion(path, signal)
     } catch (error) {
-      if (!hasFault(error, 'not-found')) throw error
+      if (!hasErrorCode(error, 'not-found')) throw error
     }
     try {
       await this.#ports.shares.share(path)
     } catch (error) {
-      // Either a concurrent put has already shared the path, or a share excludes it, which `current` reports.
+      // Either a concurrent put has already shared the path, or a share excludes it, which `currentVersion` reports.
       const reason = reasonOf(error)
       if (reason !== 'already-shared' && reason !== 'left-out') throw error
     }
-    return await this.current(path, signal)
+    return await this.currentVersion(path, signal)
   }
 
   /**
    * Rescans a shared path, and waits until it is served publicly.
    *
-   * @throws NodeError `not-found` if it is not shared, `bad-input` if it is restricted, `conflict` if it cannot be hashed
+   * @throws NodeError `not-found` if it is not shared, `bad-input` if it is restricted, `conflictError` if it cannot be hashed
    */
-  async current(given: string, signal: AbortSignal): Promise<OriginalFile> {
+  async currentVersion(given: string, signal: AbortSignal): Promise<OriginalFile> {
     const { shares, scanner, own, self } = this.#ports
     const root = await scanner.inspect(given)
     if (typeof root === 'string')
-      throw notFound(
+      throw notFoundError(
         `${given} ${{ missing: 'does not exist', unreadable: 'cannot be read', special: 'is neither a file nor a folder' }[root]}`
       )
     const path = root.real
@@ -138,13 +138,13 @@ export class OriginalFiles {
     if (root.kind === 'folder') this.#refusePaused(path)
     const served = await own.find(cid, self)
     if (this.isEmptyShare(path))
-      throw badInput(
+      throw badInputError(
         'path',
         `${given} contains no files that can be shared; see: p2pnode share --dry-run PATH`
       )
-    if (served === undefined) throw conflict(`${given} keeps changing or cannot be read`)
+    if (served === undefined) throw conflictError(`${given} keeps changing or cannot be read`)
     if (served.restricted === true)
-      throw badInput(
+      throw badInputError(
         'path',
         `${given} is in a restricted share, but its copies would be public; use --encrypt (single files only)`
       )
@@ -201,7 +201,7 @@ export class OriginalFiles {
     if (!this.#ports.shares.list().some(share => share.state === 'paused' && isInside(share.path, path)))
       return
     const message = `${path} cannot be hashed now: its disk is missing, or hashing is paused (to resume: p2pnode scan --resume)`
-    throw conflict(message)
+    throw conflictError(message)
   }
 
   /** Returns the reason for each path in a folder that the scanner or a share skips, keyed by absolute path in NFC. */

@@ -3,10 +3,10 @@
  */
 import type { Random } from '../../base/ports.ts'
 import { type ReplicatedFile, withOrigin } from '../../replicas/index.ts'
-import { MAX_COPIES, SALT_BYTES } from '../../wire/limits.ts'
+import { MAX_REPLICAS, SALT_BYTES } from '../../wire/limits.ts'
 import type { ReplicaOrder } from '../../wire/replica-order.ts'
-import { badInput } from '../api/errors.ts'
-import { TaskLanes } from '../timing/task-lanes.ts'
+import { badInputError } from '../api/errors.ts'
+import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import type { ReplicaContext } from './replica-context.ts'
 import type { Tombstones } from './tombstones.ts'
 
@@ -24,7 +24,7 @@ export interface OwnOrdersPorts extends ReplicaContext {
 
 export class OwnOrders {
   readonly #ports: OwnOrdersPorts
-  readonly #issuing = new TaskLanes(1)
+  readonly #issuing = new KeyedTaskQueue(1)
 
   constructor(ports: OwnOrdersPorts) {
     this.#ports = ports
@@ -41,7 +41,7 @@ export class OwnOrders {
   isLatest({ order }: ReplicatedFile, path: string): boolean {
     const { files, pathIdOf } = this.#ports
     const id = pathIdOf(path)
-    return order.origins?.find(({ pathId }) => pathId === id)?.putAt === files.newestPut(order.author, id)
+    return order.origins?.find(({ pathId }) => pathId === id)?.putAt === files.lastPutAt(order.author, id)
   }
 
   /** Issues a replica order, replacing any earlier order for this cid. Resolves once the order is durable. @throws NodeError `disk` */
@@ -75,7 +75,7 @@ export class OwnOrders {
     const superseded = Math.max(
       known?.issuedAt ?? 0,
       tombstones.get({ cid, author })?.issuedAt ?? 0,
-      files.newestPut(author, pathId)
+      files.lastPutAt(author, pathId)
     )
     const issuedAt = Math.max(Math.floor(clock.now()), superseded + 1)
     // A replica order without `origins` keeps its name when the same content is put under another name.
@@ -90,6 +90,9 @@ export class OwnOrders {
 
 /** @throws NodeError `bad-input` */
 export function checkReplicaCount(copies: number): void {
-  if (!Number.isInteger(copies) || copies < 1 || copies > MAX_COPIES)
-    throw badInput('replicas', `replicas: must be from 1 to ${MAX_COPIES}, got ${copies}; for example: 3`)
+  if (!Number.isInteger(copies) || copies < 1 || copies > MAX_REPLICAS)
+    throw badInputError(
+      'replicas',
+      `replicas: must be from 1 to ${MAX_REPLICAS}, got ${copies}; for example: 3`
+    )
 }

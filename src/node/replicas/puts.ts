@@ -5,8 +5,8 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { ReplicatedFile } from '../../replicas/index.ts'
 import type { PutEvent, PutRequest, Replica } from '../api/api.ts'
-import { blockedContentError, conflict } from '../api/errors.ts'
-import type { Access } from '../peers/access.ts'
+import { blockedContentError, conflictError } from '../api/errors.ts'
+import type { AccessPolicy } from '../peers/access.ts'
 import type { EncryptedCopies } from './encrypted-copies.ts'
 import type { OriginalFiles } from './original-files.ts'
 import { checkReplicaCount } from './own-orders.ts'
@@ -16,7 +16,7 @@ export const DEFAULT_REPLICAS = 3
 
 export interface PutPorts {
   replicas: ReplicaService
-  access: Pick<Access, 'isBlocked' | 'lan'>
+  access: Pick<AccessPolicy, 'isBlocked' | 'lan'>
   originals: OriginalFiles
   encrypted: EncryptedCopies
   linkOf(file: ReplicatedFile): Promise<string>
@@ -25,7 +25,7 @@ export interface PutPorts {
 /**
  * Runs the `put` command. The replica order is durable before the first event, and the node continues replicating after an abort.
  *
- * @throws NodeError as `share`; `conflict` if the original changes before it is replicated
+ * @throws NodeError as `share`; `conflictError` if the original changes before it is replicated
  */
 export async function* put(
   { replicas, originals, encrypted, linkOf, access }: PutPorts,
@@ -56,14 +56,14 @@ export async function* put(
     last = view
   }
   if (!files.isActive(file))
-    throw conflict(`the copies of ${original.name} were dropped before copying finished`)
+    throw conflictError(`the copies of ${original.name} were dropped before copying finished`)
   const replica = await replicas.view(file)
   if (replica.state === 'lost') {
     const wasReplicated = file.holders.some(
       ({ bytes, checkedAt }) => bytes >= original.size || checkedAt !== null
     )
     if (isNew && !wasReplicated) await orders.cancel(file)
-    throw conflict(`${original.name} was changed or deleted before it was copied; try again`)
+    throw conflictError(`${original.name} was changed or deleted before it was copied; try again`)
   }
   const isOriginalPublic = encrypt && (await originals.isPublic(path))
   yield { type: 'done', ...replica, ...outcome, ...(isOriginalPublic && { isOriginalPublic }) }

@@ -3,7 +3,7 @@
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { ReplicaMessage } from '../../wire/replica-message.ts'
-import { TaskLanes } from '../timing/task-lanes.ts'
+import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { sleep } from '../timing/timers.ts'
 import type { ErrorReporter, ReplicaLinks } from './ports.ts'
@@ -24,7 +24,7 @@ export interface ReplicaClientPorts extends Pick<ErrorReporter, 'onDebug'> {
 
 export class ReplicaClient {
   readonly #ports: ReplicaClientPorts
-  readonly #lanes = new TaskLanes<PeerKey>(REQUESTS_PER_PEER)
+  readonly #lanes = new KeyedTaskQueue<PeerKey>(REQUESTS_PER_PEER)
 
   constructor(ports: ReplicaClientPorts) {
     this.#ports = ports

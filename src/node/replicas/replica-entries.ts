@@ -14,12 +14,12 @@ import { isAnnounceable } from '../share/entries/share-entries.ts'
 import { announcedPath } from './replica-name.ts'
 import { replicaId, type StoredReplica } from './stored-replica.ts'
 
-export const REPLICAS = 'replicas'
-const SECTION = entriesSection(REPLICAS)
+export const REPLICAS_COLLECTION_ID = 'replicas'
+const SECTION = entriesSection(REPLICAS_COLLECTION_ID)
 
 /** The collection of held replicas. The index stores only their entries, because `ReplicaStorage` serves their files. */
 export class ReplicaEntries implements Collection {
-  readonly id = REPLICAS
+  readonly id = REPLICAS_COLLECTION_ID
   readonly holdOptions: HoldOptions = { audience: 'all' }
   readonly isShown = true
   readonly listing = 'whole'
@@ -35,14 +35,16 @@ export class ReplicaEntries implements Collection {
     this.#index = index
     this.#mimeOf = mimeOf
     this.#onError = onError
-    index.onLost(() => queueMicrotask(() => void this.#change([...this.#byReplica.values()].flat(), [])))
+    index.onDatabaseReset(() =>
+      queueMicrotask(() => void this.#change([...this.#byReplica.values()].flat(), []))
+    )
   }
 
   /**
    * Lists one share per author, plus further shares for replicas with the same name. This node's own users get none, because they
    * list replicas with the `replicas` command.
    */
-  listed(viewer: Viewer): ListedShare[] {
+  listedShares(viewer: Viewer): ListedShare[] {
     if (viewer === 'owner' || viewer === 'account') return []
     if (this.#listed !== undefined) return this.#listed
     const startOf = ([first]: Entry[], parts: number): string => first?.path.split('/', parts).join('/') ?? ''

@@ -5,7 +5,7 @@
 import type { PeerKey } from '../../base/ports.ts'
 import type { ReplicatedFile } from '../../replicas/index.ts'
 import type { RehashState } from '../../wire/replica-message.ts'
-import { TaskLanes } from '../timing/task-lanes.ts'
+import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import { sleep } from '../timing/timers.ts'
 import type {} from './ports.ts'
 import type { ReplicaContext } from './replica-context.ts'
@@ -35,7 +35,7 @@ interface Jobs {
 export class ReplicaJobs {
   readonly #ports: ReplicaJobsPorts
   readonly #jobs = new Map<ReplicatedFile, Jobs>()
-  readonly #rehashes = new TaskLanes<'small' | 'large'>(1)
+  readonly #rehashes = new KeyedTaskQueue<'small' | 'large'>(1)
   /** A counter that increases whenever any fetch makes progress. */
   #progressCount = 0
 
@@ -69,7 +69,7 @@ export class ReplicaJobs {
   }
 
   /** Starts a repair if files of a complete replica are missing or modified. */
-  async inspect(file: FileWithReplica): Promise<void> {
+  async repairIfDamaged(file: FileWithReplica): Promise<void> {
     if (file.copy.hasAll && !(await this.#ports.disk.has(file.order))) this.#repair(file)
   }
 

@@ -47,14 +47,14 @@ export class ReplicaMaintainer {
   }
 
   /** Gives up on stalled transfers, and retries files that have too few replicas. */
-  review(): void {
+  retryUnderReplicated(): void {
     const { files, uptime, options } = this.#ports
-    const stalled = new Set(this.#stalls.stalled(files.active(), uptime(), options))
+    const stalled = new Set(this.#stalls.stalledHolders(files.active(), uptime(), options))
     for (const file of files.active())
       for (const holder of file.holders) {
         if (!stalled.has(holder.peer) || holder.hasAll || !isInProgress(holder)) continue
         if (file.hasNoSource !== true) this.#placer.avoid(holder.peer, options.repairAfterMs)
-        this.#auditor.conclude({ file, holder }, 'failed')
+        this.#auditor.recordVerdict({ file, holder }, 'failed')
       }
     this.#placer.retryAll()
   }
@@ -66,19 +66,19 @@ export class ReplicaMaintainer {
     this.#placer.retryAll()
   }
 
-  discountExcluded(): void {
-    this.#polls.discountExcluded()
+  markExcludedHoldersUnresponsive(): void {
+    this.#polls.markExcludedHoldersUnresponsive()
   }
 
   /** Returns a human-readable reason why a file has too few verified replicas. */
-  reasonFor(file: ReplicatedFile): string {
+  underReplicationReason(file: ReplicatedFile): string {
     const inProgress = file.holders.filter(isInProgress)
     if (file.holders.some(({ polledAt }) => polledAt === undefined)) return 'waiting for holders to respond'
     if (inProgress.some(({ bytes }) => bytes < file.order.size)) return 'holders are fetching it'
     if (inProgress.length > 0) return 'verifying the copies'
     if (this.#placer.isFindingHolders(file)) return 'looking for holders'
     const noSpace = 'no other connected node has space (nodes offer space with: p2pnode start --pledge SIZE)'
-    if (this.#placer.wasGivenUp(file) || file.holders.some(({ verdict }) => verdict === 'failed'))
+    if (this.#placer.hasFailedHolder(file) || file.holders.some(({ verdict }) => verdict === 'failed'))
       return `a holder could not store an intact copy, and ${noSpace}`
     if (file.holders.some(({ peer }) => this.#ports.isExcluded(peer)))
       return `a holder is blocked or was removed from the group, and ${noSpace}`
@@ -88,7 +88,7 @@ export class ReplicaMaintainer {
   }
 
   /** Whether the number of verified replicas of a file is still expected to change. */
-  isUnsettled(file: ReplicatedFile): boolean {
+  mayReplicaCountChange(file: ReplicatedFile): boolean {
     const unpolled = file.holders.filter(({ polledAt }) => polledAt === undefined)
     if (remoteReplicaCount(file) >= file.order.copies) return unpolled.some(isVerified)
     return (
@@ -117,37 +117,37 @@ export class ReplicaMaintainer {
     // A holder that passed early may have gone offline while others were still fetching.
     for (let polled = new Set<Holder>(); !verified().isSubsetOf(polled); ) {
       polled = verified()
-      await this.pollVerified(wanted, signal)
+      await this.pollVerifiedHolders(wanted, signal)
       yield* this.#untilSettled(wanted, signal)
     }
   }
 
   /** Polls the holders of all verified replicas. If `signal` aborts first, it resolves with some holders still unpolled. */
-  async pollVerified(wanted: readonly ReplicatedFile[], signal: AbortSignal): Promise<void> {
+  async pollVerifiedHolders(wanted: readonly ReplicatedFile[], signal: AbortSignal): Promise<void> {
     for (const { holders } of wanted)
       for (const holder of holders) if (isVerified(holder)) holder.polledAt = undefined
     this.#ports.files.changes.notify()
     for (const file of wanted) {
-      const changes = this.#ports.files.changesOf(file)
+      const changes = this.#ports.files.changeSignalOf(file)
       while (
         !signal.aborted &&
         file.holders.some(holder => isVerified(holder) && holder.polledAt === undefined)
       )
-        await changes.after(changes.count, signal)
+        await changes.waitForChange(changes.count, signal)
     }
   }
 
   async *#untilSettled(wanted: readonly ReplicatedFile[], signal: AbortSignal): AsyncGenerator<void> {
     const { files } = this.#ports
-    const changes = wanted.length === 1 ? files.changesOf(wanted[0] as ReplicatedFile) : files.changes
+    const changes = wanted.length === 1 ? files.changeSignalOf(wanted[0] as ReplicatedFile) : files.changes
     for (;;) {
       signal.throwIfAborted()
-      if (!wanted.some(file => this.isUnsettled(file))) return
+      if (!wanted.some(file => this.mayReplicaCountChange(file))) return
       const seen = changes.count
       yield
       using heartbeat = timeLimit(this.#ports.clock, HEARTBEAT_MS, signal)
       if (wanted.length > 1) await sleep(this.#ports.clock, REPORT_MS)
-      await changes.after(seen, heartbeat.signal)
+      await changes.waitForChange(seen, heartbeat.signal)
     }
   }
 

@@ -9,8 +9,8 @@ import {
   type ReplicatedFile,
   repairPlanOf
 } from '../../replicas/index.ts'
-import { MAX_COPIES } from '../../wire/limits.ts'
-import { TaskLanes } from '../timing/task-lanes.ts'
+import { MAX_REPLICAS } from '../../wire/limits.ts'
+import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import type { ReplicaContext } from './replica-context.ts'
 import type { Tombstones } from './tombstones.ts'
 
@@ -23,7 +23,7 @@ export type PlacementTrigger = 'put' | 'leave'
 
 export class ReplicaPlacer {
   readonly #ports: ReplicaContext & { tombstones: Tombstones }
-  readonly #lane = new TaskLanes<'files'>(CONCURRENT_FILES)
+  readonly #lane = new KeyedTaskQueue<'files'>(CONCURRENT_FILES)
   /** The files that are queued or being offered to holders, and whether each needs another pass. */
   readonly #queued = new Map<ReplicatedFile, boolean>()
   readonly #urgent = new WeakMap<ReplicatedFile, PlacementTrigger[]>()
@@ -47,7 +47,7 @@ export class ReplicaPlacer {
     return this.#queued.has(file) && this.#isUrgent(file)
   }
 
-  wasGivenUp(file: ReplicatedFile): boolean {
+  hasFailedHolder(file: ReplicatedFile): boolean {
     return this.#gaveUp.has(file)
   }
 
@@ -96,7 +96,7 @@ export class ReplicaPlacer {
     this.#avoided.set(peer, this.#ports.uptime() + forMs)
   }
 
-  onGaveUp(file: ReplicatedFile, peer: PeerKey): void {
+  onHolderFailed(file: ReplicatedFile, peer: PeerKey): void {
     this.#gaveUp.set(file, (this.#gaveUp.get(file) ?? new Set<PeerKey>()).add(peer))
   }
 
@@ -156,7 +156,7 @@ export class ReplicaPlacer {
     const others = file.holders
       .filter(({ awayMs, verdict }) => awayMs === 0 && verdict !== 'failed')
       .sort((a, b) => Number(a.hasAll) - Number(b.hasAll))
-      .slice(-MAX_COPIES)
+      .slice(-MAX_REPLICAS)
     const holders = await Promise.all(others.map(holder => links.contactOf(holder.peer, peer)))
     const { order, envelope } = file
     const begunAt = clock.now()

@@ -2,7 +2,7 @@
  * The replica part of the node's API.
  */
 
-import { formatPlainLink, readPasted } from '../../content/index.ts'
+import { formatPlainLink, parsePastedLink } from '../../content/index.ts'
 import { formatEncryptedLink } from '../../encryption/index.ts'
 import type { ReplicatedFile } from '../../replicas/index.ts'
 import { parseText } from '../../typed/parse-target.ts'
@@ -83,12 +83,12 @@ export class ReplicaRequests implements ReplicasApi {
   }
 
   #untilStop(signal: AbortSignal): AbortSignal {
-    return AbortSignal.any([signal, this.#ports.replicas.stopping])
+    return AbortSignal.any([signal, this.#ports.replicas.stopSignal])
   }
 
   async #linkOf({ order: { cid, name, size, origins } }: ReplicatedFile): Promise<string> {
     const { linkTo, encrypted } = this.#ports
-    const link = { ...readPasted(await linkTo(cid)), name: origins?.at(-1)?.name ?? name, size }
+    const link = { ...parsePastedLink(await linkTo(cid)), name: origins?.at(-1)?.name ?? name, size }
     const secret = await encrypted.keyOf(name)
     return secret === undefined ? formatPlainLink(link) : formatEncryptedLink({ ...link, ...secret })
   }

@@ -15,10 +15,10 @@ import {
 } from '../../replicas/index.ts'
 import type { BlockSource } from '../../swarm/index.ts'
 import type { Entry } from '../../wire/entry.ts'
-import type { KeptItem, ReplicaMessage } from '../../wire/replica-message.ts'
+import type { ReplicaMessage, ReplicaStatusResponse } from '../../wire/replica-message.ts'
 import { decodeOrder, decodeRevocation, encodeOrder, encodeRevocation } from '../../wire/replica-order.ts'
 import type { Replica, Replicas as ReplicaList } from '../api/api.ts'
-import { notFound, stoppingError } from '../api/errors.ts'
+import { notFoundError, stoppingError } from '../api/errors.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { sleep } from '../timing/timers.ts'
 import { HeldReplicas } from './held-replicas.ts'
@@ -39,7 +39,7 @@ import { ReplicaMaintainer } from './replica-maintainer.ts'
 import type { ReplicaFiles } from './replica-storage.ts'
 import { isLost, LOST_REASON, type ViewPorts, viewOf } from './replica-view.ts'
 import { ReplicatedFiles } from './replicated-files.ts'
-import { signer } from './signer.ts'
+import { createSigner } from './signer.ts'
 import { type Tombstone, Tombstones } from './tombstones.ts'
 
 /** The tick intervals while idle and while busy, in ms. */
@@ -96,7 +96,7 @@ export class ReplicaService implements ReplicaServer {
 
   constructor(ports: ReplicaServicePorts) {
     const { self, own, disk, pledge, random, pathIdOf, nicknameOf } = ports
-    const context = contextOf(ports, this.stopping)
+    const context = contextOf(ports, this.stopSignal)
     const tombstones = new Tombstones({
       ...context,
       store: ports.tombstoneStore,
@@ -126,7 +126,7 @@ export class ReplicaService implements ReplicaServer {
   }
 
   /** Aborts when the node stops. */
-  get stopping(): AbortSignal {
+  get stopSignal(): AbortSignal {
     return this.#stopping.signal
   }
 
@@ -172,15 +172,15 @@ export class ReplicaService implements ReplicaServer {
 
   async respond(from: PeerKey, request: ReplicaMessage): Promise<ReplicaMessage | undefined> {
     const now = this.#ports.clock.now()
-    if (!this.#rates.of(from, now).take(1, now)) return { type: 'refused', reason: 'busy' }
-    await this.ready(this.stopping)
+    if (!this.#rates.forPeer(from, now).take(1, now)) return { type: 'refused', reason: 'busy' }
+    await this.ready(this.stopSignal)
     switch (request.type) {
       case 'offer':
         if (this.#handOvers > 0) return { type: 'refused', reason: 'unwilling' }
         return await this.#held.onOffer(from, request.order, request.holders)
       case 'keep': {
-        const items: KeptItem[] = []
-        for (const item of request.items) items.push(await this.#held.onKeep(from, item))
+        const items: ReplicaStatusResponse[] = []
+        for (const item of request.items) items.push(await this.#held.onKeepRequest(from, item))
         return { type: 'kept', items }
       }
       case 'drop':
@@ -195,13 +195,13 @@ export class ReplicaService implements ReplicaServer {
 
   /** Discovers holders from catalog entries, including holders that this node neither knows nor is connected to. */
   onEntries(provider: PeerKey, entries: readonly Entry[]): void {
-    if (this.lists.recordAnnounced(provider, entries)) this.#newCandidates.add(provider)
+    if (this.lists.recordAnnouncedReplicas(provider, entries)) this.#newCandidates.add(provider)
   }
 
   /** Called when access rules change, since peers may have become eligible as holders or been excluded. */
   onAccessChanged(): void {
-    this.maintainer.discountExcluded()
-    this.#held.cancelExcluded()
+    this.maintainer.markExcludedHoldersUnresponsive()
+    this.#held.cancelExcludedFetches()
     this.maintainer.onConnected(new Set())
   }
 
@@ -220,7 +220,7 @@ export class ReplicaService implements ReplicaServer {
     const replicas: Replica[] = []
     for (const file of this.files.active())
       if (cid === undefined || file.order.cid === cid) replicas.push(await this.view(file))
-    const capacity = pledge && { size: pledge.size, used: this.#held.used, forAll: pledge.forAll }
+    const capacity = pledge && { size: pledge.size, used: this.#held.usedBytes, forAll: pledge.forAll }
     return { replicas, pledge: capacity ?? null }
   }
 
@@ -231,7 +231,7 @@ export class ReplicaService implements ReplicaServer {
    * @throws NodeError `not-found`
    */
   async drop(target: string): Promise<Replica[]> {
-    await this.ready(this.stopping)
+    await this.ready(this.stopSignal)
     const dropped = this.files
       .active()
       .filter(
@@ -240,7 +240,7 @@ export class ReplicaService implements ReplicaServer {
       )
     if (dropped.length === 0 && target !== 'all') {
       const message = `this node has no copies for ${target}; see: p2pnode replicas`
-      throw notFound(message)
+      throw notFoundError(message)
     }
     const views: Replica[] = []
     for (const file of dropped) {
@@ -256,7 +256,8 @@ export class ReplicaService implements ReplicaServer {
 
   /** Serves the replica protocol if this node has a pledge, or still holds replicas from an earlier run with one. */
   async #serveIfHolder(): Promise<void> {
-    if (this.#ports.pledge !== undefined || this.files.held().length > 0) await this.#ports.links.serve(this)
+    if (this.#ports.pledge !== undefined || this.files.heldReplicas().length > 0)
+      await this.#ports.links.serve(this)
   }
 
   async #run(): Promise<void> {
@@ -284,7 +285,7 @@ export class ReplicaService implements ReplicaServer {
       using idle = timeLimit(this.#ports.clock, idleMs, signal)
       const delayMs = Math.max(BUSY_TICK_MS, (uptime() - startedAt) * TICK_DELAY_FACTOR)
       await sleep(this.#ports.clock, Math.min(delayMs, idleMs), { signal })
-      if (!isBusy) await files.changes.after(seen, idle.signal)
+      if (!isBusy) await files.changes.waitForChange(seen, idle.signal)
     }
   }
 
@@ -305,10 +306,10 @@ export class ReplicaService implements ReplicaServer {
   }
 
   async #review(): Promise<void> {
-    this.#held.cancelExcluded()
-    this.#held.review()
+    this.#held.cancelExcludedFetches()
+    this.#held.resumeAndRehash()
     this.#tombstones.deliver()
-    this.maintainer.review()
+    this.maintainer.retryUnderReplicated()
     const lost: ReplicatedFile[] = []
     for (const file of this.files.active())
       if (file.holders.length > 0 && (await isLost(file, this.#viewPorts))) lost.push(file)
@@ -329,8 +330,12 @@ function contextOf(ports: ReplicaServicePorts, signal: AbortSignal): ReplicaCont
     files: new ReplicatedFiles(ports),
     client: new ReplicaClient({ links, clock, signal, onDebug }),
     signers: {
-      order: signer(seals.order, { encode: encodeOrder, decode: decodeOrder }, onDebug),
-      revocation: signer(seals.revocation, { encode: encodeRevocation, decode: decodeRevocation }, onDebug)
+      order: createSigner(seals.order, { encode: encodeOrder, decode: decodeOrder }, onDebug),
+      revocation: createSigner(
+        seals.revocation,
+        { encode: encodeRevocation, decode: decodeRevocation },
+        onDebug
+      )
     },
     options: { ...REPLICA_DEFAULTS, ...ports.options },
     onDebug,

@@ -5,14 +5,14 @@
 import type { PeerKey } from '../../base/ports.ts'
 import type { ReplicatedFile } from '../../replicas/index.ts'
 import type { OrderKey, ReplicaOrder } from '../../wire/replica-message.ts'
-import { badContent, NodeError } from '../api/errors.ts'
+import { badContentError, NodeError } from '../api/errors.ts'
 import type { DownloadResult } from '../download/download-ports.ts'
 import type { Downloads } from '../download/downloads.ts'
 import type { Holdings } from '../holdings/holdings.ts'
 import { cacheHashes } from '../share/hashing/cache-hashes.ts'
 import { isSameState } from '../share/share-files.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
-import { TaskLanes } from '../timing/task-lanes.ts'
+import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import type {} from './ports.ts'
 import type { ReplicaEntries } from './replica-entries.ts'
 import { nameOnDisk } from './replica-name.ts'
@@ -57,7 +57,7 @@ export class ReplicaStorage {
   readonly #ports: ReplicaStoragePorts
   readonly #replicas = new Map<string, StoredReplica & { order: ReplicaOrder; held: Disposable }>()
   /** Serialises the operations on each replica, so that a slow one cannot revive a removed replica. */
-  readonly #lanes = new TaskLanes(1)
+  readonly #lanes = new KeyedTaskQueue(1)
 
   constructor(ports: ReplicaStoragePorts) {
     this.#ports = ports
@@ -139,7 +139,7 @@ export class ReplicaStorage {
     for await (const { size, bytesDone } of downloads.watch(id, signal)) {
       if ((size ?? bytesDone) > order.size) {
         await this.#cancelDownload(order)
-        throw badContent(`${order.name} is larger than its author declared`)
+        throw badContentError(`${order.name} is larger than its author declared`)
       }
       onBytes(bytesDone)
     }

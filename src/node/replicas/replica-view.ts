@@ -19,7 +19,7 @@ export const LOST_REASON = 'this node no longer shares it, and no reachable hold
 
 export interface ViewPorts {
   files: ReplicatedFiles
-  maintainer: Pick<ReplicaMaintainer, 'reasonFor' | 'isUnsettled'>
+  maintainer: Pick<ReplicaMaintainer, 'underReplicationReason' | 'mayReplicaCountChange'>
   isServed(file: ReplicatedFile): Promise<boolean>
   nicknameOf(peer: PeerKey): string | undefined
 }
@@ -30,7 +30,8 @@ export async function viewOf(file: ReplicatedFile, ports: ViewPorts): Promise<Re
   const { order, copy, holders } = file
   const { cid, size, author } = order
   const copies = remoteReplicaCount(file) + Number(copy?.hasAll === true)
-  const isCopying = copy?.hasAll === false || holders.some(isInProgress) || maintainer.isUnsettled(file)
+  const isCopying =
+    copy?.hasAll === false || holders.some(isInProgress) || maintainer.mayReplicaCountChange(file)
   const shortState = isFileLost ? 'lost' : isCopying ? 'copying' : 'short'
   const state = copies >= order.copies ? 'safe' : shortState
   const versions = files.versionsOf(file)
@@ -59,7 +60,9 @@ export async function viewOf(file: ReplicatedFile, ports: ViewPorts): Promise<Re
     putAt,
     isOld,
     ...(state !== 'safe' &&
-      copy?.hasAll !== false && { reason: isFileLost ? LOST_REASON : maintainer.reasonFor(file) })
+      copy?.hasAll !== false && {
+        reason: isFileLost ? LOST_REASON : maintainer.underReplicationReason(file)
+      })
   }
 }
 

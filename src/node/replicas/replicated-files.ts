@@ -80,21 +80,21 @@ export class ReplicatedFiles {
   }
 
   /** Returns the replicas that this node holds for other nodes. */
-  held(): FileWithReplica[] {
+  heldReplicas(): FileWithReplica[] {
     return [...this.#files.values()].filter((file): file is FileWithReplica => file.copy !== undefined)
   }
 
   /** Returns the replicas that this node's owner has dropped, oldest first. */
-  refused(): ReplicatedFile[] {
+  droppedReplicas(): ReplicatedFile[] {
     return [...this.#files.values()].filter(file => this.#isRefused(file))
   }
 
   versionsOf(file: ReplicatedFile): PutVersion[] {
-    return versionsOf(file, pathId => this.newestPut(file.order.author, pathId))
+    return versionsOf(file, pathId => this.lastPutAt(file.order.author, pathId))
   }
 
   /** Returns the time at which a path was last put, or 0 if it never was. */
-  newestPut(author: PeerKey, pathId: string): number {
+  lastPutAt(author: PeerKey, pathId: string): number {
     return Math.max(0, ...(this.#versions.get(`${author} ${pathId}`)?.values() ?? []))
   }
 
@@ -118,14 +118,14 @@ export class ReplicatedFiles {
   /** Reports a change, and stores it soon. */
   markChanged(file: ReplicatedFile): void {
     this.#unsaved.add(keyOf(file.order))
-    this.#saving.within(SAVE_MS)
+    this.#saving.scheduleWithin(SAVE_MS)
     this.reportProgress(file)
   }
 
   /** Reports a change that is not worth storing. */
   reportProgress(file: ReplicatedFile): void {
     this.#unreported.add(file.order.cid)
-    this.#reporting.within(REPORT_MS)
+    this.#reporting.scheduleWithin(REPORT_MS)
     this.notify(file)
   }
 
@@ -135,7 +135,7 @@ export class ReplicatedFiles {
     this.changes.notify()
   }
 
-  changesOf(file: ReplicatedFile): ChangeSignal {
+  changeSignalOf(file: ReplicatedFile): ChangeSignal {
     const changes = this.#signals.get(file) ?? new ChangeSignal()
     this.#signals.set(file, changes)
     return changes

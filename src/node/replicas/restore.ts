@@ -6,7 +6,7 @@ import { abortable } from '../../base/abort.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import type { PutVersion, ReplicatedFile } from '../../replicas/index.ts'
 import type { RestoreEvent, RestoreRequest } from '../api/api.ts'
-import { badInput, formatPathList, NodeError } from '../api/errors.ts'
+import { badInputError, formatPathList, NodeError } from '../api/errors.ts'
 import type { PartFiles } from '../download/download-ports.ts'
 import type { Downloads } from '../download/downloads.ts'
 import { isInside } from '../share/share-refusals.ts'
@@ -36,23 +36,23 @@ export async function* restore(
   { folder }: RestoreRequest,
   signal: AbortSignal
 ): AsyncGenerator<RestoreEvent> {
-  if (!isAbsolute(folder)) throw badInput('folder', `${folder} is not an absolute path`, 'relative-path')
+  if (!isAbsolute(folder)) throw badInputError('folder', `${folder} is not an absolute path`, 'relative-path')
   if (isInside(ports.data, folder))
-    throw badInput('folder', `${folder} is inside the data folder of this node`, 'data-folder')
+    throw badInputError('folder', `${folder} is inside the data folder of this node`, 'data-folder')
   if ((await ports.files.stat(folder))?.isFolder === false)
-    throw badInput('folder', `${folder} is not a folder`, 'not-a-folder')
+    throw badInputError('folder', `${folder} is not a folder`, 'not-a-folder')
   const unlisted = await abortable(ports.replicas.lists.readAll(), signal)
   const names = new RestoredNames(ports.files)
   const counts = { restored: 0, failed: 0 }
   for (const item of await itemsOf(ports))
-    for await (const event of restoreItem(ports, item, join(folder, names.take(item)), signal)) {
+    for await (const event of restoreItem(ports, item, join(folder, names.allocate(item)), signal)) {
       if (event.type === 'restored' || event.type === 'failed') counts[event.type]++
       yield event
     }
   for (const {
     provider,
     entry: { cid, name, size, modified }
-  } of ports.replicas.lists.unrecovered()) {
+  } of ports.replicas.lists.replicasWithoutOrder()) {
     if (!unlisted.includes(provider)) continue
     counts.failed++
     const reason = `${provider} lists you as the author of this content, but did not send your signed storage request as proof; if you trust that node: p2pnode get ${cid}`
@@ -128,7 +128,7 @@ class RestoredNames {
     this.#files = files
   }
 
-  take({ name, putAt, isOld }: PutVersion): string {
+  allocate({ name, putAt, isOld }: PutVersion): string {
     const extension = extname(name)
     const date = new Date(putAt).toISOString().slice(0, 10)
     const wanted = this.#files.safeName(

@@ -10,7 +10,7 @@ export interface Signer<Statement> {
   open(envelope: Uint8Array): Promise<Statement | undefined>
 }
 
-export function signer<Statement extends OrderKey>(
+export function createSigner<Statement extends OrderKey>(
   seal: OrderSeal,
   codec: { encode(statement: Statement): Uint8Array; decode(payload: Uint8Array): Statement },
   onDebug: ErrorReporter['onDebug']

@@ -34,7 +34,7 @@ export interface StoredReplicaPorts {
   folders: FolderStore
   scanner: Pick<ShareScanner, 'metadata'>
   hasher: Pick<FileHasher, 'hash'>
-  cache: Pick<HashCache, 'find' | 'put'>
+  cache: Pick<HashCache, 'cidOf' | 'put'>
   onError(error: unknown): void
 }
 
@@ -88,7 +88,7 @@ async function hashFiles(
   await forEachLimit(await disk.files(order), CONCURRENT_HASHES, async ({ path, absolute }) => {
     const file = await scanner.metadata(absolute)
     if (file === undefined) return
-    const cached = cache.find(file)
+    const cached = cache.cidOf(file)
     if (cached !== undefined && !rehash) return void found.push({ path, file, cid: cached })
     try {
       const digests = await hasher.hash(file, { signal })

@@ -4,9 +4,9 @@
  */
 import type { PeerKey } from '../../base/ports.ts'
 import { keyOf, MAX_REPLICAS_HELD, type ReplicatedFile } from '../../replicas/index.ts'
-import { MAX_KEEP_ITEMS } from '../../wire/limits.ts'
+import { MAX_REPLICA_REQUEST_ITEMS } from '../../wire/limits.ts'
 import type { OrderKey, ReplicaOrder, Revocation } from '../../wire/replica-order.ts'
-import { TaskLanes } from '../timing/task-lanes.ts'
+import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import type { ListStore } from './ports.ts'
 import type { ReplicaContext } from './replica-context.ts'
 
@@ -27,7 +27,7 @@ export class Tombstones {
   readonly #tombstones = new Map<string, Tombstone>()
   /** The keys of other authors' tombstones, oldest first. Their number is limited. */
   readonly #foreign = new Set<string>()
-  readonly #deliveries = new TaskLanes<PeerKey>(1)
+  readonly #deliveries = new KeyedTaskQueue<PeerKey>(1)
 
   constructor(ports: TombstonesPorts) {
     this.#ports = ports
@@ -132,7 +132,7 @@ export class Tombstones {
         const batch = this.#tombstones
           .values()
           .filter(({ pending }) => pending.includes(peer))
-          .take(MAX_KEEP_ITEMS)
+          .take(MAX_REPLICA_REQUEST_ITEMS)
           .toArray()
         const items = batch.map(({ cid, author, envelope }) => ({ cid, author, revocation: envelope }))
         if (items.length === 0 || (await client.request(peer, { type: 'drop', items }))?.type !== 'kept')

@@ -10,7 +10,7 @@ import type { LocalCopy } from '../placed/placed-index.ts'
 import { ShareWatching } from '../share/scan/share-watching.ts'
 import { isUnderAny } from '../share/share-files.ts'
 import type { ShareScanner, ShareWatcher } from '../share/share-ports.ts'
-import { TaskLanes } from '../timing/task-lanes.ts'
+import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 
 export interface MonitorPorts extends CheckPorts {
   scanner: Pick<ShareScanner, 'inspect'>
@@ -66,7 +66,7 @@ export class CopyMonitor {
   readonly observers = new Set<CopyObserver>()
   readonly watching: ShareWatching
   readonly #ports: MonitorPorts
-  readonly #lanes = new TaskLanes<'all'>(1)
+  readonly #lanes = new KeyedTaskQueue<'all'>(1)
   readonly #closed = new AbortController()
   readonly #changed = new Set<string>()
   readonly #isTree: boolean
@@ -80,11 +80,11 @@ export class CopyMonitor {
     this.real = real
     this.#isTree = isTree
     this.#ports = ports
-    this.watching = new ShareWatching(ports.watcher, paths => this.changed(paths))
+    this.watching = new ShareWatching(ports.watcher, paths => this.onFilesChanged(paths))
   }
 
   /** Checks paths in the background. The check is deferred during an update, because each replaced file would appear edited. */
-  changed(paths: readonly string[] = ['']): void {
+  onFilesChanged(paths: readonly string[] = ['']): void {
     this.enqueue(paths)
     const copies = this.observers.values().flatMap(observer => observer.copies())
     if (

@@ -19,18 +19,18 @@ export function migrate(share: SavedShare, ports: MigrationPorts): void {
   const id = `${share.id} ${root}`
   const rows = (only ?? [basename(share.path)]).map((path, i): PlacedRow => {
     // Version 0.1.0 did not store the downloaded cid. Use the last hashed cid instead, so that later edits stay private.
-    const cid = (cids === undefined ? cached(() => cache.lastAt(join(root, path)), ports) : cids[i]) ?? ''
+    const cid = (cids === undefined ? cached(() => cache.lastCidAt(join(root, path)), ports) : cids[i]) ?? ''
     const written = { cid, size: 0, stamp: null, digests: null }
     return { ...newRow(path, path), wanted: written, written, origin: cid === 'changed' ? cid : 'public' }
   })
-  if (placed.copy(id) === undefined)
+  if (placed.localCopy(id) === undefined)
     placed.create({ id, target: '', root, isFolder: true, share: { id: share.id, real: root } })
   placed.write(id, { rows, isDurable: true })
   Object.assign(share, { cids: [], only: only && [] })
 }
 
 /** Fills in the sizes and file stamps that the legacy file lists lacked. It uses the hash cache to avoid reading the files. */
-export async function completeRows(
+export async function backfillRows(
   copy: LocalCopy,
   ports: MigrationPorts,
   signal: AbortSignal
@@ -42,7 +42,7 @@ export async function completeRows(
     const [stats, file] = [await files.lstat(path).catch(ports.onCacheError), await scanner.metadata(path)]
     if (!stats || file === undefined) continue
     const { cid } = row.written
-    const digests = cached(() => (cache.find(file) === cid ? cache.digests(file) : undefined), ports) ?? null
+    const digests = cached(() => (cache.cidOf(file) === cid ? cache.digests(file) : undefined), ports) ?? null
     const stamp = digests !== null || cid === '' ? stats.stamp : null
     placed.write(copy.id, { rows: [{ ...row, written: { cid, size: file.size, stamp, digests } }] })
   }

@@ -16,12 +16,12 @@ import { type EntriesPorts, type OriginalFolders, ShareEntries } from '../share/
 import { missingRootError, type RootPorts, ShareRoot } from '../share/scan/share-root.ts'
 import { isUnderAny, ShareFiles } from '../share/share-files.ts'
 import type { SavedShare, SharePorts } from '../share/share-ports.ts'
-import { containsReal, pathInside } from '../share/share-refusals.ts'
+import { containsRealPath, pathInside } from '../share/share-refusals.ts'
 import type { ShareUpdates } from '../share/share-updates.ts'
 import { hasUnsharedPart, unsharePart } from '../share/unshared-parts.ts'
 import type { CopyMonitor, CopyMonitors, CopyObserver, InspectResult } from './copy-monitor.ts'
-import { completeRows, type MigrationPorts } from './migration.ts'
-import { branchFolders, editedFolders, storedFolders } from './stored-folders.ts'
+import { backfillRows, type MigrationPorts } from './migration.ts'
+import { downloadedFolders, editedFolders, storedFolders } from './stored-folders.ts'
 
 const CHANGED = 'it has changed since it was downloaded; to share the current version: p2pnode share PATH'
 /** Up to this many new files are cheap to check again, which detects edits made before the watch began. */
@@ -72,8 +72,8 @@ export class Reshare implements ActiveShare, CopyObserver {
         files: this.#files,
         signal: this.#closed.signal,
         onChange: () => this.#report(),
-        terms: () => (this.#isPublic() ? 'public' : undefined),
-        originals: fetched => this.#originals(fetched)
+        privacyRevision: () => (this.#isPublic() ? 'public' : undefined),
+        originalFolders: fetched => this.#originals(fetched)
       },
       ports
     )
@@ -106,7 +106,7 @@ export class Reshare implements ActiveShare, CopyObserver {
 
   get listing(): ListingState {
     if (!this.#isChecked && !this.#isPaused) return 'scanning'
-    return this.#files.hasRefused ? 'partial' : 'whole'
+    return this.#files.hasRefusedFiles ? 'partial' : 'whole'
   }
 
   view(): Share {
@@ -126,28 +126,28 @@ export class Reshare implements ActiveShare, CopyObserver {
   }
 
   reset(): void {
-    this.entries.onLost()
+    this.entries.onIndexLost()
     this.#isChecked = false
-    queueMicrotask(() => this.changed())
+    queueMicrotask(() => this.onFilesChanged())
   }
 
   /** Clears a file's stamp, so that the next check rehashes it. */
-  distrust(inside: string): void {
+  onDigestMismatch(inside: string): void {
     const { placed } = this.#ports
     for (const { id, root } of this.copies()) {
-      const rows = placed.at(id, pathInside(root, join(this.real, inside)))
+      const rows = placed.rowsAt(id, pathInside(root, join(this.real, inside)))
       placed.write(id, {
         rows: rows.map(row => ({ ...row, written: row.written && { ...row.written, stamp: null } }))
       })
     }
-    this.changed([inside])
+    this.onFilesChanged([inside])
   }
 
   /**
    * Adds a finished download, and resolves when its files are served.
    * @param isNew - whether this reshare has never served the local copy's files
    */
-  async receive(arrival: FinishedDownload, isNew = false): Promise<void> {
+  async onDownloadFinished(arrival: FinishedDownload, isNew = false): Promise<void> {
     const { placed, withdrawn } = arrival
     if (!this.#ports.isStarted()) return await this.#storeNodes([arrival])
     this.#arrivals.push(arrival)
@@ -169,7 +169,7 @@ export class Reshare implements ActiveShare, CopyObserver {
     const branches = this.#branchesBelow(new Set([inside]))
     // Link each branch to a share id that is not in the share list, which marks the branch as unshared.
     for (const { id, root } of branches) placed.write(id, { copy: { share: { id, real: root } } })
-    const outer = this.copies().filter(({ root }) => root !== real && containsReal(root, real))
+    const outer = this.copies().filter(({ root }) => root !== real && containsRealPath(root, real))
     const parts = outer.filter(({ id, root }) => unsharePart(id, pathInside(root, real), placed))
     if (branches.length + parts.length === 0) return false
     await placed.sync()
@@ -180,14 +180,16 @@ export class Reshare implements ActiveShare, CopyObserver {
     return true
   }
 
-  changed(inside?: readonly string[]): void {
-    if (this.#ports.isStarted()) this.#monitor.changed(inside)
+  onFilesChanged(inside?: readonly string[]): void {
+    if (this.#ports.isStarted()) this.#monitor.onFilesChanged(inside)
   }
 
   async check(rescanMs: number): Promise<void> {
     if (this.#monitor.isBusy) return
-    this.changed(
-      this.#isPaused ? [''] : this.#monitor.watching.takeDue(this.#ports.clock.timers.uptime(), rescanMs)
+    this.onFilesChanged(
+      this.#isPaused
+        ? ['']
+        : this.#monitor.watching.takePathsToRescan(this.#ports.clock.timers.uptime(), rescanMs)
     )
   }
 
@@ -241,7 +243,7 @@ export class Reshare implements ActiveShare, CopyObserver {
     }
     this.#check = {
       merge: new RowMerge(this.#files, this.entries),
-      isIgnored: scanner.ignoredIn(this.real),
+      isIgnored: scanner.ignoreMatcher(this.real),
       errors: []
     }
     return true
@@ -253,7 +255,7 @@ export class Reshare implements ActiveShare, CopyObserver {
     if (check === undefined) return
     const consider = async (seen: CheckedFile): Promise<void> => {
       const absolute = join(root, savedPathOf(seen.row))
-      if (!isPublicFile(seen.row) || !containsReal(this.real, absolute)) return
+      if (!isPublicFile(seen.row) || !containsRealPath(this.real, absolute)) return
       const path = (root === this.real ? savedPathOf(seen.row) : pathInside(this.real, absolute)).normalize()
       try {
         const isIgnored = path !== '' && (await check.isIgnored(path))
@@ -308,7 +310,7 @@ export class Reshare implements ActiveShare, CopyObserver {
       try {
         await files.checkMounted(path)
         const isDeleted = (await files.lstat(path)) === undefined && !destinations.isWriting(id)
-        if (isDeleted && placed.copy(id)?.share?.id === this.saved.id)
+        if (isDeleted && placed.localCopy(id)?.share?.id === this.saved.id)
           placed.write(id, { copy: { share: undefined } })
       } catch (error) {
         onError(error)
@@ -326,15 +328,15 @@ export class Reshare implements ActiveShare, CopyObserver {
     const wasEdited = row.origin === 'changed'
     if (error !== undefined) {
       errors.push({ path, ...problemOf(error) })
-      merge.keepBelow(path)
+      merge.retainRowsBelow(path)
     } else if (isEdited || (file && wasEdited)) {
       errors.push({ path, message: CHANGED })
       const isNewlyEdited = served ? served.cid === row.written?.cid : !wasEdited && row.state === null
       if (isNewlyEdited) this.#ports.emit({ type: 'share:withheld', id: this.saved.id, path: absolute })
-    } else if (file !== undefined && served?.describes(file)) merge.keepRow(served)
+    } else if (file !== undefined && served?.describes(file)) merge.markRowSeen(served)
     else if (file !== undefined) {
-      const known = { path, file, merge, since: this.entries.since }
-      if (served !== undefined) this.entries.outdate(served)
+      const known = { path, file, merge, since: this.entries.newRowTimestamp }
+      if (served !== undefined) this.entries.markRowOutdated(served)
       this.#files.add(known)
       this.entries.add(known, file, file.written.cid, { digests: file.written.digests ?? undefined })
     }
@@ -343,7 +345,7 @@ export class Reshare implements ActiveShare, CopyObserver {
   /** Completes migrated rows. @returns false if that fails, e.g. on a full disk; the next check retries */
   async #completeRows(): Promise<boolean> {
     try {
-      for (const copy of this.copies()) await completeRows(copy, this.#ports, this.#closed.signal)
+      for (const copy of this.copies()) await backfillRows(copy, this.#ports, this.#closed.signal)
       this.#isFailing = false
     } catch (error) {
       this.#closed.signal.throwIfAborted()
@@ -384,20 +386,24 @@ export class Reshare implements ActiveShare, CopyObserver {
       const folders = this.#completeCopies()
         .filter(
           ({ id, follow, cid, share }) =>
-            cid !== builtAt(share?.branch) && (follow || placed.withState(id, ['edited'], 1)[0])
+            cid !== builtAt(share?.branch) && (follow || placed.rowsWithState(id, ['edited'], 1)[0])
         )
         .flatMap(({ id }) => storedFolders(id, placed))
       using _before = this.#storedFolders
       this.#storedFolders = holdings.hold({ folders: this.#files.size > 0 ? folders : [] }, holdOptions)
     })
-    await this.entries.announced()
+    await this.entries.waitUntilAnnounced()
   }
 
   #completeCopies(): LocalCopy[] {
     const { placed } = this.#ports
     return this.copies().filter(
       ({ id, isFolder, origin, only, isSelection }) =>
-        isFolder && origin === 'public' && !only && !isSelection && !hasUnsharedPart(placed.copy(id), placed)
+        isFolder &&
+        origin === 'public' &&
+        !only &&
+        !isSelection &&
+        !hasUnsharedPart(placed.localCopy(id), placed)
     )
   }
 
@@ -409,7 +415,10 @@ export class Reshare implements ActiveShare, CopyObserver {
     const { placed } = this.#ports
     if (this.isTree)
       return {
-        others: branchFolders(this.#completeCopies(), fetched, { placed, folderAt: this.entries.folderAt })
+        others: downloadedFolders(this.#completeCopies(), fetched, {
+          placed,
+          folderAt: this.entries.folderAt
+        })
       }
     const exact = fetched.findLast(({ path, files }) => path === '' && files === this.#files.size)
     const copy = this.#completeCopies().at(-1)

@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { abortable } from '../../base/abort.ts'
 import { ContentError } from '../../content/index.ts'
 import { safeName } from '../../content/safe-name.ts'
-import type { Reshared } from '../download/download-ports.ts'
+import type { ResharedDownload } from '../download/download-ports.ts'
 import {
   isPrivateCopy,
   isPublicFile,
@@ -19,8 +19,8 @@ import type { ActiveShare, FinishedDownload } from '../share/active-share.ts'
 import { cacheHashes } from '../share/hashing/cache-hashes.ts'
 import type { ShareList } from '../share/share-list.ts'
 import type { RootMetadata, SavedShare } from '../share/share-ports.ts'
-import { containsReal, pathInside } from '../share/share-refusals.ts'
-import { TaskLanes } from '../timing/task-lanes.ts'
+import { containsRealPath, pathInside } from '../share/share-refusals.ts'
+import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import { migrate } from './migration.ts'
 import { Reshare, type ResharePorts } from './reshare.ts'
 
@@ -31,7 +31,7 @@ export class Reshares {
   readonly #isEnabled: boolean
   readonly #list: ShareList
   readonly #ports: ResharePorts
-  readonly #lanes = new TaskLanes(1)
+  readonly #lanes = new KeyedTaskQueue(1)
 
   constructor(list: ShareList, ports: ResharePorts, isEnabled: boolean) {
     this.#list = list
@@ -46,7 +46,7 @@ export class Reshares {
   }
 
   /** Whether a reshare needs the rows of a local copy, now or after a restart. */
-  uses({ share }: LocalCopy): boolean {
+  usesCopy({ share }: LocalCopy): boolean {
     return share !== undefined && this.#list.hasId(share.id, 'download')
   }
 
@@ -61,12 +61,12 @@ export class Reshares {
    * Shares a finished download. If the download is added to a reshare, its files are served when this resolves.
    * @throws ContentError `vanished`; NodeError `disk`
    */
-  add(download: Reshared, signal: AbortSignal): Promise<void> {
+  add(download: ResharedDownload, signal: AbortSignal): Promise<void> {
     return this.#lanes.run(download.path, () => this.#add(download, signal))
   }
 
   async #add(
-    { path, copy, name, files, withdrawn, isUpdate, tree }: Reshared,
+    { path, copy, name, files, withdrawn, isUpdate, tree }: ResharedDownload,
     signal: AbortSignal
   ): Promise<void> {
     const { scanner, placed, destinations } = this.#ports
@@ -77,7 +77,7 @@ export class Reshares {
     const fetched = files.map(file => ({ ...file, placed: resolved(file.placed) }))
     // A follower's files reproduce the author's cid, unless a file had to be renamed or saved next to an edited one.
     const hasOtherNames = (): boolean =>
-      placed.renamed(copy.id, 1).length + placed.withState(copy.id, ['conflict'], 1).length > 0
+      placed.renamedRows(copy.id, 1).length + placed.rowsWithState(copy.id, ['conflict'], 1).length > 0
     const needsNodes = copy.isFolder && !copy.isSelection && (copy.follow === undefined || hasOtherNames())
     const arrival: FinishedDownload = {
       real,
@@ -87,7 +87,7 @@ export class Reshares {
       withdrawn: withdrawn.map(resolved),
       nodes: needsNodes ? placed.allNodes(copy.id) : undefined
     }
-    const overlapsShare = destinations.overlapsRealShare(real)
+    const overlapsShare = destinations.realPathOverlapsShare(real)
     // Multi-block files are cached even outside a share, so that other downloads can find and reuse their blocks.
     const cached = fetched.filter(
       ({ wasThere, manifest }) => !wasThere && (overlapsShare || manifest.blocks > 1)
@@ -107,18 +107,18 @@ export class Reshares {
       return true
     }
     if (share !== undefined && copy.share === undefined) await link(share)
-    if (share !== undefined) return await share.receive(arrival)
+    if (share !== undefined) return await share.onDownloadFinished(arrival)
     const listed = this.#reshareAt(root, copy)
     const isRecovered = listed !== undefined && copy.share?.id === UNKNOWN_SHARE
     if (!this.#isEnabled || (this.isUnshared(copy.id) && !isRecovered)) return
     if (listed === undefined && (overlapsShare || !Iterator.from(placed.rows(copy.id)).some(isPublicFile)))
       return
     // A symlink may lead out of the tree.
-    const isBranch = typeof top !== 'string' && top.real !== real && containsReal(top.real, real)
+    const isBranch = typeof top !== 'string' && top.real !== real && containsRealPath(top.real, real)
     const reshare = listed ?? (await (isBranch ? this.#treeAt(top) : this.#create(root, name, copy)))
     const isNew = await link(reshare)
     // The reshare is saved, so stopping need not wait for its check.
-    await abortable(reshare.receive(arrival, isNew), signal)
+    await abortable(reshare.onDownloadFinished(arrival, isNew), signal)
     if (isNew && reshare.isFolder && !reshare.isTree) await this.#absorbInto(reshare)
   }
 
@@ -128,7 +128,7 @@ export class Reshares {
 
   /** Whether a local copy refers to a share that the user has removed, or that belongs to another network. */
   isUnshared(copy: string): boolean {
-    const share = this.#ports.placed.copy(copy)?.share
+    const share = this.#ports.placed.localCopy(copy)?.share
     return share !== undefined && this.#list.get(share.id) === undefined
   }
 
@@ -157,8 +157,8 @@ export class Reshares {
 
   #hasFile(reshare: Reshare, real: string): boolean {
     const isIn = ({ id, root }: LocalCopy): boolean =>
-      this.#ports.placed.at(id, pathInside(root, real)).some(isPublicFile)
-    return containsReal(reshare.real, real) && reshare.copies().some(isIn)
+      this.#ports.placed.rowsAt(id, pathInside(root, real)).some(isPublicFile)
+    return containsRealPath(reshare.real, real) && reshare.copies().some(isIn)
   }
 
   async #create(root: RootMetadata, name: string, copy: LocalCopy): Promise<Reshare> {
@@ -177,7 +177,7 @@ export class Reshares {
         row => !isPublicFile(row) || this.#hasFile(folder, join(root, savedPathOf(row)))
       )
     for (const other of this.#all())
-      if (other !== folder && containsReal(folder.real, other.real) && other.copies().every(isCovered))
+      if (other !== folder && containsRealPath(folder.real, other.real) && other.copies().every(isCovered))
         await this.#retire(other.saved)
   }
 

@@ -26,7 +26,7 @@ export function storedFolders(copy: string, placed: PlacedIndex): ServedFile[] {
 /** Returns the ancestor folders of edited files, root first. A subfolder's size is the total size of its blocks. */
 export function editedFolders(copy: string, placed: PlacedIndex): AnnouncedFolder[] {
   const sources = placed
-    .withState(copy, ['edited'])
+    .rowsWithState(copy, ['edited'])
     .flatMap(({ source }) => source.split(/(?<=\/)/).map((_, i, parts) => parts.slice(0, i).join('')))
   return [...new Set(sources)].flatMap(source => {
     const { wanted, path = '' } = placed.row(copy, source) ?? {}
@@ -39,7 +39,7 @@ export function editedFolders(copy: string, placed: PlacedIndex): AnnouncedFolde
  * Returns the downloaded folders of a tree under their authors' cids. A folder that also contains other downloads is omitted, and
  * has only the cid computed from its files.
  */
-export function branchFolders(
+export function downloadedFolders(
   copies: readonly LocalCopy[],
   fetched: readonly FolderEntry[],
   { placed, folderAt }: { placed: PlacedIndex } & Pick<ListedContent, 'folderAt'>
@@ -51,7 +51,7 @@ export function branchFolders(
     if (found.cid === cid) return { cid, path, size: found.size }
     const exact = fetched.findLast(each => each.path === path && each.files === found.files)
     if (exact !== undefined) return exact
-    const hasOthers = found.files + placed.withState(id, ['edited']).length > placed.totals(id).files
+    const hasOthers = found.files + placed.rowsWithState(id, ['edited']).length > placed.totals(id).files
     return hasOthers
       ? []
       : editedFolders(id, placed).map(each => ({ ...each, path: posix.join(path, each.path) }))

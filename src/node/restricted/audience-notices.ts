@@ -4,15 +4,15 @@
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { Audience, Share } from '../api/api.ts'
 import type { EventLog } from '../api/event-log.ts'
-import type { Access } from '../peers/access.ts'
+import type { AccessPolicy } from '../peers/access.ts'
 import { PeerTasks } from './peer-tasks.ts'
 
 export interface AudienceNoticesPorts {
   clock: Clock
-  access: Pick<Access, 'allows' | 'onChange'>
+  access: Pick<AccessPolicy, 'allows' | 'onChange'>
   events: Pick<EventLog, 'follow'>
   shares(): Share[]
-  connected(): PeerKey[]
+  connectedPeers(): PeerKey[]
   links: {
     notify(peer: PeerKey, signal: AbortSignal): Promise<void>
     onPeer(listener: (peer: PeerKey) => void, signal: AbortSignal): void
@@ -36,7 +36,7 @@ export class AudienceNotices {
   }
 
   start(signal: AbortSignal): void {
-    const { access, links, shares, connected, onError } = this.#ports
+    const { access, links, shares, connectedPeers, onError } = this.#ports
     // A peer that has just gained access may search immediately, so its notice is not queued behind updates.
     const notifyIfAllowed = (peer: PeerKey): void => {
       if (this.#audiences.values().some(to => access.allows(to, peer)))
@@ -44,7 +44,7 @@ export class AudienceNotices {
     }
     for (const share of shares()) this.#onShare(share)
     links.onPeer(notifyIfAllowed, signal)
-    access.onChange(() => connected().forEach(notifyIfAllowed))
+    access.onChange(() => connectedPeers().forEach(notifyIfAllowed))
     this.#follow(signal).catch(onError)
   }
 
@@ -60,13 +60,13 @@ export class AudienceNotices {
   }
 
   #onShare({ id, to, state }: Share): void {
-    const { access, connected } = this.#ports
+    const { access, connectedPeers } = this.#ports
     if (to === 'all') {
       this.#audiences.delete(id)
       return
     }
     if (state === 'scanning' && String(this.#audiences.get(id)) === String(to)) return
     this.#audiences.set(id, to)
-    for (const peer of connected()) if (access.allows(to, peer)) this.#updates.request(peer)
+    for (const peer of connectedPeers()) if (access.allows(to, peer)) this.#updates.request(peer)
   }
 }

@@ -6,7 +6,7 @@ import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import { PeerBuckets } from '../../base/peer-buckets.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { BucketRate } from '../../base/token-bucket.ts'
-import { EVERYTHING, parseQuery } from '../../catalog/index.ts'
+import { MATCH_ALL_QUERY, parseQuery } from '../../catalog/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { ListRequest } from '../../wire/restricted-message.ts'
 import type { Library } from '../library/library.ts'
@@ -21,7 +21,7 @@ const MAX_PEERS = 512
 const SLICE_MS = 8
 
 export interface ListingResponderPorts {
-  library: Pick<Library, 'matching'>
+  library: Pick<Library, 'matchingEntries'>
   budget: ResponseCpuBudget
   clock: Clock
 }
@@ -42,9 +42,12 @@ export class ListingResponder {
   ): AsyncGenerator<Entry> {
     const { library, budget, clock } = this.#ports
     const now = (): number => clock.now()
-    await sleep(clock, this.#rates.of(peer, now()).reserve(1, now()), { signal })
+    await sleep(clock, this.#rates.forPeer(peer, now()).reserve(1, now()), { signal })
     const query = text === '' ? undefined : parseQuery(text, now())
-    const steps = library.matching({ peer }, query ?? EVERYTHING, { usesTags: tags, isUnannounced: true })
+    const steps = library.matchingEntries({ peer }, query ?? MATCH_ALL_QUERY, {
+      usesTags: tags,
+      isUnannounced: true
+    })
     for (let left = limit, slice = workTime(); left > 0; ) {
       // A full listing is not charged to the CPU budget, because it is produced only as fast as the peer reads it.
       while (query && !budget.hasBudget(peer, now(), 'request'))

@@ -40,7 +40,7 @@ export class PeerTasks {
   }
 
   /** The peers whose task is due or in progress. */
-  pending(): Set<PeerKey> {
+  pendingPeers(): Set<PeerKey> {
     return this.#due.union(this.#working)
   }
 

@@ -11,7 +11,7 @@ export interface ListingClient {
   /** Connected peers that have restricted shares for this node, according to their notices. */
   providers(): PeerKey[]
   /** Returns the recently disconnected peers that had restricted shares for this node. */
-  absent(): PeerKey[]
+  disconnectedProviders(): PeerKey[]
   /**
    * Yields pages of a peer's entries, or nothing if the peer lacks the protocol. `onListing` is called if its shares have files
    * without an entry.

@@ -100,7 +100,7 @@ export class RestrictedCids {
     } catch (error) {
       if (!this.#isFailing) this.#ports.onError(error)
       this.#isFailing = true
-      this.#retry.within(RETRY_MS)
+      this.#retry.scheduleWithin(RETRY_MS)
     }
     this.#saving = undefined
   }

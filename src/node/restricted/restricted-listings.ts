@@ -62,7 +62,7 @@ export class RestrictedListings {
   /** Returns the providers of restricted shares, including recently disconnected ones. */
   providers(): PeerKey[] {
     const { client } = this.#ports
-    return [...client.providers(), ...client.absent()]
+    return [...client.providers(), ...client.disconnectedProviders()]
   }
 
   /**

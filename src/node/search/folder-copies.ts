@@ -2,7 +2,7 @@
  * Decides which folders in search results are copies of each other, which copy to present for download, and how much of it this
  * node has. Pure.
  */
-import { isAudio, nameIn } from '../../base/hit-folders.ts'
+import { baseNameOf, isAudio } from '../../base/hit-folders.ts'
 import { wordsOf } from '../../catalog/index.ts'
 import type { FolderHolder, ResultRow } from '../../search/index.ts'
 
@@ -21,7 +21,7 @@ export interface FolderCopy extends FolderHolder {
   cid?: string | undefined
 }
 
-export type IsOwn = (cid: string) => boolean
+export type IsLocalCid = (cid: string) => boolean
 
 /** @param known - some or all of the folder's files. @param all - the cids of all its files, if `known` lacks some */
 export function folderCopy(
@@ -53,7 +53,9 @@ export function groupCopies<Copy extends FolderCopy>(
     for (const key of keys)
       for (const group of byCid.get(key) ?? []) overlaps.set(group, (overlaps.get(group) ?? 0) + 1)
     const [closest] = [...overlaps]
-      .filter(([group, shared]) => isCopyOf(copy, group[0], shared, common) && !group.some(nestedWith(copy)))
+      .filter(
+        ([group, shared]) => isCopyOf(copy, group[0], shared, common) && !group.some(isNestedWith(copy))
+      )
       .sort(([[a], x], [[b], y]) => y / b.count - x / a.count)
     if (closest !== undefined) {
       closest[0].push(copy)
@@ -66,7 +68,7 @@ export function groupCopies<Copy extends FolderCopy>(
   return groups
 }
 
-export function nestedWith(a: FolderHolder): (b: FolderHolder) => boolean {
+export function isNestedWith(a: FolderHolder): (b: FolderHolder) => boolean {
   return b => a.peerId === b.peerId && (a.path.startsWith(`${b.path}/`) || b.path.startsWith(`${a.path}/`))
 }
 
@@ -79,14 +81,14 @@ function isCopyOf(copy: FolderCopy, larger: FolderCopy, shared: number, common: 
     if (!copy.isListed || !larger.isListed) return true
   if (2 * shared > larger.count) return true
   if (2 * shared <= copy.count || larger.isOpaque) return false
-  const [a, b] = [new Set(wordsOf(nameIn(copy.path))), new Set(wordsOf(nameIn(larger.path)))]
+  const [a, b] = [new Set(wordsOf(baseNameOf(copy.path))), new Set(wordsOf(baseNameOf(larger.path)))]
   return copy.isOwn || a.isSubsetOf(b) || b.isSubsetOf(a) || !a.intersection(b).isSubsetOf(new Set(common))
 }
 
 /** Sorts the copies so that the best one to download is first: the most complete reachable copy with content that this node lacks. */
 export function bestCopyFirst<Copy extends FolderCopy>(
   copies: readonly Copy[],
-  isOwn: IsOwn
+  isOwn: IsLocalCid
 ): { copies: [Copy, ...Copy[]]; have: ResultRow['have'] } {
   const isHeld = (copy: Copy): boolean =>
     copy.isOwn ||

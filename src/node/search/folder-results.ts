@@ -2,12 +2,12 @@
  * Turns a page of hits into downloadable folders. A remote folder is one folder of one share at one peer; remote folders whose
  * files mostly agree form one result. Pure.
  */
-import { folderOf, folderTarget, locationsOf } from '../../base/hit-folders.ts'
+import { folderOf, locationsOf, remoteFolderPath } from '../../base/hit-folders.ts'
 import { folderMatches, matchingFolderOf, type ParsedQuery } from '../../catalog/index.ts'
 import type { FolderHolder, FolderResult } from '../../search/index.ts'
 import { isFolder } from '../../wire/list-message.ts'
 import type { Hit, Provider } from '../api/api.ts'
-import { REPLICAS_OF_ONE_AUTHOR } from './folder-rows.ts'
+import { REPLICA_PATH_PREFIX } from './folder-rows.ts'
 
 /** The maximum number of locations considered per hit. */
 const MAX_LOCATIONS = 8
@@ -41,7 +41,7 @@ export interface RemoteFolder extends HitFolder {
  * @param homeOf - returns the folder that a hit in `folder` is attributed to. That folder can also match through its ancestors'
  *   names.
  */
-export function hitFolders(
+export function candidateFolders(
   hits: readonly Hit[],
   query: ParsedQuery,
   homeOf?: (peer: string, folder: string, hit: Hit) => string
@@ -62,9 +62,9 @@ export function hitFolders(
       const start = depth === 0 ? path : folderOf(path)
       const home = homeOf?.(provider.peerId, start, hit)
       for (let folder = home ?? start; folder !== ''; folder = folderOf(folder), depth++) {
-        if (REPLICAS_OF_ONE_AUTHOR.test(folder)) continue
+        if (REPLICA_PATH_PREFIX.test(folder)) continue
         if (depth > (home !== undefined && isFolder(hit) ? 0 : 1) && !isMatch(folder)) continue
-        const key = folderTarget(provider.peerId, folder)
+        const key = remoteFolderPath(provider.peerId, folder)
         const named = folders.get(key) ?? { provider, path: folder, isMatch: isMatch(folder), hits: [] }
         if (folder === home && named.hits.length === 0) named.isMatch = folderMatches(query, folder)
         folders.set(key, named)
@@ -149,7 +149,7 @@ function describe(
   return {
     name: path.slice(path.lastIndexOf('/') + 1),
     path,
-    target: folderTarget(provider.peerId, path),
+    target: remoteFolderPath(provider.peerId, path),
     ...(files !== undefined && { files, size }),
     ...(restricted && { restricted }),
     holders: copies.map(holderOf)

@@ -2,7 +2,7 @@
  * Row numbers for subfolders, which have no catalog entry. They come after the entries' row numbers, which scripts rely on. The
  * node and the CLI both derive them from the same list. Pure.
  */
-import { compareNames, displayLocationOf, folderTarget } from '../../base/hit-folders.ts'
+import { compareNames, displayLocationOf, remoteFolderPath } from '../../base/hit-folders.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { Hit } from '../api/api.ts'
@@ -18,7 +18,7 @@ export interface NumberedFolder extends SavedRow {
 }
 
 /** Matches the path prefix of announced replicas, which is not a folder that can be fetched. */
-export const REPLICAS_OF_ONE_AUTHOR = /^replica of \w{40,}$/
+export const REPLICA_PATH_PREFIX = /^replica of \w{40,}$/
 
 type Listed = Pick<Entry, 'path' | 'size' | 'mime'>
 
@@ -55,12 +55,12 @@ export function subfolderRows(entries: readonly Listed[], peerId: PeerKey): Numb
       folders.set(path.slice(0, end), isFile ? { files: sums.files + 1, size: sums.size + size } : sums)
     }
   return [...folders]
-    .filter(([path]) => !listed.has(path) && !REPLICAS_OF_ONE_AUTHOR.test(path))
+    .filter(([path]) => !listed.has(path) && !REPLICA_PATH_PREFIX.test(path))
     .sort(([a], [b]) => compareNames(a, b))
     .map(([path, sums], i) => ({
       ...sums,
       row: entries.length + i + 1,
-      cid: folderTarget(peerId, path),
+      cid: remoteFolderPath(peerId, path),
       name: path.slice(path.lastIndexOf('/') + 1),
       path,
       peerId

@@ -6,21 +6,23 @@ import type { Hit } from '../api/api.ts'
 type Providers = Pick<Hit, 'providers'>
 
 /** Whether every reported provider of a hit was queried and denied having it. */
-export function isDenied({ providers }: Providers): boolean {
+export function isDeniedByAllProviders({ providers }: Providers): boolean {
   return providers.length > 0 && providers.every(({ denied }) => denied)
 }
 
 /** Sorts hits by row, with hits that all their providers deny last. */
-export function deniedLast<H extends Pick<Hit, 'row' | 'providers'>>(hits: Iterable<H>): H[] {
-  return [...hits].sort((a, b) => Number(isDenied(a)) - Number(isDenied(b)) || a.row - b.row)
+export function sortDeniedLast<H extends Pick<Hit, 'row' | 'providers'>>(hits: Iterable<H>): H[] {
+  return [...hits].sort(
+    (a, b) => Number(isDeniedByAllProviders(a)) - Number(isDeniedByAllProviders(b)) || a.row - b.row
+  )
 }
 
 /** Sorts hits that a provider confirmed first, and hits that all their providers deny last; otherwise by row. */
-export function confirmedFirst<H extends Pick<Hit, 'row' | 'providers'>>(hits: Iterable<H>): H[] {
+export function sortConfirmedFirst<H extends Pick<Hit, 'row' | 'providers'>>(hits: Iterable<H>): H[] {
   return [...hits].sort((a, b) => rankOf(a) - rankOf(b) || a.row - b.row)
 }
 
 function rankOf(hit: Providers): number {
   if (hit.providers.some(({ confirmed }) => confirmed)) return 0
-  return isDenied(hit) ? 2 : 1
+  return isDeniedByAllProviders(hit) ? 2 : 1
 }

@@ -2,13 +2,13 @@
  * The numbered rows shown to users, for `get N`. Each terminal has the rows of its own last list; a request without a terminal
  * uses the most recent list overall.
  */
-import { folderOf, folderTarget } from '../../base/hit-folders.ts'
+import { folderOf, remoteFolderPath } from '../../base/hit-folders.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
 import { isFolder } from '../../wire/list-message.ts'
 import type { BrowseOptions, FileResult, ResultRow } from '../api/api.ts'
-import { badInput, NodeError } from '../api/errors.ts'
+import { badInputError, NodeError } from '../api/errors.ts'
 import { MAX_LISTED_ROWS } from '../api/limits.ts'
 import type { RowStore, SavedRow } from '../node-ports.ts'
 import { subfolderRows } from './folder-rows.ts'
@@ -17,7 +17,7 @@ import { subfolderRows } from './folder-rows.ts'
 const MAX_TERMINALS = 64
 
 /** A pseudo-terminal for a list that is not displayed and replaces no other list. No HTTP header can contain this value. */
-export const UNLISTED = '\0'
+export const HIDDEN_TERMINAL = '\0'
 
 export class ListedRows {
   readonly #store: RowStore
@@ -45,7 +45,7 @@ export class ListedRows {
    * @param terminal - empty for none
    * @param after - the token of a search that is continued, whose rows keep their numbers
    */
-  begin(
+  beginList(
     terminal = '',
     after?: string
   ): {
@@ -63,7 +63,7 @@ export class ListedRows {
       row: number,
       { cid, name, size, restricted, from, path, isHidden, isHeading, copies }: SavedRow
     ): void => {
-      if (row > MAX_LISTED_ROWS || terminal === UNLISTED) return
+      if (row > MAX_LISTED_ROWS || terminal === HIDDEN_TERMINAL) return
       if (!isShown) this.#show(rows, terminal)
       isShown = true
       rows[row - 1] = {
@@ -89,7 +89,7 @@ export class ListedRows {
     }
     const recordSearch = (end?: { next?: string | undefined; truncated?: boolean }): void => {
       // Do not record the start of a later page, so that the page can be requested again if it is interrupted.
-      if (terminal === UNLISTED || (end === undefined && after !== undefined)) return
+      if (terminal === HIDDEN_TERMINAL || (end === undefined && after !== undefined)) return
       const search = { rows, next: end?.next, isOver: end !== undefined, hasGaps: end?.truncated === true }
       for (const key of [terminal, '']) setMostRecent(this.#searches, key, search, MAX_TERMINALS)
     }
@@ -97,16 +97,16 @@ export class ListedRows {
   }
 
   /** The token that continues a terminal's last search. @throws NodeError when there is none */
-  nextOf(terminal = ''): string {
+  continuationTokenOf(terminal = ''): string {
     const search = this.#searches.get(terminal)
     if (search === undefined)
-      throw badInput(
+      throw badInputError(
         'after',
         'there is no search to continue; start one with: p2pnode search WORDS',
         'search-expired'
       )
     if (!search.isOver)
-      throw badInput('after', 'the last search was interrupted; run it again', 'search-expired')
+      throw badInputError('after', 'the last search was interrupted; run it again', 'search-expired')
     if (search.next !== undefined) return search.next
     throw new NodeError({
       code: 'not-found',
@@ -123,14 +123,16 @@ export class ListedRows {
     peer: PeerKey,
     { terminal, summary }: BrowseOptions
   ): AsyncGenerator<E> {
-    const rows = this.begin(terminal)
+    const rows = this.beginList(terminal)
     const listed: ListedEntry[] = []
     try {
       for await (const entry of entries) {
         const path = entry.uniquePath ?? entry.path
         // Unlike its cid, a folder's path identifies its share, and can be browsed further.
         const cid =
-          isFolder(entry) && (summary?.collapsed || entry.uniquePath) ? folderTarget(peer, path) : entry.cid
+          isFolder(entry) && (summary?.collapsed || entry.uniquePath)
+            ? remoteFolderPath(peer, path)
+            : entry.cid
         if (listed.length <= MAX_LISTED_ROWS)
           rows.set(listed.push({ ...entry, path }), { ...entry, cid, from: peer })
         yield entry
@@ -164,7 +166,7 @@ export class ListedRows {
    * Whether the list has a row with the same name and peer but other content. `PEER/PATH` rows are ignored, because they may be
    * the same folder.
    */
-  async hasNamesake({ cid, name, from }: SavedRow, terminal = ''): Promise<boolean> {
+  async hasDuplicateName({ cid, name, from }: SavedRow, terminal = ''): Promise<boolean> {
     const rows = (await this.#rowsOf(terminal)) ?? []
     return rows.some(
       other => other?.name === name && other.from === from && other.cid !== cid && !other.cid.includes('/')
@@ -175,7 +177,7 @@ export class ListedRows {
    * Maps each redundant row in a batch to the row that replaces it, so that no file is saved twice. A heading is replaced by the
    * rows under it, and a row inside any other requested folder is replaced by that folder.
    */
-  async replacements(
+  async replacementRows(
     requests: ReadonlyMap<number, { ifShown?: boolean | undefined }>,
     terminal = ''
   ): Promise<Map<number, number>> {
@@ -187,7 +189,7 @@ export class ListedRows {
       return row === undefined || replaced.has(number) || (ifShown && row.isHidden) ? [] : { ...row, number }
     })
     const targetOf = ({ cid, from = '', path = '' }: SavedRow): string =>
-      cid.includes('/') ? cid : folderTarget(from, path)
+      cid.includes('/') ? cid : remoteFolderPath(from, path)
     const byTarget = Map.groupBy(rows.filter(Boolean), targetOf)
     // Several shares may have the same path.
     const folders = new Map(
@@ -230,7 +232,7 @@ export class ListedRows {
 
 function savedRow({ target, name, size = 0, restricted, holders }: FileResult): SavedRow {
   const [first, ...others] = holders
-  const copies = others.flatMap(({ peerId, path, denied }) => (denied ? [] : folderTarget(peerId, path)))
+  const copies = others.flatMap(({ peerId, path, denied }) => (denied ? [] : remoteFolderPath(peerId, path)))
   return { cid: target, name, size, restricted, from: first?.peerId, path: first?.path, copies }
 }
 

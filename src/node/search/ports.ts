@@ -41,7 +41,7 @@ export interface LibraryLinks {
 
 export type LibraryServer = (from: PeerKey, request: LibraryMessage) => LibraryMessage
 
-export interface ReceiptSeal {
+export interface ReceiptSigner {
   /** Returns undefined if this node's key cannot sign receipts. */
   sign(payload: Uint8Array): Uint8Array | undefined
   verify(provider: PeerKey, payload: Uint8Array, signature: Uint8Array): boolean

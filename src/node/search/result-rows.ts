@@ -3,28 +3,28 @@
  */
 import {
   albumOf,
-  albumOfExtras,
+  albumOfExtrasFolder,
+  baseNameOf,
   compareNames,
   displayLocationOf,
   folderOf,
-  folderTarget,
   isAudio,
   locationsOf,
-  nameIn
+  remoteFolderPath
 } from '../../base/hit-folders.ts'
 import { folderMatches, type ParsedQuery } from '../../catalog/index.ts'
 import type { FileResult, FolderHolder, ResultRow } from '../../search/index.ts'
 import { isFolder } from '../../wire/list-message.ts'
 import type { Hit } from '../api/api.ts'
-import { bestCopyFirst, type FolderCopy, folderCopy, groupCopies, nestedWith } from './folder-copies.ts'
+import { bestCopyFirst, type FolderCopy, folderCopy, groupCopies, isNestedWith } from './folder-copies.ts'
 import {
+  candidateFolders,
   deservesResultRow,
   type HitFolder,
-  hitFolders,
   holderOf,
   type RemoteFolder
 } from './folder-results.ts'
-import { deniedLast, isDenied } from './hit-order.ts'
+import { isDeniedByAllProviders, sortDeniedLast } from './hit-order.ts'
 
 /** The number of matches that get row numbers across all folders, and the minimum per folder. */
 const NUMBERED_MATCHES = 50
@@ -35,15 +35,15 @@ const MIN_ALBUM_TRACKS = 3
 export interface RowContext {
   query: ParsedQuery
   /** Returns the path of a file or folder on this node, if it has the cid. */
-  ownPath(cid: string): string | undefined
+  localPathOf(cid: string): string | undefined
   isConnected(peer: string): boolean
   /** Whether every match gets a row number. */
   numbersAllMatches: boolean
-  earlier: Numbering
+  earlier: RowNumbering
 }
 
 /** The rows that the earlier pages of a search have shown. */
-export interface Numbering {
+export interface RowNumbering {
   last: number
   /** The rows of folders, by the `PEER/PATH` of each copy. */
   folders: ReadonlyMap<string, number>
@@ -61,25 +61,25 @@ interface Branch {
 }
 
 /** Returns the folders that may become rows. Disc and artwork subfolders count as part of their album. */
-export function rowFolders(hits: readonly Hit[], query: ParsedQuery): HitFolder[] {
+export function foldersForRows(hits: readonly Hit[], query: ParsedQuery): HitFolder[] {
   const albums = new Set(
     hits
       .filter(isAudio)
       .flatMap(locationsOf)
-      .map(({ provider, path }) => folderTarget(provider.peerId, albumOf(folderOf(path))))
+      .map(({ provider, path }) => remoteFolderPath(provider.peerId, albumOf(folderOf(path))))
   )
-  return hitFolders(hits, query, (peer, folder, hit) => {
-    const album = albumOfExtras(folder, isAudio(hit))
-    return (albums.has(folderTarget(peer, album)) ? album : albumOf(folder)) || folder
+  return candidateFolders(hits, query, (peer, folder, hit) => {
+    const album = albumOfExtrasFolder(folder, isAudio(hit))
+    return (albums.has(remoteFolderPath(peer, album)) ? album : albumOf(folder)) || folder
   })
 }
 
-/** Returns the rows in display order, numbered. @param remoteFolders - the folders from `rowFolders` */
+/** Returns the rows in display order, numbered. @param remoteFolders - the folders from `foldersForRows` */
 export function resultRows(
   hits: readonly Hit[],
   remoteFolders: readonly RemoteFolder[],
   context: RowContext
-): { rows: ResultRow[]; numbering: Numbering } {
+): { rows: ResultRow[]; numbering: RowNumbering } {
   const copies = remoteFolders.map(copyOf)
   const groups = groupCopies(
     copies.filter(({ remote }) => !isHeading(remote)),
@@ -88,7 +88,7 @@ export function resultRows(
   const headings = copies.filter(({ remote }) => isHeading(remote))
   const claimed = new Set<Hit>()
   const branches = groups
-    .map(group => ({ group, own: deniedLast(new Set(group.flatMap(({ remote }) => hitsIn(remote)))) }))
+    .map(group => ({ group, own: sortDeniedLast(new Set(group.flatMap(({ remote }) => hitsIn(remote)))) }))
     .filter(({ group, own }) => own.length > 1 || group.some(({ remote }) => deservesResultRow(remote)))
     .sort((a, b) => b.own.length - a.own.length)
     .flatMap(({ group, own }) => {
@@ -129,16 +129,16 @@ function artworkIn(remote: RemoteFolder): Hit[] {
 }
 
 function branchOf(kind: ResultRow['kind'], group: readonly Copy[], context: RowContext): Branch {
-  const { copies, have } = bestCopyFirst(group, cid => context.ownPath(cid) !== undefined)
+  const { copies, have } = bestCopyFirst(group, cid => context.localPathOf(cid) !== undefined)
   const [{ remote, peerId, path, files, size, cid, content, count }] = copies
   const fuller = copies.find(copy => !copy.isReachable && copy.count > count)
   const known = remote.hits.flatMap(({ hit }) => (isFolder(hit) ? [] : hit))
-  const ownFile = have && content.values().map(context.ownPath).find(Boolean)
+  const ownFile = have && content.values().map(context.localPathOf).find(Boolean)
   const result = {
     kind,
-    name: nameIn(path),
+    name: baseNameOf(path),
     path,
-    target: folderTarget(peerId, path),
+    target: remoteFolderPath(peerId, path),
     cid,
     files,
     size,
@@ -153,7 +153,7 @@ function branchOf(kind: ResultRow['kind'], group: readonly Copy[], context: RowC
   const rank = group
     .flatMap(copy => copy.remote.hits)
     .reduce((best, { hit }) => Math.min(best, hit.row), Infinity)
-  return { result, targets: copies.map(each => folderTarget(each.peerId, each.path)), rank, below: [] }
+  return { result, targets: copies.map(each => remoteFolderPath(each.peerId, each.path)), rank, below: [] }
 }
 
 /** @param claimed - the hits that other folders show; this folder's hits are added to it */
@@ -197,12 +197,12 @@ function audioSummaryOf(
 }
 
 /** @param folder - the folder copy under which the file is shown */
-function fileResult(hit: Hit, { ownPath, isConnected }: RowContext, folder?: FolderHolder): FileResult {
+function fileResult(hit: Hit, { localPathOf, isConnected }: RowContext, folder?: FolderHolder): FileResult {
   const { cid, size, mime, tags, duration, bitrate, restricted, providers } = hit
   const locations = locationsOf(hit)
   const { provider, path } =
     locations.find(each => each.provider.peerId === folder?.peerId) ?? displayLocationOf(hit)
-  const own = locations.find(each => each.provider.how === 'own')?.path ?? ownPath(cid)
+  const own = locations.find(each => each.provider.how === 'own')?.path ?? localPathOf(cid)
   const holders = providers
     .toSorted((a, b) => Number(b === provider) - Number(a === provider))
     .map(({ peerId, nickname, how, confirmed, denied, path: at = hit.path }) => ({
@@ -214,15 +214,15 @@ function fileResult(hit: Hit, { ownPath, isConnected }: RowContext, folder?: Fol
       denied
     }))
   const mine = own !== undefined && { have: 'all' as const, ownFolder: folderOf(own) }
-  const name = folder === undefined ? hit.name : nameIn(path)
+  const name = folder === undefined ? hit.name : baseNameOf(path)
   return { name, path, target: cid, cid, size, mime, tags, duration, bitrate, restricted, holders, ...mine }
 }
 
 function fileBranch(hit: Hit, context: RowContext): Branch {
   return {
     result: { kind: 'file', ...fileResult(hit, context) },
-    targets: locationsOf(hit).map(({ provider, path }) => folderTarget(provider.peerId, path)),
-    rank: isDenied(hit) ? Number.MAX_SAFE_INTEGER : hit.row,
+    targets: locationsOf(hit).map(({ provider, path }) => remoteFolderPath(provider.peerId, path)),
+    rank: isDeniedByAllProviders(hit) ? Number.MAX_SAFE_INTEGER : hit.row,
     below: []
   }
 }
@@ -232,7 +232,7 @@ function fileBranch(hit: Hit, context: RowContext): Branch {
  * one heading.
  */
 function underHeadings(results: Branch[], headings: readonly Copy[], context: RowContext): Branch[] {
-  const byTarget = new Map(headings.map(each => [folderTarget(each.peerId, each.path), each]))
+  const byTarget = new Map(headings.map(each => [remoteFolderPath(each.peerId, each.path), each]))
   const above = (target: string): Copy[] => {
     const folder = folderOf(target)
     return folder === '' ? [] : [byTarget.get(folder) ?? [], above(folder)].flat()
@@ -245,7 +245,7 @@ function underHeadings(results: Branch[], headings: readonly Copy[], context: Ro
   for (const [first, ...others] of parents)
     for (const other of others) {
       const [group = [], joined = []] = [first && groupOf.get(first), groupOf.get(other)]
-      if (group === joined || joined.some(each => group.some(nestedWith(each)))) continue
+      if (group === joined || joined.some(each => group.some(isNestedWith(each)))) continue
       group.push(...joined)
       for (const each of joined) groupOf.set(each, group)
     }

@@ -3,7 +3,7 @@
  */
 
 import { type ParsedQuery, parseQuery, QueryError } from '../../catalog/index.ts'
-import { ContentError, readPasted } from '../../content/index.ts'
+import { ContentError, parsePastedLink } from '../../content/index.ts'
 import {
   DEFAULT_LIMIT,
   DEFAULT_TIMEOUT_MS,
@@ -13,9 +13,9 @@ import {
 import type { WordFrequency } from '../../search/word-index/index.ts'
 import { parseText } from '../../typed/parse-target.ts'
 import type { Entry } from '../../wire/entry.ts'
-import { MAX_QUERY_REACH, MAX_TYPED_QUERY_BYTES } from '../../wire/limits.ts'
+import { MAX_QUERY_HOPS, MAX_TYPED_QUERY_BYTES } from '../../wire/limits.ts'
 import type { SearchQuery } from '../api/api.ts'
-import { badInput } from '../api/errors.ts'
+import { badInputError } from '../api/errors.ts'
 import { MAX_SEARCH_LIMIT, MAX_SEARCH_MS } from '../api/limits.ts'
 import { checkQueryText } from '../secrets.ts'
 
@@ -35,12 +35,12 @@ export interface CheckedSearch {
 export function checkSearch(request: SearchQuery, now: number, frequency: WordFrequency): CheckedSearch {
   const { strategy = 'auto', text, from, trace } = request
   if (!STRATEGIES.includes(strategy)) {
-    throw badInput('strategy', `strategy must be one of ${STRATEGIES.join(', ')}; got "${strategy}"`)
+    throw badInputError('strategy', `strategy must be one of ${STRATEGIES.join(', ')}; got "${strategy}"`)
   }
   if (from !== undefined && strategy !== 'auto')
-    throw badInput('from', 'searching a single peer requires the "auto" strategy')
+    throw badInputError('from', 'searching a single peer requires the "auto" strategy')
   if (typeof text !== 'string')
-    throw badInput('text', 'the search text must contain words to search for, such as: holiday ext:jpg')
+    throw badInputError('text', 'the search text must contain words to search for, such as: holiday ext:jpg')
   const { query, isDoubtful } = checkText(text, now)
   return {
     query,
@@ -54,7 +54,7 @@ export function checkSearch(request: SearchQuery, now: number, frequency: WordFr
       from,
       wide: request.wide === true || request.all === true,
       trace,
-      ttl: checkInteger('ttl', request.ttl, { from: 1, to: MAX_QUERY_REACH, usual: MAX_QUERY_REACH }),
+      ttl: checkInteger('ttl', request.ttl, { from: 1, to: MAX_QUERY_HOPS, usual: MAX_QUERY_HOPS }),
       ...checkPage(request, { limit: DEFAULT_LIMIT, timeoutMs: DEFAULT_TIMEOUT_MS })
     }
   }
@@ -66,13 +66,13 @@ export function checkSearch(request: SearchQuery, now: number, frequency: WordFr
  */
 export function checkContinuation(request: SearchQuery, earlier: CheckedSearch, now: number): CheckedSearch {
   if (request.text !== undefined && checkText(request.text, now).query.text !== earlier.query.text)
-    throw badInput(
+    throw badInputError(
       'text',
       'the words differ from those of the search being continued; omit them, or start a new search'
     )
   for (const field of ['from', 'strategy', 'ttl'] as const)
     if (request[field] !== undefined && request[field] !== earlier.options[field])
-      throw badInput(
+      throw badInputError(
         field,
         `"${field}" cannot change when a search is continued; omit it, or start a new search`
       )
@@ -112,27 +112,27 @@ function checkPage({ limit, timeoutMs, all, group, rows }: SearchQuery, defaults
  *
  * @throws NodeError `bad-input` for a malformed link
  */
-export function withoutLink(typed: string): string {
+export function linkToCidQuery(typed: string): string {
   const { kind, text } = parseText(typed)
   try {
-    return kind === 'link' || kind === 'words' ? `cid:${readPasted(text).cid}` : typed
+    return kind === 'link' || kind === 'words' ? `cid:${parsePastedLink(text).cid}` : typed
   } catch (error) {
     if (!(error instanceof ContentError)) throw error
-    if (kind === 'link') throw badInput('text', error.message, error)
+    if (kind === 'link') throw badInputError('text', error.message, error)
     return typed
   }
 }
 
 export function checkText(text: string, now: number): { query: ParsedQuery; isDoubtful: boolean } {
   if (!text.isWellFormed())
-    throw badInput('text', 'the search text must be valid Unicode, but contains an unpaired surrogate')
-  const words = withoutLink(text)
+    throw badInputError('text', 'the search text must be valid Unicode, but contains an unpaired surrogate')
+  const words = linkToCidQuery(text)
   const isDoubtful = checkQueryText('text', words)
   try {
     return { query: parseQuery(words, now), isDoubtful }
   } catch (err) {
     if (!(err instanceof QueryError)) throw err
-    throw badInput('text', err.message, err)
+    throw badInputError('text', err.message, err)
   }
 }
 
@@ -144,7 +144,7 @@ function checkInteger(
   const { from, to, usual } = range
   if (value === undefined) return usual
   if (Number.isInteger(value) && value >= from && value <= to) return value
-  throw badInput(
+  throw badInputError(
     field,
     `${field} must be a whole number from ${from} to ${to}, such as ${usual}; got ${value}`
   )

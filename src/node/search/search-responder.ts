@@ -6,8 +6,13 @@ import type { Counters } from '../../base/counters.ts'
 import { PeerRates } from '../../base/peer-buckets.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { type BucketRate, TokenBucket } from '../../base/token-bucket.ts'
-import { bytesOf } from '../../catalog/index.ts'
-import { BUSY_RETRY_MS, type OwnResponses, type ReceiptQuery, type StoreSearch } from '../../search/index.ts'
+import { estimateEntryBytes } from '../../catalog/index.ts'
+import {
+  BUSY_RETRY_MS,
+  type LocalResponder,
+  type ReceiptQuery,
+  type StoreSearch
+} from '../../search/index.ts'
 import type { FindRequest, LibraryMessage } from '../../wire/library-message.ts'
 import type { FolderPage, FolderRequest } from '../../wire/list-message.ts'
 import type { WireHit } from '../../wire/search-message.ts'
@@ -23,7 +28,7 @@ const MAX_REQUESTERS = 512
 export interface SearchResponderPorts extends Pick<SuggestionPorts, 'near'> {
   self: PeerKey
   store: Pick<StoreSearch, 'respond' | 'parse'>
-  own: OwnResponses
+  own: LocalResponder
   /** Returns the hit for a query about content that is being sent with a code, which is not listed in any catalog. */
   sent?: ((text: string) => WireHit | undefined) | undefined
   folderPage?: ((from: PeerKey, request: FolderRequest) => FolderPage) | undefined
@@ -64,7 +69,7 @@ export class SearchResponder {
     return hits ?? []
   }
 
-  respondWithReceipt(query: ReceiptQuery, from: PeerKey): ReturnType<OwnResponses['respondToFlood']> {
+  respondWithReceipt(query: ReceiptQuery, from: PeerKey): ReturnType<LocalResponder['respondToFlood']> {
     const { self, own, sent, budget, counts, clock } = this.#ports
     const hit = query.only === undefined ? sent?.(query.text) : undefined
     if (hit !== undefined) return { hits: [hit] }
@@ -83,7 +88,7 @@ export class SearchResponder {
     if (request.type !== 'find' && request.type !== 'list') return { type: 'unsupported' }
     const { folderPage, budget, counts, clock } = this.#ports
     const now = clock.now()
-    const { requests, bytes } = this.#rates.of(from, now)
+    const { requests, bytes } = this.#rates.forPeer(from, now)
     const retryMs = Math.max(requests.waitMs(1, now), bytes.waitMs(1, now), budget.waitMs(from, now))
     counts.add(`${request.type}-${retryMs > 0 ? 'busy' : 'answered'}`)
     if (retryMs > 0) return { type: 'busy', retryMs }
@@ -100,11 +105,11 @@ export class SearchResponder {
       for (const item of page.items) bytes.charge(itemBytes(item), now)
       return { type: 'listed', ...page }
     }
-    bytes.charge(bytesOf(page.entries), now)
+    bytes.charge(estimateEntryBytes(page.entries), now)
     return { type: 'found', ...page }
   }
 
-  #find(from: PeerKey, request: FindRequest): ReturnType<OwnResponses['find']> {
+  #find(from: PeerKey, request: FindRequest): ReturnType<LocalResponder['find']> {
     const { own, store, near } = this.#ports
     const page = own.find(request)
     const query = request.suggest && store.parse(request.text)

@@ -11,11 +11,11 @@ import { TokenBucket } from '../../base/token-bucket.ts'
 import type { EntryStore, ParsedQuery } from '../../catalog/index.ts'
 import { matches } from '../../catalog/index.ts'
 import {
-  addStages,
-  type Census,
   type FindResponse,
-  OwnResponses,
+  LocalResponder,
+  mergeStageReports,
   type PreparedQuery,
+  type ProviderCensus,
   Reputation,
   type SearchAction,
   type SearchDone,
@@ -30,21 +30,21 @@ import type { Entry, ListedEntry } from '../../wire/entry.ts'
 import { encodeSearchMessage, type SearchMessage, type WireHit } from '../../wire/search-message.ts'
 import type { CatalogSync } from '../announce/catalog-sync.ts'
 import type { Hit, NodeEvent, SearchEvent, SearchOptions, SearchQuery } from '../api/api.ts'
-import { badInput, NodeError, stoppingError } from '../api/errors.ts'
+import { badInputError, NodeError, stoppingError } from '../api/errors.ts'
 import type { KeptLibrary } from '../library/kept-library.ts'
 import { ResponseCpuBudget } from '../peers/response-cpu-budget.ts'
 import type { RestrictedListings } from '../restricted/restricted-listings.ts'
-import { HIDDEN } from '../secrets.ts'
+import { REDACTED_TEXT } from '../secrets.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
 import { StallAwareClock } from '../timing/stall-aware-clock.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { KEEP_ALIVE } from '../timing/timers.ts'
 import { workTime } from '../timing/work-time.ts'
 import { type IndexSearch, wordFrequency } from '../word-index/index-search.ts'
-import { Continuations } from './continuations.ts'
-import type { LibraryLinks, ProviderCheck, ReceiptSeal, SearchLinks } from './ports.ts'
-import { ProviderFinds } from './provider-finds.ts'
+import type { LibraryLinks, ProviderCheck, ReceiptSigner, SearchLinks } from './ports.ts'
+import { ProviderQueries } from './provider-queries.ts'
 import { RecentHitEntries } from './recent-hit-entries.ts'
+import { SearchContinuations } from './search-continuations.ts'
 import { type CheckedSearch, checkContinuation, checkSearch, checkText } from './search-request.ts'
 import { SearchResponder, type SearchResponderPorts } from './search-responder.ts'
 import { suggestionsFor } from './search-suggestions.ts'
@@ -68,21 +68,23 @@ export interface SearchesOptions extends Pick<SearchResponderPorts, 'folderPage'
   nicknameOf(peer: PeerKey): string | undefined
   store: Pick<EntryStore, 'search' | 'count' | 'byCid'>
   /** The kept lists of offline members, and a store that combines them with `store`. Only this node's own searches read them. */
-  kept?: { library: Pick<KeptLibrary, 'providers' | 'filesOf'>; store: SearchesOptions['store'] } | undefined
+  kept?:
+    | { library: Pick<KeptLibrary, 'providers' | 'fileCountOf'>; store: SearchesOptions['store'] }
+    | undefined
   catalog: Pick<CatalogSync, 'ownSummary' | 'census' | 'readPages'>
   links: SearchLinks
   library: LibraryLinks
-  seal: ReceiptSeal
+  seal: ReceiptSigner
   /** Looks up a public subfolder by cid, since subfolders have no catalog entry. */
   subfolder?: ((cid: string) => Entry | undefined) | undefined
   /** Yields this node's matching shared files that are not in any catalog, in small groups. */
   unlisted?: ((viewer: 'owner' | 'account', query: ParsedQuery) => Iterable<ListedEntry[]>) | undefined
   /** Returns the number of nodes that this node has discovered other than through their catalog heads. */
-  knownNodes?: (() => number) | undefined
+  knownNodeCount?: (() => number) | undefined
   /** @param id - a PeerId or a cid */
   isBlocked?: ((id: string) => boolean) | undefined
   /** Returns how much longer a search should wait for the node's first neighbour, in ms. Default: 0. */
-  joiningMs?: (() => number) | undefined
+  remainingJoinMs?: (() => number) | undefined
   /** The word index. Undefined if there is none to query. */
   index?: (SearchIndex & Pick<IndexSearch, 'request'>) | undefined
   /** Confirms third-party hits with their providers. If undefined, hits are not confirmed. */
@@ -126,7 +128,7 @@ interface Search extends Omit<InternalSearchOptions, 'signal'> {
 }
 
 export class Searches {
-  readonly finds: ProviderFinds
+  readonly finds: ProviderQueries
   /** The catalog plus the hits of this node's searches. Never sent to peers, because it reveals what was searched for. */
   readonly found: RecentHitEntries
   /** The catalog plus the hits that this node has relayed. */
@@ -138,7 +140,7 @@ export class Searches {
   readonly #responder: SearchResponder
   readonly #engine: SearchEngine<PeerKey>
   readonly #running = new Set<SearchRun>()
-  readonly #continuations: Continuations<Search>
+  readonly #continuations: SearchContinuations<Search>
   readonly #counts = new Counters()
   readonly #reputation: Reputation
   readonly #backgroundFloods: TokenBucket
@@ -154,15 +156,15 @@ export class Searches {
     this.#clock = new StallAwareClock({ now: () => clock.steadyNow() })
     this.#reputation = new Reputation(now)
     this.#backgroundFloods = new TokenBucket(BACKGROUND_FLOODS, now)
-    this.#continuations = new Continuations(random)
-    this.finds = new ProviderFinds(options)
+    this.#continuations = new SearchContinuations(random)
+    this.finds = new ProviderQueries(options)
     this.found = new RecentHitEntries(store)
     this.relayed = new RecentHitEntries(store)
     this.#store = this.#searchOf(store)
-    const own = new OwnResponses({
+    const own = new LocalResponder({
       ...options,
       store: this.#store,
-      own: () => catalog.ownSummary(),
+      ownListing: () => catalog.ownSummary(),
       hasEntries: () => store.count(self) > 0,
       sign: payload => seal.sign(payload)
     })
@@ -222,7 +224,9 @@ export class Searches {
     library.serve((...request) => this.#responder.respondToRequest(...request))
     this.#cancelUpkeep = this.#options.clock.timers.every(UPKEEP_MS, () => {
       this.#continuations.expire(this.#options.clock.now())
-      this.finds.retryAbsent(this.#now(), this.#ended.signal).catch(error => this.#options.onError?.(error))
+      this.finds
+        .retryMissingProvider(this.#now(), this.#ended.signal)
+        .catch(error => this.#options.onError?.(error))
     })
   }
 
@@ -311,7 +315,7 @@ export class Searches {
     const now = this.#options.clock.now()
     const earlier = this.#continuations.get(token, now)
     if (publicOnly && !earlier.publicOnly)
-      throw badInput('after', 'another account started this search, so you cannot continue it')
+      throw badInputError('after', 'another account started this search, so you cannot continue it')
     const checked = checkContinuation(request, earlier.checked, now)
     const progress = earlier.progress.copy()
     const isBlocked = (id: string): boolean => this.#options.isBlocked?.(id) === true
@@ -327,7 +331,7 @@ export class Searches {
     const { checked, progress } = search
     const { timeoutMs, isWithheld } = checked.options
     let pageMs = links.neighbours().length === 0 ? await this.#waitToJoin(timeoutMs, signal) : timeoutMs
-    const text = isWithheld ? HIDDEN : checked.query.text
+    const text = isWithheld ? REDACTED_TEXT : checked.query.text
     const total: Pick<SearchDone, 'hits' | 'stages' | 'elapsedMs'> = { hits: 0, stages: [], elapsedMs: 0 }
     signal.throwIfAborted()
     emit?.({ type: 'search:started', text })
@@ -337,7 +341,7 @@ export class Searches {
           if (hit.type === 'hit') total.hits++
           return { ...hit, elapsedMs: total.elapsedMs + hit.elapsedMs }
         })
-        total.stages = addStages(total.stages, done.stages)
+        total.stages = mergeStageReports(total.stages, done.stages)
         total.elapsedMs += done.elapsedMs
         if (!isAll || !hasMore || progress.isStuck) {
           const next = hasMore ? this.#continuations.add(search, clock.now()) : undefined
@@ -373,7 +377,7 @@ export class Searches {
     if (kept === undefined || options.from !== undefined || options.strategy === 'flood') return coverage
     const counted = new Set(this.#options.catalog.census().providers.map(({ peer }) => peer))
     const peers = kept.library.providers().filter(peer => !counted.has(peer))
-    const files = peers.reduce((sum, peer) => sum + kept.library.filesOf(peer), 0)
+    const files = peers.reduce((sum, peer) => sum + kept.library.fileCountOf(peer), 0)
     return {
       providers: coverage.providers + peers.length,
       covered: coverage.covered + peers.length,
@@ -453,10 +457,10 @@ export class Searches {
   async #waitToJoin(timeoutMs: number, signal: AbortSignal): Promise<number> {
     const deadline = this.#options.clock.timers.uptime() + timeoutMs
     const waitMs = (): number =>
-      Math.min(this.#options.joiningMs?.() ?? 0, deadline - this.#options.clock.timers.uptime())
+      Math.min(this.#options.remainingJoinMs?.() ?? 0, deadline - this.#options.clock.timers.uptime())
     while (this.#joins.count === 0 && waitMs() > 0 && !signal.aborted) {
       using limit = timeLimit(this.#options.clock, Math.max(1, waitMs()), signal)
-      await this.#joins.after(0, limit.signal)
+      await this.#joins.waitForChange(0, limit.signal)
     }
     // A search that queries no peer does no I/O, so a caller that repeats it would block the event loop.
     await yieldToOthers()
@@ -470,10 +474,13 @@ export class Searches {
   }
 
   #portsOf(search: Search): Omit<SearchPorts, 'onEvent'> {
-    const { links, library, catalog, seal, index, providers, restricted, random, knownNodes } = this.#options
+    const { links, library, catalog, seal, index, providers, restricted, random, knownNodeCount } =
+      this.#options
     const { isPrivate, publicOnly, isBackground, kept, keptFrom } = search
-    const own = (): Census['own'] =>
-      kept && keptFrom ? { files: kept.library.filesOf(keptFrom), listing: 'whole' } : catalog.ownSummary()
+    const own = (): ProviderCensus['own'] =>
+      kept && keptFrom
+        ? { files: kept.library.fileCountOf(keptFrom), listing: 'whole' }
+        : catalog.ownSummary()
     const has: ProviderCheck['has'] = async (peer, cid, signal) =>
       kept?.library.providers().includes(peer) ? null : ((await providers?.has(peer, cid, signal)) ?? null)
     return {
@@ -483,7 +490,7 @@ export class Searches {
         isPrivate || keptFrom !== undefined
           ? { own: own(), providers: [], isJoining: false, hasHorizon: false }
           : this.#census(),
-      knownNodes: () => knownNodes?.() ?? 0,
+      knownNodeCount: () => knownNodeCount?.() ?? 0,
       neighbours: () => (isPrivate ? [] : links.neighbours()),
       restrictedProviders: () => (publicOnly ? [] : (restricted?.providers() ?? [])),
       isConnected: peer => library.isConnected(peer),
@@ -507,10 +514,10 @@ export class Searches {
     }
   }
 
-  #census(): Census {
-    const { catalog, links, joiningMs } = this.#options
+  #census(): ProviderCensus {
+    const { catalog, links, remainingJoinMs } = this.#options
     const census = catalog.census()
-    return links.neighbours().length === 0 && (joiningMs?.() ?? 0) > 0
+    return links.neighbours().length === 0 && (remainingJoinMs?.() ?? 0) > 0
       ? { ...census, isJoining: true }
       : census
   }

@@ -1,6 +1,6 @@
 /**
  * Adds this node's files that are in no catalog to one of its own searches. They are collected in the background, one step
- * (`STEP_MATCHES` matches) ahead of the search, so that neither their number nor a slow disk delays the other results.
+ * (`MATCHES_PER_STEP` matches) ahead of the search, so that neither their number nor a slow disk delays the other results.
  */
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import type { Clock } from '../../base/ports.ts'
@@ -9,7 +9,7 @@ import type { ListedEntry } from '../../wire/entry.ts'
 import { disposableTimer, KEEP_ALIVE } from '../timing/timers.ts'
 import { workTime } from '../timing/work-time.ts'
 
-export const STEP_MATCHES = 1_000
+export const MATCHES_PER_STEP = 1_000
 /** A search waits this long for the first step, so that its matches are ranked with those of the store. */
 const HEAD_START_MS = 250
 const SLICE_MS = 8
@@ -48,7 +48,7 @@ export class UnlistedMatches implements Pick<StoreSearch, 'find'> {
     if (this.#state !== 'idle') return
     this.#state = 'collecting'
     try {
-      this.#state = await this.#collectUpTo(taken + STEP_MATCHES)
+      this.#state = await this.#collectUpTo(taken + MATCHES_PER_STEP)
     } catch (error) {
       this.#state = 'failed'
       this.#ports.onError?.(error)
@@ -58,7 +58,7 @@ export class UnlistedMatches implements Pick<StoreSearch, 'find'> {
   /** The cursor is the number of matches taken, a space, and the store's cursor. */
   readonly find: StoreSearch['find'] = (query, ownOnly, cursor, accepts) => {
     const [, from = 0, inStore] = /^(\d+) (.*)$/.exec(cursor ?? '') ?? []
-    const step = this.#found.slice(Number(from), Number(from) + STEP_MATCHES)
+    const step = this.#found.slice(Number(from), Number(from) + MATCHES_PER_STEP)
     const taken = Number(from) + step.length
     const shown = step.filter(({ cid }) => !this.#ports.isBlocked?.(cid))
     const found = this.#store.find(query, ownOnly, inStore === END ? null : inStore, accepts, shown)

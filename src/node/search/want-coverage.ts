@@ -4,9 +4,9 @@
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { KnownProvider } from '../../catalog/index.ts'
-import { type Census, type Gap, type GapReason, gapsOf } from '../../search/index.ts'
+import { type Gap, type GapReason, gapsOf, type ProviderCensus } from '../../search/index.ts'
 import type { SavedWant } from './ports.ts'
-import type { WantPages } from './want-pages.ts'
+import type { WantPageReader } from './want-page-reader.ts'
 import type { WantSearches } from './want-searches.ts'
 
 const CHECK_MS = 1_000
@@ -14,11 +14,11 @@ const CHECK_MS = 1_000
 export interface WantCoveragePorts {
   clock: Clock
   wants(): SavedWant[]
-  census(): Census
+  census(): ProviderCensus
   dependsOnTags(want: SavedWant): boolean
   /** Nicknames of the peers whose restricted shares are still to be matched. */
-  unmatched(): Map<PeerKey, string>
-  pages: WantPages
+  peersAwaitingMatch(): Map<PeerKey, string>
+  pages: WantPageReader
   searches: WantSearches
 }
 
@@ -53,7 +53,7 @@ export class WantCoverage {
   gapsOf(want: SavedWant): Gap[] {
     const { providers, isJoining, hasHorizon } = this.#ports.census()
     const byReason = new Map<GapReason, Map<PeerKey, string>>()
-    const unmatched = this.#ports.unmatched()
+    const unmatched = this.#ports.peersAwaitingMatch()
     if (unmatched.size > 0 && want.account === undefined) byReason.set('busy', unmatched)
     if (isJoining) byReason.set('joining', new Map())
     if (hasHorizon) byReason.set('horizon', new Map())

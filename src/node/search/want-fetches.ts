@@ -98,7 +98,7 @@ export class WantFetches {
  * Downloads a wanted cid. Also resolves if the download is cancelled, since the user then does not want it. A download without a
  * usable source is paused until its retry, or removed if it has no data, so that fake matches cannot accumulate active downloads.
  */
-export async function fetchWanted(
+export async function fetchWantedFile(
   node: Pick<NodeApi, 'get' | 'cancel' | 'pause'>,
   cid: string,
   signal: AbortSignal

@@ -6,7 +6,7 @@ import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { KnownProvider } from '../../catalog/index.ts'
 import type { GapReason } from '../../search/index.ts'
 import type { Hit, SearchQuery } from '../api/api.ts'
-import { TaskLanes } from '../timing/task-lanes.ts'
+import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import type { SavedWant } from './ports.ts'
 import type { Searches } from './searches.ts'
 import { MAX_MATCHES } from './wants.ts'
@@ -33,7 +33,7 @@ export class WantSearches {
   readonly #ports: WantSearchesPorts
   /** The search state by want id. `running` settles when the want's search ends. */
   readonly #wants = new Map<string, { asked: Map<PeerKey, LastQuery>; running: Promise<void> | undefined }>()
-  readonly #lanes = new TaskLanes<'all'>(MAX_RUNNING)
+  readonly #lanes = new KeyedTaskQueue<'all'>(MAX_RUNNING)
   readonly #stopping = new AbortController()
 
   constructor(ports: WantSearchesPorts) {

@@ -45,7 +45,7 @@ export interface WantPorts {
   fetch(cid: string, account?: string): Promise<void>
   onAdded?(want: SavedWant): Promise<void> | void
   /** Called for a match from a restricted share, before it is fetched. */
-  onRestricted?(match: WantMatch): void
+  onRestrictedMatch?(match: WantMatch): void
   onError?(error: unknown): void
 }
 
@@ -115,7 +115,7 @@ export class Wants {
     return [...this.#items.values()].map(({ saved }) => this.#view(saved))
   }
 
-  saved(): SavedWant[] {
+  savedWants(): SavedWant[] {
     return [...this.#items.values()].map(({ saved }) => saved)
   }
 
@@ -232,7 +232,7 @@ export class Wants {
   }
 
   #fetch({ saved, query }: Item, match: WantMatch): void {
-    if (match.restricted) this.#ports.onRestricted?.(match)
+    if (match.restricted) this.#ports.onRestrictedMatch?.(match)
     if (!saved.get || saved.fetched.includes(match.cid) || isInWantedFolder(match, query)) return
     this.#fetches.add(match.cid)
   }
@@ -292,7 +292,7 @@ export class Wants {
   }
 
   async #save(): Promise<void> {
-    await this.#ports.store.save([...this.saved(), ...this.#unparsed])
+    await this.#ports.store.save([...this.savedWants(), ...this.#unparsed])
   }
 
   #view(saved: SavedWant): Want {

@@ -4,7 +4,7 @@
 import type { Clock, PeerKey } from '../../base/ports.ts'
 
 /** The daily limit per device. An offer that would exceed it waits for the user's answer. */
-export const DAILY_BYTES = 2e9
+export const MAX_DAILY_BYTES = 2e9
 /** Every offer counts as at least this size, which limits the number of offers per day. */
 const MIN_OFFER_BYTES = 2e6
 const DAY_MS = 24 * 60 * 60_000
@@ -52,7 +52,7 @@ export class AcceptedSenders {
     const last = this.#days.get(peer)
     const day = last !== undefined && now < last.endsAt ? last : { endsAt: now + DAY_MS, bytes: 0 }
     const bytes = day.bytes + Math.max(size, MIN_OFFER_BYTES)
-    if (bytes > DAILY_BYTES) return 'over-limit'
+    if (bytes > MAX_DAILY_BYTES) return 'over-limit'
     this.#days.set(peer, { ...day, bytes })
     return 'accept'
   }

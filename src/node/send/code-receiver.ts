@@ -4,10 +4,10 @@
 
 import { join } from 'node:path'
 import type { Clock, PeerKey } from '../../base/ports.ts'
-import type { Proposal } from '../../wire/offer-message.ts'
+import type { OfferProposal } from '../../wire/offer-message.ts'
 import type { SentItem } from '../../wire/send-message.ts'
 import type { Content, GetEvent, GetRequest } from '../api/api.ts'
-import { badInput, hasFault } from '../api/errors.ts'
+import { badInputError, hasErrorCode } from '../api/errors.ts'
 import type { ReadRequest } from '../api/requests.ts'
 import { contentOf } from '../download/content-reader.ts'
 import type { DownloadRecord, DownloadRequest } from '../download/download-record.ts'
@@ -18,7 +18,7 @@ import { senderStoppedError } from './errors.ts'
 import { Receipts, receiptOf } from './receipts.ts'
 import type { SenderLink } from './sender-link.ts'
 import { type LinkLease, SenderLinks, type SenderLinksPorts } from './sender-links.ts'
-import { CODE_MS } from './sends.ts'
+import { CODE_LIFETIME_MS } from './sends.ts'
 import { withWaitingReason } from './waiting-reason.ts'
 
 /** The default time to wait for a sender that has stopped responding, in ms. It covers a laptop that is briefly suspended. */
@@ -33,7 +33,7 @@ type ReceiveRequest = GetRequest & Pick<DownloadRequest, 'offer'> & { item?: Sen
 export interface CodeReceiverPorts extends SenderLinksPorts {
   downloads: Pick<
     Downloads,
-    'get' | 'add' | 'watch' | 'read' | 'cancel' | 'recordsWithCode' | 'endSend' | 'list'
+    'get' | 'add' | 'watch' | 'read' | 'cancel' | 'recordsWithCode' | 'onSendEnded' | 'list'
   >
   /** Private folder that buffers files for readers. */
   spool: string
@@ -87,8 +87,8 @@ export class CodeReceiver {
   async #restore(record: DownloadRecord, isReserved: boolean): Promise<void> {
     const { id, code, sourcePolicy, createdAt, codeAt = createdAt } = record
     if (code === undefined || sourcePolicy === undefined || !('only' in sourcePolicy)) return
-    if (this.#ports.clock.now() > codeAt + CODE_MS)
-      return await this.#ports.downloads.endSend(id, code, senderStoppedError())
+    if (this.#ports.clock.now() > codeAt + CODE_LIFETIME_MS)
+      return await this.#ports.downloads.onSendEnded(id, code, senderStoppedError())
     using lease = await this.#links.restore(code, sourcePolicy.only, record, isReserved)
     this.#receipts.track(id, lease)
   }
@@ -106,7 +106,11 @@ export class CodeReceiver {
   }
 
   /** Downloads exactly the proposed item, even if the sender later names a different one. @throws as `get` */
-  async *getOffered(from: PeerKey, proposal: Proposal, signal: AbortSignal): AsyncGenerator<GetEvent> {
+  async *downloadOffer(
+    from: PeerKey,
+    proposal: OfferProposal,
+    signal: AbortSignal
+  ): AsyncGenerator<GetEvent> {
     const { code, size } = proposal
     using lease = await this.#links.restore(code, from, {}, false)
     await lease.link.waitForOffer(OFFER_TIMEOUT_MS, signal)
@@ -118,7 +122,7 @@ export class CodeReceiver {
     try {
       yield* withWaitingReason(
         this.#ports.clock,
-        this.#download(request, lease, AbortSignal.any([signal, finished.signal, lease.link.failed]))
+        this.#download(request, lease, AbortSignal.any([signal, finished.signal, lease.link.failureSignal]))
       )
     } catch (error) {
       signal.throwIfAborted()
@@ -143,7 +147,7 @@ export class CodeReceiver {
     const { cid, name, size } = item
     const lease = opening.renew()
     const closed = new AbortController()
-    const reading = AbortSignal.any([signal, closed.signal, link.failed])
+    const reading = AbortSignal.any([signal, closed.signal, link.failureSignal])
     const cleanUp = new AsyncDisposableStack()
     const spool = async (): Promise<Content> => {
       const { path } = cleanUp.use(await this.#ports.scratchFolder(this.#ports.spool))
@@ -195,7 +199,7 @@ export class CodeReceiver {
     let bytesDone = -1
     let progressedAt = clock.steadyNow()
     for (;;) {
-      const before = { bytesDone, outages: link.outages }
+      const before = { bytesDone, outages: link.outageCount }
       try {
         for await (const event of downloads.get(wanted, { signal })) {
           if (event.bytesDone > bytesDone) [bytesDone, progressedAt] = [event.bytesDone, clock.steadyNow()]
@@ -204,7 +208,7 @@ export class CodeReceiver {
             // The caller may stop this node as soon as it sees `done`.
             link.report(receiptOf(event, link))
             await waitForAcknowledgement(this.#ports.clock, link, timeoutMs, signal)
-            await this.#receipts.settle(event.id, lease)
+            await this.#receipts.endSendIfSettled(event.id, lease)
             signal.throwIfAborted()
           }
           yield event
@@ -217,8 +221,8 @@ export class CodeReceiver {
             if (each.code === code) this.#receipts.track(each.id, lease)
         const remainingMs = progressedAt + timeoutMs - clock.steadyNow()
         // Retrying helps only a sender that was asleep, so it is futile if the sender stayed reachable and delivered nothing.
-        const isFutile = bytesDone === before.bytesDone && link.outages === before.outages
-        if (signal.aborted || !hasFault(error, 'no-source') || isFutile || remainingMs <= 0) throw error
+        const isFutile = bytesDone === before.bytesDone && link.outageCount === before.outages
+        if (signal.aborted || !hasErrorCode(error, 'no-source') || isFutile || remainingMs <= 0) throw error
         await link.reconnect(remainingMs, signal)
       }
     }
@@ -237,8 +241,8 @@ export class CodeReceiver {
     try {
       return contentOf(await downloads.read(item, { id, timeoutMs, signal }), item.cid, this.#ports, signal)
     } catch (error) {
-      if (!hasFault(error, 'bad-input')) throw error
-      throw badInput(
+      if (!hasErrorCode(error, 'bad-input')) throw error
+      throw badInputError(
         'target',
         `${item.name} is a folder, and only files can be printed; save the folder with: p2pnode get CODE`,
         error

@@ -4,7 +4,7 @@
 import { formatPathList, NodeError } from '../api/errors.ts'
 
 /** Files were modified, deleted or became unreadable after they were selected. */
-export class FilesChanged extends NodeError {
+export class FilesChangedError extends NodeError {
   /** The paths of the changed files, as the receiver knows them. */
   readonly paths: readonly string[]
   readonly total: number

@@ -4,11 +4,11 @@
 
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import { reasonOf } from '../../base/reasons.ts'
-import { formatCode, readCode, topicOf } from '../../send/index.ts'
+import { formatCode, parseSendCode, topicOf } from '../../send/index.ts'
 import { peersNamed } from '../../typed/peer-name.ts'
-import type { OfferMessage, Proposal, Reply } from '../../wire/offer-message.ts'
+import type { OfferMessage, OfferProposal, OfferReply } from '../../wire/offer-message.ts'
 import type { Download, GetEvent, Offer, OfferList, OfferSender, OffersApi } from '../api/api.ts'
-import { hasFault, NodeError, notFound, stoppingError } from '../api/errors.ts'
+import { hasErrorCode, NodeError, notFoundError, stoppingError } from '../api/errors.ts'
 import type { Downloads } from '../download/downloads.ts'
 import type { AcceptedSenders } from './accepted-senders.ts'
 import type { CodeReceiver } from './code-receiver.ts'
@@ -23,7 +23,7 @@ const OFFER_TTL_MS = 30_000
 export interface IncomingOffersPorts {
   clock: Clock
   senders: AcceptedSenders
-  receiving: Pick<CodeReceiver, 'getOffered'>
+  receiving: Pick<CodeReceiver, 'downloadOffer'>
   downloads: Pick<Downloads, 'recordsWithCode' | 'watch' | 'cancel'>
   /** Whether the peer is a group member and is not blocked. */
   mayOffer(peer: PeerKey): boolean
@@ -37,8 +37,8 @@ export interface IncomingOffersPorts {
 interface Entry {
   id: string
   peer: PeerKey
-  proposal: Proposal
-  reply: Reply
+  proposal: OfferProposal
+  reply: OfferReply
   isOverLimit?: boolean
   /** Cancels the expiry timer. Undefined once the sender has withdrawn the offer or stopped repeating it. */
   cancelExpiry?: (() => void) | undefined
@@ -57,7 +57,7 @@ export class IncomingOffers implements OffersApi {
 
   start(): void {
     this.#isRunning = true
-    this.dropExcluded()
+    this.dropExcludedDevices()
   }
 
   async stop(): Promise<void> {
@@ -90,7 +90,7 @@ export class IncomingOffers implements OffersApi {
   async askAgain(device: string): Promise<OfferSender> {
     const { alwaysAccepted } = this.list()
     if (peersNamed(device, alwaysAccepted).length === 0)
-      throw notFound(
+      throw notFoundError(
         `offers from ${device} are not accepted automatically; see: p2pnode offers`,
         'unknown-name'
       )
@@ -99,7 +99,7 @@ export class IncomingOffers implements OffersApi {
     return sender
   }
 
-  respond(peer: PeerKey, message: OfferMessage): Reply {
+  respond(peer: PeerKey, message: OfferMessage): OfferReply {
     if (!this.#isRunning) return { state: 'busy' }
     if (message.type === 'reply' || !this.#ports.mayOffer(peer)) return { state: 'declined' }
     const peerEntries = [...this.#entries].filter(entry => entry.peer === peer)
@@ -120,7 +120,7 @@ export class IncomingOffers implements OffersApi {
   }
 
   /** Drops the offers, unfinished downloads and "always accept" setting of devices that were removed or blocked. */
-  dropExcluded(): void {
+  dropExcludedDevices(): void {
     if (!this.#isRunning) return
     const { senders, downloads, mayOffer, onChange, onError } = this.#ports
     for (const entry of this.#entries) if (!mayOffer(entry.peer)) this.#drop(entry)
@@ -131,9 +131,9 @@ export class IncomingOffers implements OffersApi {
         downloads.cancel(id).catch(onError)
   }
 
-  #add(peer: PeerKey, proposal: Proposal): Entry {
+  #add(peer: PeerKey, proposal: OfferProposal): Entry {
     const { senders, downloads, random, onChange, onError } = this.#ports
-    const code = readCode(proposal.code)
+    const code = parseSendCode(proposal.code)
     // An Internet code would make this node contact a DHT.
     if (topicOf(code) !== undefined) throw new Error('an offer cannot have an Internet code')
     const entry: Entry = {
@@ -160,12 +160,12 @@ export class IncomingOffers implements OffersApi {
     const begun = Promise.withResolvers<Download>()
     const events = resumed
       ? downloads.watch(resumed, signal)
-      : receiving.getOffered(entry.peer, entry.proposal, signal)
+      : receiving.downloadOffer(entry.peer, entry.proposal, signal)
     entry.reply = { state: 'accepted' }
     entry.download = untilSaved(events, begun.resolve)
       .catch(error => {
         begun.reject(error)
-        if (hasFault(error, 'stopping')) return
+        if (hasErrorCode(error, 'stopping')) return
         entry.reply = { state: 'failed', reason: reasonOf(error) }
         onFailure(error)
       })
@@ -191,7 +191,9 @@ export class IncomingOffers implements OffersApi {
   #find(id: string): Entry {
     const entry = this.#pending().find(each => each.id === id)
     if (entry !== undefined) return entry
-    throw notFound(`offer ${id} is not pending: it may have been answered or withdrawn; see: p2pnode offers`)
+    throw notFoundError(
+      `offer ${id} is not pending: it may have been answered or withdrawn; see: p2pnode offers`
+    )
   }
 
   #view({ id, peer, proposal: { name, size, files, names }, isOverLimit }: Entry): Offer {

@@ -9,8 +9,8 @@ import { asReason } from '../../base/reasons.ts'
 import { formatCode } from '../../send/index.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import { MAX_OFFER_NAMES } from '../../wire/limits.ts'
-import type { OfferMessage, Reply } from '../../wire/offer-message.ts'
-import { forbidden, NodeError } from '../api/errors.ts'
+import type { OfferMessage, OfferReply } from '../../wire/offer-message.ts'
+import { forbiddenError, NodeError } from '../api/errors.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { sleep } from '../timing/timers.ts'
 import type { RecipientDevice } from './recipient.ts'
@@ -24,21 +24,25 @@ const WITHDRAW_TIMEOUT_MS = 1_000
 export interface OutgoingOfferPorts {
   clock: Clock
   /** Sends an offer message to a peer. Resolves to `needs-code` if the peer's version does not support offers. */
-  request(peer: PeerKey, message: OfferMessage, signal: AbortSignal): Promise<Reply | { state: 'needs-code' }>
+  request(
+    peer: PeerKey,
+    message: OfferMessage,
+    signal: AbortSignal
+  ): Promise<OfferReply | { state: 'needs-code' }>
   /** Returns the reason why no files may be exchanged with a peer, if there is one. */
-  obstacle(peer: PeerKey): string | undefined
+  refusalReason(peer: PeerKey): string | undefined
   onError(error: unknown): void
 }
 
-/** @throws NodeError `forbidden` */
+/** @throws NodeError `forbiddenError` */
 export function checkRecipient(to: RecipientDevice, ports: OutgoingOfferPorts): void {
-  const obstacle = ports.obstacle(to.peerId)
+  const obstacle = ports.refusalReason(to.peerId)
   if (obstacle !== undefined)
-    throw forbidden(`cannot send to ${peerName(to)}: ${obstacle}`, 'recipient-excluded')
+    throw forbiddenError(`cannot send to ${peerName(to)}: ${obstacle}`, 'recipient-excluded')
 }
 
 /** Repeats the offer for as long as the send lasts. Always rejects, with the reason why the send has ended or must end. */
-export async function keepOffering(
+export async function repeatOffer(
   sending: SendSession,
   to: RecipientDevice,
   ports: OutgoingOfferPorts
@@ -56,7 +60,7 @@ export async function keepOffering(
       .catch(error => void ports.onError(error))
     ended.throwIfAborted()
     if (reply?.state === 'declined')
-      throw forbidden(`${peerName(to)} declined ${item.name}`, 'offer-declined')
+      throw forbiddenError(`${peerName(to)} declined ${item.name}`, 'offer-declined')
     if (reply?.state === 'failed') throw notSavedError(item.name, to, reply)
     sending.onOfferState(reply?.state ?? 'offline')
     await sleep(ports.clock, backoffMs(attempt, MIN_BACKOFF_MS, MAX_BACKOFF_MS), { signal: ended })
@@ -75,7 +79,7 @@ export async function withdrawOffer(
     .catch(ports.onError)
 }
 
-function notSavedError(name: string, to: RecipientDevice, reply: Reply): NodeError {
+function notSavedError(name: string, to: RecipientDevice, reply: OfferReply): NodeError {
   const cause = asReason(reply.reason)
   const isFull = cause === 'disk-full' || cause === 'disk-low'
   const explanation = isFull

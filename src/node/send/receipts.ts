@@ -5,12 +5,12 @@ import type { DeliveryReceipt } from '../../wire/send-message.ts'
 import type { Download } from '../api/api.ts'
 import type { Downloads } from '../download/downloads.ts'
 import { isBanned } from '../download/sources/source-state.ts'
-import { FilesChanged, senderStoppedError } from './errors.ts'
+import { FilesChangedError, senderStoppedError } from './errors.ts'
 import type { SenderLink } from './sender-link.ts'
 import type { LinkLease } from './sender-links.ts'
 
 export interface ReceiptsPorts {
-  downloads: Pick<Downloads, 'watch' | 'cancel' | 'endSend'>
+  downloads: Pick<Downloads, 'watch' | 'cancel' | 'onSendEnded'>
   onError(error: unknown): void
 }
 
@@ -47,8 +47,8 @@ export class Receipts {
    * Ends the send of a finished download once the sender needs no further receipt. Until then the code is retained, so that the
    * receipt is resent after a restart.
    */
-  async settle(id: string, { link, code }: LinkLease): Promise<void> {
-    if (link.isSettled) await this.#ports.downloads.endSend(id, code, senderStoppedError())
+  async endSendIfSettled(id: string, { link, code }: LinkLease): Promise<void> {
+    if (link.isSettled) await this.#ports.downloads.onSendEnded(id, code, senderStoppedError())
   }
 
   async #report(id: string, renew: LinkLease['renew'], isSpool: boolean): Promise<void> {
@@ -56,18 +56,18 @@ export class Receipts {
     using lease = renew()
     const { link } = lease
     try {
-      for await (const event of downloads.watch(id, link.failed))
+      for await (const event of downloads.watch(id, link.failureSignal))
         link.report(receiptOf(isSpool ? { ...event, state: 'downloading' } : event, link))
     } catch (error) {
       // The files have changed, so the requested version of the content no longer exists.
-      if (error instanceof FilesChanged) await downloads.cancel(id)
-      else if (link.hasEnded) await downloads.endSend(id, lease.code, senderStoppedError())
+      if (error instanceof FilesChangedError) await downloads.cancel(id)
+      else if (link.hasEnded) await downloads.onSendEnded(id, lease.code, senderStoppedError())
       else link.reportFailure(error)
       throw error
     }
     if (isSpool) return
-    await link.waitForAcknowledgement(link.failed)
-    await this.settle(id, lease)
+    await link.waitForAcknowledgement(link.failureSignal)
+    await this.endSendIfSettled(id, lease)
   }
 }
 

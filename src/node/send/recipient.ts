@@ -2,7 +2,7 @@
  * Resolves the name of a send's recipient to a device. Does no I/O.
  */
 import { distinctNames, peersNamed } from '../../typed/peer-name.ts'
-import { badInput, formatPathList } from '../api/errors.ts'
+import { badInputError, formatPathList } from '../api/errors.ts'
 
 export interface RecipientDevice {
   peerId: string
@@ -35,13 +35,13 @@ export function recipientNamed(typed: string, devices: readonly RecipientCandida
   const matches = [exact, current, named].find(found => found.length > 0) ?? []
   const [found, another] = matches
   if (found === undefined)
-    throw badInput(
+    throw badInputError(
       'to',
       `no other device in the group is named ${typed}; see: p2pnode group members`,
       'unknown-name'
     )
   if (another !== undefined)
-    throw badInput(
+    throw badInputError(
       'to',
       `${typed} matches several devices; use one of ${formatPathList(distinctNames(matches))}`,
       'ambiguous-name'

@@ -6,9 +6,9 @@ import { basename, extname, isAbsolute, resolve } from 'node:path'
 import type { Reason } from '../../base/reasons.ts'
 import { MAX_DIRECTORY_ENTRIES, MAX_NAME_BYTES, MAX_PATH_DEPTH } from '../../wire/limits.ts'
 import type { SendRequest, ShareError } from '../api/api.ts'
-import { badInput, type NodeError } from '../api/errors.ts'
+import { badInputError, type NodeError } from '../api/errors.ts'
 import { MAX_SENT_PATHS } from '../api/limits.ts'
-import { leftOutError } from '../share/left-out.ts'
+import { excludedItemError } from '../share/left-out.ts'
 import type { InventoryItem } from '../share/share-ports.ts'
 import { isInside } from '../share/share-refusals.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
@@ -50,7 +50,7 @@ export async function selectSendItems(
   signal: AbortSignal
 ): Promise<SendSelection> {
   if (paths.length === 0 || paths.length > MAX_SENT_PATHS)
-    throw badInput('paths', `specify 1 to ${MAX_SENT_PATHS} paths, or the folder that contains them`)
+    throw badInputError('paths', `specify 1 to ${MAX_SENT_PATHS} paths, or the folder that contains them`)
   const named = withUniqueNames([...new Set(paths)])
   const first = named[0]?.name ?? ''
   const isSingle = named.length === 1
@@ -72,12 +72,13 @@ export async function selectSendItems(
       if (found.kind === 'remark') continue
       isFound = true
       const path = found.path === '' ? argument.name : `${argument.name}/${found.path}`
-      if (found.kind === 'error' || found.kind === 'ignored') leftOut.push({ ...leftOutError(found), path })
+      if (found.kind === 'error' || found.kind === 'ignored')
+        leftOut.push({ ...excludedItemError(found), path })
       else if (path.split('/').length > maxDepth)
         leftOut.push({ path, message: `more than ${maxDepth} folders deep` })
       else items.push({ ...found, path })
       if (items.length > MAX_DIRECTORY_ENTRIES)
-        throw badInput(
+        throw badInputError(
           'paths',
           `cannot send ${name}: the selection contains more than ${MAX_DIRECTORY_ENTRIES} files and folders`
         )
@@ -87,7 +88,7 @@ export async function selectSendItems(
   leftOut.sort(byPath)
   if (leftOut.length > 0 && !items.some(({ kind }) => kind === 'file')) {
     const reasons = leftOut.map(({ path, message }) => `\n${path}: ${message}`).join('')
-    throw badInput('paths', `cannot send ${name}: all of its files were left out${reasons}`)
+    throw badInputError('paths', `cannot send ${name}: all of its files were left out${reasons}`)
   }
   const renamed = named.filter(argument => argument.name !== nameOf(argument.path))
   return { name, root: isSingle ? first : '', items: items.sort(byPath), leftOut, renamed }
@@ -124,7 +125,7 @@ async function resolveSendable(
 }
 
 function cannotSendError(path: string, problem: string, reason?: Reason): NodeError {
-  return badInput('path', `cannot send: ${path} ${problem}`, reason)
+  return badInputError('path', `cannot send: ${path} ${problem}`, reason)
 }
 
 /** Gives each argument a unique name. The second `a.jpg` becomes `a (2).jpg`, unless another argument has that name. */

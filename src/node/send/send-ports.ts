@@ -7,7 +7,7 @@ import type { SendMessage } from '../../wire/send-message.ts'
 import type { Content } from '../api/api.ts'
 import type {
   FoundError,
-  Ignored,
+  IgnoredItem,
   InventoryItem,
   ScanOptions,
   ShareNote,
@@ -20,7 +20,7 @@ export interface SendScanner extends Pick<ShareScanner, 'inspect' | 'metadata'> 
   inventory(
     root: string,
     options: ScanOptions
-  ): AsyncIterable<InventoryItem | FoundError | Ignored | ShareNote>
+  ): AsyncIterable<InventoryItem | FoundError | IgnoredItem | ShareNote>
 }
 
 export interface SendStream {
@@ -66,7 +66,7 @@ export interface CodeRendezvous extends AsyncDisposable {
   /** Returns the reason why no sender is connected, if it is known. */
   obstacle(): Problem | undefined
   /** Routes all later download connections to this peer through the rendezvous. */
-  route(peer: PeerKey): void
+  routeConnectionsTo(peer: PeerKey): void
 }
 
 /** Bytes that are verified as they are read. */

@@ -16,7 +16,7 @@ import { RateMeter } from '../../swarm/index.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import type { DeliveryReceipt, SentItem } from '../../wire/send-message.ts'
 import type { SendProgress } from '../api/api.ts'
-import { formatPathList, NodeError, unreachable } from '../api/errors.ts'
+import { formatPathList, NodeError, unreachableError } from '../api/errors.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
 import type { RecipientDevice } from './recipient.ts'
 import { emptyFolders } from './selection.ts'
@@ -148,7 +148,7 @@ export class SendSession {
     }
   }
 
-  /** @throws FilesChanged if the user's files no longer match the content that was sent */
+  /** @throws FilesChangedError if the user's files no longer match the content that was sent */
   async onReceipt(peer: PeerKey, receipt: DeliveryReceipt): Promise<void> {
     const receiver = this.#receivers.get(peer)
     if (receiver === undefined || receiver.verdict === 'arrived') return
@@ -194,12 +194,12 @@ export class SendSession {
       name,
       size: this.#isHashed ? this.files.size : null,
       state: !this.#isHashed ? 'hashing' : isSending ? 'sending' : 'waiting',
-      hashing: this.#isHashed ? null : this.files.hashing,
+      hashing: this.#isHashed ? null : this.files.hashProgress,
       ...(!this.#isHashed && this.files.isPaused && { isPaused: true }),
       ...(this.#options.to && { offer: { ...this.#options.to, state: this.#offerState } }),
       receivers,
       ...(this.#obstacle && { obstacle: this.#obstacle }),
-      wrongCodes: this.guard.wrongTags,
+      wrongCodes: this.guard.wrongTagCount,
       errors: leftOut.slice(0, MAX_REPEATED_ERRORS)
     }
   }
@@ -212,14 +212,14 @@ export class SendSession {
     const { hasTooManyWrongTags } = this.guard
     if (clock.now() < endsAt && !hasTooManyWrongTags) return false
     if (to !== undefined && !hasTooManyWrongTags)
-      throw unreachable(
+      throw unreachableError(
         `${peerName(to)} did not receive the files within 24 hours; send them again`,
         'code-expired'
       )
     const cause = hasTooManyWrongTags
       ? `${MAX_WRONG_TAGS} wrong codes were tried: somebody may be guessing`
       : 'it expired after 24 hours'
-    throw unreachable(
+    throw unreachableError(
       `the code no longer works, because ${cause}; send again to get a new one`,
       'code-expired'
     )

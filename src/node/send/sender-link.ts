@@ -5,10 +5,10 @@
 import { backoffMs } from '../../base/backoff.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { DeliveryReceipt, SendMessage } from '../../wire/send-message.ts'
-import { hasFault, NodeError } from '../api/errors.ts'
+import { hasErrorCode, NodeError } from '../api/errors.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
 import { disposableTimer, KEEP_ALIVE, sleep } from '../timing/timers.ts'
-import { FilesChanged, senderStoppedError } from './errors.ts'
+import { FilesChangedError, senderStoppedError } from './errors.ts'
 import type { SendStream } from './send-ports.ts'
 import type { HandshakeResult } from './sender-search.ts'
 
@@ -44,8 +44,8 @@ export class SenderLink {
     this.#ports = ports
   }
 
-  /** Aborts when the send ends before everything is saved, or with `FilesChanged`. */
-  get failed(): AbortSignal {
+  /** Aborts when the send ends before everything is saved, or with `FilesChangedError`. */
+  get failureSignal(): AbortSignal {
     return this.#failed.signal
   }
 
@@ -57,7 +57,7 @@ export class SenderLink {
   /** Whether the sender has stopped or the code has expired. Stopping this node does not end the send. */
   get hasEnded(): boolean {
     const { aborted, reason } = this.#ended.signal
-    return aborted && !hasFault(reason, 'stopping')
+    return aborted && !hasErrorCode(reason, 'stopping')
   }
 
   /** Whether the sender needs no further receipt, because it has acknowledged the last one or the send has ended. */
@@ -66,7 +66,7 @@ export class SenderLink {
   }
 
   /** The number of times that the sender was found unreachable. */
-  get outages(): number {
+  get outageCount(): number {
     return this.#outages
   }
 
@@ -84,7 +84,7 @@ export class SenderLink {
     } catch (error) {
       const reason: unknown = signal.aborted ? signal.reason : error
       this.#ended.abort(reason)
-      if (!this.isComplete || reason instanceof FilesChanged) this.#failed.abort(reason)
+      if (!this.isComplete || reason instanceof FilesChangedError) this.#failed.abort(reason)
       this.#changes.notify()
     }
   }
@@ -120,17 +120,17 @@ export class SenderLink {
 
   /** Reports a failed download, unless this node is stopping, in which case the download resumes later. */
   reportFailure(error: unknown): void {
-    if (hasFault(error, 'stopping')) return
-    const outcome = hasFault(error, 'bad-content') ? 'corrupt' : 'failed'
+    if (hasErrorCode(error, 'stopping')) return
+    const outcome = hasErrorCode(error, 'bad-content') ? 'corrupt' : 'failed'
     this.report({ bytes: this.#receipt?.bytes ?? 0, all: false, outcome })
   }
 
-  /** Waits until the sender has the final receipt, has stopped, or `signal` aborts. @throws FilesChanged */
+  /** Waits until the sender has the final receipt, has stopped, or `signal` aborts. @throws FilesChangedError */
   async waitForAcknowledgement(signal: AbortSignal): Promise<void> {
     try {
       await this.#waitUntil(() => this.#isAcknowledged, signal)
     } catch (error) {
-      if (error instanceof FilesChanged) throw error
+      if (error instanceof FilesChangedError) throw error
       this.#ports.onError(error)
     }
   }
@@ -168,7 +168,7 @@ export class SenderLink {
         return
       case 'refused':
         throw message.changed
-          ? new FilesChanged(message.changed.paths, message.changed.total)
+          ? new FilesChangedError(message.changed.paths, message.changed.total)
           : senderStoppedError()
       default:
         // A sender that does not acknowledge receipts ends a send by closing the stream.
@@ -205,7 +205,7 @@ export class SenderLink {
     while (!isMet()) {
       this.#ended.signal.throwIfAborted()
       signal.throwIfAborted()
-      await this.#changes.after(this.#changes.count, signal)
+      await this.#changes.waitForChange(this.#changes.count, signal)
     }
   }
 }

@@ -2,13 +2,13 @@
  * Maintains one sender link per code, shared by callers and by downloads that continue without a caller.
  */
 import type { PeerKey } from '../../base/ports.ts'
-import { CodeError, formatCode, readCode, type SendCode, topicOf } from '../../send/index.ts'
-import { badInput, stoppingError } from '../api/errors.ts'
+import { CodeError, formatCode, parseSendCode, type SendCode, topicOf } from '../../send/index.ts'
+import { badInputError, stoppingError } from '../api/errors.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { CodeRendezvous, SendStream } from './send-ports.ts'
 import { SenderLink } from './sender-link.ts'
 import { SenderSearch, type SenderSearchPorts } from './sender-search.ts'
-import { CODE_MS } from './sends.ts'
+import { CODE_LIFETIME_MS } from './sends.ts'
 
 /** The default timeout for finding a sender, in ms. */
 const DEFAULT_TIMEOUT_MS = 30_000
@@ -76,7 +76,7 @@ export class SenderLinks {
       await codeRendezvous?.check(searching)
       const { peer, stream } = await this.#createSearch(codeRendezvous).find(code, withinMs, searching)
       opening.move()
-      codeRendezvous?.route(peer)
+      codeRendezvous?.routeConnectionsTo(peer)
       return this.#lease(this.#add(code, peer, stream, codeRendezvous))
     }
     using lease = this.#lease(known)
@@ -96,7 +96,7 @@ export class SenderLinks {
     if (entry === undefined) {
       const code = codeOf(text)
       const codeRendezvous = await this.#openRendezvous(code, rendezvous)
-      codeRendezvous?.route(peer)
+      codeRendezvous?.routeConnectionsTo(peer)
       entry = this.#add(code, peer, undefined, codeRendezvous)
     }
     if (isReserved) entry.reserved ??= this.#lease(entry)
@@ -121,9 +121,9 @@ export class SenderLinks {
       find: (_address, signal) => codeRendezvous.find(signal),
       joins: codeRendezvous.changes,
       obstacle: () => codeRendezvous.obstacle(),
-      neighbours: () => 1,
-      contacts: () => 1,
-      unreachedBootstrap: () => []
+      neighbourCount: () => 1,
+      connectedPeerCount: () => 1,
+      unreachedBootstrapAddresses: () => []
     })
   }
 
@@ -142,7 +142,12 @@ export class SenderLinks {
     })
     const entry: Entry = { code: formatCode(code), link, closing: new AbortController(), leases: new Set() }
     this.#entries.set(entry.code, entry)
-    const lifetime = timeLimit(this.#ports.clock, CODE_MS, entry.closing.signal, this.#stopping.signal)
+    const lifetime = timeLimit(
+      this.#ports.clock,
+      CODE_LIFETIME_MS,
+      entry.closing.signal,
+      this.#stopping.signal
+    )
     const running = link.run(stream, lifetime.signal).finally(async () => {
       lifetime[Symbol.dispose]()
       await codeRendezvous?.[Symbol.asyncDispose]().then(undefined, onError)
@@ -180,10 +185,10 @@ export class SenderLinks {
 
 function codeOf(text: string): SendCode {
   try {
-    return readCode(text)
+    return parseSendCode(text)
   } catch (cause) {
     if (!(cause instanceof CodeError)) throw cause
     const advice = /\s/.test(text) ? '; if this is a file name, search for it and use its row number' : ''
-    throw badInput('target', cause.message + advice, cause)
+    throw badInputError('target', cause.message + advice, cause)
   }
 }

@@ -31,16 +31,16 @@ const MAX_BACKOFF_MS = 8_000
 export interface SenderSearchPorts {
   self: PeerKey
   links: Pick<SendLinks, 'open'>
-  sends: Pick<Sends, 'openOwn'>
+  sends: Pick<Sends, 'openLocalStream'>
   /** Finds the peers that may have a cid. */
   find(cid: string, signal: AbortSignal): AsyncIterable<PeerKey>
-  neighbours(): number
+  neighbourCount(): number
   /** Notified when a neighbour joins. */
   joins: ChangeSignal
   /** Returns the number of connected peers. */
-  contacts(): number
+  connectedPeerCount(): number
   /** Returns the bootstrap addresses to which this node has no connection. */
-  unreachedBootstrap(): string[]
+  unreachedBootstrapAddresses(): string[]
   /** Returns the problem that prevents this node from reaching a sender, such as a router or a proxy. */
   obstacle?(): Problem | undefined
   clock: Clock
@@ -64,8 +64,8 @@ export class SenderSearch {
     timeoutMs: number,
     signal: AbortSignal
   ): Promise<{ peer: PeerKey; stream: SendStream }> {
-    const { self, sends, neighbours, joins, contacts, clock } = this.#ports
-    const own = sends.openOwn(code)
+    const { self, sends, neighbourCount, joins, connectedPeerCount, clock } = this.#ports
+    const own = sends.openLocalStream(code)
     if (own !== undefined) return { peer: self, stream: own }
     const tried = new Set<PeerKey>()
     const settlesAt = clock.steadyNow() + SETTLE_MS
@@ -76,10 +76,12 @@ export class SenderSearch {
       refusal === undefined || refusal === 'busy' ? Number.POSITIVE_INFINITY : settlesAt - clock.steadyNow()
     try {
       // The search continues even if no neighbour joins during this wait, because the node can still query the DHT.
-      if (neighbours() === 0) await this.#nextJoin(joins.count, SETTLE_MS, searchSignal)
+      if (neighbourCount() === 0) await this.#nextJoin(joins.count, SETTLE_MS, searchSignal)
       for (let attempt = 0; remainingMs() > 0; attempt++) {
         const seen = joins.count
-        for await (const peer of contacts() === 0 ? [] : this.#claimants(addressCid(code), searchSignal)) {
+        for await (const peer of connectedPeerCount() === 0
+          ? []
+          : this.#claimants(addressCid(code), searchSignal)) {
           if (tried.has(peer) || tried.size >= MAX_RESPONDERS) continue
           const response = await this.handshake(peer, code, searchSignal, tried)
           if (typeof response !== 'string') return { peer, stream: response }
@@ -97,7 +99,7 @@ export class SenderSearch {
     }
     const obstacle = refusal === undefined ? this.#ports.obstacle?.() : undefined
     const { reason, message } =
-      obstacle ?? describeFailure(refusal, contacts(), this.#ports.unreachedBootstrap())
+      obstacle ?? describeFailure(refusal, connectedPeerCount(), this.#ports.unreachedBootstrapAddresses())
     throw new NodeError({ code: 'no-source', ...withReason(reason), message })
   }
 
@@ -109,7 +111,7 @@ export class SenderSearch {
     tried?: Set<PeerKey>
   ): Promise<HandshakeResult> {
     const { self, sends, links, random, onError } = this.#ports
-    if (peer === self) return sends.openOwn(code) ?? 'unknown'
+    if (peer === self) return sends.openLocalStream(code) ?? 'unknown'
     const readOptions = { signal, timeoutMs: RESPONSE_TIMEOUT_MS }
     let stream: SendStream | undefined
     let isProved = false
@@ -140,7 +142,7 @@ export class SenderSearch {
 
   async #nextJoin(seen: number, withinMs: number, signal: AbortSignal): Promise<void> {
     using pause = timeLimit(this.#ports.clock, withinMs, signal)
-    await this.#ports.joins.after(seen, pause.signal)
+    await this.#ports.joins.waitForChange(seen, pause.signal)
     signal.throwIfAborted()
   }
 

@@ -17,11 +17,11 @@ import { WireError } from '../../wire/errors.ts'
 import type { WireHit } from '../../wire/search-message.ts'
 import { type DeliveryReceipt, type SendMessage, stopMessage } from '../../wire/send-message.ts'
 import type { SendEvent, SendRequest } from '../api/api.ts'
-import { badInput, NodeError, stoppingError } from '../api/errors.ts'
+import { badInputError, NodeError, stoppingError } from '../api/errors.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { sleep } from '../timing/timers.ts'
-import { FilesChanged } from './errors.ts'
-import { checkRecipient, keepOffering, type OutgoingOfferPorts, withdrawOffer } from './outgoing-offer.ts'
+import { FilesChangedError } from './errors.ts'
+import { checkRecipient, type OutgoingOfferPorts, repeatOffer, withdrawOffer } from './outgoing-offer.ts'
 import { type RecipientCandidate, type RecipientDevice, recipientNamed } from './recipient.ts'
 import { type SelectionPorts, selectSendItems } from './selection.ts'
 import type { CodeAnnouncer, SendLinks, SendStream, WebSend, WebSendServer } from './send-ports.ts'
@@ -30,7 +30,7 @@ import { SentFiles, type SentFilesPorts } from './sent-files.ts'
 import { streamPair } from './stream-pair.ts'
 
 /** The maximum lifetime of a code, in ms. */
-export const CODE_MS = 24 * 60 * 60_000
+export const CODE_LIFETIME_MS = 24 * 60 * 60_000
 /** The maximum number of codes that are active at the same time. */
 const MAX_SENDS = 64
 /** The timeout for a peer's `ask` message, and then for its `tag` message, in ms. */
@@ -129,14 +129,15 @@ export class Sends {
   #recipientOf(request: SendRequest): RecipientDevice | undefined {
     if (request.to === undefined) return undefined
     const other = (['keep', 'web', 'internet', 'outside'] as const).find(option => request[option])
-    if (other !== undefined) throw badInput(other, `sending to a device cannot be combined with --${other}`)
+    if (other !== undefined)
+      throw badInputError(other, `sending to a device cannot be combined with --${other}`)
     const to = recipientNamed(request.to, this.#ports.devices())
     checkRecipient(to, this.#ports)
     return to
   }
 
   async #offer(sending: SendSession, to: RecipientDevice, ended: AbortController): Promise<void> {
-    await keepOffering(sending, to, this.#ports).catch(error => ended.abort(error))
+    await repeatOffer(sending, to, this.#ports).catch(error => ended.abort(error))
     await withdrawOffer(sending, to, this.#ports)
   }
 
@@ -156,7 +157,7 @@ export class Sends {
         message: `${MAX_SENDS} codes are already active, which is the limit; stop a send first`
       })
     const code = this.#newCode(request.internet ? 'internet' : 'lan')
-    const endsAt = clock.now() + CODE_MS
+    const endsAt = clock.now() + CODE_LIFETIME_MS
     const guard = new CodeGuard({ secret: code.secret, self, keep, endsAt, random }, clock.now())
     const sending = new SendSession({
       code,
@@ -183,7 +184,10 @@ export class Sends {
       if (text !== reported) yield { type: 'progress', ...view }
       reported = text
       using refresh = timeLimit(this.#ports.clock, REFRESH_MS, sending.ended)
-      await Promise.all([sending.changes.after(seen, refresh.signal), sleep(this.#ports.clock, PROGRESS_MS)])
+      await Promise.all([
+        sending.changes.waitForChange(seen, refresh.signal),
+        sleep(this.#ports.clock, PROGRESS_MS)
+      ])
     }
   }
 
@@ -215,7 +219,7 @@ export class Sends {
   }
 
   /** Opens a stream to this node's own send with this code, skipping the handshake. Undefined if there is no such send. */
-  openOwn(code: SendCode): SendStream | undefined {
+  openLocalStream(code: SendCode): SendStream | undefined {
     const { self, onError } = this.#ports
     const sending = this.#open.get(addressCid(code))
     if (sending?.code.secret !== code.secret || !sending.isOpenTo(self)) return undefined
@@ -263,7 +267,7 @@ export class Sends {
       }
     } catch (error) {
       if (!ended.aborted) throw error
-      await stream.write(stopMessage(ended.reason instanceof FilesChanged ? ended.reason.paths : []))
+      await stream.write(stopMessage(ended.reason instanceof FilesChangedError ? ended.reason.paths : []))
     }
   }
 

@@ -4,7 +4,7 @@
 import { basename } from 'node:path'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { buildManifest, ContentError } from '../../content/index.ts'
-import type { FileTraits } from '../../wire/file-message.ts'
+import type { FileAttributes } from '../../wire/file-message.ts'
 import type { SentItem } from '../../wire/send-message.ts'
 import type { HashProgress } from '../api/api.ts'
 import { openLocalContent } from '../download/content-reader.ts'
@@ -15,7 +15,7 @@ import { isSameState } from '../share/share-files.ts'
 import type { FileHasher, HashCache, HashedFile, InventoryItem } from '../share/share-ports.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
 import { runInSlices } from '../timing/run-in-slices.ts'
-import { FilesChanged } from './errors.ts'
+import { FilesChangedError } from './errors.ts'
 import { emptyFolders, type SendSelection } from './selection.ts'
 import type { SendScanner, WebSendItem } from './send-ports.ts'
 
@@ -52,7 +52,7 @@ export class SentFiles {
   #checking: Promise<void> | undefined
   #rehashing: Promise<void> | undefined
 
-  /** @param ended - the files are served until it aborts; a change aborts it with `FilesChanged` */
+  /** @param ended - the files are served until it aborts; a change aborts it with `FilesChangedError` */
   constructor(selection: SendSelection, ports: SentFilesPorts, ended: AbortController) {
     this.selection = selection
     this.#ports = ports
@@ -68,12 +68,12 @@ export class SentFiles {
     return this.#ports.hasher.isPaused
   }
 
-  get hashing(): HashProgress {
+  get hashProgress(): HashProgress {
     const total = { files: this.#files.length, bytes: this.size }
     return this.#meter.progress(total, { files: this.#hashed.size, bytes: this.#hashedBytes })
   }
 
-  /** Hashes the files and serves them to `audience`. @throws FilesChanged; NodeError `disk` */
+  /** Hashes the files and serves them to `audience`. @throws FilesChangedError; NodeError `disk` */
   async serve(audience: (requester: PeerKey) => boolean): Promise<SentItem> {
     const { name, root, items } = this.selection
     const { signal } = this.#ended
@@ -106,7 +106,7 @@ export class SentFiles {
     return { cid, name, size: this.size }
   }
 
-  /** Compares each file's size, date and inode with their values when the file was selected. @throws FilesChanged */
+  /** Compares each file's size, date and inode with their values when the file was selected. @throws FilesChangedError */
   checkUnchanged(): Promise<void> {
     this.#checking ??= this.#checkEach(async ({ file }) => {
       const now = await this.#ports.scanner.metadata(file.absolute)
@@ -120,7 +120,7 @@ export class SentFiles {
   /**
    * Rehashes the files to detect changes that preserved size and date. Runs only once, because a receiver can trigger it.
    *
-   * @throws FilesChanged
+   * @throws FilesChangedError
    */
   rehash(): Promise<void> {
     this.#rehashing ??= this.#checkEach(
@@ -171,8 +171,8 @@ export class SentFiles {
     if (changed.length > 0) throw this.#abortAsChanged(changed.sort())
   }
 
-  #abortAsChanged(paths: readonly string[]): FilesChanged {
-    const error = new FilesChanged(paths)
+  #abortAsChanged(paths: readonly string[]): FilesChangedError {
+    const error = new FilesChangedError(paths)
     this.#ended.abort(error)
     return error
   }
@@ -186,7 +186,7 @@ export class SentFiles {
     try {
       const onProgress = (bytes: number): void => this.#meter.add(bytes)
       const digests = await this.#ports.hasher.hash(file, { signal: this.#ended.signal, onProgress })
-      this.#meter.end(file.size)
+      this.#meter.finishFile(file.size)
       const hashed = { file, digests, root: buildManifest(digests, file.size).root }
       this.#withCache(file.size, cache => cache.put([hashed]))
       return hashed
@@ -221,8 +221,8 @@ function isPrivate({ mode }: InventoryItem): boolean {
 function traitsByCid(
   items: readonly InventoryItem[],
   cidOf: (item: InventoryItem) => string
-): Map<string, FileTraits> {
-  const traits = new Map<string, FileTraits>()
+): Map<string, FileAttributes> {
+  const traits = new Map<string, FileAttributes>()
   for (const item of items) {
     const cid = cidOf(item)
     traits.set(cid, {

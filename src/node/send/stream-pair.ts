@@ -12,7 +12,7 @@ export function streamPair(): [SendStream, SendStream] {
     async read({ signal }) {
       while (inbox.length === 0 && !isClosed) {
         signal.throwIfAborted()
-        await changes.after(changes.count, signal)
+        await changes.waitForChange(changes.count, signal)
       }
       return inbox.shift()
     },

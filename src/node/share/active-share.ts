@@ -28,11 +28,11 @@ export interface ActiveShare {
   view(): Share
   /** Loads the state that earlier runs have stored. */
   load(): Promise<void>
-  receive(download: FinishedDownload): Promise<void>
+  onDownloadFinished(download: FinishedDownload): Promise<void>
   /** Reports a change at these paths inside the share, or anywhere in it if `inside` is omitted. */
-  changed(inside?: readonly string[]): void
+  onFilesChanged(inside?: readonly string[]): void
   /** Reports that a block of the file at `inside` does not match its digest, although the file appears unchanged. */
-  distrust(inside: string): void
+  onDigestMismatch(inside: string): void
   /** Rebuilds the share's rows after the index has lost them. */
   reset(): void
   /** Checks the root, and rescans the whole share if the last full check is older than `rescanMs`. */

@@ -27,7 +27,7 @@ export class PublishedPaths {
   readonly #share: string
   readonly #store: PublishedStore
   readonly #onError: (error: unknown) => void
-  /** The paths without an entry that `settle` has not classified yet, each with its last cid. */
+  /** The paths without an entry that `classifyAbsentPaths` has not classified yet, each with its last cid. */
   #absent = new Map<string, string>()
   /** For each path that is marked as unavailable, the reason and the absent paths at or below it. */
   readonly #marks = new Map<string, { why: UnavailableReason; paths: Map<string, string> }>()
@@ -47,11 +47,11 @@ export class PublishedPaths {
     return this.#hasPublished
   }
 
-  get marks(): ReadonlyMap<string, { why: UnavailableReason }> {
+  get unavailableMarks(): ReadonlyMap<string, { why: UnavailableReason }> {
     return this.#marks
   }
 
-  /** False until `compare` has found the paths of earlier runs that have no row. `settle` must not be called until then. */
+  /** False until `compare` has found the paths of earlier runs that have no row. `classifyAbsentPaths` must not be called until then. */
   get isCompared(): boolean {
     return this.#isCompared
   }
@@ -63,11 +63,11 @@ export class PublishedPaths {
    */
   async load(rows: ServedRows, recover: () => Promise<string[]>): Promise<void> {
     this.#isCompared = false
-    this.#hasPublished = Boolean(this.#try(store => store.after(this.#share, '', 1).length))
+    this.#hasPublished = Boolean(this.#try(store => store.pathsAfter(this.#share, '', 1).length))
     if (this.#hasPublished) return
     for (const path of await recover()) this.#set(path, UNKNOWN_CONTENT)
     this.#hasPublished =
-      this.#unsaved.size > 0 || this.#try(store => store.after(this.#share, '', 1).length) === 1
+      this.#unsaved.size > 0 || this.#try(store => store.pathsAfter(this.#share, '', 1).length) === 1
     this.#hasPublished = (await this.#addAll(rows)) > 0 || this.#hasPublished
     this.save()
   }
@@ -102,7 +102,7 @@ export class PublishedPaths {
     const unsaved = new Map(this.#unsaved)
     for (const [path, cid] of unsaved) if (cid !== null) yield [path, cid]
     for (let after: string | undefined = ''; after !== undefined; ) {
-      const batch = this.#store.after(this.#share, after, COMPARE_BATCH_SIZE)
+      const batch = this.#store.pathsAfter(this.#share, after, COMPARE_BATCH_SIZE)
       yield* batch.filter(([path]) => !unsaved.has(path))
       after = batch.at(-1)?.[0]
     }
@@ -130,7 +130,7 @@ export class PublishedPaths {
    * Forgets the cid of a file that has turned out to be a secret, so that its earlier publication cannot justify publishing it
    * again.
    */
-  distrust(path: string): void {
+  forgetCidAt(path: string): void {
     if (!this.#lastCidAt(path)) return
     if (this.#removeAbsent(path) !== undefined) this.#absent.set(path, UNKNOWN_CONTENT)
     this.#unsaved.set(path, UNKNOWN_CONTENT)
@@ -149,7 +149,7 @@ export class PublishedPaths {
    *
    * @param reasonAt - returns the reason why this exact path is unavailable, if it is
    */
-  settle(reasonAt: (path: string) => UnavailableReason | undefined): void {
+  classifyAbsentPaths(reasonAt: (path: string) => UnavailableReason | undefined): void {
     for (const [marked, mark] of this.#marks) {
       const why = reasonAt(marked)
       if (why !== undefined) mark.why = why

@@ -39,7 +39,7 @@ export class ShareCollection implements Collection {
     return this.#share.listing
   }
 
-  listed(): ListedShare[] {
+  listedShares(): ListedShare[] {
     const { saved, entries, listing, unavailablePathsIn } = this.#share
     const { folders, fileAt, folderAt, namesIn, newestFolders } = entries
     const isCopy = unavailablePathsIn === undefined || undefined

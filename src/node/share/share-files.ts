@@ -30,7 +30,7 @@ export interface KnownFile {
   /** The hash that the index had cached for the file, perhaps under another name. */
   earlier?: CachedHash | undefined
   /** The row merge of the last scan that found the file. */
-  merge?: { keepRow(row: Pick<FileRow, 'id'>): void } | undefined
+  merge?: { markRowSeen(row: Pick<FileRow, 'id'>): void } | undefined
   /** Whether hashing has failed. The share's errors give the reason. */
   failed?: boolean
   /** The file's metadata if a scan found it again while it was being hashed. */
@@ -92,21 +92,21 @@ export class ShareFiles {
   }
 
   get size(): number {
-    return this.hashed + this.#known.size + this.backlog.files
+    return this.hashedCount + this.#known.size + this.backlog.files
   }
 
   /** The number of files that have neither a row nor an error. */
-  get pending(): number {
+  get pendingCount(): number {
     return this.#counts.unhashed + this.#counts.hashed + this.backlog.files
   }
 
   /** The number of files that have been submitted for hashing and are not hashed yet. */
-  get unhashed(): number {
+  get unhashedCount(): number {
     return this.#counts.unhashed
   }
 
   /** The number of files that have a current row and are not withheld. */
-  get hashed(): number {
+  get hashedCount(): number {
     return Math.max(0, (this.#index?.section(this.section.id)?.files ?? 0) - this.#staleRows.size)
   }
 
@@ -115,17 +115,17 @@ export class ShareFiles {
   }
 
   /** Pending files that the next version of the folder does not wait for, by path. */
-  get late(): ReadonlyMap<string, Lateness> {
+  get lateFiles(): ReadonlyMap<string, Lateness> {
     return this.#late
   }
 
   /** Whether all pending files, if any, are still being written. */
-  get isOnlyBusyLeft(): boolean {
-    return this.pending === this.#late.size && this.#late.values().every(reason => reason === 'busy')
+  get areAllPendingFilesBusy(): boolean {
+    return this.pendingCount === this.#late.size && this.#late.values().every(reason => reason === 'busy')
   }
 
   /** Whether a file is excluded because the share is full, or cannot be announced. */
-  get hasRefused(): boolean {
+  get hasRefusedFiles(): boolean {
     return this.#isTruncated || this.#refused.size + this.#unannounced.size > 0
   }
 
@@ -135,11 +135,11 @@ export class ShareFiles {
 
   /** Whether a file is waiting for `shares --confirm` after a restore. */
   get awaitsConfirmation(): boolean {
-    return this.withheldAt('').some(({ withheld }) => withheld === 'restored')
+    return this.withheldRowsAt('').some(({ withheld }) => withheld === 'restored')
   }
 
   /** Excludes a file because the share is full. The error names the file's folder, because there may be millions of such files. */
-  leaveOut(path: string, maxFiles: number): void {
+  excludeOverLimit(path: string, maxFiles: number): void {
     const folder = foldersAbove(path).at(-1)
     const subject = folder === undefined ? 'it is' : 'files in this folder are'
     const message = `${subject} left out: a share can contain at most ${maxFiles} files`
@@ -240,7 +240,7 @@ export class ShareFiles {
   }
 
   /** Yields the rows at and below a path that are withheld because they are, or may be, private. */
-  *withheldAt(path: string): Generator<FileRow, undefined> {
+  *withheldRowsAt(path: string): Generator<FileRow, undefined> {
     const scope = new Set([path.normalize('NFC')])
     for (const row of this.#index?.withheldRows(this.section.id) ?? [])
       if (isUnderAny(row.path, scope)) yield row
@@ -296,8 +296,8 @@ export class ShareFiles {
       cid: null,
       files: this.size,
       bytes: this.hashedBytes + this.#bytes + this.backlog.bytes,
-      hashed: this.hashed,
-      pending: this.pending,
+      hashed: this.hashedCount,
+      pending: this.pendingCount,
       errors: errors.map(shareError),
       moreErrors: Math.max(0, this.#errorCount + withheld - MAX_ERRORS),
       warning: null,
@@ -315,7 +315,7 @@ export class ShareFiles {
 
   *#withheldErrors(withRows: boolean, ledgerGap: LedgerGap | undefined): Generator<KnownError, undefined> {
     for (const path of this.#protected) if (path !== '') yield* this.#errors.get(path) ?? []
-    for (const { path, withheld } of withRows ? this.withheldAt('') : [])
+    for (const { path, withheld } of withRows ? this.withheldRowsAt('') : [])
       if (withheld) yield { path, ...withheldError(this.#saved.id, ledgerGap ?? withheld) }
   }
 

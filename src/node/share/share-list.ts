@@ -21,7 +21,7 @@ import {
   type SavedShare,
   type SharePorts
 } from './share-ports.ts'
-import { containsReal, isInside, pathInside } from './share-refusals.ts'
+import { containsRealPath, isInside, pathInside } from './share-refusals.ts'
 import { ShareUpdates } from './share-updates.ts'
 
 /** The interval between checks of the share roots, in ms. A remounted drive is detected within this time. */
@@ -54,7 +54,7 @@ export class ShareList {
     this.#ports = ports
     this.network = options.group ?? OPEN_NETWORK
     this.updates = new ShareUpdates(ports.clock, share => ports.emit({ type: 'share:updated', share }))
-    ports.index.onLost(() => {
+    ports.index.onDatabaseReset(() => {
       for (const share of this.all()) share.reset()
     })
   }
@@ -85,7 +85,7 @@ export class ShareList {
     for (const share of this.all()) await share.load()
     if (this.all().some(({ saved }) => saved.to === 'lan')) await this.#ports.useLan()
     this.#cancelTimer = this.#ports.clock.timers.every(ROOT_CHECK_MS, () => this.#check(), KEEP_ALIVE)
-    for (const share of this.all()) share.changed()
+    for (const share of this.all()) share.onFilesChanged()
     this.#cleanUp().catch(this.#onError)
   }
 
@@ -108,7 +108,7 @@ export class ShareList {
 
   /** Returns the active shares whose root is at or above a real path, oldest first. */
   containing(real: string): ActiveShare[] {
-    return this.all().filter(share => containsReal(share.real, real))
+    return this.all().filter(share => containsRealPath(share.real, real))
   }
 
   get(id: string): ActiveShare | undefined {
@@ -116,7 +116,7 @@ export class ShareList {
   }
 
   /** Returns all saved shares, including dormant ones. */
-  listed(): Iterable<SavedShare> {
+  savedShares(): Iterable<SavedShare> {
     return this.#saved.values()
   }
 
@@ -134,8 +134,8 @@ export class ShareList {
   recheck(absolute: string, cause?: 'content'): void {
     for (const share of this.all().filter(({ real }) => isInside(real, absolute))) {
       const inside = pathInside(share.real, absolute)
-      if (cause === undefined) share.changed([inside])
-      else share.distrust(inside)
+      if (cause === undefined) share.onFilesChanged([inside])
+      else share.onDigestMismatch(inside)
     }
   }
 
@@ -264,7 +264,7 @@ export class ShareList {
     const next = this.#track(saved, open)
     await next.load()
     this.#ports.emit({ type: 'share:updated', share: next.view() })
-    next.changed()
+    next.onFilesChanged()
   }
 
   /** Saves and reports a share whose settings the user has changed. @throws NodeError `disk` */
@@ -346,7 +346,7 @@ export class ShareList {
     this.#prunedAt = clock.timers.uptime()
     const waiting = [...this.#saved.values()].filter(({ id }) => !this.get(id)?.isFullyIndexed)
     await index.prune(
-      absolute => holdings.hasPath(absolute) || waiting.some(({ path }) => containsReal(path, absolute))
+      absolute => holdings.hasPath(absolute) || waiting.some(({ path }) => containsRealPath(path, absolute))
     )
   }
 

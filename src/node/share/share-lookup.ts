@@ -7,9 +7,9 @@ import type { Entry } from '../../wire/entry.ts'
 import type { FolderId } from '../../wire/follow-message.ts'
 import { NodeError } from '../api/errors.ts'
 import type { ActiveShare } from './active-share.ts'
-import { WITHHELD } from './privacy/verdicts.ts'
+import { WITHHELD_ERRORS } from './privacy/verdicts.ts'
 import type { ShareScanner } from './share-ports.ts'
-import { containsReal, isInside, pathInside } from './share-refusals.ts'
+import { containsRealPath, isInside, pathInside } from './share-refusals.ts'
 
 export interface LocatedEntry extends Pick<Entry, 'cid' | 'name' | 'size'> {
   /** For a folder, the number of published paths that are missing from `cid` without being deleted. */
@@ -71,7 +71,7 @@ export async function entryAt(
     })
   // A download inside a downloaded folder is a separate share, so every containing share is tried.
   for (const { share, inside } of containing) {
-    const found = share.entries.at(inside)
+    const found = share.entries.entryAt(inside)
     if (found === undefined) continue
     const folder = { share: share.saved.id, path: inside.normalize('NFC') }
     if (share.unavailablePathsIn === undefined || share.entries.folderAt(folder.path)?.cid !== found.cid)
@@ -98,7 +98,7 @@ export async function entryAt(
 }
 
 export function withheldMessage(path: string, { saved }: ActiveShare): string {
-  return `${path} is left out of the share ${saved.path} because ${WITHHELD.private.message}`
+  return `${path} is left out of the share ${saved.path} because ${WITHHELD_ERRORS.private.message}`
 }
 
 /**
@@ -114,7 +114,7 @@ export async function sharesContaining(
   const candidates = real === undefined ? resolveByGivenRoots(path, shares) : [real]
   return candidates.flatMap(candidate =>
     shares
-      .filter(({ real }) => containsReal(real, candidate))
+      .filter(({ real }) => containsRealPath(real, candidate))
       .map(share => ({ share, inside: pathInside(share.real, candidate) }))
       .filter(
         ({ share: { saved, entries }, inside }) =>

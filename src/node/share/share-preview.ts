@@ -5,7 +5,7 @@
 import { basename } from 'node:path'
 import { withReason } from '../../base/reasons.ts'
 import type { SharePreview } from '../api/api.ts'
-import { isWithheld, type PrivacyVerdict, WITHHELD } from './privacy/verdicts.ts'
+import { isWithheld, type PrivacyVerdict, WITHHELD_ERRORS } from './privacy/verdicts.ts'
 import type { FoundFile, ScanOptions, ShareScanner } from './share-ports.ts'
 
 /** @param real - the real path of the file or folder */
@@ -20,7 +20,7 @@ export async function* previewOf(
     const verdict = seen.kind === 'file' ? classify(seen) : 'own'
     const found =
       seen.kind === 'file' && isWithheld(verdict)
-        ? { kind: 'error' as const, path: seen.path, ...WITHHELD[verdict] }
+        ? { kind: 'error' as const, path: seen.path, ...WITHHELD_ERRORS[verdict] }
         : seen
     switch (found.kind) {
       case 'file':

@@ -6,7 +6,7 @@ import { isAbsolute, relative, sep } from 'node:path'
 import type { Reason } from '../../base/reasons.ts'
 import { shellSafeName } from '../../base/shell-safe-name.ts'
 import type { Audience } from '../api/api.ts'
-import { badInput, type NodeError } from '../api/errors.ts'
+import { badInputError, type NodeError } from '../api/errors.ts'
 import type { RootMetadata, SavedShare, ShareScanner } from './share-ports.ts'
 
 /**
@@ -49,7 +49,7 @@ export function refuseOverlap(
 ): void {
   for (const other of shares) {
     const { saved } = other
-    if (containsReal(other.real, real)) {
+    if (containsRealPath(other.real, real)) {
       // The outer share may exclude this path, so the message does not claim that the path itself is shared.
       const subject = other.real === real ? path : `${path} is inside ${saved.path}, which`
       const audience = audienceName(saved.to, nicknameOf)
@@ -67,7 +67,7 @@ export function refuseOverlap(
         isSame && other.real !== real ? ', except for excluded paths; shares cannot be nested' : ''
       throw cannotShareError(`${subject} is already shared${excluded}${remains}`, 'already-shared')
     }
-    if (containsReal(real, other.real))
+    if (containsRealPath(real, other.real))
       throw cannotShareError(
         `${path} contains the share ${saved.path}; unshare ${saved.path} first, or share the other subfolders separately`
       )
@@ -86,13 +86,13 @@ export function isInside(folder: string, path: string): boolean {
 }
 
 /** `isInside` for normalised paths, fast enough to run against every share. */
-export function containsReal(folder: string, path: string): boolean {
+export function containsRealPath(folder: string, path: string): boolean {
   if (path.length === folder.length) return path === folder
   return (path[folder.length] === sep || folder.endsWith(sep)) && path.startsWith(folder)
 }
 
-export function overlapsReal(a: string, b: string): boolean {
-  return containsReal(a, b) || containsReal(b, a)
+export function realPathsOverlap(a: string, b: string): boolean {
+  return containsRealPath(a, b) || containsRealPath(b, a)
 }
 
 /** Returns the `/`-separated path of `path` relative to `folder`. Both paths must be real and absolute. */
@@ -101,5 +101,5 @@ export function pathInside(folder: string, path: string): string {
 }
 
 export function cannotShareError(message: string, reason?: Reason): NodeError {
-  return badInput('path', `cannot share: ${message}`, reason)
+  return badInputError('path', `cannot share: ${message}`, reason)
 }

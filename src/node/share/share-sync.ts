@@ -11,7 +11,7 @@ import type { Clock } from '../../base/ports.ts'
 import { problemOf } from '../../base/reasons.ts'
 import type { ListingState } from '../../wire/listing.ts'
 import type { Share, WaitingFile } from '../api/api.ts'
-import { conflict } from '../api/errors.ts'
+import { conflictError } from '../api/errors.ts'
 import type { Destinations } from '../destinations.ts'
 import type { FileIndex } from '../library/ports.ts'
 import type { ActiveShare, FinishedDownload } from './active-share.ts'
@@ -19,7 +19,12 @@ import { type EntriesPorts, ShareEntries } from './entries/share-entries.ts'
 import { type HashingPorts, ShareHashing } from './hashing/share-hashing.ts'
 import type { FileWithCid } from './privacy/private-files.ts'
 import { isRootOf } from './privacy/restricted-roots.ts'
-import { CONFIRM_WITH_DISK, isWithheld, type PrivacyVerdict, RECEIVED_PRIVATELY } from './privacy/verdicts.ts'
+import {
+  isWithheld,
+  type PrivacyVerdict,
+  RECEIVED_PRIVATELY,
+  UNMOUNTED_DISK_MESSAGE
+} from './privacy/verdicts.ts'
 import { foldersAbove, PublishedPaths, type ServedRows, type UnavailableReason } from './published-paths.ts'
 import { type ScanPorts, ShareScan } from './scan/share-scan.ts'
 import { isSameState, type KnownFile, ShareFiles } from './share-files.ts'
@@ -42,7 +47,7 @@ export interface ShareSyncPorts extends ScanPorts, HashingPorts, EntriesPorts {
   updates: ShareUpdates
   destinations: Destinations
   /** Recovers the published paths if their record is lost. */
-  lastShared(): Promise<string[]>
+  recoverPublishedPaths(): Promise<string[]>
   mimeOf(name: string): string
   isStarted(): boolean
   published: PublishedStore
@@ -73,7 +78,7 @@ export class ShareSync implements ActiveShare {
     this.published = new PublishedPaths(saved.id, ports.published, ports.onError)
     const share = {
       published: this.published,
-      rescan: (path: string) => this.changed([path]),
+      rescan: (path: string) => this.onFilesChanged([path]),
       saved,
       files: this.#files,
       signal: this.#abort.signal,
@@ -82,7 +87,7 @@ export class ShareSync implements ActiveShare {
       // Followers wait for the `share:updated` event, so it is sent immediately.
       onAnnounced: () => ports.updates.flush(),
       classify: (path: string, file: FileMetadata, cid: string) => this.classify(path, file, cid),
-      terms: () => this.#privacyTerms()
+      privacyRevision: () => this.#privacyTerms()
     }
     this.entries = new ShareEntries(share, ports)
     this.tags = new ShareTags(share, ports)
@@ -101,7 +106,7 @@ export class ShareSync implements ActiveShare {
 
   /** The share's real path, once the root has been found. */
   get real(): string {
-    return this.#scan.root.real
+    return this.#scan.root.realPath
   }
 
   /** Whether the share is a folder. While the root is missing, this is inferred from the stored state. */
@@ -130,26 +135,26 @@ export class ShareSync implements ActiveShare {
 
   async load(): Promise<void> {
     await this.entries.load()
-    await this.published.load(this.#servedRows, this.#ports.lastShared)
+    await this.published.load(this.#servedRows, this.#ports.recoverPublishedPaths)
   }
 
   reset(): void {
-    this.entries.onLost()
+    this.entries.onIndexLost()
     this.published.onRowsLost()
-    this.changed()
+    this.onFilesChanged()
     queueMicrotask(() => this.tags.restart())
   }
 
-  distrust(inside: string): void {
-    if (this.#ports.isStarted()) this.#scan.distrust(inside)
+  onDigestMismatch(inside: string): void {
+    if (this.#ports.isStarted()) this.#scan.onDigestMismatch(inside)
   }
 
-  async receive(download: FinishedDownload): Promise<void> {
+  async onDownloadFinished(download: FinishedDownload): Promise<void> {
     const { real, placed, withdrawn, isUpdate, nodes } = download
     await this.entries.fetched.add(pathInside(this.real, real).normalize(), download)
     const paths = [...placed, ...withdrawn]
     const isFew = isUpdate && paths.length <= MAX_RESCANNED_PATHS
-    this.changed((isFew ? paths : [real]).map(path => pathInside(this.real, path)))
+    this.onFilesChanged((isFew ? paths : [real]).map(path => pathInside(this.real, path)))
     if (nodes !== undefined) this.entries.announceFolders()
   }
 
@@ -199,28 +204,28 @@ export class ShareSync implements ActiveShare {
 
   /** Rescans the share if it may have withheld files, so that the ledger classifies them again. */
   reclassifyWithheld(): void {
-    if (this.entries.rows.isBusy || this.#files.withheldAt('').some(() => true)) this.changed()
+    if (this.entries.rows.isBusy || this.#files.withheldRowsAt('').some(() => true)) this.onFilesChanged()
   }
 
   /** Releases the withheld files at and below a path inside the share for publication. @throws NodeError `disk` */
-  async release(inside: string): Promise<void> {
+  async releaseWithheldFiles(inside: string): Promise<void> {
     // On a disk that renumbers its inodes, a row lacks the inode number, so the file's metadata is read again.
-    const rows = [...this.#files.withheldAt(inside)]
+    const rows = [...this.#files.withheldRowsAt(inside)]
     const files: FileWithCid[] = []
     for (const { cid, file: stored } of rows) {
       const file = stored?.isRenumbered ? await this.#ports.scanner.metadata(stored.absolute) : stored
       if (file !== undefined && stored !== undefined && isSameState(file, stored)) files.push({ file, cid })
     }
-    await this.#ports.ledger.release(this.saved.id, files)
-    if (files.length > 0) this.changed()
+    await this.#ports.ledger.allowPublishing(this.saved.id, files)
+    if (files.length > 0) this.onFilesChanged()
   }
 
   /** Whether a path inside the share is excluded entirely because it was received privately. */
   isWithheld(inside: string): boolean {
     return (
       this.#isIdle() &&
-      this.#files.withheldAt(inside).some(() => true) &&
-      this.entries.at(inside) === undefined
+      this.#files.withheldRowsAt(inside).some(() => true) &&
+      this.entries.entryAt(inside) === undefined
     )
   }
 
@@ -236,7 +241,7 @@ export class ShareSync implements ActiveShare {
       view.kept = this.#kept
     if (this.#recoveryRemark !== undefined) view.remarks = [...view.remarks, this.#recoveryRemark]
     if (this.#ports.ledger.gapFor(this.saved) !== undefined && this.#scan.disks.missing.size > 0)
-      view.remarks = [...view.remarks, `${CONFIRM_WITH_DISK} ${this.saved.id}`]
+      view.remarks = [...view.remarks, `${UNMOUNTED_DISK_MESSAGE} ${this.saved.id}`]
     if (this.#kept?.isFetching && this.saved.isLacking) view.warning = null
     const single = this.#files.get('') ?? this.entries.row('')
     if (single?.file !== undefined && this.#ports.ledger.has(single.file, single.cid ?? ''))
@@ -258,7 +263,7 @@ export class ShareSync implements ActiveShare {
     // After a restore, followers may have files that are newer than the backup, and must not treat them as deleted.
     const { ledger } = this.#ports
     const isUnconfirmed = (ledger.isUnconfirmed || this.saved.doubt) && this.#files.awaitsConfirmation
-    const hasVersion = this.#files.hashed > 0 || this.#isEmptied()
+    const hasVersion = this.#files.hashedCount > 0 || this.#isEmptied()
     const isComplete =
       !isUnconfirmed && this.#isSettled() && this.#isCompared() && folder.isCurrent && hasVersion
     return {
@@ -276,9 +281,9 @@ export class ShareSync implements ActiveShare {
 
   /** Whether every file of the share has an entry. A rescan that has found nothing new does not count as scanning. */
   get listing(): ListingState {
-    const isScanning = !this.#scan.hasRun || !this.#files.isOnlyBusyLeft || this.isFirstScan
+    const isScanning = !this.#scan.hasRun || !this.#files.areAllPendingFilesBusy || this.isFirstScan
     if (isScanning && !this.#scan.root.isMissing) return 'scanning'
-    return this.#files.hasRefused ? 'partial' : this.tags.listing
+    return this.#files.hasRefusedFiles ? 'partial' : this.tags.listing
   }
 
   /** Whether the share has a folder with this name, at any depth. */
@@ -289,14 +294,14 @@ export class ShareSync implements ActiveShare {
   /** Returns the unavailable paths in a folder of the share, relative to that folder. */
   unavailablePathsIn(path: string): string[] {
     const prefix = path === '' ? '' : `${path}/`
-    return [...this.published.marks.keys()].flatMap(each =>
+    return [...this.published.unavailableMarks.keys()].flatMap(each =>
       each.startsWith(prefix) ? each.slice(prefix.length) : []
     )
   }
 
   /** Reports a change at these paths inside the share, or anywhere in it if `inside` is omitted. */
-  changed(inside?: readonly string[]): void {
-    if (this.#ports.isStarted()) this.#scan.changed(inside)
+  onFilesChanged(inside?: readonly string[]): void {
+    if (this.#ports.isStarted()) this.#scan.onFilesChanged(inside)
   }
 
   /** Runs the periodic check of the root, and rescans the whole share if the last full scan is older than `rescanMs`. */
@@ -307,12 +312,12 @@ export class ShareSync implements ActiveShare {
   /** Called when hashing is paused or resumed. */
   onPauseChanged(): void {
     this.tags.resume()
-    if (this.#files.pending > 0) this.#onChange()
+    if (this.#files.pendingCount > 0) this.#onChange()
   }
 
   /** Resolves when all known changes are scanned and hashed, or when the share is closed. */
   async idle(withBusy = false): Promise<void> {
-    while (!this.#isIdle() || (withBusy && this.#files.pending > 0 && !this.#isStopped()))
+    while (!this.#isIdle() || (withBusy && this.#files.pendingCount > 0 && !this.#isStopped()))
       await new Promise<void>(resolve => this.#onIdle.push(resolve))
   }
 
@@ -324,7 +329,7 @@ export class ShareSync implements ActiveShare {
   /** Publishes the files of a missing disk as deleted. */
   forgetDisk(inside: string): void {
     this.#scan.disks.forget(inside)
-    this.changed()
+    this.onFilesChanged()
   }
 
   /** Publishes as deleted the files that are missing because the top folder was replaced. @returns their paths */
@@ -336,7 +341,7 @@ export class ShareSync implements ActiveShare {
 
   /** Returns the paths that are withheld only because the node's data was restored, copied or damaged. */
   unconfirmedPaths(): string[] {
-    return [...this.#files.withheldAt('')].flatMap(({ path, withheld }) =>
+    return [...this.#files.withheldRowsAt('')].flatMap(({ path, withheld }) =>
       withheld === 'private' ? [] : path
     )
   }
@@ -345,19 +350,21 @@ export class ShareSync implements ActiveShare {
    * Waits for the scan, and returns the paths that a confirmation would publish, including files that are being written.
    *
    * @returns undefined if the scan has failed, or if the root or a disk inside the share is missing
-   * @throws NodeError `conflict` while files wait for paused hashing
+   * @throws NodeError `conflictError` while files wait for paused hashing
    */
   async pathsToConfirm(): Promise<string[] | undefined> {
     const { root, disks } = this.#scan
-    const isOffline = typeof (await root.inspect()) === 'string' || (await disks.hasChanged(root.real))
+    const isOffline = typeof (await root.inspect()) === 'string' || (await disks.hasChanged(root.realPath))
     await this.idle()
     if (isOffline || root.isMissing || this.#abort.signal.aborted) return undefined
-    if (!this.#files.isOnlyBusyLeft)
-      throw conflict(
+    if (!this.#files.areAllPendingFilesBusy)
+      throw conflictError(
         `nothing was confirmed, because hashing is paused and ${this.real} has unchecked files; first run: p2pnode scan --resume`
       )
     const isClassified = this.isFullyIndexed && this.#unavailableReason('') === undefined
-    return isClassified ? [...new Set([...this.unconfirmedPaths(), ...this.#files.late.keys()])] : undefined
+    return isClassified
+      ? [...new Set([...this.unconfirmedPaths(), ...this.#files.lateFiles.keys()])]
+      : undefined
   }
 
   /** Whether a folder is a different directory from the share's root, and contains none of the share's published paths. */
@@ -390,12 +397,12 @@ export class ShareSync implements ActiveShare {
 
   get isFullyIndexed(): boolean {
     if (this.#scan.root.isMissing || this.#scan.disks.missing.size > 0) return false
-    return this.#scan.hasRun && this.#files.isOnlyBusyLeft && this.#isIdle()
+    return this.#scan.hasRun && this.#files.areAllPendingFilesBusy && this.#isIdle()
   }
 
   #state(): Share['state'] {
     if (this.#scan.root.isMissing || !this.#ports.isStarted()) return 'paused'
-    if (this.#ports.queue.isPaused && this.#files.pending > 0) return 'paused'
+    if (this.#ports.queue.isPaused && this.#files.pendingCount > 0) return 'paused'
     return this.#isIdle() && this.#scan.hasRun ? 'ready' : 'scanning'
   }
 
@@ -405,9 +412,9 @@ export class ShareSync implements ActiveShare {
     if (isRunning) return false
     if (this.entries.rows.isBusy || this.entries.isAnnouncing) return false
     if (root.isMissing) return true
-    if (this.#files.pending > 0 && this.#ports.queue.isPaused) return true
-    if (!this.#files.isOnlyBusyLeft) return false
-    if (root.kind !== 'folder') return this.#files.pending === 0
+    if (this.#files.pendingCount > 0 && this.#ports.queue.isPaused) return true
+    if (!this.#files.areAllPendingFilesBusy) return false
+    if (root.kind !== 'folder') return this.#files.pendingCount === 0
     return this.#isSettled() && this.#comparing === undefined && this.entries.folder.isCurrent
   }
 
@@ -422,7 +429,7 @@ export class ShareSync implements ActiveShare {
   #isSettled(): boolean {
     const { isRunning, root } = this.#scan
     if (root.kind !== 'folder' || root.isMissing || isRunning || this.#abort.signal.aborted) return false
-    return this.#files.pending === this.#files.late.size && !this.entries.isBusy
+    return this.#files.pendingCount === this.#files.lateFiles.size && !this.entries.isBusy
   }
 
   #isCompared(): boolean {
@@ -442,8 +449,8 @@ export class ShareSync implements ActiveShare {
 
   /** Whether the owner has deleted every file. */
   #isEmptied(): boolean {
-    const isEmpty = this.#files.size === 0 && this.published.marks.size === 0
-    return isEmpty && this.#scan.root.hasHeldFiles && this.#ports.ledger.gapFor(this.saved) !== 'damaged'
+    const isEmpty = this.#files.size === 0 && this.published.unavailableMarks.size === 0
+    return isEmpty && this.#scan.root.hasContainedFiles && this.#ports.ledger.gapFor(this.saved) !== 'damaged'
   }
 
   #unavailableReason(path: string): UnavailableReason | undefined {
@@ -456,11 +463,11 @@ export class ShareSync implements ActiveShare {
   }
 
   #waiting(): Pick<Share, 'waiting' | 'moreWaiting'> {
-    const { marks } = this.published
-    const unpublished = [...this.#files.late].filter(([path]) => !marks.has(path))
+    const { unavailableMarks } = this.published
+    const unpublished = [...this.#files.lateFiles].filter(([path]) => !unavailableMarks.has(path))
     const all: WaitingFile[] = [
       // The share's warning already reports the paths that a replaced top folder lacks.
-      ...marks
+      ...unavailableMarks
         .entries()
         .flatMap(([path, { why }]) => (why === 'lacking' ? [] : [{ path, why, wasPublished: true }])),
       ...unpublished.map(([path, why]) => ({ path, why, wasPublished: false }))
@@ -487,19 +494,19 @@ export class ShareSync implements ActiveShare {
         this.#compare()
         return
       }
-      this.published.settle(path => this.#unavailableReason(path))
+      this.published.classifyAbsentPaths(path => this.#unavailableReason(path))
     }
     this.entries.folder.scheduleBuild()
   }
 
   #onChange(): void {
     this.#hashing.refill()
-    const { pending, unhashed, late } = this.#files
+    const { pendingCount, unhashedCount, lateFiles } = this.#files
     this.#onProgress()
     if (!this.entries.rows.isBusy) this.tags.resume()
-    else if (unhashed === late.size && !this.#scan.isRunning) this.entries.rows.flush()
-    if (pending === 0) this.#hashing.resetMeter()
-    if (pending > late.size) this.entries.folder.cancelScheduledBuild()
+    else if (unhashedCount === lateFiles.size && !this.#scan.isRunning) this.entries.rows.flush()
+    if (pendingCount === 0) this.#hashing.resetMeter()
+    if (pendingCount > lateFiles.size) this.entries.folder.cancelScheduledBuild()
     else if (this.#isSettled()) this.#settle()
     if (this.#isIdle()) this.#wakeIdle()
   }

@@ -35,7 +35,7 @@ export class SharedFolders {
     const allowed = this.#shares().filter(sync => this.#ports.allows(sync.saved.to, peer))
     return allowed.length === 0
       ? 'unknown'
-      : findFolder(wanted, allowed, this.#ports.published.linked(wanted.cid))
+      : findFolder(wanted, allowed, this.#ports.published.linkedFolders(wanted.cid))
   }
 
   /** Returns the shared folder that currently has this cid, if there is exactly one. */

@@ -9,14 +9,14 @@ import { reasonOf } from '../../base/reasons.ts'
 import { shellSafeName } from '../../base/shell-safe-name.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { Audience, Share, SharePreview } from '../api/api.ts'
-import { conflict, NodeError } from '../api/errors.ts'
+import { conflictError, NodeError } from '../api/errors.ts'
 import type { LocalCopy } from '../placed/placed-index.ts'
-import { TaskLanes } from '../timing/task-lanes.ts'
+import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import type { ActiveShare } from './active-share.ts'
 import { HashQueue } from './hashing/hash-queue.ts'
 import type { LedgerGap } from './privacy/ports.ts'
 import type { PrivateLedger } from './privacy/private-ledger.ts'
-import { restrictionFor, wasFoundIn } from './privacy/restricted-roots.ts'
+import { restrictedFolderPredicate, wasFoundIn } from './privacy/restricted-roots.ts'
 import { type PrivacyVerdict, RECEIVED_PRIVATELY, withheldError } from './privacy/verdicts.ts'
 import { ShareFiles } from './share-files.ts'
 import type { ShareList } from './share-list.ts'
@@ -33,13 +33,13 @@ import type { FoundFile, SavedShare, SharePorts } from './share-ports.ts'
 import { previewOf } from './share-preview.ts'
 import {
   cannotShareError,
-  containsReal,
+  containsRealPath,
   inspectShareable,
-  overlapsReal,
   pathInside,
+  realPathsOverlap,
   refuseOverlap
 } from './share-refusals.ts'
-import { DOWNLOADS_UNSHARED, MOVED_INTO_SHARE } from './share-summary.ts'
+import { DOWNLOADS_UNSHARED_REMARK, MOVED_INTO_SHARE } from './share-summary.ts'
 import { ShareSync } from './share-sync.ts'
 import { SharedContent } from './shared-content.ts'
 import { SharedFolders } from './shared-folders.ts'
@@ -80,7 +80,7 @@ export class Shares {
   readonly #ports: SharePorts
   readonly #options: SharesOptions
   readonly #queue: HashQueue
-  readonly #changes = new TaskLanes(1)
+  readonly #changes = new KeyedTaskQueue(1)
   readonly #ledger: PrivateLedger
 
   constructor(list: ShareList, ports: SharePorts & { ledger: PrivateLedger }, options: SharesOptions) {
@@ -91,7 +91,7 @@ export class Shares {
     this.content = new SharedContent(list, ports.holdings)
     this.folders = new SharedFolders(() => this.#userShares(), ports)
     this.#ledger = ports.ledger
-    this.#ledger.onRelaxed(path => {
+    this.#ledger.onReclassifyNeeded(path => {
       for (const sync of path === undefined ? this.#userShares() : this.#overlapping(dirname(path)))
         sync.reclassifyWithheld()
     })
@@ -128,7 +128,7 @@ export class Shares {
     const excluded = new Set(this.#ledger.pathsWithin(root).map(({ path }) => path))
     const paths: string[] = []
     try {
-      for (const { absolute, cid } of index.imported(join(root, sep))) {
+      for (const { absolute, cid } of index.importedFiles(join(root, sep))) {
         const path = pathInside(root, absolute).normalize('NFC')
         const file = this.#ledger.hasContent(cid) ? await scanner.metadata(absolute) : undefined
         if (!excluded.has(absolute) && !(file && this.#ledger.has(file, ''))) paths.push(path)
@@ -168,7 +168,7 @@ export class Shares {
       const { reason, message } = withheldError(id, doubt)
       return [{ reason, message: `${path}: ${message}` }]
     })
-    const suspended = this.suspended().map(
+    const suspended = this.suspendedShares().map(
       ({ path, network }): Problem => ({
         reason: 'share-suspended',
         message: `${path} was ${network === this.#list.network ? 'unshared or given another audience after this list of shares was saved' : 'shared in another network'}, so it is suspended. To share it again: p2pnode share PATH; to remove it: p2pnode unshare PATH`
@@ -178,7 +178,7 @@ export class Shares {
   }
 
   /** Returns the user's shares that were created for another network, or that were revoked and came back with an old copy of the list. */
-  suspended(): SavedShare[] {
+  suspendedShares(): SavedShare[] {
     return this.#list.dormant('share')
   }
 
@@ -186,7 +186,7 @@ export class Shares {
   async shareContaining(path: string): Promise<Share | undefined> {
     const real = await futureRealPath(path, this.#ports.scanner)
     return this.#overlapping(real)
-      .find(share => containsReal(share.real, real))
+      .find(share => containsRealPath(share.real, real))
       ?.view()
   }
 
@@ -194,7 +194,7 @@ export class Shares {
    * Returns the entry that peers see for a local path.
    *
    * @param path - absolute
-   * @throws NodeError `not-found` if the path is in no share, `conflict` if it is not hashed yet
+   * @throws NodeError `not-found` if the path is in no share, `conflictError` if it is not hashed yet
    */
   async locate(path: string): Promise<LocatedEntry> {
     return await entryAt(path, this.#list.all(), this.#ports.scanner)
@@ -206,7 +206,7 @@ export class Shares {
     { signal }: { signal: AbortSignal }
   ): Promise<Pick<Entry, 'cid' | 'name' | 'size'>> {
     const containing = await sharesContaining(path, this.#list.all(), this.#ports.scanner)
-    for (const { share, inside } of containing) share.changed(inside === '' ? undefined : [inside])
+    for (const { share, inside } of containing) share.onFilesChanged(inside === '' ? undefined : [inside])
     const shares = containing.map(({ share }) => share)
     await abortable(Promise.all(shares.map(share => share.idle(true))), signal)
     return await entryAt(path, shares, this.#ports.scanner)
@@ -225,7 +225,7 @@ export class Shares {
   ): AsyncGenerator<SharePreview> {
     const root = await inspectShareable(path, this.#ports.scanner, this.#options.dataFolder)
     const others = this.#userShares().filter(
-      ({ real }) => real !== root.real && !(withPrivate && containsReal(real, root.real))
+      ({ real }) => real !== root.real && !(withPrivate && containsRealPath(real, root.real))
     )
     this.#refuseOverlap(path, root.real, others)
     const shared = this.#userShares().find(({ real }) => real === root.real)
@@ -240,15 +240,15 @@ export class Shares {
       )
     }
     await this.#ledger.refresh(root.real, signal)
-    const isRestricted = restrictionFor(
+    const isRestricted = restrictedFolderPredicate(
       shared?.saved ?? { to: 'all', network: this.#list.network },
-      this.#list.listed()
+      this.#list.savedShares()
     )
     yield* previewOf(root.real, this.#ports.scanner, { signal, leaveOutSecrets, isRestricted }, classify)
   }
 
   #refuseOverlap(path: string, real: string, shares: ShareSync[], to?: Audience): void {
-    const containing = shares.find(share => share.real !== real && containsReal(share.real, real))
+    const containing = shares.find(share => share.real !== real && containsRealPath(share.real, real))
     if (containing?.isWithheld(pathInside(containing.real, real)))
       throw cannotShareError(withheldMessage(path, containing), 'left-out')
     refuseOverlap(path, real, shares, to, this.#ports.nicknameOf)
@@ -274,7 +274,7 @@ export class Shares {
     const { downloadsFolder } = this.#options
     return (
       downloadsFolder !== undefined &&
-      containsReal(real, await futureRealPath(downloadsFolder, this.#ports.scanner))
+      containsRealPath(real, await futureRealPath(downloadsFolder, this.#ports.scanner))
     )
   }
 
@@ -285,7 +285,7 @@ export class Shares {
    *
    * @param replaced - a share for which only the deletions are published, and no withheld files
    * @param scope - the share to confirm; all shares by default
-   * @throws NodeError `disk`, `not-found`; `conflict` while files wait for paused hashing
+   * @throws NodeError `disk`, `not-found`; `conflictError` while files wait for paused hashing
    */
   async confirm(
     replaced?: string,
@@ -295,7 +295,7 @@ export class Shares {
     const target = replaced ?? scope
     const named = target === undefined ? undefined : await this.#find(target)
     const syncs = this.#userShares().filter(sync => (named ?? sync) === sync)
-    for (const sync of syncs) if (this.#ledger.isUnconfirmed || this.#ledgerGapIn(sync)) sync.changed()
+    for (const sync of syncs) if (this.#ledger.isUnconfirmed || this.#ledgerGapIn(sync)) sync.onFilesChanged()
     await abortable(Promise.all(syncs.map(sync => sync.idle())), signal)
     const isUnconfirmed =
       (named === undefined && this.#ledger.isUnconfirmed) || syncs.some(sync => this.#ledgerGapIn(sync))
@@ -334,7 +334,7 @@ export class Shares {
   #ledgerGapIn(sync: ShareSync): LedgerGap | undefined {
     const ledger = this.#ledger
     const mayLackRecords =
-      ledger.isUnrecorded(sync.real) || (ledger.isUnconfirmed && sync.mayAwaitConfirmation)
+      ledger.mayHaveUnrecordedDownloads(sync.real) || (ledger.isUnconfirmed && sync.mayAwaitConfirmation)
     return ledger.gapFor(sync.saved) ?? (mayLackRecords ? 'restored' : undefined)
   }
 
@@ -350,7 +350,7 @@ export class Shares {
   }
 
   #overlapping(real: string): ShareSync[] {
-    return this.#userShares().filter(share => overlapsReal(share.real, real))
+    return this.#userShares().filter(share => realPathsOverlap(share.real, real))
   }
 
   /** Pauses hashing until `resumeHashing` is called. Shares with pending files are `paused` meanwhile. */
@@ -394,8 +394,8 @@ export class Shares {
     const isPrivate = root.kind === 'file' && (await this.#ledger.isPrivate(root.real))
     this.#refuseOverlap(path, root.real, this.#userShares(), options.to)
     const replaced = [
-      ...this.#list.all().flatMap(({ real, saved }) => (containsReal(root.real, real) ? saved : [])),
-      ...this.suspended().filter(each => overlapsReal(each.path, root.real))
+      ...this.#list.all().flatMap(({ real, saved }) => (containsRealPath(root.real, real) ? saved : [])),
+      ...this.suspendedShares().filter(each => realPathsOverlap(each.path, root.real))
     ]
     const secrets = options.secrets === true ? undefined : 'left-out'
     const settings = {
@@ -415,9 +415,9 @@ export class Shares {
     // There must be no `await` between the overlap check and this call, or two calls for one path could both pass the check.
     const sync = await this.#list.add(root, settings, this.#open, replaced)
     if (options.includeReceived) await this.#updateIncludeReceived()
-    sync.changed()
+    sync.onFilesChanged()
     await this.#unshareDownloads(root.real)
-    if (settings.to !== 'all') await this.#unshareUnfinished(root.real, containsReal)
+    if (settings.to !== 'all') await this.#unshareUnfinished(root.real, containsRealPath)
     return { ...sync.view(), ...(isPrivate && { remarks: [RECEIVED_PRIVATELY] }) }
   }
 
@@ -435,7 +435,7 @@ export class Shares {
     real: string,
     { to, secrets, withPrivate, includeReceived, tags }: ShareOptions
   ): ShareSync | undefined {
-    const sync = this.#overlapping(real).find(share => containsReal(share.real, real))
+    const sync = this.#overlapping(real).find(share => containsRealPath(share.real, real))
     if (
       sync === undefined ||
       ((includeReceived ?? tags) === undefined ? withPrivate !== true : sync.real !== real)
@@ -454,9 +454,9 @@ export class Shares {
     if (withPrivate === true) {
       const inside = pathInside(sync.real, real)
       // Rescans first, so that files which were moved there a moment ago are released too.
-      sync.changed(inside === '' ? undefined : [inside])
+      sync.onFilesChanged(inside === '' ? undefined : [inside])
       await sync.idle()
-      await sync.release(inside)
+      await sync.releaseWithheldFiles(inside)
     }
     const before = { includeReceived: saved.includeReceived, tags: saved.tags }
     if (includeReceived !== undefined) saved.includeReceived = includeReceived || undefined
@@ -478,7 +478,7 @@ export class Shares {
    * @throws NodeError `not-found`; `disk` if the removal could not be saved, in which case the share remains
    */
   async unshare(target: string): Promise<Share> {
-    const suspended = this.suspended().find(({ id, path, given }) => [id, path, given].includes(target))
+    const suspended = this.suspendedShares().find(({ id, path, given }) => [id, path, given].includes(target))
     if (suspended !== undefined) {
       await this.#list.remove(suspended)
       return new ShareFiles(suspended).view('paused')
@@ -500,9 +500,9 @@ export class Shares {
     await this.#list.remove(sync.saved)
     await this.#list.revoke(sync.saved)
     const isEnded = ({ share: link }: LocalCopy): boolean =>
-      link !== undefined && containsReal(sync.real, link.real) && !this.hasId(link.id)
+      link !== undefined && containsRealPath(sync.real, link.real) && !this.hasId(link.id)
     if (!share.reshared && this.#ports.placed.copies().some(isEnded))
-      share.remarks = [...share.remarks, DOWNLOADS_UNSHARED]
+      share.remarks = [...share.remarks, DOWNLOADS_UNSHARED_REMARK]
     return this.configured.has(share.path) ? { ...share, configured: true } : share
   }
 
@@ -518,10 +518,10 @@ export class Shares {
       const share = await this.#find(saved.id)
       if (to !== 'all') {
         await this.#unshareDownloads(share.real)
-        await this.#unshareUnfinished(share.real, containsReal)
+        await this.#unshareUnfinished(share.real, containsRealPath)
       }
       await this.#list.setAudience(share, to)
-      for (const sync of this.#userShares()) if (sync.saved.keptOut !== undefined) sync.changed()
+      for (const sync of this.#userShares()) if (sync.saved.keptOut !== undefined) sync.onFilesChanged()
       return (await this.#find(saved.id)).view()
     })
   }
@@ -531,14 +531,14 @@ export class Shares {
    *
    * @param target - the share's id or former path
    * @param ifRelated - refuses a folder that has none of the share's files
-   * @throws NodeError `not-found`; `conflict` for a group folder; otherwise as `share`, leaving the share unchanged
+   * @throws NodeError `not-found`; `conflictError` for a group folder; otherwise as `share`, leaving the share unchanged
    */
   async move(target: string, path: string, ifRelated = false): Promise<Share> {
     const { destinations } = this.#ports
     const old = this.#list.get(target)?.real ?? (await destinations.realPath(target))
     const groupFolder = destinations.groupFolderName(old) ?? destinations.groupFolderName(dirname(old))
     if (groupFolder !== undefined)
-      throw conflict(
+      throw conflictError(
         `${old} belongs to a group folder; move the whole group folder, then run: p2pnode group folder join "${shellSafeName(groupFolder, 'NAME')}" -o DIRECTORY`,
         'group-folder-place'
       )
@@ -568,7 +568,7 @@ export class Shares {
           `${path} is already shared; first run: p2pnode unshare ${occupant.saved.id}`,
           'already-shared'
         )
-      const outer = others.find(({ real }) => containsReal(real, root.real))
+      const outer = others.find(({ real }) => containsRealPath(real, root.real))
       if (outer !== undefined)
         throw cannotShareError(
           `${path} is inside the share ${outer.real}, and shares cannot be nested; move it out of that share, or unshare it with: p2pnode unshare ${id}`,
@@ -579,7 +579,7 @@ export class Shares {
         throw cannotShareError(`${path} has none of the files from ${sync.real}`, 'unrelated-folder')
       await this.#ledger.copyPaths(sync.real, root.real)
       for (const { real, saved } of this.#list.all('download'))
-        if (containsReal(root.real, real)) await this.#list.remove(saved)
+        if (containsRealPath(root.real, real)) await this.#list.remove(saved)
       await this.#unshareDownloads(root.real)
       await this.#list.move(sync, root, resolve(path) === root.real ? undefined : resolve(path))
       await this.#updateIncludeReceived()
@@ -595,7 +595,7 @@ export class Shares {
    */
   async scan(target: string | undefined, options: { signal: AbortSignal }): Promise<Share[]> {
     const syncs = target == null ? this.#list.all() : [await this.#find(target)]
-    for (const sync of syncs) sync.changed()
+    for (const sync of syncs) sync.onFilesChanged()
     await abortable(Promise.all(syncs.map(sync => sync.idle())), options.signal)
     for (const sync of syncs) if (sync instanceof ShareSync) await abortable(sync.tags.idle(), options.signal)
     this.#list.updates.flush()
@@ -610,7 +610,7 @@ export class Shares {
    */
   async forgetDisk(path: string): Promise<Share> {
     const real = await futureRealPath(path, this.#ports.scanner)
-    const sync = this.#overlapping(real).find(share => containsReal(share.real, real))
+    const sync = this.#overlapping(real).find(share => containsRealPath(share.real, real))
     const inside = sync && pathInside(sync.real, real).normalize('NFC')
     if (inside === undefined || !sync?.isDiskMissing(inside))
       throw new NodeError({
@@ -658,9 +658,9 @@ export class Shares {
       const { id, root, target, isFolder, hasFinished } = copy
       if (target === '' || (hasFinished && !destinations.isWriting(id))) continue
       const path = await futureRealPath(isFolder ? root : target, scanner)
-      if (placed.copy(id) === undefined || placed.copy(id)?.share !== undefined) continue
+      if (placed.localCopy(id) === undefined || placed.localCopy(id)?.share !== undefined) continue
       if (covers(real, path)) placed.write(id, { copy: { share: { id, real: root } } })
-      else if (!containsReal(path, real) || !unsharePart(id, pathInside(path, real), placed)) continue
+      else if (!containsRealPath(path, real) || !unsharePart(id, pathInside(path, real), placed)) continue
       ended = { id, path: real, name: basename(real), kind: 'download', to: 'all' }
     }
     if (ended !== undefined) await placed.sync()
@@ -682,9 +682,9 @@ export class Shares {
     new ShareSync(saved, {
       ...this.#list.portsOf(saved),
       queue: this.#queue,
-      listed: () => this.#list.listed(),
+      savedShares: () => this.#list.savedShares(),
       ledger: this.#ledger,
       clock: this.#ports.clock,
-      lastShared: () => this.#lastShared(saved)
+      recoverPublishedPaths: () => this.#lastShared(saved)
     })
 }

@@ -5,7 +5,7 @@
 import { hash } from 'node:crypto'
 import { join } from 'node:path'
 import { type LocalCopy, type PlacedIndex, savedPathOf, UNKNOWN_SHARE } from '../placed/placed-index.ts'
-import { containsReal } from './share-refusals.ts'
+import { containsRealPath } from './share-refusals.ts'
 
 /**
  * Unshares part of a local copy. The change is durable after `placed.sync`.
@@ -14,10 +14,10 @@ import { containsReal } from './share-refusals.ts'
  * @returns whether anything at that path was still shared
  */
 export function unsharePart(id: string, inside: string, placed: PlacedIndex): boolean {
-  const copy = placed.copy(id)
+  const copy = placed.localCopy(id)
   if (!copy?.isFolder) return false
   // The placed index ignores case, so its rows are filtered by exact path.
-  const rows = [...placed.at(id, inside), ...placed.below(id, inside)].filter(row =>
+  const rows = [...placed.rowsAt(id, inside), ...placed.rowsBelow(id, inside)].filter(row =>
     `${savedPathOf(row)}/`.normalize().startsWith(`${inside}/`.normalize())
   )
   const isShared = rows.some(({ written, origin }) => !written || origin === 'public' || origin === 'changed')
@@ -34,5 +34,5 @@ export function hasUnsharedPart(copy: LocalCopy | undefined, placed: PlacedIndex
   if (!copy?.isFolder) return false
   return placed
     .copies({ share: UNKNOWN_SHARE })
-    .some(({ target, root }) => target === '' && root !== copy.root && containsReal(copy.root, root))
+    .some(({ target, root }) => target === '' && root !== copy.root && containsRealPath(copy.root, root))
 }

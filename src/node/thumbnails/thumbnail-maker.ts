@@ -1,7 +1,7 @@
 /**
  * Makes thumbnails of this node's files. The caller's `RequesterView` decides which files exist, so the cache needs no access rules.
  */
-import { type Child, coversOf, folderKind, hasThumbnail } from '../../base/covers.ts'
+import { coversOf, type FolderChild, folderKind, hasThumbnail } from '../../base/covers.ts'
 import { isAudio } from '../../base/hit-folders.ts'
 import type { Thumbnail, ThumbnailSize } from '../../wire/thumbnail-message.ts'
 import type { PictureFile, ThumbnailCache, ThumbnailDecoder } from './ports.ts'
@@ -14,12 +14,12 @@ const MAX_COVERS = 4
 export interface RequesterView {
   requester: string
   /** Lists a folder; a missing folder has no children. Each child's `id` can be passed to `open`. */
-  childrenOf(path: string): Promise<Array<Child & { id: string | null | undefined }>>
+  childrenOf(path: string): Promise<Array<FolderChild & { id: string | null | undefined }>>
   /** Opens a file. Undefined if the requester may not read the file, or it is not stored on this node. */
   open(id: string): Promise<PictureFile | undefined>
 }
 
-export interface MakerPorts {
+export interface ThumbnailMakerPorts {
   decoder: ThumbnailDecoder
   cache: ThumbnailCache
   queue: ThumbnailQueue
@@ -27,9 +27,9 @@ export interface MakerPorts {
 }
 
 export class ThumbnailMaker {
-  readonly #ports: MakerPorts
+  readonly #ports: ThumbnailMakerPorts
 
-  constructor(ports: MakerPorts) {
+  constructor(ports: ThumbnailMakerPorts) {
     this.#ports = ports
   }
 

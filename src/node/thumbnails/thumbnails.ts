@@ -10,11 +10,11 @@ import { BLOCK_BYTES } from '../../wire/limits.ts'
 import type { FolderPage } from '../../wire/list-message.ts'
 import { THUMBNAIL_LIMITS, type ThumbnailRequest } from '../../wire/thumbnail-message.ts'
 import type { AskOptions, Content } from '../api/api.ts'
-import { badContent, badInput, NodeError } from '../api/errors.ts'
+import { badContentError, badInputError, NodeError } from '../api/errors.ts'
 import type { ThumbnailQuery, ThumbnailResult } from '../api/listing-shapes.ts'
 import type { Holdings } from '../holdings/holdings.ts'
 import type { Library } from '../library/library.ts'
-import { type DownloadedFiles, parseDownloaded } from '../listings/downloaded-files.ts'
+import { type DownloadedFiles, parseLocalTarget } from '../listings/downloaded-files.ts'
 import { cleanPath, type Listings } from '../listings/listings.ts'
 import type { PeerFolders } from '../listings/peer-folders.ts'
 import { checkedLink, checkedTarget, isCid } from '../targets.ts'
@@ -86,7 +86,7 @@ export class Thumbnails {
     const isBusy =
       this.#peerRequests.size >= MAX_OPEN ||
       [...this.#peerRequests].filter(each => each.peer === peer).length >= MAX_OPEN_PER_PEER ||
-      !this.#rates.of(peer, now).take(1, now)
+      !this.#rates.forPeer(peer, now).take(1, now)
     if (isBusy) {
       // Delaying the response also slows down a peer that ignores `retryMs`.
       await sleep(clock, BUSY_DELAY_MS, { signal })
@@ -117,7 +117,7 @@ export class Thumbnails {
     const { target, size = 'small' } = query
     const { signal, publicOnly } = options
     const location = listings.sourceOf(query.place)
-    const isDownloaded = parseDownloaded(location) !== undefined
+    const isDownloaded = parseLocalTarget(location) !== undefined
     const peer = isDownloaded || location === 'shares' ? self : location
     const view = this.#localView(isDownloaded ? location : peer, options)
     let subject: Pick<ThumbnailRequest, 'cid' | 'folder'>
@@ -132,12 +132,12 @@ export class Thumbnails {
       const id = idOf(target)
       if (peer === self || (await view.open(id)) !== undefined)
         return await maker.make(view, { id }, size, signal)
-      if (isBlocked(id) || parseDownloaded(id) !== undefined) return {}
+      if (isBlocked(id) || parseLocalTarget(id) !== undefined) return {}
       subject = { cid: id }
     }
     const received = await peerFolders.thumbnail(peer, { ...subject, size, publicOnly }, signal)
     if (received?.jpeg !== undefined && !isWithinLimits(received.jpeg, THUMBNAIL_LIMITS[size]))
-      throw badContent('the peer sent an invalid thumbnail')
+      throw badContentError('the peer sent an invalid thumbnail')
     return received
   }
 
@@ -147,7 +147,7 @@ export class Thumbnails {
     return {
       requester: self,
       childrenOf: async path => {
-        if (parseDownloaded(location) !== undefined) {
+        if (parseLocalTarget(location) !== undefined) {
           const { items } = await listings.list(
             { place: location, path, limit: MAX_CHILDREN },
             { signal, publicOnly }
@@ -163,7 +163,7 @@ export class Thumbnails {
         return []
       },
       open: async id => {
-        const file = parseDownloaded(id)
+        const file = parseLocalTarget(id)
         if (file !== undefined) {
           const content = await downloaded.open(file, publicOnly === true)
           // An edited file has no cid.
@@ -206,7 +206,7 @@ function idOf(target: string): string {
   const { kind, text } = checkedTarget(target)
   if (kind === 'download') return text
   if (kind === 'link') return checkedLink(text).cid
-  throw badInput('target', 'target must be a cid, a p2p: link, or the target of a file in a listing')
+  throw badInputError('target', 'target must be a cid, a p2p: link, or the target of a file in a listing')
 }
 
 /** Returns the direct children of `path`. The root, which lists all shares, is not treated as a folder and has none. */

@@ -5,7 +5,7 @@ export class ChangeSignal {
   readonly #waiting = new Set<() => void>()
   #count = 0
 
-  /** The number of changes so far. Read the count before reading the state, and pass it to `after`. */
+  /** The number of changes so far. Read the count before reading the state, and pass it to `waitForChange`. */
   get count(): number {
     return this.#count
   }
@@ -16,7 +16,7 @@ export class ChangeSignal {
   }
 
   /** Resolves once there have been more than `seen` changes, or when `signal` aborts. Never rejects. */
-  async after(seen: number, signal: AbortSignal): Promise<void> {
+  async waitForChange(seen: number, signal: AbortSignal): Promise<void> {
     if (this.#count > seen || signal.aborted) return
     const { promise, resolve } = Promise.withResolvers<void>()
     const wake = (): void => resolve()

@@ -18,7 +18,7 @@ export class DelayedTask {
   }
 
   /** Schedules the task to run within `delayMs`, unless an earlier run is already scheduled. A run in progress does not count. */
-  within(delayMs: number): void {
+  scheduleWithin(delayMs: number): void {
     const dueAt = this.#timers.uptime() + delayMs
     if (dueAt >= this.#dueAt) return
     this.#cancelTimer?.()

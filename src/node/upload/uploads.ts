@@ -6,7 +6,13 @@ import { PeerRates } from '../../base/peer-buckets.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
 import { TokenBucket } from '../../base/token-bucket.ts'
-import { CrowdBacklog, FirstCopies, RateMeter, type SlotDecision, UploadSlots } from '../../swarm/index.ts'
+import {
+  RateMeter,
+  type SlotDecision,
+  UnsentBlocksFirstPolicy,
+  UploadBacklog,
+  UploadSlots
+} from '../../swarm/index.ts'
 import { BLOCK_BYTES } from '../../wire/limits.ts'
 import type { Upload } from '../api/api.ts'
 
@@ -87,8 +93,8 @@ export class Uploads {
   /** The file that each queued peer requested last. */
   readonly #waiting = new Map<PeerKey, UploadedFile>()
   readonly #streams = new Map<PeerKey, number>()
-  readonly #firstCopies = new FirstCopies()
-  readonly #backlog: CrowdBacklog
+  readonly #firstCopies = new UnsentBlocksFirstPolicy()
+  readonly #backlog: UploadBacklog
   /** Cids whose other sources each peer has asked for. */
   readonly #fetching = new Map<PeerKey, Map<string, true>>()
   #sentAt = Number.NEGATIVE_INFINITY
@@ -97,7 +103,7 @@ export class Uploads {
     this.#options = options
     this.#clock = options.clock
     this.#slots = new UploadSlots(options.slots)
-    this.#backlog = new CrowdBacklog(options.clock.steadyNow())
+    this.#backlog = new UploadBacklog(options.clock.steadyNow())
     this.#totalBucket = byteBucket(options.bytesPerSecond, options.clock.steadyNow())
     this.#limits = peerLimits(options.peerBytesPerSecond)
   }
@@ -122,10 +128,10 @@ export class Uploads {
     if (remaining > 0) this.#streams.set(peer, remaining)
     else {
       this.#streams.delete(peer)
-      this.#slots.leave(peer)
+      this.#slots.release(peer)
       this.#waiting.delete(peer)
       this.#fetching.delete(peer)
-      this.#firstCopies.leave(peer)
+      this.#firstCopies.endSession(peer)
     }
   }
 
@@ -141,7 +147,7 @@ export class Uploads {
    * Decides whether to admit a request that begins with `block`.
    * @param isInCrowd - whether the peer can also fetch the file from other sources
    */
-  begin(peer: PeerKey, file: UploadedFile, block: number, isInCrowd: boolean): UploadPermit {
+  admitRequest(peer: PeerKey, file: UploadedFile, block: number, isInCrowd: boolean): UploadPermit {
     const now = this.#clock.steadyNow()
     const usesBacklog = isInCrowd && (file.size ?? 0) > BLOCK_BYTES
     if (usesBacklog && !this.#backlog.admits(peer, file.root, now)) return { kind: 'busy', position: 1 }
@@ -170,7 +176,7 @@ export class Uploads {
    */
   requestWaitMs(peer: PeerKey, files = 1): number {
     const now = this.#clock.steadyNow()
-    const { requests } = this.#limits.of(peer, now)
+    const { requests } = this.#limits.forPeer(peer, now)
     return requests.take(files, now) ? 0 : requests.waitMs(files, now)
   }
 
@@ -182,7 +188,7 @@ export class Uploads {
   }
 
   /** The chunk size for rate-limited sending, in bytes. Undefined if there is no rate limit. */
-  get partBytes(): number | undefined {
+  get chunkBytes(): number | undefined {
     const rate = this.maxRate
     if (rate === Number.POSITIVE_INFINITY) return undefined
     return Math.min(MAX_PART_BYTES, Math.max(MIN_PART_BYTES, Math.floor(rate / PARTS_PER_S)))
@@ -191,7 +197,7 @@ export class Uploads {
   /** Charges `bytes` to the rate limits, and returns the delay in ms before they may be sent to the peer. */
   sendWaitMs(peer: PeerKey, bytes: number): number {
     const now = this.#clock.steadyNow()
-    const own = this.#limits.of(peer, now).bytes
+    const own = this.#limits.forPeer(peer, now).bytes
     return Math.max(own?.reserve(bytes, now) ?? 0, this.#totalBucket?.reserve(bytes, now) ?? 0)
   }
 

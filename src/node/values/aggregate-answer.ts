@@ -4,9 +4,9 @@
 import { AGGREGATE_FUNCTIONS, type AggregateOutcome, resultOf } from '../../aggregate/index.ts'
 import { type Decimal, formatDecimal } from '../../base/decimal.ts'
 import type { ValueSummary } from '../../wire/aggregate-message.ts'
-import { MAX_QUESTION_MS } from '../../wire/limits.ts'
+import { MAX_AGGREGATE_WAIT_MS } from '../../wire/limits.ts'
 import type { AggregateAnswer, AggregateOperation, AggregateRequest } from '../api/api.ts'
-import { badInput } from '../api/errors.ts'
+import { badInputError } from '../api/errors.ts'
 import { checkName, DEFAULT_VALUE_NAME } from './values.ts'
 
 /** The default timeout of an aggregate query, in ms: enough for 64 hops of 100 ms each. */
@@ -20,7 +20,7 @@ export interface CheckedAggregate {
 }
 
 /** The outcome of an aggregate query for one value name. */
-export interface NameOutcome {
+export interface ValueNameOutcome {
   outcome: AggregateOutcome
   /** The position of the name in the query. */
   index: number
@@ -34,25 +34,25 @@ export interface NameOutcome {
 export function checkAggregate(request: AggregateRequest): CheckedAggregate {
   const { op, audit = false, timeoutMs = DEFAULT_AGGREGATE_TIMEOUT_MS } = request
   if (!AGGREGATE_FUNCTIONS.includes(op)) {
-    throw badInput('op', `op must be one of ${AGGREGATE_FUNCTIONS.join(', ')}; got "${op}"`)
+    throw badInputError('op', `op must be one of ${AGGREGATE_FUNCTIONS.join(', ')}; got "${op}"`)
   }
   const name = checkName(request.name ?? DEFAULT_VALUE_NAME)
   if (op === 'count' && (name === 'files' || name === 'bytes')) {
-    throw badInput(
+    throw badInputError(
       'name',
       `${name} is built in, with one value per node: use "sum ${name}" for the total, or "count nodes" to count nodes`
     )
   }
-  if (!Number.isInteger(timeoutMs) || timeoutMs < 1 || timeoutMs > MAX_QUESTION_MS) {
-    const message = `timeoutMs must be a whole number from 1 to ${MAX_QUESTION_MS}, such as ${DEFAULT_AGGREGATE_TIMEOUT_MS}; got ${timeoutMs}`
-    throw badInput('timeoutMs', message)
+  if (!Number.isInteger(timeoutMs) || timeoutMs < 1 || timeoutMs > MAX_AGGREGATE_WAIT_MS) {
+    const message = `timeoutMs must be a whole number from 1 to ${MAX_AGGREGATE_WAIT_MS}, such as ${DEFAULT_AGGREGATE_TIMEOUT_MS}; got ${timeoutMs}`
+    throw badInputError('timeoutMs', message)
   }
   return { op, name, audit, timeoutMs }
 }
 
 export function aggregateAnswer(
   request: CheckedAggregate,
-  nameOutcome: NameOutcome,
+  nameOutcome: ValueNameOutcome,
   now: number
 ): AggregateAnswer {
   const { op, name } = request

@@ -2,7 +2,7 @@
  * Runs this node's network-wide aggregate queries and responds to those of peers, by driving the echo engine in real time.
  */
 
-import { type AggregateDrop, type EchoAction, EchoEngine, summarize } from '../../aggregate/index.ts'
+import { type AggregateDropReason, type EchoAction, EchoEngine, summarize } from '../../aggregate/index.ts'
 import { abortable } from '../../base/abort.ts'
 import { Counters } from '../../base/counters.ts'
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
@@ -13,22 +13,22 @@ import {
   type Contribution,
   type ValueSummary
 } from '../../wire/aggregate-message.ts'
-import { MAX_QUESTION_NAMES } from '../../wire/limits.ts'
+import { MAX_AGGREGATE_NAMES } from '../../wire/limits.ts'
 import type { AggregateAnswer, AggregateRequest } from '../api/api.ts'
-import { conflict, type NodeError } from '../api/errors.ts'
+import { conflictError, type NodeError } from '../api/errors.ts'
 import { KEEP_ALIVE } from '../timing/timers.ts'
 import {
   aggregateAnswer,
   type CheckedAggregate,
   checkAggregate,
-  type NameOutcome
+  type ValueNameOutcome
 } from './aggregate-answer.ts'
-import type { AggregateLinks, AggregateNeighbours, StatementSeal } from './ports.ts'
+import type { AggregateLinks, AggregateNeighbours, StatementSigner } from './ports.ts'
 
 /** The maximum number of concurrent queries started by this node. */
 export const MAX_RUNNING_AGGREGATES = 64
 /** How long a complete answer may be reused for an identical query, in ms. */
-export const REMEMBER_ANSWER_MS = 10_000
+export const ANSWER_CACHE_MS = 10_000
 /** The maximum number of value names whose answers are cached. */
 const MAX_CACHED_ANSWERS = 256
 /** The interval between deadline checks while a deadline is pending, in ms. */
@@ -39,7 +39,7 @@ export interface AggregatesOptions {
   neighbours: AggregateNeighbours
   /** Undefined if this node does not take part in aggregate queries. */
   links: AggregateLinks | undefined
-  seal: StatementSeal
+  seal: StatementSigner
   /** Returns the summary of this node's values under `name`, which may be a built-in name. */
   summaryOf(name: string): ValueSummary
   clock: Clock
@@ -52,7 +52,7 @@ interface PendingQuery {
   readonly askedAt: number
   /** The number of times this node's values had changed when the query was created. */
   readonly changes: number
-  readonly names: Map<string, PromiseWithResolvers<NameOutcome>>
+  readonly names: Map<string, PromiseWithResolvers<ValueNameOutcome>>
 }
 
 export class Aggregates {
@@ -63,7 +63,7 @@ export class Aggregates {
   readonly #running = new Map<string, PendingQuery>()
   /** Queries that are sent in the next microtask, so that simultaneous requests are batched. */
   #batched: PendingQuery[] = []
-  readonly #cache = new Map<string, NameOutcome>()
+  readonly #cache = new Map<string, ValueNameOutcome>()
   #changes = 0
   #rttMs: (peer: PeerKey) => number | null = () => null
   #stopTicking: (() => void) | undefined
@@ -113,7 +113,7 @@ export class Aggregates {
 
   /** Returns counts of the messages sent and received, and of dropped messages by reason. */
   stats(): Record<string, number> {
-    const drops: Partial<Record<AggregateDrop, number>> = this.#engine.drops.toJSON()
+    const drops: Partial<Record<AggregateDropReason, number>> = this.#engine.drops.toJSON()
     return { ...this.#counts.toJSON(), ...drops }
   }
 
@@ -125,9 +125,9 @@ export class Aggregates {
 
   /**
    * Queries every reachable node. Concurrent identical requests share one query. If no further query may be sent, a complete
-   * answer from the last REMEMBER_ANSWER_MS is reused.
+   * answer from the last ANSWER_CACHE_MS is reused.
    *
-   * @throws NodeError `bad-input`, or `conflict` if this node does not take part or has sent too many queries
+   * @throws NodeError `bad-input`, or `conflictError` if this node does not take part or has sent too many queries
    */
   async aggregate(request: AggregateRequest, { signal }: { signal: AbortSignal }): Promise<AggregateAnswer> {
     const checked = checkAggregate(request)
@@ -136,18 +136,18 @@ export class Aggregates {
     if (this.#options.links === undefined) {
       const message =
         'this node does not take part in aggregate queries, because it was started with --aggregate off'
-      throw conflict(message)
+      throw conflictError(message)
     }
     const earlier = this.#limitError() === undefined ? undefined : this.#cachedOutcome(checked.name)
     const nameOutcome = earlier ?? (await abortable(this.#query(checked), signal))
     return aggregateAnswer(checked, nameOutcome, this.#now())
   }
 
-  #cachedOutcome(name: string): NameOutcome | undefined {
+  #cachedOutcome(name: string): ValueNameOutcome | undefined {
     const nameOutcome = this.#cache.get(name)
     if (nameOutcome === undefined) return undefined
     const age = this.#now() - nameOutcome.at
-    if (age >= 0 && age < REMEMBER_ANSWER_MS) {
+    if (age >= 0 && age < ANSWER_CACHE_MS) {
       this.#counts.add('answered-from-memory')
       return nameOutcome
     }
@@ -156,7 +156,7 @@ export class Aggregates {
   }
 
   /** Joins a matching query that is in flight or about to be sent, or else adds the name to the next batch. */
-  #query({ name, timeoutMs }: CheckedAggregate): Promise<NameOutcome> {
+  #query({ name, timeoutMs }: CheckedAggregate): Promise<ValueNameOutcome> {
     const all = [...this.#running.values(), ...this.#batched]
     const same = all.find(
       running =>
@@ -164,7 +164,7 @@ export class Aggregates {
     )
     const known = same?.names.get(name)
     if (known !== undefined) return known.promise
-    const waiting = Promise.withResolvers<NameOutcome>()
+    const waiting = Promise.withResolvers<ValueNameOutcome>()
     // Avoids an unhandled rejection, because every caller may have aborted by the time the query fails.
     waiting.promise.catch(() => undefined)
     this.#batchFor(timeoutMs).names.set(name, waiting)
@@ -176,7 +176,7 @@ export class Aggregates {
       running =>
         running.timeoutMs === timeoutMs &&
         running.changes === this.#changes &&
-        running.names.size < MAX_QUESTION_NAMES
+        running.names.size < MAX_AGGREGATE_NAMES
     )
     if (open !== undefined) return open
     const running: PendingQuery = {
@@ -201,12 +201,12 @@ export class Aggregates {
   #limitError(): NodeError | undefined {
     if (this.#running.size >= MAX_RUNNING_AGGREGATES) {
       const message = `${MAX_RUNNING_AGGREGATES} aggregate queries are already running; wait for one to finish`
-      return conflict(message)
+      return conflictError(message)
     }
     const waitMs = this.#engine.waitMs(this.#now())
     if (waitMs === 0) return undefined
     const message = `too many aggregate queries: neighbours answer only one query per second; try again in ${Math.ceil(waitMs / 1_000)} s`
-    return conflict(message)
+    return conflictError(message)
   }
 
   #begin(running: PendingQuery): void {
@@ -241,7 +241,7 @@ export class Aggregates {
       seal.verify(peer, bytesToSign(id, statement), signature)
     const verdicts = await Promise.all(contributions.map(isValid))
     if (this.#ended.signal.aborted) return
-    this.#perform(this.#engine.onChecked(id, from, verdicts.every(Boolean)))
+    this.#perform(this.#engine.onSignaturesChecked(id, from, verdicts.every(Boolean)))
   }
 
   #onAnswered({ id, outcome }: Extract<EchoAction<PeerKey>, { kind: 'answered' }>): void {

@@ -1,7 +1,7 @@
 /**
  * The network and signing ports that aggregate queries need.
  */
-import type { AggregateStrike } from '../../aggregate/index.ts'
+import type { AggregateStrikeReason } from '../../aggregate/index.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import type { NeighbourView } from '../../search/index.ts'
 import type { AggregateMessage } from '../../wire/aggregate-message.ts'
@@ -9,7 +9,7 @@ import type { AggregateMessage } from '../../wire/aggregate-message.ts'
 /** The neighbours with which this node exchanges aggregate queries. */
 export interface AggregateNeighbours {
   neighbours(): NeighbourView[]
-  strike(peer: PeerKey, reason: AggregateStrike): void
+  strike(peer: PeerKey, reason: AggregateStrikeReason): void
   onJoin(handler: (peer: PeerKey) => void): void
   onLeave(handler: (peer: PeerKey) => void): void
 }
@@ -24,7 +24,7 @@ export interface AggregateLinks {
 }
 
 /** Signs and verifies the statements in which nodes contribute their values to an aggregate query. */
-export interface StatementSeal {
+export interface StatementSigner {
   sign(bytes: Uint8Array): Uint8Array
   /** Whether `signature` is the peer's signature of `bytes`. Never rejects. */
   verify(peer: PeerKey, bytes: Uint8Array, signature: Uint8Array): Promise<boolean>

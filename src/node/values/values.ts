@@ -15,7 +15,7 @@ import type { StoredList } from '../../base/ports.ts'
 import type { ValueSummary } from '../../wire/aggregate-message.ts'
 import { MAX_NODE_VALUES, MAX_VALUE_NAME_BYTES } from '../../wire/limits.ts'
 import type { NamedValue } from '../api/api.ts'
-import { badInput, notFound } from '../api/errors.ts'
+import { badInputError, notFoundError } from '../api/errors.ts'
 
 /** The name used for values that are added without one. */
 export const DEFAULT_VALUE_NAME = 'value'
@@ -67,7 +67,7 @@ export class Values {
     const added = checkValues(texts).map(value => ({ name: checked, value }))
     await this.#change(held => {
       if (held.length + added.length > MAX_NODE_VALUES) {
-        throw badInput(
+        throw badInputError(
           'values',
           `a node can store at most ${MAX_NODE_VALUES} values, and this one has ${held.length}, so ${added.length} more cannot be added`
         )
@@ -130,18 +130,18 @@ export function checkName(name: string): string {
     !/\p{C}|^\s|\s$/u.test(composed)
   if (isValid) return composed
   const message = `a value name must be 1 to ${MAX_VALUE_NAME_BYTES} bytes without control characters or leading or trailing spaces, such as: temperature; got ${quoted(name)}`
-  throw badInput('name', message)
+  throw badInputError('name', message)
 }
 
 function checkOwnName(name: string | undefined): string {
   const checked = checkName(name ?? DEFAULT_VALUE_NAME)
   if (!BUILT_IN_NAMES.some(builtIn => builtIn === checked)) return checked
   const message = `${checked} is reserved for a built-in value; choose another name, such as: my-${checked}`
-  throw badInput('name', message)
+  throw badInputError('name', message)
 }
 
 function checkValues(texts: readonly string[]): Decimal[] {
-  if (texts.length === 0) throw badInput('values', 'at least one value is required, such as: 12 -3.5')
+  if (texts.length === 0) throw badInputError('values', 'at least one value is required, such as: 12 -3.5')
   return texts.map(text => {
     try {
       return parseDecimal(text)
@@ -149,7 +149,7 @@ function checkValues(texts: readonly string[]): Decimal[] {
       if (!(cause instanceof DecimalError)) throw cause
       const isTooLong = cause.fault.code === 'too-long'
       const why = isTooLong ? `has more than ${MAX_VALUE_DIGITS} digits` : 'is not a number'
-      throw badInput(
+      throw badInputError(
         'values',
         `${quoted(text)} ${why}; for example: -3.5`,
         isTooLong ? cause : 'invalid-number'
@@ -170,7 +170,7 @@ function find(
   )
   if (one !== undefined) return one
   const message = `there is no value ${quoted(formatDecimal(value))} stored under the name ${name}`
-  throw notFound(message)
+  throw notFoundError(message)
 }
 
 /** Quotes `text` for an error message, truncated to 40 characters. */

@@ -7,7 +7,7 @@
 export type DhtRole = 'client' | 'server'
 
 /** The interval between role decisions, in ms. */
-export const ROLE_INTERVAL_MS = 60_000
+export const ROLE_CHECK_INTERVAL_MS = 60_000
 /** How long the conditions must be stable before the role changes, in ms, because each change moves records. */
 const HYSTERESIS_MS = 10 * 60_000
 

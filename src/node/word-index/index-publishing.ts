@@ -9,10 +9,10 @@ import {
   type IndexPublisher,
   IndexWalk,
   MAX_LOOKUP_REQUESTS,
-  MAX_RATED_PEERS,
+  MAX_RATE_LIMITED_PEERS,
+  OUTBOUND_STORE_RATE,
   type PublishCommand,
   type PublishConditions,
-  SENT_STORE_RATE,
   type WordKey
 } from '../../search/word-index/index.ts'
 import type { Entry } from '../../wire/entry.ts'
@@ -61,7 +61,7 @@ export class IndexPublishing {
   readonly #walks = new Set<IndexRun>()
   readonly #waiting: QueuedRequest[] = []
   /** The send rate limit of each holder. */
-  readonly #rates = new PeerBuckets(SENT_STORE_RATE, MAX_RATED_PEERS)
+  readonly #rates = new PeerBuckets(OUTBOUND_STORE_RATE, MAX_RATE_LIMITED_PEERS)
   #requests = 0
 
   constructor(options: IndexPublishingOptions) {
@@ -131,7 +131,7 @@ export class IndexPublishing {
     const now = this.#now()
     for (let i = 0; i < this.#waiting.length && this.#requests < MAX_REQUESTS; ) {
       const { to, cost, send } = this.#waiting[i] as QueuedRequest
-      if (!this.#rates.of(to, now).take(cost, now)) {
+      if (!this.#rates.forPeer(to, now).take(cost, now)) {
         i++
         continue
       }
@@ -174,7 +174,7 @@ export class IndexPublishing {
       if (message.type !== 'stored') throw new Error(`the answer was ${message.type}`)
       this.counts.add('stored-words')
       this.counts.add('stored-records', message.verdicts.filter(verdict => verdict === 'stored').length)
-      for (const contact of message.closer) links.remember(contact, to)
+      for (const contact of message.closer) links.recordServerAddresses(contact, to)
       const closer = message.closer.map(({ peer }) => peer).filter(peer => isUsable(peer))
       publisher.onStored(key, to, { verdicts: message.verdicts, closer }, this.#now())
     } catch {

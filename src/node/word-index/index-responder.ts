@@ -14,8 +14,8 @@ import {
 import {
   IndexHolder,
   indexWords,
-  MAX_CLOSER,
-  MAX_FOUND,
+  MAX_CLOSER_SERVERS,
+  MAX_RESPONSE_HITS,
   MemoryRecordStore,
   type ServerTable,
   type WordKey,
@@ -24,8 +24,13 @@ import {
 } from '../../search/word-index/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import { WireError } from '../../wire/errors.ts'
-import { type AddressedPeer, type IndexHit, type IndexMessage, partBytes } from '../../wire/index-message.ts'
-import { packFound } from '../../wire/index-packing.ts'
+import {
+  type AddressedPeer,
+  encodedPartSizes,
+  type IndexHit,
+  type IndexMessage
+} from '../../wire/index-message.ts'
+import { packFindResponse } from '../../wire/index-packing.ts'
 import { MAX_QUERY_WORDS } from '../../wire/limits.ts'
 import type { ResponseCpuBudget } from '../peers/response-cpu-budget.ts'
 import type { IndexLinks, IndexServer } from './ports.ts'
@@ -63,7 +68,7 @@ export class IndexResponder implements IndexServer {
       store: new MemoryRecordStore({
         idOf: entry => `${entry.cid} ${entry.path}`,
         cidOf: entry => entry.cid,
-        sizeOf: entry => partBytes.entry(entry),
+        sizeOf: entry => encodedPartSizes.entry(entry),
         matches
       }),
       onRateAbuse: options.onRateAbuse,
@@ -89,7 +94,7 @@ export class IndexResponder implements IndexServer {
 
   /** Returns the records stored on this node under `key` that match `query`. */
   find(key: WordKey, query: ParsedQuery): IndexHit[] {
-    return this.#holder.findLocal(key, query, MAX_FOUND).map(hit => this.#toIndexHit(hit))
+    return this.#holder.findLocal(key, query, MAX_RESPONSE_HITS).map(hit => this.#toIndexHit(hit))
   }
 
   /** Removes expired records. */
@@ -135,14 +140,14 @@ export class IndexResponder implements IndexServer {
     const found = this.#holder.find({ from, key, query }, now)
     if (found === 'over-rate') return OVER_RATE
     this.counts.add('finds')
-    const own = query === undefined ? [] : this.#options.ownEntries(query, MAX_FOUND).matches
+    const own = query === undefined ? [] : this.#options.ownEntries(query, MAX_RESPONSE_HITS).matches
     const ownHits = own.map(({ entry }) => ({ entry, providers: [{ peer: self, nickname }] }))
     const hits = [...ownHits, ...found.hits.map(hit => this.#toIndexHit(hit))]
     const closer = this.#closerServers(key, from)
     // While no words are published, the response is marked `full`. Otherwise a legacy node would treat an empty response as proof
     // that nothing matches, and skip its flood.
     const full = found.full || (query !== undefined && !this.#options.isPublished())
-    return packFound({ hits, full, closer }, peer => links.contactOf(peer, from))
+    return packFindResponse({ hits, full, closer }, peer => links.contactOf(peer, from))
   }
 
   #put(from: PeerKey, store: Request<'store'>): IndexMessage {
@@ -162,7 +167,7 @@ export class IndexResponder implements IndexServer {
     this.counts.add('stores')
     if (verdicts.includes('stored')) {
       this.#nicknames.set(from, store.nickname)
-      links.remember({ peer: from, addresses: store.addresses }, from)
+      links.recordServerAddresses({ peer: from, addresses: store.addresses }, from)
     }
     return {
       type: 'stored',
@@ -191,11 +196,11 @@ export class IndexResponder implements IndexServer {
   #closerServers(key: WordKey, requester: PeerKey): AddressedPeer[] {
     const { table, links } = this.#options
     return table
-      .nearest(key, 2 * MAX_CLOSER)
+      .nearest(key, 2 * MAX_CLOSER_SERVERS)
       .filter(peer => peer !== requester)
       .map(peer => links.contactOf(peer, requester))
       .filter(({ addresses }) => addresses.length > 0)
-      .slice(0, MAX_CLOSER)
+      .slice(0, MAX_CLOSER_SERVERS)
   }
 
   /** Counts the known servers that are nearer to `key` than this node, up to `max`. */

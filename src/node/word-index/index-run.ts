@@ -89,7 +89,7 @@ export class IndexRun {
   async #storeAddresses(providers: readonly AddressedPeer[], from: PeerKey): Promise<void> {
     const { self, links } = this.#options
     const others = providers.filter(({ peer }) => peer !== self).slice(0, MAX_INTRODUCED)
-    await Promise.allSettled(others.map(each => links.introduce(each, from)))
+    await Promise.allSettled(others.map(each => links.storeProviderAddresses(each, from)))
   }
 
   #onReply(peer: PeerKey, key: WordKey, message: IndexMessage, bytes: number): void {
@@ -108,7 +108,7 @@ export class IndexRun {
     const { self, links, table, isBlocked } = this.#options
     return closer.flatMap(contact => {
       if (contact.peer === self || isBlocked?.(contact.peer) === true) return []
-      links.remember(contact, from)
+      links.recordServerAddresses(contact, from)
       if (!links.canReach(contact.peer)) return []
       if (table.isSuspect(contact.peer) && !links.isConnected(contact.peer)) return []
       table.add(contact.peer, { isProven: false })

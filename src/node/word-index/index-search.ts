@@ -27,9 +27,9 @@ export interface IndexSearchOptions extends Pick<IndexPublishingOptions, 'links'
   clock: Clock
   isNeeded(): boolean
   /** Returns the servers that can be queried, nearest to the key first. */
-  nearest(key: WordKey): PeerKey[]
+  nearestServers(key: WordKey): PeerKey[]
   /** Returns the matching records that this node stores for other peers under `key`. */
-  held(key: WordKey, query: ParsedQuery): IndexHit[]
+  storedHits(key: WordKey, query: ParsedQuery): IndexHit[]
   runOptions(signal: AbortSignal): Omit<IndexRunOptions, 'query' | 'onDone' | 'text'>
 }
 
@@ -49,20 +49,20 @@ export class IndexSearch implements SearchIndex {
   canLookUp(query: ParsedQuery, always: boolean): boolean {
     if (!always && !this.isNeeded) return false
     const word = query.wireWords.find(isIndexWord)
-    return word !== undefined && this.#options.nearest(wordKey([word])).length > 0
+    return word !== undefined && this.#options.nearestServers(wordKey([word])).length > 0
   }
 
   localHits(query: ParsedQuery): IndexHit[] {
     const [word] = this.#prepare(query).words
-    return word === undefined ? [] : this.#options.held(wordKey([word]), query)
+    return word === undefined ? [] : this.#options.storedHits(wordKey([word]), query)
   }
 
   lookUp(query: ParsedQuery, handlers: LookupHandlers, signal: AbortSignal): IndexRun {
-    const { nearest, walkOptions, runOptions, signal: stopping } = this.#options
+    const { nearestServers, walkOptions, runOptions, signal: stopping } = this.#options
     const { words, text } = this.#prepare(query)
     const keys = lookupKeys(words, wordKey)
     const { space, timeoutMs, groupOf } = walkOptions(keys[0] as WordKey)
-    const known = [...new Set(keys.flatMap(nearest))].filter(peer => !handlers.isLiar(peer))
+    const known = [...new Set(keys.flatMap(nearestServers))].filter(peer => !handlers.isLiar(peer))
     const run = runOptions(AbortSignal.any([signal, stopping()]))
     const lookup = new RemoteLookup<PeerKey, WordKey>({
       keys,
@@ -80,7 +80,7 @@ export class IndexSearch implements SearchIndex {
       text,
       onSent: handlers.onSent,
       onHits: handlers.onHits,
-      onDone: () => handlers.onDone(lookup.holders)
+      onDone: () => handlers.onDone(lookup.completeHolderCount)
     })
   }
 

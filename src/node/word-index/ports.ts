@@ -34,7 +34,7 @@ export interface IndexLinks {
    * Returns the peer's subnet, which groups peers that one operator could control. Undefined if its address is unknown or not
    * public.
    */
-  groupOf(peer: PeerKey): string | undefined
+  subnetOf(peer: PeerKey): string | undefined
   /** Returns the peer with the addresses that may be disclosed to `requester`. */
   contactOf(peer: PeerKey, requester: PeerKey): AddressedPeer
   /** Returns this node's addresses that may be disclosed to `requester`. */
@@ -43,13 +43,13 @@ export interface IndexLinks {
    * Records the addresses that `from` reported for a server or for itself. LAN addresses are accepted only from peers on this
    * LAN.
    */
-  remember(contact: AddressedPeer, from: PeerKey): void
+  recordServerAddresses(contact: AddressedPeer, from: PeerKey): void
   /** Stores the addresses that `from` reported for a provider, so that downloads can reach that provider. */
-  introduce(contact: AddressedPeer, from: PeerKey): Promise<void>
+  storeProviderAddresses(contact: AddressedPeer, from: PeerKey): Promise<void>
   /** Returns the peers that were servers in earlier runs. */
   rememberedServers(): Promise<PeerKey[]>
   /** Registers a handler for whether a connected peer is a server. It is called each time the peer connects or changes its role. */
-  onServer(handler: (peer: PeerKey, isServer: boolean) => void): void
+  onPeerRole(handler: (peer: PeerKey, isServer: boolean) => void): void
 }
 
 export interface IndexServer {
@@ -67,7 +67,7 @@ export interface ContentRouting {
    * Yields the cids of the records being republished, including those from earlier runs. Only the hash is preserved; the codec
    * may differ.
    */
-  own(signal: AbortSignal): AsyncIterable<string>
+  providedCids(signal: AbortSignal): AsyncIterable<string>
   /** Yields the peers that have published a record for the cid, whether or not they still have the content. */
   find(cid: string, signal: AbortSignal): AsyncIterable<PeerKey>
 }

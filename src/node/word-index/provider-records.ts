@@ -25,7 +25,7 @@ const SETTLE_MS = 10_000
 export interface ProviderRecordsInit {
   routing: ContentRouting
   /** Returns the cids of the public shares. */
-  shared(): readonly string[]
+  sharedCids(): readonly string[]
   /** Whether provider records are needed. In a small network, the catalogs already list every provider. */
   isNeeded(): boolean
   clock: Clock
@@ -79,7 +79,7 @@ export class ProviderRecords {
 
   async #work(): Promise<void> {
     const { routing, isNeeded, clock } = this.#init
-    await this.#syncRecords(this.#init.shared().slice(0, MAX_RECORDS))
+    await this.#syncRecords(this.#init.sharedCids().slice(0, MAX_RECORDS))
     if (this.#hasLeftovers) await this.#withdrawLeftovers()
     if (!routing.isReady || !isNeeded()) return
     if (this.#ticksToSkip > 0) {
@@ -106,7 +106,7 @@ export class ProviderRecords {
     this.#hasLeftovers = false
     const { signal } = this.#stopping
     const kept = new Set([...this.#records.keys()].map(hashOf))
-    for await (const cid of this.#init.routing.own(signal)) {
+    for await (const cid of this.#init.routing.providedCids(signal)) {
       if (signal.aborted) return
       if (!kept.has(hashOf(cid))) await this.#withdraw(cid)
     }

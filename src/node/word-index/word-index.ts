@@ -10,12 +10,12 @@ import {
   IndexPublisher,
   type IndexWalk,
   indexWords,
-  isIndexed,
   MAX_PUBLISHED_ITEMS,
   MAX_PUBLISHING_ENTRIES,
   MAX_WALK_CANDIDATES,
-  PROVIDER_RECORD_PEERS,
-  refreshMs,
+  MIN_PEERS_FOR_PROVIDER_RECORDS,
+  needsWordIndex,
+  refreshIntervalMs,
   requestTimeoutMs,
   ServerTable,
   SessionMedian,
@@ -24,7 +24,7 @@ import {
   XorSpace
 } from '../../search/word-index/index.ts'
 import type { Entry } from '../../wire/entry.ts'
-import { partBytes } from '../../wire/index-message.ts'
+import { encodedPartSizes } from '../../wire/index-message.ts'
 import { ResponseCpuBudget } from '../peers/response-cpu-budget.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { IndexPublishing } from './index-publishing.ts'
@@ -61,7 +61,7 @@ export interface WordIndexOptions {
     onLeave(handler: (peer: PeerKey) => void): void
   }
   /** Returns whether every known provider's catalog is cached, and the number of known providers. */
-  catalog(): { complete: boolean; providers: number }
+  catalogStatus(): { complete: boolean; providers: number }
   /** Whether the peer is currently blocked. */
   isBlocked?(peer: PeerKey): boolean
   /** Called when a peer exceeds its rate limit by too much for it to be accidental. */
@@ -119,8 +119,8 @@ export class WordIndex {
         keyOf: wordKey,
         wordsOf: entry => indexWords(entry.path),
         idOf,
-        modifiedOf: entry => entry.modified,
-        sizeOf: partBytes.entry,
+        modifiedTimeOf: entry => entry.modified,
+        sizeOf: encodedPartSizes.entry,
         space,
         random
       },
@@ -139,8 +139,8 @@ export class WordIndex {
     this.search = new IndexSearch({
       ...options,
       isNeeded: () => this.isNeeded,
-      nearest: key => this.#nearest(key),
-      held: (key, query) =>
+      nearestServers: key => this.#nearest(key),
+      storedHits: (key, query) =>
         this.#role === 'server' && this.isNeeded ? this.#responder.find(key, query) : [],
       walkOptions: key => this.#walkOptions(key),
       runOptions: stopping => this.#runOptions(stopping),
@@ -154,7 +154,7 @@ export class WordIndex {
     signal.addEventListener('abort', () => this.#stopping.abort(signal.reason), {
       signal: this.#stopping.signal
     })
-    links.onServer((peer, isServer) => this.#onServer(peer, isServer))
+    links.onPeerRole((peer, isServer) => this.#onServer(peer, isServer))
     neighbours.onJoin(peer => this.#joinedAt.set(peer, clock.now()))
     neighbours.onLeave(peer => this.#onLeft(peer))
     for (const peer of await links.rememberedServers()) this.#table.add(peer, { isProven: false })
@@ -215,7 +215,7 @@ export class WordIndex {
     if (publishes && this.#areEntriesStale) this.#readEntries()
     this.#publishing.publish({
       isIndexed: publishes && this.#table.size > 0,
-      refreshMs: refreshMs(this.#medianSessionMs())
+      refreshMs: refreshIntervalMs(this.#medianSessionMs())
     })
     if (now >= this.#expireAt) {
       this.#expireAt = now + EXPIRE_MS
@@ -242,23 +242,23 @@ export class WordIndex {
   }
 
   /** The number of known providers or of known index servers, whichever is larger. */
-  get peersKnown(): number {
-    return Math.max(this.#options.catalog().providers, this.#table.size)
+  get knownPeerCount(): number {
+    return Math.max(this.#options.catalogStatus().providers, this.#table.size)
   }
 
   /** Whether the index is needed. It is not while the network is small enough to know and query every provider. */
   get isNeeded(): boolean {
-    return isIndexed(this.peersKnown, this.#options.smallNetwork)
+    return needsWordIndex(this.knownPeerCount, this.#options.smallNetwork)
   }
 
   /** Whether shares should be announced in the DHT, because peers may not have them in their cached catalogs. */
   get needsProviderRecords(): boolean {
     const now = this.#now()
-    if (this.#options.catalog().complete) this.#incompleteSince = undefined
+    if (this.#options.catalogStatus().complete) this.#incompleteSince = undefined
     else this.#incompleteSince ??= now
     // Pages arrive shortly after the head that announces them, so a briefly incomplete catalog is ignored.
     const isIncomplete = now - (this.#incompleteSince ?? now) >= PULL_GRACE_MS
-    return isIncomplete || this.isNeeded || this.peersKnown >= PROVIDER_RECORD_PEERS
+    return isIncomplete || this.isNeeded || this.knownPeerCount >= MIN_PEERS_FOR_PROVIDER_RECORDS
   }
 
   /** Reads this node's newest entries, up to the publishing limit, and passes the changes to the publisher. */
@@ -294,7 +294,7 @@ export class WordIndex {
       extra: 0,
       maxRequests: MAX_WALK_CANDIDATES,
       timeoutMs: peer => requestTimeoutMs({ isWarm: links.isConnected(peer), rttMs: links.rttMs(peer) }),
-      groupOf: peer => links.groupOf(peer)
+      groupOf: peer => links.subnetOf(peer)
     }
   }
 

@@ -7,7 +7,7 @@ import { EventParser } from '../../base/event-parser.ts'
 import { operationUrl, splitOperation, type UrlParts } from '../../base/operation-url.ts'
 import { asReason, type Reason } from '../../base/reasons.ts'
 import type {
-  Arguments,
+  CallArguments,
   EventOf,
   OperationInput,
   OperationName,
@@ -17,9 +17,9 @@ import type {
 import { tryLock } from './tabs.ts'
 
 /** The base URL of the document: the root, or the sub-path of a proxy. */
-export const BASE = new URL('.', location.href)
-const TOKEN_KEY = keyFor('token')
-const ROLE_KEY = keyFor('role')
+export const BASE_URL = new URL('.', location.href)
+const TOKEN_KEY = storageKey('token')
+const ROLE_KEY = storageKey('role')
 /** The streams that stay open for the duration of a transfer. */
 const LONG_LIVED_STREAMS: ReadonlySet<string> = new Set(['POST /sends', 'POST /drops', 'POST /receives'])
 /**
@@ -79,13 +79,13 @@ type AnyCall = UrlParts & Options & { body?: unknown }
  * Returns a key for storage, locks or channels that is unique to this node, because several nodes behind one proxy may share an
  * origin.
  */
-export function keyFor(name: string): string {
-  return `p2pnode-${name}${BASE.pathname === '/' ? '' : BASE.pathname}`
+export function storageKey(name: string): string {
+  return `p2pnode-${name}${BASE_URL.pathname === '/' ? '' : BASE_URL.pathname}`
 }
 
 /** Returns the absolute URL of a path on the node, such as a ticket path. */
 export function absoluteUrl(path: string): string {
-  return new URL(`.${path}`, BASE).href
+  return new URL(`.${path}`, BASE_URL).href
 }
 
 /** Exchanges the login code in the URL fragment, if any, for a session, and removes the code from the URL. */
@@ -116,7 +116,7 @@ export async function logIn(
 /** @throws ApiError with the node's error, or with the code `offline` */
 export async function callApi<Name extends OperationsWith<'output'>>(
   name: Name,
-  ...[call]: Arguments<Call<Name>>
+  ...[call]: CallArguments<Call<Name>>
 ): Promise<OperationOutput<Name>> {
   return await (await fetchApi(name, call)).json()
 }
@@ -129,7 +129,7 @@ export async function fetchContent(call: Call<'GET /content/:cid'>): Promise<Arr
 /** Yields the events of a streaming operation. @throws as `callApi`, including mid-stream */
 export async function* stream<Name extends OperationsWith<'events'>>(
   name: Name,
-  ...[given]: Arguments<Call<Name>>
+  ...[given]: CallArguments<Call<Name>>
 ): AsyncGenerator<{ id?: number; data: EventOf<Name> }> {
   const call: AnyCall = given ?? {}
   const idle = new AbortController()

@@ -1,7 +1,7 @@
 /**
  * Matches downloads with the rows of a list. Pure.
  */
-import { folderTarget } from '../../base/hit-folders.ts'
+import { remoteFolderPath } from '../../base/hit-folders.ts'
 import type { Download } from '../../node/api/api.ts'
 
 /**
@@ -9,7 +9,7 @@ import type { Download } from '../../node/api/api.ts'
  * not their folder.
  */
 export function namesOfDownload({ cid, place, names, filtered, skipped, unmatched }: Download): string[] {
-  const target = place ? folderTarget(place.peerId, place.path) : ''
+  const target = place ? remoteFolderPath(place.peerId, place.path) : ''
   if (skipped?.length) return []
   if (names === undefined) return filtered ? [] : [cid, target].filter(Boolean)
   const missing = new Set(unmatched)

@@ -5,8 +5,8 @@ import { computed, effect, type Signal, signal } from '@preact/signals'
 import type { Arrival, Follow, OfferList } from '../../node/api/api.ts'
 import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
 import { callApi, isAdmin } from './client.ts'
-import { arrivalChanges, folderChanges, follows, sendChanges, shownName, status } from './live.ts'
-import { newestSetter } from './newest.ts'
+import { latestResponseSetter } from './latest-response.ts'
+import { arrivalsRevision, foldersRevision, follows, peerDisplayName, sendsRevision, status } from './live.ts'
 
 /** Shortest interval between two reads of a list, ms. */
 const REFRESH_MS = 500
@@ -18,8 +18,10 @@ export const offerList = signal<OfferList>({ offers: [], alwaysAccepted: [] })
 
 export const isMember = computed(() => status.value?.group?.isRemoved === false)
 /** The follows that are not part of a group folder. */
-export const ownFollows = computed(() => follows.value.filter(({ groupFolder }) => groupFolder === undefined))
-export const hasFolders = computed(
+export const standaloneFollows = computed(() =>
+  follows.value.filter(({ groupFolder }) => groupFolder === undefined)
+)
+export const showsFolderList = computed(
   () => isAdmin.value && (isMember.value || follows.value.length + groupFolders.value.length > 0)
 )
 
@@ -30,7 +32,8 @@ export const groupSubfolders = computed(() => {
     const place = `group-folder:${id}`
     if (own !== null) found.set(own.path, { place, name })
     for (const member of members)
-      if (member.path !== null) found.set(member.path, { place, name: `${name} · ${shownName(member)}` })
+      if (member.path !== null)
+        found.set(member.path, { place, name: `${name} · ${peerDisplayName(member)}` })
   }
   return found
 })
@@ -47,12 +50,12 @@ export const pendingDecisionCount = computed(
 )
 
 export async function refreshFolders(): Promise<void> {
-  const set = newestSetter()
+  const set = latestResponseSetter()
   set(groupFolders, status.peek()?.group ? (await callApi('GET /group/folders')).folders : [])
 }
 
 async function refreshArrivals(): Promise<void> {
-  const set = newestSetter()
+  const set = latestResponseSetter()
   set(arrivals, (await callApi('GET /arrivals')).arrivals)
 }
 
@@ -78,6 +81,6 @@ function readAfter(changes: Signal<number>, read: () => Promise<void>): void {
   })
 }
 
-readAfter(folderChanges, refreshFolders)
-readAfter(arrivalChanges, refreshArrivals)
-readAfter(sendChanges, refreshOffers)
+readAfter(foldersRevision, refreshFolders)
+readAfter(arrivalsRevision, refreshArrivals)
+readAfter(sendsRevision, refreshOffers)

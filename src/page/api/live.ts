@@ -16,9 +16,9 @@ import type {
   Status,
   Upload
 } from '../../node/api/api.ts'
-import { ApiError, callApi, isAdmin, keyFor, session, stream } from './client.ts'
+import { ApiError, callApi, isAdmin, session, storageKey, stream } from './client.ts'
 import { namesOfDownload } from './download-names.ts'
-import { newestSetter } from './newest.ts'
+import { latestResponseSetter } from './latest-response.ts'
 import { tryLock, waitForLockRetry } from './tabs.ts'
 
 /** The initial and maximum reconnect backoff while the node is unreachable, in ms. */
@@ -64,20 +64,20 @@ export const downloads = computed<readonly Download[]>(() => [...downloadIndex.v
  * The time at which this page saw a download finish, keyed by each of its `namesOfDownload`. Clearing the download list does not
  * affect it.
  */
-export const finishedAt = new Map<string, number>()
+export const downloadFinishTimes = new Map<string, number>()
 export const uploads = signal<readonly Upload[]>([])
 /** The followed folders. Empty for roles other than admin. */
 export const follows = signal<readonly Follow[]>([])
 /** Incremented whenever the list of replicas may have changed. */
-export const replicaChanges = signal(0)
+export const replicasRevision = signal(0)
 /** Incremented whenever the lists of sends and transfer offers may have changed. */
-export const sendChanges = signal(0)
+export const sendsRevision = signal(0)
 /** Incremented whenever the group's members may have changed. */
-export const groupChanges = signal(0)
+export const groupRevision = signal(0)
 /** Incremented whenever the group folders may have changed. */
-export const folderChanges = signal(0)
+export const foldersRevision = signal(0)
 /** Incremented whenever the recent arrivals may have changed. */
-export const arrivalChanges = signal(0)
+export const arrivalsRevision = signal(0)
 /** Dispatches an event named by a PeerId when the files of that peer have changed. */
 export const catalogChanges = new EventTarget()
 /** The latest matches that saved searches have found while this page was open. */
@@ -94,9 +94,9 @@ export const activeTransferCount = computed(
 
 /** Ids of removed downloads, whose last updates may arrive after the removal. */
 const removed = new Set<string>()
-const STREAM_LOCK = keyFor('stream')
+const STREAM_LOCK = storageKey('stream')
 /** The channel on which the tab that reads the stream forwards events to the other tabs. */
-const tabs = new BroadcastChannel(keyFor('events'))
+const tabs = new BroadcastChannel(storageKey('events'))
 let lastId: number | undefined
 let queue: NodeEvent[] = []
 /** For each pending request, the events that were applied since it was sent. */
@@ -118,7 +118,7 @@ effect(() => {
 
 // Reloads the members whenever the status is replaced, which happens when the group or the peers have changed.
 effect(() => {
-  const set = newestSetter()
+  const set = latestResponseSetter()
   if (status.value?.group?.isRemoved !== false) return set(members, [])
   callApi('GET /group/members').then(
     list => set(members, list.members),
@@ -228,7 +228,7 @@ async function applyResponse<Response>(
 
 /** Fetches the full state; events report only changes to it. */
 export async function refreshState(): Promise<void> {
-  const set = newestSetter()
+  const set = latestResponseSetter()
   const state = Promise.all([
     callApi('GET /status'),
     callApi('GET /peers'),
@@ -245,10 +245,10 @@ export async function refreshState(): Promise<void> {
     set(downloadIndex, { byId: new Map(newDownloads.downloads.map(each => [each.id, each])) })
     set(uploads, newUploads.uploads)
     set(follows, newFollows.follows)
-    replicaChanges.value++
-    sendChanges.value++
-    folderChanges.value++
-    arrivalChanges.value++
+    replicasRevision.value++
+    sendsRevision.value++
+    foldersRevision.value++
+    arrivalsRevision.value++
   })
   watchUploads()
 }
@@ -271,13 +271,13 @@ function applyQueuedEvents(): void {
       updateState(event)
       if (event.type === 'catalogue:changed') catalogChanges.dispatchEvent(new Event(event.provider))
       if (event.type === 'want:matched') wantMatches.value = [...wantMatches.value, event].slice(-20)
-      else if (event.type === 'replica:updated') replicaChanges.value++
-      else if (event.type === 'sends:changed' || event.type === 'offers:changed') sendChanges.value++
-      else if (event.type === 'arrivals:changed') arrivalChanges.value++
-      else if (event.type === 'group-folders:changed') folderChanges.value++
+      else if (event.type === 'replica:updated') replicasRevision.value++
+      else if (event.type === 'sends:changed' || event.type === 'offers:changed') sendsRevision.value++
+      else if (event.type === 'arrivals:changed') arrivalsRevision.value++
+      else if (event.type === 'group-folders:changed') foldersRevision.value++
       else if (event.type === 'group:changed') {
-        groupChanges.value++
-        folderChanges.value++
+        groupRevision.value++
+        foldersRevision.value++
         hasNetworkChanged = true
       } else if (event.type === 'node:restarted')
         refreshState().catch(error => console.debug('the state could not be read after a restart', error))
@@ -321,7 +321,7 @@ function refreshNetworkSoon(): void {
 }
 
 async function refreshNetwork(): Promise<void> {
-  const set = newestSetter()
+  const set = latestResponseSetter()
   await applyResponse(
     Promise.all([callApi('GET /status'), callApi('GET /peers')]),
     ([newStatus, newPeers]) => {
@@ -341,7 +341,7 @@ function watchUploads(begins = false): void {
     if (document.hidden)
       return document.addEventListener('visibilitychange', () => watchUploads(true), { once: true })
     try {
-      const set = newestSetter()
+      const set = latestResponseSetter()
       set(uploads, (await callApi('GET /uploads')).uploads)
       watchUploads()
     } catch (error) {
@@ -352,7 +352,7 @@ function watchUploads(begins = false): void {
 }
 
 /** Returns a peer's display name: its nickname, or else the last four characters of its id. */
-export function shownName({
+export function peerDisplayName({
   peerId,
   nickname
 }: {
@@ -365,7 +365,7 @@ export function shownName({
 export function nameOf(peer: string): string {
   if (peer === status.value?.peerId) return status.value.nickname
   const matchesPeer = ({ peerId }: { peerId: string }): boolean => peerId === peer
-  return shownName(
+  return peerDisplayName(
     peers.value.find(matchesPeer) ??
       devices.value.find(matchesPeer) ?? { peerId: peer, nickname: lastNames.get(peer) }
   )
@@ -376,7 +376,7 @@ export function isOnline(peer: string): boolean {
 }
 
 /** Toggles the group's Internet option if this node is the founder; otherwise gives or refuses this node's consent. */
-export async function setInternet(on: boolean): Promise<void> {
+export async function setGroupInternetAccess(on: boolean): Promise<void> {
   await callApi('PUT /group/internet', { body: { on } })
   await refreshNetwork()
 }
@@ -420,7 +420,7 @@ export async function pauseOrResumeAll(verb: 'pause' | 'resume'): Promise<void> 
   await applyResponse(callApi(`POST /downloads/${verb}`), all => all.downloads.forEach(upsertDownload))
 }
 
-export async function startNext(id: string): Promise<void> {
+export async function prioritizeDownload(id: string): Promise<void> {
   await applyResponse(
     callApi('POST /downloads/:id/resume', { params: { id }, query: { first: true } }),
     upsertDownload
@@ -456,7 +456,7 @@ function upsertDownload(download: Download): void {
 
 function recordFinished(download: Download): void {
   if (download.state === 'done' && downloadIndex.peek().byId.get(download.id)?.state !== 'done')
-    for (const name of namesOfDownload(download)) finishedAt.set(name, Date.now())
+    for (const name of namesOfDownload(download)) downloadFinishTimes.set(name, Date.now())
 }
 
 function removeDownload(id: string): void {

@@ -4,7 +4,7 @@
  */
 
 const STALLED_MS = 20000
-export const MAX_PAUSE_MS = 4000
+export const MAX_RETRY_DELAY_MS = 4000
 /** The maximum number of consecutive attempts that reach the node but make no progress. */
 const MAX_FUTILE = 5
 
@@ -55,7 +55,7 @@ export async function retryUntilResponse<Result>(attempt: () => Promise<Result |
   for (let failures = 0; ; failures++) {
     const response = await attempt()
     if (response) return response
-    await pause(Math.min(MAX_PAUSE_MS, 500 * 2 ** failures))
+    await pause(Math.min(MAX_RETRY_DELAY_MS, 500 * 2 ** failures))
   }
 }
 

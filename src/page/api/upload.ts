@@ -7,7 +7,7 @@ import { newUploadId, type RequestParts, request, sendFile } from './resume.ts'
 interface Options {
   signal: AbortSignal
   onProgress(fraction: number): void
-  onBroken(): void
+  onInterrupted(): void
   /**
    * Awaited before an upload resumes. It may run without a prior `onBroken`, because a browser may retry a broken request by
    * itself.
@@ -20,7 +20,7 @@ export async function upload<Result>(
   route: string,
   file: File,
   query: Record<string, string>,
-  { signal, onProgress, onBroken, beforeResuming }: Options
+  { signal, onProgress, onInterrupted, beforeResuming }: Options
 ): Promise<Result> {
   const url = urlOf(`/api/v1${route}?${new URLSearchParams(query)}`)
   const headers = {
@@ -42,7 +42,7 @@ export async function upload<Result>(
   const put = (offset: number, rest: RequestParts) => call({ 'upload-offset': offset }, rest).catch(ifOffline)
   const queryStatus = () => {
     signal.throwIfAborted()
-    onBroken()
+    onInterrupted()
     return call().catch(ifOffline)
   }
   try {

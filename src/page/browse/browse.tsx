@@ -5,18 +5,18 @@
 
 import type { ComponentChildren } from 'preact'
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { folderTarget } from '../../base/hit-folders.ts'
-import { SORTS } from '../../base/item-order.ts'
+import { remoteFolderPath } from '../../base/hit-folders.ts'
+import { SORT_KEYS } from '../../base/item-comparator.ts'
 import type { Listing, ListingRequest } from '../../node/api/listing-shapes.ts'
 import { catalogChanges, downloads, latestDownloadOf, nameOf, peers, shares, status } from '../api/live.ts'
-import { Cover } from '../files/cover.tsx'
+import { FolderCover } from '../files/cover.tsx'
 import { type LocatedItem, type Pager, usePager } from '../files/pager.ts'
 import {
   type FileListRow,
   folderRow,
-  isPeer,
+  isPeerLocation,
   isTrack,
-  outermost,
+  outermostRows,
   type VisibleRow,
   visibleRowsOf
 } from '../files/rows.ts'
@@ -32,13 +32,13 @@ import { play } from '../player/playback.ts'
 import { hits } from '../search/search.ts'
 import { explain } from '../ui/attempt.ts'
 import { useCloseOnBack } from '../ui/close-on-back.ts'
-import { PeerAvatar, Wave } from '../ui/parts.tsx'
+import { ActivityIndicator, PeerAvatar } from '../ui/parts.tsx'
 import { keptListText } from '../ui/presence.ts'
 import { navigate, parameters, pathTo, pathToFolder } from '../ui/routes.ts'
 import { showErrorToast } from '../ui/toast.tsx'
-import { isWide } from '../ui/wide.ts'
+import { isWideViewport } from '../ui/wide.ts'
 import { words } from '../words/words.ts'
-import { AddToFolder, GROUP_FOLDER, useGroupFolder } from './group-folder.tsx'
+import { AddToFolder, GROUP_FOLDER_PREFIX, useGroupFolder } from './group-folder.tsx'
 import { SameNameShares } from './same-name-shares.tsx'
 import { Tile } from './tile.tsx'
 import { useFolderSelection } from './tracking.ts'
@@ -83,12 +83,12 @@ export function Browse() {
 function Folder({ at, place, path }: FolderLocation & { at: string }) {
   const w = words.value
   const params = parameters.value
-  const isGroupRoot = place.startsWith(GROUP_FOLDER) && path === ''
+  const isGroupRoot = place.startsWith(GROUP_FOLDER_PREFIX) && path === ''
   // The first listing with files selects list or grid, so that the layout does not change while the user is viewing it.
   const [suitsGrid, setSuitsGrid] = useState<boolean>()
   const isChosen = params.view === 'pictures' || params.view === 'list'
   const isAlbum = isGroupRoot && (isChosen ? params.view === 'pictures' : suitsGrid !== false)
-  const sort = SORTS.find(each => each === params.sort) ?? (isAlbum ? 'modified' : 'name')
+  const sort = SORT_KEYS.find(each => each === params.sort) ?? (isAlbum ? 'modified' : 'name')
   const order = (params.order ?? (isAlbum ? 'desc' : 'asc')) === 'desc' ? 'desc' : 'asc'
   const [filter, setFilter] = useState('')
   const query: ListingRequest = {
@@ -130,7 +130,7 @@ function Folder({ at, place, path }: FolderLocation & { at: string }) {
   const rows = pager.rows.value
   const hrefOf = (row: FileListRow): string => pathTo('browse', { ...params, path: row.path })
   const open = ({ row, index, depth }: Pick<VisibleRow, 'row' | 'index' | 'depth'>): boolean => {
-    if (row !== undefined && isTrack(row) && isWide.value) play([row])
+    if (row !== undefined && isTrack(row) && isWideViewport.value) play([row])
     else if (row !== undefined && depth === 0) setViewed({ index, item: row })
     else return false
     return true
@@ -202,7 +202,7 @@ function Folder({ at, place, path }: FolderLocation & { at: string }) {
       {errorCode === 'conflict' && <SameNameShares at={at} path={path} />}
       {listing === undefined && pager.failure.value === undefined && (
         <p class="empty" role="status">
-          <Wave /> {w.folderLoading}
+          <ActivityIndicator /> {w.folderLoading}
         </p>
       )}
       {listing?.offlineOwner && (
@@ -258,7 +258,7 @@ function Folder({ at, place, path }: FolderLocation & { at: string }) {
           revision={pager.revision.value}
           listing={listing}
           trash={trash}
-          isRemote={isPeer(place)}
+          isRemote={isPeerLocation(place)}
           onClose={closeViewer}
         />
       )}
@@ -284,7 +284,8 @@ function useRefresh(pager: Pager, place: string): void {
     catalogChanges.addEventListener(place, () => setOutdated(true), { signal: ended.signal })
     return () => ended.abort()
   }, [place])
-  const isRestricted = isPeer(place) && pager.listing.value?.items.some(({ restricted }) => restricted)
+  const isRestricted =
+    isPeerLocation(place) && pager.listing.value?.items.some(({ restricted }) => restricted)
   useEffect(() => {
     if (!isRestricted) return undefined
     const timer = setInterval(() => document.hidden || setOutdated(true), RESTRICTED_REFRESH_MS)
@@ -311,8 +312,9 @@ function hasMostlyPictures(
 function titleOf(place: string): string {
   const w = words.value
   if (place === 'shares') return w.myShares
-  if (place.startsWith(GROUP_FOLDER)) return albumStrings.value.groupFolder
-  if (!isPeer(place)) return downloads.value.find(({ id }) => DOWNLOAD + id === place)?.name ?? w.transfers
+  if (place.startsWith(GROUP_FOLDER_PREFIX)) return albumStrings.value.groupFolder
+  if (!isPeerLocation(place))
+    return downloads.value.find(({ id }) => DOWNLOAD + id === place)?.name ?? w.transfers
   if (peers.value.some(({ peerId }) => peerId === place)) return nameOf(place)
   // A search hit's provider may not be connected, so its nickname is taken from the hits.
   return (
@@ -342,9 +344,9 @@ function Heading({
   return (
     <header>
       {path !== '' || place.startsWith(DOWNLOAD) ? (
-        <Cover folder={{ place, path, ...(size === undefined ? { isUnlisted: true } : { size }) }} />
+        <FolderCover folder={{ place, path, ...(size === undefined ? { isUnlisted: true } : { size }) }} />
       ) : (
-        isPeer(place) && <PeerAvatar seed={place} size={44} />
+        isPeerLocation(place) && <PeerAvatar seed={place} size={44} />
       )}
       <div>
         {crumbs.length > 0 && (
@@ -373,12 +375,12 @@ function SelectionActions({
   selection,
   trash
 }: FolderLocation & { selection: RowSelection; trash: TrashActions }) {
-  const rows = outermost([...selection.selected.values()])
+  const rows = outermostRows([...selection.selected.values()])
   return (
     <SelectionBar selection={selection}>
-      {isPeer(place) && path !== '' && rows.length <= MAX_PATTERNS && (
+      {isPeerLocation(place) && path !== '' && rows.length <= MAX_PATTERNS && (
         <FollowButton
-          target={folderTarget(place, path)}
+          target={remoteFolderPath(place, path)}
           name={path.replace(/^.*\//s, '')}
           only={rows.map(row => row.path.slice(path.length))}
         />

@@ -5,7 +5,7 @@
 import { EXIF_BYTES, type Exif, readExif } from '../../base/exif.ts'
 import type { ListingItem } from '../../node/api/listing-shapes.ts'
 import { fetchContent, isOwnMachine } from '../api/client.ts'
-import { PICTURE_BYTES } from '../files/file-view.tsx'
+import { MAX_PICTURE_BYTES } from '../files/file-view.tsx'
 
 /** The width and height of a thumbnail, in px. */
 const SIZE = 320
@@ -38,7 +38,7 @@ export async function makeThumbnail(
     mime === 'image/jpeg' && size > BLOCK_BYTES ? await fromEmbedded(target, signal) : undefined
   // A sharper tile justifies reading the complete file only if that needs no network transfer.
   const isEnough = embedded !== undefined && (!embedded.isBlurred || isRemote || !isOwnMachine)
-  if (isEnough || size > PICTURE_BYTES) return embedded?.blob
+  if (isEnough || size > MAX_PICTURE_BYTES) return embedded?.blob
   const bytes = await fetchContent({ params: { cid: target }, query: { preview: true }, signal })
   return await downscale(new Blob([bytes], { type: mime }))
 }

@@ -4,13 +4,13 @@
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
 import { groupFolders, isMember } from '../api/folders.ts'
-import { follows, shares, shownName, status } from '../api/live.ts'
+import { follows, peerDisplayName, shares, status } from '../api/live.ts'
 import type { Pager } from '../files/pager.ts'
 import { dropTarget } from '../shares/dropped.ts'
-import { Receive, UPLOAD_LINK_MS } from '../shares/receive.tsx'
+import { ReceiveDialog, UPLOAD_LINK_MS } from '../shares/receive.tsx'
 import { words } from '../words/words.ts'
 
-export const GROUP_FOLDER = 'group-folder:'
+export const GROUP_FOLDER_PREFIX = 'group-folder:'
 /** The minimum interval between refreshes of the listing, in ms. */
 const REFRESH_MS = 700
 
@@ -19,8 +19,10 @@ const REFRESH_MS = 700
  * folder.
  */
 export function useGroupFolder(place: string, pager: Pager): GroupFolder | undefined {
-  const isGroupFolder = place.startsWith(GROUP_FOLDER)
-  const folder = isGroupFolder ? groupFolders.value.find(({ id }) => GROUP_FOLDER + id === place) : undefined
+  const isGroupFolder = place.startsWith(GROUP_FOLDER_PREFIX)
+  const folder = isGroupFolder
+    ? groupFolders.value.find(({ id }) => GROUP_FOLDER_PREFIX + id === place)
+    : undefined
   const dependencies = isGroupFolder ? [groupFolders.value, follows.value, shares.value] : []
   const latest = useRef<{ pager: Pager; timer?: number | undefined; isListed?: true }>({ pager }).current
   latest.pager = pager
@@ -52,7 +54,7 @@ function useDropTarget(folder: GroupFolder | undefined): void {
 
 function audienceOf({ isInbox, creator }: GroupFolder): string {
   const w = words.value.folders
-  return isInbox ? w.forCreator(shownName(creator)) : w.forGroup(status.value?.group?.name ?? '')
+  return isInbox ? w.forCreator(peerDisplayName(creator)) : w.forGroup(status.value?.group?.name ?? '')
 }
 
 export function AddToFolder({ folder }: { folder: GroupFolder }) {
@@ -67,7 +69,7 @@ export function AddToFolder({ folder }: { folder: GroupFolder }) {
         {label}
       </button>
       {isOpen && (
-        <Receive
+        <ReceiveDialog
           title={`${label}: ${name}`}
           audience={audienceOf(folder)}
           request={{ folder: own.path, expiresInMs: UPLOAD_LINK_MS }}

@@ -4,9 +4,9 @@
 
 import { useRef } from 'preact/hooks'
 import { hasThumbnail } from '../../base/covers.ts'
-import { Cover } from '../files/cover.tsx'
+import { FolderCover } from '../files/cover.tsx'
 import { canDecodeHeic, isHeic } from '../files/heic.ts'
-import { type FileListRow, isPeer } from '../files/rows.ts'
+import { type FileListRow, isPeerLocation } from '../files/rows.ts'
 import {
   fetchThumbnail,
   type LoadedThumbnail,
@@ -15,8 +15,8 @@ import {
   versionKey
 } from '../files/thumbnails.ts'
 import { albumStrings } from '../files/words.ts'
-import { Select } from '../list/row-line.tsx'
-import { kindOf, labelOf, viewOf } from '../ui/kinds.ts'
+import { RowCheckbox } from '../list/file-row-view.tsx'
+import { extensionLabelOf, kindOf, previewKindOf } from '../ui/kinds.ts'
 import { Badge } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
 import { makeThumbnail } from './browser-thumbnails.ts'
@@ -34,7 +34,7 @@ export function Tile({ item, href, isSelected, onSelect, onOpen }: Props) {
   const w = words.value
   const { name, isFolder, mime, files, modified, author } = item
   const button = useRef<HTMLButtonElement>(null)
-  const isShown = viewOf(mime) === 'picture' && (!isHeic(mime) || canDecodeHeic() === true)
+  const isShown = previewKindOf(mime) === 'picture' && (!isHeic(mime) || canDecodeHeic() === true)
   const { url } = useThumbnail(isShown ? versionKey(item) : undefined, button, signal =>
     thumbnailOf(item, signal)
   )
@@ -46,11 +46,11 @@ export function Tile({ item, href, isSelected, onSelect, onOpen }: Props) {
     url === undefined ? (
       <span class="face">
         {isFolder ? (
-          <Cover folder={item} />
+          <FolderCover folder={item} />
         ) : kind === 'video' ? (
           <span class="play" />
         ) : (
-          <Badge kind={kind} label={labelOf(name)} />
+          <Badge kind={kind} label={extensionLabelOf(name)} />
         )}
         <bdi>{name}</bdi>
         {note && <small>{note}</small>}
@@ -85,7 +85,7 @@ export function Tile({ item, href, isSelected, onSelect, onOpen }: Props) {
           )}
         </button>
       )}
-      <Select name={name} isSelected={isSelected} onSelect={onSelect} />
+      <RowCheckbox name={name} isSelected={isSelected} onSelect={onSelect} />
     </>
   )
 }
@@ -103,6 +103,7 @@ async function thumbnailOf(
     const made = await runQueued(place, signal, () => fetchThumbnail({ place, target }, signal))
     if (!made.isUnsupported) return made
   }
-  const make = (): Promise<Blob | undefined> => makeThumbnail({ target, mime, size }, isPeer(place), signal)
+  const make = (): Promise<Blob | undefined> =>
+    makeThumbnail({ target, mime, size }, isPeerLocation(place), signal)
   return { blob: await runQueued(`files of ${place}`, signal, make, 1) }
 }

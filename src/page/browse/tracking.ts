@@ -6,7 +6,7 @@ import { useEffect, useState } from 'preact/hooks'
 import type { Listing, ListingItem, ListingRequest } from '../../node/api/listing-shapes.ts'
 import { callApi } from '../api/client.ts'
 import { indexOf, type LocatedItem, locate, type Pager } from '../files/pager.ts'
-import { type RowSelection, type Selected, useSelection } from '../list/selection.ts'
+import { type RowSelection, type SelectedRows, useSelection } from '../list/selection.ts'
 
 /** The number of items fetched on each side of the viewed file. */
 const NEIGHBOURS = 50
@@ -20,7 +20,7 @@ export function useFolderSelection(query: ListingRequest, pager: Pager): RowSele
   useEffect(() => {
     const checked = new Set([...selection.selected].flatMap(([key, { path }]) => (key === path ? key : [])))
     const ended = new AbortController()
-    const update = (current: Selected, found: Map<string, LocatedItem>): Selected => {
+    const update = (current: SelectedRows, found: Map<string, LocatedItem>): SelectedRows => {
       const rows = [...current].flatMap(([key, row]) => {
         const item = found.get(key)?.item
         return item ? pager.rowOf(item) : checked.has(key) ? [] : row
@@ -43,7 +43,7 @@ interface Position {
   revision?: number
 }
 
-interface Viewed {
+interface ViewedItem {
   /** The viewed item. Undefined while it loads. */
   item: ListingItem | undefined
   /** The item's 1-based position among the files. */
@@ -53,12 +53,12 @@ interface Viewed {
   step(by: number): void
 }
 
-export function useViewed(
+export function useViewedItem(
   query: ListingRequest,
   revision: number,
   listing: Listing,
   start: LocatedItem
-): Viewed {
+): ViewedItem {
   const [at, setAt] = useState<Position>({
     index: start.index,
     page: { ...listing, offset: start.index, items: [start.item] }

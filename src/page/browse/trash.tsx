@@ -6,8 +6,8 @@ import type { ListingItem } from '../../node/api/listing-shapes.ts'
 import { callApi } from '../api/client.ts'
 import { status } from '../api/live.ts'
 import { albumStrings } from '../files/words.ts'
+import { ErrorMessage } from '../ui/async-value.tsx'
 import { type Explanation, useAction } from '../ui/attempt.ts'
-import { ErrorMessage } from '../ui/loaded.tsx'
 import { words } from '../words/words.ts'
 
 export interface TrashActions {

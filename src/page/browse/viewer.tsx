@@ -3,7 +3,7 @@
  */
 import { useEffect, useState } from 'preact/hooks'
 import type { Listing, ListingRequest } from '../../node/api/listing-shapes.ts'
-import { View } from '../files/file-view.tsx'
+import { FileView } from '../files/file-view.tsx'
 import type { LocatedItem } from '../files/pager.ts'
 import { rowOf } from '../files/rows.ts'
 import { versionKey } from '../files/thumbnails.ts'
@@ -11,9 +11,9 @@ import { albumStrings } from '../files/words.ts'
 import { queueDownloads, saveAll } from '../list/actions.tsx'
 import { play } from '../player/playback.ts'
 import { explain, useAttempt } from '../ui/attempt.ts'
-import { Dialog, Wave } from '../ui/parts.tsx'
+import { ActivityIndicator, Dialog } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
-import { useViewed } from './tracking.ts'
+import { useViewedItem } from './tracking.ts'
 import { DeleteButton, type TrashActions, TrashOutcome } from './trash.tsx'
 
 interface Props {
@@ -29,7 +29,7 @@ interface Props {
 
 export function Viewer({ query, revision, listing, start, trash, isRemote, onClose }: Props) {
   const w = words.value
-  const { item, number, count, failure: error, step } = useViewed(query, revision, listing, start)
+  const { item, number, count, failure: error, step } = useViewedItem(query, revision, listing, start)
   const [queued, setQueued] = useState<string>()
   const [problem, attempt] = useAttempt()
   useEffect(() => {
@@ -61,9 +61,9 @@ export function Viewer({ query, revision, listing, start, trash, isRemote, onClo
       </header>
       <div class="preview">
         {item === undefined || target === undefined ? (
-          failure === '' && <Wave />
+          failure === '' && <ActivityIndicator />
         ) : (
-          <View
+          <FileView
             key={versionKey({ ...item, target })}
             hit={{ ...item, place: query.place, cid: target }}
             onPlay={() => play(rows)}

@@ -4,8 +4,8 @@
 import { useRef } from 'preact/hooks'
 import type { FolderKind } from '../../base/covers.ts'
 import { isViewer } from '../api/client.ts'
-import { type Kind, kindOf } from '../ui/kinds.ts'
-import { type FileListRow, isPeer } from './rows.ts'
+import { type FileKind, kindOf } from '../ui/kinds.ts'
+import { type FileListRow, isPeerLocation } from './rows.ts'
 import { fetchThumbnail, type LoadedThumbnail, runQueued, useThumbnail } from './thumbnails.ts'
 
 /**
@@ -13,7 +13,7 @@ import { fetchThumbnail, type LoadedThumbnail, runQueued, useThumbnail } from '.
  * replaced.
  */
 const FRESH_MS = 30_000
-const ICONS: Readonly<Record<Kind, string>> = {
+const ICONS: Readonly<Record<FileKind, string>> = {
   folder: 'M3 7a2 2 0 0 1 2-2h4l2.5 2.5H19a2 2 0 0 1 2 2V17a2 2 0 0 1-2 2H5a2 2 0 0 1-2-2z',
   sound: 'M9 17V6l10-2v11M9 17a2.5 2.5 0 1 1-5 0 2.5 2.5 0 0 1 5 0m10-2a2.5 2.5 0 1 1-5 0 2.5 2.5 0 0 1 5 0',
   picture: 'M4 5h16v14H4zm0 11 5-5 4 4 2-2 5 5M15.5 9h.01',
@@ -21,7 +21,7 @@ const ICONS: Readonly<Record<Kind, string>> = {
   text: 'M6 3h8l4 4v14H6zm3 8h6m-6 4h6',
   other: 'M6 3h8l4 4v14H6z'
 }
-const KINDS: Readonly<Record<FolderKind, Kind>> = {
+const KINDS: Readonly<Record<FolderKind, FileKind>> = {
   audio: 'sound',
   image: 'picture',
   video: 'video',
@@ -35,7 +35,7 @@ type Folder = Pick<FileListRow, 'place' | 'path'> &
   }
 
 /** The cover is decorative, because the folder's name is shown beside it. The parent's CSS sets its size. */
-export function Cover({ folder }: { folder: Folder }) {
+export function FolderCover({ folder }: { folder: Folder }) {
   const element = useRef<HTMLSpanElement>(null)
   const { url, kind } = useCover(folder, element)
   const icon = kind ? KINDS[kind] : folder.hasAudio && !folder.isHeading ? 'sound' : 'folder'
@@ -54,7 +54,7 @@ export function FileIcon({ mime }: { mime: string }) {
   )
 }
 
-export function KindIcon({ kind }: { kind: Kind }) {
+export function KindIcon({ kind }: { kind: FileKind }) {
   return (
     <svg viewBox="0 0 24 24" aria-hidden="true">
       <path d={ICONS[kind]} />
@@ -69,7 +69,7 @@ function useCover(
 ): ReturnType<typeof useThumbnail> {
   const { ownFolder, have, size } = folder
   const { place, path } =
-    have && ownFolder && isPeer(folder.place) ? { place: 'shares', path: ownFolder } : folder
+    have && ownFolder && isPeerLocation(folder.place) ? { place: 'shares', path: ownFolder } : folder
   const key = isViewer.value || folder.isUnlisted ? undefined : `${size} ${place}/${path}`
   const load = (signal: AbortSignal): Promise<LoadedThumbnail> =>
     runQueued(place, signal, () => fetchThumbnail({ place, path }, signal))

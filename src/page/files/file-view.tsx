@@ -7,8 +7,8 @@ import { hasThumbnail } from '../../base/covers.ts'
 import type { Hit } from '../../node/api/api.ts'
 import { fetchContent, requestPreviewUrl } from '../api/client.ts'
 import { type Explanation, explain } from '../ui/attempt.ts'
-import { kindOf, viewOf } from '../ui/kinds.ts'
-import { Wave } from '../ui/parts.tsx'
+import { kindOf, previewKindOf } from '../ui/kinds.ts'
+import { ActivityIndicator } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
 import { canDecodeHeic, isHeic } from './heic.ts'
 import { fetchThumbnail, type LoadedThumbnail, useBlobUrl } from './thumbnails.ts'
@@ -19,7 +19,7 @@ const TEXT_BYTES = 32 * 1024
 /** The maximum height of a text preview, in lines. */
 const MAX_LINES = 15
 /** The maximum size of a picture that is fetched for a preview, in bytes. */
-export const PICTURE_BYTES = 40e6
+export const MAX_PICTURE_BYTES = 40e6
 /** Pictures up to this size in bytes are shown unscaled, preserving animation and transparency. */
 const REDUCED_BYTES = 250_000
 
@@ -30,9 +30,9 @@ type PreviewedFile = Pick<Hit, 'cid' | 'name' | 'size' | 'mime'> & {
 }
 
 /** @param onPlay - hands an audio file to the player */
-export function View({ hit, onPlay }: { hit: PreviewedFile; onPlay(): void }) {
+export function FileView({ hit, onPlay }: { hit: PreviewedFile; onPlay(): void }) {
   const w = words.value
-  const view = viewOf(hit.mime)
+  const view = previewKindOf(hit.mime)
   const [isPlaying, setPlaying] = useState(false)
   if (hit.mime === 'application/pdf') return <PdfLink hit={hit} />
   if (view === undefined) return <p class="none">{w.noPreview}</p>
@@ -49,7 +49,7 @@ export function View({ hit, onPlay }: { hit: PreviewedFile; onPlay(): void }) {
     )
   if (isHeic(hit.mime) && !canDecodeHeic())
     return <p class="none">{canDecodeHeic() === false && albumStrings.value.heic}</p>
-  if (view === 'picture' && hit.size > PICTURE_BYTES) return <p class="none">{w.tooLarge}</p>
+  if (view === 'picture' && hit.size > MAX_PICTURE_BYTES) return <p class="none">{w.tooLarge}</p>
   if (hasThumbnail(hit) && hit.size > REDUCED_BYTES) return <ReducedPicture hit={hit} />
   return <Media hit={hit} isPicture={view === 'picture'} />
 }
@@ -81,7 +81,7 @@ function ReducedPicture({ hit }: { hit: PreviewedFile }) {
         <p>
           {thumbnail === undefined ? (
             <>
-              <Wave /> {w.loadingPreview}
+              <ActivityIndicator /> {w.loadingPreview}
             </>
           ) : (
             albumStrings.value.noThumbnail
@@ -153,7 +153,7 @@ function Media({
       {state === 'coming' && reduced && <img class="reduced" src={reduced} alt="" />}
       {state === 'coming' && (
         <p class={reduced && 'to-original'}>
-          <Wave /> {w.loadingPreview}
+          <ActivityIndicator /> {w.loadingPreview}
         </p>
       )}
       {state === 'sound-only' && <p role="alert">{albumStrings.value.noVideo}</p>}
@@ -202,7 +202,7 @@ function Text({ hit }: { hit: PreviewedFile }) {
   if (text === undefined)
     return (
       <p class="none">
-        <Wave /> {w.loadingPreview}
+        <ActivityIndicator /> {w.loadingPreview}
       </p>
     )
   return (

@@ -1,7 +1,7 @@
 /**
  * The rows of the list that shows search results and folders. Pure.
  */
-import { folderOf, folderTarget } from '../../base/hit-folders.ts'
+import { folderOf, remoteFolderPath } from '../../base/hit-folders.ts'
 import type { Listing, ListingItem } from '../../node/api/listing-shapes.ts'
 
 /** The thresholds above which a download needs confirmation. */
@@ -62,7 +62,7 @@ export interface VisibleRow {
   lack?: ExpandedFolder['lack']
 }
 
-export function isPeer(place: string): boolean {
+export function isPeerLocation(place: string): boolean {
   return place !== 'shares' && !place.includes(':')
 }
 
@@ -73,8 +73,8 @@ export function rowOf(
   listing?: Pick<Listing, 'offlineOwner'>
 ): FileListRow {
   const state = listing?.offlineOwner ? 'away' : 'here'
-  const holders: RowHolder[] = isPeer(place) ? [{ peerId: place, state }] : []
-  return { ...item, key: folderTarget(place, item.path), place, holders, listedAt }
+  const holders: RowHolder[] = isPeerLocation(place) ? [{ peerId: place, state }] : []
+  return { ...item, key: remoteFolderPath(place, item.path), place, holders, listedAt }
 }
 
 export function folderRow(
@@ -85,7 +85,7 @@ export function folderRow(
 ): FileListRow {
   const { files = 0, size = 0 } = totals
   const name = path.slice(path.lastIndexOf('/') + 1)
-  const target = isPeer(place) && path !== '' ? folderTarget(place, path) : null
+  const target = isPeerLocation(place) && path !== '' ? remoteFolderPath(place, path) : null
   const item = { name, path, isFolder: true, mime: 'inode/directory', modified: 0, files, size, target }
   return { ...rowOf(item, place, listedAt), isUncounted: totals.files === undefined }
 }
@@ -120,27 +120,27 @@ export function visibleRowsOf(
 }
 
 /** Returns the `PLACE/PATH` of each ancestor folder of a row and of its `copies`. */
-export function foldersAbove({
+export function ancestorFolders({
   place,
   path,
   copies = []
 }: Pick<FileListRow, 'place' | 'path' | 'copies'>): string[] {
   const above = folderOf(path)
-  const own = above === '' ? [] : [folderTarget(place, above), ...foldersAbove({ place, path: above })]
-  return [...own, ...copies.flatMap(foldersAbove)]
+  const own = above === '' ? [] : [remoteFolderPath(place, above), ...ancestorFolders({ place, path: above })]
+  return [...own, ...copies.flatMap(ancestorFolders)]
 }
 
 /** @returns a predicate for whether a row is inside one of the folders in `rows` */
-export function insideOf(rows: Iterable<FileListRow>): (row: FileListRow) => boolean {
+export function descendantPredicate(rows: Iterable<FileListRow>): (row: FileListRow) => boolean {
   const folders = new Set(
-    [...rows].flatMap(({ isFolder, place, path }) => (isFolder ? folderTarget(place, path) : []))
+    [...rows].flatMap(({ isFolder, place, path }) => (isFolder ? remoteFolderPath(place, path) : []))
   )
-  return row => folders.size > 0 && foldersAbove(row).some(folder => folders.has(folder))
+  return row => folders.size > 0 && ancestorFolders(row).some(folder => folders.has(folder))
 }
 
 /** Returns the rows that are not inside another of the given rows. */
-export function outermost(rows: readonly FileListRow[]): FileListRow[] {
-  const isInside = insideOf(rows)
+export function outermostRows(rows: readonly FileListRow[]): FileListRow[] {
+  const isInside = descendantPredicate(rows)
   return rows.filter(row => !isInside(row))
 }
 
@@ -151,11 +151,11 @@ export function withoutRows(
   shown: readonly FileListRow[]
 ): FileListRow[] {
   const keys = new Set(removed.map(({ key }) => key))
-  const above = new Set(removed.flatMap(foldersAbove))
+  const above = new Set(removed.flatMap(ancestorFolders))
   const isAbove = ({ isFolder, place, path }: FileListRow): boolean =>
-    isFolder && above.has(folderTarget(place, path))
-  const isBelow = insideOf(removed)
-  return [...selected, ...shown.filter(insideOf(selected.filter(isAbove)))].filter(
+    isFolder && above.has(remoteFolderPath(place, path))
+  const isBelow = descendantPredicate(removed)
+  return [...selected, ...shown.filter(descendantPredicate(selected.filter(isAbove)))].filter(
     row => !keys.has(row.key) && !isAbove(row) && !isBelow(row)
   )
 }
@@ -169,17 +169,19 @@ export function foldersToList(
   removed: readonly FileListRow[],
   shown: readonly FileListRow[]
 ): Array<Pick<FileListRow, 'place' | 'path'>> {
-  const rows = outermost(removed)
-  const above = new Set(rows.flatMap(foldersAbove))
+  const rows = outermostRows(removed)
+  const above = new Set(rows.flatMap(ancestorFolders))
   const folders = new Map<string, Pick<FileListRow, 'place' | 'path'>>()
-  for (const folder of selected.filter(row => row.isFolder && above.has(folderTarget(row.place, row.path)))) {
-    const isInside = insideOf([folder])
+  for (const folder of selected.filter(
+    row => row.isFolder && above.has(remoteFolderPath(row.place, row.path))
+  )) {
+    const isInside = descendantPredicate([folder])
     const content = new Map(shown.filter(isInside).map(row => [row.path, row]))
-    const kept = [...content.values()].filter(row => !above.has(folderTarget(row.place, row.path)))
-    if (!folder.isUncounted && totalsOf(outermost(kept)).files === folder.files) continue
+    const kept = [...content.values()].filter(row => !above.has(remoteFolderPath(row.place, row.path)))
+    if (!folder.isUncounted && totalsOf(outermostRows(kept)).files === folder.files) continue
     for (const { place, path } of rows.filter(isInside))
       for (let at = folderOf(path); at.length >= folder.path.length; at = folderOf(at))
-        folders.set(folderTarget(place, at), { place, path: at })
+        folders.set(remoteFolderPath(place, at), { place, path: at })
   }
   return [...folders.values()]
 }

@@ -3,20 +3,20 @@
  */
 
 import type { Gap } from '../../node/api/api.ts'
-import { shownName } from '../api/live.ts'
+import { peerDisplayName } from '../api/live.ts'
 import * as search from '../search/search.ts'
 import { keptListText } from '../ui/presence.ts'
 import { words } from '../words/words.ts'
 
 const NAMED_PEERS = 3
 
-export function Coverage() {
+export function SearchCoverage() {
   const w = words.value
-  const done = search.done.value
+  const done = search.doneEvent.value
   if (done === undefined || search.phase.value !== 'over') return null
   const { coverage, gaps, next, offlineMembers: offline = [] } = done
   const namesOf = ({ peers, count }: Omit<Gap, 'reason'>): string => {
-    const names = peers.slice(0, NAMED_PEERS).map(shownName)
+    const names = peers.slice(0, NAMED_PEERS).map(peerDisplayName)
     return w.coverage.nodes(names, count - names.length)
   }
   const holders = new Set(search.hits.value.flatMap(({ providers }) => providers.map(({ peerId }) => peerId)))
@@ -27,7 +27,7 @@ export function Coverage() {
     <button
       type="button"
       class="link"
-      onClick={() => void search.search(search.text.value, options, search.filter.value)}
+      onClick={() => void search.search(search.queryText.value, options, search.filter.value)}
     >
       {label}
     </button>

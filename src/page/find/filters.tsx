@@ -4,7 +4,7 @@
 
 import type { ComponentChildren } from 'preact'
 import type { ResultFilter } from '../search/filter.ts'
-import { isNarrowed, NO_FILTER } from '../search/filter.ts'
+import { isFilterActive, NO_FILTER } from '../search/filter.ts'
 import { applyFilter, filter } from '../search/search.ts'
 import { words } from '../words/words.ts'
 
@@ -49,7 +49,7 @@ export function Filters({ children }: { children: ComponentChildren }) {
         ))}
       </select>
       {children}
-      {isNarrowed(filter.value) && (
+      {isFilterActive(filter.value) && (
         <button type="button" class="link" onClick={() => applyFilter(NO_FILTER)}>
           {w.showAll}
         </button>

@@ -6,45 +6,45 @@ import { signal } from '@preact/signals'
 import { useLayoutEffect } from 'preact/hooks'
 import { isViewer } from '../api/client.ts'
 import { SortMenu, type SortOrder } from '../list/sort-menu.tsx'
-import { isNarrowed } from '../search/filter.ts'
+import { isFilterActive } from '../search/filter.ts'
 import * as search from '../search/search.ts'
+import { classifyInput, queryForUrl } from '../ui/input-action.ts'
 import { kindOf } from '../ui/kinds.ts'
 import { lazy } from '../ui/lazy.tsx'
-import { Wave } from '../ui/parts.tsx'
+import { ActivityIndicator } from '../ui/parts.tsx'
 import { parameters, pathTo } from '../ui/routes.ts'
-import { classifyInput, queryForUrl } from '../ui/typed.ts'
 import { words } from '../words/words.ts'
-import { Coverage } from './coverage.tsx'
-import { Field } from './field.tsx'
+import { SearchCoverage } from './coverage.tsx'
 import { Filters } from './filters.tsx'
-import { FirstPage } from './first-page.tsx'
-import { WantLine } from './want-line.tsx'
+import { SaveSearchPrompt } from './save-search-prompt.tsx'
+import { SearchField } from './search-field.tsx'
+import { StartPage } from './start-page.tsx'
 
 const Results = lazy(async () => (await import('./results.tsx')).Results)
 
 const order = signal<SortOrder>({ sort: undefined, order: 'asc' })
 // A new query resets the sort order to best match first.
-search.text.subscribe(() => {
+search.queryText.subscribe(() => {
   order.value = { sort: undefined, order: 'asc' }
 })
 const setOrder = (next: SortOrder): void => {
   order.value = next
 }
 
-export function Find() {
+export function FindView() {
   const urlQuery = isViewer.value ? '' : (parameters.value.q ?? '')
   useLayoutEffect(() => {
     // A query that resembles a secret is searched without appearing in the URL.
-    if (urlQuery === queryForUrl(search.text.peek())) return
+    if (urlQuery === queryForUrl(search.queryText.peek())) return
     // The user may have typed a secret into the address bar.
     if (classifyInput(urlQuery).action !== 'search') search.clear()
     else void search.search(urlQuery)
   }, [urlQuery])
-  if (!search.isShown.value) return <FirstPage field={<Field isLarge />} />
+  if (!search.areResultsShown.value) return <StartPage field={<SearchField isLarge />} />
   return (
     <div class="found">
       <h1 class="unseen">{words.value.findTitle}</h1>
-      {(search.hits.value.length > 0 || isNarrowed(search.filter.value)) && (
+      {(search.hits.value.length > 0 || isFilterActive(search.filter.value)) && (
         <Filters>
           <SortMenu kind="results" order={order.value} onOrder={setOrder} />
         </Filters>
@@ -62,15 +62,15 @@ function SearchStatus() {
   const folders = search.hits.value.filter(({ mime }) => kindOf(mime) === 'folder').length
   const counted = w.filesAndFolders(count - folders, count === folders ? folders : 0)
   const isSearching = search.phase.value === 'asking'
-  const isUnfiltered = !isNarrowed(search.filter.value)
+  const isUnfiltered = !isFilterActive(search.filter.value)
   const isEmpty =
     isUnfiltered && !isSearching && count === 0 && search.failure.value === '' && !search.isStopped.value
   return (
     <div class={isEmpty ? 'life nothing' : 'life'} role="status">
-      {isSearching && <Wave />}
+      {isSearching && <ActivityIndicator />}
       {isEmpty && (
         <h2>
-          <bdi>{w.none(search.text.value)}</bdi>
+          <bdi>{w.none(search.queryText.value)}</bdi>
         </h2>
       )}
       <p hidden={isEmpty}>
@@ -79,7 +79,7 @@ function SearchStatus() {
             <span class="trouble">
               {w.searchFailed} {search.failure.value}
             </span>{' '}
-            <button type="button" class="link" onClick={() => void search.search(search.text.value)}>
+            <button type="button" class="link" onClick={() => void search.search(search.queryText.value)}>
               {w.retry}
             </button>{' '}
           </>
@@ -103,8 +103,8 @@ function SearchStatus() {
           ))}
         </p>
       )}
-      <Coverage />
-      {isEmpty && <WantLine text={search.text.value} />}
+      <SearchCoverage />
+      {isEmpty && <SaveSearchPrompt text={search.queryText.value} />}
     </div>
   )
 }

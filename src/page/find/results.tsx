@@ -1,5 +1,5 @@
 import { useMemo, useRef } from 'preact/hooks'
-import { itemOrder } from '../../base/item-order.ts'
+import { itemComparator } from '../../base/item-comparator.ts'
 import { groupFolders } from '../api/folders.ts'
 import type { FileListRow } from '../files/rows.ts'
 import { FollowButton } from '../follow/follow-button.tsx'
@@ -7,8 +7,8 @@ import { FileList } from '../list/file-list.tsx'
 import { useSelection } from '../list/selection.ts'
 import { SelectionBar } from '../list/selection-bar.tsx'
 import type { SortOrder } from '../list/sort-menu.tsx'
-import { withAlbums } from '../search/albums.ts'
-import { isNarrowed } from '../search/filter.ts'
+import { withGroupFolderRows } from '../search/albums.ts'
+import { isFilterActive } from '../search/filter.ts'
 import * as search from '../search/search.ts'
 import { shownRows } from '../search/shown-rows.ts'
 import { words } from '../words/words.ts'
@@ -25,7 +25,7 @@ export function Results({ order, onOrder }: { order: SortOrder; onOrder(next: So
   const rows = useMemo(() => {
     const found = shownRows(search.rows.value, search.filter.value, search.startedAt.value)
     return sorted(
-      withAlbums(found),
+      withGroupFolderRows(found),
       order,
       frozenOrder.current?.order === order ? frozenOrder.current.rows : []
     )
@@ -35,14 +35,14 @@ export function Results({ order, onOrder }: { order: SortOrder; onOrder(next: So
   }
   const [only, another] = selection.selected.values()
   const isOver = search.phase.value === 'over'
-  const hasMore = search.done.value?.next !== undefined
+  const hasMore = search.doneEvent.value?.next !== undefined
   if (rows.length === 0 && !hasMore)
-    return isOver && isNarrowed(search.filter.value) ? <p class="empty">{w.noMatch}</p> : null
+    return isOver && isFilterActive(search.filter.value) ? <p class="empty">{w.noMatch}</p> : null
   return (
     <section class="results" aria-label={w.results} onPointerMove={freezeOrder} onFocusIn={freezeOrder}>
-      {search.similar.value !== '' && (
+      {search.fallbackQuery.value !== '' && (
         <p class="similar">
-          <bdi>{w.similar(search.text.value, search.similar.value)}</bdi>
+          <bdi>{w.similar(search.queryText.value, search.fallbackQuery.value)}</bdi>
         </p>
       )}
       {hasMore && order.sort !== undefined && <p class="similar">{w.list.sortsLoaded}</p>}
@@ -53,7 +53,7 @@ export function Results({ order, onOrder }: { order: SortOrder; onOrder(next: So
         selection={selection}
         order={order}
         onOrder={onOrder}
-        marked={search.text.value}
+        marked={search.queryText.value}
       />
       {hasMore && (
         <button type="button" class="more" aria-disabled={!isOver} onClick={() => void search.loadMore()}>
@@ -82,6 +82,8 @@ function sorted(
   const online = ({ holders }: FileListRow): number =>
     holders.filter(({ state }) => state === 'here').length * (order === 'asc' ? 1 : -1)
   const compare =
-    sort === 'holders' ? (a: FileListRow, b: FileListRow) => online(a) - online(b) : itemOrder(sort, order)
+    sort === 'holders'
+      ? (a: FileListRow, b: FileListRow) => online(a) - online(b)
+      : itemComparator(sort, order)
   return rows.map(row => ({ ...row, matches: row.matches?.toSorted(compare) })).sort(compare)
 }

@@ -9,7 +9,7 @@ import { connectionState, wantMatches } from '../api/live.ts'
 import { ExpandableList } from '../ui/lines.tsx'
 import { showErrorToast } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
-import { SearchLink } from './field.tsx'
+import { SearchLink } from './search-field.tsx'
 
 export function WantList() {
   const w = words.value

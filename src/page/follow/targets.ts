@@ -2,13 +2,13 @@
  * Tracks which folders of peers are followed. A follow reports its author and name, but not its path in the author's share.
  */
 import { signal } from '@preact/signals'
-import { folderTarget } from '../../base/hit-folders.ts'
+import { remoteFolderPath } from '../../base/hit-folders.ts'
 import type { Follow } from '../../node/api/api.ts'
-import { keyFor } from '../api/client.ts'
+import { storageKey } from '../api/client.ts'
 import { groupFolders } from '../api/folders.ts'
 import { follows } from '../api/live.ts'
 
-const KEY = keyFor('followed')
+const KEY = storageKey('followed')
 
 /** The targets followed from this browser, by follow id. */
 const targets = signal(new URLSearchParams(localStorage.getItem(KEY) ?? ''))
@@ -33,6 +33,6 @@ export function isTargetFollowed(target: string): boolean {
     const share = groupFolders.value.find(folder => folder.id === groupFolder)?.name ?? name
     const remembered = targets.value.get(id)
     const isPath = remembered?.startsWith(`${author.peerId}/`) === true
-    return target === remembered || (!isPath && target === folderTarget(author.peerId, share))
+    return target === remembered || (!isPath && target === remoteFolderPath(author.peerId, share))
   })
 }

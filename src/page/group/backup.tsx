@@ -4,7 +4,7 @@ import { callApi } from '../api/client.ts'
 import { PathPicker } from '../shares/folder-picker.tsx'
 import { words } from '../words/words.ts'
 
-export function Backup({ group }: { group: Group }) {
+export function GroupBackupPanel({ group }: { group: Group }) {
   const w = words.value.group
   const [isPicking, setPicking] = useState(false)
   const [saved, setSaved] = useState<string>()

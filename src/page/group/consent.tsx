@@ -1,10 +1,10 @@
 import { isAdmin } from '../api/client.ts'
-import { setInternet } from '../api/live.ts'
+import { setGroupInternetAccess } from '../api/live.ts'
 import { useAction } from '../ui/attempt.ts'
 import { words } from '../words/words.ts'
 
 /** Asks a member whether this node may use the group's DHT. @param nodes - the DHT's bootstrap nodes */
-export function Consent({ nodes }: { nodes: readonly string[] }) {
+export function DhtConsentPrompt({ nodes }: { nodes: readonly string[] }) {
   const w = words.value.internet
   const { problem, isBusy, run } = useAction()
   return (
@@ -19,7 +19,7 @@ export function Consent({ nodes }: { nodes: readonly string[] }) {
               key={isYes}
               type="button"
               aria-disabled={isBusy}
-              onClick={() => run(() => setInternet(isYes))}
+              onClick={() => run(() => setGroupInternetAccess(isYes))}
             >
               {isYes ? w.allow : w.decline}
             </button>

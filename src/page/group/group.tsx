@@ -10,13 +10,13 @@ import { pastedInvitation } from '../ui/invitation.ts'
 import { pathTo } from '../ui/routes.ts'
 import { showToast, showWarningToast } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
-import { Backup } from './backup.tsx'
-import { Internet } from './internet.tsx'
+import { GroupBackupPanel } from './backup.tsx'
+import { GroupInternetSettings } from './internet.tsx'
 import { InviteMember } from './invite-member.tsx'
-import { Join } from './join.tsx'
+import { JoinGroupForm } from './join.tsx'
 import { Members } from './members.tsx'
 import { ExposedContent, NetworkSwitchDialog } from './network-switch.tsx'
-import { Restore } from './restore.tsx'
+import { RestoreBackupButton } from './restore.tsx'
 
 export function GroupView() {
   const w = words.value.group
@@ -44,18 +44,18 @@ export function GroupView() {
         )}
       </header>
       {isMember && <Members key={group.id} group={group} />}
-      {isAdmin.value && (!isMember || pastedInvitation.value !== '') && <Join />}
+      {isAdmin.value && (!isMember || pastedInvitation.value !== '') && <JoinGroupForm />}
       <div>
         {isAdmin.value && group === undefined && <Create />}
         {isAdmin.value && group === undefined && (
           <section>
             <h2>{words.value.restore.title}</h2>
-            <Restore />
+            <RestoreBackupButton />
           </section>
         )}
         {isAdmin.value && isMember && (group.isFounder ? <InviteMember /> : <p>{w.founderOnly}</p>)}
-        {isMember && <Internet group={group} />}
-        {isAdmin.value && isMember && <Backup group={group} />}
+        {isMember && <GroupInternetSettings group={group} />}
+        {isAdmin.value && isMember && <GroupBackupPanel group={group} />}
         {isAdmin.value && group !== undefined && <Leave group={group} />}
       </div>
     </div>

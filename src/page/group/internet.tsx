@@ -4,27 +4,27 @@
 import { useState } from 'preact/hooks'
 import type { Group } from '../../node/api/group-shapes.ts'
 import { isAdmin } from '../api/client.ts'
-import { setInternet } from '../api/live.ts'
+import { setGroupInternetAccess } from '../api/live.ts'
+import { ErrorMessage } from '../ui/async-value.tsx'
 import { useAction } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
-import { ErrorMessage } from '../ui/loaded.tsx'
-import { Wave } from '../ui/parts.tsx'
+import { ActivityIndicator } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
-import { Consent } from './consent.tsx'
+import { DhtConsentPrompt } from './consent.tsx'
 
-export function Internet({ group: { internet, isFounder } }: { group: Group }) {
+export function GroupInternetSettings({ group: { internet, isFounder } }: { group: Group }) {
   const w = words.value.internet
   const { problem, isBusy, run } = useAction()
   const [isEnding, setEnding] = useState(false)
   const state = internet?.state ?? 'off'
   const isOn = state === 'on'
-  const change = (): void => (isFounder && isOn ? setEnding(true) : run(() => setInternet(!isOn)))
+  const change = (): void => (isFounder && isOn ? setEnding(true) : run(() => setGroupInternetAccess(!isOn)))
   const labels = isFounder ? [w.turnOn, w.turnOff] : [w.allow, w.withdraw]
   return (
     <section>
       <h2>{w.title}</h2>
       {internet?.state === 'asking' ? (
-        <Consent nodes={internet.rendezvous} />
+        <DhtConsentPrompt nodes={internet.rendezvous} />
       ) : (
         <>
           <p role="status">
@@ -36,7 +36,7 @@ export function Internet({ group: { internet, isFounder } }: { group: Group }) {
               <button type="button" aria-disabled={isBusy} onClick={change}>
                 {labels[Number(isOn)]}
               </button>
-              {isBusy && <Wave />}
+              {isBusy && <ActivityIndicator />}
             </div>
           )}
           <ErrorMessage text={problem} />
@@ -46,7 +46,7 @@ export function Internet({ group: { internet, isFounder } }: { group: Group }) {
         <Confirm
           title={w.turnOffTitle}
           action={w.turnOff}
-          run={() => setInternet(false)}
+          run={() => setGroupInternetAccess(false)}
           onClose={() => setEnding(false)}
         >
           <p>{w.turnOffHelp}</p>

@@ -1,12 +1,12 @@
 import { useState } from 'preact/hooks'
 import type { GroupMember, Invitation } from '../../node/api/group-shapes.ts'
 import { callApi } from '../api/client.ts'
-import { groupChanges, setInternet } from '../api/live.ts'
-import { Explained, useAction, useAttempt } from '../ui/attempt.ts'
+import { groupRevision, setGroupInternetAccess } from '../api/live.ts'
+import { ErrorMessage } from '../ui/async-value.tsx'
+import { TranslatedError, useAction, useAttempt } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
 import { CopyButton } from '../ui/copy.tsx'
-import { ErrorMessage } from '../ui/loaded.tsx'
-import { Dialog, Wave } from '../ui/parts.tsx'
+import { ActivityIndicator, Dialog } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
 
 export function InviteMember() {
@@ -17,7 +17,7 @@ export function InviteMember() {
   const [existing, setExisting] = useState<GroupMember & { label: string }>()
   const show = (created: Invitation): void => {
     setInvitation(created)
-    groupChanges.value++
+    groupRevision.value++
   }
   const invite = async (form: HTMLFormElement): Promise<void> => {
     const label = String(new FormData(form).get('label')).trim()
@@ -47,9 +47,9 @@ export function InviteMember() {
    * revoked first.
    */
   const replace = async ({ label }: Invitation): Promise<void> => {
-    await setInternet(true)
+    await setGroupInternetAccess(true)
     const old = await invitationOf(label)
-    if (old?.devices.length) throw new Explained(internet.alreadyJoined(label))
+    if (old?.devices.length) throw new TranslatedError(internet.alreadyJoined(label))
     if (old !== undefined)
       await callApi('DELETE /group/members/:label', { params: { label: old.id }, query: {} })
     // Hide the revoked link now, in case creating the new one fails.
@@ -137,7 +137,7 @@ function LocalOnly({ onReplace }: { onReplace(): Promise<void> }) {
         <button type="button" aria-disabled={isBusy} onClick={() => run(onReplace)}>
           {w.replace}
         </button>
-        {isBusy && <Wave />}
+        {isBusy && <ActivityIndicator />}
       </div>
       <ErrorMessage text={problem} />
     </>

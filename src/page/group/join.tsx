@@ -2,15 +2,15 @@ import { useEffect, useState } from 'preact/hooks'
 import type { GroupPreview } from '../../node/api/group-shapes.ts'
 import { ApiError, callApi } from '../api/client.ts'
 import { status } from '../api/live.ts'
-import { Explained, useAttempt } from '../ui/attempt.ts'
+import { ErrorMessage } from '../ui/async-value.tsx'
+import { TranslatedError, useAttempt } from '../ui/attempt.ts'
 import { pastedInvitation } from '../ui/invitation.ts'
-import { ErrorMessage } from '../ui/loaded.tsx'
 import { showErrorToast, showToast } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 import { ExposedContent, NetworkSwitchDialog } from './network-switch.tsx'
 
 /** The form for joining a group. Nothing changes, and no peer is dialled, until the user confirms the preview. */
-export function Join() {
+export function JoinGroupForm() {
   const w = words.value.group
   const [typed, setTyped] = useState(pastedInvitation.value)
   const [preview, setPreview] = useState<GroupPreview & { link: string }>()
@@ -39,7 +39,9 @@ export function Join() {
     if (isReached) showToast(w.joined(name))
     else
       showErrorToast(
-        new Explained(w.notReached(name) + (preview?.rendezvous ? '' : ` ${words.value.internet.askFounder}`))
+        new TranslatedError(
+          w.notReached(name) + (preview?.rendezvous ? '' : ` ${words.value.internet.askFounder}`)
+        )
       )
   }
   return (

@@ -4,9 +4,9 @@
 import { useState } from 'preact/hooks'
 import { stream } from '../api/client.ts'
 import { status } from '../api/live.ts'
+import { ErrorMessage } from '../ui/async-value.tsx'
 import { useAction } from '../ui/attempt.ts'
-import { ErrorMessage } from '../ui/loaded.tsx'
-import { Wave } from '../ui/parts.tsx'
+import { ActivityIndicator } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
 
 /** @param kind - `restore` retrieves this node's own files; `handOver` transfers the replicas that it stores for other nodes */
@@ -37,7 +37,7 @@ export function LastReplicaActions({ kind, onDone }: { kind: 'restore' | 'handOv
         >
           {w[kind]}
         </button>
-        {isBusy && <Wave />}
+        {isBusy && <ActivityIndicator />}
         <bdi role="status">{outcome}</bdi>
       </div>
       <ErrorMessage text={problem} />

@@ -1,11 +1,11 @@
 import { useEffect, useState } from 'preact/hooks'
 import type { Group, GroupMember } from '../../node/api/group-shapes.ts'
 import { ApiError, callApi, isAdmin } from '../api/client.ts'
-import { groupChanges, nameOf, peers, status } from '../api/live.ts'
+import { groupRevision, nameOf, peers, status } from '../api/live.ts'
+import { ErrorMessage, useAsyncValue } from '../ui/async-value.tsx'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { Confirm } from '../ui/confirm.tsx'
-import { ErrorMessage, useLoaded } from '../ui/loaded.tsx'
-import { Pages, paginate } from '../ui/pages.tsx'
+import { PaginationButtons, paginate } from '../ui/pagination.tsx'
 import { PeerAvatar } from '../ui/parts.tsx'
 import { presenceText } from '../ui/presence.ts'
 import { words } from '../words/words.ts'
@@ -14,8 +14,10 @@ import { DeviceActions } from './offers.tsx'
 
 export function Members({ group }: { group: Group }) {
   const { group: w, removeShort } = words.value
-  const { value, problem, attempt, reload } = useLoaded(signal => callApi('GET /group/members', { signal }))
-  useEffect(() => attempt(reload()), [groupChanges.value, peers.value])
+  const { value, problem, attempt, reload } = useAsyncValue(signal =>
+    callApi('GET /group/members', { signal })
+  )
+  useEffect(() => attempt(reload()), [groupRevision.value, peers.value])
   const [removing, setRemoving] = useState<GroupMember>()
   const [hiding, setHiding] = useState<string>()
   const [page, setPage] = useState(0)
@@ -97,7 +99,7 @@ export function Members({ group }: { group: Group }) {
           </li>
         ))}
       </ul>
-      <Pages label={w.members} from={from} count={members.length} onPageChange={setPage} />
+      <PaginationButtons label={w.members} from={from} count={members.length} onPageChange={setPage} />
       {hiding !== undefined && (
         <Confirm
           title={w.hideNamed(nameOf(hiding))}

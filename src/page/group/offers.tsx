@@ -5,10 +5,10 @@ import type { Offer, OfferSender } from '../../node/api/api.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import { callApi, isOwnMachine } from '../api/client.ts'
 import { offerList } from '../api/folders.ts'
-import { shownName } from '../api/live.ts'
-import { sendDropped } from '../shares/dropped.ts'
+import { peerDisplayName } from '../api/live.ts'
+import { sendDroppedFiles } from '../shares/dropped.ts'
 import { FileButton } from '../shares/file-button.tsx'
-import { pickForDevice } from '../shares/picking.ts'
+import { openSendPickerFor } from '../shares/picking.ts'
 import { useAttempt } from '../ui/attempt.ts'
 import { navigate } from '../ui/routes.ts'
 import { words } from '../words/words.ts'
@@ -22,15 +22,20 @@ export function DeviceActions({
 }) {
   const w = words.value.offers
   const id = device.peerId
-  const name = `${w.send}: ${shownName(device)}`
+  const name = `${w.send}: ${peerDisplayName(device)}`
   return (
     <>
       {isOwnMachine ? (
-        <button type="button" aria-label={name} aria-haspopup="dialog" onClick={() => pickForDevice(device)}>
+        <button
+          type="button"
+          aria-label={name}
+          aria-haspopup="dialog"
+          onClick={() => openSendPickerFor(device)}
+        >
           {w.send}
         </button>
       ) : (
-        <FileButton label={w.send} name={name} onFiles={files => sendDropped(files, device)} />
+        <FileButton label={w.send} name={name} onFiles={files => sendDroppedFiles(files, device)} />
       )}
       {offerList.value.alwaysAccepted.some(({ peerId }) => peerId === id) && (
         <button

@@ -5,7 +5,7 @@ import { useState } from 'preact/hooks'
 import { ApiError, callApi } from '../api/client.ts'
 import { shares, status } from '../api/live.ts'
 import { PathPicker } from '../shares/folder-picker.tsx'
-import { Explained } from '../ui/attempt.ts'
+import { TranslatedError } from '../ui/attempt.ts'
 import { navigate } from '../ui/routes.ts'
 import { showToast } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
@@ -17,7 +17,7 @@ interface RestoreProps {
   onDone?(): void
 }
 
-export function Restore({ class: className = '', ...rest }: RestoreProps & { class?: string }) {
+export function RestoreBackupButton({ class: className = '', ...rest }: RestoreProps & { class?: string }) {
   const w = words.value.restore
   const [step, setStep] = useState<'pick' | { path: string }>()
   const close = (): void => setStep(undefined)
@@ -49,7 +49,7 @@ function Confirmation({ path, asksName, onDone, onClose }: RestoreProps & { path
       await saveName(null)
       const isInGroup =
         error instanceof ApiError && error.code === 'conflict' && !error.field && status.value?.group
-      throw isInGroup ? new Explained(w.inGroup) : error
+      throw isInGroup ? new TranslatedError(w.inGroup) : error
     })
     showToast(w.done(group) + (skippedShares.length > 0 ? ` ${w.skipped(f.list(skippedShares))}` : ''))
     onDone?.()

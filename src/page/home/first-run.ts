@@ -4,15 +4,15 @@
 import { signal } from '@preact/signals'
 import { callApi, isAdmin, session } from '../api/client.ts'
 
-export const firstRun = signal<'unknown' | 'name' | 'offers' | 'over'>('unknown')
+export const firstRunStep = signal<'unknown' | 'name' | 'offers' | 'over'>('unknown')
 
-/** Sets `firstRun`. A node is new if it has not been named and has no group, share or download. */
+/** Sets `firstRunStep`. A node is new if it has not been named and has no group, share or download. */
 export async function checkFirstRun(): Promise<void> {
   const isNew = await isUnused().catch(error => {
     console.debug('the settings could not be read', error)
     return false
   })
-  firstRun.value = isNew ? 'name' : 'over'
+  firstRunStep.value = isNew ? 'name' : 'over'
 }
 
 async function isUnused(): Promise<boolean> {

@@ -8,7 +8,7 @@ import { ApiError, callApi } from '../api/client.ts'
 import { refreshFolders } from '../api/folders.ts'
 import { status } from '../api/live.ts'
 import { PathPicker } from '../shares/folder-picker.tsx'
-import { Explained } from '../ui/attempt.ts'
+import { TranslatedError } from '../ui/attempt.ts'
 import { Confirm, type ConfirmProps } from '../ui/confirm.tsx'
 import { words } from '../words/words.ts'
 
@@ -102,7 +102,7 @@ function LocationDialog({ run, fixed = null, subject = '', children, ...rest }: 
     await run({ output, yes: agreed === attempt }).catch(error => {
       if (!(error instanceof ApiError && error.reason === 'existing-files')) throw error
       setRefused(attempt)
-      throw new Explained(w.existing)
+      throw new TranslatedError(w.existing)
     })
     await refreshFolders()
   }

@@ -10,21 +10,21 @@ import { groupFolders, isMember, needsDecision, refreshFolders } from '../api/fo
 import {
   connectionState,
   devices,
-  folderChanges,
+  foldersRevision,
   follows,
   hiddenDevices,
+  peerDisplayName,
   shares,
-  shownName,
   status
 } from '../api/live.ts'
-import { FollowProblems, stateText } from '../follow/followed.tsx'
-import { KeptFiles, MissingGroupFolder } from '../shares/moved.tsx'
-import { Receive, UPLOAD_LINK_MS } from '../shares/receive.tsx'
-import { HandedIn } from '../transfers/handed-in.tsx'
+import { FollowProblems, stateText } from '../follow/followed-folders.tsx'
+import { MissingGroupFolder, RecoverFilesPrompt } from '../shares/moved.tsx'
+import { ReceiveDialog, UPLOAD_LINK_MS } from '../shares/receive.tsx'
+import { InboxSubmissions } from '../transfers/inbox-submissions.tsx'
+import { ErrorMessage } from '../ui/async-value.tsx'
 import { explainMessage, useAction } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
-import { Lines } from '../ui/lines.tsx'
-import { ErrorMessage } from '../ui/loaded.tsx'
+import { MessageList } from '../ui/lines.tsx'
 import { Badge, PeerAvatar } from '../ui/parts.tsx'
 import { pathTo, pathToFolder } from '../ui/routes.ts'
 import { showToast } from '../ui/toast.tsx'
@@ -46,7 +46,7 @@ export function GroupFolders() {
         connectionState.peek() === 'there' &&
         groupFolders.peek().some(({ own }) => own !== null)
       )
-        folderChanges.value++
+        foldersRevision.value++
     }
     check()
     const timer = setInterval(check, STRAYS_POLL_MS)
@@ -92,7 +92,7 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
     ? w.forGroup(status.value?.group?.name ?? '')
     : creator.isSelf
       ? w.forYou
-      : w.forCreator(shownName(creator))
+      : w.forCreator(peerDisplayName(creator))
   const leave = async (): Promise<void> => {
     await callApi('POST /group/folders/:id/leave', { params: { id } })
     await refreshFolders()
@@ -126,7 +126,7 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
               ? w.frozen
               : isJoined
                 ? audience
-                : (isInbox ? w.inboxBy : w.albumBy)(shownName(creator))}
+                : (isInbox ? w.inboxBy : w.albumBy)(peerDisplayName(creator))}
           </bdi>
         </p>
       </div>
@@ -145,7 +145,7 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
           canAdd &&
           !devices.value.some(({ peerId, isOnline }) => isOnline && peerId === creator.peerId) && (
             <p class="trouble">
-              <bdi>{w.creatorOffline(shownName(creator))}</bdi>
+              <bdi>{w.creatorOffline(peerDisplayName(creator))}</bdi>
             </p>
           )}
         {problem !== undefined && isMember.value && !isMissing && (
@@ -157,13 +157,13 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
           </div>
         )}
         {isMissing && <MissingGroupFolder folder={folder} />}
-        {canAdd && share !== undefined && <KeptFiles share={share} name={name} />}
+        {canAdd && share !== undefined && <RecoverFilesPrompt share={share} name={name} />}
         {leftOut > 0 && !isInbox && (
           <p class="trouble">
             {words.value.notShared(leftOut)}. <a href={pathTo('myShares')}>{words.value.remedies.myShares}</a>
           </p>
         )}
-        <HandedIn folder={folder} />
+        <InboxSubmissions folder={folder} />
         <Strays folder={folder} />
         {isJoined && isMember.value && members.length === 0 && (!isInbox || creator.isSelf) && (
           <p>{w.nobody}</p>
@@ -183,7 +183,7 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
       </div>
       {openDialog === 'join' && <JoinFolder folder={folder} audience={audience} onClose={close} />}
       {openDialog === 'add' && own !== null && (
-        <Receive
+        <ReceiveDialog
           title={`${addLabel}: ${name}`}
           audience={audience}
           request={{ folder: own.path, expiresInMs: UPLOAD_LINK_MS }}
@@ -222,7 +222,7 @@ function Strays({ folder: { id, name, path, strays } }: { folder: GroupFolder })
   return (
     <div class="problem">
       <p class="trouble">{w.strays(strays.length)}</p>
-      <Lines lines={strays.map(stray => stray.slice((path?.length ?? -1) + 1))} />
+      <MessageList lines={strays.map(stray => stray.slice((path?.length ?? -1) + 1))} />
       <button
         type="button"
         aria-label={`${w.move}: ${name}`}
@@ -246,7 +246,7 @@ function MemberLine({ member }: { member: Member }) {
       <p>
         <PeerAvatar seed={peerId} size={24} />
         <b>
-          <bdi>{shownName(member)}</bdi>
+          <bdi>{peerDisplayName(member)}</bdi>
         </b>
         <span>{state === 'joined' ? progressText(follow) : words.value.folders.states[state]}</span>
       </p>

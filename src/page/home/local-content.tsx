@@ -3,11 +3,11 @@
  */
 import { useState } from 'preact/hooks'
 import type { Arrival } from '../../node/api/api.ts'
-import { arrivals, groupFolders, hasFolders, isMember, ownFollows } from '../api/folders.ts'
-import { downloads, follows, shownName } from '../api/live.ts'
-import { FollowRow } from '../follow/followed.tsx'
-import { labelOf } from '../ui/kinds.ts'
-import { Pages, paginate } from '../ui/pages.tsx'
+import { arrivals, groupFolders, isMember, showsFolderList, standaloneFollows } from '../api/folders.ts'
+import { downloads, follows, peerDisplayName } from '../api/live.ts'
+import { FollowRow } from '../follow/followed-folders.tsx'
+import { extensionLabelOf } from '../ui/kinds.ts'
+import { PaginationButtons, paginate } from '../ui/pagination.tsx'
 import { Badge } from '../ui/parts.tsx'
 import { pathToFolder } from '../ui/routes.ts'
 import { words } from '../words/words.ts'
@@ -18,10 +18,10 @@ const SHOWN_ARRIVALS = 6
 export function LocalContent() {
   const w = words.value
   const [page, setPage] = useState(0)
-  const { from, visible } = paginate(ownFollows.value, page)
+  const { from, visible } = paginate(standaloneFollows.value, page)
   return (
     <div class="holdings">
-      {hasFolders.value && (
+      {showsFolderList.value && (
         <div>
           {(isMember.value || groupFolders.value.length > 0) && <GroupFolders />}
           {visible.length > 0 && (
@@ -32,10 +32,10 @@ export function LocalContent() {
                   <FollowRow key={follow.id} follow={follow} />
                 ))}
               </ul>
-              <Pages
+              <PaginationButtons
                 label={w.follow.title}
                 from={from}
-                count={ownFollows.value.length}
+                count={standaloneFollows.value.length}
                 onPageChange={setPage}
               />
             </section>
@@ -82,11 +82,11 @@ function ArrivalRow({ arrival }: { arrival: Arrival }) {
       ? w.downloaded
       : kind === 'upload'
         ? w.uploaded(files ?? 1)
-        : w.from(files, author === undefined ? name : shownName(author))
+        : w.from(files, author === undefined ? name : peerDisplayName(author))
   const place = folder === undefined ? locationOf(arrival) : `group-folder:${folder.id}`
   return (
     <li class="row">
-      <Badge kind={isFile ? 'other' : 'folder'} label={labelOf(name)} />
+      <Badge kind={isFile ? 'other' : 'folder'} label={extensionLabelOf(name)} />
       <div class="what">
         <b title={path}>
           {place === undefined ? (

@@ -3,20 +3,20 @@
  */
 import { signal } from '@preact/signals'
 import { useEffect, useMemo, useState } from 'preact/hooks'
-import { folderOf, nameIn } from '../../base/hit-folders.ts'
+import { baseNameOf, folderOf } from '../../base/hit-folders.ts'
 import type { News } from '../../node/api/api.ts'
 import { callApi, isViewer } from '../api/client.ts'
 import { groupFolders } from '../api/folders.ts'
 import { nameOf, peers } from '../api/live.ts'
-import { Cover } from '../files/cover.tsx'
+import { FolderCover } from '../files/cover.tsx'
 import { type FileListRow, folderRow, visibleRowsOf } from '../files/rows.ts'
-import { GetButton } from '../list/get-button.tsx'
-import { Holders, PlayButton, Select } from '../list/row-line.tsx'
+import { DownloadButton } from '../list/download-button.tsx'
+import { Holders, PlayButton, RowCheckbox } from '../list/file-row-view.tsx'
 import { useSelection } from '../list/selection.ts'
 import { SelectionBar } from '../list/selection-bar.tsx'
-import { albumAt } from '../search/albums.ts'
+import { groupFolderAt } from '../search/albums.ts'
 import { pathToFolder } from '../ui/routes.ts'
-import { isWide } from '../ui/wide.ts'
+import { isWideViewport } from '../ui/wide.ts'
 import { words } from '../words/words.ts'
 
 const SHOWN = { wide: 12, narrow: 6 }
@@ -62,7 +62,7 @@ export function useNewFolders(): FileListRow[] {
     return rows.flatMap(({ copies: indexes, since, have, hasAudio }): FileListRow[] => {
       const copies = indexes.flatMap(index => folders[index] ?? [])
       const [first] = copies
-      if (first === undefined || albumAt(first.peerId, first.path) !== undefined) return []
+      if (first === undefined || groupFolderAt(first.peerId, first.path) !== undefined) return []
       const holders = [...new Set(copies.map(copy => copy.peerId))].map(peerId => ({
         peerId,
         state: 'here' as const
@@ -78,7 +78,7 @@ export function NewFolders({ rows }: { rows: readonly FileListRow[] }) {
   const w = words.value
   const selection = useSelection()
   const [isAll, setAll] = useState(false)
-  const maxShown = SHOWN[isWide.value ? 'wide' : 'narrow']
+  const maxShown = SHOWN[isWideViewport.value ? 'wide' : 'narrow']
   const shown = isAll ? rows : rows.slice(0, maxShown)
   const lines = visibleRowsOf(shown, () => undefined)
   const { unanswered, cut } = news.value
@@ -94,19 +94,19 @@ export function NewFolders({ rows }: { rows: readonly FileListRow[] }) {
               href={pathToFolder(row.place, row.path)}
               title={`${row.path}\n${w.news.since(w.f.date(row.modified))}`}
             >
-              <Cover folder={row} />
+              <FolderCover folder={row} />
               <b class="name">
                 <bdi>{row.name}</bdi>
               </b>
             </a>
             <p class="in-folder">
-              <bdi>{nameIn(folderOf(row.path)) || w.files(row.files)}</bdi>
+              <bdi>{baseNameOf(folderOf(row.path)) || w.files(row.files)}</bdi>
             </p>
             <Holders row={row} />
             <span class="col-get">
-              <GetButton row={row} />
+              <DownloadButton row={row} />
             </span>
-            <Select
+            <RowCheckbox
               name={row.name}
               isSelected={selection.has(row)}
               onSelect={isRange => selection.toggle(lines, i, isRange)}

@@ -6,18 +6,18 @@ import type { ComponentChildren } from 'preact'
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks'
 import { callApi } from '../api/client.ts'
 import { refreshState, status } from '../api/live.ts'
-import { Restore } from '../group/restore.tsx'
-import { pickToSend, pickToShare } from '../shares/picking.ts'
+import { RestoreBackupButton } from '../group/restore.tsx'
+import { openSendPicker, openSharePicker } from '../shares/picking.ts'
+import { ErrorMessage } from '../ui/async-value.tsx'
 import { useAction } from '../ui/attempt.ts'
-import { ErrorMessage } from '../ui/loaded.tsx'
-import { PeerAvatar, Wave, WavyBorder } from '../ui/parts.tsx'
+import { ActivityIndicator, PeerAvatar, WavyBorder } from '../ui/parts.tsx'
 import { navigate } from '../ui/routes.ts'
 import { LANGUAGES, language, setLanguage, words } from '../words/words.ts'
-import { firstRun } from './first-run.ts'
+import { firstRunStep } from './first-run.ts'
 
 export function Welcome({ field }: { field: ComponentChildren }) {
   const w = words.value.welcome
-  const isNamed = firstRun.value === 'offers'
+  const isNamed = firstRunStep.value === 'offers'
   const heading = useRef<HTMLHeadingElement>(null)
   useLayoutEffect(() => {
     if (isNamed) heading.current?.focus()
@@ -25,13 +25,13 @@ export function Welcome({ field }: { field: ComponentChildren }) {
   // The suggestions are shown only once.
   useEffect(
     () => () => {
-      if (firstRun.peek() === 'offers') firstRun.value = 'over'
+      if (firstRunStep.peek() === 'offers') firstRunStep.value = 'over'
     },
     []
   )
   const suggestions = [
-    [w.send, pickToSend],
-    [w.share, pickToShare],
+    [w.send, openSendPicker],
+    [w.share, openSharePicker],
     [w.group, () => navigate('group')]
   ] as const
   return (
@@ -55,7 +55,7 @@ export function Welcome({ field }: { field: ComponentChildren }) {
               <p>{w.paste}</p>
               {field}
               <p>
-                <button type="button" class="link" onClick={() => (firstRun.value = 'over')}>
+                <button type="button" class="link" onClick={() => (firstRunStep.value = 'over')}>
                   {w.later}
                 </button>
               </p>
@@ -65,7 +65,11 @@ export function Welcome({ field }: { field: ComponentChildren }) {
           )}
           <div>
             {words.value.restore.title}{' '}
-            <Restore class="link" asksName={!isNamed} onDone={() => (firstRun.value = 'over')} />
+            <RestoreBackupButton
+              class="link"
+              asksName={!isNamed}
+              onDone={() => (firstRunStep.value = 'over')}
+            />
           </div>
         </div>
         <div class="islands">{status.value && <PeerAvatar seed={status.value.peerId} size={220} sea />}</div>
@@ -89,7 +93,7 @@ function Name() {
     })
     if (needsRestart) await callApi('POST /restart')
     await refreshState()
-    firstRun.value = 'offers'
+    firstRunStep.value = 'offers'
   }
   return (
     <>
@@ -115,7 +119,7 @@ function Name() {
         </button>
       </form>
       <p id="name-help">
-        {isBusy && <Wave />} {w.nameHelp}
+        {isBusy && <ActivityIndicator />} {w.nameHelp}
       </p>
       <ErrorMessage text={problem} />
       <p class="acts">

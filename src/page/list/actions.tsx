@@ -8,8 +8,8 @@ import { folderOf } from '../../base/hit-folders.ts'
 import type { Selection } from '../../node/api/listing-shapes.ts'
 import { ApiError, absoluteUrl, callApi, requestPreviewUrl } from '../api/client.ts'
 import { downloadAll } from '../api/live.ts'
-import { type FileListRow, isPeer, needsConfirmation, totalsOf } from '../files/rows.ts'
-import { Explained, explain, prefixExplanation } from '../ui/attempt.ts'
+import { type FileListRow, isPeerLocation, needsConfirmation, totalsOf } from '../files/rows.ts'
+import { explain, prefixExplanation, TranslatedError } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
 import { showToast, showWarningToast } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
@@ -42,13 +42,13 @@ export async function queueDownloads(wanted: readonly FileListRow[]): Promise<bo
 /** Queues the rows as one batch; the node merges the files of one folder into one download. @returns the rows that were not queued */
 async function queue(rows: readonly FileListRow[]): Promise<Array<{ name: string; error: unknown }>> {
   try {
-    if (rows.length > MAX_BATCH_ITEMS) throw new Explained(words.value.list.tooMany(MAX_BATCH_ITEMS))
+    if (rows.length > MAX_BATCH_ITEMS) throw new TranslatedError(words.value.list.tooMany(MAX_BATCH_ITEMS))
     const { results } = await downloadAll(
       rows.map(({ target, path, place }) => ({
         target: target as string,
         parents: true,
         listedAt: path,
-        ...(isPeer(place) && { listedBy: place })
+        ...(isPeerLocation(place) && { listedBy: place })
       }))
     )
     return rows.flatMap(({ name }, i) => {
@@ -111,7 +111,7 @@ export async function saveZip(body: Selection): Promise<void> {
   const name = (body.names?.length === 1 ? body.names[0] : body.path)?.split('/').at(-1) || 'files'
   save(absoluteUrl((await callApi('POST /archives', { body })).path), `${name}.zip`)
   const { browse } = words.value
-  showToast(isPeer(body.place) ? `${browse.savingZip} ${browse.zipNeedsPeer}` : browse.savingZip)
+  showToast(isPeerLocation(body.place) ? `${browse.savingZip} ${browse.zipNeedsPeer}` : browse.savingZip)
 }
 
 /**

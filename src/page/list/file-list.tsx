@@ -4,12 +4,12 @@
 import { useCallback, useState } from 'preact/hooks'
 import type { FileListRow, VisibleRow } from '../files/rows.ts'
 import { explain } from '../ui/attempt.ts'
-import { Wave } from '../ui/parts.tsx'
+import { ActivityIndicator } from '../ui/parts.tsx'
 import { pathToFolder } from '../ui/routes.ts'
 import { words } from '../words/words.ts'
-import { useBranches } from './branches.ts'
+import { useExpandedFolders } from './expanded-folders.ts'
+import { FileRowView } from './file-row-view.tsx'
 import { Preview } from './preview.tsx'
-import { RowLine } from './row-line.tsx'
 import type { RowSelection } from './selection.ts'
 import type { SortOrder } from './sort-menu.tsx'
 import { VirtualList } from './virtual-list.tsx'
@@ -34,7 +34,7 @@ interface Props {
 export function FileList(props: Props) {
   const { label, rows, kind, selection, marked = '', onOpen, onRendered } = props
   const { hrefOf = ({ place, path }) => pathToFolder(place, path) } = props
-  const [lines, toggle] = useBranches(rows)
+  const [lines, toggle] = useExpandedFolders(rows)
   const [chosen, choose] = useState<VisibleRow>()
   const previewed = chosen && (lines.find(({ key }) => key === chosen.key) ?? chosen).row
   const onLinesRendered = useCallback(
@@ -47,7 +47,7 @@ export function FileList(props: Props) {
     if (row === undefined) return null
     if (lack !== undefined) return <IncompleteNotice lack={lack} href={hrefOf(row)} />
     return (
-      <RowLine
+      <FileRowView
         row={row}
         line={line}
         kind={kind}
@@ -157,7 +157,7 @@ function IncompleteNotice({ lack, href }: { lack: NonNullable<VisibleRow['lack']
   if (lack === 'loading')
     return (
       <p class="lack">
-        <Wave /> {w.folderLoading}
+        <ActivityIndicator /> {w.folderLoading}
       </p>
     )
   if (typeof lack === 'string') return <p class="lack">{w.browse[lack]}</p>

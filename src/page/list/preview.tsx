@@ -3,22 +3,22 @@
  * and for videos.
  */
 import type { ComponentChildren } from 'preact'
+import { formatDurationAndBitrate, formatTags } from '../../base/format-tags.ts'
 import { folderOf } from '../../base/hit-folders.ts'
-import { formatDurationAndBitrate, tagLine } from '../../base/tag-line.ts'
 import { nameOf } from '../api/live.ts'
-import { View } from '../files/file-view.tsx'
+import { FileView } from '../files/file-view.tsx'
 import type { FileListRow } from '../files/rows.ts'
 import { play } from '../player/playback.ts'
+import { ErrorMessage } from '../ui/async-value.tsx'
 import { useAttempt } from '../ui/attempt.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { useCloseOnBack } from '../ui/close-on-back.ts'
 import { kindOf } from '../ui/kinds.ts'
-import { ErrorMessage } from '../ui/loaded.tsx'
 import { Dialog, PeerAvatar } from '../ui/parts.tsx'
-import { isWide } from '../ui/wide.ts'
+import { isWideViewport } from '../ui/wide.ts'
 import { words } from '../words/words.ts'
 import { saveAll } from './actions.tsx'
-import { GetButton } from './get-button.tsx'
+import { DownloadButton } from './download-button.tsx'
 
 interface Props {
   row: FileListRow
@@ -27,7 +27,7 @@ interface Props {
 
 export function Preview({ row, onClose }: Props) {
   const isVideo = kindOf(row.mime) === 'video'
-  if (isWide.value && !isVideo) return <Details row={row} onClose={onClose} />
+  if (isWideViewport.value && !isVideo) return <Details row={row} onClose={onClose} />
   return (
     <InDialog isWide={isVideo} onClose={onClose}>
       {close => <Details row={row} onClose={close} />}
@@ -69,11 +69,11 @@ function Details({ row, onClose }: Props) {
         </button>
       </header>
       {isReadable && target !== null && (
-        <View key={target} hit={{ ...row, cid: target }} onPlay={() => play([row])} />
+        <FileView key={target} hit={{ ...row, cid: target }} onPlay={() => play([row])} />
       )}
       {tags && (
         <p>
-          <bdi>{tagLine(tags)}</bdi>
+          <bdi>{formatTags(tags)}</bdi>
         </p>
       )}
       <p>
@@ -88,7 +88,7 @@ function Details({ row, onClose }: Props) {
         )}
       </p>
       <div class="acts">
-        <GetButton row={row} label={w.getThis[kindOf(row.mime)]} />
+        <DownloadButton row={row} label={w.getThis[kindOf(row.mime)]} />
         {isReadable && (
           <button type="button" onClick={() => attempt(saveAll([row]))}>
             {w.browse.save}

@@ -3,7 +3,7 @@
  */
 
 /** The maximum number of rendered items, regardless of screen size. */
-export const MAX_RENDERED = 200
+export const MAX_RENDERED_ITEMS = 200
 
 export interface Viewport {
   total: number
@@ -31,5 +31,5 @@ export function renderedRange({
   const first = Math.max(0, Math.min(lastRow, Math.floor(scrolled / rowHeight)) - spare)
   const end = Math.max(first + 1, Math.ceil((scrolled + height) / rowHeight) + spare)
   const from = first * columns
-  return [from, Math.min(total, end * columns, from + MAX_RENDERED)]
+  return [from, Math.min(total, end * columns, from + MAX_RENDERED_ITEMS)]
 }

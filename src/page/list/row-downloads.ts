@@ -2,11 +2,11 @@
  * Finds the downloads of a row.
  */
 import { computed } from '@preact/signals'
-import { folderTarget } from '../../base/hit-folders.ts'
+import { remoteFolderPath } from '../../base/hit-folders.ts'
 import type { Download } from '../../node/api/api.ts'
 import { namesOfDownload } from '../api/download-names.ts'
 import { downloads } from '../api/live.ts'
-import { type FileListRow, foldersAbove } from '../files/rows.ts'
+import { ancestorFolders, type FileListRow } from '../files/rows.ts'
 
 const latest = computed(
   () =>
@@ -17,13 +17,15 @@ const latest = computed(
 
 /** Returns the download of the row itself, or of a selection that includes it. A pending download takes precedence. */
 export function downloadOf({ cid = '', target, place, path }: FileListRow): Download | undefined {
-  const found = [cid, target ?? '', folderTarget(place, path)].flatMap(name => latest.value.get(name) ?? [])
+  const found = [cid, target ?? '', remoteFolderPath(place, path)].flatMap(
+    name => latest.value.get(name) ?? []
+  )
   return found.find(isPending) ?? found[0]
 }
 
 /** Returns the pending download that fetches the row or one of its ancestor folders. */
-export function pendingOf(row: FileListRow): Download | undefined {
-  return [downloadOf(row), ...foldersAbove(row).map(folder => latest.value.get(folder))].find(isPending)
+export function pendingDownloadOf(row: FileListRow): Download | undefined {
+  return [downloadOf(row), ...ancestorFolders(row).map(folder => latest.value.get(folder))].find(isPending)
 }
 
 function isPending(download: Download | undefined): boolean {

@@ -2,7 +2,7 @@
  * The toolbar of actions for the selected rows.
  */
 import type { ComponentChildren } from 'preact'
-import { isPeer, isTrack, outermost, totalsOf } from '../files/rows.ts'
+import { isPeerLocation, isTrack, outermostRows, totalsOf } from '../files/rows.ts'
 import { play } from '../player/playback.ts'
 import { useAction } from '../ui/attempt.ts'
 import { showErrorToast } from '../ui/toast.tsx'
@@ -20,8 +20,8 @@ export function SelectionBar({
 }) {
   const w = words.value
   const { isBusy, run } = useAction()
-  const rows = outermost([...selected.values()])
-  const remote = rows.filter(({ place, target }) => isPeer(place) && target !== null)
+  const rows = outermostRows([...selected.values()])
+  const remote = rows.filter(({ place, target }) => isPeerLocation(place) && target !== null)
   const { size, isUncounted } = totalsOf(rows)
   if (rows.length === 0) return null
   return (

@@ -3,12 +3,12 @@
  */
 
 import { useMemo, useRef, useState } from 'preact/hooks'
-import { folderTarget } from '../../base/hit-folders.ts'
+import { remoteFolderPath } from '../../base/hit-folders.ts'
 import { itemsOf } from '../files/pager.ts'
 import {
+  descendantPredicate,
   type FileListRow,
   foldersToList,
-  insideOf,
   rowOf,
   type VisibleRow,
   withoutRows
@@ -17,14 +17,14 @@ import { showErrorToast } from '../ui/toast.tsx'
 
 const LIST_TIMEOUT_MS = 30_000
 
-export type Selected = ReadonlyMap<string, FileListRow>
+export type SelectedRows = ReadonlyMap<string, FileListRow>
 
 export interface RowSelection {
   /** The selected rows, by key. */
-  selected: Selected
+  selected: SelectedRows
   /** Whether the row or one of its ancestor folders is selected. */
   has(row: FileListRow | undefined): boolean
-  update(change: (current: Selected) => Selected): void
+  update(change: (current: SelectedRows) => SelectedRows): void
   clear(): void
   /** Toggles the line at index `at`. With `isRange`, all lines between it and the last toggled line get the same new state. */
   toggle(lines: readonly VisibleRow[], at: number, isRange: boolean): void
@@ -34,10 +34,10 @@ export interface RowSelection {
 
 /** @param load - fetches the top-level rows from `from` up to `to` */
 export function useSelection(load?: (from: number, to: number) => Promise<FileListRow[]>): RowSelection {
-  const [selected, update] = useState<Selected>(new Map())
+  const [selected, update] = useState<SelectedRows>(new Map())
   const anchor = useRef<string>(undefined)
   const anchorIndex = useRef(-1)
-  const isInside = useMemo(() => insideOf(selected.values()), [selected])
+  const isInside = useMemo(() => descendantPredicate(selected.values()), [selected])
   const has = (row: FileListRow | undefined): boolean =>
     row !== undefined && (selected.has(row.key) || isInside(row))
   const fail = (error: unknown): void => {
@@ -86,7 +86,7 @@ async function hiddenRows(
   folders: ReadonlyArray<Pick<FileListRow, 'place' | 'path'>>,
   shown: readonly FileListRow[]
 ): Promise<FileListRow[]> {
-  const known = new Set(shown.map(({ place, path }) => folderTarget(place, path)))
+  const known = new Set(shown.map(({ place, path }) => remoteFolderPath(place, path)))
   const rows: FileListRow[] = []
   for (const folder of folders)
     for await (const item of itemsOf(folder, AbortSignal.timeout(LIST_TIMEOUT_MS)))

@@ -1,9 +1,9 @@
-import type { Sort } from '../../base/item-order.ts'
+import type { SortKey } from '../../base/item-comparator.ts'
 import { words } from '../words/words.ts'
 
 export interface SortOrder {
   /** The sort column. Undefined to keep the rows in their original order. */
-  sort: Sort | 'holders' | undefined
+  sort: SortKey | 'holders' | undefined
   order: 'asc' | 'desc'
 }
 

@@ -4,7 +4,7 @@
 import type { ComponentChildren } from 'preact'
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { hash } from '../ui/routes.ts'
-import { isWide } from '../ui/wide.ts'
+import { isWideViewport } from '../ui/wide.ts'
 import { renderedRange } from './rendered-range.ts'
 
 /** The row heights, in px. */
@@ -48,7 +48,7 @@ export function VirtualList({ total, isGrid = false, label, onRendered, onKeyDow
   useScrollRestoration(isMeasured)
   const columns = isGrid ? Math.max(MIN_COLUMNS, Math.floor(width / TILE_WIDTH)) : 1
   const rowHeight =
-    isGrid && isMeasured ? Math.floor(width / columns) : ROW_HEIGHT[isWide.value ? 'wide' : 'narrow']
+    isGrid && isMeasured ? Math.floor(width / columns) : ROW_HEIGHT[isWideViewport.value ? 'wide' : 'narrow']
   const [from, to] = renderedRange({ total, columns, rowHeight, scrolled, height, spare: isGrid ? 1 : 8 })
   useEffect(() => {
     const timer = setTimeout(() => onRendered(from, to), SETTLE_MS)

@@ -3,13 +3,13 @@
  */
 import { useState } from 'preact/hooks'
 import { callApi } from '../api/client.ts'
-import { ErrorMessage, useLoaded } from '../ui/loaded.tsx'
-import { Pages, paginate } from '../ui/pages.tsx'
+import { ErrorMessage, useAsyncValue } from '../ui/async-value.tsx'
+import { PaginationButtons, paginate } from '../ui/pagination.tsx'
 import { words } from '../words/words.ts'
 
-export function Networks() {
+export function LanTrustList() {
   const w = words.value
-  const { value, problem, attempt, reload } = useLoaded(signal => callApi('GET /lan', { signal }))
+  const { value, problem, attempt, reload } = useAsyncValue(signal => callApi('GET /lan', { signal }))
   const change = (verb: 'trust' | 'forget', subnet: string): void => {
     if (verb === 'forget' || confirm(w.manage.trustSure(subnet)))
       attempt(callApi(`POST /lan/${verb}`, { body: { subnet } }).then(reload))
@@ -46,9 +46,9 @@ export function Networks() {
   )
 }
 
-export function Blocks() {
+export function BlockedPeerList() {
   const w = words.value
-  const { value, problem, attempt, reload } = useLoaded(signal => callApi('GET /blocks', { signal }))
+  const { value, problem, attempt, reload } = useAsyncValue(signal => callApi('GET /blocks', { signal }))
   const [page, setPage] = useState(0)
   const blocks = value?.blocks ?? []
   const { from, visible } = paginate(blocks, page)
@@ -82,7 +82,7 @@ export function Blocks() {
           </li>
         ))}
       </ul>
-      <Pages label={w.manage.blocks} from={from} count={blocks.length} onPageChange={setPage} />
+      <PaginationButtons label={w.manage.blocks} from={from} count={blocks.length} onPageChange={setPage} />
       <form class="setting" onSubmit={event => attempt(block(event))}>
         <label for="blocked">{w.manage.blockHelp}</label>
         <div>

@@ -3,13 +3,13 @@
  */
 import { useId } from 'preact/hooks'
 import { callApi } from '../api/client.ts'
-import { ErrorMessage, useLoaded } from '../ui/loaded.tsx'
+import { ErrorMessage, useAsyncValue } from '../ui/async-value.tsx'
 import { words } from '../words/words.ts'
 
 export function StartAtLogin() {
   const w = words.value
   const id = useId()
-  const { value, problem, attempt, reload } = useLoaded(signal => callApi('GET /service', { signal }))
+  const { value, problem, attempt, reload } = useAsyncValue(signal => callApi('GET /service', { signal }))
   const set = (on: boolean): void => attempt(callApi('PUT /service', { body: { on } }).finally(reload))
   return (
     <>

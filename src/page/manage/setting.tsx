@@ -4,8 +4,8 @@
 import { useId, useState } from 'preact/hooks'
 import type { SettingView } from '../../node/api/setting-shapes.ts'
 import { ApiError } from '../api/client.ts'
-import { Explained, useAttempt } from '../ui/attempt.ts'
-import { ErrorMessage } from '../ui/loaded.tsx'
+import { ErrorMessage } from '../ui/async-value.tsx'
+import { TranslatedError, useAttempt } from '../ui/attempt.ts'
 import { words } from '../words/words.ts'
 
 type Value = SettingView['value']
@@ -37,7 +37,7 @@ export function Setting({ setting, onSave }: { setting: SettingView; onSave(valu
       await save(amount)
     } catch (error) {
       const isMalformed = error instanceof ApiError && error.code === 'bad-input' && !AMOUNT.test(amount)
-      throw isMalformed ? new Explained(example) : error
+      throw isMalformed ? new TranslatedError(example) : error
     }
   }
   const submit = (event: SubmitEvent): void => {

@@ -3,11 +3,11 @@
  */
 import { signal } from '@preact/signals'
 import { words } from '../words/words.ts'
+import { AggregatesView } from './aggregates.tsx'
 import { LazyNetworkMap } from './map-part.tsx'
-import { Numbers } from './numbers.tsx'
 import { Peers } from './peers.tsx'
 
-const VIEWS = { map: LazyNetworkMap, table: Peers, numbers: Numbers }
+const VIEWS = { map: LazyNetworkMap, table: Peers, numbers: AggregatesView }
 const view = signal<keyof typeof VIEWS>('map')
 
 export function Network() {

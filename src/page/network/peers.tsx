@@ -4,10 +4,10 @@
 
 import { useState } from 'preact/hooks'
 import { callApi, isAdmin } from '../api/client.ts'
-import { peers, shownName } from '../api/live.ts'
-import { Invite } from '../find/invite.tsx'
+import { peerDisplayName, peers } from '../api/live.ts'
+import { ConnectPeerDialog } from '../find/connect-peer-dialog.tsx'
 import { BrowseLink } from '../ui/browse-link.tsx'
-import { Pages, paginate } from '../ui/pages.tsx'
+import { PaginationButtons, paginate } from '../ui/pagination.tsx'
 import { PeerAvatar } from '../ui/parts.tsx'
 import { showErrorToast } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
@@ -48,10 +48,10 @@ export function Peers() {
                   <PeerAvatar seed={peer.peerId} size={28} />
                   <div>
                     <BrowseLink at={peer.peerId}>
-                      <bdi>{shownName(peer)}</bdi>
+                      <bdi>{peerDisplayName(peer)}</bdi>
                     </BrowseLink>
                     <details>
-                      <summary aria-label={`${w.details}: ${shownName(peer)}`}>{w.details}</summary>
+                      <summary aria-label={`${w.details}: ${peerDisplayName(peer)}`}>{w.details}</summary>
                       <p class="code">{peer.peerId}</p>
                       <p class="code">{peer.address}</p>
                     </details>
@@ -66,7 +66,7 @@ export function Peers() {
                     <button
                       type="button"
                       class="link"
-                      aria-label={`${w.disconnect}: ${shownName(peer)}`}
+                      aria-label={`${w.disconnect}: ${peerDisplayName(peer)}`}
                       onClick={() =>
                         void callApi('DELETE /peers/:peer', { params: { peer: peer.peerId } }).catch(
                           showErrorToast
@@ -82,8 +82,8 @@ export function Peers() {
           </tbody>
         </table>
       )}
-      <Pages label={w.table} from={from} count={all.length} onPageChange={setPage} />
-      {isInviting && <Invite onClose={() => setInviting(false)} />}
+      <PaginationButtons label={w.table} from={from} count={all.length} onPageChange={setPage} />
+      {isInviting && <ConnectPeerDialog onClose={() => setInviting(false)} />}
     </section>
   )
 }

@@ -4,7 +4,7 @@
 
 import type { UploadFailure } from '../../node/api/upload-strings.ts'
 import {
-  MAX_PAUSE_MS,
+  MAX_RETRY_DELAY_MS,
   newUploadId,
   pause,
   type RequestParts,
@@ -69,7 +69,7 @@ export async function upload(
   }
   const answer = await sendFile(file, { put, queryStatus: () => get(url) }, onProgress, start)
   if (answer?.failure !== 'busy') return answer ?? { failure: 'broken' }
-  await pause(MAX_PAUSE_MS)
+  await pause(MAX_RETRY_DELAY_MS)
   return await upload(file, path, page, onProgress)
 }
 

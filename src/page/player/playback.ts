@@ -12,15 +12,15 @@ const LOOKAHEAD_TRACKS = 100
 
 export const tracks = signal<readonly Track[]>([])
 /** The index of the current track. Equals the number of tracks while the next one is being looked up. */
-export const index = signal(0)
+export const trackIndex = signal(0)
 /** The state of the playlist. `partial` means that more tracks may follow. */
-export const playlist = signal<'none' | 'partial' | 'whole'>('none')
-export const track = computed(() => tracks.value[index.value])
+export const playlistState = signal<'none' | 'partial' | 'whole'>('none')
+export const track = computed(() => tracks.value[trackIndex.value])
 export const hasNext = computed(
-  () => index.value < tracks.value.length - (playlist.value === 'partial' ? 0 : 1)
+  () => trackIndex.value < tracks.value.length - (playlistState.value === 'partial' ? 0 : 1)
 )
 /** The names of the tracks and folders that could not be played. */
-export const skipped = signal<readonly string[]>([])
+export const skippedNames = signal<readonly string[]>([])
 
 let running: AbortController | undefined
 let onMoved: (() => void) | undefined
@@ -29,7 +29,7 @@ let onMoved: (() => void) | undefined
 export function play(items: readonly Track[]): void {
   stop()
   running = new AbortController()
-  playlist.value = 'partial'
+  playlistState.value = 'partial'
   const [first] = items
   void (items.length === 1 && first?.isFolder === false
     ? addFolderOf(first, running.signal)
@@ -40,29 +40,29 @@ export function stop(): void {
   running?.abort()
   onMoved?.()
   batch(() => {
-    playlist.value = 'none'
+    playlistState.value = 'none'
     tracks.value = []
-    index.value = 0
-    skipped.value = []
+    trackIndex.value = 0
+    skippedNames.value = []
   })
 }
 
 export function step(by: 1 | -1): void {
-  if (by === 1 ? !hasNext.value : index.value === 0) return
-  index.value += by
+  if (by === 1 ? !hasNext.value : trackIndex.value === 0) return
+  trackIndex.value += by
   onMoved?.()
 }
 
 /** Reports a track or folder that is skipped. */
-export function skip(name: string, error?: unknown): void {
-  skipped.value = [...new Set([...skipped.value, name])]
+export function reportSkippedTrack(name: string, error?: unknown): void {
+  skippedNames.value = [...new Set([...skippedNames.value, name])]
   const text = words.value.player.skipped(name)
   showWarningToast(error === undefined ? text : prefixExplanation(text, explain(error)))
 }
 
 async function addAll(items: readonly Track[], signal: AbortSignal): Promise<void> {
-  for await (const next of tracksOf(items, signal, skip)) {
-    while (!signal.aborted && tracks.value.length > index.value + LOOKAHEAD_TRACKS)
+  for await (const next of tracksOf(items, signal, reportSkippedTrack)) {
+    while (!signal.aborted && tracks.value.length > trackIndex.value + LOOKAHEAD_TRACKS)
       await new Promise<void>(resume => {
         onMoved = resume
       })
@@ -70,7 +70,7 @@ async function addAll(items: readonly Track[], signal: AbortSignal): Promise<voi
     tracks.value = [...tracks.value, { ...next }]
   }
   if (signal.aborted) return
-  if (tracks.value.length + skipped.value.length === 0) showWarningToast(words.value.player.noTracks)
+  if (tracks.value.length + skippedNames.value.length === 0) showWarningToast(words.value.player.noTracks)
   finish()
 }
 
@@ -86,12 +86,12 @@ async function addFolderOf(given: Track, signal: AbortSignal): Promise<void> {
   if (all && at >= 0)
     batch(() => {
       tracks.value = all.with(at, first)
-      index.value += at
+      trackIndex.value += at
     })
   finish()
 }
 
 function finish(): void {
   if (track.value === undefined) stop()
-  else playlist.value = 'whole'
+  else playlistState.value = 'whole'
 }

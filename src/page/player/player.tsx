@@ -3,17 +3,17 @@
  */
 
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { formatDurationAndBitrate } from '../../base/format-tags.ts'
 import { folderOf } from '../../base/hit-folders.ts'
-import { formatDurationAndBitrate } from '../../base/tag-line.ts'
 import { connectionState, isOnline, nameOf } from '../api/live.ts'
 import { KindIcon } from '../files/cover.tsx'
 import { useBlobUrl } from '../files/thumbnails.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { Icon } from '../ui/icon.tsx'
-import { Wave } from '../ui/parts.tsx'
+import { ActivityIndicator } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
-import { Deck, isPaused, outage } from './deck.ts'
-import { hasNext, index, playlist, skipped, stop, track, tracks } from './playback.ts'
+import { AudioController, isPaused, playbackOutage } from './audio-controller.ts'
+import { hasNext, playlistState, skippedNames, stop, track, trackIndex, tracks } from './playback.ts'
 import { coverOf } from './track-cover.ts'
 import type { Track } from './tracks.ts'
 
@@ -22,9 +22,9 @@ export function Player() {
   const current = track.value
   // One element plays all tracks, because phones let it continue without another tap.
   const audio = useRef<HTMLAudioElement>(null)
-  const [deck, setDeck] = useState<Deck>()
+  const [deck, setDeck] = useState<AudioController>()
   useLayoutEffect(() => {
-    const newDeck = new Deck(audio.current as HTMLAudioElement)
+    const newDeck = new AudioController(audio.current as HTMLAudioElement)
     setDeck(newDeck)
     return newDeck.start()
   }, [])
@@ -41,9 +41,9 @@ export function Player() {
       length: Number.isFinite(duration) ? duration : 0
     })
   const waitText =
-    outage.value === 'node'
+    playbackOutage.value === 'node'
       ? w.player.reconnecting
-      : outage.value === 'source'
+      : playbackOutage.value === 'source'
         ? w.player.waitingFor(nameOf(current?.place ?? ''))
         : !hasData && !isPaused.value && w.player.loading
   const folder = folderOf(current?.path ?? '')
@@ -67,10 +67,10 @@ export function Player() {
         </b>
         {current && (
           <span>
-            {w.player.position(index.value + 1, tracks.value.length, playlist.value === 'partial')}{' '}
-            {skipped.value.length > 0 && (
-              <span class="trouble" title={skipped.value.join('\n')}>
-                {w.player.skips(skipped.value.length)}{' '}
+            {w.player.position(trackIndex.value + 1, tracks.value.length, playlistState.value === 'partial')}{' '}
+            {skippedNames.value.length > 0 && (
+              <span class="trouble" title={skippedNames.value.join('\n')}>
+                {w.player.skips(skippedNames.value.length)}{' '}
               </span>
             )}
             {album !== '' && (
@@ -85,15 +85,20 @@ export function Player() {
         <Control
           name="previous"
           label={w.browse.previous}
-          isOff={index.value === 0}
-          onClick={() => deck?.move(-1)}
+          isOff={trackIndex.value === 0}
+          onClick={() => deck?.stepTrack(-1)}
         />
         <Control
           name={isPaused.value ? 'play' : 'pause'}
           label={isPaused.value ? w.player.play : w.pause}
           onClick={() => (isPaused.value ? deck?.play() : deck?.pause())}
         />
-        <Control name="next" label={w.browse.next} isOff={!hasNext.value} onClick={() => deck?.move(1)} />
+        <Control
+          name="next"
+          label={w.browse.next}
+          isOff={!hasNext.value}
+          onClick={() => deck?.stepTrack(1)}
+        />
         <Control name="stop" label={w.stop} onClick={stop} />
       </div>
       <div class="seek">
@@ -109,7 +114,7 @@ export function Player() {
         <span>
           {waitText ? (
             <>
-              <Wave /> <bdi>{waitText}</bdi>
+              <ActivityIndicator /> <bdi>{waitText}</bdi>
             </>
           ) : (
             `${formatTime(time)} / ${formatTime(length)}`
@@ -193,7 +198,7 @@ function useCover(current: Track | undefined): string | undefined {
 }
 
 /** Connects the system's media keys and lock screen. Playing a video on the page pauses the music. */
-function useMediaSession(deck: Deck | undefined, metadata: MediaMetadataInit): void {
+function useMediaSession(deck: AudioController | undefined, metadata: MediaMetadataInit): void {
   const session: MediaSession | undefined = navigator.mediaSession
   useEffect(() => {
     if (session) session.metadata = new MediaMetadata(metadata)
@@ -202,8 +207,8 @@ function useMediaSession(deck: Deck | undefined, metadata: MediaMetadataInit): v
     const handlers: Array<[MediaSessionAction, MediaSessionActionHandler]> = [
       ['play', () => deck?.play()],
       ['pause', () => deck?.pause()],
-      ['previoustrack', () => deck?.move(-1)],
-      ['nexttrack', () => deck?.move(1)],
+      ['previoustrack', () => deck?.stepTrack(-1)],
+      ['nexttrack', () => deck?.stepTrack(1)],
       ['seekto', ({ seekTime = 0 }) => deck?.seek(seekTime)],
       ['stop', stop]
     ]

@@ -5,7 +5,7 @@ import { useSignal } from '@preact/signals'
 import { render } from 'preact'
 import { useRef } from 'preact/hooks'
 import { absoluteUrl, authorization, callApi, openSession, session } from '../api/client.ts'
-import { addressOf, type DocumentedOperation, type OpenApi, operationsOf } from './operations.ts'
+import { type DocumentedOperation, type OpenApi, operationsOf, requestUrlOf } from './operations.ts'
 import './reference.css'
 
 /** The maximum number of characters shown of a response, because a stream may never end. */
@@ -36,7 +36,7 @@ function Call({ operation }: { operation: DocumentedOperation }) {
     running.current = new AbortController()
     const fields = Object.fromEntries(new FormData(event.target as HTMLFormElement)) as Record<string, string>
     try {
-      const response = await fetch(absoluteUrl(addressOf(operation, fields)), {
+      const response = await fetch(absoluteUrl(requestUrlOf(operation, fields)), {
         method,
         credentials: 'omit',
         signal: running.current.signal,

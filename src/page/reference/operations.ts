@@ -75,7 +75,7 @@ export function operationsOf({ paths, components = {} }: OpenApi): DocumentedOpe
 }
 
 /** Returns the URL of a request with the form's values filled in. Empty query parameters are omitted. */
-export function addressOf(
+export function requestUrlOf(
   { path, parameters }: DocumentedOperation,
   given: Readonly<Record<string, string>>
 ): string {

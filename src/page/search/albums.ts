@@ -9,7 +9,7 @@ import { shares, status } from '../api/live.ts'
 import { type FileListRow, folderRow } from '../files/rows.ts'
 
 /** The group folders, keyed by the cid of each of their local subfolders. */
-export const albumsByCid = computed(() => {
+export const groupFoldersByCid = computed(() => {
   const cids = new Map<string | null | undefined, string | null>(
     shares.value.map(({ path, cid, files }) => [path, files > 0 ? cid : null])
   )
@@ -23,7 +23,7 @@ export const albumsByCid = computed(() => {
 })
 
 /** Returns the group folder that contains a path announced by a device. */
-export function albumAt(peerId: string | undefined, path: string): GroupFolder | undefined {
+export function groupFolderAt(peerId: string | undefined, path: string): GroupFolder | undefined {
   const [top] = path.split('/')
   const [album, another] = groupFolders.value.filter(({ name, isJoined, members }) => {
     const parts = members.map(member => `${name} (${member.path?.replace(/^.*[\\/]/s, '')})`)
@@ -36,14 +36,14 @@ export function albumAt(peerId: string | undefined, path: string): GroupFolder |
 }
 
 /** Replaces the subfolders of each group folder by one row that leads to it. */
-export function withAlbums(rows: readonly FileListRow[]): FileListRow[] {
+export function withGroupFolderRows(rows: readonly FileListRow[]): FileListRow[] {
   const shown = rows.map((row): FileListRow => {
     const { place, path, isFolder, showsMatches } = row
     const album = isFolder
-      ? (albumsByCid.value.get(row.cid ?? '') ??
-        albumAt(place === 'shares' ? status.value?.peerId : place, path))
+      ? (groupFoldersByCid.value.get(row.cid ?? '') ??
+        groupFolderAt(place === 'shares' ? status.value?.peerId : place, path))
       : undefined
-    const inner = row.isHeading ? { ...row, matches: withAlbums(row.matches ?? []) } : row
+    const inner = row.isHeading ? { ...row, matches: withGroupFolderRows(row.matches ?? []) } : row
     if (album === undefined) return inner
     if (path.includes('/') || (showsMatches && !row.isHeading)) return { ...inner, target: null }
     return {

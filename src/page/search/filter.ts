@@ -1,8 +1,8 @@
 import type { SearchQuery } from '../../node/api/api.ts'
-import { type Kind, TEXT_TYPES } from '../ui/kinds.ts'
+import { type FileKind, TEXT_TYPES } from '../ui/kinds.ts'
 
 export interface ResultFilter {
-  kind: Kind | 'all'
+  kind: FileKind | 'all'
   size: 'any' | 'small' | 'medium' | 'large'
   hideMine: boolean
 }
@@ -32,6 +32,6 @@ export function filteredQuery(
   return { text, ...(without.length > 0 && { without: without.join(',') }) }
 }
 
-export function isNarrowed({ kind, size, hideMine }: ResultFilter): boolean {
+export function isFilterActive({ kind, size, hideMine }: ResultFilter): boolean {
   return kind !== 'all' || size !== 'any' || hideMine
 }

@@ -8,7 +8,7 @@ import type { Hit, ResultRow, SearchEvent, SearchQuery } from '../../node/api/ap
 import { ApiError, callApi, stream } from '../api/client.ts'
 import { download } from '../api/live.ts'
 import { type Explanation, explain } from '../ui/attempt.ts'
-import type { Fetch } from '../ui/typed.ts'
+import type { FetchAction } from '../ui/input-action.ts'
 import { filteredQuery, NO_FILTER, type ResultFilter } from './filter.ts'
 import { MAX_TTL, recordFlood, wasMapOpened } from './floods.ts'
 
@@ -19,10 +19,10 @@ const RENDER_BATCH_MS = 100
 
 export type Phase = 'none' | 'asking' | 'over' | 'fetching'
 
-export const text = signal('')
+export const queryText = signal('')
 export const phase = signal<Phase>('none')
 /** Whether the results are shown instead of the Home view. */
-export const isShown = computed(() => phase.value === 'asking' || phase.value === 'over')
+export const areResultsShown = computed(() => phase.value === 'asking' || phase.value === 'over')
 export const hits = signal<readonly Hit[]>([])
 /** The result rows of all pages. */
 export const rows = signal<readonly ResultRow[]>([])
@@ -30,13 +30,13 @@ export const startedAt = signal(0)
 export const filter = signal(NO_FILTER)
 export const failure = signal<Explanation>('')
 /** The prefix query whose hits are shown because the original query found nothing. */
-export const similar = signal('')
+export const fallbackQuery = signal('')
 /** Similar queries that have a match, if the original query found nothing. */
 export const suggestions = signal<readonly string[]>([])
 /** Whether the user stopped the search, in which case an empty list does not mean that nothing matches. */
 export const isStopped = signal(false)
-/** The `done` event of the last page. */
-export const done = signal<Extract<SearchEvent, { type: 'done' }> | undefined>(undefined)
+/** The `doneEvent` event of the last page. */
+export const doneEvent = signal<Extract<SearchEvent, { type: 'done' }> | undefined>(undefined)
 
 /** The pasted links by download id, so that a linked folder can be followed later. */
 export const pastedLinks = new Map<string, string>()
@@ -51,7 +51,7 @@ export function stop(): void {
   isStopped.value = phase.value === 'asking'
   running?.abort()
   running = undefined
-  if (phase.value !== 'none') phase.value = hits.value.length > 0 || text.value !== '' ? 'over' : 'none'
+  if (phase.value !== 'none') phase.value = hits.value.length > 0 || queryText.value !== '' ? 'over' : 'none'
 }
 
 export function clear(): void {
@@ -61,10 +61,10 @@ export function clear(): void {
 function reset(words: string): void {
   stop()
   isStopped.value = false
-  similar.value = ''
+  fallbackQuery.value = ''
   suggestions.value = []
-  done.value = undefined
-  text.value = words
+  doneEvent.value = undefined
+  queryText.value = words
   hits.value = []
   rows.value = []
   completedRows = []
@@ -84,34 +84,36 @@ export async function search(
   startedAt.value = Date.now()
   await finish(signal, async () => {
     await collect(words, options, signal)
-    suggestions.value = done.value?.suggestions ?? []
+    suggestions.value = doneEvent.value?.suggestions ?? []
     const prefixes = asPrefixQuery(words)
     // If the text was withheld from the network, a prefix query would leak parts of it.
     if (
       hits.value.length > 0 ||
       prefixes === undefined ||
-      done.value?.gaps.some(({ reason }) => reason === 'withheld')
+      doneEvent.value?.gaps.some(({ reason }) => reason === 'withheld')
     )
       return
     signal.throwIfAborted()
-    similar.value = prefixes
+    fallbackQuery.value = prefixes
     await collect(prefixes, options, signal)
   })
 }
 
 /** Searches again with another filter. */
 export function applyFilter(next: ResultFilter): void {
-  void search(text.value, lastOptions, next)
+  void search(queryText.value, lastOptions, next)
 }
 
 /** Adds the next page to the hits. */
 export async function loadMore(): Promise<void> {
-  const after = done.value?.next
+  const after = doneEvent.value?.next
   if (after === undefined || phase.value !== 'over') return
   const { signal } = begin('asking')
   failure.value = ''
   isStopped.value = false
-  await finish(signal, () => collect(similar.value || text.value, { after, limit: PAGE_SIZE }, signal))
+  await finish(signal, () =>
+    collect(fallbackQuery.value || queryText.value, { after, limit: PAGE_SIZE }, signal)
+  )
 }
 
 async function finish(signal: AbortSignal, work: () => Promise<void>): Promise<void> {
@@ -148,7 +150,7 @@ async function collect(words: string, options: SearchQuery, signal: AbortSignal)
       if (data.type === 'done') {
         completedRows = rows.value
         batch(() => {
-          done.value = data
+          doneEvent.value = data
           publishHits()
         })
         lastRow = [...byRow.keys()].reduce((last, row) => Math.max(last, row), 0)
@@ -165,7 +167,7 @@ async function collect(words: string, options: SearchQuery, signal: AbortSignal)
 }
 
 /** Downloads the target of a code or link. Returns false if the download could not start. */
-export async function fetchTarget({ target, bootstrap, rendezvous }: Fetch): Promise<boolean> {
+export async function fetchTarget({ target, bootstrap, rendezvous }: FetchAction): Promise<boolean> {
   clear()
   const { signal } = begin('fetching')
   // A failed dial is not fatal, because the sender may be reachable without these addresses.

@@ -8,23 +8,23 @@ import { status } from '../api/live.ts'
 import { lazy } from '../ui/lazy.tsx'
 import { Dialog } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
-import { askAudience, sendDropped } from './dropped.ts'
+import { promptForAudience, sendDroppedFiles } from './dropped.ts'
 import { FileButton } from './file-button.tsx'
-import { pickToSend, pickToShare } from './picking.ts'
+import { openSendPicker, openSharePicker } from './picking.ts'
 import { type Recipient, recipient, recipientChoices } from './sending.ts'
 
-const Receive = lazy(async () => (await import('./receive.tsx')).Receive)
+const Receive = lazy(async () => (await import('./receive.tsx')).ReceiveDialog)
 
 export function ShareActions({ isMain = false }: { isMain?: boolean }) {
   const w = words.value
   return (
     <div class="acts">
       {isAdmin.value && (
-        <button type="button" class={isMain ? 'main' : ''} onClick={pickToShare}>
+        <button type="button" class={isMain ? 'main' : ''} onClick={openSharePicker}>
           {w.chooseFolder}
         </button>
       )}
-      {!(isAdmin.value && isOwnMachine) && <FileButton label={w.addFiles} onFiles={askAudience} />}
+      {!(isAdmin.value && isOwnMachine) && <FileButton label={w.addFiles} onFiles={promptForAudience} />}
     </div>
   )
 }
@@ -36,10 +36,10 @@ export function SendActions() {
     <>
       <RecipientChoice />
       <div class="acts">
-        <button type="button" onClick={pickToSend}>
+        <button type="button" onClick={openSendPicker}>
           {w.chooseFile}
         </button>
-        {!isOwnMachine && <FileButton label={w.sendFiles} onFiles={sendDropped} />}
+        {!isOwnMachine && <FileButton label={w.sendFiles} onFiles={sendDroppedFiles} />}
         <button type="button" onClick={() => setWriting(true)}>
           {w.sendText}
         </button>
@@ -99,7 +99,7 @@ function TextDialog({ onClose }: { onClose(): void }) {
   const submit = (event: SubmitEvent): void => {
     event.preventDefault()
     const text = String(new FormData(event.target as HTMLFormElement).get('text'))
-    sendDropped([{ file: new File([text], w.textFile), path: w.textFile }])
+    sendDroppedFiles([{ file: new File([text], w.textFile), path: w.textFile }])
     onClose()
   }
   return (

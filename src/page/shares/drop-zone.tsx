@@ -9,21 +9,21 @@ import { ERROR_TOAST_MS, TOAST_MS, Toast } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 import { AudienceDialog } from './audience.tsx'
 import {
-  addDropped,
-  askAudience,
-  type Dropped,
+  addDroppedFiles,
+  type DroppedFile,
   dropStatus,
   dropTarget,
   filesOf,
   pendingDrops,
-  sendDropped,
-  shareDropped,
+  promptForAudience,
+  sendDroppedFiles,
+  shareDroppedFiles,
   showDropError,
   showFailure,
   stopUploads
 } from './dropped.ts'
-import { leftOutText } from './left-out.ts'
-import { picking } from './picking.ts'
+import { exclusionText } from './exclusion-text.ts'
+import { pickerMode } from './picking.ts'
 
 type Purpose = 'share' | 'send'
 
@@ -50,13 +50,13 @@ export function DropZone() {
       if (isViewer.value) return void showDropError(words.value.dropRefused.viewer)
       const purpose = purposeOf(event)
       const folder = dropTarget.value
-      const onFiles = (files: readonly Dropped[]): void => {
+      const onFiles = (files: readonly DroppedFile[]): void => {
         if (files.length === 0) showDropError(words.value.dropRefused.empty)
-        else if (purpose === 'send') sendDropped(files)
-        else if (folder !== undefined) addDropped(files, folder)
-        else askAudience(files)
+        else if (purpose === 'send') sendDroppedFiles(files)
+        else if (folder !== undefined) addDroppedFiles(files, folder)
+        else promptForAudience(files)
       }
-      picking.value = undefined
+      pickerMode.value = undefined
       filesOf(event.dataTransfer.items).then(onFiles, showFailure)
     }
     addEventListener('dragover', onDragOver, { signal })
@@ -70,7 +70,7 @@ export function DropZone() {
     pendingDrops.value = pendingDrops.value.filter(each => each !== pending)
   }
   const name = w.items([...new Set(pending?.files.map(({ path }) => path.split('/', 1)[0] as string))])
-  const answer = (use: (files: readonly Dropped[]) => void): void => {
+  const answer = (use: (files: readonly DroppedFile[]) => void): void => {
     if (pending !== undefined) use(pending.files)
     next()
   }
@@ -85,8 +85,8 @@ export function DropZone() {
         <AudienceDialog
           key={pending.id}
           name={name}
-          onShare={async to => answer(files => shareDropped(files, to))}
-          onSend={isAdmin.value ? () => answer(sendDropped) : undefined}
+          onShare={async to => answer(files => shareDroppedFiles(files, to))}
+          onSend={isAdmin.value ? () => answer(sendDroppedFiles) : undefined}
           onClose={next}
         />
       )}
@@ -96,7 +96,7 @@ export function DropZone() {
 
 function purposeOf({ target }: DragEvent): Purpose {
   const isSendArea = target instanceof Element && target.closest('[data-sends]') !== null
-  return isSendArea || picking.value === 'send' ? 'send' : 'share'
+  return isSendArea || pickerMode.value === 'send' ? 'send' : 'share'
 }
 
 export function DropProgress() {
@@ -135,7 +135,7 @@ export function DropProgress() {
           <ul class="left-out">
             {[
               ...value.alreadyPublic.map(w.alreadyPublic),
-              ...value.leftOut.map(file => leftOutText(file, w))
+              ...value.leftOut.map(file => exclusionText(file, w))
             ].map(text => (
               <li key={text} class="trouble">
                 <bdi>{text}</bdi>

@@ -19,7 +19,7 @@ export type DropStatus =
   | { state: 'added'; folder: string; files: number; hidden: number }
   | { state: 'failed'; text: Explanation }
 
-export interface Dropped {
+export interface DroppedFile {
   file: File
   path: string
 }
@@ -35,7 +35,7 @@ interface Drop {
 export const dropStatus = signal<DropStatus | undefined>(undefined)
 
 /** The drops whose audience the user has not chosen yet, oldest first. */
-export const pendingDrops = signal<ReadonlyArray<{ id: number; files: readonly Dropped[] }>>([])
+export const pendingDrops = signal<ReadonlyArray<{ id: number; files: readonly DroppedFile[] }>>([])
 
 /** The group folder that is open, if this device can add to it. `audience` is a UI string that says who will see the files. */
 export const dropTarget = signal<{ id: string; name: string; audience: string } | undefined>(undefined)
@@ -45,7 +45,7 @@ let queue: Promise<void> = Promise.resolve()
 let uploads = new AbortController()
 
 /** Lists the dropped files. Must be called during the drop event, because the browser invalidates the items afterwards. */
-export async function filesOf(items: DataTransferItemList): Promise<Dropped[]> {
+export async function filesOf(items: DataTransferItemList): Promise<DroppedFile[]> {
   // Only items dragged from a disk have an entry, which may be a folder.
   const dropped = [...items].flatMap(item => item.webkitGetAsEntry() ?? item.getAsFile() ?? [])
   const found = await Promise.all(
@@ -54,18 +54,21 @@ export async function filesOf(items: DataTransferItemList): Promise<Dropped[]> {
   return found.flat()
 }
 
-export function askAudience(files: readonly Dropped[]): void {
+export function promptForAudience(files: readonly DroppedFile[]): void {
   pendingDrops.value = [...pendingDrops.value, { id: ++lastId, files }]
 }
 
-export function shareDropped(files: readonly Dropped[], to: Audience): void {
+export function shareDroppedFiles(files: readonly DroppedFile[], to: Audience): void {
   enqueue(files, async ({ id, close }) => {
     const shared = await callApi('POST /drops/:id/share', { params: { id }, body: { to } }).finally(close)
     dropStatus.value = { state: 'shared', ...shared }
   })
 }
 
-export function addDropped(files: readonly Dropped[], { id, name }: { id: string; name: string }): void {
+export function addDroppedFiles(
+  files: readonly DroppedFile[],
+  { id, name }: { id: string; name: string }
+): void {
   // Refuse a drop with a `.p2pignore`: hidden files are not added, so the files that it excludes would be shared.
   if (files.some(({ file }) => /^\.p2pignore/i.test(file.name)))
     return void showDropError(words.value.dropRefused.ignoreFile)
@@ -95,7 +98,7 @@ export function addDropped(files: readonly Dropped[], { id, name }: { id: string
   })
 }
 
-export function sendDropped(files: readonly Dropped[], device?: TargetDevice): void {
+export function sendDroppedFiles(files: readonly DroppedFile[], device?: TargetDevice): void {
   if (!mayReplaceSend()) return
   const to = device ?? takeRecipient()
   enqueue(files, async ({ items, close }) => {
@@ -123,7 +126,7 @@ export function showDropError(text: Explanation): void {
   dropStatus.value = { state: 'failed', text }
 }
 
-function enqueue(files: readonly Dropped[], use: (drop: Drop) => Promise<void>): void {
+function enqueue(files: readonly DroppedFile[], use: (drop: Drop) => Promise<void>): void {
   runQueued(async signal => await use(await uploadAll(files, signal)))
 }
 
@@ -133,7 +136,7 @@ function runQueued(work: (signal: AbortSignal) => Promise<void>): void {
 }
 
 /** Uploads all the files or fails, because a missing file could be the `.p2pignore` for the others. */
-async function uploadAll(files: readonly Dropped[], signal: AbortSignal): Promise<Drop> {
+async function uploadAll(files: readonly DroppedFile[], signal: AbortSignal): Promise<Drop> {
   let open: AbortController | undefined
   const close = (): void => open?.abort()
   const hold = async (resume?: string): Promise<string> => {
@@ -173,14 +176,14 @@ async function uploadOne<Result>(
   const onProgress = (part: number): void => {
     dropStatus.value = { state: 'uploading', name: file.name, part }
   }
-  const onBroken = (): void => {
+  const onInterrupted = (): void => {
     dropStatus.value = { state: 'uploading', name: file.name, part: 0, isPaused: true }
   }
   onProgress(0)
-  return await upload(route, file, query, { onProgress, onBroken, beforeResuming, signal })
+  return await upload(route, file, query, { onProgress, onInterrupted, beforeResuming, signal })
 }
 
-async function filesIn(entry: FileSystemEntry): Promise<Dropped[]> {
+async function filesIn(entry: FileSystemEntry): Promise<DroppedFile[]> {
   if (entry.isFile) {
     const file = await new Promise<File>((resolve, reject) =>
       (entry as FileSystemFileEntry).file(resolve, reject)
@@ -188,7 +191,7 @@ async function filesIn(entry: FileSystemEntry): Promise<Dropped[]> {
     return [{ file, path: entry.fullPath.replace(/^\//, '') }]
   }
   const reader = (entry as FileSystemDirectoryEntry).createReader()
-  const found: Dropped[] = []
+  const found: DroppedFile[] = []
   for (;;) {
     // `readEntries` returns about 100 entries per call, and an empty array at the end.
     const batch = await new Promise<FileSystemEntry[]>((resolve, reject) =>

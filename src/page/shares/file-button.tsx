@@ -1,12 +1,12 @@
 import { useRef } from 'preact/hooks'
-import type { Dropped } from './dropped.ts'
+import type { DroppedFile } from './dropped.ts'
 
 interface FileButtonProps {
   label: string
   /** The accessible name, for when several buttons have the same label. */
   name?: string
   class?: string
-  onFiles(files: readonly Dropped[]): void
+  onFiles(files: readonly DroppedFile[]): void
 }
 
 /** A button that picks files on the device that shows the page. */

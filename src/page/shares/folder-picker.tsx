@@ -7,24 +7,24 @@ import { useEffect, useRef, useState } from 'preact/hooks'
 import type { Audience } from '../../node/api/api.ts'
 import type { Folder } from '../../node/api/file-shapes.ts'
 import { callApi, isOwnMachine } from '../api/client.ts'
-import { shownName } from '../api/live.ts'
+import { peerDisplayName } from '../api/live.ts'
 import { type Explanation, explain } from '../ui/attempt.ts'
 import { Badge, Dialog } from '../ui/parts.tsx'
 import { navigate } from '../ui/routes.ts'
 import { words } from '../words/words.ts'
 import { AudienceDialog } from './audience.tsx'
-import { askAudience, sendDropped } from './dropped.ts'
+import { promptForAudience, sendDroppedFiles } from './dropped.ts'
 import { FileButton } from './file-button.tsx'
-import { pickedDevice, picking } from './picking.ts'
+import { pickedDevice, pickerMode } from './picking.ts'
 import { mayReplaceSend, send, takeRecipient } from './sending.ts'
 
 export function FolderPicker() {
   const w = words.value
-  const isSend = picking.value === 'send'
-  const member = pickedDevice.value && shownName(pickedDevice.value)
+  const isSend = pickerMode.value === 'send'
+  const member = pickedDevice.value && peerDisplayName(pickedDevice.value)
   const [chosen, setChosen] = useState<Folder>()
   const close = (): void => {
-    picking.value = undefined
+    pickerMode.value = undefined
   }
   const finish = (): void => {
     close()
@@ -58,8 +58,8 @@ export function FolderPicker() {
           label={isSend ? w.sendFiles : w.addFiles}
           onFiles={files => {
             close()
-            if (isSend) sendDropped(files, pickedDevice.value)
-            else askAudience(files)
+            if (isSend) sendDroppedFiles(files, pickedDevice.value)
+            else promptForAudience(files)
           }}
         />
       )}

@@ -8,11 +8,11 @@ import type { Folder } from '../../node/api/file-shapes.ts'
 import { ApiError, callApi } from '../api/client.ts'
 import { groupFolders, refreshFolders } from '../api/folders.ts'
 import { refreshState } from '../api/live.ts'
-import { Explained, useAction } from '../ui/attempt.ts'
+import { ErrorMessage } from '../ui/async-value.tsx'
+import { TranslatedError, useAction } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
 import { lazy } from '../ui/lazy.tsx'
-import { ErrorMessage } from '../ui/loaded.tsx'
-import { Wave } from '../ui/parts.tsx'
+import { ActivityIndicator } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
 import { audienceLabel } from './audience.tsx'
 
@@ -62,7 +62,7 @@ function LocateGroupFolder({ folder: { id, name, own, members } }: { folder: Gro
   const move = async ({ path: output, entries }: Folder): Promise<void> => {
     // In any other directory, joining would create a second local copy.
     if (!entries.some(entry => entry.isFolder && subfolders.includes(entry.name)))
-      throw new Explained(w.notHere(subfolders[0] ?? ''))
+      throw new TranslatedError(w.notHere(subfolders[0] ?? ''))
     const join = (yes: boolean): Promise<unknown> =>
       callApi('POST /group/folders/:id/join', { params: { id }, body: { output, yes } })
     await join(false).catch(async error => {
@@ -131,7 +131,7 @@ export function ConfirmDeletions({ id, name }: Pick<Share, 'id' | 'name'>) {
 }
 
 /** Offers to recover the files that a share lost in a restore and that its followers still have. */
-export function KeptFiles({ share: { id, kept }, name }: { share: Share; name: string }) {
+export function RecoverFilesPrompt({ share: { id, kept }, name }: { share: Share; name: string }) {
   const w = words.value.moved
   const { problem, isBusy, run } = useAction()
   const recover = (): Promise<void> =>
@@ -140,7 +140,7 @@ export function KeptFiles({ share: { id, kept }, name }: { share: Share; name: s
   if (kept.isFetching)
     return (
       <p role="status">
-        <Wave /> {w.recovering}
+        <ActivityIndicator /> {w.recovering}
       </p>
     )
   return (

@@ -5,16 +5,16 @@
 import { signal } from '@preact/signals'
 import type { TargetDevice } from './sending.ts'
 
-export const picking = signal<'share' | 'send' | undefined>(undefined)
+export const pickerMode = signal<'share' | 'send' | undefined>(undefined)
 /** The device that will receive the chosen item. Undefined for a send with a code. */
 export const pickedDevice = signal<TargetDevice | undefined>(undefined)
 
-export const pickToShare = (): void => {
-  picking.value = 'share'
+export const openSharePicker = (): void => {
+  pickerMode.value = 'share'
 }
-export const pickToSend = (): void => pickForDevice(undefined)
+export const openSendPicker = (): void => openSendPickerFor(undefined)
 
-export function pickForDevice(device: TargetDevice | undefined): void {
+export function openSendPickerFor(device: TargetDevice | undefined): void {
   pickedDevice.value = device
-  picking.value = 'send'
+  pickerMode.value = 'send'
 }

@@ -6,7 +6,7 @@ import type { ReceiveRequest } from '../../node/api/api.ts'
 import type { EventOf } from '../../node/api/operations.ts'
 import { ApiError, stream } from '../api/client.ts'
 import { type Explanation, explain, explainMessage } from '../ui/attempt.ts'
-import { Dialog, Strip, Wave } from '../ui/parts.tsx'
+import { ActivityIndicator, Dialog, ProgressStrip } from '../ui/parts.tsx'
 import { Qr } from '../ui/qr.tsx'
 import { sequentialPieces } from '../ui/shapes.ts'
 import { words } from '../words/words.ts'
@@ -51,7 +51,7 @@ interface ReceiveProps {
   onClose(): void
 }
 
-export function Receive({
+export function ReceiveDialog({
   title = words.value.receive.title,
   audience,
   request = {},
@@ -124,14 +124,14 @@ export function Receive({
             <bdi>{name}</bdi>: {w.f.bytes(bytes)}
             {size !== null && ` / ${w.f.bytes(size)}`}
           </p>
-          {size !== null && <Strip pieces={sequentialPieces(bytes / (size || 1), true)} />}
+          {size !== null && <ProgressStrip pieces={sequentialPieces(bytes / (size || 1), true)} />}
         </div>
       ))}
       <p role="status">
         {received > 0 && <b>{w.receive.received(received)} </b>}
         {failure === undefined && running.length === 0 && (
           <>
-            <Wave /> {w.receive.waiting}
+            <ActivityIndicator /> {w.receive.waiting}
           </>
         )}
       </p>

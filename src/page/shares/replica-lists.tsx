@@ -4,13 +4,13 @@
 import { useEffect, useState } from 'preact/hooks'
 import type { Replica } from '../../node/api/api.ts'
 import { isAdmin } from '../api/client.ts'
-import { shownName } from '../api/live.ts'
+import { peerDisplayName } from '../api/live.ts'
 import { useAttempt } from '../ui/attempt.ts'
-import { labelOf } from '../ui/kinds.ts'
-import { Pages, paginate } from '../ui/pages.tsx'
-import { Badge, Dots } from '../ui/parts.tsx'
+import { extensionLabelOf } from '../ui/kinds.ts'
+import { PaginationButtons, paginate } from '../ui/pagination.tsx'
+import { Badge, RatioDots } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
-import { dropReplicas, leftOut, replicas, watchReplicas } from './replicas.ts'
+import { dropReplicas, excludedFilesByCid, replicas, watchReplicas } from './replicas.ts'
 
 export function ReplicaLists() {
   const { f, copies: w } = words.value
@@ -51,7 +51,7 @@ function ReplicaList({ title, help, files }: { title: string; help: string; file
           <ReplicaRow key={`${file.cid} ${file.author}`} file={file} />
         ))}
       </ul>
-      <Pages label={title} from={from} count={files.length} onPageChange={setPage} />
+      <PaginationButtons label={title} from={from} count={files.length} onPageChange={setPage} />
     </section>
   )
 }
@@ -59,18 +59,19 @@ function ReplicaList({ title, help, files }: { title: string; help: string; file
 function ReplicaRow({ file }: { file: Replica }) {
   const { f, copies: w } = words.value
   const { cid, name, size, author, nickname, isOwn, copies, wanted, state, holders } = file
-  const omitted = leftOut.value[cid] ?? []
-  const owner = shownName({ peerId: author, nickname })
+  const omitted = excludedFilesByCid.value[cid] ?? []
+  const owner = peerDisplayName({ peerId: author, nickname })
   return (
     <li class="row">
-      <Badge kind={labelOf(name) === '' ? 'folder' : 'other'} label={labelOf(name)} />
+      <Badge kind={extensionLabelOf(name) === '' ? 'folder' : 'other'} label={extensionLabelOf(name)} />
       <div class="what">
         <b>
           <bdi>{name}</bdi>
         </b>
         {isOwn ? (
           <p class={state === 'lost' ? 'trouble' : undefined}>
-            <Dots here={copies} all={Math.max(copies, wanted)} /> {w.count(copies, wanted)} {w.states[state]}
+            <RatioDots here={copies} all={Math.max(copies, wanted)} /> {w.count(copies, wanted)}{' '}
+            {w.states[state]}
           </p>
         ) : (
           <p>
@@ -91,7 +92,7 @@ function ReplicaRow({ file }: { file: Replica }) {
         {isOwn &&
           holders.map(holder => (
             <p key={holder.peerId}>
-              <bdi>{shownName(holder)}</bdi>{' '}
+              <bdi>{peerDisplayName(holder)}</bdi>{' '}
               {holder.isDamaged === true ? w.damaged : w.holders[holder.state](f.time(holder.since))}{' '}
               {holder.checkedAt !== null && w.checked(f.time(holder.checkedAt))}
             </p>

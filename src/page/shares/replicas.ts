@@ -4,36 +4,36 @@
 import { effect, signal } from '@preact/signals'
 import type { LeftOut, Replicas } from '../../node/api/api.ts'
 import { callApi, stream } from '../api/client.ts'
-import { replicaChanges } from '../api/live.ts'
-import { newestSetter } from '../api/newest.ts'
+import { latestResponseSetter } from '../api/latest-response.ts'
+import { replicasRevision } from '../api/live.ts'
 
 /** Shortest interval between two reads of the list, ms. */
 const REFRESH_MS = 500
 
 export const replicas = signal<Replicas>({ replicas: [], pledge: null })
 /** The files that were excluded from the replica orders made on this page, by cid. */
-export const leftOut = signal<Readonly<Record<string, readonly LeftOut[]>>>({})
+export const excludedFilesByCid = signal<Readonly<Record<string, readonly LeftOut[]>>>({})
 
 let changesRead: number | undefined
 let isReading = false
 
 async function refresh(): Promise<void> {
-  const set = newestSetter()
+  const set = latestResponseSetter()
   set(replicas, await callApi('GET /replicas'))
 }
 
 /** Reads the list now and after each change, until the returned function is called. */
 export function watchReplicas(): () => void {
   return effect(() => {
-    if (replicaChanges.value !== changesRead) void catchUp()
+    if (replicasRevision.value !== changesRead) void catchUp()
   })
 }
 
 async function catchUp(): Promise<void> {
   if (isReading) return
   isReading = true
-  while (changesRead !== replicaChanges.peek()) {
-    changesRead = replicaChanges.peek()
+  while (changesRead !== replicasRevision.peek()) {
+    changesRead = replicasRevision.peek()
     // A lost connection is reported elsewhere, and reconnecting triggers a reload.
     await refresh().catch(error => console.debug('the copies could not be read', error))
     await new Promise(resolve => setTimeout(resolve, REFRESH_MS))
@@ -44,7 +44,7 @@ async function catchUp(): Promise<void> {
 /** Requests replicas of a path. Resolves once the replica order exists; the node then continues without the page. */
 export async function orderReplicas(path: string): Promise<void> {
   for await (const { data } of stream('POST /replicas', { body: { path } })) {
-    leftOut.value = { ...leftOut.value, [data.cid]: data.leftOut ?? [] }
+    excludedFilesByCid.value = { ...excludedFilesByCid.value, [data.cid]: data.leftOut ?? [] }
     break
   }
   await refresh()

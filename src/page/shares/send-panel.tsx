@@ -3,16 +3,16 @@
  */
 
 import { useEffect, useRef } from 'preact/hooks'
-import { shownName, status } from '../api/live.ts'
+import { peerDisplayName, status } from '../api/live.ts'
 import { explainMessage } from '../ui/attempt.ts'
 import { CopyButton } from '../ui/copy.tsx'
-import { Strip, Wave } from '../ui/parts.tsx'
+import { ActivityIndicator, ProgressStrip } from '../ui/parts.tsx'
 import { Qr } from '../ui/qr.tsx'
 import { sequentialPieces } from '../ui/shapes.ts'
 import { words } from '../words/words.ts'
 import { ReceivePrompt, SendActions } from './actions.tsx'
-import { leftOutText } from './left-out.ts'
-import { currentSend, resend, type Sent, stopSending } from './sending.ts'
+import { exclusionText } from './exclusion-text.ts'
+import { currentSend, resend, type SendState, stopSending } from './sending.ts'
 
 export function SendPanel() {
   const w = words.value
@@ -53,7 +53,7 @@ export function SendPanel() {
           <ul class="left-out">
             {leftOut.map(file => (
               <li key={file.path}>
-                <bdi>{leftOutText(file, w)}</bdi>
+                <bdi>{exclusionText(file, w)}</bdi>
               </li>
             ))}
           </ul>
@@ -108,7 +108,7 @@ export function SendPanel() {
 }
 
 /** Explains which recipients can use the code, and offers a new code for other recipients. */
-function CodeScope({ sent: { to, isLocalOnly, rendezvous, progress } }: { sent: Sent }) {
+function CodeScope({ sent: { to, isLocalOnly, rendezvous, progress } }: { sent: SendState }) {
   const w = words.value.internet
   if (rendezvous !== undefined)
     return (
@@ -139,13 +139,13 @@ function CodeScope({ sent: { to, isLocalOnly, rendezvous, progress } }: { sent: 
   )
 }
 
-function State({ sent: { progress, isOver, failure } }: { sent: Sent }) {
+function State({ sent: { progress, isOver, failure } }: { sent: SendState }) {
   const w = words.value
   if (failure !== undefined) return <p class="trouble">{failure}</p>
   const receivers = progress?.receivers ?? []
   const complete = receivers.filter(({ hasAll }) => hasAll)
   const receiver = complete.find(({ isBrowser }) => !isBrowser) ?? complete[0] ?? receivers[0]
-  const name = receiver === undefined ? '' : receiver.isBrowser ? w.thePhone : shownName(receiver)
+  const name = receiver === undefined ? '' : receiver.isBrowser ? w.thePhone : peerDisplayName(receiver)
   if (receiver?.isBrowser && receiver.hasAll) return <p>{w.sentToPhone}</p>
   if (receiver?.problem !== undefined)
     return <p class="trouble">{explainMessage({ message: receiver.problem, reason: receiver.reason })}</p>
@@ -158,9 +158,9 @@ function State({ sent: { progress, isOver, failure } }: { sent: Sent }) {
   )
     return (
       <p class="life">
-        <Wave />
+        <ActivityIndicator />
         <span>
-          <bdi>{w.offers.states[offer.state](shownName(offer))}</bdi> {w.offers.keepOpen}
+          <bdi>{w.offers.states[offer.state](peerDisplayName(offer))}</bdi> {w.offers.keepOpen}
         </span>
       </p>
     )
@@ -168,7 +168,7 @@ function State({ sent: { progress, isOver, failure } }: { sent: Sent }) {
   if (receiver !== undefined)
     return (
       <>
-        <Strip pieces={sequentialPieces(receiver.bytes / (progress?.size || 1), true)} />
+        <ProgressStrip pieces={sequentialPieces(receiver.bytes / (progress?.size || 1), true)} />
         <p>
           <bdi>{w.friendGets(name)}</bdi>
         </p>
@@ -176,7 +176,7 @@ function State({ sent: { progress, isOver, failure } }: { sent: Sent }) {
     )
   return (
     <p class="life">
-      <Wave />
+      <ActivityIndicator />
       <span>
         {progress === undefined || progress.state === 'hashing' ? w.preparing : w.waitFriend}
         {(progress?.wrongCodes ?? 0) > 0 && ` ${w.guesses(progress?.wrongCodes ?? 0)}`}

@@ -20,7 +20,7 @@ export interface TargetDevice {
   nickname: string | null
 }
 
-export interface Sent {
+export interface SendState {
   name: string
   to: Recipient | TargetDevice
   isLocalOnly?: boolean
@@ -36,7 +36,7 @@ export interface Sent {
   failure?: Explanation
 }
 
-export const currentSend = signal<Sent | undefined>(undefined)
+export const currentSend = signal<SendState | undefined>(undefined)
 
 /** The recipient chosen for the next send. */
 export const recipient = signal<Recipient>('network')
@@ -84,7 +84,7 @@ async function runSend(
   to: Recipient | TargetDevice,
   signal: AbortSignal
 ): Promise<void> {
-  const update = (changes: Partial<Sent>): void => {
+  const update = (changes: Partial<SendState>): void => {
     if (!signal.aborted && currentSend.value !== undefined)
       currentSend.value = { ...currentSend.value, ...changes }
   }

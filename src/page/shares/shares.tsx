@@ -10,22 +10,22 @@ import { nameOf, shares, status } from '../api/live.ts'
 import { type Explanation, explain, explainMessage } from '../ui/attempt.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { copyText } from '../ui/copy.tsx'
-import { labelOf } from '../ui/kinds.ts'
-import { Pages, paginate } from '../ui/pages.tsx'
-import { Badge, Strip, WavyBorder } from '../ui/parts.tsx'
+import { extensionLabelOf } from '../ui/kinds.ts'
+import { PaginationButtons, paginate } from '../ui/pagination.tsx'
+import { Badge, ProgressStrip, WavyBorder } from '../ui/parts.tsx'
 import { sequentialPieces } from '../ui/shapes.ts'
 import { showErrorToast, showWarningToast } from '../ui/toast.tsx'
-import { isWide } from '../ui/wide.ts'
+import { isWideViewport } from '../ui/wide.ts'
 import { words } from '../words/words.ts'
 import { ShareActions } from './actions.tsx'
-import { AlsoServed } from './also-served.tsx'
 import { audienceChoices, audienceLabel, audienceOf } from './audience.tsx'
-import { leftOutText } from './left-out.ts'
-import { ConfirmDeletions, KeptFiles, LocateShare } from './moved.tsx'
+import { exclusionText } from './exclusion-text.ts'
+import { ConfirmDeletions, LocateShare, RecoverFilesPrompt } from './moved.tsx'
+import { OtherServedContent } from './other-served-content.tsx'
 import { ReplicaLists } from './replica-lists.tsx'
 import { orderReplicas, replicas } from './replicas.ts'
 import { SendPanel } from './send-panel.tsx'
-import { Waiting } from './waiting.tsx'
+import { UnpublishedFiles } from './unpublished-files.tsx'
 
 /** The maximum number of files listed as not shared. */
 const MAX_ERRORS_SHOWN = 20
@@ -62,7 +62,7 @@ export function MyShares() {
             <ShareRow key={share.id} share={share} />
           ))}
         </ul>
-        <Pages label={w.myShares} from={from} count={all.length} onPageChange={setPage} />
+        <PaginationButtons label={w.myShares} from={from} count={all.length} onPageChange={setPage} />
         {errors.length > 0 && (
           <div class="errors">
             <h3 class="trouble">{w.notShared(errors.length + more)}</h3>
@@ -70,7 +70,7 @@ export function MyShares() {
               {errors.slice(0, MAX_ERRORS_SHOWN).map(({ id, path, absolute, ...error }) => (
                 <li key={`${id} ${path}`}>
                   <span>
-                    <bdi>{leftOutText({ path, ...error }, w)}</bdi>
+                    <bdi>{exclusionText({ path, ...error }, w)}</bdi>
                   </span>
                   {isAdmin.value && error.reason === 'received-privately' && (
                     <button
@@ -116,10 +116,10 @@ export function MyShares() {
               )}
           </div>
         )}
-        {isAdmin.value && <AlsoServed />}
+        {isAdmin.value && <OtherServedContent />}
         <ReplicaLists />
       </section>
-      {isWide.value ? (
+      {isWideViewport.value ? (
         <WavyBorder from={80} to={60} deep={320} upright />
       ) : (
         <WavyBorder from={200} to={150} deep={230} />
@@ -138,7 +138,8 @@ function ShareRow({ share }: { share: Share }) {
   const attempt = (work: Promise<unknown>): void => {
     work.catch(error => setNotice(explain(error)))
   }
-  const isFile = !album && (files === 1 || (files === 0 && state === 'paused')) && labelOf(name) !== ''
+  const isFile =
+    !album && (files === 1 || (files === 0 && state === 'paused')) && extensionLabelOf(name) !== ''
   const isMissing = state === 'paused' && share.pending === 0 && !share.reshared
   const isReplaced = !isMissing && share.reason === 'folder-replaced' && !share.kept?.isFetching
   const canRequestReplicas =
@@ -175,14 +176,16 @@ function ShareRow({ share }: { share: Share }) {
   }
   return (
     <li class="row">
-      <Badge kind={isFile ? 'other' : 'folder'} label={labelOf(name)} />
+      <Badge kind={isFile ? 'other' : 'folder'} label={extensionLabelOf(name)} />
       <div class="what">
         <b title={path}>
           <BrowseLink at={album?.place ?? 'shares'} path={album || isFile ? '' : name}>
             <bdi>{name}</bdi>
           </BrowseLink>
         </b>
-        {progress !== null && <Strip pieces={sequentialPieces(progress.bytesDone / (bytes || 1), true)} />}
+        {progress !== null && (
+          <ProgressStrip pieces={sequentialPieces(progress.bytesDone / (bytes || 1), true)} />
+        )}
         <p>{stateOf(share, w)}</p>
         {share.reshared && <p>{w.served.reshared}</p>}
         {share.includeReceived && <p>{w.received.included}</p>}
@@ -198,8 +201,8 @@ function ShareRow({ share }: { share: Share }) {
             {isReplaced && <ConfirmDeletions id={id} name={name} />}
           </div>
         )}
-        {isAdmin.value && !(album && isMissing) && <KeptFiles share={share} name={name} />}
-        <Waiting share={share} attempt={attempt} />
+        {isAdmin.value && !(album && isMissing) && <RecoverFilesPrompt share={share} name={name} />}
+        <UnpublishedFiles share={share} attempt={attempt} />
         {notice !== '' && <p>{notice}</p>}
         <p class="acts">
           {cid !== null && !isViewer.value && (

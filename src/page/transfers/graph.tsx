@@ -3,16 +3,16 @@
  */
 import { words } from '../words/words.ts'
 import { graphPaths } from './graph-paths.ts'
-import { SPAN_S, samples, sumRates } from './rates.ts'
+import { GRAPH_SPAN_S, samples, sumRates } from './rates.ts'
 
 const WIDTH = 1080
 const HEIGHT = 200
 
-export function Graph() {
+export function TransferRateGraph() {
   const w = words.value
   const { down, up } = sumRates()
   const now = Date.now()
-  const paths = graphPaths(samples.value, { width: WIDTH, height: HEIGHT, now, spanMs: SPAN_S * 1_000 })
+  const paths = graphPaths(samples.value, { width: WIDTH, height: HEIGHT, now, spanMs: GRAPH_SPAN_S * 1_000 })
   const rate = (bytes: number): string => `${w.f.bytes(bytes)}/s`
   return (
     <figure class="graph">

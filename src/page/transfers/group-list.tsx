@@ -5,7 +5,7 @@ import type { ComponentChild } from 'preact'
 import { useState } from 'preact/hooks'
 import { nameOf } from '../api/live.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
-import { Pages, paginate } from '../ui/pages.tsx'
+import { PaginationButtons, paginate } from '../ui/pagination.tsx'
 import { PeerAvatar } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
 import type { TransferGroup } from './groups.ts'
@@ -22,7 +22,7 @@ interface Props<Item> {
   children(item: Item, group: TransferGroup<Item>, origin: ComponentChild): ComponentChild
 }
 
-export function GroupList<Item>({ label, groups, actions, children }: Props<Item>) {
+export function TransferGroupList<Item>({ label, groups, actions, children }: Props<Item>) {
   const w = words.value
   const [page, setPage] = useState(0)
   const [open, setOpen] = useState<readonly string[]>([])
@@ -73,7 +73,7 @@ export function GroupList<Item>({ label, groups, actions, children }: Props<Item
           ]
         })}
       </ul>
-      <Pages label={label} from={from} count={lines.length} onPageChange={setPage} />
+      <PaginationButtons label={label} from={from} count={lines.length} onPageChange={setPage} />
     </>
   )
 }

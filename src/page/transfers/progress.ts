@@ -15,7 +15,7 @@ export function fractionDone({ size, bytesDone }: Pick<Download, 'size' | 'bytes
 }
 
 /** Returns the piece states for the progress strip. A folder reports only its total progress, so its pieces are derived from that. */
-export function piecesOf(download: Progress): string {
+export function pieceStatesOf(download: Progress): string {
   return download.pieces ?? sequentialPieces(fractionDone(download), download.state === 'downloading')
 }
 
@@ -39,7 +39,7 @@ export function awaitedSources(
 }
 
 /** @param awaited - the names of the download's `awaitedSources` */
-export function progressOf(download: Progress, w: Words, awaited?: string[]): string {
+export function downloadProgressText(download: Progress, w: Words, awaited?: string[]): string {
   const { size, state, etaS } = download
   const amount =
     size === null ? '' : w.progress(Math.floor(fractionDone(download) * 100), w.f.bytes(size), '')

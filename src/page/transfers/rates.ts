@@ -6,7 +6,7 @@ import { activeTransferCount, connectionState, downloads, uploads } from '../api
 import type { RateSample } from './graph-paths.ts'
 
 /** The time span of the graph, in seconds. */
-export const SPAN_S = 300
+export const GRAPH_SPAN_S = 300
 const SAMPLE_INTERVAL_MS = 2_000
 
 export const samples = signal<readonly RateSample[]>([])
@@ -73,6 +73,6 @@ function takeSample(): void {
 }
 
 function addSample(sample: RateSample): void {
-  const oldest = Date.now() - SPAN_S * 1_000
+  const oldest = Date.now() - GRAPH_SPAN_S * 1_000
   samples.value = [...samples.peek().filter(({ at }) => at >= oldest), sample]
 }

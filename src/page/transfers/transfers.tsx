@@ -16,31 +16,31 @@ import {
   isTransferring,
   nameOf,
   pauseOrResume,
-  startNext,
+  prioritizeDownload,
   status,
   uploads
 } from '../api/live.ts'
-import { Cover } from '../files/cover.tsx'
+import { FolderCover } from '../files/cover.tsx'
 import { FollowButton } from '../follow/follow-button.tsx'
-import { albumsByCid } from '../search/albums.ts'
+import { groupFoldersByCid } from '../search/albums.ts'
 import { pastedLinks } from '../search/search.ts'
-import { Explained, explainMessage } from '../ui/attempt.ts'
+import { explainMessage, TranslatedError } from '../ui/attempt.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { Confirm } from '../ui/confirm.tsx'
-import { labelOf } from '../ui/kinds.ts'
+import { extensionLabelOf } from '../ui/kinds.ts'
 import { lazy } from '../ui/lazy.tsx'
-import { Lines } from '../ui/lines.tsx'
-import { Badge, Strip } from '../ui/parts.tsx'
+import { MessageList } from '../ui/lines.tsx'
+import { Badge, ProgressStrip } from '../ui/parts.tsx'
 import { pathTo, pathToFolder } from '../ui/routes.ts'
 import { showErrorToast } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
-import { AllDownloads } from './all-downloads.tsx'
-import { Graph } from './graph.tsx'
-import { GroupList } from './group-list.tsx'
+import { TransferRateGraph } from './graph.tsx'
+import { TransferGroupList } from './group-list.tsx'
 import { downloadGroups, parentOf, type TransferGroup, uploadGroups } from './groups.ts'
-import { awaitedSources, piecesOf, progressOf } from './progress.ts'
+import { PauseResumeAllButtons } from './pause-resume-all.tsx'
+import { awaitedSources, downloadProgressText, pieceStatesOf } from './progress.ts'
 
-const Followed = lazy(async () => (await import('../follow/followed.tsx')).Followed)
+const Followed = lazy(async () => (await import('../follow/followed-folders.tsx')).FollowedFolders)
 
 export function Transfers() {
   const w = words.value
@@ -50,7 +50,7 @@ export function Transfers() {
   )
   const named = uploads.value.map(transfer => ({
     ...transfer,
-    name: albumsByCid.value.get(transfer.cid)?.name ?? transfer.name
+    name: groupFoldersByCid.value.get(transfer.cid)?.name ?? transfer.name
   }))
   const mayClear = !isViewer.value && listed.some(({ state, readOnly }) => state === 'done' && !readOnly)
   return (
@@ -59,7 +59,7 @@ export function Transfers() {
       <section>
         <div class="head">
           <h2>{w.comingIn}</h2>
-          {isAdmin.value && listed.some(({ state }) => state !== 'done') && <AllDownloads />}
+          {isAdmin.value && listed.some(({ state }) => state !== 'done') && <PauseResumeAllButtons />}
           {mayClear && (
             <button type="button" onClick={() => void clearFinished().catch(showErrorToast)}>
               {w.queue.clear}
@@ -71,7 +71,7 @@ export function Transfers() {
             {w.nothingIn} {!isViewer.value && <a href={pathTo('find')}>{w.findSome}</a>}
           </p>
         )}
-        <GroupList
+        <TransferGroupList
           label={w.comingIn}
           groups={downloadGroups(listed, status.value?.downloads ?? '')}
           actions={group => <GroupActions group={group} />}
@@ -84,19 +84,19 @@ export function Transfers() {
               origin={origin}
             />
           )}
-        </GroupList>
+        </TransferGroupList>
       </section>
       <section>
-        <Graph />
+        <TransferRateGraph />
         <h2>{w.goingOut}</h2>
         {!named.some(({ state }) => state === 'sending' || state === 'waiting') && (
           <p class="empty">{w.nothingOut}</p>
         )}
-        <GroupList label={w.goingOut} groups={uploadGroups(named)}>
+        <TransferGroupList label={w.goingOut} groups={uploadGroups(named)}>
           {(upload, _, origin) => (
             <UploadRow key={`${upload.peerId} ${upload.cid}`} upload={upload} origin={origin} />
           )}
-        </GroupList>
+        </TransferGroupList>
       </section>
       {isAdmin.value && <Followed />}
     </div>
@@ -117,7 +117,7 @@ function GroupActions({ group: { stage, peer, folder, items } }: { group: Transf
   if (stage !== 'waiting' || isViewer.value || (own.length < 2 && !cancelled)) return null
   return (
     <>
-      <ActionButton label={w.queue.startNext} name={name} onClick={() => forAll(own, startNext)} />
+      <ActionButton label={w.queue.startNext} name={name} onClick={() => forAll(own, prioritizeDownload)} />
       <ActionButton label={w.cancel} name={name} onClick={async () => setCancelled(own)} />
       {cancelled && (
         <Confirm
@@ -159,9 +159,9 @@ function DownloadRow({
   return (
     <li class={origin ? 'row download' : 'row download grouped'}>
       {isFolder && listed ? (
-        <Cover folder={listed} />
+        <FolderCover folder={listed} />
       ) : (
-        <Badge kind={isFolder ? 'folder' : 'other'} label={labelOf(name)} />
+        <Badge kind={isFolder ? 'folder' : 'other'} label={extensionLabelOf(name)} />
       )}
       <div class="what">
         <b title={name}>
@@ -181,9 +181,9 @@ function DownloadRow({
           <Saved download={download} />
         ) : (
           <>
-            {(!isWaiting || download.bytesDone > 0) && <Strip pieces={piecesOf(download)} />}
+            {(!isWaiting || download.bytesDone > 0) && <ProgressStrip pieces={pieceStatesOf(download)} />}
             <p class={state === 'failed' ? 'trouble' : ''}>
-              <bdi>{progressOf(download, w, awaitedSources(download, isOnline)?.map(nameOf))}</bdi>{' '}
+              <bdi>{downloadProgressText(download, w, awaitedSources(download, isOnline)?.map(nameOf))}</bdi>{' '}
               {download.error !== null && (
                 <bdi>{explainMessage({ message: download.error, reason: download.reason })} </bdi>
               )}
@@ -210,7 +210,7 @@ function DownloadRow({
       {!isViewer.value && (
         <span class="acts">
           {!readOnly && isWaiting && state !== 'failed' && (
-            <ActionButton label={w.queue.startNext} name={name} onClick={() => startNext(id)} />
+            <ActionButton label={w.queue.startNext} name={name} onClick={() => prioritizeDownload(id)} />
           )}
           {!readOnly && isTransferring(download) && (
             <ActionButton label={w.pause} name={name} onClick={() => pauseOrResume(id, 'pause')} />
@@ -254,7 +254,7 @@ async function openFile({ id, path }: Download): Promise<void> {
     window.open(`${url}&pdf=true`, '_blank', 'noopener')
   } catch (error) {
     const isMissing = error instanceof ApiError && error.code === 'not-found'
-    throw isMissing ? new Explained(words.value.fileMissing(name)) : error
+    throw isMissing ? new TranslatedError(words.value.fileMissing(name)) : error
   }
 }
 
@@ -267,7 +267,7 @@ function Saved({ download: { size, path, trash, renamed = [], skipped = [] } }: 
     ...(trash === undefined ? [] : [w.replacedFilesIn(trash)]),
     ...notes
   ]
-  return <Lines lines={lines} />
+  return <MessageList lines={lines} />
 }
 
 function UploadRow({
@@ -280,7 +280,7 @@ function UploadRow({
   const w = words.value
   return (
     <li class="row">
-      <Badge kind="other" label={labelOf(name)} />
+      <Badge kind="other" label={extensionLabelOf(name)} />
       <div class="what">
         <b title={name}>
           <bdi>{name}</bdi>

@@ -11,7 +11,7 @@ import { withoutCommands } from './commands.ts'
 import { OriginalMessage, RemedyLink } from './message-parts.tsx'
 
 /** An error whose message is already complete and translated. */
-export class Explained extends Error {}
+export class TranslatedError extends Error {}
 
 /** A translated error message, with a link to its remedy if there is one. Empty when there is nothing to report. */
 export type Explanation = string | VNode
@@ -21,7 +21,7 @@ export type Explanation = string | VNode
  * that description.
  */
 export function explain(error: unknown): Explanation {
-  if (error instanceof Explained) return error.message
+  if (error instanceof TranslatedError) return error.message
   const { errors } = words.value
   const code = error instanceof ApiError && error.code in errors ? error.code : 'unexpected'
   const meaning = errors[code as keyof typeof errors]

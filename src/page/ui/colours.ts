@@ -3,14 +3,14 @@
  */
 import { effect, signal } from '@preact/signals'
 
-export type Colours = 'auto' | 'light' | 'dark'
+export type ColourScheme = 'auto' | 'light' | 'dark'
 
 const KEY = 'p2pnode-colours'
-const SCHEMES: Readonly<Record<Colours, string>> = { auto: 'light dark', light: 'light', dark: 'dark' }
+const SCHEMES: Readonly<Record<ColourScheme, string>> = { auto: 'light dark', light: 'light', dark: 'dark' }
 
-export const colours = signal<Colours>((localStorage.getItem(KEY) as Colours | null) ?? 'auto')
+export const colourScheme = signal<ColourScheme>((localStorage.getItem(KEY) as ColourScheme | null) ?? 'auto')
 
 effect(() => {
-  localStorage.setItem(KEY, colours.value)
-  document.documentElement.style.colorScheme = SCHEMES[colours.value] ?? SCHEMES.auto
+  localStorage.setItem(KEY, colourScheme.value)
+  document.documentElement.style.colorScheme = SCHEMES[colourScheme.value] ?? SCHEMES.auto
 })

@@ -5,16 +5,16 @@
 import { COMMAND_NAME } from '../../base/command-names.ts'
 
 /** A command or a flag, but not a path that contains the program's name. */
-export const COMMAND = new RegExp(`(?<=^|[ (\`])(p2pnode ${COMMAND_NAME}|--[a-z]{2}|-o\\b)`)
+export const CLI_COMMAND_PATTERN = new RegExp(`(?<=^|[ (\`])(p2pnode ${COMMAND_NAME}|--[a-z]{2}|-o\\b)`)
 
 /** Removes the clauses that name a command or a flag. The result is empty if the message says nothing else. */
 export function withoutCommands(message: string): string {
-  if (!COMMAND.test(message)) return message
+  if (!CLI_COMMAND_PATTERN.test(message)) return message
   const clauses = message
-    .replace(/ \((?:[^()]|\([^()]*\))*\)/g, aside => (COMMAND.test(aside) ? '' : aside))
+    .replace(/ \((?:[^()]|\([^()]*\))*\)/g, aside => (CLI_COMMAND_PATTERN.test(aside) ? '' : aside))
     .split(/(?=; |\. [A-Z])/)
   const kept = clauses.map((clause, i) => {
-    const at = clause.search(COMMAND)
+    const at = clause.search(CLI_COMMAND_PATTERN)
     if (at < 0) return clause
     // The first clause states the cause. In later clauses, only an alternative that precedes the command is worth keeping.
     const ends = i === 0 ? [/^.*(?=, (?:or|and) )/s, /^.*(?=[:,] )/s] : [/^.*(?=, or )/s]

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact'
 import { words } from '../words/words.ts'
 import { useAction } from './attempt.ts'
-import { Dialog, Wave } from './parts.tsx'
+import { ActivityIndicator, Dialog } from './parts.tsx'
 
 export interface ConfirmProps {
   title: string
@@ -40,7 +40,7 @@ export function Confirm({ title, action, run, onClose, children }: ConfirmProps)
           <button type="submit" class="main" aria-disabled={isBusy}>
             {action}
           </button>
-          {isBusy && <Wave />}
+          {isBusy && <ActivityIndicator />}
         </div>
       </form>
     </Dialog>

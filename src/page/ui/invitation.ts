@@ -8,7 +8,7 @@ import { navigate } from './routes.ts'
 export const pastedInvitation = signal('')
 
 /** If the text contains an invitation, opens the Group view so that the user can join. @returns whether it contains one */
-export function divertInvitation(typed: string): boolean {
+export function openIfInvitation(typed: string): boolean {
   const { kind, text } = parseText(typed)
   if (kind !== 'invitation') return false
   pastedInvitation.value = text

@@ -1,7 +1,7 @@
 /**
  * Classifies files into the kinds that users distinguish. Pure.
  */
-export type Kind = 'folder' | 'picture' | 'video' | 'sound' | 'text' | 'other'
+export type FileKind = 'folder' | 'picture' | 'video' | 'sound' | 'text' | 'other'
 
 /** The MIME types of text, including those outside `text/*`. */
 export const TEXT_TYPES = [
@@ -13,7 +13,7 @@ export const TEXT_TYPES = [
 /** Image types that a browser displays without running scripts. Only some browsers support HEIC. */
 const PICTURES = /^image\/(jpeg|png|gif|webp|avif|hei[cf]|bmp|x-icon|vnd\.microsoft\.icon)$/
 
-export function kindOf(mime: string): Kind {
+export function kindOf(mime: string): FileKind {
   if (mime === 'inode/directory') return 'folder'
   if (mime.startsWith('image/')) return 'picture'
   if (mime.startsWith('video/')) return 'video'
@@ -22,7 +22,7 @@ export function kindOf(mime: string): Kind {
 }
 
 /** Returns how a browser may show a file. Types that can contain scripts are never rendered; at most their source text is shown. */
-export function viewOf(mime: string): 'picture' | 'player' | 'text' | undefined {
+export function previewKindOf(mime: string): 'picture' | 'player' | 'text' | undefined {
   if (PICTURES.test(mime)) return 'picture'
   const kind = kindOf(mime)
   if (kind === 'video' || kind === 'sound') return 'player'
@@ -30,7 +30,7 @@ export function viewOf(mime: string): 'picture' | 'player' | 'text' | undefined 
 }
 
 /** Returns a file's extension in upper case for its badge, or an empty string if it has none of up to four characters. */
-export function labelOf(name: string): string {
+export function extensionLabelOf(name: string): string {
   return (/\.([a-z\d]{1,4})$/i.exec(name)?.[1] ?? '').toUpperCase()
 }
 

@@ -24,7 +24,7 @@ export function ExpandableList({ items }: { items: readonly ComponentChild[] }) 
   )
 }
 
-export function Lines({ lines, class: className }: { lines: readonly Explanation[]; class?: string }) {
+export function MessageList({ lines, class: className }: { lines: readonly Explanation[]; class?: string }) {
   return (
     <ExpandableList
       items={lines.map((line, i) => (

@@ -3,8 +3,8 @@
  */
 import type { ComponentChildren } from 'preact'
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
-import type { Kind } from './kinds.ts'
-import { avatarPath, borderPoints, pathOf, stripPaths } from './shapes.ts'
+import type { FileKind } from './kinds.ts'
+import { avatarPath, borderPoints, pathOf, progressStripPaths } from './shapes.ts'
 
 /** A peer's avatar. It is decorative, because the peer's name is shown beside it. */
 export function PeerAvatar({ seed, size, sea = false }: { seed: string; size: number; sea?: boolean }) {
@@ -69,8 +69,8 @@ export function WavyBorder({
 }
 
 /** A progress strip that shows a file's pieces in order. It is decorative, because the progress is also given as text. */
-export function Strip({ pieces }: { pieces: string }) {
-  const { missing, arriving, checked } = stripPaths(pieces)
+export function ProgressStrip({ pieces }: { pieces: string }) {
+  const { missing, arriving, checked } = progressStripPaths(pieces)
   return (
     <svg
       class="strip"
@@ -86,7 +86,7 @@ export function Strip({ pieces }: { pieces: string }) {
 }
 
 /** An activity indicator, shown while the node is querying or waiting. */
-export function Wave() {
+export function ActivityIndicator() {
   return (
     <svg class="wave" width="32" height="12" viewBox="0 0 32 12" aria-hidden="true">
       <path d="M-16 6q4-9 8 0t8 0 8 0 8 0 8 0 8 0 8 0" />
@@ -95,7 +95,7 @@ export function Wave() {
 }
 
 /** Shows the ratio `here` / `all` as up to three dots, of which that fraction is filled. */
-export function Dots({ here, all }: { here: number; all: number }) {
+export function RatioDots({ here, all }: { here: number; all: number }) {
   const shown = Math.min(all, 3)
   const full = here === 0 ? 0 : Math.max(1, Math.floor((here / all) * shown))
   return (
@@ -107,7 +107,7 @@ export function Dots({ here, all }: { here: number; all: number }) {
   )
 }
 
-export function Badge({ kind, label }: { kind: Kind; label: string }) {
+export function Badge({ kind, label }: { kind: FileKind; label: string }) {
   return (
     <span class="badge" aria-hidden="true">
       {kind === 'folder' ? (

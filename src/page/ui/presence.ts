@@ -1,5 +1,5 @@
 import type { OfflineMember } from '../../node/api/search-shapes.ts'
-import { type MemberDevice, shownName } from '../api/live.ts'
+import { type MemberDevice, peerDisplayName } from '../api/live.ts'
 import type { Words } from '../words/en.ts'
 
 /** Describes whether a member's device is online, or when it was last seen. */
@@ -10,5 +10,5 @@ export function presenceText({ isConnected, isOnline, lastSeenAt }: Partial<Memb
 
 /** Describes when an offline member was last seen, and whether the stored copy of their file list is incomplete. */
 export function keptListText(member: OfflineMember, w: Words): string {
-  return w.keptList[member.list ?? 'whole'](shownName(member), presenceText(member, w))
+  return w.keptList[member.list ?? 'whole'](peerDisplayName(member), presenceText(member, w))
 }

@@ -92,7 +92,7 @@ function seededPhases(seed: string): number[] {
  *
  * @param pieces - one character per cell: `0` missing, `1` arriving, `2` verified
  */
-export function stripPaths(pieces: string): { missing: string; arriving: string; checked: string } {
+export function progressStripPaths(pieces: string): { missing: string; arriving: string; checked: string } {
   const cells = (state: string): string =>
     [...pieces].map((piece, i) => (piece === state ? `M${i * 10} 0h9v10h-9z` : '')).join('')
   return { missing: cells('0'), arriving: cells('1'), checked: cells('2') }

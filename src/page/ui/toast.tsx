@@ -25,7 +25,7 @@ export function showErrorToast(error: unknown): void {
   showWarningToast(explain(error))
 }
 
-export function Message() {
+export function CurrentToast() {
   const { value } = message
   if (value === undefined) return null
   const close = (): void => {

@@ -5,17 +5,17 @@ import { signal } from '@preact/signals'
 
 const query = matchMedia('(min-width: 1000px)')
 
-export const isWide = signal(query.matches)
+export const isWideViewport = signal(query.matches)
 
 query.addEventListener('change', ({ matches }) => {
-  isWide.value = matches
+  isWideViewport.value = matches
 })
 
 const low = matchMedia('(min-width: 1000px) and (max-height: 939px)')
 
 /** Whether the window is wide but short, as on a laptop. The start page then makes more space for its actions. */
-export const isShort = signal(low.matches)
+export const isShortViewport = signal(low.matches)
 
 low.addEventListener('change', ({ matches }) => {
-  isShort.value = matches
+  isShortViewport.value = matches
 })

@@ -120,7 +120,7 @@ export function causeOf(reason: string): string | undefined {
 }
 
 /** Translates a remark about a share by matching its English text, because remarks have no reason code. */
-export function remarkOf(remark: string): string {
+export function translateRemark(remark: string): string {
   if (remark.includes('also shared with everyone')) return 'El mismo contenido también se comparte con todos'
   if (remark.includes('received privately')) return 'Contiene archivos que se recibieron en privado'
   return 'Hay una observación sobre uno de sus archivos'

@@ -2,7 +2,7 @@
  * All that the page says, in Spanish.
  */
 import type { Words } from './en.ts'
-import { causeOf, remarkOf } from './es-causes.ts'
+import { causeOf, translateRemark } from './es-causes.ts'
 import { formatFor } from './format.ts'
 
 const f = formatFor('es')
@@ -86,7 +86,7 @@ export const es: Words = {
   reload: 'Recargar',
   copyByHand: 'El navegador bloqueó el portapapeles. Copia el texto desde aquí:',
   causeOf,
-  remarkOf,
+  remarkOf: translateRemark,
   nodeReports: 'El nodo informa de un problema',
   original: 'Detalles en inglés',
   remedies: {

@@ -1,10 +1,10 @@
 /**
  * The reasons why a hit of this node's search is not shown, or its query was not sent. `--explain` prints the counts.
  */
-import type { SearchDrop } from './actions.ts'
+import type { SearchDropReason } from './actions.ts'
 
 /** The reasons why the engine does not deliver a hit, named as in its counters. */
-export type EngineHitDrop = Extract<SearchDrop, 'unasked-hits' | 'hit-limit' | 'cancelled'>
+export type EngineHitDrop = Extract<SearchDropReason, 'unasked-hits' | 'hit-limit' | 'cancelled'>
 
 /** The reasons why a received hit is not shown. `denied` instead applies to one of its providers, which is listed last. */
 export type HitDrop =
@@ -28,7 +28,7 @@ export type HitDrop =
   | 'denied'
 
 /** The reasons why this node did not send a query to a neighbour. `no-report` means that it was sent, but no report came back. */
-export type QueryDrop = Extract<SearchDrop, 'no-budget' | 'send-rate' | 'send-failed' | 'no-report'>
+export type QueryDrop = Extract<SearchDropReason, 'no-budget' | 'send-rate' | 'send-failed' | 'no-report'>
 
 /** The number of drops per reason. Reasons that did not occur are omitted. */
 export type DropCounts<Reason extends string> = Partial<Record<Reason, number>>

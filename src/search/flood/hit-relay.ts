@@ -14,7 +14,7 @@ export interface SizedHit {
   bytes: number
 }
 
-export interface Relayed {
+export interface HitRelayResult {
   pass: SizedHit[]
   /** The number of duplicate hits. */
   repeated: number
@@ -59,8 +59,8 @@ export class HitRelay<Source> {
     sources: number,
     freeBytes: number,
     sizeOf: (hit: WireHit) => number
-  ): Relayed {
-    const result: Relayed = { pass: [], repeated: 0, dropped: 0 }
+  ): HitRelayResult {
+    const result: HitRelayResult = { pass: [], repeated: 0, dropped: 0 }
     const used = this.#bySource.get(source) ?? { hits: 0, bytes: 0 }
     this.#bySource.set(source, used)
     let remaining = freeBytes
@@ -89,8 +89,8 @@ export class HitRelay<Source> {
   }
 
   /** Returns the held hits round-robin, up to the limit. Call when all sources have responded or timed out. */
-  release(): Relayed {
-    const result: Relayed = { pass: [], repeated: 0, dropped: 0 }
+  release(): HitRelayResult {
+    const result: HitRelayResult = { pass: [], repeated: 0, dropped: 0 }
     const queues = [...this.#held.values()]
     for (let index = 0; queues.some(queue => index < queue.length); index++) {
       for (const queue of queues) {

@@ -4,7 +4,7 @@
  */
 import { SeenTable } from '../../base/seen-table.ts'
 import type { BucketRate } from '../../base/token-bucket.ts'
-import { DEPARTED_PEER_MS, MAX_DEPARTED_PEERS, MAX_UNREPORTED_QUERIES } from '../constants.ts'
+import { DEPARTED_PEER_TTL_MS, MAX_DEPARTED_PEERS, MAX_UNREPORTED_QUERIES } from '../constants.ts'
 import { type LinkRates, NeighbourRates, UNLIMITED_LINK } from '../neighbour-rates.ts'
 import type { EngineOptions, NeighbourInfo } from './actions.ts'
 
@@ -25,7 +25,7 @@ export class Neighbours<Peer> {
   constructor(rate: BucketRate | undefined, now: number, linkOf?: EngineOptions<Peer>['linkOf']) {
     this.#rate = rate
     this.#linkOf = linkOf
-    this.#departed = new SeenTable({ lifetimeMs: DEPARTED_PEER_MS, capacity: MAX_DEPARTED_PEERS }, now)
+    this.#departed = new SeenTable({ lifetimeMs: DEPARTED_PEER_TTL_MS, capacity: MAX_DEPARTED_PEERS }, now)
   }
 
   has(peer: Peer): boolean {

@@ -36,13 +36,13 @@ export class QueryForwarder<Peer> {
    * Sends the query to the targets. If the budget does not cover them all, a random subset is chosen and the round is marked as
    * truncated.
    */
-  spread(round: FloodRound<Peer>, fields: ForwardedFields, targets: readonly Peer[], now: number): void {
+  forward(round: FloodRound<Peer>, fields: ForwardedFields, targets: readonly Peer[], now: number): void {
     if (isSweep(round.query)) return void this.#sweep(round, fields, targets, now)
     const { onDropped, neighbours, random } = this.#options
     const { rates } = neighbours
     const open: Peer[] = []
     for (const peer of targets) {
-      if ((rates.get(peer)?.sendable(round.query.ours, now) ?? 0) > 0) open.push(peer)
+      if ((rates.get(peer)?.availableSendTokens(round.query.ours, now) ?? 0) > 0) open.push(peer)
     }
     const chosen = open.length <= fields.budget ? open : sample(open, fields.budget, random)
     if (open.length < targets.length) onDropped(round.query, 'send-rate', targets.length - open.length)
@@ -57,7 +57,7 @@ export class QueryForwarder<Peer> {
     for (const peer of silent) this.#sendOne(round, peer, fields, 0, now)
     let isShort = false
     for (const [i, peer] of others.entries()) {
-      const affordable = (rates.get(peer)?.sendable(round.query.ours, now) ?? 1) - 1
+      const affordable = (rates.get(peer)?.availableSendTokens(round.query.ours, now) ?? 1) - 1
       const share = budgetShare(fields.budget - silent.length, others.length, i)
       isShort ||= fields.ttl > 1 && affordable < Math.min(share, RATE_LIMITED_BELOW)
       this.#sendOne(round, peer, fields, fields.ttl === 1 ? 0 : Math.min(share, affordable), now)
@@ -71,7 +71,8 @@ export class QueryForwarder<Peer> {
     const cost = costOf({ ...fields, budget: 0, receipts: query.receipts })
     for (const peer of targets) {
       if (fields.hops >= SWEEP_FULL_HOPS && neighbours.link(peer).wantsSweeps === false) continue
-      if ((neighbours.get(peer)?.sendable(query.ours, now) ?? 0) < cost) onDropped(query, 'send-rate', 1)
+      if ((neighbours.get(peer)?.availableSendTokens(query.ours, now) ?? 0) < cost)
+        onDropped(query, 'send-rate', 1)
       else this.#sendOne(round, peer, fields, 0, now)
     }
     // Sweeps have no reports to wait for.

@@ -5,7 +5,7 @@ import {
   MAX_CONTROL_FRAME_BYTES,
   MAX_QUERY_HIT_BYTES,
   MAX_QUERY_HITS,
-  MAX_VISITS
+  MAX_REPORTED_VISITS
 } from '../../wire/limits.ts'
 import type { FloodReport, SearchMessage } from '../../wire/search-message.ts'
 
@@ -30,7 +30,7 @@ export function addReport(total: FloodReport, part: FloodReport): void {
   if (part.released) total.released = true
   if (part.visits === undefined) return
   total.visits ??= []
-  total.visits.push(...part.visits.slice(0, MAX_VISITS - total.visits.length))
+  total.visits.push(...part.visits.slice(0, MAX_REPORTED_VISITS - total.visits.length))
 }
 
 /**
@@ -50,7 +50,7 @@ export function clampReport(report: FloodReport, budget: number): FloodReport {
 }
 
 /** Builds the report message for the parent. The totals include this message and its size. */
-export function sealReport(
+export function buildReportMessage(
   id: string,
   { nodes, queries, answers, bytes, duplicates, truncated, busy, released, visits }: FloodReport,
   sizeOf: (message: SearchMessage) => number

@@ -5,16 +5,16 @@ import type { Counters } from '../../base/counters.ts'
 import type { FloodReport, SearchMessage } from '../../wire/search-message.ts'
 import { MAX_OPEN_ROUNDS } from '../constants.ts'
 import { SilenceDetector } from '../silence-detector.ts'
-import type { SearchDrop } from './actions.ts'
-import type { HitReturn } from './hit-return.ts'
+import type { SearchDropReason } from './actions.ts'
+import type { HitRouter } from './hit-router.ts'
 import type { Neighbours } from './neighbours.ts'
 import type { FloodRound, QueryState } from './query-state.ts'
-import { addReport, clampReport, emptyReport, sealReport } from './report.ts'
+import { addReport, buildReportMessage, clampReport, emptyReport } from './report.ts'
 
 export interface RoundsOptions<Peer> {
   neighbours: Neighbours<Peer>
-  hits: HitReturn<Peer>
-  drops: Counters<SearchDrop>
+  hits: HitRouter<Peer>
+  drops: Counters<SearchDropReason>
   sizeOf: (message: SearchMessage) => number
   send: (to: Peer, message: SearchMessage) => void
   /** Called with the final report when one of this node's queries ends. */
@@ -43,12 +43,12 @@ export class Rounds<Peer> {
     let next: number | undefined
     for (const { endsAt, fixedEndsAt } of this.#open) next = Math.min(next ?? endsAt, endsAt, fixedEndsAt)
     for (const [child, silence] of this.#watched())
-      next = Math.min(next ?? Infinity, silence.dueAt(this.#options.neighbours.link(child)))
+      next = Math.min(next ?? Infinity, silence.nextCheckAt(this.#options.neighbours.link(child)))
     return next
   }
 
   /** Returns the open rounds whose query came from `parent`. */
-  from(parent: Peer): FloodRound<Peer>[] {
+  withParent(parent: Peer): FloodRound<Peer>[] {
     return [...this.#open].filter(round => round.parent === parent)
   }
 
@@ -90,7 +90,7 @@ export class Rounds<Peer> {
   }
 
   /** Stops waiting for a neighbour that has left or does not respond to pings. */
-  onLeft(peer: Peer, now: number): void {
+  onNeighbourLeft(peer: Peer, now: number): void {
     this.#silences.delete(peer)
     for (const round of [...this.#open]) {
       if (!round.waiting.has(peer)) continue
@@ -111,7 +111,7 @@ export class Rounds<Peer> {
       if (verdict === 'ping') send(child, { type: 'ping', nonce: 0 })
       if (verdict !== 'silent') continue
       neighbours.frozen.add(child)
-      this.onLeft(child, now)
+      this.onNeighbourLeft(child, now)
     }
   }
 
@@ -167,7 +167,7 @@ export class Rounds<Peer> {
     const rates = parent === undefined ? undefined : neighbours.get(parent)
     if (!round.wantsReport || parent === undefined || rates === undefined) return
     rates.refundReceived(Math.max(0, round.budget - totals.queries), now)
-    send(parent, sealReport(query.id, totals, sizeOf))
+    send(parent, buildReportMessage(query.id, totals, sizeOf))
   }
 
   /** Stops waiting for a child's report, and counts only the traffic received from that child. */

@@ -2,7 +2,7 @@
  * Limits, timeouts and validation of flooded queries, shared by several modules.
  */
 import type { BucketRate } from '../../base/token-bucket.ts'
-import { MAX_QUERY_BUDGET, MAX_QUERY_REACH, QUERY_BUDGET } from '../../wire/limits.ts'
+import { MAX_QUERY_BUDGET, MAX_QUERY_HOPS, QUERY_BUDGET } from '../../wire/limits.ts'
 import type { Query } from '../../wire/search-message.ts'
 import { HOP_RTTS, HOP_SLACK_MS, QUERY_RATE, REPORT_HOP_MS, REPORT_SLACK_MS } from '../constants.ts'
 import { UNMEASURED_RTT_MS } from '../silence-detector.ts'
@@ -46,7 +46,7 @@ export function isWellFormed({ ttl, hops, budget }: Query, limits: FloodLimits):
     Number.isInteger(budget) &&
     ttl >= 1 &&
     hops >= 0 &&
-    ttl + hops <= MAX_QUERY_REACH &&
+    ttl + hops <= MAX_QUERY_HOPS &&
     budget >= 0 &&
     budget <= limits.classicBudget
   )

@@ -4,7 +4,7 @@
  * ../../wire/SPEC.md, "Sweeps".
  */
 import type { Query } from '../../wire/search-message.ts'
-import { FEEDERS, FORWARDED_SWEEP_COST, OWN_SWEEP_COST } from '../constants.ts'
+import { FEEDER_COUNT, FORWARDED_SWEEP_COST, OWN_SWEEP_COST } from '../constants.ts'
 import type { NeighbourInfo } from './actions.ts'
 
 /** A neighbour that may become a feeder. `lot` is a random number per link; choosing by age or speed would partition the network. */
@@ -12,7 +12,7 @@ type Candidate = Pick<NeighbourInfo, 'wantsSweeps'> & { lot: number }
 
 /** Whether to request every sweep from this neighbour. @param links - all neighbours */
 export function isFeeder({ lot }: Candidate, links: readonly Candidate[]): boolean {
-  return links.filter(other => other.wantsSweeps !== undefined && other.lot < lot).length < FEEDERS
+  return links.filter(other => other.wantsSweeps !== undefined && other.lot < lot).length < FEEDER_COUNT
 }
 
 /**

@@ -7,7 +7,7 @@
  * are also unverified.
  */
 import type { PeerKey } from '../../base/ports.ts'
-import { CONFIRMED_PROVIDERS, CONFIRMED_ROWS } from '../constants.ts'
+import { PROVIDERS_TO_CONFIRM, ROWS_TO_CONFIRM } from '../constants.ts'
 import type { HitRow } from './results.ts'
 
 export interface ConfirmRequest {
@@ -44,14 +44,16 @@ export class Confirmations {
    * @param when - `start`: the search may finish immediately, so signed catalog hits are not confirmed yet
    */
   onRow({ row, cid, stage, providers, restricted }: HitRow, when: 'start' | 'open'): ConfirmRequest[] {
-    if (row > CONFIRMED_ROWS || restricted) return []
+    if (row > ROWS_TO_CONFIRM || restricted) return []
     const isSigned = stage === 'catalogue' && providers.some(({ how }) => how !== 'index')
     if (isSigned && (when === 'start' || providers.some(({ how }) => how === 'own'))) return []
     const requests = this.#requestsByCid.get(cid) ?? { peers: new Set(), open: new Map(), isConfirmed: false }
     this.#requestsByCid.set(cid, requests)
     const capacity = isSigned
-      ? Number(!requests.isConfirmed && requests.open.size === 0 && requests.peers.size < CONFIRMED_PROVIDERS)
-      : CONFIRMED_PROVIDERS - requests.peers.size
+      ? Number(
+          !requests.isConfirmed && requests.open.size === 0 && requests.peers.size < PROVIDERS_TO_CONFIRM
+        )
+      : PROVIDERS_TO_CONFIRM - requests.peers.size
     const candidates = providers.filter(
       ({ peerId, confirmed, denied }) => (isSigned || !confirmed) && !denied && !requests.peers.has(peerId)
     )

@@ -33,7 +33,7 @@ export interface CoverageTotals {
 }
 
 /** All known providers that a search must cover. */
-export interface Census {
+export interface ProviderCensus {
   own: { files: number; listing: ListingState }
   providers: readonly KnownProvider[]
   /** Whether the initial exchange of catalog heads is still in progress. */

@@ -2,7 +2,7 @@
  * Hits that were found and are not shown yet, one for each cid.
  */
 import type { PeerKey } from '../../base/ports.ts'
-import { musicOf, withTags } from '../../wire/tags.ts'
+import { musicMetadataOf, withTags } from '../../wire/tags.ts'
 import type { StageHit } from './hit-trust.ts'
 import { isOwn, mergeProviders } from './results.ts'
 
@@ -47,7 +47,7 @@ function merged(known: StageHit, hit: StageHit): StageHit {
   const [named, other] = isBetter ? [hit, known] : [known, hit]
   return {
     ...known,
-    entry: withTags(named.entry, musicOf(other.entry)),
+    entry: withTags(named.entry, musicMetadataOf(other.entry)),
     providers: mergeProviders(named.providers, other.providers),
     score: Math.max(known.score ?? 0, hit.score ?? 0)
   }

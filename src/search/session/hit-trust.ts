@@ -15,14 +15,14 @@
  */
 import type { PeerKey } from '../../base/ports.ts'
 import {
-  CONFIRMED_ROWS,
   DECOY_DELAY_MS,
   DECOY_GRACE_MS,
-  DECOY_MS,
+  DECOY_TIMEOUT_MS,
   DEFAULT_LIMIT,
   MAX_DECOYS,
   MAX_DECOYS_AMONG_LIARS,
-  MIN_PROBE_MS
+  MIN_PROBE_MS,
+  ROWS_TO_CONFIRM
 } from '../constants.ts'
 import type { Reputation } from './reputation.ts'
 import type { Hit, SearchStage } from './results.ts'
@@ -79,17 +79,17 @@ export class HitTrust {
   }
 
   /** Whether a sender with held hits can still be sent a decoy. */
-  get hasUntested(): boolean {
+  get hasUntestedSenders(): boolean {
     return this.#decoys < this.#maxDecoys && this.#inState('unknown').some(({ held }) => held.size > 0)
   }
 
   /** The number of files that are held back. The protocols limit how many one sender can add. */
-  get heldCount(): number {
+  get withheldFileCount(): number {
     return this.#sendersOf.size
   }
 
   /** The senders that have held hits and may still pass the test. */
-  get undecided(): PeerKey[] {
+  get undecidedSenders(): PeerKey[] {
     return [...this.#senders].flatMap(([peer, { state, held }]) =>
       held.size > 0 && state !== 'silent' ? peer : []
     )
@@ -131,14 +131,14 @@ export class HitTrust {
    */
   takeDueDecoys(now: number, isFinalRound: boolean, testsAll = false): DecoyRequest[] {
     const requests: DecoyRequest[] = []
-    if (this.heldCount === 0) return requests
+    if (this.withheldFileCount === 0) return requests
     const suspectsCollusion = this.#suspectsCollusion(now)
     const tested = this.#inState('tested')
     const expected = new Set([...this.#shown, ...tested.flatMap(({ held }) => [...held.keys()])])
     const capacity = Math.min(this.#maxDecoys - this.#decoys, MAX_DECOYS - tested.length)
     for (const [peer, sender] of this.#senders) {
       const { state, way: channel, stage, firstHitAt, held } = sender
-      if ((expected.size >= CONFIRMED_ROWS && !testsAll) || requests.length >= capacity) break
+      if ((expected.size >= ROWS_TO_CONFIRM && !testsAll) || requests.length >= capacity) break
       // In `find` responses a provider reports only its own files, so waiting for a second sender is pointless.
       const hasWaited =
         channel === 'find' || isFinalRound || suspectsCollusion || now >= firstHitAt + DECOY_DELAY_MS
@@ -288,7 +288,7 @@ export class HitTrust {
  */
 function decoyTimeoutMs({ way: channel, responseMs }: Sender): number {
   // A provider on a slow connection must not lose its rank.
-  if (channel === 'find') return Math.max(DECOY_MS, 1.5 * responseMs)
-  if (channel === 'index') return DECOY_MS
-  return Math.min(DECOY_MS, Math.max(MIN_PROBE_MS, 2 * responseMs))
+  if (channel === 'find') return Math.max(DECOY_TIMEOUT_MS, 1.5 * responseMs)
+  if (channel === 'index') return DECOY_TIMEOUT_MS
+  return Math.min(DECOY_TIMEOUT_MS, Math.max(MIN_PROBE_MS, 2 * responseMs))
 }

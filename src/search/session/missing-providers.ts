@@ -21,13 +21,13 @@ export class MissingProviders {
   readonly #absent = new Map<PeerKey, MissingProvider & { since: number; retries: number; retryAt: number }>()
   readonly #failedDials = new Map<PeerKey, number>()
 
-  of(peer: PeerKey, seq: number): MissingProvider | undefined {
+  get(peer: PeerKey, seq: number): MissingProvider | undefined {
     const absence = this.#absent.get(peer)
     return absence?.seq === seq ? absence : undefined
   }
 
   onFailed(peer: PeerKey, absence: MissingProvider, now: number): void {
-    if (this.of(peer, absence.seq) === undefined)
+    if (this.get(peer, absence.seq) === undefined)
       setMostRecent(
         this.#absent,
         peer,
@@ -55,7 +55,7 @@ export class MissingProviders {
   }
 
   /** Returns the provider whose retry is most overdue, if any, and schedules its next retry. */
-  takeDue(now: number): (MissingProvider & { peer: PeerKey; since: number }) | undefined {
+  takeDueRetry(now: number): (MissingProvider & { peer: PeerKey; since: number }) | undefined {
     const [peer, due] = [...this.#absent].sort(([, a], [, b]) => a.retryAt - b.retryAt)[0] ?? []
     if (peer === undefined || due === undefined || due.retryAt > now) return undefined
     due.retryAt = now + backoffMs(++due.retries, FIRST_RETRY_MS, LONGEST_RETRY_MS)

@@ -3,7 +3,7 @@
  */
 
 import type { PeerKey } from '../../base/ports.ts'
-import { withEqualFolderFirst } from '../../catalog/index.ts'
+import { promoteExactFolderMatch } from '../../catalog/index.ts'
 import { type Hit, isOwn } from './results.ts'
 
 /**
@@ -40,7 +40,7 @@ export function inPageOrder<Result extends readonly Hit[]>(
       return each
     })
     .sort((a, b) => b.tier - a.tier || a.turn - b.turn)
-  return withEqualFolderFirst(ranked, ({ isReady }) => isReady || !ranked[0]?.isReady).map(
+  return promoteExactFolderMatch(ranked, ({ isReady }) => isReady || !ranked[0]?.isReady).map(
     ({ result }) => result
   )
 }

@@ -2,12 +2,12 @@
  * Selects and orders the hits that are shown on one page. Pure.
  */
 import {
-  albumOfExtras,
+  albumOfExtrasFolder,
   compareNames,
   folderOf,
-  folderTarget,
   isAudio,
-  locationsOf
+  locationsOf,
+  remoteFolderPath
 } from '../../base/hit-folders.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import type { StageHit } from './hit-trust.ts'
@@ -112,11 +112,12 @@ export class Page {
     this.fill([], elapsedMs)
     this.add(unverified, elapsedMs)
     if (unverified.length > 0) this.fill([], elapsedMs)
-    for (const { stage } of this.#progress.pool.values()) this.#ports.stages.dropHits(stage, 'limit', 1)
+    for (const { stage } of this.#progress.pool.values())
+      this.#ports.stages.countDroppedHits(stage, 'limit', 1)
   }
 
   /** Retains for later pages the rows that may still gain one of the `unfinished` peers as a provider. */
-  keepRows(unfinished: readonly PeerKey[]): void {
+  retainRows(unfinished: readonly PeerKey[]): void {
     for (const row of this.results.first(this.results.size))
       if (unfinished.some(peer => !row.providers.some(({ peerId }) => peerId === peer)))
         this.#progress.shown.set(row.cid, row)
@@ -146,8 +147,8 @@ export class Page {
   #foldersOf({ entry, providers }: StageHit): string[] {
     if (!this.#options.isGrouped) return []
     return locationsOf({ path: entry.path, providers }).flatMap(({ provider, path }) => {
-      const album = this.#options.isByAlbum && albumOfExtras(folderOf(path), isAudio(entry))
-      return path.includes('/') ? folderTarget(provider.peerId, album || folderOf(path)) : []
+      const album = this.#options.isByAlbum && albumOfExtrasFolder(folderOf(path), isAudio(entry))
+      return path.includes('/') ? remoteFolderPath(provider.peerId, album || folderOf(path)) : []
     })
   }
 
@@ -155,7 +156,7 @@ export class Page {
     const { shown } = this.#progress
     const earlier = shown.get(hit.entry.cid)
     const row = earlier && withHit(earlier, hit)
-    if (row === undefined) return void this.#ports.stages.dropHits(hit.stage, 'repeated', 1)
+    if (row === undefined) return void this.#ports.stages.countDroppedHits(hit.stage, 'repeated', 1)
     shown.set(row.cid, row)
     this.#ports.onRow('hit-updated', row)
   }
@@ -164,11 +165,11 @@ export class Page {
     const { stages, onRow } = this.#ports
     const added = this.results.add(hit, hit.stage, elapsedMs)
     if (added.kind === 'dropped') {
-      stages.dropHits(hit.stage, added.reason, 1)
+      stages.countDroppedHits(hit.stage, added.reason, 1)
       return
     }
     if (added.kind === 'new') {
-      const cost = stages.cost(hit.stage)
+      const cost = stages.reportOf(hit.stage)
       if (cost !== undefined) cost.hits++
       this.#progress.shown.set(hit.entry.cid, undefined)
       this.#progress.nextRow++

@@ -4,7 +4,7 @@
  */
 import type { PeerKey } from '../../base/ports.ts'
 import { SeenTable } from '../../base/seen-table.ts'
-import { LIAR_MS, PASSED_MS, REMEMBERED_VERDICTS } from '../constants.ts'
+import { LIAR_VERDICT_TTL_MS, PASSED_VERDICT_TTL_MS, REMEMBERED_VERDICTS } from '../constants.ts'
 
 export type DecoyVerdict = 'passed' | 'liar'
 
@@ -17,7 +17,7 @@ export class Reputation {
     const table = (lifetimeMs: number): SeenTable<PeerKey, number> =>
       new SeenTable({ lifetimeMs, capacity: REMEMBERED_VERDICTS }, now)
     // Separate tables, so that peers that pass cannot evict liars.
-    this.#verdicts = { passed: table(PASSED_MS), liar: table(LIAR_MS) }
+    this.#verdicts = { passed: table(PASSED_VERDICT_TTL_MS), liar: table(LIAR_VERDICT_TTL_MS) }
   }
 
   /** The number of stored verdicts. */
@@ -32,16 +32,16 @@ export class Reputation {
   verdictOf(peer: PeerKey, now: number): DecoyVerdict | undefined {
     if (this.isLiar(peer, now)) return 'liar'
     const at = this.#verdicts.passed.get(peer) ?? Number.NEGATIVE_INFINITY
-    return now - at < PASSED_MS ? 'passed' : undefined
+    return now - at < PASSED_VERDICT_TTL_MS ? 'passed' : undefined
   }
 
   isLiar(peer: PeerKey, now: number): boolean {
-    return now - (this.#verdicts.liar.get(peer) ?? Number.NEGATIVE_INFINITY) < LIAR_MS
+    return now - (this.#verdicts.liar.get(peer) ?? Number.NEGATIVE_INFINITY) < LIAR_VERDICT_TTL_MS
   }
 
   /** Whether a liar was detected recently. */
   hasLiars(now: number): boolean {
-    return now - this.#lastLieAt < LIAR_MS
+    return now - this.#lastLieAt < LIAR_VERDICT_TTL_MS
   }
 
   record(peer: PeerKey, verdict: DecoyVerdict, now: number): void {

@@ -2,8 +2,14 @@
  * The rows of one page of a search: distinct cids in the order they were found, each with its providers.
  */
 import type { PeerKey } from '../../base/ports.ts'
-import { type AudioProperties, musicOf, type TaggedEntry, type Tags, withTags } from '../../wire/tags.ts'
-import { MAX_COUNTED_PER_PEER, MAX_ROW_PROVIDERS } from '../constants.ts'
+import {
+  type AudioProperties,
+  musicMetadataOf,
+  type TaggedEntry,
+  type Tags,
+  withTags
+} from '../../wire/tags.ts'
+import { MAX_COUNTED_RESULTS_PER_PEER, MAX_ROW_PROVIDERS } from '../constants.ts'
 import type { HitDrop } from '../flood/drops.ts'
 
 export type SearchStage = 'catalogue' | 'neighbours' | 'index' | 'flood'
@@ -148,7 +154,7 @@ export class SearchResults {
     if (this.#counted.has(entry.cid)) return
     const contributed = this.#contributed.get(from) ?? 0
     const isOurs = providers.some(({ peerId }) => peerId === this.#self)
-    if (!isOurs && contributed >= MAX_COUNTED_PER_PEER) return
+    if (!isOurs && contributed >= MAX_COUNTED_RESULTS_PER_PEER) return
     if (!isOurs) this.#contributed.set(from, contributed + 1)
     this.#counted.add(entry.cid)
   }
@@ -168,7 +174,7 @@ export function withHit(row: HitRow, { entry, providers: incoming, restricted }:
     each.how === 'own' && entry.path !== row.path ? { ...each, path: entry.path } : each
   )
   const providers = mergeProviders(row.providers, withPaths)
-  const next = withTags({ ...row, providers }, musicOf(entry))
+  const next = withTags({ ...row, providers }, musicMetadataOf(entry))
   return providers !== row.providers || Object.keys(next).length > Object.keys(row).length ? next : undefined
 }
 

@@ -8,11 +8,11 @@ import { displayLocationOf } from '../../base/hit-folders.ts'
 import type { PeerKey, Random } from '../../base/ports.ts'
 import {
   dependsOnTags,
+  markUncachedIfTagged,
   matches,
   matchingFolderOf,
   type ParsedQuery,
-  rank,
-  withTaggedUncached
+  rank
 } from '../../catalog/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { IndexHit } from '../../wire/index-message.ts'
@@ -32,8 +32,8 @@ import type { Hit, SearchStage } from './results.ts'
 import { SearchSession } from './session.ts'
 import type {
   FindResponse,
+  NeighbourQuery,
   NetworkView,
-  OpenQuery,
   ProviderFindRequest,
   SearchSessionOptions,
   SessionEvent,
@@ -51,7 +51,7 @@ export interface SearchPorts
   now(): number
   random: Random
   /** Returns the number of nodes that this node has discovered by other means than their catalog heads. */
-  knownNodes(): number
+  knownNodeCount(): number
   /** Prepares a query to the neighbours for which `isRecipient` returns true. Call `send` on the result to send it. */
   prepareQuery(
     request: Omit<FloodRequest<PeerKey>, 'exclude'>,
@@ -137,7 +137,7 @@ export interface SearchRunOptions extends Pick<HitContext, 'nicknameOf'> {
 type FloodEvent = Exclude<SearchAction<PeerKey>, { kind: 'send' | 'strike' }>
 
 interface SentQuery {
-  query: OpenQuery
+  query: NeighbourQuery
   receipts: ReceiptMatcher
   /** The providers' nicknames, as given in the hits. */
   nicknames: Map<PeerKey, string>
@@ -171,11 +171,11 @@ export class SearchRun {
       census: () => {
         const census = ports.census()
         return dependsOnTags(query)
-          ? { ...census, providers: census.providers.map(withTaggedUncached) }
+          ? { ...census, providers: census.providers.map(markUncachedIfTagged) }
           : census
       },
       canConfirm: ports.confirm !== undefined,
-      knownNodes: Math.max(ports.knownNodes(), ports.neighbours().length),
+      knownNodeCount: Math.max(ports.knownNodeCount(), ports.neighbours().length),
       isLarge: index?.isNeeded === true,
       hasIndex: index?.canLookUp(query, session.strategy === 'index') === true
     }
@@ -222,12 +222,12 @@ export class SearchRun {
     const { stages } = this.#session
     const { stage, only } = sent.query
     if (event.kind === 'hits') this.#onHits(sent, event)
-    else if (event.kind === 'hits-dropped') stages.dropHits(stage, event.reason, event.count)
+    else if (event.kind === 'hits-dropped') stages.countDroppedHits(stage, event.reason, event.count)
     else if (event.kind === 'ended') {
       sent.hasEnded = true
-      this.#execute(this.#session.onEnded(sent.query, event.report, this.#options.ports.now()))
+      this.#execute(this.#session.onFloodEnded(sent.query, event.report, this.#options.ports.now()))
     } else if (only === undefined) {
-      stages.dropQueries(stage, event.reason, event.count)
+      stages.countDroppedQueries(stage, event.reason, event.count)
       if (event.reason === 'send-failed' || event.reason === 'no-report')
         stages.addRecipients(stage, -event.count)
     }
@@ -258,15 +258,15 @@ export class SearchRun {
 
   #read(cursor: string | undefined): void {
     const { query, session, store, accepts, ports } = this.#options
-    const { readsOwnOnly } = this.#session
-    const found = store.find(query, readsOwnOnly, cursor, accepts)
-    const records = readsOwnOnly || cursor !== undefined ? [] : (ports.index?.localHits(query) ?? [])
+    const { readsOwnEntriesOnly } = this.#session
+    const found = store.find(query, readsOwnEntriesOnly, cursor, accepts)
+    const records = readsOwnEntriesOnly || cursor !== undefined ? [] : (ports.index?.localHits(query) ?? [])
     const all = [...found.hits, ...rank(query, this.#check('catalogue', session.self, records))]
     const { shown: hits = [], deferred: standIns = [] } = Object.groupBy(all, ({ providers }) => {
       const uses = providers.map(({ peerId }) => this.#useOfCache(peerId))
       return uses.includes('shown') ? 'shown' : uses.includes('deferred') ? 'deferred' : 'dropped'
     })
-    this.#execute(this.#session.onRead({ ...found, hits, standIns }, ports.now()))
+    this.#execute(this.#session.onLocalHits({ ...found, hits, standIns }, ports.now()))
   }
 
   /** Decides how to use a provider's cached hits. Cached entries lack tags, so if the provider has tags, its response replaces them. */
@@ -279,7 +279,7 @@ export class SearchRun {
     return query.excluded.length + query.tags.length > 0 ? 'dropped' : 'deferred'
   }
 
-  #sendQuery(query: OpenQuery): void {
+  #sendQuery(query: NeighbourQuery): void {
     const { request } = query
     // An `ownOnly` flood goes to every neighbour, because even a liar may relay it.
     const prepared = this.#options.ports.prepareQuery(request, peer => request.ownOnly || !this.#isLiar(peer))
@@ -311,7 +311,7 @@ export class SearchRun {
     this.#execute(this.#session.onHits(query, { hits: matching, bytes, receipts }, ports.now()))
   }
 
-  #isValid(id: string, query: OpenQuery, receipt: SearchReceipt): boolean {
+  #isValid(id: string, query: NeighbourQuery, receipt: SearchReceipt): boolean {
     const { ports, counts, isBlocked } = this.#options
     const { provider, signature } = receipt
     if (isBlocked?.(provider) || !this.#session.wantsReceipt(query, provider, ports.now())) return false
@@ -333,7 +333,7 @@ export class SearchRun {
     const { signal } = outlivesPage ? this.#interrupted : this.#closing
     ports.find(source, request, {
       signal,
-      onSent: bytes => session.stages.charge('neighbours', 1, bytes),
+      onSent: bytes => session.stages.addCost('neighbours', 1, bytes),
       onResponse: response => {
         if (signal.aborted) return
         const sent = response.kind === 'found' ? response.entries : []
@@ -344,7 +344,7 @@ export class SearchRun {
           sent.map(entry => ({ entry, providers }))
         )
         const marked = isRestricted ? hits.map(hit => ({ ...hit, restricted: true as const })) : hits
-        this.#execute(session.onFound(findRequest, response, rank(query, marked), ports.now()))
+        this.#execute(session.onFindResponse(findRequest, response, rank(query, marked), ports.now()))
       }
     })
   }
@@ -357,7 +357,7 @@ export class SearchRun {
       now: () => ports.now(),
       hasEnough: () => session.hasEnough,
       isLiar: peer => this.#isLiar(peer),
-      onSent: bytes => session.stages.charge('index', 1, bytes),
+      onSent: bytes => session.stages.addCost('index', 1, bytes),
       onHits: (from, hits, bytes) => {
         const matching = this.#check('index', from, hits)
         this.#execute(session.onIndexHits(rank(query, matching), bytes, ports.now()))
@@ -377,7 +377,7 @@ export class SearchRun {
     const { ports, counts } = this.#options
     ports.confirm?.(request, this.#ended.signal, has => {
       counts.add(has === true ? 'confirmed' : has === false ? 'denied' : 'not-confirmed')
-      this.#execute(this.#session.onConfirmed(request, has, ports.now()))
+      this.#execute(this.#session.onConfirmResponse(request, has, ports.now()))
     })
   }
 
@@ -433,8 +433,8 @@ export class SearchRun {
 
   #onDecoySent({ stage }: DecoyRequest, bytes: number): void {
     const { stages } = this.#session
-    const cost = stages.cost(stage)
-    stages.charge(stage, 1, bytes)
+    const cost = stages.reportOf(stage)
+    stages.addCost(stage, 1, bytes)
     if (cost !== undefined) cost.decoys = (cost.decoys ?? 0) + 1
   }
 
@@ -442,7 +442,7 @@ export class SearchRun {
   #onDecoyResponse(request: DecoyRequest, hits: number | null, bytes: number): void {
     const { ports, counts } = this.#options
     counts.add(hits === null ? 'decoy-unanswered' : hits > 0 ? 'decoy-bitten' : 'decoy-passed')
-    if (hits !== null) this.#session.stages.charge(request.stage, 1, bytes)
+    if (hits !== null) this.#session.stages.addCost(request.stage, 1, bytes)
     this.#execute(this.#session.onDecoyResponse(request, hits, ports.now()))
   }
 
@@ -476,8 +476,8 @@ export class SearchRun {
     const isFromIndex = stage === 'index' || stage === 'catalogue'
     if (checked.misfits > 0)
       counts.add(isFromIndex ? 'index-hit-not-matching' : 'hit-not-matching', checked.misfits)
-    this.#session.stages.dropHits(stage, 'not-matching', checked.misfits)
-    this.#session.stages.dropHits(stage, 'own', checked.own)
+    this.#session.stages.countDroppedHits(stage, 'not-matching', checked.misfits)
+    this.#session.stages.countDroppedHits(stage, 'own', checked.own)
     const hits = checked.hits.filter(
       ({ entry, from: sender }) => accepts?.(entry) !== false && (session.from ?? sender) === sender
     )

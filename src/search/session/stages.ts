@@ -64,7 +64,7 @@ export class Stages {
   }
 
   /** Returns the report of a stage, or undefined if it never began. */
-  cost(stage: SearchStage | undefined): StageReport | undefined {
+  reportOf(stage: SearchStage | undefined): StageReport | undefined {
     return stage === undefined ? undefined : this.#costs.get(stage)
   }
 
@@ -81,8 +81,8 @@ export class Stages {
     this.#startedAt.set(stage, now)
   }
 
-  charge(stage: SearchStage | undefined, messages: number, bytes: number): void {
-    const cost = this.cost(stage)
+  addCost(stage: SearchStage | undefined, messages: number, bytes: number): void {
+    const cost = this.reportOf(stage)
     if (cost === undefined) return
     cost.messages += messages
     cost.bytes += bytes
@@ -90,17 +90,17 @@ export class Stages {
 
   /** Adds `peers`, which may be negative, to the number of neighbours that received the query. */
   addRecipients(stage: SearchStage | undefined, peers: number): void {
-    const cost = this.cost(stage)
+    const cost = this.reportOf(stage)
     if (cost !== undefined) cost.peersByHop = [Math.max(0, (cost.peersByHop?.[0] ?? 0) + peers)]
   }
 
-  dropHits(stage: SearchStage | undefined, reason: HitDrop, count: number): void {
-    const cost = this.cost(stage)
+  countDroppedHits(stage: SearchStage | undefined, reason: HitDrop, count: number): void {
+    const cost = this.reportOf(stage)
     if (cost !== undefined && count > 0) cost.droppedHits = withDrops(cost.droppedHits, reason, count)
   }
 
-  dropQueries(stage: SearchStage | undefined, reason: QueryDrop, count: number): void {
-    const cost = this.cost(stage)
+  countDroppedQueries(stage: SearchStage | undefined, reason: QueryDrop, count: number): void {
+    const cost = this.reportOf(stage)
     if (cost !== undefined && count > 0) cost.droppedCopies = withDrops(cost.droppedCopies, reason, count)
   }
 
@@ -115,7 +115,10 @@ export class Stages {
 }
 
 /** Merges the stage reports of two pages of one search. */
-export function addStages(earlier: readonly StageReport[], later: readonly StageReport[]): StageReport[] {
+export function mergeStageReports(
+  earlier: readonly StageReport[],
+  later: readonly StageReport[]
+): StageReport[] {
   return STAGES.flatMap(stage => {
     const [a, b] = [earlier, later].map(reports => reports.find(each => each.stage === stage))
     if (a === undefined || b === undefined) return a ?? b ?? []
@@ -126,7 +129,7 @@ export function addStages(earlier: readonly StageReport[], later: readonly Stage
 }
 
 /** Returns how long to wait for the neighbours to respond to a probe, in ms. */
-export function probeMs(slowestRttMs: number | null): number {
+export function probeTimeoutMs(slowestRttMs: number | null): number {
   if (slowestRttMs === null) return MAX_PROBE_MS
   return Math.min(MAX_PROBE_MS, Math.max(MIN_PROBE_MS, PROBE_RTTS * slowestRttMs + PROBE_SLACK_MS))
 }

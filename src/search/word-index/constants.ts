@@ -2,7 +2,7 @@
  * The constants of the word index. The wire limits are in wire/limits.ts.
  */
 import type { BucketRate } from '../../base/token-bucket.ts'
-import { SENDER_SHARE } from '../constants.ts'
+import { SENDER_RATE_FRACTION } from '../constants.ts'
 
 /**
  * The number of servers that store a word's records. With one-hour sessions, 3 holders lose 1 in 30 single-provider files, 5 lose
@@ -14,7 +14,7 @@ export const MAX_WORDS_PER_ENTRY = 12
 /** Below this many known peers, every provider is known and can be queried, so no index is needed. */
 export const SMALL_NETWORK_PEERS = 512
 /** From this many known peers, or with an incomplete cache, shares are also announced in the DHT. */
-export const PROVIDER_RECORD_PEERS = 200
+export const MIN_PEERS_FOR_PROVIDER_RECORDS = 200
 /** A provider with more entries than this publishes no words, because the index could hold only a small part of them. */
 export const MAX_PUBLISHING_ENTRIES = 30_000
 
@@ -31,8 +31,8 @@ export const HEDGE_MS = 800
  * or liars. With 10 % spammers the extra queries find 98.8 % of single-provider files instead of 98.1 %, for half a message more
  * (simulated).
  */
-export const LOOKUP_CLOSEST = 3
-export const LOOKUP_EXTRA = 2
+export const LOOKUP_CLOSEST_SERVERS = 3
+export const LOOKUP_EXTRA_SERVERS = 2
 /** The maximum number of requests per lookup, across all keys. A walk in a network of 100,000 nodes takes 10. */
 export const MAX_LOOKUP_REQUESTS = 24
 /** The number of nearest candidates that a walk retains, which is more than it can query. */
@@ -41,7 +41,7 @@ export const MAX_WALK_CANDIDATES = 64
  * The maximum number of closer servers accepted from one response. It limits how many servers a malicious peer can redirect a
  * walk to.
  */
-export const MAX_CLOSER = 8
+export const MAX_CLOSER_SERVERS = 8
 
 /** The timeout for a server with an open connection: this many ms or this many round trips, whichever is longer. */
 export const WARM_TIMEOUT_MS = 300
@@ -63,14 +63,14 @@ export const MAX_PROVIDERS_PER_CID = 8
 export const MAX_RECORDS_PER_PROVIDER = 2_000
 /** The maximum lifetime of a record, in ms, and its lifetime in refresh intervals, which allows one refresh to be lost. */
 export const MAX_RECORD_LIFE_MS = 2 * 60 * 60_000
-export const RECORD_LIFE_REFRESHES = 2
+export const REFRESHES_PER_RECORD_LIFE = 2
 /**
  * The number of local entries at which counting a word's frequency stops. A node that caches 60,000 of the network's 3,000,000
  * entries counts about 100 for a word that has reached `MAX_RECORDS_PER_KEY`.
  */
 export const MAX_COUNTED_FREQUENCY = 500
 /** The maximum number of hits per response. The byte limit of a frame is usually reached first. */
-export const MAX_FOUND = 200
+export const MAX_RESPONSE_HITS = 200
 /** The rate limits per peer at a holder, sized for a user typing queries and for a share being published. */
 export const FIND_RATE: Readonly<BucketRate> = { perSecond: 10, burst: 60 }
 export const STORE_RATE: Readonly<BucketRate> = { perSecond: 20, burst: 500 }
@@ -78,12 +78,12 @@ export const STORE_RATE: Readonly<BucketRate> = { perSecond: 20, burst: 500 }
  * The rate at which records are sent to one holder. It is a fraction of the holder's limit, so that network jitter does not push
  * it over that limit.
  */
-export const SENT_STORE_RATE: Readonly<BucketRate> = {
-  perSecond: SENDER_SHARE * STORE_RATE.perSecond,
-  burst: SENDER_SHARE * STORE_RATE.burst
+export const OUTBOUND_STORE_RATE: Readonly<BucketRate> = {
+  perSecond: SENDER_RATE_FRACTION * STORE_RATE.perSecond,
+  burst: SENDER_RATE_FRACTION * STORE_RATE.burst
 }
 /** The maximum number of peers whose rates are tracked. The least recently active peer is evicted. */
-export const MAX_RATED_PEERS = 4_096
+export const MAX_RATE_LIMITED_PEERS = 4_096
 /**
  * A node refuses records for a key if it knows this many closer servers: twice the number of holders, plus a margin for differing
  * views.
@@ -106,7 +106,7 @@ export const MAX_SUSPECTS = 512
  */
 export const MIN_REFRESH_MS = 10 * 60_000
 /** The maximum refresh interval. Two intervals must fit into the maximum lifetime of a record. */
-export const MAX_REFRESH_MS = MAX_RECORD_LIFE_MS / RECORD_LIFE_REFRESHES
+export const MAX_REFRESH_MS = MAX_RECORD_LIFE_MS / REFRESHES_PER_RECORD_LIFE
 /** The median session length assumed until one is measured: an hour, as observed in file-sharing networks. */
 export const DEFAULT_SESSION_MS = 60 * 60_000
 /** The number of recent sessions from which the median is computed. */
@@ -137,4 +137,4 @@ export const PUBLISH_RATE: Readonly<BucketRate> = { perSecond: 5, burst: 10 }
  * The initial backoff before holders are looked up again because closer servers exist or there are too few holders, in ms. It
  * doubles each time.
  */
-export const RELOCATE_MS = 10_000
+export const HOLDER_LOOKUP_BACKOFF_MS = 10_000

@@ -14,22 +14,22 @@ import type { StoreVerdict } from '../../wire/index-message.ts'
 import { strikeWindow } from '../neighbour-rates.ts'
 import {
   FIND_RATE,
-  MAX_FOUND,
   MAX_FULL_KEYS,
   MAX_HOLDER_RANK,
   MAX_PROVIDERS_PER_CID,
-  MAX_RATED_PEERS,
+  MAX_RATE_LIMITED_PEERS,
   MAX_RECORD_BYTES,
   MAX_RECORD_LIFE_MS,
   MAX_RECORDS,
   MAX_RECORDS_PER_KEY,
   MAX_RECORDS_PER_PROVIDER,
+  MAX_RESPONSE_HITS,
   STORE_RATE
 } from './constants.ts'
 import type { MemoryRecordStore } from './memory-record-store.ts'
 import type { FoundItem, IndexRecord } from './ports.ts'
 
-export type HolderDrop =
+export type HolderDropReason =
   | 'find-over-rate'
   | 'store-over-rate'
   | 'far'
@@ -76,7 +76,7 @@ interface Rates {
 }
 
 export class IndexHolder<Peer extends string | number, Key, Item> {
-  readonly drops = new Counters<HolderDrop>()
+  readonly drops = new Counters<HolderDropReason>()
   readonly #store: MemoryRecordStore<Peer, Key, Item>
   readonly #rankOf: HolderOptions<Peer, Key, Item>['rankOf']
   readonly #onRateAbuse: HolderOptions<Peer, Key, Item>['onRateAbuse']
@@ -97,7 +97,7 @@ export class IndexHolder<Peer extends string | number, Key, Item> {
       manyFinds: strikeWindow(findRate.perSecond, now),
       manyStores: strikeWindow(storeRate.perSecond, now)
     })
-    this.#rates = new PeerRates(ratesOfPeer, MAX_RATED_PEERS)
+    this.#rates = new PeerRates(ratesOfPeer, MAX_RATE_LIMITED_PEERS)
   }
 
   get sizes(): { count: number; bytes: number } {
@@ -105,7 +105,7 @@ export class IndexHolder<Peer extends string | number, Key, Item> {
   }
 
   hasRecordsOf(provider: Peer): boolean {
-    return this.#store.countOf(provider) > 0
+    return this.#store.countByProvider(provider) > 0
   }
 
   /**
@@ -143,11 +143,11 @@ export class IndexHolder<Peer extends string | number, Key, Item> {
       from,
       key,
       query,
-      limit = MAX_FOUND
+      limit = MAX_RESPONSE_HITS
     }: { from: Peer; key: Key; query?: ParsedQuery | undefined; limit?: number },
     now: number
   ): { hits: FoundItem<Peer, Item>[]; full: boolean } | 'over-rate' {
-    const { finds, manyFinds } = this.#rates.of(from, now)
+    const { finds, manyFinds } = this.#rates.forPeer(from, now)
     if (manyFinds.record(1, now)) this.#onRateAbuse?.(from)
     if (!finds.take(1, now)) {
       this.drops.add('find-over-rate')
@@ -186,7 +186,7 @@ export class IndexHolder<Peer extends string | number, Key, Item> {
 
   #mayStore(from: Peer, records: number, now: number): boolean {
     const cost = Math.max(1, records)
-    const { stores, manyStores } = this.#rates.of(from, now)
+    const { stores, manyStores } = this.#rates.forPeer(from, now)
     if (manyStores.record(cost, now)) this.#onRateAbuse?.(from)
     const isAllowed = stores.take(cost, now)
     if (!isAllowed) this.drops.add('store-over-rate', cost)
@@ -208,11 +208,11 @@ export class IndexHolder<Peer extends string | number, Key, Item> {
     return 'full'
   }
 
-  #refusalReason(key: Key, provider: Peer, item: Item): HolderDrop | undefined {
+  #refusalReason(key: Key, provider: Peer, item: Item): HolderDropReason | undefined {
     const { perKey, perProvider, providersPerCid } = this.#limits
-    if (this.#store.providersAt(key, item) >= providersPerCid) return 'enough'
-    if (this.#store.countOf(provider) >= perProvider) return 'full-provider'
-    if (this.#store.countAt(key) >= perKey) return 'full-word'
+    if (this.#store.providerCount(key, item) >= providersPerCid) return 'enough'
+    if (this.#store.countByProvider(provider) >= perProvider) return 'full-provider'
+    if (this.#store.countByKey(key) >= perKey) return 'full-word'
     return this.#usage >= 1 ? 'full-store' : undefined
   }
 
@@ -226,7 +226,7 @@ export class IndexHolder<Peer extends string | number, Key, Item> {
   #forgetFull(): void {
     if (this.#usage >= 0.9) return
     for (const key of this.#full.keys()) {
-      if (this.#store.countAt(key) < 0.9 * this.#limits.perKey) this.#full.delete(key)
+      if (this.#store.countByKey(key) < 0.9 * this.#limits.perKey) this.#full.delete(key)
     }
   }
 }

@@ -7,7 +7,7 @@ export { type KeyWords, peerPosition, type WordKey, wordKey, XorSpace } from './
 export { MemoryRecordStore } from './memory-record-store.ts'
 export type { FoundItem, IndexSpace } from './ports.ts'
 export { IndexPublisher, type PublishCommand, type PublishConditions } from './publisher.ts'
-export { isIndexed, refreshMs, SessionMedian } from './refresh.ts'
+export { needsWordIndex, refreshIntervalMs, SessionMedian } from './refresh.ts'
 export {
   type LookupRequest,
   type LookupResponse,

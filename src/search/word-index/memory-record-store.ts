@@ -50,15 +50,15 @@ export class MemoryRecordStore<Peer extends string | number, Key, Item> {
     return this.#bytes
   }
 
-  countAt(key: Key): number {
+  countByKey(key: Key): number {
     return this.#byKey.get(key)?.records.size ?? 0
   }
 
-  countOf(provider: Peer): number {
+  countByProvider(provider: Peer): number {
     return this.#providers.get(provider)?.count ?? 0
   }
 
-  providersAt(key: Key, item: Item): number {
+  providerCount(key: Key, item: Item): number {
     return this.#byKey.get(key)?.providers.get(this.#rules.cidOf(item)) ?? 0
   }
 

@@ -13,6 +13,7 @@ import { TokenBucket } from '../../base/token-bucket.ts'
 import type { StoreVerdict } from '../../wire/index-message.ts'
 import { MAX_STORE_ENTRIES } from '../../wire/limits.ts'
 import {
+  HOLDER_LOOKUP_BACKOFF_MS,
   HOLDERS_PER_KEY,
   MAX_ITEMS_PER_KEY,
   MAX_PUBLISHED_ITEMS,
@@ -23,8 +24,7 @@ import {
   MAX_STORE_BYTES,
   MAX_WORDS_PER_ENTRY,
   PUBLISH_RATE,
-  RECORD_LIFE_REFRESHES,
-  RELOCATE_MS,
+  REFRESHES_PER_RECORD_LIFE,
   SATURATED_WORD_BACKOFF
 } from './constants.ts'
 import type { KeyWords } from './keys.ts'
@@ -46,7 +46,7 @@ export interface PublisherOptions<Peer, Key, Item> {
   wordsOf(item: Item): readonly string[]
   idOf(item: Item): string
   /** Returns an item's modification time, in ms. If there are too many items, the newest are published. */
-  modifiedOf(item: Item): number
+  modifiedTimeOf(item: Item): number
   /** Returns an item's size in a request, in bytes. */
   sizeOf(item: Item): number
   space: IndexSpace<Peer, Key>
@@ -118,9 +118,9 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
   /** Evicts the oldest items to stay within `MAX_PUBLISHED_ITEMS`. Returns the items of `added` that are new enough to publish. */
   #evictOldest(added: readonly Item[], now: number): readonly Item[] {
     if (this.#chosen.size + added.length <= MAX_PUBLISHED_ITEMS) return added
-    const { modifiedOf } = this.#options
+    const { modifiedTimeOf } = this.#options
     const known = Array.from(this.#chosen.values(), ({ item }) => item)
-    const newest = [...known, ...added].sort((a, b) => modifiedOf(b) - modifiedOf(a))
+    const newest = [...known, ...added].sort((a, b) => modifiedTimeOf(b) - modifiedTimeOf(a))
     for (const item of newest.slice(MAX_PUBLISHED_ITEMS)) this.#remove(item, now)
     const kept = new Set(newest.slice(0, MAX_PUBLISHED_ITEMS))
     return added.filter(item => kept.has(item))
@@ -206,7 +206,7 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
   }
 
   get #lifeMs(): number {
-    return Math.min(MAX_RECORD_LIFE_MS, RECORD_LIFE_REFRESHES * this.#refreshMs)
+    return Math.min(MAX_RECORD_LIFE_MS, REFRESHES_PER_RECORD_LIFE * this.#refreshMs)
   }
 
   /** Builds the withdrawals. They also go to new, closer servers, because a holder may have handed its records over to them. */
@@ -259,7 +259,7 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
   #nextDelayMs(publication: Publication<Peer, Key, Item>, intervalMs: number): number {
     const needsRelocation = publication.mustLocate || publication.holders.length < HOLDERS_PER_KEY
     if (!needsRelocation) publication.relocations = 0
-    const soonerMs = backoffMs(publication.relocations, RELOCATE_MS, intervalMs)
+    const soonerMs = backoffMs(publication.relocations, HOLDER_LOOKUP_BACKOFF_MS, intervalMs)
     if (!needsRelocation || soonerMs >= intervalMs) return intervalMs
     publication.mustLocate = true
     publication.relocations++

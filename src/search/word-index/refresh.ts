@@ -10,12 +10,12 @@ import {
 } from './constants.ts'
 
 /** Whether the network is large enough to use the word index. @param smallNetwork - the minimum number of peers; tests lower it */
-export function isIndexed(peersKnown: number, smallNetwork = SMALL_NETWORK_PEERS): boolean {
+export function needsWordIndex(peersKnown: number, smallNetwork = SMALL_NETWORK_PEERS): boolean {
   return peersKnown >= smallNetwork
 }
 
 /** Returns the interval between publications of a word. Records must be refreshed before half of their holders have left. */
-export function refreshMs(medianSessionMs: number): number {
+export function refreshIntervalMs(medianSessionMs: number): number {
   return Math.min(MAX_REFRESH_MS, Math.max(MIN_REFRESH_MS, medianSessionMs / 2))
 }
 

@@ -11,8 +11,8 @@
 import {
   COLD_TIMEOUT_MS,
   COLD_TIMEOUT_RTTS,
-  LOOKUP_CLOSEST,
-  LOOKUP_EXTRA,
+  LOOKUP_CLOSEST_SERVERS,
+  LOOKUP_EXTRA_SERVERS,
   MAX_LOOKUP_REQUESTS,
   WARM_TIMEOUT_MS,
   WARM_TIMEOUT_RTTS
@@ -66,7 +66,7 @@ export class RemoteLookup<Peer extends string | number, Key> {
    * The number of nearest servers that sent a complete response. Below 2, an empty result is inconclusive. The holders of the
    * pair count only if both of its words are full, because records are not published under the pair otherwise.
    */
-  get holders(): number {
+  get completeHolderCount(): number {
     const complete = [...this.#completeHoldersByKey, this.#completeHolders()]
     const isIgnored = (index: number): boolean =>
       index === PAIR && !(complete.length > NEXT && this.#full.size > 0)
@@ -78,10 +78,10 @@ export class RemoteLookup<Peer extends string | number, Key> {
     const requests = this.#nextRequests(now)
     if (!this.#walk.isDone || !this.#shouldTryNextKey || this.#options.hasEnough()) return requests
     this.#completeHoldersByKey.push(this.#completeHolders())
-    this.#earlierRequests += this.#walk.requests
+    this.#earlierRequests += this.#walk.requestCount
     this.#keyIndex++
     this.#full.clear()
-    this.#walk = this.#begin([...this.#options.known, ...this.#walk.queried])
+    this.#walk = this.#begin([...this.#options.known, ...this.#walk.responders])
     return this.#nextRequests(now)
   }
 
@@ -120,8 +120,8 @@ export class RemoteLookup<Peer extends string | number, Key> {
       key: this.#key(this.#keyIndex) as Key,
       space,
       known,
-      closest: LOOKUP_CLOSEST,
-      extra: LOOKUP_EXTRA,
+      closest: LOOKUP_CLOSEST_SERVERS,
+      extra: LOOKUP_EXTRA_SERVERS,
       maxRequests: MAX_LOOKUP_REQUESTS - this.#earlierRequests,
       timeoutMs,
       groupOf

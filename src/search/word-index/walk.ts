@@ -9,7 +9,7 @@
  * Pure. The caller sends the queries that `next` returns, and passes the responses back.
  */
 import { firstIndex } from '../../base/first-index.ts'
-import { ALPHA, COLD_TIMEOUT_MS, HEDGE_MS, MAX_CLOSER, MAX_WALK_CANDIDATES } from './constants.ts'
+import { ALPHA, COLD_TIMEOUT_MS, HEDGE_MS, MAX_CLOSER_SERVERS, MAX_WALK_CANDIDATES } from './constants.ts'
 import type { IndexSpace } from './ports.ts'
 
 export interface WalkOptions<Peer, Key> {
@@ -63,12 +63,12 @@ export class IndexWalk<Peer extends string | number, Key> {
     return this.#isDone
   }
 
-  get requests(): number {
+  get requestCount(): number {
     return this.#requests
   }
 
   /** The servers that responded, closest first. */
-  get queried(): Peer[] {
+  get responders(): Peer[] {
     return this.#candidates.flatMap(({ peer, state }) => (state === 'queried' ? [peer] : []))
   }
 
@@ -108,7 +108,7 @@ export class IndexWalk<Peer extends string | number, Key> {
     if (this.#isDone || (candidate?.state !== 'pending' && candidate?.state !== 'late')) return
     candidate.state = 'queried'
     this.#found += response.found
-    this.add(response.closer.slice(0, MAX_CLOSER))
+    this.add(response.closer.slice(0, MAX_CLOSER_SERVERS))
   }
 
   onFailed(peer: Peer): void {
@@ -171,7 +171,9 @@ export class IndexWalk<Peer extends string | number, Key> {
 
   /** Whether to keep waiting for a late server, because too few others have responded. */
   #mayStillRespond({ state, sentAt }: Candidate<Peer>, now: number): boolean {
-    return state === 'late' && now < sentAt + COLD_TIMEOUT_MS && this.queried.length < this.#options.closest
+    return (
+      state === 'late' && now < sentAt + COLD_TIMEOUT_MS && this.responders.length < this.#options.closest
+    )
   }
 
   #insert(peer: Peer): void {

@@ -1,7 +1,7 @@
 /**
  * Selects the words under which a file is indexed, and those by which a query is looked up.
  */
-import { type ParsedQuery, plainText, wireWordsOf } from '../../catalog/index.ts'
+import { normaliseCharacters, type ParsedQuery, wireWordsOf } from '../../catalog/index.ts'
 import { MAX_QUERY_TEXT_BYTES } from '../../wire/limits.ts'
 
 /** The maximum word length, in bytes. A longer word does not fit in a query. */
@@ -38,11 +38,11 @@ export function isIndexWord(word: string): boolean {
 }
 
 /**
- * Returns the distinct index words of a path, tokenised both as is and as `plainText`, which removes e.g. the invisible
+ * Returns the distinct index words of a path, tokenised both as is and as `normaliseCharacters`, which removes e.g. the invisible
  * characters after an emoji.
  */
 export function indexWords(path: string): string[] {
-  const plain = plainText(path)
+  const plain = normaliseCharacters(path)
   const words = wireWordsOf(path)
   return [...new Set(plain === path ? words : [...words, ...wireWordsOf(plain)])].filter(isIndexWord)
 }

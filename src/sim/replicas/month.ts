@@ -19,7 +19,7 @@ const STEP_MS = (24 * HOUR_MS) / STEPS_PER_DAY
 /** The number of peers that a node is connected to. */
 const CONTACTS = 30
 
-export interface MonthOptions {
+export interface ReplicaMonthOptions {
   nodes: number
   seed: number
   /** The number of replicas that each author requests. Every node replicates one file. */
@@ -32,7 +32,7 @@ export interface MonthOptions {
   leavingPerWeek: number
 }
 
-export const MONTH_DEFAULTS: Omit<MonthOptions, 'copies'> = {
+export const REPLICA_MONTH_DEFAULTS: Omit<ReplicaMonthOptions, 'copies'> = {
   nodes: 10_000,
   seed: 1,
   days: 30,
@@ -41,7 +41,7 @@ export const MONTH_DEFAULTS: Omit<MonthOptions, 'copies'> = {
   leavingPerWeek: 0.1
 }
 
-export interface MonthReport {
+export interface ReplicaMonthReport {
   copies: number
   /** The fraction of files stored by at least one node that has not left permanently. */
   alive: number
@@ -73,7 +73,7 @@ interface SimFile extends ReplicatedFile {
 }
 
 /** Runs the simulation, yielding after each simulated day. */
-export function* simulateReplicaMonth(options: MonthOptions): Generator<number, MonthReport> {
+export function* simulateReplicaMonth(options: ReplicaMonthOptions): Generator<number, ReplicaMonthReport> {
   const { nodes, seed, copies, days } = options
   const random = seededRandom(seed)
   const machines = Array.from({ length: nodes }, (_, i): Machine => {
@@ -126,7 +126,7 @@ const NONE = new Uint8Array()
 /** Simulates one step of churn: nodes go offline, come online, or leave permanently and are replaced. */
 function applyChurn(
   machines: Machine[],
-  { onlineMs, offlineMs, leavingPerWeek }: MonthOptions,
+  { onlineMs, offlineMs, leavingPerWeek }: ReplicaMonthOptions,
   random: { next(): number }
 ): void {
   const leaveChance = 1 - (1 - leavingPerWeek) ** (1 / (7 * STEPS_PER_DAY))

@@ -53,11 +53,11 @@ export class Links implements Disposable {
   /** Sets the conditions of a link. Omitted options take the network's default. @throws RangeError for invalid conditions */
   set(a: number, b: number, options: LinkOptions): void {
     const conditions = conditionsOf(options, this.#default)
-    for (const direction of this.#both(a, b)) direction.change((pipe, now) => pipe.set(conditions, now))
+    for (const direction of this.#both(a, b)) direction.updatePipe((pipe, now) => pipe.set(conditions, now))
   }
 
   cut(a: number, b: number): void {
-    for (const direction of this.#both(a, b)) direction.change(pipe => pipe.cut())
+    for (const direction of this.#both(a, b)) direction.updatePipe(pipe => pipe.cut())
   }
 
   isCut(a: number, b: number): boolean {
@@ -65,16 +65,16 @@ export class Links implements Disposable {
   }
 
   restore(a: number, b: number): void {
-    for (const direction of this.#both(a, b)) direction.change((pipe, now) => pipe.restore(now))
+    for (const direction of this.#both(a, b)) direction.updatePipe((pipe, now) => pipe.restore(now))
   }
 
   restoreAll(): void {
-    for (const direction of this.#directions.values()) direction.change((pipe, now) => pipe.restore(now))
+    for (const direction of this.#directions.values()) direction.updatePipe((pipe, now) => pipe.restore(now))
   }
 
   /** Stops the timers of data that is still in flight. */
   [Symbol.dispose](): void {
-    for (const direction of this.#directions.values()) direction.change(pipe => pipe.cut())
+    for (const direction of this.#directions.values()) direction.updatePipe(pipe => pipe.cut())
   }
 
   #both(a: number, b: number): Direction[] {
@@ -96,7 +96,7 @@ export class Links implements Disposable {
     const reader = new MessageReader(message =>
       this.trace.add({ from, to, ...message, at: performance.now() })
     )
-    return new LinkedConnection(inner, packet => direction.carry(packet), reader)
+    return new LinkedConnection(inner, packet => direction.send(packet), reader)
   }
 }
 
@@ -109,12 +109,12 @@ class Direction {
     this.pipe = new Pipe(conditions)
   }
 
-  carry(packet: Packet<LinkedConnection>): void {
+  send(packet: Packet<LinkedConnection>): void {
     this.pipe.write(packet, performance.now())
     if (this.#timer === undefined) this.#deliver()
   }
 
-  change(apply: (pipe: Pipe<LinkedConnection>, now: number) => void): void {
+  updatePipe(apply: (pipe: Pipe<LinkedConnection>, now: number) => void): void {
     apply(this.pipe, performance.now())
     this.#schedule()
   }
@@ -126,11 +126,11 @@ class Direction {
 
   #schedule(): void {
     clearTimeout(this.#timer)
-    const { nextAt } = this.pipe
+    const { nextReadAt } = this.pipe
     this.#timer =
-      nextAt === undefined
+      nextReadAt === undefined
         ? undefined
-        : setTimeout(() => this.#deliver(), Math.max(0, Math.ceil(nextAt - performance.now())))
+        : setTimeout(() => this.#deliver(), Math.max(0, Math.ceil(nextReadAt - performance.now())))
   }
 }
 

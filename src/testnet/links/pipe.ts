@@ -42,7 +42,7 @@ export class Pipe<Target> {
   }
 
   /** When `read` next has work to do; undefined if nothing can arrive. */
-  get nextAt(): number | undefined {
+  get nextReadAt(): number | undefined {
     if (this.#isCut) return undefined
     return this.#inFlight[0]?.at ?? this.#queued[0]?.at
   }

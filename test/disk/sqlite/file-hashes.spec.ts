@@ -59,7 +59,7 @@ describe('The hashes in the file index', () => {
     await using folder = await temporaryFolder()
     await (await filled(folder.join('files.db'))).close()
     await using index = openIndex(folder.join('files.db'))
-    assert.deepEqual([index.find(smallFile), index.find(largeFile)], [small.root, large.root])
+    assert.deepEqual([index.cidOf(smallFile), index.cidOf(largeFile)], [small.root, large.root])
     assert.deepEqual(Buffer.from(index.digests(smallFile)!), Buffer.from(small.digests))
     assert.deepEqual(Buffer.from(index.digests(largeFile)!), Buffer.from(large.digests))
     assert.deepEqual(index.locate(large.digest(0)), [{ cid: large.root, block: 0 }])
@@ -80,24 +80,24 @@ describe('The hashes in the file index', () => {
 
   it("remain valid after a file's permissions change", async () => {
     await using index = await filled()
-    assert.equal(index.find({ ...smallFile, status: '3 b' }), small.root)
+    assert.equal(index.cidOf({ ...smallFile, status: '3 b' }), small.root)
   })
 
   it('follow a renamed file, even if its row is removed first, but are uncertain if its ctime has changed', async () => {
     await using index = await filled()
     await index.write(section, [], ['large'])
     const renamed = { ...largeFile, absolute: '/s/other' }
-    assert.equal(index.find(renamed), large.root)
-    assert.equal(index.find({ ...renamed, status: '3 a' }), undefined)
+    assert.equal(index.cidOf(renamed), large.root)
+    assert.equal(index.cidOf({ ...renamed, status: '3 a' }), undefined)
     assert.equal(index.lookup({ ...renamed, status: '3 a' })?.cid, large.root)
-    assert.deepEqual([index.lastAt('/s/large'), index.lastAt('/s/never')], [large.root, undefined])
+    assert.deepEqual([index.lastCidAt('/s/large'), index.lastCidAt('/s/never')], [large.root, undefined])
   })
 
   it('are never applied to another path on a disk with unstable inode numbers', async () => {
     await using index = openIndex()
     const file = { ...smallFile, isRenumbered: true } as const
     await index.write(section, [rowOf(section, 'small', { file, cid: small.root })], [])
-    assert.equal(index.find({ ...file, inode: 99n }), small.root)
+    assert.equal(index.cidOf({ ...file, inode: 99n }), small.root)
     assert.equal(index.lookup({ ...file, absolute: '/s/twin' }), undefined)
   })
 
@@ -124,10 +124,10 @@ describe('The hashes in the file index', () => {
     await using index = await filled(undefined, { now: () => now })
     await index.write(section, [], ['small', 'large'])
     await index.prune(() => false)
-    assert.equal(index.find(largeFile), large.root)
+    assert.equal(index.cidOf(largeFile), large.root)
     now = 25 * HOUR
     await index.prune(absolute => absolute === smallFile.absolute)
-    assert.deepEqual([index.find(smallFile), index.find(largeFile)], [small.root, undefined])
+    assert.deepEqual([index.cidOf(smallFile), index.cidOf(largeFile)], [small.root, undefined])
     assert.deepEqual([index.locate(large.digest(0)), index.digestsOf(large.root)], [[], undefined])
   })
 
@@ -136,7 +136,7 @@ describe('The hashes in the file index', () => {
     await mkdir(folder.join('files.db-shm'))
     await (await filled(folder.join('files.db'), { onNetwork: true })).close()
     await using index = openIndex(folder.join('files.db'), { onNetwork: true })
-    assert.equal(index.find(smallFile), small.root)
+    assert.equal(index.cidOf(smallFile), small.root)
   })
 
   it('are stored in a new database if the old one is corrupt, which is set aside', async () => {
@@ -144,7 +144,7 @@ describe('The hashes in the file index', () => {
     const path = await folder.write('files.db', 'this is no database'.repeat(300))
     const aside: string[] = []
     await using index = await filled(path, { onCorrupt: moved => aside.push(moved) })
-    assert.deepEqual([index.find(smallFile), aside], [small.root, [`${path}.corrupt-1`]])
+    assert.deepEqual([index.cidOf(smallFile), aside], [small.root, [`${path}.corrupt-1`]])
   })
 
   it('are imported from the legacy hash cache, which is then deleted', async () => {
@@ -160,7 +160,7 @@ describe('The hashes in the file index', () => {
     }
     await using index = openIndex(folder.join('files.db'))
     await index.importFrom(folder.path)
-    assert.equal(index.find(smallFile), small.root)
+    assert.equal(index.cidOf(smallFile), small.root)
     assert.deepEqual(Buffer.from(index.digests(largeFile)!), Buffer.from(large.digests))
     assert.equal(existsSync(folder.join('hashes.db')), false)
   })

@@ -43,7 +43,7 @@ function search(index: SqliteFileIndex, text: string, sections: string[], limit 
       cursor,
       usesTags: false,
       includes: id => sections.includes(id),
-      take: row => paths.length < end && paths.push(row.entry.path) > 0
+      visit: row => paths.length < end && paths.push(row.entry.path) > 0
     })
   } while (cursor !== undefined)
   return paths
@@ -139,7 +139,7 @@ describe('The file index', () => {
       red.map(name => `a/${name}`)
     )
     assert.equal(new Set(search(index, 'red', ['a', 'b'])).size, 40)
-    assert.deepEqual([...index.withCid(cidOf('red 1'))].map(({ section }) => section).sort(), ['a', 'b'])
+    assert.deepEqual([...index.rowsWithCid(cidOf('red 1'))].map(({ section }) => section).sort(), ['a', 'b'])
   })
 
   it('finds a row that is added to a section the search has already passed', async () => {
@@ -153,7 +153,7 @@ describe('The file index', () => {
         cursor,
         usesTags: false,
         includes: () => true,
-        take: row => paths.length < limit && paths.push(row.entry.path) > 0
+        visit: row => paths.length < limit && paths.push(row.entry.path) > 0
       })
     const cursor = step(undefined, 1)
     for (const i of range(0, 100)) await index.write(b, [rowOf(b, i === 0 ? 'song 1' : `${i}`)], [])
@@ -168,9 +168,9 @@ describe('The file index', () => {
     await index.write(a, rows, [])
     await assertPages(index, ['a'])
     await index.drop('a')
-    assert.deepEqual([search(index, 'song', ['a', '']), [...index.withCid(cidOf('song 1'))]], [[], []])
+    assert.deepEqual([search(index, 'song', ['a', '']), [...index.rowsWithCid(cidOf('song 1'))]], [[], []])
     await index.write(a, [rowOf(a, 'song')], [])
     await assertPages(index, ['a'])
-    assert.equal(index.find(rows[0]!.file), cidOf('song 0'))
+    assert.equal(index.cidOf(rows[0]!.file), cidOf('song 0'))
   })
 })

@@ -36,8 +36,8 @@ describe('A file index with the first schema', () => {
       cursor: undefined,
       includes: () => true,
       usesTags: false,
-      take: row => found.push(row.path) > 0
+      visit: row => found.push(row.path) > 0
     })
-    assert.deepEqual([found, index.untagged(section.id, 0, 9).length], [['Week 01/Lab3.mp3'], 1])
+    assert.deepEqual([found, index.untaggedRows(section.id, 0, 9).length], [['Week 01/Lab3.mp3'], 1])
   })
 })

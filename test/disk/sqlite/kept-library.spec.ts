@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { SqliteEntryStore } from '../../../src/adapters/sqlite/index.ts'
 import { KeptLibrary } from '../../../src/node/library/kept-library.ts'
-import type { Item } from '../../../src/wire/list-message.ts'
+import type { FolderPageItem } from '../../../src/wire/list-message.ts'
 import { entry, peer } from '../../unit/catalog/fixtures.ts'
 import { temporaryFolder } from '../files/temporary.ts'
 
@@ -39,7 +39,11 @@ describe('The stored library of an offline member', () => {
     await first.close()
     const store = open()
     await using _closing = { [Symbol.asyncDispose]: () => store.close() }
-    const catalog = { providers: () => [ANA, BEN], isShown: () => true, stateOf: () => 'whole' as const }
+    const catalog = {
+      providers: () => [ANA, BEN],
+      hasConsistentPages: () => true,
+      stateOf: () => 'whole' as const
+    }
     const library = new KeptLibrary({ catalog, store, isOffline: () => true, clock: Date })
     const children = (path: string) =>
       library
@@ -57,13 +61,13 @@ describe('The stored library of an offline member', () => {
       'Music/😀 1 1'
     ])
     assert.equal(children('Music/flat').length, 1 + FLAT.length)
-    const all: Item[] = []
+    const all: FolderPageItem[] = []
     for (let more = true; more; ) {
       const page = library.list(ANA, { path: '', depth: 'all', after: all.at(-1) })
       all.push(...page.items)
       more = page.more
     }
     assert.deepEqual(all.map(({ path }) => path).sort(), ['Music', ...NEAR, ...FLAT].sort())
-    assert.equal(library.filesOf(ANA), NEAR.length + FLAT.length)
+    assert.equal(library.fileCountOf(ANA), NEAR.length + FLAT.length)
   })
 })

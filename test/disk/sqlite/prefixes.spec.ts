@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { entryDatabase } from '../../../src/adapters/sqlite/entry-database.ts'
 import { SqliteEntryStore } from '../../../src/adapters/sqlite/index.ts'
-import { cheapPrefixes, MAX_OCCURRENCES } from '../../../src/adapters/sqlite/prefixes.ts'
+import { expandCheapPrefixes, MAX_PREFIX_OCCURRENCES } from '../../../src/adapters/sqlite/prefixes.ts'
 import { prepareStatements } from '../../../src/adapters/sqlite/statements.ts'
 import { matches, matchingEntries, parseQuery } from '../../../src/catalog/index.ts'
 import { entries } from '../../unit/catalog/fixtures.ts'
@@ -12,7 +12,7 @@ describe('Prefix queries in SQLite', function () {
   this.timeout(60_000)
 
   it('never pass a very common prefix to the full-text index, and still return exactly the matches', async () => {
-    const all = entries(MAX_OCCURRENCES + 10).map((entry, i) => ({
+    const all = entries(MAX_PREFIX_OCCURRENCES + 10).map((entry, i) => ({
       ...entry,
       path: ['other', 'travel', 'tracks', 'traж'][i] ?? `track img${i}`
     }))
@@ -21,7 +21,7 @@ describe('Prefix queries in SQLite', function () {
     store.putPage('ana', 'page', all)
     using database = entryDatabase(ADDRESS, {}).connection
     assert.deepEqual(
-      Object.fromEntries(cheapPrefixes(prepareStatements(database), ['trav*', 'tra*', 'img*'])),
+      Object.fromEntries(expandCheapPrefixes(prepareStatements(database), ['trav*', 'tra*', 'img*'])),
       {
         'trav*': ['trav*'],
         'tra*': ['track', 'tracks', 'travel', 'traж']

@@ -55,7 +55,7 @@ const STORES: Record<string, (path: string, onCorrupt: () => void) => Store> = {
     const store = new SqlitePlacedIndex(path, onCorrupt)
     return {
       add: id => store.create({ id, target: id, root: id, isFolder: true }),
-      has: id => store.copy(id) !== undefined,
+      has: id => store.localCopy(id) !== undefined,
       close: () => store.close()
     }
   },
@@ -77,7 +77,7 @@ const STORES: Record<string, (path: string, onCorrupt: () => void) => Store> = {
         store.putFile({ inode: '1', born: '1', cid, at: 1 })
         return store.flush()
       },
-      has: cid => store.receiptsOf(cid).length > 0,
+      has: cid => store.earliestArrivalsOf(cid).length > 0,
       close: () => store.close()
     }
   }

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Arguments, OperationInput, OperationsWith } from '../../../src/node/api/operations.ts'
+import type { CallArguments, OperationInput, OperationsWith } from '../../../src/node/api/operations.ts'
 import { writeTree } from '../../support/file-tree.ts'
 import { dagOf } from '../../support/independent-peer.ts'
 import { FILE, FOLDERS, type Model } from './steps.ts'
@@ -133,7 +133,7 @@ export class AccessSteps {
 
   async #request<Name extends OperationsWith<'output'>>(
     name: Name,
-    ...call: Arguments<OperationInput<Name>>
+    ...call: CallArguments<OperationInput<Name>>
   ): Promise<void> {
     await (await this.#world.client(AUTHOR)).request(name, ...call)
   }

@@ -15,7 +15,7 @@ import {
 } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { Follow } from '../../../src/node/api/api.ts'
-import { withCompanions } from '../../../src/node/stored-state.ts'
+import { withSidecarFiles } from '../../../src/node/stored-state.ts'
 import { eventually } from '../../../src/testnet/index.ts'
 import { writeTree } from '../../support/file-tree.ts'
 import { type Change, FEED_NAMES, type Feed, type FollowSteps, type Kind, MIRROR } from './follow-steps.ts'
@@ -133,7 +133,7 @@ export class FaultSteps {
     changes: Change[]
   ): Promise<void> {
     const feed = await this.#follows.follow(kind)
-    for (const path of withCompanions(join(this.#world.node(index).folder, 'data', name)))
+    for (const path of withSidecarFiles(join(this.#world.node(index).folder, 'data', name)))
       rmSync(path, { force: true })
     // Enough files for a batch that a worker thread writes.
     const many = Array.from({ length: 600 }, (_, i) => [`many ${this.#count}/${i}`, `${this.#count} ${i}`])
@@ -285,7 +285,7 @@ export class FaultSteps {
 
   #pathsOf(index: number, records: Records): string[] {
     const data = join(this.#world.node(index).folder, 'data')
-    return records === 'everything' ? [data] : withCompanions(join(data, records))
+    return records === 'everything' ? [data] : withSidecarFiles(join(data, records))
   }
 }
 

@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict'
 import {
-  DEPARTED_PEER_MS,
-  MAX_OPEN_QUESTIONS,
-  MAX_REJECTED_MESSAGES,
-  NO_VALUES
+  DEPARTED_PEER_TTL_MS,
+  EMPTY_SUMMARY,
+  MAX_OPEN_QUERIES,
+  MAX_REJECTED_MESSAGES
 } from '../../../src/aggregate/index.ts'
 import { formatDecimal, parseDecimal } from '../../../src/base/decimal.ts'
 import {
   type AggregateMessage,
+  aggregateQuestionId,
   bytesToSign,
   type Contribution,
-  encodeStatement,
-  questionId,
+  encodeValueSummaries,
   type SubtreeAnswer,
   type ValueSummary
 } from '../../../src/wire/aggregate-message.ts'
@@ -27,7 +27,7 @@ const sumOf = ({ figures }: { figures: ValueSummary[] }) => formatDecimal((figur
 
 /** Builds a contribution of `peer` to question `id`, signed by `signer`. */
 function contribution(peer: string, id: string, text: string, signer = peer): Contribution {
-  const statement = encodeStatement([summaryOf(text)])
+  const statement = encodeValueSummaries([summaryOf(text)])
   return { peer, statement, signature: signature(signer, bytesToSign(id, statement)) }
 }
 
@@ -44,7 +44,7 @@ function aQuestion(
   const names = ['value']
   return {
     type: 'question',
-    id: questionId(nonce, names),
+    id: aggregateQuestionId(nonce, names),
     nonce,
     names,
     hops: 0,
@@ -104,7 +104,7 @@ describe('an aggregate query (echo algorithm) with malicious nodes', () => {
         anAnswer(answer.id, {
           contributions: answer.contributions.map(one => ({
             ...one,
-            statement: encodeStatement([summaryOf('1000')])
+            statement: encodeValueSummaries([summaryOf('1000')])
           }))
         })
     ],
@@ -128,7 +128,7 @@ describe('an aggregate query (echo algorithm) with malicious nodes', () => {
       'with more value summaries than requested names',
       'bad-answer',
       ({ id }, { keys }) => {
-        const statement = encodeStatement([summaryOf('2'), summaryOf('2')])
+        const statement = encodeValueSummaries([summaryOf('2'), summaryOf('2')])
         const peer = keys[2] as string
         return anAnswer(id, {
           contributions: [{ peer, statement, signature: signature(peer, bytesToSign(id, statement)) }]
@@ -149,7 +149,7 @@ describe('an aggregate query (echo algorithm) with malicious nodes', () => {
     [
       'given as a subtotal with more value summaries than requested names',
       'bad-answer',
-      ({ id }) => anAnswer(id, { subtotal: { nodes: 2, figures: [NO_VALUES, NO_VALUES] } })
+      ({ id }) => anAnswer(id, { subtotal: { nodes: 2, figures: [EMPTY_SUMMARY, EMPTY_SUMMARY] } })
     ]
   ]
   for (const [name, reason, forge] of refused) {
@@ -179,7 +179,7 @@ describe('an aggregate query (echo algorithm) with malicious nodes', () => {
       tamper: (from, _to, message) =>
         from === 0 || message.type !== 'answer'
           ? message
-          : anAnswer(message.id, { subtotal: { nodes: MAX_COUNTED_NODES - 2, figures: [NO_VALUES] } })
+          : anAnswer(message.id, { subtotal: { nodes: MAX_COUNTED_NODES - 2, figures: [EMPTY_SUMMARY] } })
     })
     const outcome = net.runQuestion(0, ['value'], 2_000)
     assert.equal(outcome.nodes, MAX_COUNTED_NODES - 1)
@@ -304,7 +304,7 @@ describe('an aggregate query (echo algorithm) with malicious nodes', () => {
   it('does not reset the rate limit of a neighbour that reconnects', () => {
     const net = new EchoNetwork({ nodes: 2, edges: line(2) })
     for (let i = 0; i < 50; i++) net.inject(0, 1, aQuestion())
-    net.run(DEPARTED_PEER_MS / 100)
+    net.run(DEPARTED_PEER_TTL_MS / 100)
     net.apply(1, net.engine(1).removeNeighbour(0, net.now))
     net.engine(1).addNeighbour(0, net.now)
     net.inject(0, 1, aQuestion())
@@ -314,7 +314,7 @@ describe('an aggregate query (echo algorithm) with malicious nodes', () => {
   it('is declined while too many queries are open @slow', () => {
     const initiators = 8
     const net = new EchoNetwork({ nodes: 20, edges: star(initiators + 1) })
-    for (let i = 0; i < MAX_OPEN_QUESTIONS + 1; i++) {
+    for (let i = 0; i < MAX_OPEN_QUERIES + 1; i++) {
       // Add a neighbour with an unused rate limit, so that every question is forwarded and stays open.
       if (i % 40 === 0) net.join(0, initiators + 1 + i / 40)
       net.inject(1 + (i % initiators), 0, aQuestion())

@@ -166,7 +166,7 @@ export class EchoNetwork {
           Buffer.from(given).equals(signature(peer, bytesToSign(id, statement)))
         )
         this.at(this.now + (this.#options.checkMs ?? 0), () =>
-          this.apply(node, this.engine(node).onChecked(id, from, areValid))
+          this.apply(node, this.engine(node).onSignaturesChecked(id, from, areValid))
         )
       }
     }

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { markAsUntransferable } from 'node:worker_threads'
-import { moveInto, trackTlsRecord } from '../../../src/base/read-buffers.ts'
+import { chunkAppender, trackTlsRecord } from '../../../src/base/read-buffers.ts'
 
 function move(...chunks: Uint8Array[]): number[] {
   const target = new Uint8Array(chunks.reduce((sum, { length }) => sum + length, 0))
-  chunks.forEach(moveInto(target))
+  chunks.forEach(chunkAppender(target))
   return [...target]
 }
 

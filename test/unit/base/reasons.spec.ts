@@ -4,10 +4,10 @@ import { errorBody } from '../../../src/adapters/http/errors.ts'
 import { problemOf, REASONS, reasonOf } from '../../../src/base/reasons.ts'
 import { CliError, errorReport } from '../../../src/client/errors.ts'
 import { ContentError } from '../../../src/content/errors.ts'
-import { badInput, NodeError } from '../../../src/node/api/errors.ts'
+import { badInputError, NodeError } from '../../../src/node/api/errors.ts'
 import { parseHostPort, parseRate, parseSizeBytes } from '../../../src/node/api/typed-values.ts'
 import { refuseSecrets } from '../../../src/node/secrets.ts'
-import { EXAMPLE_CODE, readCode } from '../../../src/send/index.ts'
+import { EXAMPLE_CODE, parseSendCode } from '../../../src/send/index.ts'
 
 const systemError = (code: string, syscall = 'open'): Error =>
   Object.assign(new Error(code), { code, syscall })
@@ -38,7 +38,7 @@ describe('reason codes', () => {
     assert.equal(reasonOf(new Error('cannot read', { cause })), 'permission-denied')
     assert.equal(errorReport(new CliError('disk', 'cannot read', { cause })).reason, 'permission-denied')
     assert.equal(
-      badInput('target', 'bad link', new ContentError({ code: 'missing-key' })).reason,
+      badInputError('target', 'bad link', new ContentError({ code: 'missing-key' })).reason,
       'invalid-link'
     )
     const fault = { code: 'unreachable', reason: 'connection-failed', message: 'cannot connect' } as const
@@ -46,8 +46,8 @@ describe('reason codes', () => {
   })
 
   it('are set for refused input', () => {
-    assert.throws(() => readCode('4821-apricot'), { reason: 'incomplete-code' })
-    assert.throws(() => readCode('4821-apricot-fox-qqqqq'), { reason: 'misspelled-code' })
+    assert.throws(() => parseSendCode('4821-apricot'), { reason: 'incomplete-code' })
+    assert.throws(() => parseSendCode('4821-apricot-fox-qqqqq'), { reason: 'misspelled-code' })
     assert.throws(() => refuseSecrets('text', EXAMPLE_CODE), { reason: 'misplaced-secret' })
     assert.throws(() => parseSizeBytes('size', 'big'), { reason: 'invalid-size' })
     assert.throws(() => parseRate('rate', '1'), { reason: 'invalid-rate' })

@@ -53,7 +53,7 @@ class Neighbourhood {
   }
 
   get isCachedByAll(): boolean {
-    return this.#nodes.values().every(({ catalog }) => catalog.hasAllOf(PROVIDER))
+    return this.#nodes.values().every(({ catalog }) => catalog.hasAllPagesOf(PROVIDER))
   }
 
   async publish(): Promise<void> {
@@ -85,15 +85,15 @@ class Neighbourhood {
     const receiver = this.#nodes.get(to)?.catalog
     if (receiver === undefined) return false
     if (from === ANA) {
-      const { current } = this.#ana
-      if (current == null || current.head.seq <= (this.#sentByAna.get(to) ?? 0)) return false
-      this.#sentByAna.set(to, current.head.seq)
-      receiver.onHead(current, 0, PROVIDER, NOW)
+      const { currentHead } = this.#ana
+      if (currentHead == null || currentHead.head.seq <= (this.#sentByAna.get(to) ?? 0)) return false
+      this.#sentByAna.set(to, currentHead.head.seq)
+      receiver.onHead(currentHead, 0, PROVIDER, NOW)
       return true
     }
     const { catalog, notified } = this.#nodes.get(from) as Node
     const before = notified.get(to) ?? 0
-    const { heads, version } = catalog.notices(this.#key(to), before, NOW, {
+    const { heads, version } = catalog.headNotices(this.#key(to), before, NOW, {
       hasForwarded: before > 0,
       hasLibrary: this.#hasLibrary
     })
@@ -108,8 +108,8 @@ class Neighbourhood {
   /** Pulls the pages that `node` wants, and returns whether it made progress. */
   pull(node: number): boolean {
     const catalogue = this.#nodes.get(node)?.catalog
-    const [wanted] = catalogue?.wanted() ?? []
-    if (catalogue === undefined || wanted?.seq !== this.#ana.current?.head.seq) return false
+    const [wanted] = catalogue?.pendingPulls() ?? []
+    if (catalogue === undefined || wanted?.seq !== this.#ana.currentHead?.head.seq) return false
     const verdict = catalogue.onPageList(PROVIDER, wanted?.seq ?? 0, this.#ana.pageList()?.hashes ?? [])
     if (verdict.kind !== 'pull') return verdict.kind === 'complete'
     for (const hash of verdict.missing) catalogue.onPage(PROVIDER, this.#ana.pageBytes(hash) as Uint8Array)

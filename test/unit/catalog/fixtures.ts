@@ -7,7 +7,7 @@ import { CID } from 'multiformats/cid'
 import * as digest from 'multiformats/hashes/digest'
 import type { PeerKey } from '../../../src/base/ports.ts'
 import { OwnCatalog, type PublishedHead } from '../../../src/catalog/own-catalog.ts'
-import type { HeadSeal } from '../../../src/catalog/ports.ts'
+import type { HeadSigner } from '../../../src/catalog/ports.ts'
 import type { Entry, EntryKey } from '../../../src/wire/entry.ts'
 import type { Head } from '../../../src/wire/head.ts'
 import { pagesRoot } from '../../../src/wire/page.ts'
@@ -41,7 +41,7 @@ export function peer(name: string): PeerKey {
 }
 
 /** Envelopes that carry their signer's name instead of a signature. A first byte of 0 is a bad one. */
-export function fakeSeal(self: PeerKey): HeadSeal {
+export function fakeSeal(self: PeerKey): HeadSigner {
   return {
     async seal(payload) {
       return Buffer.concat([Buffer.from([1, self.length]), Buffer.from(self), payload])

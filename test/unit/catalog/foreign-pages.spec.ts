@@ -1,5 +1,10 @@
 import assert from 'node:assert/strict'
-import { bytesOf, CACHE_LIMITS, type CacheLimits, PAGE_BYTES } from '../../../src/catalog/cache-size.ts'
+import {
+  CACHE_LIMITS,
+  type CacheLimits,
+  estimateEntryBytes,
+  PAGE_OVERHEAD_BYTES
+} from '../../../src/catalog/cache-size.ts'
 import { ForeignPages } from '../../../src/catalog/foreign-pages.ts'
 import type { Entry } from '../../../src/wire/entry.ts'
 import type { Head } from '../../../src/wire/head.ts'
@@ -56,15 +61,15 @@ describe('ForeignPages', () => {
     const [old, first, second] = [entries(1, 'old'), entries(2, 'first'), entries(3, 'second')]
     deliver(pages, headOf('ana', 1, [old]), [old])
     deliver(pages, headOf('ana', 2, [first, second]), [first, second], [first])
-    assert.deepEqual([store.count(), pages.listOf(ANA), pages.providersToPull()], [3, undefined, [ANA]])
+    assert.deepEqual([store.count(), pages.pageHashesOf(ANA), pages.providersToPull()], [3, undefined, [ANA]])
     pages.onPage(ANA, encodePage(second))
-    assert.deepEqual([store.count(), pages.listOf(ANA)?.length, pages.providersToPull()], [5, 2, []])
+    assert.deepEqual([store.count(), pages.pageHashesOf(ANA)?.length, pages.providersToPull()], [5, 2, []])
   })
 
   it('counts the per-page overhead towards the byte limit', () => {
     const all = entries(20)
     const isCached = (sets: Entry[][]): boolean => {
-      const { pages } = foreign({ maxBytes: bytesOf(all) + 10 * PAGE_BYTES })
+      const { pages } = foreign({ maxBytes: estimateEntryBytes(all) + 10 * PAGE_OVERHEAD_BYTES })
       deliver(pages, headOf('ana', 1, sets), sets)
       return pages.isComplete(ANA)
     }
@@ -86,7 +91,7 @@ describe('ForeignPages', () => {
     assert.deepEqual(pages.onHead(headOf('ana', 2, [few, more])), { changed: true })
     assert.deepEqual([store.count(), pages.providersToPull()], [0, []])
     deliver(pages, headOf('ana', 3, [few]), [few], [])
-    assert.deepEqual([pages.isComplete(ANA), pages.missingOf(ANA)], [false, hashesOf([few])])
+    assert.deepEqual([pages.isComplete(ANA), pages.missingPagesOf(ANA)], [false, hashesOf([few])])
   })
 
   describe('with a head that misstates its file count', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import { KeptCatalog, type KeptCatalogInit, OwnCatalog } from '../../../src/catalog/index.ts'
-import { KEPT_MS } from '../../../src/catalog/kept-catalog.ts'
+import { KEPT_LIST_TTL_MS } from '../../../src/catalog/kept-catalog.ts'
 import type { Entry } from '../../../src/wire/entry.ts'
 import type { SignedHead } from '../../../src/wire/head.ts'
 import { MemoryEntryStore } from '../../support/memory-entry-store.ts'
@@ -57,7 +57,7 @@ function keeper(init: Partial<KeptCatalogInit> = {}) {
       for (const head of heads) catalog.onHead(head, undefined, now)
     },
     shown: (provider = ANA) =>
-      catalog.isShown(provider) ? store.pageSummaries(provider).map(({ hash }) => hash) : []
+      catalog.hasConsistentPages(provider) ? store.pageSummaries(provider).map(({ hash }) => hash) : []
   }
 }
 
@@ -68,7 +68,7 @@ describe('KeptCatalog, which stores the file lists of offline members', () => {
     )
     const goodbye = async (list: List, keeps: boolean) => {
       const { seq } = list.signed.head
-      return { ...(await list.own.goodbye(seq + 1, keeps ? seq : undefined)), pages: new Map() }
+      return { ...(await list.own.publishGoodbye(seq + 1, keeps ? seq : undefined)), pages: new Map() }
     }
     const offers = [...lists, await goodbye(lists[1]!, true), await goodbye(lists[2]!, false)]
     const step = fc.tuple(fc.constantFrom(...offers), fc.constantFrom(0, 1, Infinity), fc.boolean())
@@ -98,15 +98,18 @@ describe('KeptCatalog, which stores the file lists of offline members', () => {
     const list = await listOf(ANA, entries(3), NOW + 1)
     node.offer(list)
     members.clear()
-    assert.deepEqual([node.shown(), node.catalog.notices(BEN, 0)], [[], []])
+    assert.deepEqual([node.shown(), node.catalog.headNotices(BEN, 0)], [[], []])
     node.catalog.sweep([ANA], NOW)
     assert.equal(node.store.count(), 0)
     members.add(ANA)
     node.offer(list)
-    node.catalog.sweep([ANA], NOW + KEPT_MS)
+    node.catalog.sweep([ANA], NOW + KEPT_LIST_TTL_MS)
     assert.equal(node.store.count(), 3)
-    node.catalog.sweep([ANA], NOW + KEPT_MS + 1)
-    assert.deepEqual([node.store.count(), node.catalog.stateOf(ANA, NOW + KEPT_MS + 1)], [0, undefined])
+    node.catalog.sweep([ANA], NOW + KEPT_LIST_TTL_MS + 1)
+    assert.deepEqual(
+      [node.store.count(), node.catalog.stateOf(ANA, NOW + KEPT_LIST_TTL_MS + 1)],
+      [0, undefined]
+    )
   })
 
   it('reports which lists are incomplete or do not fit', async () => {
@@ -128,6 +131,6 @@ describe('KeptCatalog, which stores the file lists of offline members', () => {
     const node = keeper()
     const { signed, pages } = await listOf(ANA, entries(300), NOW)
     node.offer({ pages, signed: { ...signed, head: { ...signed.head, files: 200 } } })
-    assert.deepEqual([node.store.count(), [...node.catalog.wanted()]], [0, []])
+    assert.deepEqual([node.store.count(), [...node.catalog.pendingPulls()]], [0, []])
   })
 })

@@ -23,7 +23,7 @@ describe('KnownCatalog', () => {
     it('does not pull a provider that is too large, and counts it as uncached', async () => {
       const { store, catalogue } = known({ maxProviderEntries: 50 })
       const [ana, eve] = [await publishedProvider('ana', 51), await publishedProvider('eve', 50)]
-      for (const { current } of [ana, eve]) catalogue.onHead(current as SignedHead, 1, NEIGHBOUR, NOW)
+      for (const { currentHead } of [ana, eve]) catalogue.onHead(currentHead as SignedHead, 1, NEIGHBOUR, NOW)
       assert.deepEqual(wantedOf(catalogue), [peer('eve')])
       for (const own of [ana, eve]) pull(catalogue, own)
       assert.deepEqual([store.count(peer('ana')), store.count(peer('eve'))], [0, 50])
@@ -34,7 +34,7 @@ describe('KnownCatalog', () => {
       const { catalogue } = known({ maxEntries: 100 })
       const receiveHead = async (name: string, count: number, hops: number) => {
         const own = await publishedProvider(name, count)
-        catalogue.onHead(own.current as SignedHead, hops, NEIGHBOUR, NOW)
+        catalogue.onHead(own.currentHead as SignedHead, hops, NEIGHBOUR, NOW)
         return own
       }
       pull(catalogue, await receiveHead('cached', 80, 2))
@@ -49,7 +49,7 @@ describe('KnownCatalog', () => {
     it('drops a provider whose delta does not fit, and reports the change', async () => {
       const { store, catalogue } = known({ maxBytes: 800 })
       const ana = await publishedProvider('ana', 3)
-      catalogue.onHead(ana.current as SignedHead, 0, peer('ana'), NOW)
+      catalogue.onHead(ana.currentHead as SignedHead, 0, peer('ana'), NOW)
       pull(catalogue, ana)
       ana.change(entries(1, `${'a'.repeat(100)}/`.repeat(5)), [])
       const verdict = announce(catalogue, await publishAll(ana, NOW + 1))
@@ -61,7 +61,7 @@ describe('KnownCatalog', () => {
       const { store, catalogue } = known({ maxEntries: 800 })
       const add = async (name: string, hops: number) => {
         const own = await publishedProvider(name, 190)
-        catalogue.onHead(own.current as PublishedHead['signed'], hops, peer(`teller of ${name}`), NOW)
+        catalogue.onHead(own.currentHead as PublishedHead['signed'], hops, peer(`teller of ${name}`), NOW)
         pull(catalogue, own)
       }
       for (const [name, hops] of [
@@ -92,7 +92,7 @@ describe('KnownCatalog', () => {
       assert.equal(kinds.filter(kind => kind === 'pull').length > 0, true)
       assert.ok(catalogue.stats().partial >= 4)
       const ana = await publishedProvider('ana', 900)
-      catalogue.onHead(ana.current as PublishedHead['signed'], 0, peer('ana'), NOW)
+      catalogue.onHead(ana.currentHead as PublishedHead['signed'], 0, peer('ana'), NOW)
       pull(catalogue, ana)
       assert.equal(store.count(peer('ana')), 900)
     })
@@ -114,7 +114,7 @@ describe('KnownCatalog', () => {
             const own = owns.get(who) as TestCatalog
             const some = entries(count, who, from)
             own.change(add ? some : [], add ? [] : some)
-            const published = await (how === 'goodbye' ? own.goodbye(++now) : publishAll(own, ++now))
+            const published = await (how === 'goodbye' ? own.publishGoodbye(++now) : publishAll(own, ++now))
             if (how === 'delta') announce(catalogue, published, now)
             else catalogue.onHead(published.signed, how === 'drop' ? 1 : 0, peer(who), now)
             if (how === 'push') pull(catalogue, own)
@@ -123,11 +123,11 @@ describe('KnownCatalog', () => {
 
             // Old pages stay until their replacements are complete.
             assert.ok(store.count() <= (catalogue.isComplete() ? 700 : 1_400))
-            for (const { peer, files, cacheStamp } of catalogue.census())
+            for (const { peer, files, cacheStamp } of catalogue.providersToSearch())
               if (cacheStamp !== undefined) assert.equal(store.count(peer), files)
             const list = catalogue.pageList(peer(who))
             if (list != null) assert.deepEqual(list, own.pageList())
-            if (catalogue.hasAllOf(peer(who))) {
+            if (catalogue.hasAllPagesOf(peer(who))) {
               assert.deepEqual(store.pagesOf(peer(who)).sort(), list?.hashes.toSorted())
             }
           }

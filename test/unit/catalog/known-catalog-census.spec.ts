@@ -10,7 +10,7 @@ describe('KnownCatalog', () => {
       const ana = await publishedProvider('ana', 3)
       ana.change([entry('ana', { mime: 'inode/directory' })], [])
       catalogue.onHead((await ana.publish(NOW + 1, 'partial')).signed, 2, NEIGHBOUR, NOW, true)
-      assert.deepEqual(catalogue.census(), [
+      assert.deepEqual(catalogue.providersToSearch(), [
         {
           peer: peer('ana'),
           nickname: 'ana',
@@ -30,7 +30,7 @@ describe('KnownCatalog', () => {
       const head = headOver('ana', ['00'.repeat(32)], NOW)
       catalogue.onHead({ head, envelope: Uint8Array.of(1) }, 0, peer('ana'), NOW)
       assert.deepEqual(
-        catalogue.census().map(({ isLegacy, listing }) => [isLegacy, listing]),
+        catalogue.providersToSearch().map(({ isLegacy, listing }) => [isLegacy, listing]),
         [[true, 'whole']]
       )
     })
@@ -39,16 +39,16 @@ describe('KnownCatalog', () => {
       const { catalogue } = known()
       const ana = provider('ana')
       announce(catalogue, await ana.publish(NOW, 'scanning'))
-      assert.equal(catalogue.census()[0]?.listing, 'scanning')
+      assert.equal(catalogue.providersToSearch()[0]?.listing, 'scanning')
       announce(catalogue, await ana.publish(NOW + 1))
-      assert.deepEqual(catalogue.census(), [])
+      assert.deepEqual(catalogue.providersToSearch(), [])
     })
 
     it('gives a provider a cacheStamp only while it is fully cached, and a new cacheStamp whenever its entries are replaced', async () => {
       const { catalogue } = known()
       const ana = await publishedProvider('ana', 3)
-      const stamp = () => catalogue.census()[0]?.cacheStamp
-      catalogue.onHead(ana.current as SignedHead, 0, peer('ana'), NOW)
+      const stamp = () => catalogue.providersToSearch()[0]?.cacheStamp
+      catalogue.onHead(ana.currentHead as SignedHead, 0, peer('ana'), NOW)
       assert.equal(stamp(), undefined)
       pull(catalogue, ana)
       const stamps = [stamp()]

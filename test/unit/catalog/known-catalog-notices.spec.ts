@@ -24,11 +24,11 @@ describe('KnownCatalog', () => {
       const { catalogue } = known()
       const { signed } = await publishAll(provider('ana'), NOW)
       catalogue.onHead(signed, 1, NEIGHBOUR, NOW)
-      const first = catalogue.notices(peer('bob'), 0, NOW)
+      const first = catalogue.headNotices(peer('bob'), 0, NOW)
       assert.deepEqual(first.heads, [{ envelope: signed.envelope, hops: 2 }])
-      assert.deepEqual(catalogue.notices(peer('bob'), first.version, NOW).heads, [])
-      assert.deepEqual(catalogue.notices(NEIGHBOUR, 0, NOW).heads, [])
-      assert.deepEqual(catalogue.notices(peer('ana'), 0, NOW).heads, [])
+      assert.deepEqual(catalogue.headNotices(peer('bob'), first.version, NOW).heads, [])
+      assert.deepEqual(catalogue.headNotices(NEIGHBOUR, 0, NOW).heads, [])
+      assert.deepEqual(catalogue.headNotices(peer('ana'), 0, NOW).heads, [])
     })
 
     it('sends a reconnected neighbour the heads that were originally received from it', async () => {
@@ -36,16 +36,16 @@ describe('KnownCatalog', () => {
       const { signed } = await publishAll(provider('ana'), NOW)
       catalogue.onHead(signed, 1, NEIGHBOUR, NOW)
       catalogue.onNeighbourLeft(NEIGHBOUR)
-      assert.equal(catalogue.notices(NEIGHBOUR, 0, NOW).heads.length, 1)
+      assert.equal(catalogue.headNotices(NEIGHBOUR, 0, NOW).heads.length, 1)
     })
 
     it('resends a head when its distance decreases', async () => {
       const { catalogue } = known()
       const { signed } = await publishAll(provider('ana'), NOW)
       catalogue.onHead(signed, 3, NEIGHBOUR, NOW)
-      const { version } = catalogue.notices(peer('bob'), 0, NOW)
+      const { version } = catalogue.headNotices(peer('bob'), 0, NOW)
       catalogue.onHead(signed, 0, peer('ana'), NOW)
-      assert.deepEqual(catalogue.notices(peer('bob'), version, NOW).heads, [
+      assert.deepEqual(catalogue.headNotices(peer('bob'), version, NOW).heads, [
         { envelope: signed.envelope, hops: 1 }
       ])
     })
@@ -54,16 +54,16 @@ describe('KnownCatalog', () => {
       const { catalogue } = known()
       const ana = provider('ana')
       ana.change(entries(3, 'ana'), [])
-      const version = catalogue.notices(peer('bob'), 0, NOW).version
+      const version = catalogue.headNotices(peer('bob'), 0, NOW).version
       const published = await publishAll(ana, NOW + 1)
       announce(catalogue, published)
       assert.deepEqual(wantedOf(catalogue), [])
       catalogue.onHead(published.signed, 1, NEIGHBOUR, NOW + 1)
-      assert.deepEqual([...catalogue.wanted()][0]?.senders, [NEIGHBOUR])
-      const before = catalogue.notices(peer('bob'), version, NOW + 1)
+      assert.deepEqual([...catalogue.pendingPulls()][0]?.senders, [NEIGHBOUR])
+      const before = catalogue.headNotices(peer('bob'), version, NOW + 1)
       assert.deepEqual(before.heads, [])
       pull(catalogue, ana)
-      const { heads } = catalogue.notices(peer('bob'), before.version, NOW + 1)
+      const { heads } = catalogue.headNotices(peer('bob'), before.version, NOW + 1)
       assert.deepEqual(heads, [{ envelope: published.signed.envelope, hops: 2 }])
     })
 
@@ -72,20 +72,20 @@ describe('KnownCatalog', () => {
       const ana = await publishedProvider('ana', 3)
       ana.change([entry('late')], [])
       announce(catalogue, await publishAll(ana, NOW + 1), NOW + 1)
-      assert.deepEqual([...catalogue.wanted()][0]?.senders, [NEIGHBOUR])
+      assert.deepEqual([...catalogue.pendingPulls()][0]?.senders, [NEIGHBOUR])
     })
 
     it('sends a head that the topic forwarded only to neighbours outside the mesh, until the head changes', async () => {
       const { catalogue } = known()
       const ana = provider('ana')
       catalogue.onHead((await publishAll(ana, NOW)).signed, 1, NEIGHBOUR, NOW)
-      const { version } = catalogue.notices(peer('bob'), 0, NOW, IN_MESH)
+      const { version } = catalogue.headNotices(peer('bob'), 0, NOW, IN_MESH)
       catalogue.onHead((await publishAll(ana, NOW + 1)).signed, 1, NEIGHBOUR, NOW)
       catalogue.onForwarded(peer('ana'))
-      assert.deepEqual(catalogue.notices(peer('bob'), version, NOW, IN_MESH).heads, [])
-      assert.equal(catalogue.notices(peer('bob'), version, NOW).heads.length, 1)
+      assert.deepEqual(catalogue.headNotices(peer('bob'), version, NOW, IN_MESH).heads, [])
+      assert.equal(catalogue.headNotices(peer('bob'), version, NOW).heads.length, 1)
       catalogue.onHead((await publishAll(ana, NOW + 2)).signed, 1, NEIGHBOUR, NOW)
-      assert.equal(catalogue.notices(peer('bob'), version, NOW, IN_MESH).heads.length, 1)
+      assert.equal(catalogue.headNotices(peer('bob'), version, NOW, IN_MESH).heads.length, 1)
     })
 
     it("sends a provider's distance once, and again when it decreases, even if the topic forwarded the head", async () => {
@@ -95,7 +95,7 @@ describe('KnownCatalog', () => {
       const sentHops = async (hops: number): Promise<number[]> => {
         catalogue.onHead((await publishAll(ana, NOW)).signed, hops, NEIGHBOUR, NOW)
         catalogue.onForwarded(peer('ana'))
-        const notices = catalogue.notices(peer('bob'), version, NOW, IN_MESH)
+        const notices = catalogue.headNotices(peer('bob'), version, NOW, IN_MESH)
         version = notices.version
         return notices.heads.map(head => head.hops)
       }
@@ -108,15 +108,15 @@ describe('KnownCatalog', () => {
     it("sends a provider's distance once its pages are cached, even if the topic forwarded a newer head first", async () => {
       const { catalogue } = known()
       const ana = await publishedProvider('ana', 3)
-      catalogue.onHead(ana.current as SignedHead, 0, peer('ana'), NOW)
-      const { heads, version } = catalogue.notices(peer('bob'), 0, NOW, IN_MESH)
+      catalogue.onHead(ana.currentHead as SignedHead, 0, peer('ana'), NOW)
+      const { heads, version } = catalogue.headNotices(peer('bob'), 0, NOW, IN_MESH)
       assert.deepEqual(heads, [])
       pull(catalogue, ana)
       ana.change([entry('late')], [])
       const published = await publishAll(ana, NOW + 1)
       announce(catalogue, published)
       catalogue.onForwarded(peer('ana'))
-      assert.deepEqual(catalogue.notices(peer('bob'), version, NOW, IN_MESH).heads, [
+      assert.deepEqual(catalogue.headNotices(peer('bob'), version, NOW, IN_MESH).heads, [
         { envelope: published.signed.envelope, hops: 1 }
       ])
     })
@@ -124,7 +124,7 @@ describe('KnownCatalog', () => {
     it("learns a provider's distance from a head that is older than the one from the topic", async () => {
       const { catalogue } = known()
       const ana = await publishedProvider('ana', 3)
-      const first = ana.current as SignedHead
+      const first = ana.currentHead as SignedHead
       ana.change([entry('late')], [])
       announce(catalogue, await publishAll(ana, NOW + 1))
       assert.equal(catalogue.hops(peer('ana')), MAX_HEAD_HOPS)
@@ -137,18 +137,18 @@ describe('KnownCatalog', () => {
     it("sends a provider's distance to a neighbour that forwarded its head on the topic, which carries no distance", async () => {
       const { catalogue } = known()
       const ana = await publishedProvider('ana', 3)
-      catalogue.onHead(ana.current as SignedHead, 0, peer('ana'), NOW)
+      catalogue.onHead(ana.currentHead as SignedHead, 0, peer('ana'), NOW)
       pull(catalogue, ana)
       ana.change([entry('late')], [])
       announce(catalogue, await publishAll(ana, NOW + 1))
-      const { heads, version } = catalogue.notices(NEIGHBOUR, 0, NOW)
+      const { heads, version } = catalogue.headNotices(NEIGHBOUR, 0, NOW)
       assert.deepEqual(
         heads.map(({ hops }) => hops),
         [1]
       )
       ana.change([entry('later')], [])
       announce(catalogue, await publishAll(ana, NOW + 2))
-      assert.deepEqual(catalogue.notices(NEIGHBOUR, version, NOW).heads, [])
+      assert.deepEqual(catalogue.headNotices(NEIGHBOUR, version, NOW).heads, [])
     })
 
     it('forwards the age of a head, so that new neighbours do not extend its lifetime', async () => {
@@ -156,7 +156,7 @@ describe('KnownCatalog', () => {
       const { signed } = await publishAll(provider('ana'), NOW)
       catalogue.onHead(signed, 1, peer('cy'), NOW, true, TTL_S / 4)
       const agesAfter = (s: number) =>
-        catalogue.notices(peer('bob'), 0, NOW + s * 1_000, WITH_LIBRARY).heads.map(({ ageS }) => ageS)
+        catalogue.headNotices(peer('bob'), 0, NOW + s * 1_000, WITH_LIBRARY).heads.map(({ ageS }) => ageS)
       assert.deepEqual([agesAfter(10), agesAfter(TTL_S / 4)], [[TTL_S / 4 + 10], []])
     })
 
@@ -164,10 +164,10 @@ describe('KnownCatalog', () => {
       const { catalogue } = known()
       const published = await publishAll(provider('ana'), NOW)
       announce(catalogue, published)
-      assert.deepEqual(catalogue.notices(peer('bob'), 0, NOW).heads, [])
+      assert.deepEqual(catalogue.headNotices(peer('bob'), 0, NOW).heads, [])
       catalogue.onHead(published.signed, 0, peer('ana'), NOW)
-      assert.equal(catalogue.notices(peer('bob'), 0, NOW).heads.length, 1)
-      assert.deepEqual(catalogue.notices(peer('bob'), 0, NOW + (TTL_S * 1_000) / 2).heads, [])
+      assert.equal(catalogue.headNotices(peer('bob'), 0, NOW).heads.length, 1)
+      assert.deepEqual(catalogue.headNotices(peer('bob'), 0, NOW + (TTL_S * 1_000) / 2).heads, [])
     })
   })
 
@@ -175,19 +175,19 @@ describe('KnownCatalog', () => {
     /** Returns the nicknames of the providers whose heads a new neighbour receives after `version`. */
     const sentNicknames = (catalogue: KnownCatalog, version = 0): string[] =>
       catalogue
-        .notices(peer('bob'), version, NOW, WITH_LIBRARY)
+        .headNotices(peer('bob'), version, NOW, WITH_LIBRARY)
         .heads.map(({ envelope }) => decodeHead(envelope.subarray(2 + (envelope[1] as number))).nickname)
 
     it('go only to neighbours with the library protocol, and are resent once the pages are cached', async () => {
       const { catalogue } = known()
       const ana = await publishedProvider('ana', 3)
-      const { envelope } = ana.current as SignedHead
-      catalogue.onHead(ana.current as SignedHead, 1, NEIGHBOUR, NOW)
-      assert.deepEqual(catalogue.notices(peer('old'), 0, NOW).heads, [])
-      const { heads, version } = catalogue.notices(peer('bob'), 0, NOW, WITH_LIBRARY)
+      const { envelope } = ana.currentHead as SignedHead
+      catalogue.onHead(ana.currentHead as SignedHead, 1, NEIGHBOUR, NOW)
+      assert.deepEqual(catalogue.headNotices(peer('old'), 0, NOW).heads, [])
+      const { heads, version } = catalogue.headNotices(peer('bob'), 0, NOW, WITH_LIBRARY)
       assert.deepEqual(heads, [{ envelope, hops: 2, noPages: true }])
       pull(catalogue, ana)
-      assert.deepEqual(catalogue.notices(peer('bob'), version, NOW, WITH_LIBRARY).heads, [
+      assert.deepEqual(catalogue.headNotices(peer('bob'), version, NOW, WITH_LIBRARY).heads, [
         { envelope, hops: 2 }
       ])
     })
@@ -195,13 +195,13 @@ describe('KnownCatalog', () => {
     it('are not pulled from their sender, which is notified once the pages are cached', async () => {
       const { catalogue } = known()
       const ana = await publishedProvider('ana', 3)
-      catalogue.onHead(ana.current as SignedHead, 1, NEIGHBOUR, NOW, true)
+      catalogue.onHead(ana.currentHead as SignedHead, 1, NEIGHBOUR, NOW, true)
       assert.deepEqual([wantedOf(catalogue), catalogue.stats().partial], [[], 1])
-      assert.deepEqual(catalogue.notices(NEIGHBOUR, 0, NOW, WITH_LIBRARY).heads, [])
-      catalogue.onHead(ana.current as SignedHead, 1, peer('cleo'), NOW)
-      assert.deepEqual([...catalogue.wanted()][0]?.senders, [peer('cleo')])
+      assert.deepEqual(catalogue.headNotices(NEIGHBOUR, 0, NOW, WITH_LIBRARY).heads, [])
+      catalogue.onHead(ana.currentHead as SignedHead, 1, peer('cleo'), NOW)
+      assert.deepEqual([...catalogue.pendingPulls()][0]?.senders, [peer('cleo')])
       pull(catalogue, ana)
-      assert.equal(catalogue.notices(NEIGHBOUR, 0, NOW, WITH_LIBRARY).heads.length, 1)
+      assert.equal(catalogue.headNotices(NEIGHBOUR, 0, NOW, WITH_LIBRARY).heads.length, 1)
     })
 
     it('are not inferred from an announcement without a delta if its forwarder has advertised the pages', async () => {
@@ -216,9 +216,9 @@ describe('KnownCatalog', () => {
 
     it('are forwarded beyond the hop limit', async () => {
       const { catalogue } = known()
-      const { envelope, head } = (await publishedProvider('ana', 3)).current as SignedHead
+      const { envelope, head } = (await publishedProvider('ana', 3)).currentHead as SignedHead
       catalogue.onHead({ envelope, head }, MAX_HEAD_HOPS, NEIGHBOUR, NOW, true)
-      assert.deepEqual(catalogue.notices(peer('bob'), 0, NOW, WITH_LIBRARY).heads, [
+      assert.deepEqual(catalogue.headNotices(peer('bob'), 0, NOW, WITH_LIBRARY).heads, [
         { envelope, hops: MAX_HEAD_HOPS, noPages: true }
       ])
     })
@@ -226,12 +226,12 @@ describe('KnownCatalog', () => {
     it('are sent for an evicted provider', async () => {
       const { catalogue } = known({ maxEntries: 5 })
       const [far, near] = [await publishedProvider('far', 3), await publishedProvider('near', 3)]
-      catalogue.onHead(far.current as SignedHead, 2, NEIGHBOUR, NOW)
+      catalogue.onHead(far.currentHead as SignedHead, 2, NEIGHBOUR, NOW)
       pull(catalogue, far)
-      catalogue.onHead(near.current as SignedHead, 1, NEIGHBOUR, NOW)
+      catalogue.onHead(near.currentHead as SignedHead, 1, NEIGHBOUR, NOW)
       const { version } = catalogue
       pull(catalogue, near)
-      const { heads } = catalogue.notices(peer('bob'), version, NOW, WITH_LIBRARY)
+      const { heads } = catalogue.headNotices(peer('bob'), version, NOW, WITH_LIBRARY)
       assert.deepEqual(
         heads.map(({ hops, noPages }) => [hops, noPages]),
         [
@@ -243,7 +243,7 @@ describe('KnownCatalog', () => {
 
     it('are sent to a reconnected neighbour, even if it previously advertised the pages', async () => {
       const { catalogue } = known({ maxProviderEntries: 2 })
-      catalogue.onHead((await publishedProvider('ana', 3)).current as SignedHead, 1, peer('bob'), NOW)
+      catalogue.onHead((await publishedProvider('ana', 3)).currentHead as SignedHead, 1, peer('bob'), NOW)
       assert.deepEqual(sentNicknames(catalogue), [])
       catalogue.onNeighbourLeft(peer('bob'))
       assert.deepEqual(sentNicknames(catalogue), ['ana'])
@@ -258,7 +258,7 @@ describe('KnownCatalog', () => {
         ['d', 1, 'honest']
       ] as const)
         catalogue.onHead(
-          (await publishedProvider(name, files)).current as SignedHead,
+          (await publishedProvider(name, files)).currentHead as SignedHead,
           1,
           peer(sender),
           NOW,
@@ -274,7 +274,7 @@ describe('KnownCatalog', () => {
       const { catalogue } = known({ maxUncachedHeads: 2 })
       const receiveHead = async (name: string, files: number, sender: string) =>
         catalogue.onHead(
-          (await publishedProvider(name, files)).current as SignedHead,
+          (await publishedProvider(name, files)).currentHead as SignedHead,
           MAX_HEAD_HOPS,
           peer(sender),
           NOW,

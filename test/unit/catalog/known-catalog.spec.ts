@@ -20,23 +20,23 @@ describe('KnownCatalog', () => {
   it('lists the pages of a new head as wanted, and stores its entries once they arrive', async () => {
     const { store, catalogue } = known()
     const ana = await publishedProvider('ana', 600)
-    const signed = ana.current as PublishedHead['signed']
+    const signed = ana.currentHead as PublishedHead['signed']
     assert.equal(catalogue.onHead(signed, 0, peer('ana'), NOW).kind, 'learned')
     assert.deepEqual(
-      [...catalogue.wanted()],
+      [...catalogue.pendingPulls()],
       [{ provider: peer('ana'), seq: NOW, pages: undefined, senders: [peer('ana')] }]
     )
     assert.equal(catalogue.isComplete(), false)
     assert.ok(pull(catalogue, ana) > 1)
     assert.equal(store.count(peer('ana')), 600)
     assert.equal(catalogue.isComplete(), true)
-    assert.deepEqual([...catalogue.wanted()], [])
+    assert.deepEqual([...catalogue.pendingPulls()], [])
   })
 
   it('serves the pages of other providers byte for byte @slow', async () => {
     const { catalogue } = known()
     const ana = await publishedProvider('ana', 600)
-    catalogue.onHead(ana.current as PublishedHead['signed'], 0, peer('ana'), NOW)
+    catalogue.onHead(ana.currentHead as PublishedHead['signed'], 0, peer('ana'), NOW)
     assert.equal(catalogue.pageList(peer('ana')), undefined)
     pull(catalogue, ana)
     const list = catalogue.pageList(peer('ana'))
@@ -49,7 +49,7 @@ describe('KnownCatalog', () => {
   it('applies a delta without pulling anything @slow', async () => {
     const { store, catalogue } = known()
     const ana = await publishedProvider('ana', 600)
-    catalogue.onHead(ana.current as PublishedHead['signed'], 0, peer('ana'), NOW)
+    catalogue.onHead(ana.currentHead as PublishedHead['signed'], 0, peer('ana'), NOW)
     pull(catalogue, ana)
     ana.change([entry('new')], entries(2, 'ana'))
     const verdict = announce(catalogue, await publishAll(ana, NOW + 1))
@@ -61,7 +61,7 @@ describe('KnownCatalog', () => {
   it('applies a delta whose head was pushed before it', async () => {
     const { store, catalogue } = known()
     const ana = await publishedProvider('ana', 3)
-    catalogue.onHead(ana.current as PublishedHead['signed'], 0, peer('ana'), NOW)
+    catalogue.onHead(ana.currentHead as PublishedHead['signed'], 0, peer('ana'), NOW)
     pull(catalogue, ana)
     ana.change([entry('new')], [])
     const published = await publishAll(ana, NOW + 1)
@@ -75,7 +75,7 @@ describe('KnownCatalog', () => {
   it('pulls only the pages that differ when it missed a delta @slow', async () => {
     const { store, catalogue } = known()
     const ana = await publishedProvider('ana', 2_000)
-    catalogue.onHead(ana.current as PublishedHead['signed'], 0, peer('ana'), NOW)
+    catalogue.onHead(ana.currentHead as PublishedHead['signed'], 0, peer('ana'), NOW)
     pull(catalogue, ana)
     ana.change([entry('missed')], [])
     await publishAll(ana, NOW + 1)
@@ -91,7 +91,7 @@ describe('KnownCatalog', () => {
   it('rejects a delta whose resulting pages do not match the head', async () => {
     const { store, catalogue } = known()
     const ana = await publishedProvider('ana', 3)
-    catalogue.onHead(ana.current as PublishedHead['signed'], 0, peer('ana'), NOW)
+    catalogue.onHead(ana.currentHead as PublishedHead['signed'], 0, peer('ana'), NOW)
     pull(catalogue, ana)
     ana.change([entry('new')], [])
     const { signed, announcement } = await publishAll(ana, NOW + 1)
@@ -105,7 +105,7 @@ describe('KnownCatalog', () => {
   it('reports no change when a provider only refreshes its head', async () => {
     const { catalogue } = known()
     const ana = await publishedProvider('ana', 3)
-    catalogue.onHead(ana.current as PublishedHead['signed'], 0, peer('ana'), NOW)
+    catalogue.onHead(ana.currentHead as PublishedHead['signed'], 0, peer('ana'), NOW)
     pull(catalogue, ana)
     const { signed } = await ana.publish(NOW + 1)
     const verdict = catalogue.onHead(signed, 0, peer('ana'), NOW + 1)
@@ -115,10 +115,10 @@ describe('KnownCatalog', () => {
   it('drops the entries on a goodbye, and refuses an older head even after the goodbye has expired', async () => {
     const { store, catalogue } = known()
     const ana = await publishedProvider('ana', 3)
-    const old = ana.current as PublishedHead['signed']
+    const old = ana.currentHead as PublishedHead['signed']
     catalogue.onHead(old, 0, peer('ana'), NOW)
     pull(catalogue, ana)
-    const verdict = announce(catalogue, await ana.goodbye(NOW + 1))
+    const verdict = announce(catalogue, await ana.publishGoodbye(NOW + 1))
     assert.deepEqual(verdict, { ...ANA_UPDATED, changed: true })
     assert.equal(store.count(), 0)
     assert.deepEqual(catalogue.onHead(old, 0, peer('ana'), NOW), { kind: 'refused', reason: 'old-seq' })
@@ -130,7 +130,7 @@ describe('KnownCatalog', () => {
   it('forgets a provider whose head was not renewed in time', async () => {
     const { store, catalogue } = known()
     const ana = await publishedProvider('ana', 3)
-    catalogue.onHead(ana.current as PublishedHead['signed'], 0, peer('ana'), NOW)
+    catalogue.onHead(ana.currentHead as PublishedHead['signed'], 0, peer('ana'), NOW)
     pull(catalogue, ana)
     assert.deepEqual(catalogue.expire(NOW + TTL_S * 1_000 - 1), [])
     assert.deepEqual(catalogue.expire(NOW + TTL_S * 1_000), [peer('ana')])
@@ -140,13 +140,13 @@ describe('KnownCatalog', () => {
   it('does not expire providers early when the clock steps forward and back', async () => {
     const { store, catalogue } = known()
     const ana = await publishedProvider('ana', 3)
-    catalogue.onHead(ana.current as PublishedHead['signed'], 0, peer('ana'), NOW)
+    catalogue.onHead(ana.currentHead as PublishedHead['signed'], 0, peer('ana'), NOW)
     pull(catalogue, ana)
     const lifeMs = TTL_S * 1_000
     catalogue.onClockStep(10 * lifeMs)
     assert.deepEqual(catalogue.expire(NOW + 11 * lifeMs - 1), [])
     // The head may be stale by now, so it is not sent to new neighbours.
-    assert.deepEqual(catalogue.notices(peer('bob'), 0, NOW + 10 * lifeMs).heads, [])
+    assert.deepEqual(catalogue.headNotices(peer('bob'), 0, NOW + 10 * lifeMs).heads, [])
     catalogue.onClockStep(-10 * lifeMs)
     assert.deepEqual(catalogue.expire(NOW + lifeMs - 1), [])
     assert.equal(store.count(), 3)
@@ -155,29 +155,29 @@ describe('KnownCatalog', () => {
 
   it('confirms the local clock if a provider has recently created a head', async () => {
     const { catalogue } = known()
-    assert.equal(catalogue.confirmsClock(NOW), false)
+    assert.equal(catalogue.hasRecentHead(NOW), false)
     catalogue.onHead(
-      (await publishedProvider('ana', 3)).current as PublishedHead['signed'],
+      (await publishedProvider('ana', 3)).currentHead as PublishedHead['signed'],
       0,
       peer('ana'),
       NOW
     )
-    assert.equal(catalogue.confirmsClock(NOW + 1_000), true)
-    assert.equal(catalogue.confirmsClock(NOW + MAX_HEAD_TTL_S * 1_000), false)
+    assert.equal(catalogue.hasRecentHead(NOW + 1_000), true)
+    assert.equal(catalogue.hasRecentHead(NOW + MAX_HEAD_TTL_S * 1_000), false)
   })
 
   it('pulls all pages again after the store has lost them @slow', async () => {
     const { store, catalogue } = known()
     const [ana, eve] = [await publishedProvider('ana', 600), await publishedProvider('eve', 0)]
     for (const own of [ana, eve]) {
-      const signed = own.current as PublishedHead['signed']
+      const signed = own.currentHead as PublishedHead['signed']
       catalogue.onHead(signed, 0, signed.head.provider, NOW)
       pull(catalogue, own)
     }
     for (const provider of [peer('ana'), peer('eve')]) store.dropProvider(provider)
     catalogue.reset()
     assert.deepEqual(
-      [...catalogue.wanted()].map(({ provider }) => provider),
+      [...catalogue.pendingPulls()].map(({ provider }) => provider),
       [peer('ana')]
     )
     assert.equal(catalogue.stats().entries, 0)
@@ -257,7 +257,7 @@ describe('KnownCatalog', () => {
       const ana = await publishedProvider('ana', 3)
       const [hash] = ana.pageList()?.hashes ?? []
       const page = ana.pageBytes(hash as string) as Uint8Array
-      catalogue.onHead(ana.current as PublishedHead['signed'], 0, peer('ana'), NOW)
+      catalogue.onHead(ana.currentHead as PublishedHead['signed'], 0, peer('ana'), NOW)
       assert.deepEqual(catalogue.onPage(peer('ana'), page), { kind: 'reject', reason: 'unasked' })
       const wrong = catalogue.onPageList(peer('ana'), NOW, ['00'.repeat(32)])
       assert.deepEqual(wrong, { kind: 'reject', reason: 'wrong-root' })

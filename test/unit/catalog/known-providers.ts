@@ -22,7 +22,7 @@ export const provider = (name: string, ttlS = TTL_S): TestCatalog => ownCatalog(
 
 /** Pulls the missing pages directly from the provider `of`, and returns their number. */
 export function pull(to: KnownCatalog, of: OwnCatalog): number {
-  const head = of.current?.head
+  const head = of.currentHead?.head
   if (head == null) return 0
   const verdict = to.onPageList(head.provider, head.seq, of.pageList()?.hashes ?? [])
   if (verdict.kind !== 'pull') return 0
@@ -31,7 +31,7 @@ export function pull(to: KnownCatalog, of: OwnCatalog): number {
 }
 
 export const wantedOf = (catalogue: KnownCatalog): string[] =>
-  Array.from(catalogue.wanted(), ({ provider }) => provider)
+  Array.from(catalogue.pendingPulls(), ({ provider }) => provider)
 
 export async function publishedProvider(name: string, count: number): Promise<TestCatalog> {
   const own = provider(name)

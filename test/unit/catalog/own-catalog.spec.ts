@@ -91,11 +91,11 @@ describe('OwnCatalog', () => {
     const { catalogue } = own()
     catalogue.change(entries(2), [])
     await publishAll(catalogue, NOW)
-    const { signed, announcement } = await catalogue.goodbye(NOW + 1)
+    const { signed, announcement } = await catalogue.publishGoodbye(NOW + 1)
     assert.deepEqual([signed.head.files, signed.head.pageCount], [0, 0])
     assert.equal(decodeAnnouncement(announcement).baseSeq, 0)
     assert.deepEqual(catalogue.pageList()?.hashes, [])
-    assert.equal(catalogue.files, 2)
+    assert.equal(catalogue.entryCount, 2)
   })
 
   it('retains the pages of the previous head for a minute', async () => {

@@ -40,7 +40,7 @@ describe('PageTree', () => {
     const tree = new PageTree()
     assert.deepEqual(tree.hashes(), [])
     assert.deepEqual(tree.root(), pagesRoot([]))
-    assert.equal(tree.files, 0)
+    assert.equal(tree.entryCount, 0)
   })
 
   for (const count of [1, MAX_PAGE_ENTRIES - 1, MAX_PAGE_ENTRIES, MAX_PAGE_ENTRIES + 1, 1_000]) {
@@ -83,7 +83,7 @@ describe('PageTree', () => {
     const tree = treeOf([entry('a', { size: 1 })])
     tree.apply(keyedChanges([entry('a', { size: 2 })], [entry('a')]))
     assert.deepEqual([...tree.entries()], [entry('a', { size: 2 })])
-    assert.equal(tree.files, 1)
+    assert.equal(tree.entryCount, 1)
   })
 
   it('is unchanged if an entry cannot be encoded', () => {
@@ -91,7 +91,7 @@ describe('PageTree', () => {
     const before = tree.hashes()
     assert.throws(() => tree.apply(keyedChanges([entry('x', { size: -1 })], [])))
     assert.deepEqual(tree.hashes(), before)
-    assert.equal(tree.files, 3)
+    assert.equal(tree.entryCount, 3)
   })
 
   it('has the same pages after any changes as a freshly built tree, also when reopened over stored pages @slow', () => {
@@ -121,7 +121,7 @@ describe('PageTree', () => {
         }
         assert.deepEqual(tree.hashes(), pagesBySpec([...model.values()]))
         assert.deepEqual([...pages.keys()].sort(), tree.hashes().sort())
-        assert.equal(tree.files, model.size)
+        assert.equal(tree.entryCount, model.size)
       }),
       { numRuns: 25 }
     )

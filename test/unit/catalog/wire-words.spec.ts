@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { runsOf, wireWordsOf } from '../../../src/catalog/wire-words.ts'
+import { wireWordsOf, wordRunsOf } from '../../../src/catalog/wire-words.ts'
 
 describe('wireWordsOf', () => {
   const cases: Array<{ name: string; text: string; words: string[] }> = [
@@ -40,7 +40,7 @@ describe('wireWordsOf', () => {
   }
 
   it('counts consecutive Chinese characters as one run', () => {
-    assert.deepEqual(runsOf('東京大学 map'), ['東京大学', 'map'])
+    assert.deepEqual(wordRunsOf('東京大学 map'), ['東京大学', 'map'])
   })
 
   it('is idempotent on its own output @slow', () => {

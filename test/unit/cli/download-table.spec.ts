@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { inLanguage } from '../../../src/cli/language/language.ts'
 import { progressText, stateText } from '../../../src/cli/render/progress.ts'
-import { width } from '../../../src/cli/render/safe-text.ts'
+import { displayWidth } from '../../../src/cli/render/safe-text.ts'
 import type { Download } from '../../../src/node/api/api.ts'
-import { progressOf } from '../../../src/page/transfers/progress.ts'
+import { downloadProgressText } from '../../../src/page/transfers/progress.ts'
 import { en } from '../../../src/page/words/en.ts'
 import { es } from '../../../src/page/words/es.ts'
 import { aDownload, PEER } from '../../support/api-samples.ts'
@@ -40,7 +40,7 @@ describe('the list of downloads', () => {
     const [heading, ...lines] = (await cli.command('downloads', {}, TERMINAL)).out.trimEnd().split('\n')
     assert.match(heading ?? '', /^NAME +STATE/)
     for (const [i, line] of lines.entries()) {
-      assert.ok(width(line) <= 80, line)
+      assert.ok(displayWidth(line) <= 80, line)
       assert.match(line, new RegExp(`^Lectures.*2024\\) +${WAITS[i]?.[1]} .* ${i}17181$`))
     }
   })
@@ -80,7 +80,7 @@ describe('the list of downloads', () => {
     for (const download of waiting)
       for (const [language, words] of [['en', en] as const, ['es', es] as const]) {
         const text = inLanguage(language, () => stateText(download))
-        assert.equal(progressOf({ ...download, size: null }, words).toLowerCase(), `${text}.`)
+        assert.equal(downloadProgressText({ ...download, size: null }, words).toLowerCase(), `${text}.`)
         assert.ok(inLanguage(language, () => progressText(download)).startsWith(text))
       }
   })

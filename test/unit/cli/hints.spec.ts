@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { resolve } from 'node:path'
-import { commandFor, PROGRAM, withInvocation } from '../../../src/cli/invocation.ts'
+import { commandFor, PROGRAM_PATH, rewriteCommandHints } from '../../../src/cli/invocation.ts'
 import { Output } from '../../../src/cli/output.ts'
 import { buildProgram } from '../../../src/cli/program.ts'
 import { aProcessContext } from '../../support/cli-context.ts'
 
-const cwd = resolve(PROGRAM, '../..')
+const cwd = resolve(PROGRAM_PATH, '../..')
 
 describe('suggested commands', () => {
   it('include the program path and the data folder, except in a pipe', () => {
@@ -28,7 +28,7 @@ describe('suggested commands', () => {
       'join it (p2pnode group invite, p2pnode group join)',
       'run: p2pnode stop; p2pnode start, or p2pnode restart.'
     ])
-      assert.equal(withInvocation(text, context), text.replaceAll('p2pnode', 'bin/p2pnode'))
+      assert.equal(rewriteCommandHints(text, context), text.replaceAll('p2pnode', 'bin/p2pnode'))
   })
 
   it('are not confused with file names', () => {
@@ -42,7 +42,7 @@ describe('suggested commands', () => {
       'old; p2pnode get/a.txt'
     ]) {
       const text = `not shared: ${name}: it cannot be read; see: `
-      assert.equal(withInvocation(`${text}p2pnode shares`, context), `${text}bin/p2pnode shares`)
+      assert.equal(rewriteCommandHints(`${text}p2pnode shares`, context), `${text}bin/p2pnode shares`)
     }
   })
 
@@ -62,6 +62,6 @@ describe('suggested commands', () => {
       'ask the founder to run p2pnode group internet on',
       `run: ${commandFor(context, '/d', 'start')}`
     ])
-      assert.equal(withInvocation(text, context, '/d'), text)
+      assert.equal(rewriteCommandHints(text, context, '/d'), text)
   })
 })

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { commandFor, invocation, PROGRAM } from '../../../src/cli/invocation.ts'
+import { commandFor, invocation, PROGRAM_PATH } from '../../../src/cli/invocation.ts'
 import { aProcessContext } from '../../support/cli-context.ts'
 import { requires } from '../../support/platform.ts'
 
@@ -31,7 +31,7 @@ describe('invocation', () => {
     requires(this, 'symbolic links')
     for (const folder of ['usr/bin', 'checkout/node_modules/.bin']) {
       await mkdir(join(home, folder), { recursive: true })
-      await symlink(PROGRAM, join(home, folder, 'p2pnode'))
+      await symlink(PROGRAM_PATH, join(home, folder, 'p2pnode'))
     }
     const program = 'checkout/bin/p2pnode'
     assert.equal(invocationOf('checkout', program, { PATH: `/nothing:${join(home, 'usr/bin')}` }), 'p2pnode')
@@ -63,7 +63,7 @@ describe('invocation', () => {
 
   it('includes --data unless the data folder is the default', function () {
     requires(this, 'POSIX paths')
-    const context = aProcessContext({ cwd: join(PROGRAM, '../..') })
+    const context = aProcessContext({ cwd: join(PROGRAM_PATH, '../..') })
     assert.equal(commandFor(context, '/home/ana/.local/share/p2pnode', 'stop'), 'bin/p2pnode stop')
     assert.equal(commandFor(context, '/my data', 'stop'), "bin/p2pnode stop --data '/my data'")
   })

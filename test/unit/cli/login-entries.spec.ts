@@ -4,11 +4,11 @@ import { existsSync } from 'node:fs'
 import { mkdir, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { PROGRAM } from '../../../src/cli/invocation.ts'
-import { ICON, macIcon, windowsIcon } from '../../../src/cli/service/icons.ts'
+import { PROGRAM_PATH } from '../../../src/cli/invocation.ts'
+import { ICON_PATH, macIcon, windowsIcon } from '../../../src/cli/service/icons.ts'
 import { startSessionAgent } from '../../../src/cli/service/launchd.ts'
 import { LoginService } from '../../../src/cli/service/login-service.ts'
-import { desktopEntry, menuPath } from '../../../src/cli/service/menu-entry.ts'
+import { desktopEntry, menuEntryPath } from '../../../src/cli/service/menu-entry.ts'
 import { isDisabled, runKeyCommand } from '../../../src/cli/service/run-key.ts'
 import { checkStableProgramPath, stableNodePath } from '../../../src/cli/service/stable-paths.ts'
 import { openClient } from '../../../src/client/client.ts'
@@ -68,7 +68,7 @@ describe('the LaunchAgent', function () {
     const service = serviceOf()
     await service.install(args)
     const text = await readFile(service.manager.location, 'utf8')
-    await writeFile(service.manager.location, text.replace(PROGRAM, join(home, folder, 'bin/p2pnode')))
+    await writeFile(service.manager.location, text.replace(PROGRAM_PATH, join(home, folder, 'bin/p2pnode')))
     if (version !== undefined) {
       await mkdir(join(home, folder, 'bin'), { recursive: true })
       await writeFile(join(home, folder, 'bin/p2pnode'), '')
@@ -85,16 +85,16 @@ describe('the LaunchAgent', function () {
     assert.deepEqual([RunAtLoad, KeepAlive], [true, { SuccessfulExit: false }])
     assert.deepEqual(
       [ProgramArguments[0], ...ProgramArguments.slice(2, 4)],
-      [stableNodePath(), PROGRAM, 'start']
+      [stableNodePath(), PROGRAM_PATH, 'start']
     )
     assert.deepEqual(ProgramArguments.slice(-2), args)
-    assert.deepEqual(await service.ownEntry(), { node: stableNodePath(), program: PROGRAM, args })
+    assert.deepEqual(await service.ownEntry(), { node: stableNodePath(), program: PROGRAM_PATH, args })
   })
 
   it('is installed and removed together with an application bundle', async function () {
     const service = serviceOf()
     await service.install(args)
-    const app = menuPath({ platform: 'darwin', env: {}, home })
+    const app = menuEntryPath({ platform: 'darwin', env: {}, home })
     const info = parsedPlist(this, join(app, 'Contents/Info.plist'))
     assert.ok(existsSync(join(app, 'Contents/Resources', info.CFBundleIconFile)))
     const script = await readFile(join(app, 'Contents/MacOS', info.CFBundleExecutable), 'utf8')
@@ -102,7 +102,15 @@ describe('the LaunchAgent', function () {
       encoding: 'utf8'
     })
     const data = args[0]!.slice('--data='.length)
-    assert.deepEqual(stdout.split('\n'), [stableNodePath(), PROGRAM, 'open', '--desktop', '--data', data, ''])
+    assert.deepEqual(stdout.split('\n'), [
+      stableNodePath(),
+      PROGRAM_PATH,
+      'open',
+      '--desktop',
+      '--data',
+      data,
+      ''
+    ])
     await service.uninstall()
     assert.deepEqual([app, service.manager.location].filter(existsSync), [])
   })
@@ -114,7 +122,7 @@ describe('the LaunchAgent', function () {
     it(`is repaired if its program ${what}`, async () => {
       const service = await installFrom('old', version)
       await service.repair()
-      assert.deepEqual(await service.ownEntry(), { node: stableNodePath(), program: PROGRAM, args })
+      assert.deepEqual(await service.ownEntry(), { node: stableNodePath(), program: PROGRAM_PATH, args })
     })
 
   it('stays off after the user disabled it, until it is turned on again', async () => {
@@ -172,8 +180,8 @@ describe('the LaunchAgent', function () {
       const from = (env = {}) => new LoginService(contextOf(undefined, env, platform))
       const { manager } = from()
       const path = join(home, file)
-      await from().turnOn(args)
-      await from({ ...PROXY, NODE_EXTRA_CA_CERTS: 'ca.pem', TOKEN: 'other' }).turnOn(args)
+      await from().installAndEnable(args)
+      await from({ ...PROXY, NODE_EXTRA_CA_CERTS: 'ca.pem', TOKEN: 'other' }).installAndEnable(args)
       await from().install(args)
       assert.equal((await stat(path)).mode & 0o777, 0o600)
       assert.deepEqual(await manager.variables(), {
@@ -186,16 +194,16 @@ describe('the LaunchAgent', function () {
         const { stdout } = spawnSync('sh', ['-c', '. "$0"; printf %s "$https_proxy"', path])
         assert.equal(String(stdout), PROXY.https_proxy)
       }
-      await from().turnOn(args)
+      await from().installAndEnable(args)
       assert.deepEqual(await manager.variables(), {})
-      await from(PROXY).turnOn(args)
+      await from(PROXY).installAndEnable(args)
       await from().uninstall()
       assert.equal(existsSync(path), false)
     })
 
   it("passes the service's proxy variables to the launcher's node", async function () {
     await launchctl(...EXITS_IMMEDIATELY)
-    await new LoginService(contextOf(undefined, PROXY)).turnOn(args)
+    await new LoginService(contextOf(undefined, PROXY)).installAndEnable(args)
     await startSessionAgent(contextOf(), args, async () => false)
     assert.deepEqual(parsedPlist(this, join(home, 'loaded')).EnvironmentVariables, PROXY)
   })
@@ -251,7 +259,7 @@ describe('the Run key', () => {
 
 describe('the icon', () => {
   it('is a 256-pixel PNG, at the offset and length that the ICO and ICNS headers specify', async () => {
-    const png = await readFile(ICON)
+    const png = await readFile(ICON_PATH)
     assert.deepEqual([png.readUInt32BE(16), png.readUInt32BE(20)], [256, 256])
     const [ico, icns] = [windowsIcon(), macIcon()]
     assert.deepEqual([ico.readUInt32LE(14), ico.subarray(ico.readUInt32LE(18))], [png.length, png])

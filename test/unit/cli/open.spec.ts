@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { chmod, mkdir, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { ownerRedirect } from '../../../src/cli/browser/owner-redirect.ts'
+import { serveSameUserRedirect } from '../../../src/cli/browser/same-user-redirect.ts'
 import { eventually } from '../../../src/testnet/index.ts'
 import { startCliNode } from '../../support/cli-node.ts'
 import { requires } from '../../support/platform.ts'
@@ -60,7 +60,7 @@ describe('open', () => {
 
   it('refuses the login redirect to another local user', async function () {
     requires(this, 'Linux')
-    using redirect = await ownerRedirect('http://127.0.0.1/#code', (process.getuid?.() ?? 0) + 1)
+    using redirect = await serveSameUserRedirect('http://127.0.0.1/#code', (process.getuid?.() ?? 0) + 1)
     const { status, headers } = await fetch(redirect.url, { redirect: 'manual' })
     assert.deepEqual([status, headers.get('location')], [403, null])
   })

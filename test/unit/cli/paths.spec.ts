@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve, sep } from 'node:path'
-import { typedOutput, typedPath } from '../../../src/cli/input/paths.ts'
+import { parseOutputPath, parsePathInput } from '../../../src/cli/input/paths.ts'
 import { requires } from '../../support/platform.ts'
 
 describe('a typed path', () => {
@@ -38,7 +38,7 @@ describe('a typed path', () => {
   ]
   for (const [text, path] of cases) {
     it(`${JSON.stringify(text)} resolves to ${path}`, () => {
-      assert.equal(typedPath('path', text, typist()), resolve(cwd, path))
+      assert.equal(parsePathInput('path', text, typist()), resolve(cwd, path))
     })
   }
 
@@ -46,30 +46,33 @@ describe('a typed path', () => {
     it(`is taken literally if a file named ${JSON.stringify(name)} exists`, function () {
       if (name !== '~') requires(this, 'POSIX file names')
       mkdirSync(join(cwd, name))
-      assert.equal(typedPath('path', name, typist()), join(cwd, name))
+      assert.equal(parsePathInput('path', name, typist()), join(cwd, name))
       rmSync(join(cwd, name), { recursive: true })
     })
   }
 
   it('treats a backslash as a separator on Windows', () => {
     const windows = { cwd: '/', home: '/home', platform: 'win32' as const }
-    assert.match(typedPath('path', '"C:\\My Music\\(1)"', windows), /C:\\My Music\\\(1\)$/)
+    assert.match(parsePathInput('path', '"C:\\My Music\\(1)"', windows), /C:\\My Music\\\(1\)$/)
   })
 
   it('is refused if it is empty or on another machine, with an error that names the flag', () => {
     for (const text of ['', '\r', '""', ' ']) {
-      assert.throws(() => typedPath('--data', text, typist()), { code: 'bad-input', field: 'data' })
+      assert.throws(() => parsePathInput('--data', text, typist()), { code: 'bad-input', field: 'data' })
     }
     assert.throws(
-      () => typedPath('--share', 'file://nas/a', typist()),
+      () => parsePathInput('--share', 'file://nas/a', typist()),
       /--share must be a path on this machine/
     )
   })
 
   it('keeps a trailing slash, which marks a folder', () => {
-    assert.equal(typedOutput('--output', 'music/', typist()), join(cwd, 'music/'))
-    assert.equal(typedOutput('--output', '"~/My Music/"', typist()), resolve(cwd, '/home/$&/My Music') + sep)
-    assert.equal(typedOutput('--output', '../a.txt', typist()), join(tmpdir(), 'a.txt'))
-    assert.equal(typedOutput('--output', '/', typist()), resolve(cwd, '/'))
+    assert.equal(parseOutputPath('--output', 'music/', typist()), join(cwd, 'music/'))
+    assert.equal(
+      parseOutputPath('--output', '"~/My Music/"', typist()),
+      resolve(cwd, '/home/$&/My Music') + sep
+    )
+    assert.equal(parseOutputPath('--output', '../a.txt', typist()), join(tmpdir(), 'a.txt'))
+    assert.equal(parseOutputPath('--output', '/', typist()), resolve(cwd, '/'))
   })
 })

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { width } from '../../../src/cli/render/safe-text.ts'
+import { displayWidth } from '../../../src/cli/render/safe-text.ts'
 import { PEER } from '../../support/api-samples.ts'
 import { type CliNode, startCliNode } from '../../support/cli-node.ts'
 
@@ -16,7 +16,7 @@ describe('commands for peers and the node', () => {
     await cli.command('peers', { stdout })
     const lines = out.trimEnd().split('\n')
     assert.equal(lines.length, 2)
-    for (const line of lines) assert.ok(width(line) <= 80, line)
+    for (const line of lines) assert.ok(displayWidth(line) <= 80, line)
     assert.match(lines[1] as string, /^ana~zBHj +neighbour +lan .* to \/ip4\/192\.168\.1\.5\/tcp\/4801$/)
   })
 

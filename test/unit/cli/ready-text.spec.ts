@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { join, resolve } from 'node:path'
 import { daemonOptions } from '../../../src/cli/input/start-options.ts'
-import { PROGRAM } from '../../../src/cli/invocation.ts'
+import { PROGRAM_PATH } from '../../../src/cli/invocation.ts'
 import { readyText } from '../../../src/cli/render/ready-text.ts'
 import type { Share } from '../../../src/node/api/api.ts'
 import { PEER } from '../../support/api-samples.ts'
@@ -26,7 +26,7 @@ function row(
   name: string,
   { addresses = [LAN], paths = [], env = {}, log, isTTY = true }: Given = {}
 ): string[] {
-  const context = aProcessContext({ env, cwd: join(PROGRAM, '../..') })
+  const context = aProcessContext({ env, cwd: join(PROGRAM_PATH, '../..') })
   context.stdout.isTTY = isTTY
   const ready = { peerId: PEER, nickname: 'ana', addresses, api: 'http://127.0.0.1:4800', data: DATA }
   const shares = paths.map(path => ({ path }) as Share)

@@ -5,11 +5,11 @@ import fc from 'fast-check'
 import { formatBytes } from '../../../src/base/format-bytes.ts'
 import { logLine } from '../../../src/cli/render/log-line.ts'
 import { openProgress, progressText } from '../../../src/cli/render/progress.ts'
-import { jsonLine, safe, shorten, width } from '../../../src/cli/render/safe-text.ts'
+import { displayWidth, escapeForTerminal, jsonLine, shorten } from '../../../src/cli/render/safe-text.ts'
 import { hitLine } from '../../../src/cli/render/search-results.ts'
 import { stageNotes, stageTable } from '../../../src/cli/render/stages.ts'
 import { table } from '../../../src/cli/render/table.ts'
-import { formatDuration, percent } from '../../../src/cli/render/units.ts'
+import { formatDuration, formatPercent } from '../../../src/cli/render/units.ts'
 import type { Download, StageReport } from '../../../src/node/api/api.ts'
 import { eventually } from '../../../src/testnet/index.ts'
 import { peerName } from '../../../src/typed/peer-name.ts'
@@ -20,8 +20,11 @@ const UNSAFE_CHARACTER = /[\p{Cc}\p{Zl}\p{Zp}\u061c\u200e\u200f\u202a-\u202e\u20
 
 describe('safe text', () => {
   it('escapes control and bidirectional characters', () => {
-    assert.equal(safe('a\x1b[2Jb\u202ecod.exe\nc\u009b'), 'a\\u{1b}[2Jb\\u{202e}cod.exe\\nc\\u{9b}')
-    assert.equal(safe('canción 写真 👨‍👩‍👧'), 'canción 写真 👨‍👩‍👧')
+    assert.equal(
+      escapeForTerminal('a\x1b[2Jb\u202ecod.exe\nc\u009b'),
+      'a\\u{1b}[2Jb\\u{202e}cod.exe\\nc\\u{9b}'
+    )
+    assert.equal(escapeForTerminal('canción 写真 👨‍👩‍👧'), 'canción 写真 👨‍👩‍👧')
   })
 
   const widths: [string, number][] = [
@@ -32,10 +35,10 @@ describe('safe text', () => {
     ['e\u0301', 1]
   ]
   for (const [text, columns] of widths)
-    it(`counts ${columns} columns for ${text}`, () => assert.equal(width(text), columns))
+    it(`counts ${columns} columns for ${text}`, () => assert.equal(displayWidth(text), columns))
 
   it('leaves no control or bidirectional character in any input', () => {
-    fc.assert(fc.property(text, name => !UNSAFE_CHARACTER.test(safe(name))))
+    fc.assert(fc.property(text, name => !UNSAFE_CHARACTER.test(escapeForTerminal(name))))
   })
 
   it('produces JSON that parses to the same value and has no raw control characters', () => {
@@ -49,7 +52,13 @@ describe('safe text', () => {
   })
 
   it('never lets shortened text exceed the given width', () => {
-    fc.assert(fc.property(text, fc.nat({ max: 20 }), (name, n) => width(shorten(safe(name), n + 1)) <= n + 1))
+    fc.assert(
+      fc.property(
+        text,
+        fc.nat({ max: 20 }),
+        (name, n) => displayWidth(shorten(escapeForTerminal(name), n + 1)) <= n + 1
+      )
+    )
   })
 })
 
@@ -60,8 +69,8 @@ describe('rendering', () => {
       { name: 'a\nb', n: 1_200 }
     ]
     const lines = table(rows, [
-      { title: 'NAME', of: row => row.name },
-      { title: 'N', of: row => String(row.n), right: true }
+      { title: 'NAME', cellText: row => row.name },
+      { title: 'N', cellText: row => String(row.n), right: true }
     ])
     assert.equal(lines, 'NAME     N\n写真     7\na\\nb  1200\n')
     assert.equal(table([], []), '')
@@ -73,10 +82,10 @@ describe('rendering', () => {
       table(
         [{ id: 'd1', name: 'Blue Danube.mp3', path }],
         [
-          { title: 'ID', of: row => row.id },
-          { title: 'RATE', of: () => rate },
-          { title: 'NAME', of: row => row.name, spare: true },
-          { title: 'PATH', of: row => row.path, cut: 'middle' }
+          { title: 'ID', cellText: row => row.id },
+          { title: 'RATE', cellText: () => rate },
+          { title: 'NAME', cellText: row => row.name, spare: true },
+          { title: 'PATH', cellText: row => row.path, cut: 'middle' }
         ],
         { isTTY: true, columns }
       ).split('\n')
@@ -94,7 +103,7 @@ describe('rendering', () => {
       assert.equal(lines(41, '1 B/s')[1], `d1  1 B/s  ${path}`)
       assert.equal(lines(30)[1], 'd1  /home/an…/Blue Danube.mp3')
       for (let columns = 16; columns < 60; columns++)
-        for (const line of lines(columns)) assert.ok(width(line) <= columns, line)
+        for (const line of lines(columns)) assert.ok(displayWidth(line) <= columns, line)
     })
   })
 
@@ -121,9 +130,9 @@ describe('rendering', () => {
   }
 
   it('never rounds an incomplete transfer up to 100%', () => {
-    assert.equal(percent(999, 1_000), '99%')
-    assert.equal(percent(0, 0), '100%')
-    assert.equal(percent(5, null), '?')
+    assert.equal(formatPercent(999, 1_000), '99%')
+    assert.equal(formatPercent(0, 0), '100%')
+    assert.equal(formatPercent(5, null), '?')
   })
 
   it('names a peer by nickname and the end of its id', () => {
@@ -287,7 +296,7 @@ describe('rendering', () => {
         progress.show(running(fields))
         const shown = line()
         progress.stop()
-        assert.ok(width(shown) < columns, shown)
+        assert.ok(displayWidth(shown) < columns, shown)
         assert.ok(shown.startsWith('映') && shown.endsWith(text), shown)
         assert.equal(shown.includes('['), columns === 80, shown)
       }
@@ -298,7 +307,7 @@ describe('rendering', () => {
       progress.show(running({ name: '映画'.repeat(40), bytesDone: 2_048 }))
       const name = line().slice(0, line().indexOf(' ['))
       progress.stop()
-      assert.ok(width(name) <= 24 && name.endsWith('…'), name)
+      assert.ok(displayWidth(name) <= 24 && name.endsWith('…'), name)
     })
 
     it('prints nothing without updates, and plain lines without a terminal', async () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { coverageLine } from '../../../src/cli/render/coverage.ts'
-import { width } from '../../../src/cli/render/safe-text.ts'
+import { displayWidth } from '../../../src/cli/render/safe-text.ts'
 import { terminalLines } from '../../../src/cli/render/search-results.ts'
 import type { Hit, ResultRow } from '../../../src/node/api/api.ts'
 import { aHit } from '../../support/api-samples.ts'
@@ -71,7 +71,7 @@ describe('Search results on a terminal', () => {
   it('fit the screen width, keeping the ends of long and wide names', () => {
     const folder = `Music/${'東京'.repeat(40)}/\x1b[2JAlbum`
     const lines = linesOf([folderAt(1, folder, [fileAt(2, `${folder}/${'long '.repeat(30)}end.mp3`)])])
-    for (const line of lines) assert.ok(width(line) < 80 && !line.includes('\x1b'), line)
+    for (const line of lines) assert.ok(displayWidth(line) < 80 && !line.includes('\x1b'), line)
     assert.match(lines.join('\n'), /Album\/ +12 files, 50 MiB +ana~aaaa\n.*end\.mp3 +12 B$/)
   })
 

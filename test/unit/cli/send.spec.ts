@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { existsSync, readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { Readable } from 'node:stream'
-import { EXIT } from '../../../src/client/exit-codes.ts'
+import { EXIT_CODES } from '../../../src/client/exit-codes.ts'
 import { EXAMPLE_CODE } from '../../../src/send/index.ts'
 import { type CliNode, startCliNode } from '../../support/cli-node.ts'
 
@@ -15,7 +15,7 @@ describe('send', () => {
 
   it("prints the receiver's command on stdout, and progress on stderr", async () => {
     const { code, out, err } = await cli.command('send photo.jpg notes')
-    assert.deepEqual([code, out], [EXIT.done, `p2pnode get ${EXAMPLE_CODE}\n`])
+    assert.deepEqual([code, out], [EXIT_CODES.done, `p2pnode get ${EXAMPLE_CODE}\n`])
     assert.deepEqual(cli.node.calls, [
       ['send', { paths: [resolve('/here/photo.jpg'), resolve('/here/notes')], keep: false }]
     ])
@@ -90,8 +90,8 @@ describe('send', () => {
   it('exits with 0 when interrupted with --keep, and with 130 otherwise', async () => {
     cli.node.endless = true
     for (const [line, expected] of [
-      ['send photo.jpg --keep', EXIT.done],
-      ['send photo.jpg', EXIT.interrupted]
+      ['send photo.jpg --keep', EXIT_CODES.done],
+      ['send photo.jpg', EXIT_CODES.interrupted]
     ] as const) {
       const interrupt = new AbortController()
       const ended = cli.command(line, { signal: interrupt.signal })
@@ -109,7 +109,7 @@ describe('send', () => {
       seen.push(request.paths[0] as string, readFileSync(request.paths[0] as string, 'latin1'))
       return send.call(cli.node, request, options)
     }
-    assert.equal((await cli.command('send', { stdin: Readable.from(['a wórd']) })).code, EXIT.done)
+    assert.equal((await cli.command('send', { stdin: Readable.from(['a wórd']) })).code, EXIT_CODES.done)
     await cli.command('send -', { stdin: Readable.from([Buffer.of(0xff, 0xfe, 0)]) })
     const [text, words, data, bytes] = seen as [string, string, string, string]
     assert.match(text, /[/\\]text\.txt$/)
@@ -120,7 +120,7 @@ describe('send', () => {
 
   it('exits with a usage error if there is nothing to send', async () => {
     const { code, err } = await cli.command('send')
-    assert.equal(code, EXIT.usage)
+    assert.equal(code, EXIT_CODES.usage)
     assert.match(err, /specify a file or folder to send/)
   })
 })
@@ -129,15 +129,15 @@ describe('get', () => {
   it('accepts a code with spaces or from a pipe, and refuses other extra arguments', async () => {
     await using cli = await startCliNode()
     const { code, err } = await cli.command('get 4821 apricot fox violin')
-    assert.equal(code, EXIT.done)
+    assert.equal(code, EXIT_CODES.done)
     assert.match(err, /looking for the sender/)
     assert.deepEqual(cli.node.calls, [['get', { target: EXAMPLE_CODE }]])
     cli.node.calls.length = 0
     const hidden = await cli.command('get -', { stdin: Readable.from([`${EXAMPLE_CODE}\n`]) })
-    assert.deepEqual([hidden.code, cli.node.calls], [EXIT.done, [['get', { target: EXAMPLE_CODE }]]])
+    assert.deepEqual([hidden.code, cli.node.calls], [EXIT_CODES.done, [['get', { target: EXAMPLE_CODE }]]])
     assert.match((await cli.command('get -')).err, /specify a link or a code, such as 4821/)
     const wrong = await cli.command('get 1 2')
-    assert.equal(wrong.code, EXIT.usage)
+    assert.equal(wrong.code, EXIT_CODES.usage)
     assert.match(wrong.err, /unexpected argument '2'/)
   })
 })

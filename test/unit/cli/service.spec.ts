@@ -2,9 +2,9 @@ import assert from 'node:assert/strict'
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { PROGRAM } from '../../../src/cli/invocation.ts'
+import { PROGRAM_PATH } from '../../../src/cli/invocation.ts'
 import { run } from '../../../src/cli/main.ts'
-import { unitEntry, unitPath, unitText } from '../../../src/cli/service/systemd.ts'
+import { parseUnitFile, unitPath, unitText } from '../../../src/cli/service/systemd.ts'
 import { aProcessContext } from '../../support/cli-context.ts'
 import { requires } from '../../support/platform.ts'
 
@@ -35,14 +35,14 @@ describe('service', function () {
   it('uses the full path for a checkout, and quotes arguments for systemd', () => {
     assert.deepEqual(command('/a$b%c', ['--name=$HOME "%h"\\\n']), [
       'Environment="PATH=/opt/node 24/bin:/a$b%%c"',
-      `ExecStart=/usr/bin/env "${PROGRAM}" "start" "--name=$$HOME \\"%%h\\"\\\\\\x0a"`
+      `ExecStart=/usr/bin/env "${PROGRAM_PATH}" "start" "--name=$$HOME \\"%%h\\"\\\\\\x0a"`
     ])
   })
 
   it('reads back the program and flags that it wrote', () => {
     const args = ['--data=/home/zoë/my data', '--name=$HOME "%h"\\x41\n', '']
-    const entryWith = (PATH: string) => unitEntry(unitText(aProcessContext({ env: { PATH } }), args))
-    assert.deepEqual(entryWith('/nowhere'), { program: PROGRAM, node: undefined, args })
+    const entryWith = (PATH: string) => parseUnitFile(unitText(aProcessContext({ env: { PATH } }), args))
+    assert.deepEqual(entryWith('/nowhere'), { program: PROGRAM_PATH, node: undefined, args })
     assert.deepEqual(entryWith(folder), { program: undefined, node: undefined, args })
   })
 
@@ -62,7 +62,7 @@ describe('service', function () {
 
   for (const command of [['service'], ['service', 'install']]) {
     it(`reports on "${command.join(' ')}" that systemd is unavailable, and suggests a background start`, async () => {
-      const context = aProcessContext({ env: { PATH: '/nowhere' }, cwd: join(PROGRAM, '../..') })
+      const context = aProcessContext({ env: { PATH: '/nowhere' }, cwd: join(PROGRAM_PATH, '../..') })
       assert.equal(await run(command, context), 1)
       assert.equal(
         context.printed.err,

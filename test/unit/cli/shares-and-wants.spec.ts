@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { isAbsolute, join, resolve } from 'node:path'
 import { Readable } from 'node:stream'
-import { badInput, NodeError } from '../../../src/node/api/errors.ts'
+import { badInputError, NodeError } from '../../../src/node/api/errors.ts'
 import { anEntry, aPeer, CID, PEER } from '../../support/api-samples.ts'
 import { type CliNode, startCliNode } from '../../support/cli-node.ts'
 import type { FakeNode } from '../../support/fake-node.ts'
@@ -361,7 +361,7 @@ describe('commands for shares and wants', () => {
     const link = node.link.bind(node)
     node.link = async target => {
       if (isAbsolute(target)) throw new NodeError({ code: 'not-found', message: `${target} is in no share` })
-      if (target === 'b.txt') throw badInput('target', 'not a content id')
+      if (target === 'b.txt') throw badInputError('target', 'not a content id')
       return await link(target)
     }
     for (const name of [anEntry().name, anEntry().path]) {

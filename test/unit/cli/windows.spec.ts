@@ -3,12 +3,12 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { restoreTrailingBackslashes } from '../../../src/cli/input/argv.ts'
 import { expandWildcards } from '../../../src/cli/input/wildcards.ts'
-import { commandFor, invocation, PROGRAM, withInvocation } from '../../../src/cli/invocation.ts'
+import { commandFor, invocation, PROGRAM_PATH, rewriteCommandHints } from '../../../src/cli/invocation.ts'
 import { temporaryFolder } from '../../disk/files/temporary.ts'
 import { aProcessContext } from '../../support/cli-context.ts'
 import { startCliNode } from '../../support/cli-node.ts'
 
-const CHECKOUT = join(PROGRAM, '../..')
+const CHECKOUT = join(PROGRAM_PATH, '../..')
 const windows = (env: Record<string, string> = {}) =>
   aProcessContext({ platform: 'win32', cwd: CHECKOUT, env })
 
@@ -29,7 +29,7 @@ describe('the command line on Windows', () => {
 
     it('get the program path and the data folder in messages', () => {
       assert.equal(
-        withInvocation('see: p2pnode shares', windows(), 'C:\\a b'),
+        rewriteCommandHints('see: p2pnode shares', windows(), 'C:\\a b'),
         'see: bin\\p2pnode --data "C:\\a b" shares'
       )
     })
@@ -41,7 +41,7 @@ describe('the command line on Windows', () => {
         'its older p2pnode drops',
         'in: C:\\p2pnode is'
       ])
-        assert.equal(withInvocation(text, windows()), text)
+        assert.equal(rewriteCommandHints(text, windows()), text)
     })
   })
 

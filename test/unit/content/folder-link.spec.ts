@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { formatLink, formatPlainLink, readPasted } from '../../../src/content/index.ts'
+import { formatLink, formatPlainLink, parsePastedLink } from '../../../src/content/index.ts'
 import { CID } from '../../support/api-samples.ts'
 
 describe('a link to a shared folder', () => {
@@ -9,12 +9,12 @@ describe('a link to a shared folder', () => {
   it('preserves the share and path, even when line-wrapped', () => {
     const plain = formatPlainLink(link)
     for (const text of [formatLink(link), plain, plain.replaceAll('+', ' '), plain.replace(/.{60}/g, '$&\n')])
-      assert.deepEqual(readPasted(text), link)
+      assert.deepEqual(parsePastedLink(text), link)
   })
 
   it('never points to a different folder when truncated', () => {
     const plain = formatPlainLink(link)
     for (let end = plain.indexOf('path='); end < plain.length; end++)
-      assert.deepEqual(readPasted(plain.slice(0, end)).folder ?? folder, folder)
+      assert.deepEqual(parsePastedLink(plain.slice(0, end)).folder ?? folder, folder)
   })
 })

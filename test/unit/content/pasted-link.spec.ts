@@ -5,7 +5,7 @@ import {
   formatLink,
   formatPlainLink,
   type Link,
-  readPasted
+  parsePastedLink
 } from '../../../src/content/index.ts'
 
 const CID = 'bafkreihdwdcefgh4dqkjv67uzcmw7ojee6xedzdetojuzjevtenxquvyku'
@@ -19,7 +19,7 @@ describe('pasted links', () => {
     assert.equal(formatPlainLink({ cid: CID, addresses: [] }), `p2p:${CID}`)
     const restricted = { ...LINK, restricted: true } as const
     assert.ok(formatPlainLink(restricted).startsWith(`p2p:${CID}+restricted=1+p=`))
-    assert.deepEqual(readPasted(formatPlainLink(restricted)), restricted)
+    assert.deepEqual(parsePastedLink(formatPlainLink(restricted)), restricted)
   })
 
   it('round-trip with any file name', () => {
@@ -36,20 +36,20 @@ describe('pasted links', () => {
         const link: Link = { ...given, addresses: [ADDRESS, '/ip6/fe80::1/tcp/1'] }
         const text = formatPlainLink(link)
         assert.match(text, /^[\w:/.+=-]+$/)
-        assert.deepEqual(readPasted(text), link)
+        assert.deepEqual(parsePastedLink(text), link)
       })
     )
   })
 
   it('end before a sentence on the next line', () => {
     for (const link of [PLAIN, `${PLAIN.slice(0, -20)}\n${PLAIN.slice(-20)}`, formatLink(LINK)])
-      assert.deepEqual(readPasted(`${link}\nthe terminal is too small for a QR code`), LINK)
-    assert.equal(readPasted(`p2p:${CID}?name=my own tax papers&restricted=1`).restricted, true)
+      assert.deepEqual(parsePastedLink(`${link}\nthe terminal is too small for a QR code`), LINK)
+    assert.equal(parsePastedLink(`p2p:${CID}?name=my own tax papers&restricted=1`).restricted, true)
   })
 
   it('still yield the cid and any complete address when truncated', () => {
     for (let end = `p2p:${CID}`.length; end < PLAIN.length; end++) {
-      const { cid, addresses } = readPasted(PLAIN.slice(0, end))
+      const { cid, addresses } = parsePastedLink(PLAIN.slice(0, end))
       assert.equal(cid, CID)
       if (end >= PLAIN.indexOf('+size')) assert.deepEqual(addresses, [ADDRESS])
     }
@@ -75,7 +75,7 @@ describe('pasted links', () => {
       `> ${half}\r\n> ${rest}`
     ]
     for (const text of pasted)
-      it(`are parsed from ${JSON.stringify(text)}`, () => assert.deepEqual(readPasted(text), LINK))
+      it(`are parsed from ${JSON.stringify(text)}`, () => assert.deepEqual(parsePastedLink(text), LINK))
   }
 
   const cids = [
@@ -91,7 +91,7 @@ describe('pasted links', () => {
   ]
   for (const text of cids)
     it(`may be a bare cid or an IPFS URL: ${text}`, () =>
-      assert.deepEqual(readPasted(text), { cid: CID, addresses: [] }))
+      assert.deepEqual(parsePastedLink(text), { cid: CID, addresses: [] }))
 
   const wrong: Array<[text: string, why: RegExp]> = [
     ['p2p:', /link|content id/],
@@ -104,7 +104,7 @@ describe('pasted links', () => {
   for (const [text, message] of wrong)
     it(`are rejected if invalid: ${text}`, () =>
       assert.throws(
-        () => readPasted(text),
+        () => parsePastedLink(text),
         (error: Error) => error instanceof ContentError && message.test(error.message)
       ))
 })

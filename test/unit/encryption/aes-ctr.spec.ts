@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { ctrFrom } from '../../../src/encryption/index.ts'
+import { createCtrCipher } from '../../../src/encryption/index.ts'
 
 const bytesOf = (hex: string) => new Uint8Array(Buffer.from(hex, 'hex'))
 
@@ -16,7 +16,7 @@ describe('AES-256 in counter mode', () => {
     const first = 0xf0f1f2f3f4f5f6f7f8f9fafbfcfdfeffn
     for (let at = 0; at < plain.length; at++)
       assert.deepEqual(
-        new Uint8Array(ctrFrom(key, at, first)(plain.subarray(at))),
+        new Uint8Array(createCtrCipher(key, at, first)(plain.subarray(at))),
         encrypted.subarray(at),
         `from byte ${at} on`
       )
@@ -27,8 +27,8 @@ describe('AES-256 in counter mode', () => {
     const anyKey = fc.uint8Array({ minLength: 32, maxLength: 32 })
     fc.assert(
       fc.property(anyKey, anyBytes, fc.nat(200), (key, plain, at) => {
-        const part = ctrFrom(key)(plain).subarray(at)
-        assert.deepEqual(new Uint8Array(ctrFrom(key, at)(part)), plain.subarray(at))
+        const part = createCtrCipher(key)(plain).subarray(at)
+        assert.deepEqual(new Uint8Array(createCtrCipher(key, at)(part)), plain.subarray(at))
       })
     )
   })

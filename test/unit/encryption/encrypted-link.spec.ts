@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { ContentError, readPasted } from '../../../src/content/index.ts'
+import { ContentError, parsePastedLink } from '../../../src/content/index.ts'
 import { formatEncryptedLink, parseEncryptedLink } from '../../../src/encryption/index.ts'
 import { CID_TEXT } from '../wire/samples.ts'
 
@@ -34,6 +34,6 @@ describe('links to encrypted files', () => {
   })
 
   it('are rejected by the parser for unencrypted links', () => {
-    assert.throws(() => readPasted(formatEncryptedLink(LINK)), ContentError)
+    assert.throws(() => parsePastedLink(formatEncryptedLink(LINK)), ContentError)
   })
 })

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import type { Arrival, Download, Follow, ReceiveEvent } from '../../../src/node/api/api.ts'
-import { ARRIVAL_GAP_MS, Arrivals, MAX_ARRIVALS } from '../../../src/node/arrivals.ts'
+import { ARRIVAL_MERGE_WINDOW_MS, Arrivals, MAX_ARRIVALS } from '../../../src/node/arrivals.ts'
 import { completeClock } from '../../../src/node/timing/system-clock.ts'
 
 describe('recent arrivals', () => {
@@ -42,10 +42,10 @@ describe('recent arrivals', () => {
   })
   afterEach(() => arrivals.stop())
 
-  it("merges a folder's updates until ARRIVAL_GAP_MS passes, and skips updates without new files", () => {
+  it("merges a folder's updates until ARRIVAL_MERGE_WINDOW_MS passes, and skips updates without new files", () => {
     update('1', 2)
     update('2', 1)
-    now += ARRIVAL_GAP_MS
+    now += ARRIVAL_MERGE_WINDOW_MS
     update('3', 0)
     update('4', 5)
     assert.partialDeepStrictEqual(arrivals.list(), [

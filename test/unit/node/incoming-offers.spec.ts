@@ -10,7 +10,7 @@ describe('Unanswered offers', () => {
     const offers = new IncomingOffers({
       clock,
       senders: new AcceptedSenders({ load: async () => [], save: async () => {} }, clock),
-      receiving: { getOffered: () => assert.fail() },
+      receiving: { downloadOffer: () => assert.fail() },
       downloads: { recordsWithCode: () => [], watch: () => assert.fail(), cancel: () => assert.fail() },
       mayOffer: () => true,
       deviceOf: peerId => ({ peerId, nickname: null }),

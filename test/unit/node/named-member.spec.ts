@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
 import type { GroupMember } from '../../../src/node/api/api.ts'
-import { namedMember } from '../../../src/node/group/named-member.ts'
+import { resolveMember } from '../../../src/node/group/named-member.ts'
 
 function member(id: string, label: string | null, peerId: string, nickname: string | null): GroupMember {
   return { id, label, isRemoved: false, devices: [{ peerId, nickname, isConnected: true, isOnline: true }] }
 }
 
-describe('namedMember', () => {
+describe('resolveMember', () => {
   const ana = member('12D3aaaAAA', 'ana', '12D3x1111', 'laptop')
   const ben = member('12D3bbbBBB', null, '12D3x2222', 'ben')
   const impostor = member('12D3cccCCC', null, '12D3x3333', 'ana')
@@ -24,26 +24,26 @@ describe('namedMember', () => {
       '~2222',
       'ben'
     ])
-      assert.equal(namedMember(all, typed), ben, typed)
-    for (const typed of ['ana', 'laptop~1111']) assert.equal(namedMember(all, typed), ana, typed)
-    assert.equal(namedMember(all, 'dee~3333'), offline)
+      assert.equal(resolveMember(all, typed), ben, typed)
+    for (const typed of ['ana', 'laptop~1111']) assert.equal(resolveMember(all, typed), ana, typed)
+    assert.equal(resolveMember(all, 'dee~3333'), offline)
   })
 
   it('rejects partial and ambiguous names', () => {
     for (const typed of ['~', '~BBB', '2222', 'laptop', 'ana~2222'])
-      assert.throws(() => namedMember(all, typed), { code: 'not-found' }, typed)
-    assert.throws(() => namedMember(all, '~3333'), /several invitations; use one of ~cccCCC, ~dddDDD/)
-    assert.throws(() => namedMember([{ ...ana, isRemoved: true }, impostor], 'ana'), /several invitations/)
+      assert.throws(() => resolveMember(all, typed), { code: 'not-found' }, typed)
+    assert.throws(() => resolveMember(all, '~3333'), /several invitations; use one of ~cccCCC, ~dddDDD/)
+    assert.throws(() => resolveMember([{ ...ana, isRemoved: true }, impostor], 'ana'), /several invitations/)
   })
 
   it('matches labels case-insensitively, unless several members match', () => {
     const removed = { ...member('12D3eeeEEE', 'ana', '12D3x5555', null), isRemoved: true }
-    assert.equal(namedMember([removed, ana, ben], 'ANA'), ana)
-    assert.throws(() => namedMember(all, 'ANA'), /use one of ~aaaAAA \(ana\), ~cccCCC /)
-    assert.throws(() => namedMember([{ ...removed, isRemoved: false }, ana], 'ana'), /several invitations/)
+    assert.equal(resolveMember([removed, ana, ben], 'ANA'), ana)
+    assert.throws(() => resolveMember(all, 'ANA'), /use one of ~aaaAAA \(ana\), ~cccCCC /)
+    assert.throws(() => resolveMember([{ ...removed, isRemoved: false }, ana], 'ana'), /several invitations/)
   })
 
   it("suggests the member's invitation when given a bare device name", () => {
-    assert.throws(() => namedMember(all, 'Laptop'), /laptop~1111 uses the invitation ana/)
+    assert.throws(() => resolveMember(all, 'Laptop'), /laptop~1111 uses the invitation ana/)
   })
 })

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { internetUse, stateAfterInvitation, supersedes } from '../../../src/node/group/internet-option.ts'
-import { MAX_HOPS, MAX_ROSTER, Roster } from '../../../src/node/group/roster.ts'
+import { internetConsent, stateAfterInvitation, supersedes } from '../../../src/node/group/internet-option.ts'
+import { MAX_HOPS, MAX_ROSTER_SIZE, Roster } from '../../../src/node/group/roster.ts'
 
 const NAMES = ['a', 'b', 'c', 'd', 'e', 'f', 'g']
 
@@ -41,7 +41,7 @@ class Mesh {
           const { states, records } = roster.updatesFor(other, this.now)
           const receiver = this.rosters.get(other)!
           for (const signer of records.map(String)) receiver.put(signer, record(signer))
-          roster.onWanted(other, receiver.onStates(name, states, this.now))
+          roster.onRecordsRequested(other, receiver.onStates(name, states, this.now))
           if (states.length + records.length > 0) isQuiet = false
         }
       }
@@ -99,8 +99,8 @@ describe('the roster of a group', () => {
     const roster = new Roster('a')
     assert.ok(roster.put('b', { ...record('new'), seq: 2 }))
     assert.equal(roster.put('b', record('old')), false)
-    for (let i = 0; i < MAX_ROSTER; i++) roster.put(`device ${i}`, record('x'))
-    assert.deepEqual([roster.entries().length, roster.recordOf('b')?.nickname], [MAX_ROSTER, 'new'])
+    for (let i = 0; i < MAX_ROSTER_SIZE; i++) roster.put(`device ${i}`, record('x'))
+    assert.deepEqual([roster.entries().length, roster.recordOf('b')?.nickname], [MAX_ROSTER_SIZE, 'new'])
   })
 })
 
@@ -110,11 +110,11 @@ describe('the Internet option of a group', () => {
 
   it('is used only with consent to the same DHT', () => {
     const answer = { isYes: true, nodes: rendezvous.nodes }
-    assert.equal(internetUse(on), 'asking')
-    assert.equal(internetUse({ ...on, answer }), 'on')
-    assert.equal(internetUse({ ...on, answer: { ...answer, isYes: false } }), 'declined')
-    assert.equal(internetUse({ ...on, nodes: [], answer }), 'asking')
-    assert.equal(internetUse({ ...on, isOn: false, answer }), undefined)
+    assert.equal(internetConsent(on), 'asking')
+    assert.equal(internetConsent({ ...on, answer }), 'on')
+    assert.equal(internetConsent({ ...on, answer: { ...answer, isYes: false } }), 'declined')
+    assert.equal(internetConsent({ ...on, nodes: [], answer }), 'asking')
+    assert.equal(internetConsent({ ...on, isOn: false, answer }), undefined)
   })
 
   it('prefers the higher sequence number, and the off state in a tie', () => {
@@ -125,9 +125,9 @@ describe('the Internet option of a group', () => {
 
   it('infers consent from an invitation that names a DHT, but not from an earlier membership', () => {
     const joined = stateAfterInvitation(rendezvous, undefined, false)
-    assert.equal(internetUse(joined), 'on')
+    assert.equal(internetConsent(joined), 'on')
     assert.ok(supersedes({ ...on, seq: 1, isOn: false }, joined))
-    assert.equal(internetUse(stateAfterInvitation(undefined, joined, true)), 'on')
-    assert.equal(internetUse(stateAfterInvitation(undefined, joined, false)), 'asking')
+    assert.equal(internetConsent(stateAfterInvitation(undefined, joined, true)), 'on')
+    assert.equal(internetConsent(stateAfterInvitation(undefined, joined, false)), 'asking')
   })
 })

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { stableAttributesOn } from '../../../src/adapters/os/disks.ts'
+import { stableAttributesOfFsType } from '../../../src/adapters/os/disks.ts'
 import { stampOf } from '../../../src/node/holdings/stamp.ts'
 
 const FILE = { absolute: '/a', size: 5, mtimeNs: 6n, inode: 7n, birthtimeNs: 8n }
@@ -26,5 +26,5 @@ describe('The stamp of a file', () => {
   ] as const
   for (const [type, options, inode, ctime] of DISKS)
     it(`uses only attributes that are stable on ${type} (${options})`, () =>
-      assert.deepEqual(stableAttributesOn(type, options), { inode, ctime }))
+      assert.deepEqual(stableAttributesOfFsType(type, options), { inode, ctime }))
 })

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { STATE } from '../../../src/node/stored-state.ts'
+import { STATE_FILES } from '../../../src/node/stored-state.ts'
 
 const ROOT = join(import.meta.dirname, '../../..')
 
@@ -14,7 +14,7 @@ describe('the table of stored state', () => {
     // If a folder has several rows, the first row is used.
     for (const [, name = '', durable] of page.matchAll(/^\| `([\w.-]+)[^|]*\|[^|]*\| ([^|]*) \|/gm))
       if (!documented.has(name)) documented.set(name, durable !== 'no')
-    const declared = Object.entries(STATE).map(([name, { durable }]) => [name, durable])
+    const declared = Object.entries(STATE_FILES).map(([name, { durable }]) => [name, durable])
     assert.deepEqual(Object.fromEntries(documented), Object.fromEntries(declared))
   })
 

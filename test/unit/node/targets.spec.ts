@@ -19,7 +19,7 @@ const LISTED: LibraryMessage = {
 async function savedName(cids: string[], delayMs: number, response = LISTED) {
   const clock = new ManualClock()
   const rows = new ListedRows({ load: async () => [], save: async () => {} }, assert.ifError)
-  const list = rows.begin()
+  const list = rows.beginList()
   for (const [i, cid] of cids.entries()) list.set(i + 1, { ...NOTES, cid, from: 'ana' })
   const folders = new PeerFolders({
     clock,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
 import { noSourceError } from '../../../src/node/api/errors.ts'
-import { COMMAND, withoutCommands } from '../../../src/page/ui/commands.ts'
+import { CLI_COMMAND_PATTERN, withoutCommands } from '../../../src/page/ui/commands.ts'
 
 describe('node messages shown in the web page', () => {
   const cases = {
@@ -39,7 +39,7 @@ describe('node messages shown in the web page', () => {
   it('contain no CLI command in the English or Spanish UI strings', async () => {
     for (const file of ['en.ts', 'es.ts', 'es-causes.ts']) {
       const text = await readFile(new URL(`../../../src/page/words/${file}`, import.meta.url), 'utf8')
-      assert.doesNotMatch(text.replace(/[“«]/g, ' '), COMMAND, file)
+      assert.doesNotMatch(text.replace(/[“«]/g, ' '), CLI_COMMAND_PATTERN, file)
     }
   })
 })

@@ -5,7 +5,7 @@ import {
   folderRow,
   foldersToList,
   needsConfirmation,
-  outermost,
+  outermostRows,
   visibleRowsOf,
   withoutRows
 } from '../../../src/page/files/rows.ts'
@@ -62,7 +62,7 @@ describe('file list rows', () => {
 
   it('count once if a selected folder contains them', () => {
     const rows = [folder('a/b/c'), folder('a'), folder('ab'), folder('a/b', 1, 1, 'ben')]
-    assert.deepEqual(outermost(rows), rows.slice(1))
+    assert.deepEqual(outermostRows(rows), rows.slice(1))
   })
 
   it('are deselected with their parent folders, while their siblings stay selected', () => {

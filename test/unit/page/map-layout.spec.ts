@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import type { QueryDelivery } from '../../../src/base/flood-plan.ts'
+import type { QueryDelivery } from '../../../src/base/flood-layout.ts'
 import { boxAround, crosses, overlap, placeLabels } from '../../../src/page/network/map/labels.ts'
 import { distance, type MapLayout, type MapSize, mapLayout } from '../../../src/page/network/map/layout.ts'
 

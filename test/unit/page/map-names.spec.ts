@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { boxAround, overlap } from '../../../src/page/network/map/labels.ts'
 import { type MapSize, mapLayout } from '../../../src/page/network/map/layout.ts'
-import { labelsFor, shortName, type Text } from '../../../src/page/network/map/names.ts'
+import { type LabelText, labelsFor, shortName } from '../../../src/page/network/map/names.ts'
 
 describe('node labels on the map', () => {
   const size: MapSize = { width: 900, height: 640, isNarrow: false }
@@ -13,7 +13,7 @@ describe('node labels on the map', () => {
     again: false
   }))
   const layout = mapLayout('me', deliveries, size)
-  const widthOf = ({ name, rest }: Text): number => 8 * (name.length + rest.length)
+  const widthOf = ({ name, rest }: LabelText): number => 8 * (name.length + rest.length)
 
   it('omit the name rather than the count when space runs out', () => {
     const labels = labelsFor(layout, size, () => ({ name: 'a rather long one', rest: '7' }), widthOf)

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
-import { awaitedSources, progressOf } from '../../../src/page/transfers/progress.ts'
+import { awaitedSources, downloadProgressText } from '../../../src/page/transfers/progress.ts'
 import { en } from '../../../src/page/words/en.ts'
 
 describe('the progress text of a stalled download', () => {
   const download = { state: 'downloading', size: 45e6, bytesDone: 9e6, etaS: null, error: null } as const
   const text = (states: Record<string, string>, online: string[]): string => {
     const sources = Object.entries(states).map(([peerId, state]) => ({ peerId, state, bytes: 0, rate: 0 }))
-    return progressOf(
+    return downloadProgressText(
       download,
       en,
       awaitedSources({ ...download, sources }, peer => online.includes(peer))

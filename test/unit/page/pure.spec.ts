@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { EventParser } from '../../../src/base/event-parser.ts'
-import { MAX_RENDERED, renderedRange } from '../../../src/page/list/rendered-range.ts'
+import { MAX_RENDERED_ITEMS, renderedRange } from '../../../src/page/list/rendered-range.ts'
 import { filteredQuery, NO_FILTER } from '../../../src/page/search/filter.ts'
-import { leftOutText } from '../../../src/page/shares/left-out.ts'
+import { exclusionText } from '../../../src/page/shares/exclusion-text.ts'
 import { graphPaths } from '../../../src/page/transfers/graph-paths.ts'
-import { kindOf, splitByMatches, viewOf } from '../../../src/page/ui/kinds.ts'
-import { avatarPath, stripPaths } from '../../../src/page/ui/shapes.ts'
+import { kindOf, previewKindOf, splitByMatches } from '../../../src/page/ui/kinds.ts'
+import { avatarPath, progressStripPaths } from '../../../src/page/ui/shapes.ts'
 import { en } from '../../../src/page/words/en.ts'
 import { es } from '../../../src/page/words/es.ts'
 import { PEER } from '../../support/api-samples.ts'
@@ -25,10 +25,10 @@ describe('search hits in the web page', () => {
 
 describe('file display in the web page', () => {
   it('never renders SVG, HTML or PDF as active content', () => {
-    assert.equal(viewOf('image/svg+xml'), undefined)
-    assert.equal(viewOf('text/html'), 'text')
-    assert.equal(viewOf('application/pdf'), undefined)
-    assert.equal(viewOf('image/png'), 'picture')
+    assert.equal(previewKindOf('image/svg+xml'), undefined)
+    assert.equal(previewKindOf('text/html'), 'text')
+    assert.equal(previewKindOf('application/pdf'), undefined)
+    assert.equal(previewKindOf('image/png'), 'picture')
     assert.equal(kindOf('inode/directory'), 'folder')
   })
 
@@ -49,7 +49,7 @@ describe('SVG paths in the web page', () => {
   })
 
   it('group pieces by state', () => {
-    const { missing, arriving, checked } = stripPaths('2010')
+    const { missing, arriving, checked } = progressStripPaths('2010')
     assert.deepEqual(
       [checked, missing, arriving].map(path => path.match(/M\d+/g)),
       [['M0'], ['M10', 'M30'], ['M20']]
@@ -100,7 +100,7 @@ describe('localised UI strings', () => {
       { reason: 'ignored', rule: 'in a/.p2pignore' }
     ] as const
     assert.deepEqual(
-      errors.map(error => leftOutText({ path: 'x', message: 'use --with-secrets', ...error }, en)),
+      errors.map(error => exclusionText({ path: 'x', message: 'use --with-secrets', ...error }, en)),
       ['it looks like a private key', 'it is hidden', 'an ignore rule excludes it'].map(
         reason => `x was left out because ${reason}.`
       )
@@ -117,7 +117,7 @@ describe('the rendered range of a long list', () => {
   })
 
   it('is bounded on any screen, and never empty', () => {
-    assert.deepEqual(renderedRange({ ...view, columns: 20, height: 4_000 }), [0, MAX_RENDERED])
+    assert.deepEqual(renderedRange({ ...view, columns: 20, height: 4_000 }), [0, MAX_RENDERED_ITEMS])
     assert.deepEqual(renderedRange({ ...view, scrolled: -9_000 }), [0, 1])
     assert.deepEqual(renderedRange({ ...view, scrolled: 1e9 }), [49_997, 50_000])
   })

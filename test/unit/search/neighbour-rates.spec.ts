@@ -10,36 +10,36 @@ describe('NeighbourRates: the send allowance', () => {
   it('gives one query half of the remaining tokens, and reserves a fifth of the bucket for own queries', () => {
     const link = rates()
     // 80 % of the 4,096 burst is 3,276.8, of which 655.36 is reserved for own queries.
-    assert.deepEqual([link.sendable(true, 0), link.sendable(false, 0)], [1_638, 1_310])
+    assert.deepEqual([link.availableSendTokens(true, 0), link.availableSendTokens(false, 0)], [1_638, 1_310])
     link.spend(2_600, 0)
-    assert.deepEqual([link.sendable(true, 0), link.sendable(false, 0)], [338, 10])
+    assert.deepEqual([link.availableSendTokens(true, 0), link.availableSendTokens(false, 0)], [338, 10])
     link.spend(21, 0)
-    assert.deepEqual([link.sendable(true, 0), link.sendable(false, 0)], [327, 0])
+    assert.deepEqual([link.availableSendTokens(true, 0), link.availableSendTokens(false, 0)], [327, 0])
     link.spend(655, 0)
-    assert.deepEqual([link.sendable(true, 0), link.sendable(false, 0)], [0, 0])
+    assert.deepEqual([link.availableSendTokens(true, 0), link.availableSendTokens(false, 0)], [0, 0])
   })
 
   it('refills at 80 % of the rate, up to the burst', () => {
     const link = rates()
     link.spend(3_276, 0)
     // One second adds 409.6 to the remaining 0.8.
-    assert.equal(link.sendable(true, 1_000), 205)
-    assert.equal(link.sendable(true, 60_000), 1_638)
+    assert.equal(link.availableSendTokens(true, 1_000), 205)
+    assert.equal(link.availableSendTokens(true, 60_000), 1_638)
   })
 
   it('permits a query of cost 1 when only one token is left', () => {
     const link = rates()
     link.spend(3_275, 0)
-    assert.equal(link.sendable(true, 0), 1)
+    assert.equal(link.availableSendTokens(true, 0), 1)
   })
 
   it('is refunded when a query costs less than charged, but never beyond the burst', () => {
     const link = rates()
     link.spend(1_000, 0)
     link.refundSent(600, 0)
-    assert.equal(link.sendable(true, 0), Math.floor((3_276.8 - 400) / 2))
+    assert.equal(link.availableSendTokens(true, 0), Math.floor((3_276.8 - 400) / 2))
     link.refundSent(9_000, 0)
-    assert.equal(link.sendable(true, 0), 1_638)
+    assert.equal(link.availableSendTokens(true, 0), 1_638)
   })
 
   it('never exceeds the receiver’s limit, even if messages are delayed by up to two seconds', () => {
@@ -55,7 +55,7 @@ describe('NeighbourRates: the send allowance', () => {
         let [now, arrivesAt] = [0, 0]
         for (const { pauseMs, lateMs, isOwn, part } of steps) {
           now += pauseMs
-          const most = sender.sendable(isOwn, now)
+          const most = sender.availableSendTokens(isOwn, now)
           if (most === 0) continue
           const cost = Math.max(1, Math.floor(most * part))
           sender.spend(cost, now)

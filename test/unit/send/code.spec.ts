@@ -7,9 +7,9 @@ import {
   EXAMPLE_CODE,
   formatCode,
   newCode,
-  readCode
+  parseSendCode
 } from '../../../src/send/index.ts'
-import { WORDS } from '../../../src/typed/code-words.ts'
+import { CODE_WORDS } from '../../../src/typed/code-words.ts'
 import { parseTarget } from '../../../src/typed/parse-target.ts'
 
 const isCode = (text: string): boolean => parseTarget(text).kind === 'code'
@@ -22,10 +22,10 @@ describe('a send code', () => {
       const text = formatCode(code)
       assert.match(text, /^\d{4}-[a-z]+-[a-z]+-[a-z]+$/)
       assert.ok(isCode(text))
-      assert.deepEqual(readCode(text), code)
+      assert.deepEqual(parseSendCode(text), code)
     }
     assert.equal(new Set(codes.map(({ secret }) => secret)).size, 300)
-    const { address, secret } = readCode(EXAMPLE_CODE)
+    const { address, secret } = parseSendCode(EXAMPLE_CODE)
     assert.deepEqual([address, secret], ['4821-apricot', 'fox-violin'])
   })
 
@@ -51,31 +51,31 @@ describe('a send code', () => {
   for (const [what, text] of Object.entries(typed)) {
     it(`is parsed with ${what}`, () => {
       assert.ok(isCode(text))
-      assert.equal(formatCode(readCode(text)), EXAMPLE_CODE)
+      assert.equal(formatCode(parseSendCode(text)), EXAMPLE_CODE)
     })
   }
 
   it('is parsed with y and z swapped by the keyboard layout, and with a dash in yo-yo', () => {
-    assert.equal(readCode('0007-oyone-cozote-zozo').secret, 'coyote-yoyo')
-    assert.equal(readCode('0007-ozone-Yo-Yo-fox').secret, 'yoyo-fox')
+    assert.equal(parseSendCode('0007-oyone-cozote-zozo').secret, 'coyote-yoyo')
+    assert.equal(parseSendCode('0007-ozone-Yo-Yo-fox').secret, 'yoyo-fox')
   })
 
   it('is drawn from at least 1,200 known words, without the unpleasant ones', () => {
-    const codes = Array.from({ length: WORDS.length }, (_, i) =>
+    const codes = Array.from({ length: CODE_WORDS.length }, (_, i) =>
       newCode({ next: () => 0, bytes: () => Buffer.from(i.toString(16).padStart(12, '0'), 'hex') })
     )
     const drawn = new Set(codes.flatMap(({ secret }) => secret.split('-')))
-    assert.ok(drawn.size >= 1_200 && drawn.isSubsetOf(new Set(WORDS)))
+    assert.ok(drawn.size >= 1_200 && drawn.isSubsetOf(new Set(CODE_WORDS)))
     assert.ok(!drawn.has('leukemia') && !drawn.has('obituary'))
-    assert.equal(readCode('0000-fox-leukemia-obituary').secret, 'leukemia-obituary')
+    assert.equal(parseSendCode('0000-fox-leukemia-obituary').secret, 'leukemia-obituary')
   })
 
   it('with one typo is corrected to the intended word or rejected, never miscorrected', () => {
-    for (const word of WORDS.filter((_, i) => i % 40 === 0)) {
+    for (const word of CODE_WORDS.filter((_, i) => i % 40 === 0)) {
       const swapped = `${word[1]}${word[0]}${word.slice(2)}`
       for (const typo of [word.slice(1), `${word}x`, `q${word.slice(1)}`, swapped]) {
         try {
-          assert.equal(readCode(`0000-fox-fox-${typo}`).secret, `fox-${word}`)
+          assert.equal(parseSendCode(`0000-fox-fox-${typo}`).secret, `fox-${word}`)
         } catch (error) {
           assert.ok(error instanceof CodeError, `${typo} for ${word}: ${error}`)
         }
@@ -85,13 +85,16 @@ describe('a send code', () => {
 
   it('is rejected with a specific error message if it is invalid', () => {
     for (const text of ['482-apricot-fox-violin', '4821-apricot-fox', '4821-apricot-fox-violin-fox-fox'])
-      assert.throws(() => readCode(text), /4 digits and 3 words, such as 4821-apricot-fox-violin/)
-    assert.throws(() => readCode('4821-apricot-fox-philharmonic'), /"philharmonic" is not a valid code word/)
+      assert.throws(() => parseSendCode(text), /4 digits and 3 words, such as 4821-apricot-fox-violin/)
+    assert.throws(
+      () => parseSendCode('4821-apricot-fox-philharmonic'),
+      /"philharmonic" is not a valid code word/
+    )
   })
 
   it('tolerates two swapped letters only if nothing else differs', () => {
-    assert.equal(readCode('4821-apricot-ofx-officex').secret, 'fox-office')
-    assert.throws(() => readCode('4821-apricot-violin-ofanythingx'), CodeError)
+    assert.equal(parseSendCode('4821-apricot-ofx-officex').secret, 'fox-office')
+    assert.throws(() => parseSendCode('4821-apricot-violin-ofanythingx'), CodeError)
   })
 
   it('is not confused with a row number, a cid, a link or a path', () => {

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
 import {
   CpaceError,
+  concatLengthPrefixed,
   generator,
-  lvCat,
   multiplyVerified,
+  publicShareOf,
   sampleScalar,
-  sessionKey,
-  shareOf
+  sessionKey
 } from '../../../src/send/cpace.ts'
 
 /** Test vectors of draft-irtf-cfrg-cpace-21, "CPace using group ristretto255 and hash SHA-512". */
@@ -36,13 +36,16 @@ describe('CPace matches the draft’s test vectors', () => {
 
   it('for length-prefixed concatenation', () => {
     const parts = ['1234', '5', '', '678'].map(part => Buffer.from(part))
-    assert.equal(lvCat(...parts).toString('hex'), '043132333401350003363738')
-    assert.equal(lvCat(new Uint8Array(128)).subarray(0, 3).toString('hex'), '800100')
+    assert.equal(concatLengthPrefixed(...parts).toString('hex'), '043132333401350003363738')
+    assert.equal(concatLengthPrefixed(new Uint8Array(128)).subarray(0, 3).toString('hex'), '800100')
   })
 
   it('for the generator and the key shares', () => {
     assert.equal(toHex(generator(VECTORS).toBytes()), VECTORS.g)
-    assert.deepEqual([shareOf(ya, VECTORS), shareOf(yb, VECTORS)].map(toHex), [VECTORS.Ya, VECTORS.Yb])
+    assert.deepEqual([publicShareOf(ya, VECTORS), publicShareOf(yb, VECTORS)].map(toHex), [
+      VECTORS.Ya,
+      VECTORS.Yb
+    ])
   })
 
   it('for the shared point and the session key, on both sides', () => {

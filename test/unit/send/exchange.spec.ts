@@ -56,7 +56,7 @@ describe('the code exchange', () => {
     const bob = initiator('bob', 'mallory')
     const share = sender.onRequest('mallory', bob.request, 0) as Uint8Array
     assert.equal(sender.onTag('mallory', bob.prove(share)), 'wrong')
-    assert.deepEqual([sender.isAuthorised('mallory'), sender.wrongTags], [false, 1])
+    assert.deepEqual([sender.isAuthorised('mallory'), sender.wrongTagCount], [false, 1])
   })
 
   it('rejects the sender’s own confirmation tag when it is reflected', () => {
@@ -86,7 +86,7 @@ describe('a send code', () => {
     assert.ok(shares.filter(share => typeof share === 'string').every(share => share === 'busy'))
     for (const i of tried)
       assert.equal(sender.onTag(`eve${i}`, sides[i]!.prove(shares[i] as Uint8Array)), 'wrong')
-    assert.equal(sender.wrongTags, MAX_WRONG_TAGS)
+    assert.equal(sender.wrongTagCount, MAX_WRONG_TAGS)
     assert.equal(run(sender, 'eve100'), 'over')
   })
 
@@ -96,7 +96,7 @@ describe('a send code', () => {
     assert.equal(run(sender, 'bob'), 'busy')
     assert.equal(sender.onTag('mallory', new Uint8Array(64)), 'busy')
     sender.onAbort('eve3')
-    assert.deepEqual([run(sender, 'bob'), sender.wrongTags], ['proved', 0])
+    assert.deepEqual([run(sender, 'bob'), sender.wrongTagCount], ['proved', 0])
   })
 
   it('is bound to the first peer that uses it, which may use it again', () => {

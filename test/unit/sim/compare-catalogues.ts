@@ -2,7 +2,7 @@
  * Compares the simulator's constructed steady state of the catalogs with the state to which real catalogs converge.
  */
 import assert from 'node:assert/strict'
-import { bytesOf, CACHE_LIMITS } from '../../../src/catalog/index.ts'
+import { CACHE_LIMITS, estimateEntryBytes } from '../../../src/catalog/index.ts'
 import { KnownProviders } from '../../../src/sim/known-providers.ts'
 import type { TopologyName } from '../../../src/sim/options.ts'
 import type { Graph } from '../../../src/sim/topology.ts'
@@ -29,7 +29,7 @@ export function compareCatalogues(options: {
     graph: world.graph,
     seed: 5,
     entriesOf: sizeOf,
-    bytesPerEntry: bytesOf([entry(0)]),
+    bytesPerEntry: estimateEntryBytes([entry(0)]),
     limits
   })
   const evolved = new EvolvedCatalogues(
@@ -42,7 +42,7 @@ export function compareCatalogues(options: {
   let partialNodes = 0
   for (let node = 0; node < nodes; node++) {
     const hops = hopsFrom(world.graph, node)
-    const expected = new Set(constructed.knownTo(node).filter(provider => sizeOf(provider) > 0))
+    const expected = new Set(constructed.providersCachedBy(node).filter(provider => sizeOf(provider) > 0))
     const actual = evolved.knownTo(node)
     const isLeftOut = (provider: number): boolean =>
       provider !== node && sizeOf(provider) > 0 && !expected.has(provider)

@@ -50,7 +50,7 @@ function chosenBy({ library, index }: World, node: number): Set<string> {
       keyOf: words => index.keySpace.keyOf(words.map(text => numbers.get(text) as number)),
       wordsOf: file => Array.from(library.wordsOf(file), wordOf),
       idOf: String,
-      modifiedOf: () => 0,
+      modifiedTimeOf: () => 0,
       sizeOf: () => 100,
       space: index.keySpace,
       random: seededRandom(1)

@@ -5,7 +5,7 @@
  * and the lookup success rate.
  */
 import assert from 'node:assert/strict'
-import { HOLDERS_PER_KEY, LOOKUP_CLOSEST } from '../../../src/search/word-index/index.ts'
+import { HOLDERS_PER_KEY, LOOKUP_CLOSEST_SERVERS } from '../../../src/search/word-index/index.ts'
 import { QueryMatches } from '../../../src/sim/query-matches.ts'
 import { World } from '../../../src/sim/world.ts'
 import { EvolvedRecords } from './evolved-records.ts'
@@ -88,7 +88,7 @@ function summary(held: readonly boolean[][]): Record<string, number> {
     `${count} holders`,
     part(has => has.filter(Boolean).length === count)
   ])
-  const found = part(has => has.slice(0, LOOKUP_CLOSEST).includes(true))
+  const found = part(has => has.slice(0, LOOKUP_CLOSEST_SERVERS).includes(true))
   const mean = held.flat().filter(Boolean).length / held.length / HOLDERS_PER_KEY
   return Object.fromEntries([...ranks, ...counts, ['found', found], ['holders, of five', mean]])
 }

@@ -60,7 +60,7 @@ export class EvolvedCatalogues {
 
   /** The providers that a node knows of, cached or not. */
   censusOf(node: number): number[] {
-    return (this.#nodes[node] as Node).catalogue.census().map(({ peer }) => Number(peer))
+    return (this.#nodes[node] as Node).catalogue.providersToSearch().map(({ peer }) => Number(peer))
   }
 
   #sendHeads(from: number, to: number): boolean {
@@ -69,7 +69,7 @@ export class EvolvedCatalogues {
     const own = this.#heads[from] as SignedHead
     const isFirst = !sentVersions.has(to)
     if (isFirst) receiver.onHead(own, 0, String(from), NOW)
-    const { heads, version } = catalogue.notices(String(to), sentVersions.get(to) ?? 0, NOW, {
+    const { heads, version } = catalogue.headNotices(String(to), sentVersions.get(to) ?? 0, NOW, {
       hasLibrary: true
     })
     sentVersions.set(to, version)
@@ -81,7 +81,7 @@ export class EvolvedCatalogues {
   /** Pulls the wanted pages. Returns whether the catalog changed. */
   #pull({ catalogue }: Node): boolean {
     const { version } = catalogue
-    for (const { provider, seq } of catalogue.wanted()) {
+    for (const { provider, seq } of catalogue.pendingPulls()) {
       const page = this.#pages[Number(provider)] as Uint8Array
       if (catalogue.onPageList(provider, seq, [pageHash(page)]).kind === 'pull')
         catalogue.onPage(provider, page)

@@ -12,7 +12,7 @@ import {
   IndexHolder,
   IndexPublisher,
   type IndexSpace,
-  MAX_CLOSER,
+  MAX_CLOSER_SERVERS,
   MemoryRecordStore
 } from '../../../src/search/word-index/index.ts'
 
@@ -110,7 +110,7 @@ export class EvolvedRecords implements IndexSpace<number, number> {
   }
 
   #closer(key: number, server: number): number[] {
-    return this.#nearest(key, MAX_CLOSER).filter(other => this.compare(key, other, server) < 0)
+    return this.#nearest(key, MAX_CLOSER_SERVERS).filter(other => this.compare(key, other, server) < 0)
   }
 
   /** Returns the server's holder, or undefined if the server has left. */
@@ -159,7 +159,7 @@ export class EvolvedRecords implements IndexSpace<number, number> {
         keyOf: () => key,
         wordsOf: () => ['word'],
         idOf: item => item,
-        modifiedOf: () => 0,
+        modifiedTimeOf: () => 0,
         sizeOf: () => 100,
         space: this,
         random: this.#random

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { seededRandom } from '../../../src/base/random.ts'
 import { wordsOf } from '../../../src/catalog/index.ts'
-import { SimLibrary, WORDS, WORDS_PER_FILE } from '../../../src/sim/library.ts'
+import { SimLibrary, VOCABULARY_SIZE, WORDS_PER_FILE } from '../../../src/sim/library.ts'
 import { QueryMatches } from '../../../src/sim/query-matches.ts'
 import { wordOf } from '../../../src/sim/virtual-names.ts'
-import { drawQueries, QUERY_CLASSES } from '../../../src/sim/workload.ts'
+import { QUERY_CLASSES, sampleQueries } from '../../../src/sim/workload.ts'
 import { World } from '../../../src/sim/world.ts'
 
 describe('the virtual library', () => {
@@ -41,8 +41,8 @@ describe('the virtual library', () => {
   })
 
   it('has distinct words that tokenising leaves intact @slow', () => {
-    const words = new Set(Array.from({ length: WORDS }, (_, number) => wordOf(number)))
-    assert.equal(words.size, WORDS)
+    const words = new Set(Array.from({ length: VOCABULARY_SIZE }, (_, number) => wordOf(number)))
+    assert.equal(words.size, VOCABULARY_SIZE)
     assert.deepEqual(wordsOf(`${wordOf(3)} ${wordOf(199_999)}`), [wordOf(3), wordOf(199_999)])
   })
 })
@@ -54,14 +54,14 @@ describe('virtual queries', () => {
     const again = new World({ nodes: 1_000, seed: 3, droppers: 0.1, spammers: 0.1 })
     const other = new World({ nodes: 1_000, seed: 4, droppers: 0.1, spammers: 0.1 })
     for (const name of QUERY_CLASSES) {
-      assert.deepEqual(drawQueries(world, name, 5), drawQueries(again, name, 5))
-      assert.notDeepEqual(drawQueries(world, name, 5), drawQueries(other, name, 5))
+      assert.deepEqual(sampleQueries(world, name, 5), sampleQueries(again, name, 5))
+      assert.notDeepEqual(sampleQueries(world, name, 5), sampleQueries(other, name, 5))
     }
   })
 
   it('target either a file held by another honest node, or nothing', () => {
     for (const name of QUERY_CLASSES) {
-      const queries = drawQueries(world, name, 40)
+      const queries = sampleQueries(world, name, 40)
       assert.equal(queries.length, 40)
       for (const { requester, target, words } of queries) {
         assert.ok(world.isHonest(requester))

@@ -4,11 +4,11 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import {
-  ADDRESSES,
-  findBytes,
-  foundBytes,
-  libraryFindBytes,
-  libraryFoundBytes,
+  indexRequestBytes,
+  indexResponseBytes,
+  libraryRequestBytes,
+  libraryResponseBytes,
+  SAMPLE_ADDRESSES,
   searchMessageBytes
 } from '../../../src/sim/message-bytes.ts'
 import { VirtualNames } from '../../../src/sim/virtual-names.ts'
@@ -116,8 +116,8 @@ describe('simulated message sizes', () => {
     for (const one of messages)
       assert.equal(searchMessageBytes(one), framed(encodeSearchMessage(one)), one.type)
     const request = { text: 'words', cursor: '50', limit: 200 }
-    assert.equal(libraryFindBytes(request), framed(encodeLibraryMessage({ type: 'find', ...request })))
-    assert.equal(libraryFoundBytes(page), framed(encodeLibraryMessage({ type: 'found', ...page })))
+    assert.equal(libraryRequestBytes(request), framed(encodeLibraryMessage({ type: 'find', ...request })))
+    assert.equal(libraryResponseBytes(page), framed(encodeLibraryMessage({ type: 'found', ...page })))
   })
 
   it('match the codec for index messages @slow', () => {
@@ -125,7 +125,7 @@ describe('simulated message sizes', () => {
       fc.record({ entry: file, providers: fc.array(provider, { minLength: 1, maxLength: 8 }) }),
       { maxLength: 10 }
     )
-    const contact = (peer: string) => ({ peer, addresses: ADDRESSES })
+    const contact = (peer: string) => ({ peer, addresses: SAMPLE_ADDRESSES })
     fc.assert(
       fc.property(hits, fc.boolean(), fc.nat(8), text, (given, full, near, query) => {
         const closer = Array.from({ length: near }, (_, i) => contact(names.peerOf(100 + i)))
@@ -137,9 +137,9 @@ describe('simulated message sizes', () => {
           closer,
           providers: [...peers].map(contact)
         })
-        assert.equal(foundBytes({ hits: given, full, closer }), framed(found))
+        assert.equal(indexResponseBytes({ hits: given, full, closer }), framed(found))
         const find = encodeIndexMessage({ type: 'find', key: 'ab'.repeat(32), text: query })
-        assert.equal(findBytes(query), framed(find))
+        assert.equal(indexRequestBytes(query), framed(find))
       })
     )
   })

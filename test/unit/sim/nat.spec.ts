@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { seededRandom } from '../../../src/base/random.ts'
-import { MAX_CHOSEN_NEIGHBOURS } from '../../../src/node/peers/supervisor.ts'
+import { TARGET_NEIGHBOURS } from '../../../src/node/peers/supervisor.ts'
 import {
   DEFAULT_RELAY_BYTES,
   MAX_PUBLIC_NEIGHBOURS,
@@ -10,7 +10,7 @@ import {
 import { HOLDER_LIMITS } from '../../../src/search/word-index/index.ts'
 import { NatNetwork } from '../../../src/sim/nat-network.ts'
 import { QueryMatches } from '../../../src/sim/query-matches.ts'
-import { Requests } from '../../../src/sim/requests.ts'
+import { RequestSimulator } from '../../../src/sim/request-simulator.ts'
 import { Routers, type RouterType } from '../../../src/sim/routers.ts'
 import { Routes } from '../../../src/sim/routes.ts'
 import { VirtualNetwork } from '../../../src/sim/virtual-network.ts'
@@ -27,7 +27,7 @@ describe('a virtual network with NAT', () => {
     for (const client of network.natNodes) {
       const neighbours = [...network.graph.neighboursOf(client)]
       const relays = network.reservationsOf(client)
-      assert.equal(new Set(neighbours).size, MAX_CHOSEN_NEIGHBOURS)
+      assert.equal(new Set(neighbours).size, TARGET_NEIGHBOURS)
       assert.ok(neighbours.every(node => network.routers.isPublic(node)))
       assert.equal(relays.length, RESERVATIONS_PER_CLIENT)
       assert.ok(relays.every(relay => neighbours.includes(relay)))
@@ -106,7 +106,7 @@ describe('the path to a virtual provider', () => {
     const { asker, provider, routes } = aPair('punchable', 'punchable')
     const [direct, relayed] = [undefined, routes].map(known => {
       const network = new VirtualNetwork({ world, nodeAt: () => undefined, onEngineEvent: () => {} })
-      new Requests(world, network, asker, known).send('have', provider, 45, () => {})
+      new RequestSimulator(world, network, asker, known).send('have', provider, 45, () => {})
       network.run()
       return { counts: [network.costs.dials, network.costs.messages.have], ms: network.now }
     })

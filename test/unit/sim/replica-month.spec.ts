@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict'
-import { MONTH_DEFAULTS, type MonthReport, simulateReplicaMonth } from '../../../src/sim/replicas/month.ts'
+import {
+  REPLICA_MONTH_DEFAULTS,
+  type ReplicaMonthReport,
+  simulateReplicaMonth
+} from '../../../src/sim/replicas/month.ts'
 
-function report(copies: number, given: Partial<typeof MONTH_DEFAULTS> = {}): MonthReport {
-  const days = simulateReplicaMonth({ ...MONTH_DEFAULTS, nodes: 200, days: 10, copies, ...given })
+function report(copies: number, given: Partial<typeof REPLICA_MONTH_DEFAULTS> = {}): ReplicaMonthReport {
+  const days = simulateReplicaMonth({ ...REPLICA_MONTH_DEFAULTS, nodes: 200, days: 10, copies, ...given })
   for (;;) {
     const day = days.next()
     if (day.done === true) return day.value

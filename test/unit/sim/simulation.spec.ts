@@ -1,10 +1,16 @@
 import assert from 'node:assert/strict'
 import { plot } from '../../../src/sim/plot.ts'
 import { QueryRun } from '../../../src/sim/query-run.ts'
-import { classReport, quantiles, type SimReport, wilsonInterval } from '../../../src/sim/report.ts'
-import { runTogether, type SimulationOptions, simulate } from '../../../src/sim/simulation.ts'
-import { AUTO, EXHAUSTIVE, floodStrategy, INDEX_ONLY, strategyOf } from '../../../src/sim/strategies.ts'
-import { drawQueries, type SimQuery } from '../../../src/sim/workload.ts'
+import { quantiles, queryClassReport, type SimReport, wilsonInterval } from '../../../src/sim/report.ts'
+import { runConcurrentQueries, type SimulationOptions, simulate } from '../../../src/sim/simulation.ts'
+import {
+  AUTO_STRATEGY,
+  EXHAUSTIVE_STRATEGY,
+  floodStrategy,
+  INDEX_ONLY_STRATEGY,
+  strategyOf
+} from '../../../src/sim/strategies.ts'
+import { type SimQuery, sampleQueries } from '../../../src/sim/workload.ts'
 import { World } from '../../../src/sim/world.ts'
 
 function reportOf(options: SimulationOptions): SimReport {
@@ -34,7 +40,7 @@ describe('a simulation', () => {
     nodes: 240,
     seed: 5,
     sessionMs: 3_600_000,
-    strategies: [AUTO, floodStrategy(2)],
+    strategies: [AUTO_STRATEGY, floodStrategy(2)],
     queries: 3
   }
 
@@ -48,7 +54,7 @@ describe('a simulation', () => {
     const report = reportOf(options)
     assert.deepEqual(
       report.strategies.map(({ strategy, classes }) => [strategy, classes.map(each => each.class)]),
-      [AUTO.name, 'flood-2'].map(name => [name, ['singleton', 'rare', 'popular', 'none']])
+      [AUTO_STRATEGY.name, 'flood-2'].map(name => [name, ['singleton', 'rare', 'popular', 'none']])
     )
     for (const { classes } of report.strategies) {
       for (const { queries, success, messages, bytes, firstHitMs } of classes) {
@@ -64,7 +70,7 @@ describe('a simulation', () => {
   })
 
   it('finds files with a single provider by the index alone @slow', () => {
-    const report = reportOf({ nodes: 500, seed: 1, strategies: [INDEX_ONLY], queries: 10 })
+    const report = reportOf({ nodes: 500, seed: 1, strategies: [INDEX_ONLY_STRATEGY], queries: 10 })
     const [singleton, , , none] = report.strategies[0]?.classes ?? []
     assert.equal(singleton?.success, 1)
     assert.equal(none?.success, 1)
@@ -80,7 +86,7 @@ describe('virtual nodes with heavy-tailed libraries', () => {
       nodes: 300,
       filesPerNode: 'heavy',
       together: 10,
-      strategies: [EXHAUSTIVE],
+      strategies: [EXHAUSTIVE_STRATEGY],
       queries: 10
     })
     assert.equal(report.libraries.largest, 1_000_000)
@@ -91,8 +97,10 @@ describe('virtual nodes with heavy-tailed libraries', () => {
   it('find files with a single provider by a sweep of 900 nodes, and show few fakes despite 10 % spammers @slow', function () {
     this.timeout(240_000)
     const world = new World({ nodes: 900, filesPerNode: 'heavy', spammers: 0.1 })
-    const results = drawQueries(world, 'singleton', 5).flatMap(query => runTogether(world, [query], AUTO))
-    const { withinPage, messagesByKind } = classReport('singleton', results)
+    const results = sampleQueries(world, 'singleton', 5).flatMap(query =>
+      runConcurrentQueries(world, [query], AUTO_STRATEGY)
+    )
+    const { withinPage, messagesByKind } = queryClassReport('singleton', results)
     assert.deepEqual([withinPage.targetFound, messagesByKind.report], [1, 0])
     assert.ok(messagesByKind.query > 3 * 900 && messagesByKind.query < 5 * 900, `${messagesByKind.query}`)
     assert.ok(results.reduce((sum, { fakesShown }) => sum + fakesShown, 0) <= results.length)
@@ -100,9 +108,9 @@ describe('virtual nodes with heavy-tailed libraries', () => {
 
   it('yield the statistically expected number of matches, although most files are not stored', () => {
     const { library } = new World({ nodes: 300, filesPerNode: 'heavy' })
-    const files = Array.from({ length: 300 }, (_, node) => library.sizeOf(node)).reduce((a, b) => a + b)
+    const files = Array.from({ length: 300 }, (_, node) => library.fileCountOf(node)).reduce((a, b) => a + b)
     assert.ok(library.files < files / 100)
-    const ratio = library.filesWithAll([500]).length / (files * library.chanceOf(500))
+    const ratio = library.filesWithAll([500]).length / (files * library.wordProbability(500))
     assert.ok(Math.abs(ratio - 1) < 0.05, String(ratio))
   })
 })
@@ -125,7 +133,7 @@ describe('a virtual flood', () => {
 
   it('is limited only by its ttl, whereas a real flood also has a budget @slow', () => {
     const wide = new World({ nodes: 700, seed: 1, filesPerNode: 3 })
-    const [query] = drawQueries(wide, 'none', 1) as [SimQuery]
+    const [query] = sampleQueries(wide, 'none', 1) as [SimQuery]
     const free = new QueryRun(wide, query, floodStrategy(7)).run()
     assert.equal(free.nodesReached, 700)
     const { session } = floodStrategy(7)
@@ -153,7 +161,14 @@ describe('a virtual flood', () => {
 describe('virtual liars', () => {
   for (const gang of [false, true]) {
     it(`are detected${gang ? ' although they are a gang' : ''}, so few fakes are shown and real files are found @slow`, () => {
-      const report = reportOf({ nodes: 400, seed: 2, spammers: 0.3, gang, strategies: [AUTO], queries: 20 })
+      const report = reportOf({
+        nodes: 400,
+        seed: 2,
+        spammers: 0.3,
+        gang,
+        strategies: [AUTO_STRATEGY],
+        queries: 20
+      })
       const [singleton, rare, , none] = report.strategies[0]?.classes ?? []
       // Files that only liars announced and signed are shown, and count as fakes here.
       for (const each of [singleton, rare]) assert.ok((each?.fakesShown ?? 1) < 0.15, `${each?.fakesShown}`)
@@ -168,7 +183,7 @@ describe('virtual liars', () => {
   })
 
   it('cause no fakes and no missed files when their number is zero @slow', () => {
-    const report = reportOf({ nodes: 400, seed: 2, strategies: [AUTO], queries: 20 })
+    const report = reportOf({ nodes: 400, seed: 2, strategies: [AUTO_STRATEGY], queries: 20 })
     assert.deepEqual(
       report.strategies[0]?.classes.map(({ fakesShown, success }) => [fakesShown, success]),
       Array(4).fill([0, 1])
@@ -177,7 +192,7 @@ describe('virtual liars', () => {
 
   it('are never chosen as requesters', () => {
     const world = new World({ nodes: 400, seed: 2, spammers: 0.3, droppers: 0.3 })
-    for (const { requester } of drawQueries(world, 'rare', 30)) assert.ok(world.isHonest(requester))
+    for (const { requester } of sampleQueries(world, 'rare', 30)) assert.ok(world.isHonest(requester))
   })
 })
 

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
 import { Bitset } from '../../../src/base/bitset.ts'
 import { seededRandom } from '../../../src/base/random.ts'
-import { CrowdBacklog, FirstCopies, Swarm } from '../../../src/swarm/index.ts'
+import { Swarm, UnsentBlocksFirstPolicy, UploadBacklog } from '../../../src/swarm/index.ts'
 import { BLOCK_BYTES } from '../../../src/wire/limits.ts'
 
-describe('FirstCopies', () => {
+describe('UnsentBlocksFirstPolicy', () => {
   it('admits only one repeat upload of a block while its first upload is in flight', () => {
-    const copies = new FirstCopies()
+    const copies = new UnsentBlocksFirstPolicy()
     const first = copies.claim('ann', 'a', true)
     const repeat = copies.claim('bob', 'a', true)
     assert.ok(first && repeat)
@@ -17,20 +17,20 @@ describe('FirstCopies', () => {
   })
 
   it('counts a block as unsent when it was cancelled, or its receiver has left', () => {
-    const copies = new FirstCopies()
+    const copies = new UnsentBlocksFirstPolicy()
     copies.claim('ann', 'a', true)?.(false)
     copies.claim('bob', 'b', true)?.(true)
     copies.claim('cid', 'c', true)
     copies.claim('dan', 'c', true)
     assert.equal(copies.claim('eve', 'b', true), undefined)
-    copies.leave('bob')
+    copies.endSession('bob')
     assert.ok(copies.claim('eve', 'a', true) && copies.claim('eve', 'b', true))
   })
 })
 
-describe('CrowdBacklog', () => {
+describe('UploadBacklog', () => {
   it('admits the next peer on a slow uplink when half of the current block is sent', () => {
-    const backlog = new CrowdBacklog(0)
+    const backlog = new UploadBacklog(0)
     backlog.add('ann', 'film', 0)
     assert.equal(backlog.admits('bob', 'film', 0), false)
     assert.equal(backlog.admits('bob', 'other film', 0), true)
@@ -39,14 +39,14 @@ describe('CrowdBacklog', () => {
   })
 
   it('admits as many blocks as a fast uplink sends in a second', () => {
-    const backlog = new CrowdBacklog(0)
+    const backlog = new UploadBacklog(0)
     backlog.onSent('ann', 'film', 10 * BLOCK_BYTES, 1_000)
     for (let i = 0; i < 8; i++) backlog.add(`peer ${i}`, 'film', 1_000)
     assert.equal(backlog.admits('bob', 'film', 1_000), true)
   })
 
   it('lets a peer queue several blocks, except while others are refused', () => {
-    const backlog = new CrowdBacklog(0)
+    const backlog = new UploadBacklog(0)
     backlog.add('ann', 'film', 0)
     assert.equal(backlog.admits('ann', 'film', 0), true)
     assert.equal(backlog.admits('bob', 'film', 0), false)
@@ -55,7 +55,7 @@ describe('CrowdBacklog', () => {
   })
 
   it('is not held up by a slow receiver, or by an abandoned block', () => {
-    const backlog = new CrowdBacklog(0)
+    const backlog = new UploadBacklog(0)
     backlog.add('slow', 'film', 0)
     assert.equal(backlog.admits('bob', 'film', 5_000), true)
     backlog.add('ann', 'film', 5_000)()

@@ -3,11 +3,11 @@ import fc from 'fast-check'
 import { Bitset } from '../../../src/base/bitset.ts'
 import { seededRandom } from '../../../src/base/random.ts'
 import {
+  MAX_BLOCK_PICK_STEPS,
   MAX_IN_FLIGHT_BLOCKS,
   MAX_SOURCE_WINDOW,
   MAX_SOURCES,
   MAX_UNVERIFIED_BLOCKS,
-  PICK_STEPS,
   START_WINDOW
 } from '../../../src/swarm/constants.ts'
 import { Swarm } from '../../../src/swarm/index.ts'
@@ -39,18 +39,18 @@ function requested(swarm: Swarm, now: number): Map<string, number[]> {
 }
 
 describe('Swarm', () => {
-  it('reports isCovered when its sources together have every missing block', () => {
+  it('reports isAllMissingAvailable when its sources together have every missing block', () => {
     const swarm = new Swarm({ blocks: 4, done: bitsetOf(4, 0) }, seededRandom(1))
-    assert.equal(swarm.isCovered, false)
+    assert.equal(swarm.isAllMissingAvailable, false)
     swarm.addSource('ann', bitsetOf(4, 0, 1), 0)
     swarm.addSource('bob', bitsetOf(4, 2), 0)
-    assert.equal(swarm.isCovered, false)
+    assert.equal(swarm.isAllMissingAvailable, false)
     swarm.onHave('bob', bitsetOf(4, 2, 3))
-    assert.equal(swarm.isCovered, true)
+    assert.equal(swarm.isAllMissingAvailable, true)
     swarm.removeSource('ann')
-    assert.equal(swarm.isCovered, false)
+    assert.equal(swarm.isAllMissingAvailable, false)
     swarm.addSource('cleo', 'all', 0)
-    assert.equal(swarm.isCovered, true)
+    assert.equal(swarm.isAllMissingAvailable, true)
   })
 
   it('is as fast as all sources together when their rates are 1:2:4:8', () => {
@@ -85,7 +85,7 @@ describe('Swarm', () => {
     const swarm = new Swarm({ blocks: 1 }, seededRandom(1))
     swarm.addSource('liar', 'all', 0)
     swarm.tick(0)
-    swarm.onReceived('liar', 0, 1)
+    swarm.onBlockReceived('liar', 0, 1)
     swarm.removeSource('liar')
     swarm.onBadBlock('liar', 0, 3)
     swarm.addSource('good', 'all', 4)
@@ -162,20 +162,20 @@ describe('Swarm', () => {
   })
 
   it('scans a bounded number of blocks per tick, but still reaches the last one', () => {
-    const blocks = 5 * PICK_STEPS
+    const blocks = 5 * MAX_BLOCK_PICK_STEPS
     for (const sequential of [true, false]) {
       const have = new CountedBitset(blocks)
       have.add(blocks - 1)
       const swarm = new Swarm({ blocks, sequential }, seededRandom(1))
       const reader = Symbol('reader')
-      swarm.readAt(reader, 0)
+      swarm.setReaderPosition(reader, 0)
       swarm.addSource('ann', have, 0)
       let ticks = 0
       for (let requests: number[] | undefined; requests === undefined; ticks++) {
         have.reads = 0
         requests = requested(swarm, ticks * 250).get('ann')
         // Each slot in the source's window takes one search for the reader and one for the file.
-        assert.ok(have.reads <= START_WINDOW * 2 * PICK_STEPS, `${have.reads} looks`)
+        assert.ok(have.reads <= START_WINDOW * 2 * MAX_BLOCK_PICK_STEPS, `${have.reads} looks`)
         if (requests !== undefined) assert.deepEqual(requests, [blocks - 1])
       }
       assert.ok(ticks <= 6, `${ticks} ticks`)
@@ -215,9 +215,9 @@ describe('Swarm', () => {
     swarm.tick(0)
     swarm.addSource('bob', 'all', 1_500)
     assert.deepEqual(swarm.tick(1_500), [{ kind: 'request', peer: 'bob', blocks: [0] }])
-    assert.ok(swarm.onBlock('bob', 0, 1_600))
+    assert.ok(swarm.onBlockStored('bob', 0, 1_600))
     assert.deepEqual(swarm.tick(1_600), [{ kind: 'cancel', peer: 'ann', blocks: [0] }])
-    assert.equal(swarm.onBlock('ann', 0, 1_700), false)
+    assert.equal(swarm.onBlockStored('ann', 0, 1_700), false)
   })
 
   it('limits the requests per source, the requests in total and the number of sources', () => {
@@ -236,12 +236,12 @@ describe('Swarm', () => {
     const received: number[] = []
     for (let now = 0; now < 50; now++) {
       for (const block of requested(swarm, now).get('ann') ?? []) {
-        swarm.onReceived('ann', block, now)
+        swarm.onBlockReceived('ann', block, now)
         received.push(block)
       }
     }
     assert.equal(received.length, MAX_UNVERIFIED_BLOCKS)
-    swarm.onBlock('ann', received[0]!, 50)
+    swarm.onBlockStored('ann', received[0]!, 50)
     assert.ok(requested(swarm, 50).has('ann'))
   })
 
@@ -258,7 +258,7 @@ describe('Swarm', () => {
       // Requests are pipelined, so the link is never idle.
       swarm.onBytes('ann', rate / 100, now)
       for (credit += rate / 100; credit >= BLOCK_BYTES; credit -= BLOCK_BYTES)
-        swarm.onBlock('ann', requests.shift() as number, now)
+        swarm.onBlockStored('ann', requests.shift() as number, now)
     }
     return most
   }
@@ -291,7 +291,7 @@ describe('Swarm', () => {
       const bytes = rateAt(now) / 100
       swarm.onBytes('ann', bytes, now)
       for (credit += bytes; credit >= BLOCK_BYTES; credit -= BLOCK_BYTES)
-        swarm.onBlock('ann', requests.shift() as number, now)
+        swarm.onBlockStored('ann', requests.shift() as number, now)
     }
     assert.deepEqual(
       [9_500, 89_500, 99_500].map(now => seen.get(now)),
@@ -328,17 +328,17 @@ describe('Swarm', () => {
 describe('Swarm with readers', () => {
   it('requests the blocks ahead of a reader first, then resumes the normal order', () => {
     const swarm = new Swarm({ blocks: 10, sequential: true }, seededRandom(1))
-    swarm.readAt(Symbol('reader'), 8)
+    swarm.setReaderPosition(Symbol('reader'), 8)
     swarm.addSource('ann', 'all', 0)
     assert.deepEqual(requested(swarm, 0).get('ann'), [8, 9])
-    for (const block of [8, 9]) swarm.onBlock('ann', block, 100)
+    for (const block of [8, 9]) swarm.onBlockStored('ann', block, 100)
     assert.equal(requested(swarm, 100).get('ann')?.[0], 0)
   })
 
   it('prioritises the reader that is closest to a missing block', () => {
     const swarm = new Swarm({ blocks: 10, done: bitsetOf(10, 2, 3) }, seededRandom(1))
-    swarm.readAt(Symbol('far'), 2)
-    swarm.readAt(Symbol('near'), 7)
+    swarm.setReaderPosition(Symbol('far'), 2)
+    swarm.setReaderPosition(Symbol('near'), 7)
     swarm.addSource('ann', 'all', 0)
     assert.deepEqual(requested(swarm, 0).get('ann'), [7, 8])
   })
@@ -348,19 +348,19 @@ describe('Swarm with readers', () => {
     const reader = Symbol('reader')
     swarm.addSource('ann', 'all', 0)
     assert.deepEqual(requested(swarm, 0).get('ann'), [0, 1])
-    swarm.readAt(reader, 20)
+    swarm.setReaderPosition(reader, 20)
     assert.deepEqual(swarm.tick(1), [
       { kind: 'cancel', peer: 'ann', blocks: [1] },
       { kind: 'request', peer: 'ann', blocks: [20] }
     ])
     swarm.endReading(reader)
-    swarm.onBlock('ann', 0, 100)
+    swarm.onBlockStored('ann', 0, 100)
     assert.equal(requested(swarm, 100).get('ann')?.[0], 1)
   })
 
   it('requests a reader’s next block from a second source if the first is slow', () => {
     const swarm = new Swarm({ blocks: 100 }, seededRandom(1))
-    swarm.readAt(Symbol('reader'), 0)
+    swarm.setReaderPosition(Symbol('reader'), 0)
     swarm.addSource('slow', bitsetOf(100, 0), 0)
     assert.deepEqual(requested(swarm, 0).get('slow'), [0])
     swarm.addSource('fast', 'all', 1_500)

@@ -79,12 +79,12 @@ function send(
     queue.credit -= BLOCK_BYTES
     queue.told = 0
     queue.blocks.shift()
-    swarm.onReceived(peer, block, now)
+    swarm.onBlockReceived(peer, block, now)
     if (kind === 'bad') {
       swarm.onBadBlock(peer, block, now)
       return
     }
     sent.get(peer)?.push(block)
-    swarm.onBlock(peer, block, now)
+    swarm.onBlockStored(peer, block, now)
   }
 }

@@ -12,8 +12,8 @@ describe('an emulated link', () => {
   it('delays every write by the same time, however many are in flight', () => {
     const pipe = new Pipe({ delayMs: 50, rate: Number.POSITIVE_INFINITY })
     for (const now of [0, 1, 2]) write(pipe, 1_000_000, now)
-    assert.deepEqual([read(pipe, 49), pipe.nextAt, read(pipe, 51), read(pipe, 52)], [0, 50, 2e6, 1e6])
-    assert.equal(pipe.nextAt, undefined)
+    assert.deepEqual([read(pipe, 49), pipe.nextReadAt, read(pipe, 51), read(pipe, 52)], [0, 50, 2e6, 1e6])
+    assert.equal(pipe.nextReadAt, undefined)
   })
 
   it('delivers a large write gradually, and saves no credit while it is idle', () => {
@@ -33,7 +33,7 @@ describe('an emulated link', () => {
     const pipe = new Pipe({ delayMs: 0, rate: 100_000 })
     pipe.cut()
     write(pipe, 100_000, 0)
-    assert.deepEqual([read(pipe, 5_000), pipe.nextAt], [0, undefined])
+    assert.deepEqual([read(pipe, 5_000), pipe.nextReadAt], [0, undefined])
     pipe.restore(5_000)
     assert.deepEqual([read(pipe, 5_500), read(pipe, 6_000)], [50_000, 50_000])
   })
@@ -57,8 +57,8 @@ describe('an emulated link', () => {
           received.push(...pipe.read(now))
         }
         pipe.restore(now)
-        while (pipe.nextAt !== undefined) {
-          now = Math.max(now, pipe.nextAt)
+        while (pipe.nextReadAt !== undefined) {
+          now = Math.max(now, pipe.nextReadAt)
           received.push(...pipe.read(now))
         }
         assert.deepEqual(Buffer.concat(received.map(({ bytes }) => bytes)), Buffer.concat(sent))

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { withoutSecrets } from '../../../src/node/secrets.ts'
-import { addressCid, formatCode, newCode, readCode, topicOf } from '../../../src/send/index.ts'
-import { parseTarget, rendezvousIn } from '../../../src/typed/parse-target.ts'
+import { addressCid, formatCode, newCode, parseSendCode, topicOf } from '../../../src/send/index.ts'
+import { parseTarget, rendezvousAddressesIn } from '../../../src/typed/parse-target.ts'
 
 const LAN = '4821-apricot-fox-violin'
 const INTERNET = '4821-apricot-laptop-fox-violin'
@@ -10,11 +10,11 @@ const INTERNET = '4821-apricot-laptop-fox-violin'
 describe('an Internet code', () => {
   it('has a second address word and, unlike a LAN code, a topic', () => {
     const code = newCode({ next: Math.random, bytes: length => randomBytes(length) }, 'internet')
-    assert.deepEqual(readCode(formatCode(code)), code)
-    assert.deepEqual(readCode(INTERNET), { address: '4821-apricot-laptop', secret: 'fox-violin' })
+    assert.deepEqual(parseSendCode(formatCode(code)), code)
+    assert.deepEqual(parseSendCode(INTERNET), { address: '4821-apricot-laptop', secret: 'fox-violin' })
     assert.equal(topicOf(code)?.length, 32)
-    assert.notEqual(addressCid(code), addressCid(readCode(LAN)))
-    assert.equal(topicOf(readCode(LAN)), undefined)
+    assert.notEqual(addressCid(code), addressCid(parseSendCode(LAN)))
+    assert.equal(topicOf(parseSendCode(LAN)), undefined)
   })
 
   for (const text of [
@@ -64,9 +64,9 @@ describe('an Internet code', () => {
   })
 
   it('can be pasted as a command, from which the --rendezvous addresses are read', () => {
-    assert.deepEqual(rendezvousIn(`get ${INTERNET} --bootstrap a:1 --rendezvous b:2 --rendezvous=c:3`), [
-      'b:2',
-      'c:3'
-    ])
+    assert.deepEqual(
+      rendezvousAddressesIn(`get ${INTERNET} --bootstrap a:1 --rendezvous b:2 --rendezvous=c:3`),
+      ['b:2', 'c:3']
+    )
   })
 })

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { createHash } from 'node:crypto'
 import fc from 'fast-check'
-import { formatLink, formatPlainLink, readPasted } from '../../../src/content/index.ts'
+import { formatLink, formatPlainLink, parsePastedLink } from '../../../src/content/index.ts'
 import { formatEncryptedLink } from '../../../src/encryption/index.ts'
-import { classifyInput } from '../../../src/page/ui/typed.ts'
-import { bootstrapIn, parseTarget, parseText } from '../../../src/typed/parse-target.ts'
+import { classifyInput } from '../../../src/page/ui/input-action.ts'
+import { bootstrapAddressesIn, parseTarget, parseText } from '../../../src/typed/parse-target.ts'
 import { peersNamed } from '../../../src/typed/peer-name.ts'
 
 const CID = 'bafybeihbojds4d2k23p45if4jilfa5jctur5qlatqqgxzrbremc66hvlau'
@@ -31,7 +31,7 @@ describe('parsing typed or pasted text', () => {
       for (const format of [formatLink, formatPlainLink]) {
         const { kind, text } = parseText(format({ ...LINK, name }))
         assert.equal(kind, 'link')
-        assert.equal(readPasted(text).name, name)
+        assert.equal(parsePastedLink(text).name, name)
       }
   })
 
@@ -134,7 +134,7 @@ describe('parsing typed or pasted text', () => {
   it('extracts the bootstrap addresses from a pasted command', () => {
     const command = `npx p2pnode get ${CODE} --bootstrap a.example:4801 --bootstrap '[::1]:9'`
     const bootstrap = ['a.example:4801', '[::1]:9']
-    assert.deepEqual(bootstrapIn(command), bootstrap)
+    assert.deepEqual(bootstrapAddressesIn(command), bootstrap)
     assert.deepEqual(classifyInput(command), { action: 'fetch', target: CODE, isCode: true, bootstrap })
   })
 

@@ -2,8 +2,8 @@ import fc from 'fast-check'
 import { addDecimals, compareDecimals, parseDecimal, ZERO } from '../../../src/base/decimal.ts'
 import {
   type AggregateMessage,
-  encodeStatement,
-  questionId,
+  aggregateQuestionId,
+  encodeValueSummaries,
   type ValueSummary
 } from '../../../src/wire/aggregate-message.ts'
 import type { Announcement } from '../../../src/wire/announcement.ts'
@@ -12,7 +12,7 @@ import type { Entry } from '../../../src/wire/entry.ts'
 import type { FileMessage } from '../../../src/wire/file-message.ts'
 import type { Head } from '../../../src/wire/head.ts'
 import type { LibraryMessage } from '../../../src/wire/library-message.ts'
-import { HAVE_WINDOW_BLOCKS, MAX_FILE_BLOCKS, MAX_QUERY_REACH } from '../../../src/wire/limits.ts'
+import { HAVE_WINDOW_BLOCKS, MAX_FILE_BLOCKS, MAX_QUERY_HOPS } from '../../../src/wire/limits.ts'
 import { queryId, type SearchMessage } from '../../../src/wire/search-message.ts'
 import { cidOf, peerOf } from './samples.ts'
 
@@ -109,12 +109,12 @@ const anyQuery = fc
   .record({
     nonce: bytes(16),
     text: text(32, 1),
-    ttl: fc.integer({ min: 1, max: MAX_QUERY_REACH }),
+    ttl: fc.integer({ min: 1, max: MAX_QUERY_HOPS }),
     budget: fc.nat({ max: 4_096 }),
     ownOnly: fc.boolean(),
     report: fc.boolean()
   })
-  .chain(query => fc.nat({ max: MAX_QUERY_REACH - query.ttl }).map(hops => ({ ...query, hops })))
+  .chain(query => fc.nat({ max: MAX_QUERY_HOPS - query.ttl }).map(hops => ({ ...query, hops })))
   .map(query => ({ type: 'query' as const, id: queryId(query.nonce, query.text), ...query }))
 
 const anyReceipt = withSome(
@@ -180,7 +180,7 @@ export const anySearchMessage: fc.Arbitrary<SearchMessage> = fc.oneof(
       fc.record({
         peer,
         from: peer,
-        hops: fc.integer({ min: 1, max: MAX_QUERY_REACH }),
+        hops: fc.integer({ min: 1, max: MAX_QUERY_HOPS }),
         hits: fc.nat({ max: 200 }),
         again: fc.boolean()
       }),
@@ -330,7 +330,7 @@ export const anyAggregateMessage: fc.Arbitrary<AggregateMessage> = fc.oneof(
     })
     .map(question => ({
       type: 'question' as const,
-      id: questionId(question.nonce, question.names),
+      id: aggregateQuestionId(question.nonce, question.names),
       ...question
     })),
   fc
@@ -342,7 +342,7 @@ export const anyAggregateMessage: fc.Arbitrary<AggregateMessage> = fc.oneof(
           peer,
           statement: fc
             .array(anyValueSummary, { minLength: 1, maxLength: 8 })
-            .map(list => new Uint8Array(encodeStatement(list))),
+            .map(list => new Uint8Array(encodeValueSummaries(list))),
           signature: bytes(64)
         }),
         { maxLength: 4, selector: contribution => contribution.peer }

@@ -6,7 +6,7 @@ import {
   answerBytes,
   contributionBytes,
   encodeAggregateMessage,
-  encodeStatement
+  encodeValueSummaries
 } from '../../../src/wire/aggregate-message.ts'
 import { encodeAnnouncement } from '../../../src/wire/announcement.ts'
 import { encodeCatalogMessage } from '../../../src/wire/catalog-message.ts'
@@ -15,7 +15,7 @@ import type { WireFault } from '../../../src/wire/errors.ts'
 import { encodeFileMessage } from '../../../src/wire/file-message.ts'
 import { encodeHead } from '../../../src/wire/head.ts'
 import { encodeLibraryMessage } from '../../../src/wire/library-message.ts'
-import { MAX_NODE_VALUES, MAX_SUM_DIGITS, MAX_VISITS } from '../../../src/wire/limits.ts'
+import { MAX_NODE_VALUES, MAX_REPORTED_VISITS, MAX_SUM_DIGITS } from '../../../src/wire/limits.ts'
 import {
   decodeSearchMessage,
   encodeSearchMessage,
@@ -144,7 +144,7 @@ describe('encoders', () => {
     const longest = base58btc.encode(Uint8Array.of(0, 62, ...new Uint8Array(62).fill(255))).slice(1)
     const visit = { peer: longest, from: longest, hops: 7, hits: 200, again: true }
     const counts = { nodes: 0, queries: 0, answers: 0, bytes: 0, duplicates: 0, truncated: false }
-    encodeSearchMessage({ type: 'report', id: ID, ...counts, visits: Array(MAX_VISITS).fill(visit) })
+    encodeSearchMessage({ type: 'report', id: ID, ...counts, visits: Array(MAX_REPORTED_VISITS).fill(visit) })
   })
 })
 
@@ -166,7 +166,7 @@ describe('the size of an aggregate answer', () => {
       ] as const) {
         const contributions = Array.from({ length: nodes }, (_, i) => ({
           peer: peerOf(new Uint8Array(32).fill(i)),
-          statement: encodeStatement(figures),
+          statement: encodeValueSummaries(figures),
           signature: zeros(64)
         })).filter(({ peer }, i, all) => all.findIndex(other => other.peer === peer) === i)
         const failed = Array(links).fill({ from: PEER, to: PEER, reason: 'silent' })
@@ -198,7 +198,7 @@ describe('the size of an aggregate answer', () => {
   })
 
   it('is checked by the encoder, which rejects an oversized frame', () => {
-    const statement = encodeStatement(
+    const statement = encodeValueSummaries(
       Array(8).fill({ ...VALUE_SUMMARY, values: 1, sum: widest.max, min: widest.max, max: widest.max })
     )
     const contributions = [7, 8, 9].map(i => ({

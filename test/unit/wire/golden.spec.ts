@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { hash } from 'node:crypto'
 import {
+  aggregateQuestionId,
   bytesToSign,
   decodeAggregateMessage,
-  encodeAggregateMessage,
-  questionId
+  encodeAggregateMessage
 } from '../../../src/wire/aggregate-message.ts'
 import { decodeAnnouncement, encodeAnnouncement } from '../../../src/wire/announcement.ts'
 import {
@@ -191,8 +191,8 @@ describe('the wire format', () => {
   }
 
   it('derives the id of an aggregate query from nonce and names', () => {
-    assert.equal(questionId(NONCE, ['value', 'ñ']), '3c9ef8aadd52e852b14ac7a2f3303dcd')
-    assert.notEqual(questionId(NONCE, ['ab', 'c']), questionId(NONCE, ['a', 'bc']))
+    assert.equal(aggregateQuestionId(NONCE, ['value', 'ñ']), '3c9ef8aadd52e852b14ac7a2f3303dcd')
+    assert.notEqual(aggregateQuestionId(NONCE, ['ab', 'c']), aggregateQuestionId(NONCE, ['a', 'bc']))
   })
 
   it('prefixes a statement with the protocol and the aggregate query id for signing', () => {

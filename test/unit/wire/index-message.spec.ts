@@ -9,7 +9,7 @@ import {
   encodeIndexMessage,
   type IndexHit
 } from '../../../src/wire/index-message.ts'
-import { packFound } from '../../../src/wire/index-packing.ts'
+import { packFindResponse } from '../../../src/wire/index-packing.ts'
 import { MAX_CONTROL_FRAME_BYTES } from '../../../src/wire/limits.ts'
 import { fault } from './faults.ts'
 import { INDEX, KEY } from './index-samples.ts'
@@ -153,7 +153,7 @@ const contactOf = (id: string): AddressedPeer => ({ peer: id, addresses: [`/ip4/
 const closer = peers(8).map(contactOf)
 const long = { ...ENTRY, path: `${'a'.repeat(4_000)}/ñ.txt` }
 
-describe('packFound', () => {
+describe('packFindResponse', () => {
   const hitsOf = (count: number): IndexHit[] =>
     entries(count).map((given, i) => ({
       entry: given,
@@ -164,7 +164,7 @@ describe('packFound', () => {
 
   it('includes all hits if they fit, and lists each provider once', () => {
     const hits = hitsOf(50)
-    const found = packFound({ hits, full: false, closer }, contactOf)
+    const found = packFindResponse({ hits, full: false, closer }, contactOf)
     assert.deepEqual(found.hits, hits)
     assert.equal(found.full, false)
     assert.equal(found.providers.length, 8)
@@ -172,7 +172,7 @@ describe('packFound', () => {
 
   it('includes the hits that fit, in order, and sets `full` @slow', () => {
     for (const hits of [hitsOf(200), hitsOf(40).map(hit => ({ ...hit, entry: long }))]) {
-      const found = packFound({ hits, full: false, closer }, contactOf)
+      const found = packFindResponse({ hits, full: false, closer }, contactOf)
       assert.ok(found.hits.length > 10 && found.hits.length < hits.length)
       assert.deepEqual(found.hits, hits.slice(0, found.hits.length))
       assert.equal(found.full, true)

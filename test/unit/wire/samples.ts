@@ -7,8 +7,8 @@ import { base58btc } from 'multiformats/bases/base58'
 import { addDecimals, compareDecimals, parseDecimal, ZERO } from '../../../src/base/decimal.ts'
 import {
   type AggregateMessage,
-  encodeStatement,
-  questionId,
+  aggregateQuestionId,
+  encodeValueSummaries,
   type ValueSummary
 } from '../../../src/wire/aggregate-message.ts'
 import type { Announcement } from '../../../src/wire/announcement.ts'
@@ -63,7 +63,7 @@ export const EMPTY_VALUE_SUMMARY: ValueSummary = { values: 0, sum: ZERO, min: nu
 export const AGGREGATE: AggregateMessage[] = [
   {
     type: 'question',
-    id: questionId(NONCE, ['value', 'ñ']),
+    id: aggregateQuestionId(NONCE, ['value', 'ñ']),
     nonce: NONCE,
     names: ['value', 'ñ'],
     hops: 3,
@@ -75,7 +75,7 @@ export const AGGREGATE: AggregateMessage[] = [
     contributions: [
       {
         peer: PEER,
-        statement: encodeStatement([VALUE_SUMMARY, EMPTY_VALUE_SUMMARY]),
+        statement: encodeValueSummaries([VALUE_SUMMARY, EMPTY_VALUE_SUMMARY]),
         signature: new Uint8Array(64).fill(0x44)
       }
     ],

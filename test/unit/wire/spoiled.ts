@@ -1,4 +1,4 @@
-import { decodeAggregateMessage, decodeStatement } from '../../../src/wire/aggregate-message.ts'
+import { decodeAggregateMessage, decodeValueSummaries } from '../../../src/wire/aggregate-message.ts'
 import { decodeAnnouncement } from '../../../src/wire/announcement.ts'
 import { decodeCatalogMessage } from '../../../src/wire/catalog-message.ts'
 import { entryToWire } from '../../../src/wire/entry.ts'
@@ -89,5 +89,5 @@ export const inSubtotal = (fields: Partial<aggregate.Subtotal>) =>
 export const inSubtotalWith = (fields: Partial<aggregate.Answer>) =>
   inAnswer({ subtotal: { nodes: 1, figures: [wireFigure] }, ...fields })
 export const inFigure = (fields: Partial<aggregate.Figure>) =>
-  decodeStatement(aggregate.Statement.encode({ figures: [{ ...wireFigure, ...fields }] }))
+  decodeValueSummaries(aggregate.Statement.encode({ figures: [{ ...wireFigure, ...fields }] }))
 export const inFile = (message: file.FileMessage) => decodeFileMessage(file.FileMessage.encode(message))

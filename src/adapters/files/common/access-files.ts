@@ -13,7 +13,7 @@ const BLOCKS = z.array(
 )
 
 /** The stored blocklist. A damaged one prevents the node from starting. */
-export class BlockFile extends JsonFile<Block[]> {
+export class BlocklistFile extends JsonFile<Block[]> {
   readonly #path: string
 
   constructor(path: string) {

@@ -9,14 +9,14 @@ import { dirname, join } from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import * as z from 'zod'
 import { blockSchema } from '../../../node/api/access-shapes.ts'
-import { badInput, conflict, NodeError, notFound } from '../../../node/api/errors.ts'
+import { badInputError, conflictError, NodeError, notFoundError } from '../../../node/api/errors.ts'
 import { syncFolder } from '../../os/atomic-write.ts'
 import { renameFile } from '../../os/rename.ts'
 import { diskError, isMissing } from './disk-error.ts'
-import { FOLLOW } from './follow-files.ts'
-import { bytes, SAVED_GROUP } from './group-file.ts'
-import { GROUP_FOLDER } from './group-folder-file.ts'
-import { WANT } from './state-files.ts'
+import { FOLLOW_SCHEMA } from './follow-files.ts'
+import { base64Bytes, SAVED_GROUP_SCHEMA } from './group-file.ts'
+import { GROUP_FOLDER_SCHEMA } from './group-folder-file.ts'
+import { WANT_SCHEMA } from './state-files.ts'
 
 const BEGIN = '-----BEGIN P2PNODE GROUP PRIVATE KEY-----'
 const END = '-----END P2PNODE GROUP PRIVATE KEY-----'
@@ -35,8 +35,8 @@ const BACKUP = z.object({
   format: z.literal(FORMAT),
   createdAt: z.number(),
   /** The identity key, in libp2p's encoding. */
-  key: bytes,
-  group: SAVED_GROUP,
+  key: base64Bytes,
+  group: SAVED_GROUP_SCHEMA,
   /** The shares. Their other fields are validated by the stores. */
   shares: z.array(
     z.looseObject({
@@ -52,35 +52,35 @@ const BACKUP = z.object({
   published: z.record(z.string(), PUBLISHED).optional(),
   blocks: z.array(blockSchema.loose()),
   versionSeq: z.int().min(0),
-  groupFolders: z.array(GROUP_FOLDER.extend({ envelope: bytes })).optional(),
+  groupFolders: z.array(GROUP_FOLDER_SCHEMA.extend({ envelope: base64Bytes })).optional(),
   /** The follows, with the versions that they had applied. */
-  follows: z.array(FOLLOW).optional(),
+  follows: z.array(FOLLOW_SCHEMA).optional(),
   name: z.string().optional(),
-  wants: z.array(WANT).optional(),
-  putKeys: z.array(z.object({ copy: z.string().regex(/^\w[\w.-]*$/), key: bytes, name: z.string() }))
+  wants: z.array(WANT_SCHEMA).optional(),
+  putKeys: z.array(z.object({ copy: z.string().regex(/^\w[\w.-]*$/), key: base64Bytes, name: z.string() }))
 })
 export type Backup = Omit<z.output<typeof BACKUP>, 'format'>
 
 /**
  * Writes a backup file that only its owner can read.
- * @throws NodeError `conflict` if the file exists, unless `replace` is set; `bad-input`; `disk`
+ * @throws NodeError `conflictError` if the file exists, unless `replace` is set; `bad-input`; `disk`
  */
 export async function writeBackup(path: string, backup: Backup, replace: boolean): Promise<void> {
   // Any failure of `stat` is reported by `open`.
   if ((await stat(path).catch(() => undefined))?.isDirectory() === true)
-    throw badInput('path', `${path} is a folder; specify a file, such as ${join(path, 'group.key')}`)
+    throw badInputError('path', `${path} is a folder; specify a file, such as ${join(path, 'group.key')}`)
   const json = Buffer.from(JSON.stringify(BACKUP.encode({ ...backup, format: FORMAT })))
   const lines = Buffer.concat([json, checksumOf(json)])
     .toString('base64')
     .replace(/.{1,64}/g, '$&\n')
   if (lines.length > MAX_BYTES - 1024)
-    throw conflict(
+    throw conflictError(
       'the backup would exceed 256 MiB, because this node shares too many files; unshare some folders first'
     )
   const written = replace ? `${path}.${randomBytes(4).toString('hex')}.tmp` : path
   const file = await open(written, 'wx', 0o600).catch(error => {
     if (isMissing(error))
-      throw badInput(
+      throw badInputError(
         'path',
         `the folder ${dirname(path)} does not exist; create it, or connect its disk`,
         error
@@ -112,11 +112,11 @@ export async function readBackup(path: string): Promise<Backup> {
     if (stats.isFile() && stats.size <= MAX_BYTES) text = await readFile(path, 'latin1')
   } catch (error) {
     if (!isMissing(error)) throw diskError(error, 'read', path)
-    throw notFound(`${path} does not exist`, error as Error)
+    throw notFoundError(`${path} does not exist`, error as Error)
   }
   const [begin, end] = [text.indexOf(BEGIN), text.indexOf(END)]
   if (begin < 0)
-    throw badInput(
+    throw badInputError(
       'path',
       `${path} is not a group backup; create one with: p2pnode group backup FILE`,
       'invalid-backup'
@@ -128,12 +128,15 @@ export async function readBackup(path: string): Promise<Backup> {
     return BACKUP.parse(JSON.parse(json.toString()))
   } catch {
     // The parser's error may quote a key.
-    throw badInput('path', `the backup ${path} is in a format that this version cannot read; upgrade p2pnode`)
+    throw badInputError(
+      'path',
+      `the backup ${path} is in a format that this version cannot read; upgrade p2pnode`
+    )
   }
 }
 
 export function damagedBackupError(path: string): NodeError {
-  return badInput(
+  return badInputError(
     'path',
     `the backup ${path} is damaged or incomplete; copy it again, or use another backup`,
     'invalid-backup'

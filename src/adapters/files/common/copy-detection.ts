@@ -7,7 +7,7 @@
 import { mkdirSync, readFileSync, rmSync, type Stats, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { DataFolderCopy } from '../../../node/share/privacy/ports.ts'
-import { inData } from '../../../node/stored-state.ts'
+import { dataPath } from '../../../node/stored-state.ts'
 
 /** FAT stores times in steps of two seconds. */
 const TOLERANCE_MS = 3_000
@@ -45,5 +45,5 @@ function identityOf({ ino, birthtimeMs }: Stats): string {
 }
 
 function pathIn(data: string): string {
-  return join(inData(data, 'witnesses'), 'original')
+  return join(dataPath(data, 'witnesses'), 'original')
 }

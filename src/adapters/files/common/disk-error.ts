@@ -1,9 +1,9 @@
 /**
  * Converts file system errors to human-readable messages.
  */
-import { firstFailure } from '../../../base/reasons.ts'
+import { unwrapSuppressedError } from '../../../base/reasons.ts'
 import { NodeError } from '../../../node/api/errors.ts'
-import { isHungDisk } from '../../os/disk-gate.ts'
+import { isHungDiskError } from '../../os/disk-gate.ts'
 
 const DESCRIPTIONS: Readonly<Record<string, string>> = {
   ENOSPC: 'the disk is full',
@@ -27,7 +27,7 @@ const PERMANENT_CODES = new Set(['EFBIG', 'ENAMETOOLONG', 'EISDIR', 'ENOTDIR', '
 
 /** Returns the system error code, such as `ENOENT`, of a caught value. */
 export function errorCode(thrown: unknown): string | undefined {
-  const error = firstFailure(thrown)
+  const error = unwrapSuppressedError(thrown)
   const code = error instanceof Error && 'code' in error ? error.code : undefined
   return typeof code === 'string' ? code : undefined
 }
@@ -58,20 +58,20 @@ export function isTransient(error: unknown): boolean {
 
 /** Describes the error without the path, in plain words if its code is known. */
 export function describeDiskError(thrown: unknown): string {
-  const error = firstFailure(thrown)
-  const code = isHungDisk(error) ? undefined : errorCode(error)
+  const error = unwrapSuppressedError(thrown)
+  const code = isHungDiskError(error) ? undefined : errorCode(error)
   const description = code == null ? undefined : DESCRIPTIONS[code]
   return description ?? code ?? (error instanceof Error ? error.message : String(error))
 }
 
 /** Wraps an error in a NodeError `disk` that names the path. Returns an existing NodeError unchanged. */
 export function diskError(thrown: unknown, action: string, path: string): NodeError {
-  const error = firstFailure(thrown)
+  const error = unwrapSuppressedError(thrown)
   if (error instanceof NodeError) return error
   const message = `cannot ${action} ${path}: ${describeDiskError(error)}`
   const lasting = PERMANENT_CODES.has(errorCode(error) ?? '') ? { isLasting: true as const } : {}
   return new NodeError(
-    { code: 'disk', message, ...lasting, ...(isHungDisk(error) && { isAway: true }) },
+    { code: 'disk', message, ...lasting, ...(isHungDiskError(error) && { isAway: true }) },
     { cause: error }
   )
 }

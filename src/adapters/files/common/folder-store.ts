@@ -7,7 +7,7 @@ import * as z from 'zod'
 import type { FolderNodes, FolderStore } from '../../../node/holdings/ports.ts'
 import { writeAtomically } from '../../os/atomic-write.ts'
 import { diskError, isMissing } from './disk-error.ts'
-import { makeFolder } from './sync-folder.ts'
+import { ensureFolderDurably } from './sync-folder.ts'
 
 /** Base64-encoded directory nodes, by cid. */
 const SAVED = z.array(z.tuple([z.string(), z.array(z.string())]))
@@ -25,7 +25,7 @@ export class JsonFolderStore implements FolderStore {
       nodes.map(node => Buffer.from(node).toString('base64'))
     ])
     try {
-      await makeFolder(this.#folder)
+      await ensureFolderDurably(this.#folder)
       await writeAtomically(this.#pathOf(key), JSON.stringify(saved), { durable: true })
     } catch (error) {
       throw diskError(error, 'write', this.#pathOf(key))

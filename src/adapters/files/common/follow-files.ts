@@ -7,13 +7,13 @@ import * as z from 'zod'
 import type { SavedHistory } from '../../../node/follow/own-history.ts'
 import type { FollowStore, SavedFollow } from '../../../node/follow/ports.ts'
 import type { SavedRecovery } from '../../../node/follow/recoveries.ts'
-import { inData } from '../../../node/stored-state.ts'
+import { dataPath } from '../../../node/stored-state.ts'
 import { JsonFile, JsonList, SeqFile, type StateFileOptions } from './state-files.ts'
 
 const RUN_MARK = z.object({ run: z.string().regex(/^[\da-f]{16}$/), seq: z.int().min(0) })
 const VERSION = z.object({ seq: z.int().min(0), root: z.string(), envelope: z.string() })
 
-export const FOLLOW = z.object({
+export const FOLLOW_SCHEMA = z.object({
   id: z.string(),
   name: z.string(),
   path: z.string(),
@@ -47,9 +47,9 @@ export class JsonFollowStore extends JsonList<SavedFollow> implements FollowStor
     super(
       path,
       {
-        schema: FOLLOW,
+        schema: FOLLOW_SCHEMA,
         keyOf: ({ id }) => id,
-        formats: { newest: 2, of: () => 2 }
+        formats: { newest: 2, formatOf: () => 2 }
       },
       options
     )
@@ -86,10 +86,10 @@ export class HistoryFile extends JsonFile<SavedHistory> {
   readonly #counter: SeqFile
 
   constructor(data: string, options?: StateFileOptions) {
-    const path = inData(data, 'version-history.json')
+    const path = dataPath(data, 'version-history.json')
     super(path, { schema: HISTORY, empty: NO_HISTORY }, options)
     this.#path = path
-    this.#counter = new SeqFile(inData(data, 'version-seq.json'), options)
+    this.#counter = new SeqFile(dataPath(data, 'version-seq.json'), options)
   }
 
   /** Falls back to `version-seq.json`, because releases up to 0.3.0 stored only the last sequence number. */

@@ -9,30 +9,30 @@ import type { GroupState } from '../../../node/group/group-ports.ts'
 import { diskError, isMissing } from './disk-error.ts'
 import { JsonFile } from './state-files.ts'
 
-export const bytes = z.codec(z.base64(), z.custom<Uint8Array>(), {
+export const base64Bytes = z.codec(z.base64(), z.custom<Uint8Array>(), {
   decode: text => new Uint8Array(Buffer.from(text, 'base64')),
   encode: value => Buffer.from(value).toString('base64')
 })
 
-export const SAVED_GROUP = z.looseObject({
+export const SAVED_GROUP_SCHEMA = z.looseObject({
   format: z.literal(1),
   id: z.string(),
   name: z.string(),
-  ticket: z.object({ invitation: bytes, membership: bytes }),
+  ticket: z.object({ invitation: base64Bytes, membership: base64Bytes }),
   addresses: z.array(z.string()),
-  removals: z.array(bytes),
+  removals: z.array(base64Bytes),
   devices: z.array(z.object({ peer: z.string(), invitation: z.string() })),
   hidden: z.array(z.string()).optional(),
   founder: z
-    .object({ secret: bytes, invitations: z.array(z.object({ id: z.string(), label: z.string() })) })
+    .object({ secret: base64Bytes, invitations: z.array(z.object({ id: z.string(), label: z.string() })) })
     .optional(),
   internet: z
     .object({
       seq: z.number(),
       isOn: z.boolean(),
-      secret: bytes,
+      secret: base64Bytes,
       nodes: z.array(z.string()),
-      statement: bytes.optional(),
+      statement: base64Bytes.optional(),
       answer: z.object({ isYes: z.boolean(), nodes: z.array(z.string()) }).optional()
     })
     .optional(),
@@ -61,7 +61,7 @@ export class GroupFile {
       throw diskError(error, 'read', this.path)
     }
     try {
-      return SAVED_GROUP.parse(JSON.parse(text))
+      return SAVED_GROUP_SCHEMA.parse(JSON.parse(text))
     } catch {
       // The parser's error may quote the group key.
       throw this.unusableError('is damaged, or was written by a newer version')
@@ -70,7 +70,7 @@ export class GroupFile {
 
   /** Saves the state. Writes happen in call order. @throws NodeError `disk` */
   async save(state: SavedGroup): Promise<void> {
-    await this.#writer.save(SAVED_GROUP.encode({ ...state, format: 1 }))
+    await this.#writer.save(SAVED_GROUP_SCHEMA.encode({ ...state, format: 1 }))
   }
 
   /** Returns the error for a missing identity key. Only the founder can issue itself another ticket. */

@@ -5,7 +5,7 @@ import * as z from 'zod'
 import type { SavedGroupFolder } from '../../../node/group-folders/folder-ports.ts'
 import { JsonList, type StateFileOptions } from './state-files.ts'
 
-export const GROUP_FOLDER = z.object({
+export const GROUP_FOLDER_SCHEMA = z.object({
   id: z.string(),
   name: z.string(),
   isInbox: z.boolean(),
@@ -21,10 +21,10 @@ export const GROUP_FOLDER = z.object({
 })
 
 export class GroupFolderFile {
-  readonly #list: JsonList<z.infer<typeof GROUP_FOLDER>>
+  readonly #list: JsonList<z.infer<typeof GROUP_FOLDER_SCHEMA>>
 
   constructor(path: string, options: StateFileOptions) {
-    this.#list = new JsonList(path, { schema: GROUP_FOLDER, keyOf: ({ id }) => id }, options)
+    this.#list = new JsonList(path, { schema: GROUP_FOLDER_SCHEMA, keyOf: ({ id }) => id }, options)
   }
 
   /** @throws NodeError `disk` */

@@ -9,10 +9,10 @@
 import { open, readFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import * as z from 'zod'
-import { inData } from '../../../node/stored-state.ts'
-import { setAside } from '../../os/atomic-write.ts'
+import { dataPath } from '../../../node/stored-state.ts'
+import { quarantineFile } from '../../os/atomic-write.ts'
 import { DataFolderGuard } from '../../os/data-folder-guard.ts'
-import { isNoSpace, removeToSpareBlock, writeInSpareBlock } from '../../os/spare-block.ts'
+import { deleteAndReserveSpace, isNoSpaceError, writeUsingReservedSpace } from '../../os/spare-block.ts'
 import { diskError, isMissing } from './disk-error.ts'
 import { LossMarker } from './loss-marker.ts'
 import { JsonList, type StateFileOptions } from './state-files.ts'
@@ -48,12 +48,12 @@ export class JournaledList<Item extends object> {
   ) {
     this.#list = new JsonList<Item>(path, { schema, keyOf }, options)
     this.#journal = `${path}.journal`
-    this.#lossMarker = LossMarker.of(path, '.journal')
+    this.#lossMarker = LossMarker.forFile(path, '.journal')
     this.#line = z.array(z.tuple([z.string(), z.nullable(schema as z.ZodType<Item>)]))
     this.#keyOf = keyOf
     this.#options = options
     this.#spare =
-      path === inData(dirname(path), 'shares.json') ? inData(dirname(path), 'group-datastore') : undefined
+      path === dataPath(dirname(path), 'shares.json') ? dataPath(dirname(path), 'group-datastore') : undefined
   }
 
   /** Returns all readable items, and sets damaged files aside. Call it before any update. @throws NodeError `disk` */
@@ -110,7 +110,7 @@ export class JournaledList<Item extends object> {
       if (this.#journalBytes === 0 && this.#listBytes < SHORT_LIST_BYTES)
         return await this.#rewrite(apply(new Map(this.#items), batch))
     } catch (error) {
-      if (spare === undefined || !isNoSpace(error)) throw error
+      if (spare === undefined || !isNoSpaceError(error)) throw error
     }
     await this.#append(Buffer.from(`${JSON.stringify([...batch])}\n`), spare)
     apply(this.#items, batch)
@@ -122,8 +122,8 @@ export class JournaledList<Item extends object> {
     this.#items = items
     this.#listBytes = JSON.stringify(all).length
     if (this.#journalBytes === 0) return
-    await this.#lossMarker?.release()
-    removeToSpareBlock(this.#journal, this.#spare)
+    await this.#lossMarker?.remove()
+    deleteAndReserveSpace(this.#journal, this.#spare)
     await syncFolder(dirname(this.#journal))
     this.#journalBytes = 0
   }
@@ -141,11 +141,11 @@ export class JournaledList<Item extends object> {
     } catch (error) {
       const failure = diskError(error, 'write', this.#journal)
       if (at > 0 || spare === undefined) throw failure
-      writeInSpareBlock(this.#journal, line, spare, failure)
+      writeUsingReservedSpace(this.#journal, line, spare, failure)
     }
     if (at === 0) await syncFolder(dirname(this.#journal))
     this.#journalBytes += line.length
-    await this.#lossMarker?.expect(this.#journalBytes)
+    await this.#lossMarker?.setExpectedBytes(this.#journalBytes)
   }
 
   async #replay(): Promise<void> {
@@ -169,9 +169,9 @@ export class JournaledList<Item extends object> {
     if (damage === undefined) return
     this.#journalBytes = 0
     await this.#rewrite(this.#items)
-    const aside = setAside(this.#journal)
+    const aside = quarantineFile(this.#journal)
     this.#options.onCorrupt?.(aside, damage)
-    await this.#lossMarker?.release()
+    await this.#lossMarker?.remove()
   }
 }
 

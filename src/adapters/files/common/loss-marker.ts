@@ -6,10 +6,10 @@ import { hash } from 'node:crypto'
 import { readFileSync, rmSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { debuglog } from 'node:util'
-import { inData, isRestricting } from '../../../node/stored-state.ts'
+import { dataPath, restrictsAccess } from '../../../node/stored-state.ts'
 import { writeAtomically } from '../../os/atomic-write.ts'
 import { isMissing } from './disk-error.ts'
-import { makeFolder, syncFolder } from './sync-folder.ts'
+import { ensureFolderDurably, syncFolder } from './sync-folder.ts'
 
 const debug = debuglog('p2pnode')
 
@@ -21,9 +21,9 @@ export class LossMarker {
   }
 
   /** Returns the marker for the file at `path`, or undefined if losing that file cannot widen access. */
-  static of(path: string, suffix = ''): LossMarker | undefined {
-    return isRestricting(path)
-      ? new LossMarker(join(inData(dirname(path), 'witnesses'), basename(path) + suffix))
+  static forFile(path: string, suffix = ''): LossMarker | undefined {
+    return restrictsAccess(path)
+      ? new LossMarker(join(dataPath(dirname(path), 'witnesses'), basename(path) + suffix))
       : undefined
   }
 
@@ -33,7 +33,7 @@ export class LossMarker {
   }
 
   /** Records the minimum size. Call it once the file is durable. */
-  async expect(bytes: number): Promise<void> {
+  async setExpectedBytes(bytes: number): Promise<void> {
     await this.#write(String(bytes))
   }
 
@@ -46,7 +46,7 @@ export class LossMarker {
   }
 
   /** Removes the marker. Call it before deliberately removing the file. */
-  async release(): Promise<void> {
+  async remove(): Promise<void> {
     rmSync(this.path, { force: true })
     await syncFolder(dirname(this.path))
   }
@@ -64,7 +64,7 @@ export class LossMarker {
   async #write(text: string): Promise<void> {
     if (this.#read() === text) return
     try {
-      await makeFolder(dirname(this.path))
+      await ensureFolderDurably(dirname(this.path))
       await writeAtomically(this.path, text, { durable: false })
     } catch (error) {
       debug('cannot write %s: %s', this.path, error)

@@ -7,7 +7,7 @@ import { mkdir, readFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import * as z from 'zod'
 import type { PutKey, PutKeyStore } from '../../../node/replicas/encrypted-copies.ts'
-import { setAside, writeAtomically } from '../../os/atomic-write.ts'
+import { quarantineFile, writeAtomically } from '../../os/atomic-write.ts'
 import { DataFolderGuard } from '../../os/data-folder-guard.ts'
 import { diskError, isMissing } from './disk-error.ts'
 import type { StateFileOptions } from './state-files.ts'
@@ -52,7 +52,7 @@ export class PutKeyFiles implements PutKeyStore {
       return { key: new Uint8Array(Buffer.from(key, 'base64url')), name }
     } catch {
       // The parser's message may quote the key, so it is not logged.
-      const aside = setAside(path)
+      const aside = quarantineFile(path)
       this.#options.onCorrupt?.(aside, new Error('not a valid key file'))
       return undefined
     }

@@ -3,7 +3,7 @@
  */
 import * as z from 'zod'
 import type { RosterEntry } from '../../../node/group/roster.ts'
-import { bytes } from './group-file.ts'
+import { base64Bytes } from './group-file.ts'
 import { JsonFile, type StateFileOptions } from './state-files.ts'
 
 const RECORD = z.object({
@@ -11,13 +11,13 @@ const RECORD = z.object({
   nickname: z.string(),
   addresses: z.array(z.string()),
   dhtKey: z.string().optional(),
-  folders: z.array(z.object({ announcement: bytes, share: z.string() })).optional(),
-  envelope: bytes
+  folders: z.array(z.object({ announcement: base64Bytes, share: z.string() })).optional(),
+  envelope: base64Bytes
 })
 const ENTRIES = z.array(
   z.object({ peer: z.string(), record: RECORD.optional(), seenAt: z.number().optional() })
 )
-const HEADS = z.array(bytes)
+const HEADS = z.array(base64Bytes)
 
 /** `members.json`: the records of the group's members. */
 export class RosterFile extends JsonFile<RosterEntry[]> {

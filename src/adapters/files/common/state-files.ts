@@ -13,7 +13,7 @@ import type { RowStore, SavedRow } from '../../../node/node-ports.ts'
 import type { SavedWant, WantStore } from '../../../node/search/ports.ts'
 import { isDurable } from '../../../node/stored-state.ts'
 import { MAX_NODE_VALUES } from '../../../wire/limits.ts'
-import { setAside, writeAtomically } from '../../os/atomic-write.ts'
+import { quarantineFile, writeAtomically } from '../../os/atomic-write.ts'
 import { DataFolderGuard } from '../../os/data-folder-guard.ts'
 import { diskError, isMissing } from './disk-error.ts'
 import { LossMarker } from './loss-marker.ts'
@@ -43,7 +43,7 @@ export class JsonFile<Value> {
     this.#path = path
     this.#kind = kind
     this.#durable = isDurable(path)
-    this.#lossMarker = LossMarker.of(path)
+    this.#lossMarker = LossMarker.forFile(path)
     this.#options = options
   }
 
@@ -55,10 +55,10 @@ export class JsonFile<Value> {
     if (text === undefined) return this.#kind.empty
     try {
       const value = this.#kind.schema.parse(JSON.parse(text))
-      await this.#lossMarker?.expect(1)
+      await this.#lossMarker?.setExpectedBytes(1)
       return value
     } catch (error) {
-      await this.#lossMarker?.release()
+      await this.#lossMarker?.remove()
       this.setAside(error)
       return this.#kind.empty
     }
@@ -85,7 +85,7 @@ export class JsonFile<Value> {
       try {
         await mkdir(dirname(this.#path), { recursive: true })
         await writeAtomically(this.#path, text, { durable: this.#durable })
-        await this.#lossMarker?.expect(1)
+        await this.#lossMarker?.setExpectedBytes(1)
       } catch (error) {
         throw diskError(error, 'write', this.#path)
       }
@@ -95,7 +95,7 @@ export class JsonFile<Value> {
   }
 
   setAside(error: unknown): void {
-    const aside = setAside(this.#path)
+    const aside = quarantineFile(this.#path)
     this.#options.onCorrupt?.(aside, error)
   }
 }
@@ -109,7 +109,7 @@ const ELEMENT = z.object({ format: z.number().default(1) })
 
 interface Formats<Item> {
   newest: number
-  of(item: Item): number
+  formatOf(item: Item): number
 }
 
 /**
@@ -138,7 +138,7 @@ export class JsonList<Item extends object> {
     const { schema, keyOf, most = Infinity } = kind
     this.#schema = schema
     this.#keyOf = keyOf
-    this.#formats = kind.formats ?? { newest: FORMAT, of: () => FORMAT }
+    this.#formats = kind.formats ?? { newest: FORMAT, formatOf: () => FORMAT }
     this.#file = new JsonFile(path, { schema: z.array(z.unknown()).max(most), empty: [] }, options)
   }
 
@@ -171,7 +171,7 @@ export class JsonList<Item extends object> {
     const known = items.map(item => ({
       ...this.#unknownFields.get(this.#keyOf(item)),
       ...item,
-      format: this.#formats.of(item)
+      format: this.#formats.formatOf(item)
     }))
     await this.#file.save([...known, ...this.#newer])
   }
@@ -190,7 +190,7 @@ export class JsonValueStore extends JsonList<NamedValue> {
   }
 }
 
-export const WANT = z.object({
+export const WANT_SCHEMA = z.object({
   id: z.string(),
   text: z.string(),
   get: z.boolean(),
@@ -214,7 +214,7 @@ export const WANT = z.object({
 
 export class JsonWantStore extends JsonList<SavedWant> implements WantStore {
   constructor(path: string, options?: StateFileOptions) {
-    super(path, { schema: WANT, keyOf: ({ id }) => id }, options)
+    super(path, { schema: WANT_SCHEMA, keyOf: ({ id }) => id }, options)
   }
 }
 

@@ -5,12 +5,14 @@
 import { dirname } from 'node:path'
 import { syncFolder as sync } from '../../os/atomic-write.ts'
 import { DataFolderGuard } from '../../os/data-folder-guard.ts'
-import { onDisk } from '../../os/disks.ts'
+import { runThroughDiskGate } from '../../os/disks.ts'
 import { access, mkdir } from '../../os/user-fs.ts'
 import { diskError } from './disk-error.ts'
 
 export function syncFolder(path: string): Promise<void> {
-  return onDisk(path, () => sync(path)).catch(error => Promise.reject(diskError(error, 'write', path)))
+  return runThroughDiskGate(path, () => sync(path)).catch(error =>
+    Promise.reject(diskError(error, 'write', path))
+  )
 }
 
 /** Creates a folder like a recursive `mkdir`, but also accepts the root of a drive, for which `mkdir` fails with EPERM on Windows. */
@@ -25,7 +27,7 @@ export async function ensureFolder(path: string): Promise<string | undefined> {
  * Creates a missing folder and its ancestors, and syncs them to survive a power cut.
  * @returns the first folder created, as `mkdir` does
  */
-export async function makeFolder(path: string): Promise<string | undefined> {
+export async function ensureFolderDurably(path: string): Promise<string | undefined> {
   const created = await ensureFolder(path)
   for (let at = path; created !== undefined && at.length >= created.length; at = dirname(at))
     await syncFolder(dirname(at))

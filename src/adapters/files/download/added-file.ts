@@ -5,7 +5,7 @@
 import { randomBytes } from 'node:crypto'
 import { dirname, join } from 'node:path'
 import { safeName } from '../../../content/safe-name.ts'
-import { badInput, NodeError } from '../../../node/api/errors.ts'
+import { badInputError, NodeError } from '../../../node/api/errors.ts'
 import type { FileWriter } from '../../../node/receive/incoming-files.ts'
 import { open, statfs, unlink } from '../../os/user-fs.ts'
 import { diskError } from '../common/disk-error.ts'
@@ -27,7 +27,7 @@ export function addedFileWriter(self: string, disks?: MountedDisks): FileWriter 
       // The part file is written outside the shared folder, so that an incomplete file is never shared.
       const part = newPartPath(join(dirname(folder), safeName(names.at(-1) as string)), self)
       try {
-        await disks?.check(folder)
+        await disks?.checkMounted(folder)
         await ensureFolder(dirname(target))
         await checkFreeSpace(folder, size ?? 0)
         const written = await writePart(part, file)
@@ -65,7 +65,7 @@ export async function writePart(
     if (written > size) break
   }
   if (size !== Infinity && written !== size)
-    throw badInput('size', `received ${written} of ${size} bytes; send the file again`)
+    throw badInputError('size', `received ${written} of ${size} bytes; send the file again`)
   await file.sync()
   return written
 }

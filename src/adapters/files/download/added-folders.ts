@@ -4,9 +4,9 @@
 
 import { basename, dirname, join } from 'node:path'
 import { numberedName } from '../../../content/safe-name.ts'
-import type { AddedFolders } from '../../../node/receive/incoming-files.ts'
-import { TaskLanes } from '../../../node/timing/task-lanes.ts'
-import { retryWhileOpen } from '../../os/rename.ts'
+import type { IncomingFolders } from '../../../node/receive/incoming-files.ts'
+import { KeyedTaskQueue } from '../../../node/timing/keyed-task-queue.ts'
+import { retryWhileFileInUse } from '../../os/rename.ts'
 import {
   exists,
   lstat,
@@ -25,12 +25,12 @@ import type { MountedDisks } from './mounted-disks.ts'
 const EXCLUDE_ALL =
   '# Added by p2pnode: these files are shared one by one, never with a folder above them.\n*\n'
 
-export function addedFolders(disks: MountedDisks): AddedFolders {
+export function addedFolders(disks: MountedDisks): IncomingFolders {
   // Moves into a folder are serialised, so that two uploads cannot take the same name.
-  const moves = new TaskLanes(1)
+  const moves = new KeyedTaskQueue(1)
   const writingIn = async <T>(folder: string, work: () => Promise<T>): Promise<T> => {
     try {
-      await disks.check(folder)
+      await disks.checkMounted(folder)
       await ensureFolder(folder)
       return await work()
     } catch (error) {
@@ -62,7 +62,7 @@ export function addedFolders(disks: MountedDisks): AddedFolders {
     move: (from, folder, reserved) =>
       writingIn(folder, async () => {
         const real = await realpath(folder)
-        return await moves.run(real, () => retryWhileOpen(() => move(from, real, reserved)))
+        return await moves.run(real, () => retryWhileFileInUse(() => move(from, real, reserved)))
       }),
     remove: removeTree
   }

@@ -6,26 +6,33 @@ import { randomBytes } from 'node:crypto'
 import { lstatSync, renameSync, type Stats, unlinkSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { numberedName } from '../../../content/safe-name.ts'
-import { conflict } from '../../../node/api/errors.ts'
+import { conflictError } from '../../../node/api/errors.ts'
 import type {
   ExpectedFile,
   MoveOptions,
-  OldFile,
-  PlaceResult
+  PlaceResult,
+  ReplacedFile
 } from '../../../node/download/download-ports.ts'
 import { syncFolderSync } from '../../os/atomic-write.ts'
-import { renameFileSync, retryWhileOpen } from '../../os/rename.ts'
+import { renameFileSync, retryWhileFileInUse } from '../../os/rename.ts'
 import { fileSwapperIn, type SwapFiles } from '../../os/swap-files.ts'
 import { isMissing } from '../common/disk-error.ts'
 import { tryLink } from './place-file.ts'
-import { isSameAfterRename, stampAfterRename, stampOf, statsAt, statsIfExpected, wasEdited } from './stamp.ts'
+import {
+  isSameAfterRename,
+  stampAfterRename,
+  stampOf,
+  statsAt,
+  statsIfUnchanged,
+  wasEdited
+} from './stamp.ts'
 
 const CHANGES = { move, remove, restore }
-export type ChangeFunctions = typeof CHANGES
+export type FileChangeFunctions = typeof CHANGES
 
 /** Runs a change. While Windows refuses a rename, the whole step is retried, including its check. */
-export function applyChange(change: keyof ChangeFunctions, args: readonly unknown[]): Promise<unknown> {
-  return retryWhileOpen(() => Reflect.apply(CHANGES[change], undefined, args))
+export function applyChange(change: keyof FileChangeFunctions, args: readonly unknown[]): Promise<unknown> {
+  return retryWhileFileInUse(() => Reflect.apply(CHANGES[change], undefined, args))
 }
 
 /**
@@ -34,9 +41,9 @@ export function applyChange(change: keyof ChangeFunctions, args: readonly unknow
  * @returns the new path of `from`, which is a numbered name next to `target` if the old file was edited during the step.
  *   Undefined if the old file was edited earlier, in which case nothing is changed
  */
-export function replace(from: string, target: string, old: OldFile): string | undefined {
+export function replace(from: string, target: string, old: ReplacedFile): string | undefined {
   const exchange = fileSwapperIn(dirname(from))
-  const before = statsIfExpected(target, old)
+  const before = statsIfUnchanged(target, old)
   if (before === undefined) return undefined
   const outcome = putInTrash(target, old)
   if (outcome === 'changed') return undefined
@@ -66,7 +73,7 @@ export function replace(from: string, target: string, old: OldFile): string | un
 }
 
 /** Puts the old file in the trash, by a hard link if possible, so that it keeps its name until the new file replaces it. */
-function putInTrash(target: string, old: OldFile): 'linked' | 'moved' | 'changed' {
+function putInTrash(target: string, old: ReplacedFile): 'linked' | 'moved' | 'changed' {
   try {
     if (tryLink(target, old.trashed) === 'linked') return 'linked'
     renameSync(target, old.trashed)
@@ -96,7 +103,7 @@ function swapIn(from: string, target: string, trashed: string, exchange: SwapFil
  * Whether a file that is hard-linked into the trash is still unchanged. The final check follows every step that may wait for the
  * disk.
  */
-function isReadyToReplace(target: string, before: Stats, old: OldFile): boolean {
+function isReadyToReplace(target: string, before: Stats, old: ReplacedFile): boolean {
   const linked = statsAt(target)
   if (!isSameAfterRename(before, linked) || linked.ino !== before.ino) return false
   const expected = { ...old, stamp: stampOf(linked) }
@@ -108,13 +115,13 @@ function isReadyToReplace(target: string, before: Stats, old: OldFile): boolean 
   } catch (error) {
     if (!isMissing(error)) throw error
   }
-  return statsIfExpected(target, expected) !== undefined
+  return statsIfUnchanged(target, expected) !== undefined
 }
 
 /** Moves a file to `trashed`, or deletes it. @returns false if the file was edited, in which case it is kept */
 export function remove(path: string, expected: ExpectedFile, trashed?: string): boolean {
   const to = trashed ?? temporaryBeside(path)
-  const before = statsIfExpected(path, expected)
+  const before = statsIfUnchanged(path, expected)
   if (before === undefined) return false
   renameSync(path, to)
   const isEdited = wasEdited(to, before, expected)
@@ -125,9 +132,9 @@ export function remove(path: string, expected: ExpectedFile, trashed?: string): 
 
 /** Performs the rename for `PartFiles.move`. The parent folder of `to` must exist. */
 export function move(from: string, to: string, { expected, replaces }: MoveOptions): PlaceResult | undefined {
-  const before = expected === undefined ? lstatSync(from) : statsIfExpected(from, expected)
+  const before = expected === undefined ? lstatSync(from) : statsIfUnchanged(from, expected)
   if (before === undefined) return undefined
-  if (replaces === undefined && !renameIfFree(from, to)) throw conflict(`${to} already exists`)
+  if (replaces === undefined && !renameIfFree(from, to)) throw conflictError(`${to} already exists`)
   const path = replaces === undefined ? to : replace(from, to, replaces)
   if (path === undefined) return undefined
   const stamp = stampAfterRename(path, before)

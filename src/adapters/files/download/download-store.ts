@@ -12,11 +12,11 @@ import type {
   SavedDownload
 } from '../../../node/download/download-ports.ts'
 import type { DownloadRecord } from '../../../node/download/download-record.ts'
-import { TaskLanes } from '../../../node/timing/task-lanes.ts'
-import { setAside, TEMPORARY_SUFFIX, writeAtomically } from '../../os/atomic-write.ts'
+import { KeyedTaskQueue } from '../../../node/timing/keyed-task-queue.ts'
+import { quarantineFile, TEMPORARY_SUFFIX, writeAtomically } from '../../os/atomic-write.ts'
 import { renameFile } from '../../os/rename.ts'
 import { diskError, isMissing } from '../common/disk-error.ts'
-import { makeFolder } from '../common/sync-folder.ts'
+import { ensureFolderDurably } from '../common/sync-folder.ts'
 import { decodeRecord, encodeRecord } from './saved-record.ts'
 
 const DATA_KINDS: readonly DownloadData[] = ['have', 'hashes', 'files', 'fetched', 'inherited', 'nodes']
@@ -28,7 +28,7 @@ export class DiskDownloadStore implements DownloadStorePort {
   readonly #folder: string
   readonly #onCorrupt: (path: string, error: unknown) => void
   /** Serialises the writes of each download id. */
-  readonly #writeQueues = new TaskLanes(1)
+  readonly #writeQueues = new KeyedTaskQueue(1)
 
   /**
    * @param folder - `<data>/downloads`; created on first use
@@ -104,7 +104,7 @@ export class DiskDownloadStore implements DownloadStorePort {
 
   async #names(): Promise<string[]> {
     try {
-      await makeFolder(this.#folder)
+      await ensureFolderDurably(this.#folder)
       return await readdir(this.#folder)
     } catch (error) {
       throw diskError(error, 'read', this.#folder)
@@ -125,7 +125,7 @@ export class DiskDownloadStore implements DownloadStorePort {
       if (record.id !== id || !VALID_ID.test(id)) throw new Error(`its id is ${JSON.stringify(record.id)}`)
       return record
     } catch (error) {
-      const aside = setAside(path)
+      const aside = quarantineFile(path)
       this.#onCorrupt(aside, error)
       return undefined
     }
@@ -145,7 +145,7 @@ export class DiskDownloadStore implements DownloadStorePort {
     try {
       await writeAtomically(path, content, { durable }).catch(async error => {
         if (!isMissing(error)) throw error
-        await makeFolder(this.#folder)
+        await ensureFolderDurably(this.#folder)
         await writeAtomically(path, content, { durable })
       })
     } catch (error) {

@@ -3,7 +3,7 @@
  * untrusted, so a future date is ignored, and only a file with a program's magic number is made executable. Memory cards mark
  * every picture as executable, and desktops trust an executable launcher.
  */
-import type { FileTraits } from '../../../wire/file-message.ts'
+import type { FileAttributes } from '../../../wire/file-message.ts'
 import { errorCode } from '../common/disk-error.ts'
 
 /** The magic numbers of scripts (#!), ELF and Mach-O. */
@@ -11,11 +11,11 @@ const PROGRAM_SIGNATURES = ['2321', '7f454c46', 'cffaedfe', 'cefaedfe', 'cafebab
   Buffer.from(hex, 'hex')
 )
 /** The length of the longest magic number in `PROGRAM_SIGNATURES`. */
-export const HEAD_BYTES = 4
+export const MAGIC_NUMBER_BYTES = 4
 export const PRIVATE_FILE_MODE = 0o600
 export const PRIVATE_FOLDER_MODE = 0o700
 
-export function traitsOf({ mode, mtimeNs }: { mode: number | bigint; mtimeNs: bigint }): FileTraits {
+export function traitsOf({ mode, mtimeNs }: { mode: number | bigint; mtimeNs: bigint }): FileAttributes {
   const modified = Number(mtimeNs / 1_000_000n)
   return {
     ...(modified >= 0 ? { modified } : {}),
@@ -31,7 +31,7 @@ export function traitsOf({ mode, mtimeNs }: { mode: number | bigint; mtimeNs: bi
  * @returns `date` in seconds, as `utimes` takes it
  */
 export function traitsToSet(
-  { modified, executable, private: isPrivate }: FileTraits,
+  { modified, executable, private: isPrivate }: FileAttributes,
   head: Uint8Array,
   { mode, now }: { mode: number; now: number }
 ): { mode?: number; date?: number } {

@@ -4,7 +4,7 @@
 
 import { dirname } from 'node:path'
 import type { NodeFault } from '../../../node/api/errors.ts'
-import { diskFullFault, RESERVE_BYTES } from '../../../node/download/disk-full.ts'
+import { DISK_RESERVE_BYTES, diskFullFault } from '../../../node/download/disk-full.ts'
 import type { Disk } from '../../../node/download/download-ports.ts'
 import { freeBytes, type StatfsResult } from '../../os/free-space.ts'
 import { stat, statfs } from '../../os/user-fs.ts'
@@ -12,7 +12,7 @@ import { isMissing } from '../common/disk-error.ts'
 
 /** Returns a disk-full fault if `bytes` more do not fit on the disk of `folder`, otherwise undefined. */
 export function freeSpaceFault(folder: string, bytes: number, space: StatfsResult): NodeFault | undefined {
-  const free = freeBytes(space) - RESERVE_BYTES
+  const free = freeBytes(space) - DISK_RESERVE_BYTES
   return bytes <= free ? undefined : diskFullFault(folder, bytes, free)
 }
 
@@ -20,7 +20,7 @@ export function freeSpaceFault(folder: string, bytes: number, space: StatfsResul
 export async function diskOf(path: string): Promise<Disk> {
   try {
     const [{ dev }, space] = await Promise.all([stat(path), statfs(path)])
-    return { id: dev, freeBytes: freeBytes(space) - RESERVE_BYTES }
+    return { id: dev, freeBytes: freeBytes(space) - DISK_RESERVE_BYTES }
   } catch (error) {
     if (!isMissing(error) || dirname(path) === path) throw error
     return await diskOf(dirname(path))

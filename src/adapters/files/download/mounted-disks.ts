@@ -8,8 +8,8 @@ import { basename, dirname, join } from 'node:path'
 import * as z from 'zod'
 import { NodeError } from '../../../node/api/errors.ts'
 import type { TopFolder } from '../../../node/destinations.ts'
-import { containsReal } from '../../../node/share/share-refusals.ts'
-import { isHungDisk } from '../../os/disk-gate.ts'
+import { containsRealPath } from '../../../node/share/share-refusals.ts'
+import { isHungDiskError } from '../../os/disk-gate.ts'
 import { mountOf } from '../../os/disks.ts'
 import { realpath, stat } from '../../os/user-fs.ts'
 import { isMissing } from '../common/disk-error.ts'
@@ -25,7 +25,7 @@ export class MountedDisks {
   readonly #topFolders: () => TopFolder[]
   #known: Promise<string[]> | undefined
   /**
-   * Paths that `recheck` skips: the path that was checked last and, if it does not exist, its folder. Empty if that path is on a
+   * Paths that `recheckMounted` skips: the path that was checked last and, if it does not exist, its folder. Empty if that path is on a
    * remembered disk or inside a `TopFolder`.
    */
   #unwatched: string[] = []
@@ -49,10 +49,10 @@ export class MountedDisks {
    * Checks that the disk and shared folder of `path` are present. Call it before writing at `path`.
    * @throws NodeError `disk` with `isAway`
    */
-  async check(path: string): Promise<void> {
+  async checkMounted(path: string): Promise<void> {
     // Any other problem with the path is reported by the write itself.
     const missing = await this.#findMissingRoot(path).catch(cause => {
-      if (!isHungDisk(cause)) return this.#onError(cause)
+      if (!isHungDiskError(cause)) return this.#onError(cause)
       throw new NodeError({ code: 'disk', message: cause.message, isAway: true }, { cause })
     })
     if (missing === undefined) return
@@ -66,9 +66,9 @@ export class MountedDisks {
     throw new NodeError({ code: 'disk', message, isAway: true })
   }
 
-  /** Like `check`, for further files of a download whose folder was checked when it started. */
-  async recheck(path: string): Promise<void> {
-    if (!this.#unwatched.includes(path)) await this.check(path)
+  /** Like `checkMounted`, for further files of a download whose folder was checked when it started. */
+  async recheckMounted(path: string): Promise<void> {
+    if (!this.#unwatched.includes(path)) await this.checkMounted(path)
   }
 
   /** Returns the unmounted mount point or missing shared folder that contains `path`, if any. */
@@ -76,18 +76,18 @@ export class MountedDisks {
     this.#known ??= this.#list.load().then(disks => disks.map(disk => disk.path))
     const [known, { real, existing }] = await Promise.all([this.#known, resolveExisting(path)])
     const mount = await mountPointOf(existing)
-    const missing = known.find(disk => containsReal(disk, real) && !containsReal(disk, mount))
+    const missing = known.find(disk => containsRealPath(disk, real) && !containsRealPath(disk, mount))
     if (missing === undefined && !known.includes(mount) && dirname(mount) !== mount)
       await this.#remember(mount, known)
-    const tops = this.#topFolders().filter(top => containsReal(top.path, real))
-    const isWatched = tops.length > 0 || known.some(disk => containsReal(disk, real))
+    const tops = this.#topFolders().filter(top => containsRealPath(top.path, real))
+    const isWatched = tops.length > 0 || known.some(disk => containsRealPath(disk, real))
     this.#unwatched = isWatched ? [] : real === existing ? [path] : [path, dirname(path)]
-    return missing ?? tops.find(top => !containsReal(top.path, existing))
+    return missing ?? tops.find(top => !containsRealPath(top.path, existing))
   }
 
   async #remember(mount: string, known: string[]): Promise<void> {
     // The data folder's own disk is present whenever the node runs, even if both have moved.
-    if (containsReal(mount, await realpath(dirname(this.#file))) || known.includes(mount)) return
+    if (containsRealPath(mount, await realpath(dirname(this.#file))) || known.includes(mount)) return
     if (known.push(mount) > MAX_DISKS) known.shift()
     await this.#list.save(known.map(path => ({ path })))
   }

@@ -13,24 +13,24 @@ const ZONE = '[ZoneTransfer]\r\nZoneId=3\r\n'
 const QUARANTINE_FLAGS = '0081'
 const XATTR_TIMEOUT_MS = 10_000
 
-export interface MarkSystem {
+export interface OriginMarkPorts {
   platform: NodeJS.Platform
   list(folder: string): string[]
   run(program: string, args: string[]): void
 }
 
-const SYSTEM: MarkSystem = {
+const SYSTEM: OriginMarkPorts = {
   platform: process.platform,
   list: folder => readdirSync(folder),
   run: (program, args) => void runSync(program, args, { stdio: 'pipe', timeout: XATTR_TIMEOUT_MS })
 }
 
 export class OriginMarks {
-  readonly #system: MarkSystem
+  readonly #system: OriginMarkPorts
   /** Whether each drive supports alternate data streams, by drive root. */
   readonly #hasStreams = new Map<string, boolean>()
 
-  constructor(system: Partial<MarkSystem> = {}) {
+  constructor(system: Partial<OriginMarkPorts> = {}) {
     this.#system = { ...SYSTEM, ...system }
   }
 

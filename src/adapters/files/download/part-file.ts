@@ -7,15 +7,15 @@ import { hash } from 'node:crypto'
 import { basename, dirname, join } from 'node:path'
 import { safeName } from '../../../content/safe-name.ts'
 import { NodeError } from '../../../node/api/errors.ts'
-import type { PlacePolicy, PlaceResult, StrayParts } from '../../../node/download/download-ports.ts'
-import type { FileTraits } from '../../../wire/file-message.ts'
+import type { PlacePolicy, PlaceResult, StrayPartsOptions } from '../../../node/download/download-ports.ts'
+import type { FileAttributes } from '../../../wire/file-message.ts'
 import { BLOCK_BYTES, MAX_NAME_BYTES } from '../../../wire/limits.ts'
 import type { DiskGate } from '../../os/disk-gate.ts'
-import { gateOf } from '../../os/disks.ts'
+import { diskGateOf } from '../../os/disks.ts'
 import { type FileHandle, open, readdir, statfs, unlink } from '../../os/user-fs.ts'
 import { diskError, errorCode, isMissing } from '../common/disk-error.ts'
-import { makeFolder } from '../common/sync-folder.ts'
-import { applyKey } from './apply-key.ts'
+import { ensureFolderDurably } from '../common/sync-folder.ts'
+import { applyKeystream } from './apply-keystream.ts'
 import { ignoreUnsupportedChmod, PRIVATE_FILE_MODE } from './file-traits.ts'
 import { freeSpaceFault } from './free-space-check.ts'
 import type { WriteThread } from './write-thread.ts'
@@ -73,7 +73,7 @@ export async function openPartFile(options: PartFileOptions, thread: WriteThread
       await handle.close()
       throw error
     }
-    return new DiskPartFile(path, options, handle, thread, await gateOf(path, false))
+    return new DiskPartFile(path, options, handle, thread, await diskGateOf(path, false))
   } catch (error) {
     throw diskError(error, 'write', path)
   }
@@ -153,7 +153,7 @@ export class DiskPartFile {
     } catch (error) {
       throw diskError(error, 'read', this.path)
     }
-    return applyKey(bytes.subarray(0, length), block * BLOCK_BYTES, this.#key)
+    return applyKeystream(bytes.subarray(0, length), block * BLOCK_BYTES, this.#key)
   }
 
   /**
@@ -164,7 +164,7 @@ export class DiskPartFile {
    * @returns the final path. `placed` is false if the target existed and `onExists` is `skip`
    * @throws NodeError `conflict` if the target exists and `onExists` is `fail`; the part file is kept
    */
-  async finish(size: number, onExists: PlacePolicy, traits: FileTraits = {}): Promise<PlaceResult> {
+  async finish(size: number, onExists: PlacePolicy, traits: FileAttributes = {}): Promise<PlaceResult> {
     try {
       await this.#syncing
       await this.close()
@@ -212,7 +212,7 @@ export async function deletePartsIn(folder: string, id: string): Promise<void> {
  *
  * @param options.ids - returns the ids of the downloads that may have a part file; called for each part file found
  */
-export async function deleteStrayParts({ folder, self, ids }: StrayParts): Promise<void> {
+export async function deleteStrayParts({ folder, self, ids }: StrayPartsOptions): Promise<void> {
   for (const entry of await readdir(folder, { withFileTypes: true }).catch(() => [])) {
     if (!entry.isFile() || !isOwnPart(entry.name, self)) continue
     if (ids().some(id => entry.name.endsWith(suffixOf(id)))) continue
@@ -234,7 +234,7 @@ async function openOrCreate(path: string): Promise<FileHandle> {
   } catch (error) {
     if (errorCode(error) === 'EEXIST') return await open(path, 'r+')
     if (!isMissing(error)) throw error
-    await makeFolder(dirname(path))
+    await ensureFolderDurably(dirname(path))
     return await create()
   }
 }

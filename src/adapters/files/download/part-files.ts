@@ -9,13 +9,13 @@ import { blockCount, buildManifest, type Manifest, sha256 } from '../../../conte
 import { numberedName, safeName } from '../../../content/safe-name.ts'
 import type { PartFiles, TargetStats } from '../../../node/download/download-ports.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
-import { isHungDisk, rethrowIfHung } from '../../os/disk-gate.ts'
-import { gateOf } from '../../os/disks.ts'
+import { isHungDiskError, rethrowIfHung } from '../../os/disk-gate.ts'
+import { diskGateOf } from '../../os/disks.ts'
 import { chmod, lstat, open, readdir, rmdir, stat } from '../../os/user-fs.ts'
 import { diskError, errorCode, isMissing } from '../common/disk-error.ts'
 import { NO_OPEN_FILES, type OpenFiles } from '../common/open-files.ts'
-import { makeFolder, syncFolder } from '../common/sync-folder.ts'
-import { applyKey } from './apply-key.ts'
+import { ensureFolderDurably, syncFolder } from '../common/sync-folder.ts'
+import { applyKeystream } from './apply-keystream.ts'
 import { ignoreUnsupportedChmod, PRIVATE_FOLDER_MODE } from './file-traits.ts'
 import { diskOf } from './free-space-check.ts'
 import type { MountedDisks } from './mounted-disks.ts'
@@ -34,18 +34,18 @@ export function diskPartFiles(
   openFiles: OpenFiles = NO_OPEN_FILES
 ): PartFiles & { stop(): Promise<void> } {
   const thread = new WriteThread(onError, openFiles)
-  const checkMounted = async (path: string): Promise<void> => await disks?.check(path)
+  const checkMounted = async (path: string): Promise<void> => await disks?.checkMounted(path)
   return {
     ...FILES,
     checkMounted,
     async open(options) {
-      await disks?.recheck(dirname(options.target))
+      await disks?.recheckMounted(dirname(options.target))
       return await openPartFile(options, thread)
     },
     openFolder: (path, isPrivate) => checkMounted(path).then(() => openFolder(path, isPrivate)),
-    expectSmall: () => thread.start(),
+    prepareForSmallFiles: () => thread.start(),
     async place(files) {
-      if (files[0] !== undefined) await disks?.recheck(dirname(files[0].target))
+      if (files[0] !== undefined) await disks?.recheckMounted(dirname(files[0].target))
       return await thread.place(
         files.map(({ id, target, onExists, bytes, traits }) => {
           return { part: partPath(target, id), target, onExists, bytes, size: bytes.length, traits }
@@ -55,29 +55,37 @@ export function diskPartFiles(
     lstatAll: paths => thread.lstatAll(paths),
     trash: new DiskTrash(thread),
     async move(from, to, options = {}) {
-      await makeFolder(dirname(to)).catch(error => Promise.reject(diskError(error, 'write', to)))
-      const moved = await thread.change('move', from, to, options)
+      await ensureFolderDurably(dirname(to)).catch(error => Promise.reject(diskError(error, 'write', to)))
+      const moved = await thread.applyChange('move', from, to, options)
       if (options.replaces !== undefined) await syncFolder(dirname(options.replaces.trashed))
       return moved
     },
-    unlink: (path, expected) => thread.change('remove', path, expected),
+    unlink: (path, expected) => thread.applyChange('remove', path, expected),
     stop: () => thread.stop()
   }
 }
 
 const FILES: Omit<
   PartFiles,
-  'checkMounted' | 'open' | 'openFolder' | 'expectSmall' | 'place' | 'lstatAll' | 'trash' | 'move' | 'unlink'
+  | 'checkMounted'
+  | 'open'
+  | 'openFolder'
+  | 'prepareForSmallFiles'
+  | 'place'
+  | 'lstatAll'
+  | 'trash'
+  | 'move'
+  | 'unlink'
 > = {
   remove: ({ id, target }) => deletePart(partPath(target, id)),
-  removeIn: ({ id, folder }) => deletePartsIn(folder, id),
+  removeAllInFolder: ({ id, folder }) => deletePartsIn(folder, id),
   removeStrays: deleteStrayParts,
   safeName: name => safeName(name),
   numberedName,
   syncFolder,
   manifestOf: (path, ...rest) =>
     hashExisting(path, ...rest).catch(error =>
-      Promise.reject(isHungDisk(error) ? diskError(error, 'read', path) : error)
+      Promise.reject(isHungDiskError(error) ? diskError(error, 'read', path) : error)
     ),
   diskOf,
   stat: path => targetStatsOf(path, stat),
@@ -101,7 +109,7 @@ const FILES: Omit<
   },
   async readBlock(path, block, into = Buffer.allocUnsafeSlow(BLOCK_BYTES)) {
     try {
-      if ((await gateOf(path, false)) !== undefined) {
+      if ((await diskGateOf(path, false)) !== undefined) {
         await using file = await open(path)
         return into.subarray(0, (await file.read(into, 0, into.length, block * BLOCK_BYTES)).bytesRead)
       }
@@ -135,7 +143,7 @@ async function openFolder(path: string, isPrivate = false): Promise<{ path: stri
       const folder = number === 1 ? path : join(dirname(path), numberedName(basename(path), number))
       const stats = await stat(folder).catch(rethrowIfHung)
       if (stats !== undefined && !stats.isDirectory()) continue
-      const created = await makeFolder(folder)
+      const created = await ensureFolderDurably(folder)
       if (isPrivate && created !== undefined) await ignoreUnsupportedChmod(chmod(folder, PRIVATE_FOLDER_MODE))
       return { path: folder, isNew: created !== undefined }
     }
@@ -160,7 +168,7 @@ async function hashExisting(
     for (let block = 0; block < blockCount(size); block++) {
       signal.throwIfAborted()
       const { bytesRead } = await handle.read(memory, 0, memory.length, block * BLOCK_BYTES)
-      digests.push(sha256(applyKey(memory.subarray(0, bytesRead), block * BLOCK_BYTES, key)))
+      digests.push(sha256(applyKeystream(memory.subarray(0, bytesRead), block * BLOCK_BYTES, key)))
     }
     return buildManifest(digests, size)
   } finally {

@@ -7,9 +7,9 @@ import { basename, dirname, join } from 'node:path'
 import { isMainThread } from 'node:worker_threads'
 import { numberedName } from '../../../content/safe-name.ts'
 import type { OnExists } from '../../../node/api/api.ts'
-import { conflict } from '../../../node/api/errors.ts'
+import { conflictError } from '../../../node/api/errors.ts'
 import type { PlaceResult } from '../../../node/download/download-ports.ts'
-import { retryWhileOpen } from '../../os/rename.ts'
+import { retryWhileFileInUse } from '../../os/rename.ts'
 import { link, rename, unlink, writeFile } from '../../os/user-fs.ts'
 import { errorCode } from '../common/disk-error.ts'
 
@@ -28,7 +28,7 @@ const disk = isMainThread
  * Moves `from` to `target`, which must be in the same folder or at least on the same disk.
  *
  * @param isReserved - whether a path counts as taken although no file exists there
- * @throws NodeError `conflict` if the target exists and `onExists` is `fail`
+ * @throws NodeError `conflictError` if the target exists and `onExists` is `fail`
  */
 export async function placeFile(
   from: string,
@@ -37,27 +37,27 @@ export async function placeFile(
   isReserved?: (path: string) => boolean
 ): Promise<PlaceResult> {
   if (onExists === 'overwrite') {
-    await retryWhileOpen(() => disk.rename(from, target), target)
+    await retryWhileFileInUse(() => disk.rename(from, target), target)
     return { path: target, placed: true }
   }
   for (let number = 1; number <= MAX_NUMBER; number++) {
     const path = number === 1 ? target : join(dirname(target), numberedName(basename(target), number))
     if (isReserved?.(path) !== true && (await moveIfFree(from, path))) return { path, placed: true }
-    if (onExists === 'fail') throw conflict(`${target} already exists`)
+    if (onExists === 'fail') throw conflictError(`${target} already exists`)
     if (onExists === 'skip') {
-      await retryWhileOpen(() => disk.unlink(from))
+      await retryWhileFileInUse(() => disk.unlink(from))
       return { path: target, placed: false }
     }
   }
-  throw conflict(`${target} already exists, and so do ${MAX_NUMBER} numbered copies`)
+  throw conflictError(`${target} already exists, and so do ${MAX_NUMBER} numbered copies`)
 }
 
 /** Moves a file unless `to` exists. Uses `link`, which unlike `rename` never replaces an existing file. */
 async function moveIfFree(from: string, to: string): Promise<boolean> {
   const addLink = async (): Promise<void> => await disk.link(from, to)
-  const outcome = await retryWhileOpen(() => addLink().then(() => 'linked', whyNotLinked))
+  const outcome = await retryWhileFileInUse(() => addLink().then(() => 'linked', whyNotLinked))
   if (outcome === 'no-links') return await moveByReservation(from, to)
-  if (outcome === 'linked') await retryWhileOpen(() => disk.unlink(from))
+  if (outcome === 'linked') await retryWhileFileInUse(() => disk.unlink(from))
   return outcome === 'linked'
 }
 
@@ -85,6 +85,6 @@ async function moveByReservation(from: string, to: string): Promise<boolean> {
     if (errorCode(error) === 'EEXIST') return false
     throw error
   }
-  await retryWhileOpen(() => disk.rename(from, to), to)
+  await retryWhileFileInUse(() => disk.rename(from, to), to)
   return true
 }

@@ -10,21 +10,21 @@ import { isHiddenName } from '../../../base/hidden-name.ts'
 import { blockCount, buildManifest } from '../../../content/index.ts'
 import { safeName } from '../../../content/safe-name.ts'
 import type { ReceivedFile, ReceivedFiles } from '../../../node/receive/receive-ports.ts'
-import { TaskLanes } from '../../../node/timing/task-lanes.ts'
+import { KeyedTaskQueue } from '../../../node/timing/keyed-task-queue.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import { access, constants, unlink, utimes } from '../../os/user-fs.ts'
 import { diskError, isMissing } from '../common/disk-error.ts'
 import { JsonList, type StateFileOptions } from '../common/state-files.ts'
-import { makeFolder, syncFolder } from '../common/sync-folder.ts'
+import { ensureFolderDurably, syncFolder } from '../common/sync-folder.ts'
 import { checkFreeSpace, newPartPath, writePart } from './added-file.ts'
 import type { MountedDisks } from './mounted-disks.ts'
 import { OriginMarks } from './origin-marks.ts'
 import { placeFile } from './place-file.ts'
-import { findDuplicate, foldedPath, UploadFolders } from './upload-destinations.ts'
+import { caseFoldedPath, findDuplicate, UploadFolders } from './upload-destinations.ts'
 
 interface Options extends StateFileOptions {
   self: string
-  disks: Pick<MountedDisks, 'check'>
+  disks: Pick<MountedDisks, 'checkMounted'>
   marks?: OriginMarks
   onError(error: unknown): void
 }
@@ -36,7 +36,7 @@ export class DiskReceivedFiles implements ReceivedFiles {
   readonly #writing = new Set<string>()
   readonly #folders = new UploadFolders()
   /** Serialises the final renames by case-folded path, so that two identical uploads that finish together are saved once. */
-  readonly #placing = new TaskLanes<string>(1)
+  readonly #placing = new KeyedTaskQueue<string>(1)
   #recorded: Promise<Set<string>> | undefined
 
   /** @param file - `<data>/receiving.json` */
@@ -48,15 +48,15 @@ export class DiskReceivedFiles implements ReceivedFiles {
   }
 
   /** Returns a safe name for an upload. The name is never hidden, so it cannot be a `.p2pignore` or a shell's startup file. */
-  nameOf(text: string): string {
+  safeName(text: string): string {
     const name = safeName(text)
     return isHiddenName(name) ? safeName(`_${name}`) : name
   }
 
   async prepare(folder: string): Promise<void> {
     try {
-      await this.#options.disks.check(folder)
-      await makeFolder(folder)
+      await this.#options.disks.checkMounted(folder)
+      await ensureFolderDurably(folder)
       await access(folder, constants.W_OK)
       await checkFreeSpace(folder, 0)
     } catch (error) {
@@ -77,14 +77,14 @@ export class DiskReceivedFiles implements ReceivedFiles {
       const digests: Uint8Array[] = []
       const size = await writePart(part, { ...file, size: file.size, bytes: hashBlocks(file.bytes, digests) })
       const { root } = buildManifest(digests.slice(0, blockCount(size)), size)
-      const placed = await this.#placing.run(foldedPath(target), () =>
+      const placed = await this.#placing.run(caseFoldedPath(target), () =>
         this.#place(file, { path: part, size }, root)
       )
       return { ...placed, size }
     } catch (error) {
       signal.throwIfAborted()
       // If the disk was unmounted meanwhile, report that instead of the error that it caused.
-      await this.#options.disks.check(folder)
+      await this.#options.disks.checkMounted(folder)
       throw diskError(error, 'write', target)
     } finally {
       this.#writing.delete(part)
@@ -106,9 +106,9 @@ export class DiskReceivedFiles implements ReceivedFiles {
     // Set the time before the file is recorded as private, because on some file systems that record includes the modification
     // time.
     if (modified !== undefined) await utimes(part.path, new Date(), new Date(modified)).catch(onError)
-    const reserved = new Set((await file.beforePlacing(part.path, cid)).map(foldedPath))
-    const isReserved = (path: string): boolean => reserved.has(foldedPath(path))
-    const target = join(await this.#folders.open(folder, subfolders, isReserved), name)
+    const reserved = new Set((await file.beforePlacing(part.path, cid)).map(caseFoldedPath))
+    const isReserved = (path: string): boolean => reserved.has(caseFoldedPath(path))
+    const target = join(await this.#folders.ensureFolders(folder, subfolders, isReserved), name)
     const duplicateAtTarget =
       target === requestedPath ? undefined : await findDuplicate(part, target, { signal, onError })
     if (duplicateAtTarget !== undefined) return { path: duplicateAtTarget, duplicate: true }
@@ -128,7 +128,7 @@ export class DiskReceivedFiles implements ReceivedFiles {
     if (!(await this.#load()).has(part)) return
     await unlink(part).catch(async error => {
       if (!isMissing(error)) throw error
-      await this.#options.disks.check(dirname(part))
+      await this.#options.disks.checkMounted(dirname(part))
     })
     await this.#record(parts => parts.delete(part))
   }

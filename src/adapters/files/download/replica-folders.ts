@@ -8,7 +8,7 @@ import { type ReplicaFolders, replicaId } from '../../../node/replicas/stored-re
 import type { OrderKey } from '../../../wire/replica-message.ts'
 import { TEMPORARY_SUFFIX, writeAtomically } from '../../os/atomic-write.ts'
 import { diskError, errorCode, isMissing } from '../common/disk-error.ts'
-import { makeFolder } from '../common/sync-folder.ts'
+import { ensureFolderDurably } from '../common/sync-folder.ts'
 import { diskOf } from './free-space-check.ts'
 import { isOwnPart } from './part-file.ts'
 
@@ -38,7 +38,7 @@ export class DiskReplicaFolders implements ReplicaFolders {
   async saveOrder(key: OrderKey, envelope: Uint8Array): Promise<void> {
     const path = this.#orderPath(key)
     try {
-      await makeFolder(dirname(path))
+      await ensureFolderDurably(dirname(path))
       await writeAtomically(path, envelope, { durable: true })
     } catch (error) {
       throw diskError(error, 'write', path)

@@ -61,12 +61,12 @@ export function statsAt(path: string): Stats | undefined {
  * Returns the file's stats, or undefined if it has changed. A new mode or hard link also changes the stamp, so if the stamp
  * differs, the content is compared with `digests`.
  */
-export function statsIfExpected(path: string, { stamp, size, digests }: ExpectedFile): Stats | undefined {
+export function statsIfUnchanged(path: string, { stamp, size, digests }: ExpectedFile): Stats | undefined {
   const stats = statsAt(path)
   if (stats?.isFile() !== true || stats.size !== size) return undefined
   if (stampOf(stats) === stamp) return stats
   if (digests === undefined || !hasContent(path, size, digests)) return undefined
-  return statsIfExpected(path, { stamp: stampOf(stats), size })
+  return statsIfUnchanged(path, { stamp: stampOf(stats), size })
 }
 
 /**

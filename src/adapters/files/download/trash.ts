@@ -4,8 +4,8 @@
  */
 
 import { dirname, join, relative, sep } from 'node:path'
-import { conflict } from '../../../node/api/errors.ts'
-import type { OldFile, Trash } from '../../../node/download/download-ports.ts'
+import { conflictError } from '../../../node/api/errors.ts'
+import type { ReplacedFile, Trash } from '../../../node/download/download-ports.ts'
 import {
   expiredFiles,
   MAX_TRASH_BYTES,
@@ -14,7 +14,7 @@ import {
 } from '../../../node/download/placing/trash-rules.ts'
 import { exists, lstat, mkdir, readdir, rmdir, unlink, writeFile } from '../../os/user-fs.ts'
 import { diskError, errorCode, isMissing } from '../common/disk-error.ts'
-import { makeFolder, syncFolder } from '../common/sync-folder.ts'
+import { ensureFolderDurably, syncFolder } from '../common/sync-folder.ts'
 import { PRIVATE_FOLDER_MODE } from './file-traits.ts'
 import type { WriteThread } from './write-thread.ts'
 
@@ -39,7 +39,7 @@ export class DiskTrash implements Trash {
     const to = join(trash, new Date(at).toISOString().replaceAll(':', ''), relative(root, path))
     try {
       await create(trash)
-      await makeFolder(dirname(to))
+      await ensureFolderDurably(dirname(to))
       if (await exists(to)) return await this.prepare(root, path, { at: at + 1, size })
       const listed = this.#listed.get(root)
       if (listed !== undefined) listed.bytes += size
@@ -49,9 +49,9 @@ export class DiskTrash implements Trash {
     }
   }
 
-  async add(root: string, path: string, old: OldFile): Promise<boolean> {
+  async add(root: string, path: string, old: ReplacedFile): Promise<boolean> {
     try {
-      if (!(await this.#thread.change('remove', path, old, old.trashed))) return false
+      if (!(await this.#thread.applyChange('remove', path, old, old.trashed))) return false
       await syncFolder(dirname(old.trashed))
       await removeEmptyFolders(dirname(path), root)
       return true
@@ -61,7 +61,7 @@ export class DiskTrash implements Trash {
   }
 
   async restore(trashed: string, path: string): Promise<string> {
-    return await this.#thread.change('restore', trashed, path)
+    return await this.#thread.applyChange('restore', trashed, path)
   }
 
   async prune(root: string, now: number, currentAt: number): Promise<number> {
@@ -91,7 +91,7 @@ export class DiskTrash implements Trash {
 async function create(trash: string): Promise<void> {
   await unlessExists(mkdir(trash, PRIVATE_FOLDER_MODE))
   if (!(await lstat(trash)).isDirectory())
-    throw conflict(
+    throw conflictError(
       `${trash} is not a folder; move or rename it so that p2pnode can create its trash folder there`,
       'not-a-folder'
     )

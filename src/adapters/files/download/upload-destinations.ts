@@ -23,7 +23,7 @@ export class UploadFolders {
   readonly #created = new Map<string, bigint>()
 
   /** Creates the nested folders `names` inside `inbox`, where missing. A name that is already in use gets a number. */
-  async open(
+  async ensureFolders(
     inbox: string,
     names: readonly string[],
     isReserved: (path: string) => boolean
@@ -71,7 +71,7 @@ export async function findDuplicate(
   for (const other of names) {
     const number = /\((\d+)\)[^(]*$/.exec(other)?.[1]
     const forms = number === undefined ? [name] : [name, numberedName(name, Number(number))]
-    if (!forms.some(form => foldedPath(form) === foldedPath(other))) continue
+    if (!forms.some(form => caseFoldedPath(form) === caseFoldedPath(other))) continue
     const path = join(folder, other)
     if (await hasSameBytes(part, path, options.signal).catch(options.onError)) return path
   }
@@ -79,7 +79,7 @@ export async function findDuplicate(
 }
 
 /** Normalises a path for comparison, because some file systems ignore case and Unicode normalisation. */
-export function foldedPath(path: string): string {
+export function caseFoldedPath(path: string): string {
   return path.normalize('NFC').toLowerCase()
 }
 

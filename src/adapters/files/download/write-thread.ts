@@ -6,13 +6,13 @@ import { dirname } from 'node:path'
 import { NodeError } from '../../../node/api/errors.ts'
 import type { PlaceResult, TargetStats } from '../../../node/download/download-ports.ts'
 import type { DiskGate } from '../../os/disk-gate.ts'
-import { gateOf } from '../../os/disks.ts'
+import { diskGateOf } from '../../os/disks.ts'
 import { RequestThread } from '../../os/request-thread.ts'
 import { workerScript } from '../../os/workers.ts'
 import { diskError } from '../common/disk-error.ts'
 import { NO_OPEN_FILES, type OpenFiles } from '../common/open-files.ts'
 import { syncFolder } from '../common/sync-folder.ts'
-import type { ChangeFunctions } from './change-file.ts'
+import type { FileChangeFunctions } from './change-file.ts'
 import type {
   BatchResponse,
   BlockToWrite,
@@ -75,15 +75,15 @@ export class WriteThread {
   }
 
   /** Calls a function of `change-file.ts`. @throws NodeError `disk` or `conflict` */
-  async change<Name extends keyof ChangeFunctions>(
+  async applyChange<Name extends keyof FileChangeFunctions>(
     change: Name,
-    ...args: Parameters<ChangeFunctions[Name]>
-  ): Promise<ReturnType<ChangeFunctions[Name]>> {
+    ...args: Parameters<FileChangeFunctions[Name]>
+  ): Promise<ReturnType<FileChangeFunctions[Name]>> {
     const paths = args.filter(each => typeof each === 'string')
     const response = (await this.#openFiles
-      .whileClosed(paths, async () => this.#request(await gateOf(args[0], false), { change, args }))
+      .whileClosed(paths, async () => this.#request(await diskGateOf(args[0], false), { change, args }))
       .catch(error => Promise.reject(diskError(error, change, args[0])))) as StepResult<
-      ReturnType<ChangeFunctions[Name]>
+      ReturnType<FileChangeFunctions[Name]>
     >
     if ('fault' in response) throw new NodeError(response.fault)
     return response.value
@@ -152,7 +152,7 @@ async function byDisk<Item, Result>(
   pathOf: (item: Item) => string,
   send: (gate: DiskGate | undefined, group: Item[]) => Promise<Result[]>
 ): Promise<Result[]> {
-  const gates = await Promise.all(items.map(item => gateOf(pathOf(item), false)))
+  const gates = await Promise.all(items.map(item => diskGateOf(pathOf(item), false)))
   const all: Result[] = []
   for (const [gate, indexes] of Map.groupBy(items.keys(), i => gates[i])) {
     const group = indexes.map(i => items[i]!)

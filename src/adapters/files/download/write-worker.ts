@@ -25,13 +25,13 @@ import {
 import { dirname } from 'node:path'
 import type { NodeFault } from '../../../node/api/errors.ts'
 import type { PlacePolicy, PlaceResult } from '../../../node/download/download-ports.ts'
-import type { FileTraits } from '../../../wire/file-message.ts'
-import { retryWhileOpen } from '../../os/rename.ts'
+import type { FileAttributes } from '../../../wire/file-message.ts'
+import { retryWhileFileInUse } from '../../os/rename.ts'
 import { serveRequests } from '../../os/request-thread.ts'
 import { diskError, isMissing } from '../common/disk-error.ts'
-import { applyKey } from './apply-key.ts'
-import { applyChange, type ChangeFunctions, replace } from './change-file.ts'
-import { HEAD_BYTES, PRIVATE_FILE_MODE, traitsToSet } from './file-traits.ts'
+import { applyKeystream } from './apply-keystream.ts'
+import { applyChange, type FileChangeFunctions, replace } from './change-file.ts'
+import { MAGIC_NUMBER_BYTES, PRIVATE_FILE_MODE, traitsToSet } from './file-traits.ts'
 import { freeSpaceFault } from './free-space-check.ts'
 import { OriginMarks } from './origin-marks.ts'
 import { placeFile } from './place-file.ts'
@@ -54,7 +54,7 @@ export interface FileToPlace {
   part: string
   target: string
   onExists: PlacePolicy
-  traits?: FileTraits | undefined
+  traits?: FileAttributes | undefined
   /**
    * The complete content, which overwrites anything that an earlier run left in `part`. Undefined if `part` already has the
    * content; the part file is then kept on failure.
@@ -66,7 +66,7 @@ export interface FileToPlace {
 }
 
 export interface FileChange {
-  change: keyof ChangeFunctions
+  change: keyof FileChangeFunctions
   args: [path: string, ...unknown[]]
 }
 
@@ -110,7 +110,7 @@ async function changeFile({ change, args }: FileChange): Promise<StepResult<unkn
 function writeBlock({ fd, path, position, bytes, digest, key }: BlockToWrite): boolean | FaultResponse {
   try {
     if (!hash('sha256', bytes, 'buffer').equals(digest)) return false
-    const plain = applyKey(bytes, position, key)
+    const plain = applyKeystream(bytes, position, key)
     for (let at = 0; at < plain.length; ) at += writeSync(fd, plain, at, plain.length - at, position + at)
     return true
   } catch (error) {
@@ -163,7 +163,7 @@ async function renameToTarget({ part, target, onExists }: FileToPlace): Promise<
     const path = replaces && replace(part, target, replaces)
     return path === undefined ? undefined : stamped(path)
   }
-  return (await retryWhileOpen(replaceOld)) ?? stamped((await placeFile(part, target, 'rename')).path)
+  return (await retryWhileFileInUse(replaceOld)) ?? stamped((await placeFile(part, target, 'rename')).path)
 }
 
 function freeSpaceFaultFor(files: readonly FileToPlace[]): NodeFault | undefined {
@@ -212,11 +212,11 @@ function prepare({ part, bytes, size, traits = {} }: FileToPlace): number {
 }
 
 /** Sets the date and mode. Ignores errors from a disk that does not support them, because only the content matters. */
-function setTraits(fd: number, traits: FileTraits): void {
+function setTraits(fd: number, traits: FileAttributes): void {
   if (traits.modified === undefined && traits.executable === undefined && !traits.private) return
   try {
-    const head = Buffer.alloc(HEAD_BYTES)
-    if (traits.executable) readSync(fd, head, 0, HEAD_BYTES, 0)
+    const head = Buffer.alloc(MAGIC_NUMBER_BYTES)
+    if (traits.executable) readSync(fd, head, 0, MAGIC_NUMBER_BYTES, 0)
     const before = traits.executable || traits.private ? fstatSync(fd).mode : 0
     const { mode, date } = traitsToSet(traits, head, { mode: before, now: Date.now() })
     if (mode !== undefined) fchmodSync(fd, mode)

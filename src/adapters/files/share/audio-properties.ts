@@ -17,14 +17,14 @@ const PROBES = [0.2, 0.4, 0.6, 0.8]
 const PROBE_BYTES = 12_000
 const PROBE_FRAMES = 5
 
-export interface Readable {
+export interface RandomAccessFile {
   size: number
   /** Reads `length` bytes from `start`, or fewer at the end of the file. */
   read(start: number, length: number): Buffer
 }
 
 /** Returns the duration and bitrate, unrounded. Either is undefined if it is not known. */
-export function readAudioProperties(format: IFormat, file: Readable): AudioProperties {
+export function readAudioProperties(format: IFormat, file: RandomAccessFile): AudioProperties {
   const { container = '', duration, bitrate } = format
   if (container === 'Ogg') return oggProperties(format, file) ?? { duration, bitrate }
   if (container.startsWith('ADTS')) return {}
@@ -34,7 +34,7 @@ export function readAudioProperties(format: IFormat, file: Readable): AudioPrope
 /** Derives the properties from the sample count in the last Ogg page. Undefined for chained streams and damaged files. */
 function oggProperties(
   { codec, sampleRate }: IFormat,
-  { size, read }: Readable
+  { size, read }: RandomAccessFile
 ): AudioProperties | undefined {
   const first = read(0, OGG_HEADER_BYTES + 20)
   const tail = read(Math.max(0, size - 2 * OGG_PAGE_BYTES), 2 * OGG_PAGE_BYTES)
@@ -61,7 +61,7 @@ function isOggPage(bytes: Buffer): boolean {
   return bytes.length >= OGG_HEADER_BYTES && bytes.toString('latin1', 0, 4) === 'OggS'
 }
 
-function mpegProperties(format: IFormat, file: Readable): AudioProperties {
+function mpegProperties(format: IFormat, file: RandomAccessFile): AudioProperties {
   const { codecProfile = '', duration, bitrate, numberOfSamples = 0, sampleRate = 1 } = format
   if (codecProfile.startsWith('V')) return { duration, bitrate }
   const header = file.read(0, 10)

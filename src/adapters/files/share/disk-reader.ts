@@ -16,23 +16,23 @@ import { NodeError } from '../../../node/api/errors.ts'
 import type { FileMetadata, FileReader, HeldFile, OnStale } from '../../../node/holdings/ports.ts'
 import { runInSlices } from '../../../node/timing/run-in-slices.ts'
 import type { ServedFile } from '../../../swarm/ports.ts'
-import type { FileTraits } from '../../../wire/file-message.ts'
+import type { FileAttributes } from '../../../wire/file-message.ts'
 import { BLOCK_BYTES, HASH_BYTES } from '../../../wire/limits.ts'
-import { isHungDisk } from '../../os/disk-gate.ts'
-import { gateOfReal } from '../../os/disks.ts'
+import { isHungDiskError } from '../../os/disk-gate.ts'
+import { diskGateOfRealPath } from '../../os/disks.ts'
 import { stat } from '../../os/user-fs.ts'
 import { describeDiskError, isMissing } from '../common/disk-error.ts'
 import type { OpenFiles } from '../common/open-files.ts'
 import { isUnchanged, traitsIfUnchanged } from './file-metadata.ts'
 import { HandleCache } from './handle-cache.ts'
-import { batched } from './read-thread.ts'
+import { batchedWorkerCall } from './read-thread.ts'
 
 /** Interval between checks that the path still names the same file. The open file itself is checked with every block. */
 const PATH_CHECK_MS = 1_000
 /** Reads of files up to this size are batched, so that the read thread handles many in one message. */
 const MAX_GROUPED_BYTES = 64 * 1024
 
-const traitsInGroup = batched('traits', traitsOnDisk)
+const traitsInGroup = batchedWorkerCall('traits', traitsOnDisk)
 
 /** Returns the packed block digests of a file in the given state. Called only for files of more than one block. */
 type Digests = (file: FileMetadata) => Promise<Uint8Array> | Uint8Array | undefined
@@ -41,7 +41,7 @@ export class DiskReader implements FileReader, OpenFiles {
   readonly locate?: NonNullable<FileReader['locate']>
   readonly #digests: Digests
   readonly #handles = new HandleCache()
-  readonly #readInGroup = batched('content', (file: FileMetadata) => this.#read(file, 0))
+  readonly #readInGroup = batchedWorkerCall('content', (file: FileMetadata) => this.#read(file, 0))
 
   constructor(digests: Digests, locate?: FileReader['locate']) {
     if (locate !== undefined) this.locate = locate
@@ -70,12 +70,12 @@ export class DiskReader implements FileReader, OpenFiles {
   }
 
   /** Returns undefined if the file is missing or has changed, and `unknown` if its disk is not responding. */
-  async #traitsOf(file: FileMetadata): Promise<FileTraits | 'unknown' | undefined> {
+  async #traitsOf(file: FileMetadata): Promise<FileAttributes | 'unknown' | undefined> {
     try {
       return await currentTraits(file)
     } catch (error) {
       // A deleted file and an unreadable one look the same to the requester.
-      return isHungDisk(error) ? 'unknown' : undefined
+      return isHungDiskError(error) ? 'unknown' : undefined
     }
   }
 
@@ -157,14 +157,14 @@ export class DiskReader implements FileReader, OpenFiles {
 }
 
 function isGrouped({ size, absolute }: FileMetadata): boolean {
-  return size <= MAX_GROUPED_BYTES && gateOfReal(absolute) === undefined
+  return size <= MAX_GROUPED_BYTES && diskGateOfRealPath(absolute) === undefined
 }
 
-function currentTraits(file: FileMetadata): Promise<FileTraits | undefined> {
+function currentTraits(file: FileMetadata): Promise<FileAttributes | undefined> {
   return isGrouped(file) ? traitsInGroup(file) : traitsOnDisk(file)
 }
 
-async function traitsOnDisk(file: FileMetadata): Promise<FileTraits | undefined> {
+async function traitsOnDisk(file: FileMetadata): Promise<FileAttributes | undefined> {
   return traitsIfUnchanged(file, await stat(file.absolute, { bigint: true }))
 }
 
@@ -172,6 +172,6 @@ async function traitsOnDisk(file: FileMetadata): Promise<FileTraits | undefined>
 function readError(error: unknown, name: string): unknown {
   if (error instanceof ContentError || error instanceof RangeError) return error
   if (isMissing(error)) return new ContentError({ code: 'vanished', name }, { cause: error })
-  const why = isHungDisk(error) ? 'its disk is not responding' : describeDiskError(error)
+  const why = isHungDiskError(error) ? 'its disk is not responding' : describeDiskError(error)
   return new NodeError({ code: 'disk', message: `cannot read ${name}: ${why}` }, { cause: error })
 }

@@ -4,7 +4,7 @@
 
 import { type BigIntStats, constants, openSync, readSync } from 'node:fs'
 import type { FileMetadata, RootMetadata } from '../../../node/share/share-ports.ts'
-import type { FileTraits } from '../../../wire/file-message.ts'
+import type { FileAttributes } from '../../../wire/file-message.ts'
 import { stableAttributesOf } from '../../os/disks.ts'
 import { READ_FLAGS } from '../common/read-flags.ts'
 import { traitsOf } from '../download/file-traits.ts'
@@ -50,7 +50,7 @@ export function fileMetadataOf(absolute: string, stats: BigIntStats | PackedStat
 }
 
 /** Permission bits, and the modification time in ms since the epoch. */
-export function metadataOf({ mode, mtimeMs }: BigIntStats): { mode: number; modified: number } {
+export function modeAndMtimeOf({ mode, mtimeMs }: BigIntStats): { mode: number; modified: number } {
   return { mode: Number(mode) & 0o777, modified: Number(mtimeMs) }
 }
 
@@ -65,7 +65,7 @@ export function isUnchanged(file: FileMetadata, stats: BigIntStats): boolean {
   )
 }
 
-export function traitsIfUnchanged(file: FileMetadata, stats: BigIntStats): FileTraits | undefined {
+export function traitsIfUnchanged(file: FileMetadata, stats: BigIntStats): FileAttributes | undefined {
   return isUnchanged(file, stats) ? traitsOf(stats) : undefined
 }
 
@@ -81,7 +81,7 @@ export function rootMetadataOf(real: string, stats: BigIntStats): RootMetadata |
   }
 }
 
-export function neededAccess({ kind }: RootMetadata): number {
+export function requiredAccessMode({ kind }: RootMetadata): number {
   return kind === 'file' ? constants.R_OK : constants.R_OK | constants.X_OK
 }
 

@@ -13,11 +13,11 @@ export interface FolderNames {
  * Sorts names that were read as text. Returns undefined if a name may have been malformed; the folder must then be read as bytes,
  * which is much slower.
  */
-export function namesOfText(names: string[]): FolderNames | undefined {
+export function folderNamesFromStrings(names: string[]): FolderNames | undefined {
   return names.some(name => name.includes('\ufffd')) ? undefined : { good: names.sort(), bad: [] }
 }
 
-export function namesOfBytes(names: Buffer[]): FolderNames {
+export function folderNamesFromBuffers(names: Buffer[]): FolderNames {
   const { good = [], bad = [] } = Object.groupBy(names, name => (isUtf8(name) ? 'good' : 'bad'))
   return { good: good.map(String).sort(), bad: bad.map(name => name.toString('latin1')) }
 }

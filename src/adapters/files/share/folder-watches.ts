@@ -6,7 +6,7 @@ import { MultiMap } from '../../../base/multi-map.ts'
 import type { DiskGate } from '../../os/disk-gate.ts'
 import { limitHeapGrowth } from '../../os/heap.ts'
 import { errorCode } from '../common/disk-error.ts'
-import { type FolderListener, type SystemWatch, startWatch, startWatchOn } from './system-watch.ts'
+import { type FolderListener, type SystemWatch, startGatedWatch, startWatch } from './system-watch.ts'
 
 /**
  * The number of events in one event-loop tick above which others may have been lost: Linux queues 16,384 per process (see
@@ -68,7 +68,7 @@ export class FolderWatches {
     const watched =
       this.#watched.get(key) ??
       new SharedWatch(key, this.#onWatchEvent, own =>
-        gate ? startWatchOn(gate, folder, recursive, own) : startWatch(folder, recursive, own)
+        gate ? startGatedWatch(gate, folder, recursive, own) : startWatch(folder, recursive, own)
       )
     if (this.#watched.set(key, watched).size === MANY_FOLDERS) this.#heapLimit ??= limitHeapGrowth()
     if (listener.only === undefined) watched.listeners = watched.listeners.concat(listener)
@@ -80,7 +80,7 @@ export class FolderWatches {
   }
 
   /** Resolves when the watch has started. If it cannot start, the listener is removed. */
-  async started(watch: FolderWatch, listener: FolderListener): Promise<void> {
+  async waitUntilStarted(watch: FolderWatch, listener: FolderListener): Promise<void> {
     await watch.watcher.started?.catch(error => {
       this.remove(watch, listener)
       throw error

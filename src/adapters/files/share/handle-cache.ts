@@ -4,7 +4,7 @@
  */
 
 import { basename, dirname, join } from 'node:path'
-import { gateOfReal } from '../../os/disks.ts'
+import { diskGateOfRealPath } from '../../os/disks.ts'
 import { type FileHandle, open, realpath } from '../../os/user-fs.ts'
 import type { OpenFiles } from '../common/open-files.ts'
 import { READ_FLAGS } from '../common/read-flags.ts'
@@ -120,7 +120,7 @@ export class HandleCache implements OpenFiles {
       return
     }
     slot.releasedAt = performance.now()
-    if (gateOfReal(path)) slot.idleTimer = setTimeout(() => this.drop(path), NETWORK_IDLE_MS).unref()
+    if (diskGateOfRealPath(path)) slot.idleTimer = setTimeout(() => this.drop(path), NETWORK_IDLE_MS).unref()
     this.#slots.delete(path)
     this.#slots.set(path, slot)
     if (this.#slots.size <= this.#options.maxIdle) return

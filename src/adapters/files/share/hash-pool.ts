@@ -12,11 +12,11 @@ import { NodeError } from '../../../node/api/errors.ts'
 import type { FileHasher, FileMetadata, HashOptions } from '../../../node/share/share-ports.ts'
 import { BLOCK_BYTES, HASH_BYTES } from '../../../wire/limits.ts'
 import type { DiskGate } from '../../os/disk-gate.ts'
-import { gateOfReal } from '../../os/disks.ts'
+import { diskGateOfRealPath } from '../../os/disks.ts'
 import { describeDiskError } from '../common/disk-error.ts'
 import { newReadThread, type ReadThread, sharedReadThread } from './read-thread.ts'
 
-/** The maximum number of blocks in a `HashUnit`: about 50 ms of work, which is how long a cancelled unit keeps running. */
+/** The maximum number of blocks in a `BlockRangeToHash`: about 50 ms of work, which is how long a cancelled unit keeps running. */
 const UNIT_BLOCKS = 64
 /** The maximum units and blocks per message: enough to make the messaging overhead small compared with the hashing. */
 const MAX_BATCH_UNITS = 64
@@ -34,7 +34,7 @@ const SMALL_FILE_BYTES = 64 * 1_024
 const STOPPING_ERROR = new Error('the node is stopping')
 
 /** A range of blocks to hash, and the expected state of their file. */
-export interface HashUnit {
+export interface BlockRangeToHash {
   file: FileMetadata
   firstBlock: number
   blocks: number
@@ -46,7 +46,7 @@ export type HashResponse =
   | { kind: 'failed'; code: string }
 
 interface Task {
-  unit: HashUnit
+  unit: BlockRangeToHash
   gate: DiskGate | undefined
   /** Whether the file has failed or is no longer wanted, so that its remaining units need not be hashed. */
   isCancelled(): boolean
@@ -86,7 +86,7 @@ export class HashPool implements FileHasher {
   }
 
   /** The number of running workers. */
-  get threads(): number {
+  get threadCount(): number {
     return this.#threads.filter(({ isRunning }) => isRunning).length
   }
 
@@ -152,7 +152,7 @@ export class HashPool implements FileHasher {
   ): Promise<Uint8Array> {
     const blocks = blockCount(file.size)
     const digests = new Uint8Array(blocks * HASH_BYTES)
-    const take = async (unit: HashUnit): Promise<void> => {
+    const take = async (unit: BlockRangeToHash): Promise<void> => {
       const response = await this.#submit(unit, () => work.dead || isWanted?.() === false)
       if (response.kind !== 'hashed') {
         work.dead = true
@@ -181,11 +181,11 @@ export class HashPool implements FileHasher {
     return digests
   }
 
-  #submit(unit: HashUnit, isCancelled: () => boolean): Promise<HashResponse> {
+  #submit(unit: BlockRangeToHash, isCancelled: () => boolean): Promise<HashResponse> {
     if (this.#stopping.signal.aborted)
       return Promise.resolve({ kind: 'failed', code: STOPPING_ERROR.message })
     return new Promise(resolve => {
-      this.#queue.push({ unit, gate: gateOfReal(unit.file.absolute), isCancelled, resolve })
+      this.#queue.push({ unit, gate: diskGateOfRealPath(unit.file.absolute), isCancelled, resolve })
       // All units submitted in this event-loop tick are dispatched together.
       if (this.#queue.length === 1) setImmediate(() => this.#dispatch())
       else if (this.#queue.length >= MAX_BATCH_UNITS * this.#maxThreads) this.#dispatch()
@@ -265,14 +265,14 @@ function isSmall({ unit, gate }: Task): boolean {
   return gate === undefined && unit.file.size < SMALL_FILE_BYTES
 }
 
-function* unitsOf(file: FileMetadata): Generator<HashUnit> {
+function* unitsOf(file: FileMetadata): Generator<BlockRangeToHash> {
   const blocks = blockCount(file.size)
   for (let firstBlock = 0; firstBlock < blocks; firstBlock += UNIT_BLOCKS) {
     yield { file, firstBlock, blocks: Math.min(UNIT_BLOCKS, blocks - firstBlock) }
   }
 }
 
-function bytesOf({ file, firstBlock, blocks }: HashUnit): number {
+function bytesOf({ file, firstBlock, blocks }: BlockRangeToHash): number {
   return Math.min(blocks * BLOCK_BYTES, file.size - firstBlock * BLOCK_BYTES)
 }
 

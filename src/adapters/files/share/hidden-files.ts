@@ -10,7 +10,7 @@ const MAX_SEPARATE_LISTINGS = 8
 const MAX_LISTING_BYTES = 256 * 1024 ** 2
 
 /** Returns the absolute paths of the hidden entries of a folder. */
-export type ListHidden = (
+export type HiddenFileLister = (
   folder: string,
   options: { recursive: boolean; signal: AbortSignal }
 ) => Promise<string[]>
@@ -18,7 +18,7 @@ export type ListHidden = (
 /** The hidden files of one share during one scan. Starts a bounded number of processes. */
 export class HiddenFiles {
   readonly #root: string
-  readonly #list: ListHidden
+  readonly #list: HiddenFileLister
   readonly #signal: AbortSignal
   readonly #folders = new Map<string, Promise<Set<string>>>()
   #tree: Promise<Set<string>> | undefined
@@ -26,14 +26,14 @@ export class HiddenFiles {
   /** Set when a listing failed. The affected files count as visible. */
   failure: Error | undefined
 
-  constructor(root: string, list: ListHidden, signal: AbortSignal) {
+  constructor(root: string, list: HiddenFileLister, signal: AbortSignal) {
     this.#root = root
     this.#list = list
     this.#signal = signal
   }
 
   /** Prepares for a scan of the whole share. The listing starts on first use, so that it never outlives the scan. */
-  expectWholeTree(): void {
+  prepareFullScan(): void {
     this.#isFullScan = true
   }
 
@@ -70,7 +70,7 @@ function keyOf(path: string): string {
   return path.normalize('NFC').toLowerCase()
 }
 
-const listWithDir: ListHidden = async (folder, { recursive, signal }) => {
+const listWithDir: HiddenFileLister = async (folder, { recursive, signal }) => {
   const SystemRoot = windowsFolder()
   // The folder is passed in a variable, so cmd does not interpret its name. `dir` fails when it finds nothing.
   const command = `dir /a:h /b ${recursive ? '/s ' : ''}"%FOLDER%" 2>nul & exit 0`
@@ -90,4 +90,5 @@ const listWithDir: ListHidden = async (folder, { recursive, signal }) => {
 }
 
 /** The platform's function for listing hidden files. Undefined on systems where only a leading dot hides a file. */
-export const listHidden: ListHidden | undefined = process.platform === 'win32' ? listWithDir : undefined
+export const listHiddenFiles: HiddenFileLister | undefined =
+  process.platform === 'win32' ? listWithDir : undefined

@@ -10,7 +10,7 @@ import { isHiddenName } from '../../../base/hidden-name.ts'
 import { open } from '../../os/user-fs.ts'
 import { describeDiskError, isMissing } from '../common/disk-error.ts'
 import { READ_FLAGS } from '../common/read-flags.ts'
-import { type IgnoreLine, ignoreLines } from './ignore-text.ts'
+import { decodeIgnoreLines, type IgnoreLine } from './ignore-text.ts'
 
 /** The name of an ignore file. It may be in any folder of a share, and uses .gitignore syntax. */
 export const IGNORE_FILE = '.p2pignore'
@@ -89,7 +89,7 @@ export async function readIgnoreFiles(absolute: string, path: string): Promise<I
   const files = await Promise.all(
     IGNORE_FILES.map(async name => {
       try {
-        const lines = ignoreLines(await readSmallFile(join(absolute, name)))
+        const lines = decodeIgnoreLines(await readSmallFile(join(absolute, name)))
         return [{ path: path === '' ? name : `${path}/${name}`, lines }]
       } catch (error) {
         if (isMissing(error)) return []

@@ -17,7 +17,7 @@ export interface IgnoreLine {
 }
 
 /** Decodes an ignore file into lines. @throws if its encoding cannot be determined */
-export function ignoreLines(bytes: Buffer): IgnoreLine[] {
+export function decodeIgnoreLines(bytes: Buffer): IgnoreLine[] {
   const encoding = utf16Of(bytes)
   const lines =
     encoding == null

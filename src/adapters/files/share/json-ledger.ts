@@ -6,8 +6,8 @@ import { existsSync, readFileSync, rmSync, statSync } from 'node:fs'
 import * as z from 'zod'
 import type { LegacyLedger, PrivateFile } from '../../../node/share/privacy/ports.ts'
 import { privatePathKey } from '../../../node/share/privacy/private-paths.ts'
-import { inData } from '../../../node/stored-state.ts'
-import { setAside, syncFolder } from '../../os/atomic-write.ts'
+import { dataPath } from '../../../node/stored-state.ts'
+import { quarantineFile, syncFolder } from '../../os/atomic-write.ts'
 import { diskError, isMissing } from '../common/disk-error.ts'
 import { LossMarker } from '../common/loss-marker.ts'
 
@@ -40,9 +40,9 @@ export class JsonLedger implements LegacyLedger {
 
   constructor(data: string) {
     this.#data = data
-    this.#files = inData(data, 'private-files.json')
-    this.#paths = inData(data, 'private-paths.json')
-    this.#marker = inData(data, 'private-files.damaged')
+    this.#files = dataPath(data, 'private-files.json')
+    this.#paths = dataPath(data, 'private-paths.json')
+    this.#marker = dataPath(data, 'private-files.damaged')
   }
 
   stamp(): string {
@@ -68,8 +68,8 @@ export class JsonLedger implements LegacyLedger {
   }
 
   async remove(onCorrupt: (path: string, error: unknown) => void): Promise<void> {
-    for (const lossMarker of this.#lossMarkers()) await lossMarker.release()
-    for (const [path, error] of this.#damage) if (existsSync(path)) onCorrupt(setAside(path), error)
+    for (const lossMarker of this.#lossMarkers()) await lossMarker.remove()
+    for (const [path, error] of this.#damage) if (existsSync(path)) onCorrupt(quarantineFile(path), error)
     for (const path of this.#parts()) rmSync(path, { force: true })
     await syncFolder(this.#data)
   }
@@ -84,7 +84,7 @@ export class JsonLedger implements LegacyLedger {
 
   #lossMarkers(): LossMarker[] {
     return [this.#files, this.#paths].flatMap(list =>
-      ['', '.journal', '.versions'].flatMap(suffix => LossMarker.of(list, suffix) ?? [])
+      ['', '.journal', '.versions'].flatMap(suffix => LossMarker.forFile(list, suffix) ?? [])
     )
   }
 
@@ -93,8 +93,8 @@ export class JsonLedger implements LegacyLedger {
     const text = readIfPresent(path)?.toString()
     if (
       text === undefined
-        ? LossMarker.of(path)?.expectedBytes()
-        : LossMarker.of(path, '.versions')?.isSuperseded(text)
+        ? LossMarker.forFile(path)?.expectedBytes()
+        : LossMarker.forFile(path, '.versions')?.isSuperseded(text)
     )
       this.#damage.set(path, new Error(`${path} is missing, or is an old copy`))
     for (const element of this.#attempt(path, () => LIST.parse(JSON.parse(text ?? '[]'))) ?? []) {
@@ -104,7 +104,7 @@ export class JsonLedger implements LegacyLedger {
     const journal = `${path}.journal`
     const bytes = readIfPresent(journal) ?? Buffer.alloc(0)
     // A line without a trailing newline is an unfinished write, and does not count.
-    if (bytes.lastIndexOf('\n') + 1 < (LossMarker.of(path, '.journal')?.expectedBytes() ?? 0))
+    if (bytes.lastIndexOf('\n') + 1 < (LossMarker.forFile(path, '.journal')?.expectedBytes() ?? 0))
       this.#damage.set(journal, new Error(`${journal} is missing or truncated`))
     for (const line of bytes.toString().split('\n').slice(0, -1))
       this.#attempt(journal, () => {

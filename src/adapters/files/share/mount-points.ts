@@ -3,7 +3,7 @@
  */
 
 import { dirname, join } from 'node:path'
-import { containsReal, pathInside } from '../../../node/share/share-refusals.ts'
+import { containsRealPath, pathInside } from '../../../node/share/share-refusals.ts'
 import { readFile, stat } from '../../os/user-fs.ts'
 import { isMissing } from '../common/disk-error.ts'
 
@@ -12,7 +12,7 @@ export async function mountPointsAmong(root: string, folders: ReadonlySet<string
   const listed = process.platform === 'linux' ? await listedMounts() : undefined
   if (listed !== undefined)
     return listed
-      .filter(mount => containsReal(root, mount))
+      .filter(mount => containsRealPath(root, mount))
       .map(mount => pathInside(root, mount).normalize('NFC'))
       .filter(inside => folders.has(inside))
   const found: string[] = []

@@ -47,16 +47,16 @@ const macDisks = new Map<string, string | undefined>()
  * @param type - the file system type from `statfs`
  * @param device - the device number from `stat`
  */
-export function networkDisk(type: number, device: number): string | undefined {
+export function linuxNetworkDiskType(type: number, device: number): string | undefined {
   if (type === FUSE) return hasBlockDevice(device) ? undefined : 'FUSE'
   return NETWORK_DISKS.get(type)
 }
 
-/** Like `networkDisk`, but for any platform. */
-export function networkDiskAt(path: string, type: number, device: number): string | undefined {
+/** Like `linuxNetworkDiskType`, but for any platform. */
+export function networkDiskTypeAt(path: string, type: number, device: number): string | undefined {
   try {
     if (process.platform === 'win32') return windowsDisk(realpathSync.native(path))
-    if (process.platform !== 'darwin') return networkDisk(type, device)
+    if (process.platform !== 'darwin') return linuxNetworkDiskType(type, device)
     const key = `${device} ${type}`
     if (!macDisks.has(key)) macDisks.set(key, macDisk(realpathSync.native(path)))
     return macDisks.get(key)
@@ -68,7 +68,7 @@ export function networkDiskAt(path: string, type: number, device: number): strin
 
 /** Whether a folder is on a network disk. */
 export function isOnNetworkDisk(folder: string): boolean {
-  return networkDiskAt(folder, statfsSync(folder).type, statSync(folder).dev) !== undefined
+  return networkDiskTypeAt(folder, statfsSync(folder).type, statSync(folder).dev) !== undefined
 }
 
 /** Detects a network disk on Windows, where `statfs` gives no type but the real path on a mapped drive is a UNC path. */

@@ -25,7 +25,7 @@ export const sharedReadThread = newReadThread()
  *
  * @param direct - makes the same call without the thread; used while there are few calls
  */
-export function batched<Item extends CallRequest['items'][number], Result>(
+export function batchedWorkerCall<Item extends CallRequest['items'][number], Result>(
   call: CallName,
   direct?: (item: Item) => Promise<Result>
 ): (item: Item) => Promise<Result> {

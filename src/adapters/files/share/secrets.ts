@@ -92,15 +92,15 @@ export async function detectSecret(
 
 /** Whether a file is a group backup, under any name, also after an editor has saved it. @throws when it cannot be read */
 export async function isGroupBackup(absolute: string): Promise<boolean> {
-  return startsGroupBackup(await firstBytes(absolute, BACKUP_PREFIX_BYTES))
+  return hasGroupBackupPrefix(await firstBytes(absolute, BACKUP_PREFIX_BYTES))
 }
 
-export function startsGroupBackup(bytes: Buffer): boolean {
+export function hasGroupBackupPrefix(bytes: Buffer): boolean {
   return GROUP_BACKUP.test(bytes.toString(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf16le' : 'latin1'))
 }
 
 /** Whether a path, with parts joined by `/`, is a well-known location of credentials or is inside one. */
-export function holdsCredentials(path: string, isFolder: boolean): boolean {
+export function isCredentialPath(path: string, isFolder: boolean): boolean {
   if (!path.startsWith('.') && !path.includes('/.')) return false
   const names = path.split('/').map(name => name.toLowerCase().replace(COPY_SUFFIX, ''))
   if (names.some(name => CREDENTIAL_FOLDER.test(name))) return true

@@ -4,7 +4,7 @@
 import { dirname } from 'node:path'
 import * as z from 'zod'
 import type { AudienceGrant, SavedShare, ShareStore } from '../../../node/share/share-ports.ts'
-import { inData } from '../../../node/stored-state.ts'
+import { dataPath } from '../../../node/stored-state.ts'
 import { JournaledList } from '../common/journaled-list.ts'
 import { JsonFile, type StateFileOptions } from '../common/state-files.ts'
 
@@ -48,7 +48,7 @@ export class JsonShareStore extends JournaledList<SavedShare> implements ShareSt
   constructor(path: string, options?: StateFileOptions) {
     super(path, { schema: SHARE, keyOf: ({ id }) => id }, options)
     this.#revokedFile = new JsonFile(
-      inData(dirname(path), 'revoked-shares.json'),
+      dataPath(dirname(path), 'revoked-shares.json'),
       { schema: z.array(z.string()), empty: [] },
       options
     )

@@ -57,7 +57,7 @@ function onError(this: { listener: FolderListener }): void {
   this.listener.onEvent('rename', null)
 }
 
-export function startWatchOn(
+export function startGatedWatch(
   gate: DiskGate,
   folder: string,
   recursive: boolean,

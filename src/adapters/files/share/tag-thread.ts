@@ -7,7 +7,7 @@ import { Counters } from '../../../base/counters.ts'
 import type { MusicFile, TagReader } from '../../../node/share/tags/ports.ts'
 import type { MusicMetadata } from '../../../wire/tags.ts'
 import type { DiskGate } from '../../os/disk-gate.ts'
-import { gateOfReal } from '../../os/disks.ts'
+import { diskGateOfRealPath } from '../../os/disks.ts'
 import { RequestThread } from '../../os/request-thread.ts'
 import { workerScript } from '../../os/workers.ts'
 
@@ -28,7 +28,7 @@ export class TagThread implements TagReader {
 
   async read(files: readonly MusicFile[], signal: AbortSignal): Promise<Array<MusicMetadata | undefined>> {
     const read = new Map<MusicFile, MusicMetadata | undefined>()
-    for (const [gate, all] of Map.groupBy(files, ({ file }) => gateOfReal(file.absolute))) {
+    for (const [gate, all] of Map.groupBy(files, ({ file }) => diskGateOfRealPath(file.absolute))) {
       const thread = this.#threads.get(gate) ?? new RequestThread(workerScript('tag-worker', import.meta))
       this.#threads.set(gate, thread)
       // On a network disk, send one file per request, because the `DiskGate` would mistake a long request for a hung disk.

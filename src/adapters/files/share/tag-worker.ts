@@ -8,7 +8,7 @@ import type { MusicFile } from '../../../node/share/tags/ports.ts'
 import { MAX_TAG_BYTES } from '../../../wire/limits.ts'
 import { ARTIST_SEPARATOR, audioPropertiesOf, type MusicMetadata } from '../../../wire/tags.ts'
 import { serveRequests } from '../../os/request-thread.ts'
-import { type Readable, readAudioProperties } from './audio-properties.ts'
+import { type RandomAccessFile, readAudioProperties } from './audio-properties.ts'
 import { isUnchanged, openToRead, readFully } from './file-metadata.ts'
 import type { TagResponse } from './tag-thread.ts'
 
@@ -65,7 +65,7 @@ async function parse(fd: number, { file, mime }: MusicFile): Promise<TagResponse
   return { tags: {}, problem }
 }
 
-function tagsOf({ common, native, format }: IAudioMetadata, file: Readable): MusicMetadata {
+function tagsOf({ common, native, format }: IAudioMetadata, file: RandomAccessFile): MusicMetadata {
   // The parser splits names in ID3v2.2 and ID3v2.3 at slashes, even AC/DC.
   const frames = native['ID3v2.3'] ?? native['ID3v2.2'] ?? []
   const namesIn = (ids: string[], parsed: readonly string[] = []): readonly string[] => {

@@ -47,7 +47,7 @@ export class UnmatchedRules {
     }
   }
 
-  remarks(): string[] {
+  warnings(): string[] {
     const unmatched = this.#rules.filter(rule => !rule.isMatched && !isIgnoredAnyway(rule))
     const all = [...this.#guesses, ...unmatched.map(({ remark }) => remark)]
     const more = all.length - MAX_REMARKS

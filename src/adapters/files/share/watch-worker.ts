@@ -2,7 +2,7 @@
  * Worker thread: holds the watches on one network disk. Starting a watch is synchronous, and waits for the disk.
  */
 import type { FSWatcher } from 'node:fs'
-import { notify, serveRequests } from '../../os/request-thread.ts'
+import { notifyMainThread, serveRequests } from '../../os/request-thread.ts'
 import { errorCode } from '../common/disk-error.ts'
 import { startWatch, type WatchCommand, type WatchEvent } from './system-watch.ts'
 
@@ -15,7 +15,7 @@ serveRequests(({ id, start }: WatchCommand): string | undefined => {
     if (start)
       watchers.set(
         id,
-        startWatch(...start, { onEvent: (...event) => notify([id, ...event] satisfies WatchEvent) })
+        startWatch(...start, { onEvent: (...event) => notifyMainThread([id, ...event] satisfies WatchEvent) })
       )
     return undefined
   } catch (error) {

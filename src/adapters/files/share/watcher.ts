@@ -9,12 +9,12 @@
 import { basename, dirname, join, sep } from 'node:path'
 import type { ShareWatch, ShareWatcher } from '../../../node/share/share-ports.ts'
 import { forEachLimit } from '../../../node/timing/for-each-limit.ts'
-import { isHungDisk } from '../../os/disk-gate.ts'
-import { gateOf } from '../../os/disks.ts'
+import { isHungDiskError } from '../../os/disk-gate.ts'
+import { diskGateOf } from '../../os/disks.ts'
 import { lstat, readdir, statfs } from '../../os/user-fs.ts'
 import { type FolderWatch, FolderWatches, isOutOfWatches } from './folder-watches.ts'
 import { IgnoreRules, isIgnoreFile, readIgnoreFiles } from './ignore-rules.ts'
-import { networkDiskAt } from './network-disk.ts'
+import { networkDiskTypeAt } from './network-disk.ts'
 import type { FolderListener } from './system-watch.ts'
 
 /** The quiet period after which changes are reported, and the maximum delay if changes keep arriving, in ms. */
@@ -66,14 +66,14 @@ export class Watcher implements ShareWatcher {
   }
 
   /** The number of watched folders, across all shares. */
-  get folders(): number {
+  get folderCount(): number {
     return this.#folders.size
   }
 
   async watch(root: string, changed: ChangeListener, isSelective = false): Promise<ShareWatch> {
     const stats = await lstat(root)
     const { type } = await this.#statDisk(root)
-    const tree = new TreeWatch(root, this.#folders, changed, networkDiskAt(root, type, stats.dev))
+    const tree = new TreeWatch(root, this.#folders, changed, networkDiskTypeAt(root, type, stats.dev))
     if (isSelective) tree.included = new Set()
     if (stats.isDirectory()) await tree.watchFolder()
     else await tree.watchFile()
@@ -125,7 +125,7 @@ class TreeWatch implements ShareWatch {
     return this.#unwatched.size > 0 || this.#hasGaps
   }
 
-  unwatched(): string[] | undefined {
+  unwatchedPaths(): string[] | undefined {
     if (this.#networkDisk !== undefined || this.#unwatched.has('')) return undefined
     return Array.from(this.#unwatched, prefix => prefix.slice(0, -1))
   }
@@ -146,13 +146,13 @@ class TreeWatch implements ShareWatch {
 
   async watchFile(): Promise<void> {
     const name = basename(this.#root)
-    const gate = await gateOf(this.#root, false)
+    const gate = await diskGateOf(this.#root, false)
     const onEvent: OnEvent = () => this.#queueChange('', false)
     const folder = new WatchedFolder('', new IgnoreRules(), onEvent, listener =>
       this.#folders.add(dirname(this.#root), false, gate, Object.assign(listener, { only: name }))
     )
     this.#watched.set('', folder)
-    await this.#folders.started(folder.watch, folder)
+    await this.#folders.waitUntilStarted(folder.watch, folder)
   }
 
   async close(): Promise<void> {
@@ -169,7 +169,7 @@ class TreeWatch implements ShareWatch {
   /** Watches a folder and its subfolders. @param above - the rules of the parent folder */
   async #watchTree(prefix: string, above: IgnoreRules): Promise<void> {
     const absolute = join(this.#root, prefix)
-    const gate = await gateOf(absolute)
+    const gate = await diskGateOf(absolute)
     if (this.#closed || this.#watched.has(prefix)) return
     const parent = this.#parentOf(prefix)
     if (parent !== undefined) parent.below = (parent.below ?? new Set<string>()).add(prefix)
@@ -180,7 +180,7 @@ class TreeWatch implements ShareWatch {
         this.#folders.add(absolute, WATCHES_TREES, gate, listener)
       )
       this.#watched.set(prefix, folder)
-      await this.#folders.started(folder.watch, folder)
+      await this.#folders.waitUntilStarted(folder.watch, folder)
       const entries = await readdir(absolute, { withFileTypes: true })
       if (entries.some(({ name }) => isIgnoreFile(name)))
         folder.rules = await rulesOf(absolute, prefix, above)
@@ -201,7 +201,7 @@ class TreeWatch implements ShareWatch {
   }
 
   #onFailure(error: unknown): undefined {
-    this.#hasGaps ||= isHungDisk(error)
+    this.#hasGaps ||= isHungDiskError(error)
   }
 
   readonly #onEvent: OnEvent = (prefix, type, name) => {

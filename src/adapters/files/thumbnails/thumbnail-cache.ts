@@ -3,7 +3,7 @@
  */
 import { mkdir, readdir, readFile, rm, stat, statfs } from 'node:fs/promises'
 import { join } from 'node:path'
-import { RESERVE_BYTES } from '../../../node/download/disk-full.ts'
+import { DISK_RESERVE_BYTES } from '../../../node/download/disk-full.ts'
 import type { ThumbnailCache } from '../../../node/thumbnails/ports.ts'
 import type { ThumbnailSize } from '../../../wire/thumbnail-message.ts'
 import { writeAtomically } from '../../os/atomic-write.ts'
@@ -39,7 +39,7 @@ export class DiskThumbnailCache implements ThumbnailCache {
     try {
       const bytes = sizeOnDisk(jpeg.length)
       await mkdir(this.#folder, { recursive: true, mode: 0o700 })
-      if (freeBytes(await statfs(this.#folder)) < RESERVE_BYTES + bytes) return
+      if (freeBytes(await statfs(this.#folder)) < DISK_RESERVE_BYTES + bytes) return
       if (this.#availableBytes < bytes) await this.#evict()
       this.#availableBytes -= bytes
       await writeAtomically(this.#pathOf(cid, size), jpeg, { durable: false })

@@ -22,7 +22,7 @@ export interface DecodeRequest {
   size: ThumbnailSize
 }
 
-export type FromDecoder =
+export type DecoderMessage =
   | { kind: 'made'; jpeg: Uint8Array }
   | { kind: 'needs'; block: number }
   | { kind: 'none' | 'unavailable'; problem: string }
@@ -72,7 +72,7 @@ export class ThumbnailProcess implements ThumbnailDecoder {
     size: ThumbnailSize,
     signal: AbortSignal
   ): Promise<Uint8Array> {
-    const messages = on(child, 'message', { signal, close: ['exit'] }) as AsyncIterable<[FromDecoder]>
+    const messages = on(child, 'message', { signal, close: ['exit'] }) as AsyncIterable<[DecoderMessage]>
     const request: DecodeRequest = {
       fileBytes: file.size,
       trackMime: isAudio(file) ? file.mime : undefined,

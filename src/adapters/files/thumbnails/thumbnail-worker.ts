@@ -4,7 +4,7 @@
 import type Vips from 'wasm-vips'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import { THUMBNAIL_LIMITS } from '../../../wire/thumbnail-message.ts'
-import type { DecodeRequest, FromDecoder } from './thumbnail-process.ts'
+import type { DecodeRequest, DecoderMessage } from './thumbnail-process.ts'
 
 /** The maximum number of blocks read from a picture, and from the parts of a track that hold its tags. */
 const MAX_BLOCKS = { picture: 40, track: 18 }
@@ -23,7 +23,7 @@ const loading = loadDecoder().catch(String)
 process.on('disconnect', () => process.kill(process.pid, 'SIGKILL'))
 process.on('message', async (request: DecodeRequest) => process.send?.(await respond(request)))
 
-async function respond(request: DecodeRequest): Promise<FromDecoder> {
+async function respond(request: DecodeRequest): Promise<DecoderMessage> {
   const vips = await loading
   if (typeof vips === 'string') return { kind: 'unavailable', problem: vips }
   const { fileBytes, trackMime, size } = request
@@ -45,7 +45,7 @@ function readerOf(fileBytes: number, maxBlocks: number): Read {
   const blocks = new Map<number, Buffer>()
   const fetch = async (block: number): Promise<Buffer> => {
     const bytes = Buffer.alloc(Math.min(BLOCK_BYTES, fileBytes - block * BLOCK_BYTES))
-    process.send?.({ kind: 'needs', block } satisfies FromDecoder)
+    process.send?.({ kind: 'needs', block } satisfies DecoderMessage)
     for (let at = 0; at < bytes.length; ) at += (await input.next()).value.copy(bytes, at)
     return bytes
   }

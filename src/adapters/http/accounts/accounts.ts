@@ -7,7 +7,7 @@ import { isIPv6 } from 'node:net'
 import { PeerBuckets } from '../../../base/peer-buckets.ts'
 import type { StoredList } from '../../../base/ports.ts'
 import type { Role } from '../../../node/api/account-shapes.ts'
-import { conflict, notFound } from '../../../node/api/errors.ts'
+import { conflictError, notFoundError } from '../../../node/api/errors.ts'
 import { HttpError } from '../errors.ts'
 import { Passwords } from './passwords.ts'
 
@@ -74,13 +74,13 @@ export class Accounts {
     )
   }
 
-  /** @throws NodeError `conflict` when the name is taken */
+  /** @throws NodeError `conflictError` when the name is taken */
   async add(name: string, password: string, role: Role): Promise<Account> {
     const hash = await this.#passwords.hash(password)
     if (this.#accounts.some(account => account.name === name))
-      throw conflict(`account ${name} already exists`)
+      throw conflictError(`account ${name} already exists`)
     if (this.#accounts.length >= MAX_ACCOUNTS)
-      throw conflict(`a node can have at most ${MAX_ACCOUNTS} accounts; remove one first`)
+      throw conflictError(`a node can have at most ${MAX_ACCOUNTS} accounts; remove one first`)
     const account = { name, role, createdAt: this.#now(), password: hash }
     await this.#save([...this.#accounts, account])
     return toPublicAccount(account)
@@ -108,7 +108,7 @@ export class Accounts {
    */
   async login(name: string, password: string, address: string): Promise<Account> {
     const now = this.#now()
-    const buckets = [this.#byAccount.of(name, now), this.#byAddress.of(networkOf(address), now)]
+    const buckets = [this.#byAccount.forPeer(name, now), this.#byAddress.forPeer(networkOf(address), now)]
     const waitMs = Math.max(...buckets.map(bucket => bucket.waitMs(1, now)))
     if (waitMs > 0) {
       const seconds = Math.ceil(waitMs / 1_000)
@@ -131,7 +131,7 @@ export class Accounts {
 
   #find(name: string): SavedAccount {
     const account = this.#accounts.find(account => account.name === name)
-    if (account === undefined) throw notFound(`no account named ${name}`)
+    if (account === undefined) throw notFoundError(`no account named ${name}`)
     return account
   }
 

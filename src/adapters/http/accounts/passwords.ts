@@ -4,7 +4,7 @@
 
 import { randomBytes, type ScryptOptions, scrypt, timingSafeEqual } from 'node:crypto'
 import { promisify } from 'node:util'
-import { TaskLanes } from '../../../node/timing/task-lanes.ts'
+import { KeyedTaskQueue } from '../../../node/timing/keyed-task-queue.ts'
 import { HttpError } from '../errors.ts'
 
 /** One hash needs 32 MiB of memory, plus overhead. */
@@ -22,7 +22,7 @@ const derive = promisify<string, Buffer, number, ScryptOptions, Buffer>(scrypt)
 export class Passwords {
   readonly #cost: typeof COST
   readonly #prefix: string
-  readonly #lanes = new TaskLanes<'all'>(MAX_RUNNING)
+  readonly #lanes = new KeyedTaskQueue<'all'>(MAX_RUNNING)
 
   constructor(cost = COST) {
     this.#cost = cost

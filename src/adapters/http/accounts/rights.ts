@@ -36,13 +36,13 @@ export function minimumRole(method: string, url: string, prefix: string): Role {
   return operations[`${method === 'HEAD' ? 'GET' : method} ${url.slice(prefix.length)}`]?.role ?? 'admin'
 }
 
-export function isAtLeast(role: Role, minimum: Role): boolean {
+export function hasMinimumRole(role: Role, minimum: Role): boolean {
   return ROLES.indexOf(role) >= ROLES.indexOf(minimum)
 }
 
 /** @throws HttpError `forbidden` */
 export function checkRole(role: Role, minimum: Role): void {
-  if (!isAtLeast(role, minimum))
+  if (!hasMinimumRole(role, minimum))
     throw new HttpError('forbidden', `this action requires the role ${minimum}; your role is ${role}`)
 }
 
@@ -51,7 +51,7 @@ export function checkRole(role: Role, minimum: Role): void {
  *
  * @throws HttpError `forbidden`
  */
-export function checkDownload(role: Role, request: { output?: unknown; onExists?: unknown }): void {
+export function authorizeDownload(role: Role, request: { output?: unknown; onExists?: unknown }): void {
   if (role === 'admin') return
   if (request.output !== undefined || request.onExists === 'overwrite')
     throw new HttpError(

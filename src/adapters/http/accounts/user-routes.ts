@@ -2,7 +2,7 @@
  * Account management routes, for administrators.
  */
 import type { DropsApi } from '../../../node/api/api.ts'
-import { handlers } from '../operations.ts'
+import { defineHandlers } from '../operations.ts'
 import type { Accounts } from './accounts.ts'
 
 /** Identifies an account to the node. A new account with the name of a removed one inherits nothing. */
@@ -16,7 +16,7 @@ export function userHandlers(
   drops: Pick<DropsApi, 'sharedBy'>,
   endSessions: (name: string) => Promise<void>
 ) {
-  return handlers({
+  return defineHandlers({
     'GET /users': () => ({ users: accounts.list() }),
     'POST /users': ({ body }) => accounts.add(body.name, body.password, body.role),
     'DELETE /users/:name': async ({ params }) => {

@@ -14,7 +14,10 @@ const SYNONYMS: Readonly<Record<string, readonly string[]>> = {
   address: ['peer_address', 'peer', 'url']
 }
 
-export function matchFields(sent: Fields, known: readonly string[]): { fields: Fields; ignored: string[] } {
+export function resolveFieldAliases(
+  sent: Fields,
+  known: readonly string[]
+): { fields: Fields; ignored: string[] } {
   const rest = new Map(Object.entries(sent))
   const take = (names: readonly string[]): unknown => {
     const name = names.find(each => rest.has(each)) ?? ''

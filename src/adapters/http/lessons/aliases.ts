@@ -10,30 +10,30 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import * as z from 'zod'
 import { credentialsSchema } from '../../../node/api/account-shapes.ts'
 import type { FileToAdd, GuestApi, NodeApi, Peer } from '../../../node/api/api.ts'
-import { badInput, notFound } from '../../../node/api/errors.ts'
+import { badInputError, notFoundError } from '../../../node/api/errors.ts'
 import { MAX_BODY_BYTES } from '../../../node/api/limits.ts'
 import {
+  confirmHomeFolderFields,
   connectBodySchema,
   getBodySchema,
-  homeConfirmation,
   queryText,
   shareBodySchema
 } from '../../../node/api/requests.ts'
 import type { NamedFile } from '../../../node/api/search-shapes.ts'
-import { filesNamed } from '../../../node/named-files.ts'
-import { UNLISTED } from '../../../node/search/listed-rows.ts'
+import { findFilesByName } from '../../../node/named-files.ts'
+import { HIDDEN_TERMINAL } from '../../../node/search/listed-rows.ts'
 import { isInside } from '../../../node/share/share-refusals.ts'
 import { parseText } from '../../../typed/parse-target.ts'
 import type { ListedEntry } from '../../../wire/entry.ts'
-import { checkRole, isAtLeast } from '../accounts/rights.ts'
+import { checkRole, hasMinimumRole } from '../accounts/rights.ts'
 import { HttpError } from '../errors.ts'
 import type { Api } from '../operations.ts'
-import { type Callers, logout } from '../page/session-routes.ts'
-import { checkHome, refuseAudience } from '../publishing.ts'
+import { logout, type RequestAuth } from '../page/session-routes.ts'
+import { checkHomeFolderConfirmed, rejectRestrictedAudience } from '../publishing.ts'
 import { asAsyncIterable, collectSearch, type Responses, startDownload } from '../responses.ts'
 import { routeSchema } from '../route-docs.ts'
-import { leave } from '../routes.ts'
-import { matchFields } from './alias-fields.ts'
+import { leaveNetworkAfterReply } from '../routes.ts'
+import { resolveFieldAliases } from './alias-fields.ts'
 import { FormUpload } from './form-upload.ts'
 import { readMultipart } from './multipart.ts'
 
@@ -80,9 +80,9 @@ const uploadFields = shareBodySchema
   .pick({ path: true })
   .extend(named.shape)
   .partial()
-  .extend(homeConfirmation)
+  .extend(confirmHomeFolderFields)
 
-export function addAliases(app: Api, node: NodeApi, responses: Responses, callers: Callers): void {
+export function addAliases(app: Api, node: NodeApi, responses: Responses, callers: RequestAuth): void {
   // The content types that curl sends with -d and with -F.
   app.addContentTypeParser(
     'application/x-www-form-urlencoded',
@@ -114,9 +114,9 @@ export function addAliases(app: Api, node: NodeApi, responses: Responses, caller
         preValidation: async (request, reply) => {
           const upload = takesFiles && new FormUpload(node.drops, responses.signal(reply))
           const body = await postedFields(request, upload && (file => upload.add(file)))
-          await refuseAudience({ query: request.query, body })
+          await rejectRestrictedAudience({ query: request.query, body })
           // POST-only routes ignore the query string, because a password in a URL would end up in logs and histories.
-          const { fields, ignored } = matchFields(
+          const { fields, ignored } = resolveFieldAliases(
             { ...(!isPostOnly && (request.query as object)), ...body },
             upload?.hasFiles ? [] : known
           )
@@ -153,7 +153,7 @@ export function addAliases(app: Api, node: NodeApi, responses: Responses, caller
     const { name, content } = input
     if (name !== undefined && content !== undefined) return await put(node, caller, { name, content }, signal)
     const field = name === undefined ? 'name' : 'content'
-    throw badInput(
+    throw badInputError(
       field,
       `${field} is missing: send the name and content fields, or upload a file (curl -F file=@lake.txt)`
     )
@@ -167,9 +167,15 @@ export function addAliases(app: Api, node: NodeApi, responses: Responses, caller
     { isPostOnly: true }
   )
   alias('logout', 'end the current session', noParams, (_, { request }) => logout(callers, request))
-  alias('shutdown', 'stop the node', noParams, (_, { request, reply }) => leave(node, request, reply), {
-    status: 202
-  })
+  alias(
+    'shutdown',
+    'stop the node',
+    noParams,
+    (_, { request, reply }) => leaveNetworkAfterReply(node, request, reply),
+    {
+      status: 202
+    }
+  )
   alias('index', 'list the files that this node shares', noParams, files)
   alias('show_files', 'list the files that this node shares', noParams, files)
   alias('search', 'search all nodes', query, search)
@@ -179,7 +185,7 @@ export function addAliases(app: Api, node: NodeApi, responses: Responses, caller
   )
   alias('update_neighbors', 'list the current neighbours and their files', noParams, async (_, call) => {
     const neighbors = node.peers().filter(({ neighbour }) => neighbour)
-    if (!isAtLeast(callers.roleOf(call.request), 'user')) return { neighbors }
+    if (!hasMinimumRole(callers.roleOf(call.request), 'user')) return { neighbors }
     return { neighbors: await Promise.all(neighbors.map(peer => withEntries(peer, call))) }
   })
   alias('put', 'save and share text or an uploaded file', named.partial(), putOrUpload, {
@@ -196,12 +202,12 @@ export function addAliases(app: Api, node: NodeApi, responses: Responses, caller
       if (call.upload !== undefined || (path === undefined && text.content !== undefined))
         return await putOrUpload(text, call)
       if (path === undefined)
-        throw badInput(
+        throw badInputError(
           'path',
           'upload a file (curl -F file=@lake.txt), or set the path field to an absolute path on this machine'
         )
       checkRole(callers.roleOf(call.request), 'admin')
-      await checkHome({ path, yes })
+      await checkHomeFolderConfirmed({ path, yes })
       call.ignored.push(...Object.keys(text))
       return await node.share(path)
     },
@@ -240,7 +246,10 @@ async function postedFields(
  */
 async function withEntries(peer: Peer, { caller, signal }: Call): Promise<object> {
   const entries: ListedEntry[] = []
-  const options = { signal: AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]), terminal: UNLISTED }
+  const options = {
+    signal: AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]),
+    terminal: HIDDEN_TERMINAL
+  }
   try {
     for await (const entry of caller.browse(peer.peerId, options)) {
       if (entries.length === MAX_LISTED) return { ...peer, entries, truncated: true }
@@ -311,9 +320,9 @@ async function targetOf(
   signal: AbortSignal
 ): Promise<{ target: string; first?: NamedFile; more?: { sameName: string[] } }> {
   if (['link', 'encrypted', 'peer'].includes(parseText(wanted).kind)) return { target: wanted }
-  const [first, ...others] = (await filesNamed(node, wanted, signal)).files
+  const [first, ...others] = (await findFilesByName(node, wanted, signal)).files
   if (first === undefined)
-    throw notFound(`no reachable node has a file named ${wanted}`, 'sources-unreachable')
+    throw notFoundError(`no reachable node has a file named ${wanted}`, 'sources-unreachable')
   return {
     target: first.link,
     first,

@@ -11,17 +11,17 @@ import * as z from 'zod'
 import { isHiddenName } from '../../../base/hidden-name.ts'
 import { freeBuffer } from '../../../base/read-buffers.ts'
 import type { FileToAdd, NodeApi, PutRequest, Replica } from '../../../node/api/api.ts'
-import { badInput } from '../../../node/api/errors.ts'
+import { badInputError } from '../../../node/api/errors.ts'
 import type { Folder } from '../../../node/api/file-shapes.ts'
 import { ResumableUploads } from '../../../node/receive/resumable-uploads.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { readdir, stat } from '../../os/user-fs.ts'
 import { checkRole } from '../accounts/rights.ts'
 import { HttpError } from '../errors.ts'
-import { handlers } from '../operations.ts'
+import { defineHandlers } from '../operations.ts'
 import { containsHome } from '../publishing.ts'
 import type { Responses } from '../responses.ts'
-import type { Callers } from './session-routes.ts'
+import type { RequestAuth } from './session-routes.ts'
 
 /** The maximum number of entries in a folder listing. */
 const MAX_ENTRIES = 1_000
@@ -43,7 +43,7 @@ type Body = Omit<FileToAdd, 'path'>
 export function fileHandlers(
   owner: NodeApi,
   responses: Responses,
-  { roleOf, accountOf }: Callers,
+  { roleOf, accountOf }: RequestAuth,
   onError: (error: unknown) => void
 ) {
   const uploads = new ResumableUploads<object>({ clock: systemClock, signal: responses.closing, onError })
@@ -60,7 +60,8 @@ export function fileHandlers(
     const { headers, url, raw } = request
     if (headers['upload-id'] === undefined) return await save(bodyOf(request), responses.signal(reply))
     const { data, error } = resumeSchema.safeParse(headers)
-    if (data === undefined) throw badInput('headers', `${error.issues[0]?.path}: ${error.issues[0]?.message}`)
+    if (data === undefined)
+      throw badInputError('headers', `${error.issues[0]?.path}: ${error.issues[0]?.message}`)
     const { 'upload-length': size, 'upload-offset': offset } = data
     const id = JSON.stringify([accountOf(request), url, size, data['upload-id']])
     if ('upload-cancel' in headers) uploads.cancel(id)
@@ -78,7 +79,7 @@ export function fileHandlers(
     )
   }
 
-  return handlers({
+  return defineHandlers({
     'GET /folders': ({ query }) => listFolder(query.path ?? homedir()),
     'POST /drops/:id/share': (request, reply, node) => {
       const { to } = request.body
@@ -98,7 +99,7 @@ export function fileHandlers(
       if (file.groupFolder !== undefined) {
         checkRole(roleOf(request), 'admin')
         if (replicas !== undefined)
-          throw badInput('replicas', 'the replicas and groupFolder parameters cannot be combined')
+          throw badInputError('replicas', 'the replicas and groupFolder parameters cannot be combined')
       }
       return await upload(request, reply, async (body, signal) => {
         const added = await node.addFile({ ...file, ...body }, { signal })
@@ -115,7 +116,7 @@ export function destroyIfIncomplete(request: IncomingMessage): void {
 
 function bodyOf({ headers, body }: FastifyRequest): Body {
   const length = headers['content-length']
-  const bytes = transientChunks((body as Readable | undefined) ?? Readable.from([]))
+  const bytes = eagerlyFreedChunks((body as Readable | undefined) ?? Readable.from([]))
   return { bytes, size: length === undefined ? undefined : Number(length) }
 }
 
@@ -151,7 +152,7 @@ export async function* withIdleTimeout(body: Readable, chunks = body): AsyncGene
  * Like `withIdleTimeout`, but frees each chunk when the next one is requested. Left to V8, about 64 MB of chunks accumulate
  * between garbage collections.
  */
-export async function* transientChunks(body: Readable): AsyncGenerator<Uint8Array> {
+export async function* eagerlyFreedChunks(body: Readable): AsyncGenerator<Uint8Array> {
   // Iterating over the body itself would concatenate its chunks, and leave the originals to V8. Errors arrive through `chunks`.
   const chunks = pipeline(body, new PassThrough({ objectMode: true, highWaterMark: 2 }), () => undefined)
   for await (const chunk of withIdleTimeout(body, chunks)) {
@@ -170,7 +171,7 @@ export async function* transientChunks(body: Readable): AsyncGenerator<Uint8Arra
 async function listFolder(requestedPath: string): Promise<Folder> {
   const path = resolve(requestedPath)
   const found = await readdir(path, { withFileTypes: true }).catch(cause => {
-    throw badInput('path', `${path} cannot be read: ${(cause as Error).message}`, cause as Error)
+    throw badInputError('path', `${path} cannot be read: ${(cause as Error).message}`, cause as Error)
   })
   const visible = found.filter(({ name }) => !isHiddenName(name))
   const entries = await Promise.all(

@@ -18,11 +18,11 @@ export class OpenRequests {
 
   add(reply: FastifyReply, session: string): void {
     this.#open.set(reply, session)
-    reply.raw.once('close', () => this.release(reply))
+    reply.raw.once('close', () => this.untrack(reply))
   }
 
   /** Lets a request finish, whatever happens to its session. */
-  release(reply: FastifyReply): void {
+  untrack(reply: FastifyReply): void {
     this.#open.delete(reply)
   }
 

@@ -38,7 +38,7 @@ const POLICY = [
 ].join('; ')
 
 /** @param folder - the folder that contains the built page; defaults to this package's `dist/page` */
-export function addPage(app: Api, folder = builtFolder()): void {
+export function addPageRoutes(app: Api, folder = builtFolder()): void {
   for (const [path, file, type] of FILES) {
     app.get(path, { schema: { hide: true } as object }, async (request, reply) => {
       const { part } = request.params as { part?: string }

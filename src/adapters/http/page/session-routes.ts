@@ -6,10 +6,10 @@ import type { z } from 'zod'
 import type { credentialsSchema, Role } from '../../../node/api/account-shapes.ts'
 import type { GuestApi } from '../../../node/api/api.ts'
 import { HttpError } from '../errors.ts'
-import { handlers } from '../operations.ts'
+import { defineHandlers } from '../operations.ts'
 import type { NewSession, Sessions } from './sessions.ts'
 
-export interface Callers {
+export interface RequestAuth {
   sessions: Sessions
   roleOf(request: FastifyRequest): Role
   /**
@@ -32,13 +32,13 @@ export interface Callers {
   contentPath(request: FastifyRequest, target: string): string
 }
 
-export function sessionHandlers(callers: Callers) {
+export function sessionHandlers(callers: RequestAuth) {
   const { sessions, sessionOf, pageAddress, loginWithPassword, contentPath } = callers
-  return handlers({
+  return defineHandlers({
     'POST /login/codes': request => {
       if (sessionOf(request) !== undefined)
         throw new HttpError('forbidden', 'a browser session cannot create login codes; run `p2pnode open`')
-      return { code: sessions.newCode(), url: pageAddress(request) }
+      return { code: sessions.newLoginCode(), url: pageAddress(request) }
     },
     'POST /login': request =>
       'code' in request.body ? sessions.login(request.body.code) : loginWithPassword(request, request.body),
@@ -49,7 +49,7 @@ export function sessionHandlers(callers: Callers) {
 
 /** Ends the caller's session. The node's token is not a session, and stays valid. */
 export async function logout(
-  { sessions, sessionOf }: Callers,
+  { sessions, sessionOf }: RequestAuth,
   request: FastifyRequest
 ): Promise<{ ended: boolean }> {
   const session = sessionOf(request)

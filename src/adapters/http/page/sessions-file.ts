@@ -6,9 +6,9 @@ import { readFile } from 'node:fs/promises'
 import * as z from 'zod'
 import type { StoredList } from '../../../base/ports.ts'
 import { ROLES } from '../../../node/api/account-shapes.ts'
-import { inData } from '../../../node/stored-state.ts'
+import { dataPath } from '../../../node/stored-state.ts'
 import { writeAtomically } from '../../os/atomic-write.ts'
-import { MAX_ALL_SESSIONS, type SavedSession } from './sessions.ts'
+import { MAX_TOTAL_SESSIONS, type SavedSession } from './sessions.ts'
 
 const sessionsSchema = z
   .array(
@@ -20,14 +20,14 @@ const sessionsSchema = z
       role: z.enum(ROLES).optional()
     })
   )
-  .max(MAX_ALL_SESSIONS)
+  .max(MAX_TOTAL_SESSIONS)
 
 export class SessionsFile implements StoredList<SavedSession> {
   readonly #path: string
   #last: Promise<void> = Promise.resolve()
 
   constructor(dataFolder: string) {
-    this.#path = inData(dataFolder, 'sessions.json')
+    this.#path = dataPath(dataFolder, 'sessions.json')
   }
 
   /** Returns no sessions if the file cannot be read, because `p2pnode open` can create new ones. */

@@ -13,15 +13,15 @@ import { HttpError } from '../errors.ts'
 
 const CODE_BYTES = 16
 /** The lifetime of a login code, in ms. It allows time for a browser to start. */
-export const CODE_MS = 60_000
+export const LOGIN_CODE_TTL_MS = 60_000
 /** The maximum number of unused login codes. The oldest is evicted. */
 const MAX_CODES = 16
-export const SESSION_MS = 30 * 24 * 60 * 60_000
+export const SESSION_TTL_MS = 30 * 24 * 60 * 60_000
 /** The maximum number of concurrent owner sessions. The session that expires first is evicted. */
-export const MAX_SESSIONS = 64
+export const MAX_OWNER_SESSIONS = 64
 /** The maximum number of sessions per account, so that one account cannot evict the sessions of another. */
 export const MAX_USER_SESSIONS = 4
-export const MAX_ALL_SESSIONS = MAX_SESSIONS + MAX_ACCOUNTS * MAX_USER_SESSIONS
+export const MAX_TOTAL_SESSIONS = MAX_OWNER_SESSIONS + MAX_ACCOUNTS * MAX_USER_SESSIONS
 
 export interface SavedSession {
   /** The hash of the session token. */
@@ -69,9 +69,9 @@ export class Sessions {
   }
 
   /** Creates a single-use login code. */
-  newCode(): string {
+  newLoginCode(): string {
     const code = randomBytes(CODE_BYTES).toString('base64url')
-    this.#codes.set(hashOf(code), this.#now() + CODE_MS)
+    this.#codes.set(hashOf(code), this.#now() + LOGIN_CODE_TTL_MS)
     if (this.#codes.size > MAX_CODES) this.#codes.delete(this.#codes.keys().next().value as string)
     return code
   }
@@ -84,7 +84,7 @@ export class Sessions {
     if (codeEndsAt <= this.#now())
       throw new HttpError(
         'not-authorised',
-        `this login code was already used or expired after ${CODE_MS / 1_000} s: run \`p2pnode open\` again`
+        `this login code was already used or expired after ${LOGIN_CODE_TTL_MS / 1_000} s: run \`p2pnode open\` again`
       )
     return await this.create()
   }
@@ -92,8 +92,8 @@ export class Sessions {
   /** @param account - the authenticated account; undefined for the owner */
   async create(account?: { user: string; role: Role; stamp?: string | undefined }): Promise<NewSession> {
     const token = randomBytes(TOKEN_BYTES).toString('base64url')
-    const endsAt = this.#now() + SESSION_MS
-    const limit = account === undefined ? MAX_SESSIONS : MAX_USER_SESSIONS
+    const endsAt = this.#now() + SESSION_TTL_MS
+    const limit = account === undefined ? MAX_OWNER_SESSIONS : MAX_USER_SESSIONS
     const live = this.#live()
     const others = live.filter(({ user }) => user !== account?.user)
     const own = live.filter(({ user }) => user === account?.user)

@@ -6,13 +6,13 @@
 import type { IncomingMessage } from 'node:http'
 import type { FastifyInstance } from 'fastify'
 import * as z from 'zod'
-import { badInput, NodeError } from '../../../node/api/errors.ts'
+import { badInputError, NodeError } from '../../../node/api/errors.ts'
 import type { UploadFailure } from '../../../node/api/upload-strings.ts'
 import type { InboxListener, UploadResult, WebInbox } from '../../../node/receive/receive-ports.ts'
 import type { UploadBytes, UploadState } from '../../../node/receive/resumable-uploads.ts'
 import { REQUEST_TIMEOUT_MS } from '../constants.ts'
 import { HttpError } from '../errors.ts'
-import { destroyIfIncomplete, transientChunks } from '../page/file-routes.ts'
+import { destroyIfIncomplete, eagerlyFreedChunks } from '../page/file-routes.ts'
 import { languageOf } from './phone-page.ts'
 import { listenOnSecretPath } from './secret-listener.ts'
 import { uploadPage } from './upload-page.ts'
@@ -134,10 +134,10 @@ async function* chunksOf(body: IncomingMessage, signal: AbortSignal): AsyncGener
   signal.throwIfAborted()
   signal.addEventListener('abort', destroyBody)
   try {
-    yield* transientChunks(body)
+    yield* eagerlyFreedChunks(body)
   } catch (error) {
     const message = error instanceof HttpError ? error.message : 'the connection was lost during the upload'
-    throw badInput('body', message, error as Error)
+    throw badInputError('body', message, error as Error)
   } finally {
     signal.removeEventListener('abort', destroyBody)
   }

@@ -2,9 +2,9 @@
  * The page that the QR code of `send --web` opens. It shows the sender, the file name and a download button.
  */
 import { formatBytes } from '../../../base/format-bytes.ts'
-import { BASE_STYLE, escapeHtml, languageOf, phonePage, policyFor } from './phone-page.ts'
+import { BASE_STYLE, contentSecurityPolicy, escapeHtml, languageOf, phonePage } from './phone-page.ts'
 
-export interface Landing {
+export interface LandingPageOptions {
   /** The sender's nickname. */
   nickname: string
   name: string
@@ -20,9 +20,9 @@ const WORDS = {
   es: { sends: 'te envía', save: 'Guardar' }
 }
 
-export const POLICY = policyFor(BASE_STYLE)
+export const LANDING_PAGE_CSP = contentSecurityPolicy(BASE_STYLE)
 
-export function landingPage({ nickname, name, size, link, language: accepted }: Landing): string {
+export function landingPage({ nickname, name, size, link, language: accepted }: LandingPageOptions): string {
   const language = languageOf(accepted)
   const words = WORDS[language]
   const body = `<p><bdi>${escapeHtml(nickname)}</bdi> ${words.sends}</p>

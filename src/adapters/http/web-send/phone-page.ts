@@ -23,7 +23,7 @@ export function languageOf(accepted: string): PhoneLanguage {
 }
 
 /** Returns a content security policy that allows only this inline style and script. The script may connect to its own origin. */
-export function policyFor(style: string, script?: string): string {
+export function contentSecurityPolicy(style: string, script?: string): string {
   const hash = (text: string): string => `'sha256-${createHash('sha256').update(text).digest('base64')}'`
   return [
     "default-src 'none'",

@@ -5,7 +5,7 @@
 import { UPLOAD_STRINGS } from '../../../node/api/upload-strings.ts'
 import { EXPIRY_GRACE_MS, type UploadAudience } from '../../../node/receive/receive-ports.ts'
 import { readPageFile } from '../page/page-files.ts'
-import { BASE_STYLE, escapeHtml, type PhoneLanguage, phonePage, policyFor } from './phone-page.ts'
+import { BASE_STYLE, contentSecurityPolicy, escapeHtml, type PhoneLanguage, phonePage } from './phone-page.ts'
 
 const STYLE = `${BASE_STYLE}
 body { padding: 24px }
@@ -60,5 +60,5 @@ ${audience ? `<p><b>${words.audience[audience.kind].replace('{name}', () => reci
 </form>
 <script>${script}</script>`
   const html = phonePage({ language, title: `${action} ${name}`, style: STYLE, body })
-  return { html, policy: policyFor(STYLE, script) }
+  return { html, policy: contentSecurityPolicy(STYLE, script) }
 }

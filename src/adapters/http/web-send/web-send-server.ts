@@ -4,7 +4,7 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { WebSend, WebSendContent, WebSendServer } from '../../../node/send/send-ports.ts'
 import { sendContent } from '../content.ts'
-import { landingPage, POLICY } from './landing-page.ts'
+import { LANDING_PAGE_CSP, landingPage } from './landing-page.ts'
 import { listenOnSecretPath } from './secret-listener.ts'
 import { SentRanges } from './sent-ranges.ts'
 import { zipOf } from './zip.ts'
@@ -38,7 +38,7 @@ function addRoutes(app: FastifyInstance, send: WebSend, path: string): void {
   app.get('/:path', async (request, reply) => {
     const { name, size } = await content()
     const language = String(request.headers['accept-language'])
-    reply.header('content-security-policy', POLICY).type('text/html; charset=utf-8')
+    reply.header('content-security-policy', LANDING_PAGE_CSP).type('text/html; charset=utf-8')
     return landingPage({ nickname: send.nickname, name, size, link: `/${path}/file`, language })
   })
   app.route({

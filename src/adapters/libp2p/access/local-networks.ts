@@ -7,13 +7,13 @@ import type { ConnectionOrigin } from '../../../node/peers/access.ts'
 import type { LocalNetwork } from '../../../node/peers/lan-trust.ts'
 import { inSubnets, parseSubnet } from '../../../node/peers/subnet.ts'
 import {
-  type Interface,
-  interfaces,
+  hidesPeerLocation,
+  type InterfaceAddress,
+  interfaceAddresses,
   ipOf,
   isInNetworkOf,
   isLan,
   isLinkLocal,
-  isNeverLocal,
   scopeOf,
   scopeOfIp
 } from '../host/addresses.ts'
@@ -60,7 +60,7 @@ export class LocalNetworks {
   }
 
   /** Detects interface changes and system sleep, without starting a process. Call it every few seconds. */
-  check(): void {
+  detectChanges(): void {
     const before = this.#hasSlept() ? new Map<string, Attachment>() : this.#attachments
     const keys = lanInterfaces().map(keyOf)
     if (keys.length !== before.size || keys.some(key => !before.has(key))) this.#hasChanged = true
@@ -74,28 +74,26 @@ export class LocalNetworks {
     if (isReadingCheap() || this.#hasChanged || Math.abs(Date.now() - this.#readAt) >= intervalMs) return true
     return this.#options
       .connections()
-      .some(
-        connection => !this.hasReadingFor(connection.timeline.open) && this.subnetsOf(connection).length > 0
-      )
+      .some(connection => !this.isFreshFor(connection.timeline.open) && this.subnetsOf(connection).length > 0)
   }
 
   /** Whether the last reading of the tables is recent enough to classify a connection that was opened at this time. */
-  hasReadingFor(openedAt: number): boolean {
+  isFreshFor(openedAt: number): boolean {
     const maxAge = isReadingCheap() ? MAX_GAP_MS : MAX_READING_AGE_MS
     return openedAt - this.#readAt <= maxAge && this.#readAt <= Date.now()
   }
 
   /** Whether the tables must be read again to classify a peer that connects from `ip` now. */
-  needsReadingFor(ip: string): boolean {
-    this.check()
+  needsRefreshFor(ip: string): boolean {
+    this.detectChanges()
     if (!isInNetworkOf(ip, lanInterfaces())) return false
     const isUnread = this.#attachments.values().some(({ network }) => network === undefined)
     // Leaves a margin for the rest of the handshake.
-    return isUnread || !this.hasReadingFor(Date.now() + MAX_READING_AGE_MS / 2)
+    return isUnread || !this.isFreshFor(Date.now() + MAX_READING_AGE_MS / 2)
   }
 
   async refresh(): Promise<void> {
-    this.check()
+    this.detectChanges()
     const startedAt = Date.now()
     const [own, attachments] = [lanInterfaces(), this.#attachments]
     this.#unchangedReadings = this.#hasChanged ? 0 : this.#unchangedReadings + 1
@@ -123,7 +121,7 @@ export class LocalNetworks {
   }
 
   /** Reads the default gateway and the ARP table. `gateway` is empty if there is none, and undefined if the routes cannot be read. */
-  async #readTables(own: Interface[]): Promise<{ gateway: string | undefined; table: ArpTable }> {
+  async #readTables(own: InterfaceAddress[]): Promise<{ gateway: string | undefined; table: ArpTable }> {
     const { mayProbe, onError } = this.#options
     const gateway = await defaultGateway().then(
       ip => ip ?? '',
@@ -166,9 +164,9 @@ export class LocalNetworks {
     const ip = ipOf(connection.remoteAddr)
     if (ip === undefined)
       return { ip, networks: scopeOf(connection.remoteAddr) === 'memory' ? 'this-machine' : [] }
-    if (isNeverLocal(connection.remoteAddr)) return { ip, networks: [] }
+    if (hidesPeerLocation(connection.remoteAddr)) return { ip, networks: [] }
     // Excludes 0.0.0.0, which represents the unknown address of a WebRTC peer.
-    if (ip.startsWith('127.') || interfaces().some(({ address }) => address === ip))
+    if (ip.startsWith('127.') || interfaceAddresses().some(({ address }) => address === ip))
       return { ip, networks: 'this-machine' }
     const matching = lanInterfaces().filter(own => isInNetworkOf(ip, [own]))
     // An IPv6 link-local address matches every interface, so the socket's local address decides.
@@ -176,14 +174,11 @@ export class LocalNetworks {
     const used = matching.filter(({ address }) => address === localIp)
     return {
       ip,
-      networks: this.#networksOf(
-        used.length > 0 ? used : matching,
-        this.hasReadingFor(connection.timeline.open)
-      )
+      networks: this.#networksOf(used.length > 0 ? used : matching, this.isFreshFor(connection.timeline.open))
     }
   }
 
-  #networksOf(own: readonly Interface[], isCovered = true): LocalNetwork[] {
+  #networksOf(own: readonly InterfaceAddress[], isCovered = true): LocalNetwork[] {
     const isFresh = isCovered && !this.#hasSlept()
     const all = own
       .flatMap(identifyingInterfaces)
@@ -197,27 +192,27 @@ function isReadingCheap(): boolean {
   return process.platform === 'linux'
 }
 
-function keyOf({ name, mac, cidr }: Interface): string {
+function keyOf({ name, mac, cidr }: InterfaceAddress): string {
   return `${name} ${mac} ${cidr}`
 }
 
-function lanInterfaces(): Interface[] {
-  return interfaces().filter(own => !own.internal && own.cidr !== null && isLan(own))
+function lanInterfaces(): InterfaceAddress[] {
+  return interfaceAddresses().filter(own => !own.internal && own.cidr !== null && isLan(own))
 }
 
 /**
  * Returns the interfaces that identify the network of `own`. Global IPv6 prefixes change, and link-local prefixes are the same on
  * every network, so such addresses are identified by their link's IPv4 subnet, if it has one.
  */
-function identifyingInterfaces(own: Interface): Interface[] {
-  const rank = ({ address, family }: Interface): number =>
+function identifyingInterfaces(own: InterfaceAddress): InterfaceAddress[] {
+  const rank = ({ address, family }: InterfaceAddress): number =>
     2 * Number(isLinkLocal(address)) + Number(family === 'IPv6')
-  const link = interfaces().filter(({ name, cidr }) => name === own.name && cidr !== null)
+  const link = interfaceAddresses().filter(({ name, cidr }) => name === own.name && cidr !== null)
   const best = Math.min(rank(own), ...link.map(rank))
   return rank(own) === best ? [own] : link.filter(each => rank(each) === best)
 }
 
-function unidentifiedNetwork({ address, family, cidr }: Interface): LocalNetwork {
+function unidentifiedNetwork({ address, family, cidr }: InterfaceAddress): LocalNetwork {
   const isPublic = family === 'IPv4' && scopeOfIp(address) === 'public'
   return {
     subnet: parseSubnet(cidr ?? address) ?? address,

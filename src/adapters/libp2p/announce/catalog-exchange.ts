@@ -15,7 +15,7 @@ import { WireError } from '../../../wire/errors.ts'
 import { MAX_CATALOG_FRAME_BYTES } from '../../../wire/limits.ts'
 import { openStream } from '../connected.ts'
 import { HostService } from '../host-service.ts'
-import type { Inbound, Protocol, Protocols } from '../protocols.ts'
+import type { InboundContext, Protocol, Protocols } from '../protocols.ts'
 import { type FrameStream, isMalformed, StreamError } from '../streams.ts'
 
 export const CATALOG_PROTOCOL = '/p2pnode/catalog/1.0.0'
@@ -61,7 +61,7 @@ export class CatalogExchange extends HostService<CatalogExchangeInit> implements
     return this.options.neighbours()
   }
 
-  hasLibrary(neighbour: PeerKey): boolean {
+  servesLibraryProtocol(neighbour: PeerKey): boolean {
     return this.options.hasLibrary(neighbour)
   }
 
@@ -110,7 +110,7 @@ export class CatalogExchange extends HostService<CatalogExchangeInit> implements
     }
   }
 
-  async #onStream(frames: FrameStream, { peer: from, signal: stopping }: Inbound): Promise<void> {
+  async #onStream(frames: FrameStream, { peer: from, signal: stopping }: InboundContext): Promise<void> {
     // Stops serving the request when the requester closes the stream.
     const closed = new AbortController()
     frames.stream.addEventListener('close', () => closed.abort(), { once: true })

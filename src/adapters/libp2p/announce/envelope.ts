@@ -5,38 +5,38 @@ import type { PrivateKey } from '@libp2p/interface'
 import { peerIdFromPublicKey } from '@libp2p/peer-id'
 import { RecordEnvelope } from '@libp2p/peer-record'
 import type { PeerKey } from '../../../base/ports.ts'
-import type { HeadSeal } from '../../../catalog/index.ts'
+import type { HeadSigner } from '../../../catalog/index.ts'
 import { MAX_ENVELOPE_BYTES, MAX_VERSION_BYTES } from '../../../wire/limits.ts'
 
 export const HEAD_DOMAIN = 'p2pnode-head'
 export const HEAD_PAYLOAD_TYPE: Uint8Array = new TextEncoder().encode('/p2pnode/head/1')
 
 /** The domain and payload type of an envelope. Both are signed, so one kind of record cannot be passed off as another. */
-export interface Purpose {
+export interface EnvelopeKind {
   domain: string
   payloadType: Uint8Array
   /** The maximum size of the envelope. Default: MAX_ENVELOPE_BYTES. */
   maxBytes?: number
 }
 
-const HEAD: Purpose = { domain: HEAD_DOMAIN, payloadType: HEAD_PAYLOAD_TYPE }
-export const REPLICA_ORDER: Purpose = {
+const HEAD: EnvelopeKind = { domain: HEAD_DOMAIN, payloadType: HEAD_PAYLOAD_TYPE }
+export const REPLICA_ORDER_ENVELOPE: EnvelopeKind = {
   domain: 'p2pnode-replica',
   payloadType: new TextEncoder().encode('/p2pnode/replica-order/1')
 }
-export const REPLICA_REVOCATION: Purpose = {
+export const REPLICA_REVOCATION_ENVELOPE: EnvelopeKind = {
   domain: 'p2pnode-replica-revocation',
   payloadType: new TextEncoder().encode('/p2pnode/replica-revocation/1')
 }
-export const FOLDER_VERSION: Purpose = {
+export const FOLDER_VERSION_ENVELOPE: EnvelopeKind = {
   domain: 'p2pnode-folder-version',
   payloadType: new TextEncoder().encode('/p2pnode/folder-version/1'),
   maxBytes: MAX_VERSION_BYTES
 }
 
-export class EnvelopeSeal implements HeadSeal {
+export class EnvelopeSeal implements HeadSigner {
   readonly #privateKey: PrivateKey
-  readonly #purpose: Purpose
+  readonly #purpose: EnvelopeKind
 
   constructor(privateKey: PrivateKey, purpose = HEAD) {
     this.#privateKey = privateKey
@@ -60,7 +60,7 @@ export class EnvelopeSeal implements HeadSeal {
 
 export async function openEnvelope(
   envelope: Uint8Array,
-  purpose: Purpose
+  purpose: EnvelopeKind
 ): Promise<{ signer: PeerKey; payload: Uint8Array } | undefined> {
   if (envelope.length > (purpose.maxBytes ?? MAX_ENVELOPE_BYTES)) return undefined
   try {

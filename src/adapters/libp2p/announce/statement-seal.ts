@@ -6,12 +6,12 @@ import { promisify } from 'node:util'
 import type { PrivateKey } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
 import type { PeerKey } from '../../../base/ports.ts'
-import type { ReceiptSeal } from '../../../node/search/ports.ts'
-import type { StatementSeal } from '../../../node/values/ports.ts'
+import type { ReceiptSigner } from '../../../node/search/ports.ts'
+import type { StatementSigner } from '../../../node/values/ports.ts'
 
 const verifyAsync = promisify(verify)
 
-export class Ed25519Seal implements StatementSeal {
+export class Ed25519Signer implements StatementSigner {
   readonly #privateKey: PrivateKey
 
   constructor(privateKey: PrivateKey) {
@@ -36,8 +36,8 @@ export class Ed25519Seal implements StatementSeal {
 }
 
 /** Signs and verifies search receipts synchronously, because each receipt belongs to a frame that is handled in order. */
-export function receiptSeal(privateKey: PrivateKey): ReceiptSeal {
-  const seal = new Ed25519Seal(privateKey)
+export function receiptSigner(privateKey: PrivateKey): ReceiptSigner {
+  const seal = new Ed25519Signer(privateKey)
   return {
     sign: bytes => (privateKey.type === 'Ed25519' ? seal.sign(bytes) : undefined),
     verify: (peer, bytes, signature) => {

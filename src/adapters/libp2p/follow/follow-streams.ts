@@ -6,9 +6,9 @@ import type { Libp2p } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
 import type { PeerKey } from '../../../base/ports.ts'
 import { MAX_FOLLOWS } from '../../../node/follow/follows.ts'
-import type { VersionLinks } from '../../../node/follow/ports.ts'
+import type { VersionClient } from '../../../node/follow/ports.ts'
 import { WireError } from '../../../wire/errors.ts'
-import type { KeptPage } from '../../../wire/follow-message.ts'
+import type { RetainedCidsPage } from '../../../wire/follow-message.ts'
 import {
   decodeFollowMessage,
   encodeFollowMessage,
@@ -20,7 +20,7 @@ import { MAX_FOLLOW_FRAME_BYTES } from '../../../wire/limits.ts'
 import { HostService } from '../host-service.ts'
 import type { Protocols, RequestProtocol } from '../protocols.ts'
 
-export const FOLLOW: RequestProtocol<FollowMessage> = {
+export const FOLLOW_PROTOCOL: RequestProtocol<FollowMessage> = {
   id: '/p2pnode/follow/1.0.0',
   maxStreams: MAX_FOLLOWS,
   maxFrameBytes: MAX_FOLLOW_FRAME_BYTES,
@@ -36,15 +36,15 @@ export interface FollowStreamsOptions {
     request: VersionRequest,
     requester: PeerKey,
     signal: AbortSignal
-  ): Promise<VersionResponse | KeptPage>
+  ): Promise<VersionResponse | RetainedCidsPage>
 }
 
-export class FollowStreams extends HostService<FollowStreamsOptions> implements VersionLinks {
+export class FollowStreams extends HostService<FollowStreamsOptions> implements VersionClient {
   /** Handles a peer's storage receipt. Set by the group folders feature. */
   onReceipt: ((from: PeerKey, share: string, stored: Uint8Array) => Promise<void>) | undefined
 
   async start(): Promise<void> {
-    await this.respond(this.options.protocols, FOLLOW, async (message, { peer, signal }) => {
+    await this.respond(this.options.protocols, FOLLOW_PROTOCOL, async (message, { peer, signal }) => {
       if (message.type !== 'ask') throw new WireError({ code: 'unknown-message', field: 'frame' })
       if (message.stored === undefined) return await this.options.onRequest(message, peer, signal)
       if ('share' in message.folder) await this.onReceipt?.(peer, message.folder.share, message.stored)
@@ -56,14 +56,14 @@ export class FollowStreams extends HostService<FollowStreamsOptions> implements 
     peer: PeerKey,
     request: VersionRequest,
     signal: AbortSignal
-  ): ReturnType<VersionLinks['request']> {
+  ): ReturnType<VersionClient['request']> {
     const { dial, protocols } = this.options
     const remotePeer = peerIdFromString(peer)
-    const newStream = (): ReturnType<typeof dial> => dial(remotePeer, FOLLOW.id, { signal })
+    const newStream = (): ReturnType<typeof dial> => dial(remotePeer, FOLLOW_PROTOCOL.id, { signal })
     try {
       const response = await protocols.request(
         { remotePeer, newStream },
-        FOLLOW,
+        FOLLOW_PROTOCOL,
         { type: 'ask', ...request },
         signal
       )

@@ -20,7 +20,7 @@ import {
   MAX_GROUP_FRAME_BYTES,
   MAX_TICKET_FRAME_BYTES
 } from '../../../wire/group-message.ts'
-import { frame } from '../streams.ts'
+import { encodeFrame } from '../streams.ts'
 
 /** The prefix of each encrypter's protocol id, so that a ticket is never sent to a peer that does not expect one. */
 export const ADMISSION_PREFIX = '/p2pnode/admission/1.0.0'
@@ -95,7 +95,7 @@ export class GroupAdmission {
     this.#refuseIfRemoved()
     await frames.write({ ticket: own.ticket, digest: own.digest, removals: [] })
     const response = await frames.read(MAX_GROUP_FRAME_BYTES)
-    await own.merge(response.removals)
+    await own.mergeRemovalLists(response.removals)
     this.#refuseIfRemoved()
     if (response.isRefused)
       throw new Error(
@@ -116,20 +116,23 @@ export class GroupAdmission {
     await this.#enforce(frames, verdict === 'member' && own.view().isRemoved ? 'removed' : verdict)
     await frames.write({ ticket: own.ticket, digest: own.digest, removals: this.#removalsFor(hello) })
     const last = await frames.read(MAX_GROUP_FRAME_BYTES)
-    await own.merge(last.removals)
+    await own.mergeRemovalLists(last.removals)
     this.#refuseIfRemoved()
     if (last.isRefused || !own.isMember(peer)) throw new Error('the admission was refused')
     return last.digest ?? ''
   }
 
   #removalsFor({ digest }: GroupMessage): Uint8Array[] {
-    return digest === this.#membership.digest ? [] : this.#membership.removals
+    return digest === this.#membership.digest ? [] : this.#membership.removalLists
   }
 
   /** Refuses a non-member. A removed member receives the signed removal list as the reason; an unknown peer learns nothing. */
   async #enforce(frames: AdmissionFrames, verdict: MembershipVerdict): Promise<void> {
     if (verdict === 'member') return
-    await frames.write({ isRefused: true, removals: verdict === 'removed' ? this.#membership.removals : [] })
+    await frames.write({
+      isRefused: true,
+      removals: verdict === 'removed' ? this.#membership.removalLists : []
+    })
     await frames.untilClosed()
     throw new Error(
       verdict === 'removed' ? 'it was removed from the group' : 'it is not a member of the group'
@@ -155,7 +158,7 @@ class AdmissionFrames {
   }
 
   async write(message: GroupMessage): Promise<void> {
-    await this.#bytes.write(frame(encodeGroupMessage(message)), { signal: this.#signal })
+    await this.#bytes.write(encodeFrame(encodeGroupMessage(message)), { signal: this.#signal })
   }
 
   async read(maxBytes: number): Promise<GroupMessage> {

@@ -47,13 +47,13 @@ export class RemovalExchange extends HostService<RemovalExchangeOptions> {
     membership.onChange(change => change === 'removals' && this.#syncAll())
     this.listen(host, 'connection:open', ({ detail }) => this.#sync(detail))
     this.listen(host, 'peer:disconnect', ({ detail }) => this.#digests.delete(detail.toString()))
-    this.every(RETRY_MS, () => this.#syncAll())
+    this.runEvery(RETRY_MS, () => this.#syncAll())
     await this.respond(protocols, GROUP, async ({ digest, removals }, { peer }) => {
       if (digest !== undefined) this.#digests.set(peer, digest)
-      await membership.merge(removals)
+      await membership.mergeRemovalLists(removals)
       if (digest !== undefined) membership.recordDigest(peer, digest)
       // The response confirms the removal to the sender.
-      await membership.settled()
+      await membership.waitForSaves()
       return { digest: membership.digest, removals: [] }
     })
   }
@@ -84,10 +84,10 @@ export class RemovalExchange extends HostService<RemovalExchangeOptions> {
 
   async #push(connection: Connection, timeoutMs: number): Promise<boolean> {
     const { protocols, membership } = this.options
-    const { digest, removals } = membership
+    const { digest, removalLists } = membership
     using limit = timeLimit(systemClock, timeoutMs, this.stopped)
     try {
-      await protocols.request(connection, GROUP, { digest, removals }, limit.signal)
+      await protocols.request(connection, GROUP, { digest, removals: removalLists }, limit.signal)
       this.#recordDigest(connection.remotePeer.toString(), digest)
       return true
     } catch {

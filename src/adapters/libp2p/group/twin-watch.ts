@@ -20,11 +20,11 @@ import {
   TWIN_NONCE_BYTES,
   type TwinMessage
 } from '../../../wire/twin-message.ts'
-import { EnvelopeSeal, type Purpose } from '../announce/envelope.ts'
+import { type EnvelopeKind, EnvelopeSeal } from '../announce/envelope.ts'
 import { HostService } from '../host-service.ts'
 import type { Protocols, RequestProtocol } from '../protocols.ts'
 
-export const TWIN: RequestProtocol<TwinMessage> = {
+export const TWIN_PROTOCOL: RequestProtocol<TwinMessage> = {
   id: '/p2pnode/twin/1.0.0',
   maxStreams: 8,
   maxFrameBytes: MAX_TWIN_FRAME_BYTES,
@@ -32,7 +32,7 @@ export const TWIN: RequestProtocol<TwinMessage> = {
   encode: encodeTwinMessage,
   decode: decodeTwinMessage
 }
-export const TWIN_PROOF: Purpose = {
+export const TWIN_PROOF_ENVELOPE: EnvelopeKind = {
   domain: 'p2pnode-twin',
   payloadType: new TextEncoder().encode('/p2pnode/twin/1')
 }
@@ -61,7 +61,7 @@ export class TwinWatch extends HostService<TwinWatchOptions> {
 
   constructor(options: TwinWatchOptions) {
     super(options)
-    this.#seal = new EnvelopeSeal(options.privateKey, TWIN_PROOF)
+    this.#seal = new EnvelopeSeal(options.privateKey, TWIN_PROOF_ENVELOPE)
   }
 
   get hasTwin(): boolean {
@@ -70,12 +70,12 @@ export class TwinWatch extends HostService<TwinWatchOptions> {
 
   async start(): Promise<void> {
     const { host, protocols } = this.options
-    await this.respond(protocols, TWIN, async (message, { peer, connection }) => {
+    await this.respond(protocols, TWIN_PROTOCOL, async (message, { peer, connection }) => {
       const proof = await this.#handleMessage(message, peer, connection)
       return { type: 'answer' as const, proof }
     })
     this.listen(host, 'connection:open', this.#onOpen)
-    this.every(RECHECK_MS, () => {
+    this.runEvery(RECHECK_MS, () => {
       for (const connection of this.#witnesses) void this.#check(connection)
     })
   }
@@ -93,7 +93,7 @@ export class TwinWatch extends HostService<TwinWatchOptions> {
   ): Promise<Uint8Array | undefined> {
     if (message.type === 'answer') throw new WireError({ code: 'unknown-message', field: 'frame' })
     const now = performance.now()
-    if (!this.#rates.of(peer, now).take(1, now)) return undefined
+    if (!this.#rates.forPeer(peer, now).take(1, now)) return undefined
     if (message.type === 'notice') return void this.#check(connection)
     const { nonce } = message
     if (message.type === 'prove')
@@ -107,7 +107,7 @@ export class TwinWatch extends HostService<TwinWatchOptions> {
     if (this.#checks.has(connection)) return
     const nonce = randomBytes(TWIN_NONCE_BYTES)
     this.#checks.set(connection, nonce)
-    const proof = await this.#request(connection, { type: 'ask', nonce }, 2 * TWIN.timeoutMs)
+    const proof = await this.#request(connection, { type: 'ask', nonce }, 2 * TWIN_PROTOCOL.timeoutMs)
     const opened = proof && (await this.#seal.open(proof))
     this.#checks.delete(connection)
     if (opened?.signer !== this.options.host.peerId.toString() || !nonce.equals(opened.payload)) {
@@ -122,11 +122,11 @@ export class TwinWatch extends HostService<TwinWatchOptions> {
   async #request(
     connection: Connection,
     message: TwinMessage,
-    timeoutMs = TWIN.timeoutMs
+    timeoutMs = TWIN_PROTOCOL.timeoutMs
   ): Promise<Uint8Array | undefined> {
     using limit = timeLimit(systemClock, timeoutMs, this.stopped)
     try {
-      const response = await this.options.protocols.request(connection, TWIN, message, limit.signal)
+      const response = await this.options.protocols.request(connection, TWIN_PROTOCOL, message, limit.signal)
       return response.type === 'answer' ? response.proof : undefined
     } catch {
       // `request` has logged the error.

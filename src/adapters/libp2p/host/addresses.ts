@@ -91,7 +91,7 @@ export function isCircuit(address: Multiaddr): boolean {
 }
 
 /** Whether the address is the endpoint of a hole-punched path, which cannot be dialled. */
-export function isPunchedPath(address: Multiaddr): boolean {
+export function isHolePunched(address: Multiaddr): boolean {
   return address.getComponents().some(({ name }) => PATH_SUFFIXES.includes(name))
 }
 
@@ -113,7 +113,7 @@ export function isSecureWebSocket(address: Multiaddr): boolean {
  * Whether a connection's IP address is no evidence of its peer's location. Behind a reverse proxy, for example, every peer is
  * 127.0.0.1.
  */
-export function isNeverLocal(address: Multiaddr): boolean {
+export function hidesPeerLocation(address: Multiaddr): boolean {
   return isFromRendezvous(address) || isWebSocket(address)
 }
 
@@ -152,15 +152,15 @@ export function subnetPrefixOf(ip: string): string {
     .join(':')
 }
 
-export type Interface = NetworkInterfaceInfo & { name: string }
+export type InterfaceAddress = NetworkInterfaceInfo & { name: string }
 
 /** Whether an interface leads to a local network. Peers behind a tunnel are remote, whatever their address range. */
-export function isLan({ address, internal, mac }: Interface): boolean {
+export function isLan({ address, internal, mac }: InterfaceAddress): boolean {
   return internal || (mac !== NO_HARDWARE && !CARRIER.check(address))
 }
 
 /** Returns the zone id that follows `%` in an IPv6 link-local address: the scope id on Windows, and the interface name elsewhere. */
-export function zoneOf(own: Interface): string {
+export function zoneOf(own: InterfaceAddress): string {
   return process.platform === 'win32' ? `${own.scopeid}` : own.name
 }
 
@@ -169,7 +169,7 @@ export function isLinkLocal(ip: string): boolean {
 }
 
 /** Returns this machine's interface addresses, cached for up to INTERFACES_CACHE_MS. */
-export const interfaces = brieflyCached(systemClock, INTERFACES_CACHE_MS, (): Interface[] =>
+export const interfaceAddresses = brieflyCached(systemClock, INTERFACES_CACHE_MS, (): InterfaceAddress[] =>
   Object.entries(networkInterfaces()).flatMap(([name, list = []]) => list.map(i => ({ ...i, name })))
 )
 
@@ -178,7 +178,7 @@ const SUBNETS = new Map<string, BlockList>()
 const MAX_SUBNETS = 256
 
 /** Returns the interfaces whose subnet contains `ip`. */
-function interfacesTo(ip: string, own: readonly Interface[]): Interface[] {
+function interfacesTo(ip: string, own: readonly InterfaceAddress[]): InterfaceAddress[] {
   const family = isIPv4(ip) ? 'ipv4' : 'ipv6'
   return own.filter(({ cidr, family: interfaceFamily }) => {
     if (cidr === null || interfaceFamily.toLowerCase() !== family) return false
@@ -192,12 +192,12 @@ function interfacesTo(ip: string, own: readonly Interface[]): Interface[] {
  * Whether `ip` belongs to this machine or to an attached LAN. A private address is not enough, because 10.x may be behind a VPN
  * or a router.
  */
-export function isOnOurLan(ip: string, own: readonly Interface[] = interfaces()): boolean {
+export function isOnOurLan(ip: string, own: readonly InterfaceAddress[] = interfaceAddresses()): boolean {
   return interfacesTo(ip, own).some(it => it.address === ip || isLan(it))
 }
 
 /** Whether `ip` is in a network of one of these interfaces. */
-export function isInNetworkOf(ip: string, own: readonly Interface[]): boolean {
+export function isInNetworkOf(ip: string, own: readonly InterfaceAddress[]): boolean {
   return interfacesTo(ip, own).length > 0
 }
 
@@ -205,12 +205,12 @@ export function isInNetworkOf(ip: string, own: readonly Interface[]): boolean {
 export function isLocalAddress(address: Multiaddr): boolean {
   if (scopeOf(address) === 'memory') return true
   const ip = ipOf(address)
-  return ip !== undefined && !isNeverLocal(address) && isOnOurLan(ip)
+  return ip !== undefined && !hidesPeerLocation(address) && isOnOurLan(ip)
 }
 
 /** Whether this node can dial the address. A private or loopback address requires a local interface in its subnet. */
 export function isDialable(address: Multiaddr): boolean {
   const scope = scopeOf(address)
   if (scope === 'public' || scope === 'memory') return true
-  return isInNetworkOf(dialledIp(address) as string, interfaces())
+  return isInNetworkOf(dialledIp(address) as string, interfaceAddresses())
 }

@@ -3,7 +3,7 @@
  */
 // Node 20 lacks `getCACertificates`: a named import would fail before the version check.
 import tls, { type SecureContext } from 'node:tls'
-import { DialObstacle } from './dial-failure.ts'
+import { ActionableDialError } from './dial-failure.ts'
 
 let secureContext: SecureContext | undefined
 
@@ -11,15 +11,15 @@ let secureContext: SecureContext | undefined
  * Returns the TLS context. It trusts the system's store too, because a network that inspects TLS installs its certificate
  * authority there.
  */
-export function trustedContext(): SecureContext {
+export function clientTlsContext(): SecureContext {
   secureContext ??= tls.createSecureContext({
     ca: [...tls.getCACertificates('default'), ...tls.getCACertificates('system')]
   })
   return secureContext
 }
 
-export function untrustedCertificateError(owner: string, reason: Error, cause: unknown): DialObstacle {
-  return new DialObstacle(
+export function untrustedCertificateError(owner: string, reason: Error, cause: unknown): ActionableDialError {
+  return new ActionableDialError(
     `the certificate of ${owner} is not trusted (${reason})`,
     "check the host name and this machine's clock; for a private certificate authority, stop the node, and start it with NODE_EXTRA_CA_CERTS=FILE",
     { cause }

@@ -9,7 +9,7 @@ import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { HostService } from '../host-service.ts'
 import { type PacedConnection, pacedConnectionOf } from '../pacing/paced-connection.ts'
-import { isCircuit, isPunchedPath, isWebSocket } from './addresses.ts'
+import { isCircuit, isHolePunched, isWebSocket } from './addresses.ts'
 import { socketOf } from './own-addresses.ts'
 
 const CHECK_INTERVAL_MS = 1_000
@@ -36,7 +36,7 @@ export class ConnectionMonitor extends HostService<ConnectionMonitorOptions> {
   readonly #redialing = new Set<Connection>()
 
   start(): void {
-    this.every(CHECK_INTERVAL_MS, () => {
+    this.runEvery(CHECK_INTERVAL_MS, () => {
       for (const connection of this.options.host.getConnections()) this.#check(connection)
     })
   }
@@ -76,7 +76,7 @@ export class ConnectionMonitor extends HostService<ConnectionMonitorOptions> {
   #redialOf(stalled: Connection): Redial | undefined {
     const { direction, remoteAddr } = stalled
     const hasSocket = socketOf(stalled) !== undefined || (isWebSocket(remoteAddr) && !isCircuit(remoteAddr))
-    if (direction !== 'outbound' || !hasSocket || isPunchedPath(remoteAddr)) return undefined
+    if (direction !== 'outbound' || !hasSocket || isHolePunched(remoteAddr)) return undefined
     return signal => this.options.host.dial(remoteAddr, { force: true, signal })
   }
 

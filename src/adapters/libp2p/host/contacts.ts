@@ -16,18 +16,18 @@ import {
   hasZone,
   ipOf,
   isCircuit,
+  isHolePunched,
   isLocalAddress,
   isPublicDirectAddress,
-  isPunchedPath,
   scopeOf
 } from './addresses.ts'
 import { userFacingDialError } from './dial-failure.ts'
-import { type DialPolicy, peerAtEnd } from './dial-policy.ts'
+import { type DialPolicy, trailingPeerId } from './dial-policy.ts'
 import type { Host } from './host.ts'
 import { forgetIfNeverConnected, recentPeers, recordConnection, trimPeerStore } from './recent-peers.ts'
-import { acceptedAddresses, scopesFor, storeReportedAddresses } from './reported-addresses.ts'
+import { acceptedAddresses, scopesVisibleTo, storeReportedAddresses } from './reported-addresses.ts'
 
-/** The maximum number of recently connected peers, including those of earlier runs, that `remembered` returns. */
+/** The maximum number of recently connected peers, including those of earlier runs, that `storedPeers` returns. */
 const MAX_REMEMBERED = 100
 /** The interval at which the last-seen time of connected peers is saved, in ms. */
 const LAST_SEEN_INTERVAL_MS = 6 * 60 * 60_000
@@ -64,7 +64,7 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
     this.listen(this.options.host, 'peer:connect', this.#onConnect)
     this.listen(this.options.host, 'peer:disconnect', this.#onDisconnect)
     this.listen(this.options.host, 'peer:identify', this.#onIdentify)
-    this.every(LAST_SEEN_INTERVAL_MS, () => {
+    this.runEvery(LAST_SEEN_INTERVAL_MS, () => {
       for (const id of this.options.host.getPeers()) this.#recordSeen(id)
       trimPeerStore(this.options.host).catch(() => undefined)
     })
@@ -102,7 +102,7 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
     if (address && this.options.policy.isBlocked(address))
       throw new Error('it is blocked; see: p2pnode blocks')
     if (hasAddress) this.options.policy.allowExplicit(address)
-    const peer = target.peer ?? (address && peerAtEnd(address))
+    const peer = target.peer ?? (address && trailingPeerId(address))
     try {
       const dialTarget = hasAddress ? address : peerIdFromString(peer as PeerKey)
       let hasJoined = false
@@ -130,7 +130,7 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
       connection.abort(new Error(reason))
   }
 
-  async remembered(): Promise<PeerKey[]> {
+  async storedPeers(): Promise<PeerKey[]> {
     return (await recentPeers(this.options.host, MAX_REMEMBERED)).map(({ id }) => id.toString())
   }
 
@@ -153,7 +153,7 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
    * first, in rotation, to spread new nodes across them. LAN addresses are sent only to a peer on the LAN.
    */
   referrals(count: number, requester: PeerKey): string[] {
-    const scopes = scopesFor(this.options.host, requester)
+    const scopes = scopesVisibleTo(this.options.host, requester)
     const relays = [...this.#relays].filter(([peer]) => peer !== requester).slice(0, count)
     for (const [peer, address] of relays) setMostRecent(this.#relays, peer, address, Number.POSITIVE_INFINITY)
     const dialled = this.list()
@@ -171,7 +171,7 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
    * a requester in the same scope.
    */
   async addressesFor(requester: PeerKey, peer: PeerKey): Promise<string[]> {
-    const scopes = scopesFor(this.options.host, requester)
+    const scopes = scopesVisibleTo(this.options.host, requester)
     try {
       const { addresses } = await this.options.host.peerStore.get(peerIdFromString(peer))
       return addresses
@@ -229,7 +229,7 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
     const peer = peerId.toString()
     // The peer's self-reported addresses are filtered too. An address that this node has dialled successfully is trusted.
     const reported = (detail.signedPeerRecord?.addresses ?? detail.listenAddrs).map(String)
-    const isDialledAddress = connection.direction === 'outbound' && !isPunchedPath(connection.remoteAddr)
+    const isDialledAddress = connection.direction === 'outbound' && !isHolePunched(connection.remoteAddr)
     const reached = isDialledAddress ? [connection.remoteAddr] : []
     const addresses = [
       ...reached,
@@ -257,9 +257,9 @@ function isPreferred(a: Connection, b: Connection): boolean {
 
 /** Whether an address may be sent to a peer that can reach `scopes`. An IPv6 zone is meaningful only on this machine. */
 function mayDisclose(address: Multiaddr, scopes: readonly AddressScope[]): boolean {
-  return !hasZone(address) && !isPunchedPath(address) && scopes.includes(scopeOf(address))
+  return !hasZone(address) && !isHolePunched(address) && scopes.includes(scopeOf(address))
 }
 
 function withPeer(address: Multiaddr, peer: PeerKey): string {
-  return peerAtEnd(address) === undefined ? `${address}/p2p/${peer}` : address.toString()
+  return trailingPeerId(address) === undefined ? `${address}/p2p/${peer}` : address.toString()
 }

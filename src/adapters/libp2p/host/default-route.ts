@@ -6,7 +6,7 @@ import { readFile } from 'node:fs/promises'
 import { isIPv4 } from 'node:net'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import { run } from '../../os/programs.ts'
-import { type Interface, ipOf, isInNetworkOf, scopeOf } from './addresses.ts'
+import { type InterfaceAddress, ipOf, isInNetworkOf, scopeOf } from './addresses.ts'
 
 const NETSTAT_TIMEOUT_MS = 3_000
 /** Gateway and metric of a default route in /proc/net/route. */
@@ -21,13 +21,13 @@ const NETSTAT_ROUTE = /^\s*(?:default|0\.0\.0\.0\s+0\.0\.0\.0)\s+(\d+\.\d+\.\d+\
  */
 export async function defaultGateway(signal?: AbortSignal): Promise<string | undefined> {
   if (process.platform === 'linux')
-    return gatewayIn(await readFile('/proc/net/route', { encoding: 'utf8', signal }))
+    return parseDefaultGateway(await readFile('/proc/net/route', { encoding: 'utf8', signal }))
   const options = { timeout: NETSTAT_TIMEOUT_MS, windowsHide: true, signal }
-  return gatewayIn((await run('netstat', ['-rn'], options)).stdout)
+  return parseDefaultGateway((await run('netstat', ['-rn'], options)).stdout)
 }
 
 /** @param table - /proc/net/route, or the output of `netstat -rn` on macOS and Windows */
-export function gatewayIn(table: string): string | undefined {
+export function parseDefaultGateway(table: string): string | undefined {
   const routes = [...table.matchAll(LINUX_ROUTE), ...table.matchAll(NETSTAT_ROUTE)]
   const metricOf = (route: RegExpExecArray): number => Number(route[2] ?? Number.MAX_SAFE_INTEGER)
   const gateway = routes.sort((a, b) => metricOf(a) - metricOf(b))[0]?.[1]
@@ -39,10 +39,10 @@ export function gatewayIn(table: string): string | undefined {
  * Sorts addresses for display: the network of the default gateway, then public and relayed addresses, then other private
  * ones such as bridges for virtual machines, then loopback.
  */
-export function defaultRouteFirst(
+export function sortDefaultRouteFirst(
   addresses: readonly Multiaddr[],
   gateway: string | undefined,
-  own: readonly Interface[]
+  own: readonly InterfaceAddress[]
 ): Multiaddr[] {
   const routed = own.filter(it => gateway !== undefined && isInNetworkOf(gateway, [it]))
   const rankOf = (address: Multiaddr): number =>

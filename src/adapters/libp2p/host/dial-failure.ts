@@ -31,7 +31,7 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
 ]
 
 /** A dial error whose message is already user-facing, with advice on how to fix it. */
-export class DialObstacle extends Error {
+export class ActionableDialError extends Error {
   readonly advice: string
 
   constructor(message: string, advice: string, options?: ErrorOptions) {
@@ -42,7 +42,7 @@ export class DialObstacle extends Error {
 
 export function userFacingDialError(error: unknown, platform: NodeJS.Platform = process.platform): Error {
   const errors: unknown[] = error instanceof AggregateError ? error.errors : [error]
-  const obstacle = errors.find(each => each instanceof DialObstacle)
+  const obstacle = errors.find(each => each instanceof ActionableDialError)
   if (obstacle !== undefined) return new Error(`${obstacle.message}; ${obstacle.advice}`, { cause: obstacle })
   const texts = errors.map(one => (one instanceof Error ? one.message : String(one)))
   const reasons = texts.map(text => REASONS.find(([pattern]) => pattern.test(text))?.[1] ?? text)
@@ -51,7 +51,7 @@ export function userFacingDialError(error: unknown, platform: NodeJS.Platform = 
 }
 
 /** Whether the peer responded, but admission failed because the two nodes are not in the same network. */
-export function isOtherNetwork(failure: string): boolean {
+export function isNetworkMismatch(failure: string): boolean {
   return /it is in (the open network|a private group|another group)|removed from the group/.test(failure)
 }
 

@@ -6,7 +6,7 @@ import type { ConnectionGater, MultiaddrResolver, PeerId } from '@libp2p/interfa
 import type { Multiaddr } from '@multiformats/multiaddr'
 import { dnsaddrResolver } from 'libp2p'
 import type { PeerKey } from '../../../base/ports.ts'
-import type { Access } from '../../../node/peers/access.ts'
+import type { AccessPolicy } from '../../../node/peers/access.ts'
 import { dialledIp, ipOf, isCircuit, isDialable } from './addresses.ts'
 
 /** The maximum number of explicitly allowed addresses; more than a user would enter. */
@@ -14,12 +14,12 @@ const MAX_EXPLICIT = 1_000
 
 export class DialPolicy {
   readonly #dial: boolean
-  readonly #access: Access | undefined
+  readonly #access: AccessPolicy | undefined
   readonly #explicit = new Set<string>()
   readonly #relayed = new Set<{ peer: PeerKey }>()
 
   /** @param options.dial - if false, every libp2p module may dial only explicitly allowed addresses */
-  constructor(options: { dial: boolean; access?: Access }) {
+  constructor(options: { dial: boolean; access?: AccessPolicy }) {
     this.#dial = options.dial
     this.#access = options.access
   }
@@ -64,7 +64,10 @@ export class DialPolicy {
       denyDialMultiaddr: address => {
         if (this.isBlocked(address)) return true
         if (this.#isExplicit(address)) return false
-        if (isCircuit(address) && !this.#relayed.values().some(({ peer }) => peer === peerAtEnd(address)))
+        if (
+          isCircuit(address) &&
+          !this.#relayed.values().some(({ peer }) => peer === trailingPeerId(address))
+        )
           return true
         return !this.#dial || !isDialable(address)
       },
@@ -88,7 +91,8 @@ export class DialPolicy {
   isBlocked(address: Multiaddr): boolean {
     const blocks = this.#access?.blocks
     return (
-      blocks !== undefined && (blocks.hasIp(dialledIp(address) ?? '') || blocks.has(peerAtEnd(address) ?? ''))
+      blocks !== undefined &&
+      (blocks.hasIp(dialledIp(address) ?? '') || blocks.has(trailingPeerId(address) ?? ''))
     )
   }
 
@@ -104,7 +108,7 @@ function endpointOf(address: Multiaddr): string {
 }
 
 /** Returns the PeerId at the end of a multiaddr. */
-export function peerAtEnd(address: Multiaddr): PeerKey | undefined {
+export function trailingPeerId(address: Multiaddr): PeerKey | undefined {
   const last = address.getComponents().at(-1)
   return last?.name === 'p2p' ? last.value : undefined
 }

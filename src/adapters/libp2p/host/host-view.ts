@@ -7,13 +7,13 @@ import type { Clock } from '../../../base/ports.ts'
 import type { Problem, Reason } from '../../../base/reasons.ts'
 import type { ContactView, HostView } from '../../../node/node-ports.ts'
 import type { HostStatus } from '../../../node/reach/reach-view.ts'
-import { type DhtRole, DhtRoleRule, ROLE_INTERVAL_MS } from '../../../node/word-index/dht-role.ts'
+import { type DhtRole, DhtRoleRule, ROLE_CHECK_INTERVAL_MS } from '../../../node/word-index/dht-role.ts'
 import { HostService } from '../host-service.ts'
-import { interfaces, ipOf, isLinkLocal, isPublicDirectAddress, scopeOf } from './addresses.ts'
+import { interfaceAddresses, ipOf, isLinkLocal, isPublicDirectAddress, scopeOf } from './addresses.ts'
 import type { HostContacts } from './contacts.ts'
-import { defaultGateway, defaultRouteFirst } from './default-route.ts'
-import { DialObstacle, isOtherNetwork } from './dial-failure.ts'
-import { peerAtEnd } from './dial-policy.ts'
+import { defaultGateway, sortDefaultRouteFirst } from './default-route.ts'
+import { ActionableDialError, isNetworkMismatch } from './dial-failure.ts'
+import { trailingPeerId } from './dial-policy.ts'
 import { type Host, listenAddresses } from './host.ts'
 import { recentPeers } from './recent-peers.ts'
 
@@ -40,16 +40,16 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
   #gateway: string | undefined
 
   /** Registers a listener that receives the DHT role every minute, whether or not it changed. */
-  onRole(listener: (role: DhtRole) => Promise<void>): void {
+  onDhtRole(listener: (role: DhtRole) => Promise<void>): void {
     this.#onRole = listener
   }
 
   /** Must be called after the host has started. */
   async start(): Promise<void> {
     await this.#decideRole(await this.#expectsPublicPeers())
-    await this.readRoute()
-    this.every(ROLE_INTERVAL_MS, () => {
-      void this.readRoute()
+    await this.readDefaultRoute()
+    this.runEvery(ROLE_CHECK_INTERVAL_MS, () => {
+      void this.readDefaultRoute()
       this.#decideRole().catch(err => {
         this.#roleFailure = `cannot change this node's role in the DHT and the distributed search index (${(err as Error).message}); retrying`
       })
@@ -57,7 +57,7 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
   }
 
   /** Reads the default route, which determines the order of `addresses`. Never rejects. */
-  async readRoute(): Promise<void> {
+  async readDefaultRoute(): Promise<void> {
     if (!listenAddresses(this.options.host).some(address => scopeOf(address) === 'private')) return
     this.#gateway = await defaultGateway().catch(
       error => void this.options.onDebug?.(error, 'default gateway')
@@ -66,13 +66,17 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
 
   /** Returns this node's addresses, starting with those of the interface that has the default route. */
   addresses(): string[] {
-    return defaultRouteFirst(this.options.host.getMultiaddrs(), this.#gateway, interfaces()).map(String)
+    return sortDefaultRouteFirst(this.options.host.getMultiaddrs(), this.#gateway, interfaceAddresses()).map(
+      String
+    )
   }
 
   /** @param failures - the dial error of each bootstrap or group member address that could not be reached */
   status(failures: ReadonlyMap<string, Error> = new Map()): HostStatus {
     const own = listenAddresses(this.options.host)
-    const external = interfaces().filter(({ internal, address }) => !internal && !isLinkLocal(address))
+    const external = interfaceAddresses().filter(
+      ({ internal, address }) => !internal && !isLinkLocal(address)
+    )
     return {
       isIPv6Only: external.length > 0 && external.every(({ family }) => family === 'IPv6'),
       isLoopbackOnly: own.length > 0 && own.every(address => scopeOf(address) === 'loopback'),
@@ -83,13 +87,13 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
           return {
             address,
             isConnected: this.#isConnected(address, failure !== ''),
-            ...(isOtherNetwork(failure) ? { refusal: failure } : failure && { failure })
+            ...(isNetworkMismatch(failure) ? { refusal: failure } : failure && { failure })
           }
         }),
       obstacle: failures
         .values()
         .map(({ cause }) => cause)
-        .find(cause => cause instanceof DialObstacle),
+        .find(cause => cause instanceof ActionableDialError),
       proxyVariable: PROXY_VARIABLES.find(name => process.env[name])
     }
   }
@@ -139,7 +143,7 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
 
   #isConnected(text: string, hasFailed: boolean): boolean {
     const address = multiaddr(text)
-    const peer = peerAtEnd(address)
+    const peer = trailingPeerId(address)
     return this.options.host.getConnections().some(({ remotePeer, remoteAddr, direction }) => {
       if (peer !== undefined) return remotePeer.toString() === peer
       // Without a PeerId the connection may be inbound, from another port. A host name is not resolved here.

@@ -34,12 +34,12 @@ import { hasZone, isWebSocket } from './addresses.ts'
 import type { DialPolicy } from './dial-policy.ts'
 import { composeGaters } from './gaters.ts'
 import { identifyServices } from './identify.ts'
+import { ignoreUnhandleErrors } from './ignore-unhandle-errors.ts'
 import { lanTcp } from './lan-tcp.ts'
 import { cacheReads } from './peer-store-cache.ts'
 import { skipRedundantWrites } from './peer-store-writes.ts'
 import { hostLogger } from './quiet-logger.ts'
-import { dialOrder, TcpFirst } from './tcp-first.ts'
-import { tolerantUnhandle } from './tolerant-unhandle.ts'
+import { dialOrder, TcpFallbackTimeout } from './tcp-first.ts'
 import { webSocketTransport } from './websocket-transport.ts'
 
 export const DHT_PROTOCOL = '/p2pnode/kad/1.0.0'
@@ -98,12 +98,15 @@ export interface HostServices extends Record<string, unknown> {
 export type Host = Libp2p<HostServices>
 
 /** The host components that the relay service receives. */
-export type ReachComponents = CircuitRelayServerComponents & { upgrader: Upgrader; logger: ComponentLogger }
+export type RelayServiceComponents = CircuitRelayServerComponents & {
+  upgrader: Upgrader
+  logger: ComponentLogger
+}
 
 /** The libp2p transport, service and gater that relayed connections require. */
-export interface RelayParts {
+export interface RelayModules {
   transport: ReturnType<typeof circuitRelayTransport>
-  service: (components: ReachComponents) => object
+  service: (components: RelayServiceComponents) => object
   gater(): ConnectionGater
   /** Returns this node's relayed addresses, including its PeerId. */
   addresses(): Multiaddr[]
@@ -134,7 +137,7 @@ export interface HostOptions {
   /** A gater that is consulted before `policy`. */
   gater?: ConnectionGater
   /** Relay support, for peers that cannot dial each other. Undefined if relayed connections are disabled. */
-  reach?: RelayParts
+  reach?: RelayModules
   /** The TLS encrypter. Default: libp2p's. */
   tls?: ReturnType<typeof tls>
   /** The group admission check that every connection must pass. Undefined outside a group. */
@@ -158,7 +161,7 @@ export async function createHost(options: HostOptions): Promise<Host> {
   const { admission } = options
   const withAdmission = <Components>(encrypter: EncrypterFactory<Components>): EncrypterFactory<Components> =>
     admission?.wrap(encrypter) ?? encrypter
-  const tcpFirst = new TcpFirst()
+  const tcpFirst = new TcpFallbackTimeout()
   const host = await createLibp2p({
     start: false,
     privateKey: options.privateKey,
@@ -229,7 +232,7 @@ export async function createHost(options: HostOptions): Promise<Host> {
       upgrading,
       addressManager: (components: { addressManager: AddressManager }) => components.addressManager,
       ...(options.reach === undefined ? {} : { relay: options.reach.service }),
-      tolerantUnhandle,
+      tolerantUnhandle: ignoreUnhandleErrors,
       ...identifyServices(),
       ping: ping({ maxInboundStreams: PING_STREAMS, maxOutboundStreams: PING_STREAMS }),
       pubsub: gossipsub({

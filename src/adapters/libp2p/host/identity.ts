@@ -43,7 +43,7 @@ export async function isGroupIdentity(path: string): Promise<boolean> {
  *
  * @throws NodeError `disk`
  */
-export async function markIdentity(path: string, network: 'open' | 'group'): Promise<void> {
+export async function setIdentityNetwork(path: string, network: 'open' | 'group'): Promise<void> {
   if ((await isGroupIdentity(path)) === (network === 'group')) return
   const plain = privateKeyToProtobuf(await loadIdentity(path))
   await writeIdentity(path, network === 'group' ? Buffer.concat([GROUP_MARK, plain]) : plain)

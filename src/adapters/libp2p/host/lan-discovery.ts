@@ -17,8 +17,8 @@ import type { PeerKey, Random } from '../../../base/ports.ts'
 import { TokenBucket } from '../../../base/token-bucket.ts'
 import {
   hasZone,
-  type Interface,
-  interfaces,
+  type InterfaceAddress,
+  interfaceAddresses,
   ipOf,
   isInNetworkOf,
   isLan,
@@ -27,15 +27,15 @@ import {
   zoneOf
 } from './addresses.ts'
 import { LOCAL_NETWORK_HINT } from './dial-failure.ts'
-import { peerAtEnd } from './dial-policy.ts'
+import { trailingPeerId } from './dial-policy.ts'
 import { MdnsCache } from './mdns-cache.ts'
 import { MdnsSchedule } from './mdns-schedule.ts'
-import { withoutPeer } from './reported-addresses.ts'
+import { withoutPeerId } from './reported-addresses.ts'
 
 export const LAN_SERVICE = '_p2pnode._udp.local'
 
 /** Returns the mDNS service name. A group has its own, so that its members and other nodes do not dial each other. */
-export function lanService(group: string | undefined): string {
+export function mdnsServiceName(group: string | undefined): string {
   if (group === undefined) return LAN_SERVICE
   return `_p2p-${createHash('sha256').update(`p2pnode-group-mdns ${group}`).digest('hex').slice(0, 11)}._udp.local`
 }
@@ -72,13 +72,13 @@ export interface LanDiscoveryOptions {
 
 export interface LanSystem {
   platform: NodeJS.Platform
-  interfaces(): Interface[]
+  interfaces(): InterfaceAddress[]
   createSocket(options: SocketOptions): Socket
 }
 
 /** A local interface address, and the mDNS socket that sends from it. */
 interface Link {
-  own: Interface
+  own: InterfaceAddress
   socket: MulticastDNS
   schedule: MdnsSchedule
   cache: MdnsCache
@@ -101,7 +101,11 @@ export class LanDiscovery {
 
   constructor(options: LanDiscoveryOptions) {
     this.#options = options
-    this.#system = options.system ?? { platform: process.platform, interfaces, createSocket }
+    this.#system = options.system ?? {
+      platform: process.platform,
+      interfaces: interfaceAddresses,
+      createSocket
+    }
     this.#name = `${randomBytes(16).toString('hex')}.${options.service}`
   }
 
@@ -167,7 +171,7 @@ export class LanDiscovery {
     }
   }
 
-  #open(key: string, own: Interface): void {
+  #open(key: string, own: InterfaceAddress): void {
     const isV6 = own.family === 'IPv6'
     const socket = makeMdns({
       socket: this.#system.createSocket({ type: isV6 ? 'udp6' : 'udp4', reuseAddr: true, ipv6Only: isV6 }),
@@ -204,11 +208,11 @@ export class LanDiscovery {
   /** Sends the packets that are due, and sets a timer for the next ones. */
   #sendDue(link: Link): void {
     const now = performance.now()
-    const { asks, answers } = link.schedule.take(now)
+    const { asks, answers } = link.schedule.takeDuePackets(now)
     if (asks) this.#query(link, now)
     if (answers) void this.#respond(link, TTL_S)
     clearTimeout(link.timer)
-    link.timer = setTimeout(() => this.#sendDue(link), Math.max(1, link.schedule.nextAt - now))
+    link.timer = setTimeout(() => this.#sendDue(link), Math.max(1, link.schedule.nextSendAt - now))
     link.timer.unref()
   }
 
@@ -219,7 +223,7 @@ export class LanDiscovery {
   #query(link: Link, now: number): void {
     const { socket, cache } = link
     const name = this.#options.service
-    const known = cache.known(now)
+    const known = cache.knownAnswers(now)
     for (let i = 0; i === 0 || i < known.length; i += KNOWN_PER_PACKET) {
       const part = known.slice(i, i + KNOWN_PER_PACKET)
       socket.query(
@@ -244,7 +248,7 @@ export class LanDiscovery {
       // Lists this link's addresses first, because a machine with many networks, e.g. for containers, has more than fit in a
       // response.
       .sort((a, b) => Number(isOfLink(b)) - Number(isOfLink(a)))
-      .map(address => `dnsaddr=${withoutZone(withoutPeer(address))}/p2p/${this.#options.self}`)
+      .map(address => `dnsaddr=${withoutZone(withoutPeerId(address))}/p2p/${this.#options.self}`)
       .filter(text => text.length <= MAX_TXT_BYTES)
       .slice(0, MAX_ADDRESSES)
     if (data.length === 0) return
@@ -289,11 +293,11 @@ export class LanDiscovery {
       const texts = data.slice(0, MAX_ADDRESSES).map(String)
       if (!cache.onResponse({ name, ttl: pointer.ttl ?? 0, text: texts.join() }, performance.now())) continue
       const addresses = texts.flatMap(text => parseDnsaddr(text, own))
-      const peer = addresses[0] && peerAtEnd(addresses[0])
+      const peer = addresses[0] && trailingPeerId(addresses[0])
       if (peer === undefined || peer === this.#options.self) continue
       this.#options.onPeer(
         peer,
-        addresses.filter(address => peerAtEnd(address) === peer)
+        addresses.filter(address => trailingPeerId(address) === peer)
       )
     }
   }
@@ -303,14 +307,14 @@ export class LanDiscovery {
  * Returns the addresses to send from: every IPv4 address, and each interface's link-local IPv6 address, which always exists.
  * Falls back to loopback if there is no other, so that two nodes on one machine find each other offline.
  */
-function multicastInterfaces(known: Interface[]): Interface[] {
+function multicastInterfaces(known: InterfaceAddress[]): InterfaceAddress[] {
   const all = known.filter(own => own.family === 'IPv4' || (isLinkLocal(own.address) && isLan(own)))
   const lan = all.filter(({ internal }) => !internal)
   return lan.length > 0 ? lan : all
 }
 
 /** Whether peers on the link of `own` can reach this node at `address`. */
-function isReachableOnLink(address: Multiaddr, own: Interface): boolean {
+function isReachableOnLink(address: Multiaddr, own: InterfaceAddress): boolean {
   if (hasZone(address)) return own.family === 'IPv6' && address.getComponents()[0]?.value === zoneOf(own)
   // Given a loopback address, another machine would dial itself.
   return own.internal || scopeOf(address) !== 'loopback'
@@ -325,7 +329,10 @@ function withoutZone(address: Multiaddr): string {
  * Whether a packet belongs to the link of `own`: it must be sent from port 5353 (section 6) by a machine on that link (section
  * 11). Each socket receives the packets of all interfaces.
  */
-export function isOnLink({ address, port }: Pick<RemoteInfo, 'address' | 'port'>, own: Interface): boolean {
+export function isOnLink(
+  { address, port }: Pick<RemoteInfo, 'address' | 'port'>,
+  own: InterfaceAddress
+): boolean {
   const [ip = '', zone] = address.split('%')
   return port === MDNS_PORT && (zone === undefined || zone === zoneOf(own)) && isInNetworkOf(ip, [own])
 }
@@ -334,13 +341,13 @@ export function isOnLink({ address, port }: Pick<RemoteInfo, 'address' | 'port'>
  * Parses an address announced on the link of `own`. Drops a non-public address outside that link's subnets, so that the sender
  * cannot direct this node to other private networks.
  */
-function parseDnsaddr(text: string, own: Interface): Multiaddr[] {
+function parseDnsaddr(text: string, own: InterfaceAddress): Multiaddr[] {
   if (!text.startsWith('dnsaddr=')) return []
   try {
     const address = multiaddr(text.slice('dnsaddr='.length))
     const ip = ipOf(address)
     if (ip === undefined || hasZone(address)) return []
-    const linkInterfaces = interfaces().filter(({ name }) => name === own.name)
+    const linkInterfaces = interfaceAddresses().filter(({ name }) => name === own.name)
     if (scopeOf(address) !== 'public' && !isInNetworkOf(ip, linkInterfaces)) return []
     if (!ip.includes(':') || !isLinkLocal(ip)) return [address]
     return own.family === 'IPv6' ? [multiaddr(`/ip6zone/${zoneOf(own)}${address}`)] : []

@@ -6,7 +6,7 @@ import { isIPv4, Server, type Socket } from 'node:net'
 import type { Listener, Upgrader } from '@libp2p/interface'
 import { tcp } from '@libp2p/tcp'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
-import { type Interface, interfaces, isLan, isLinkLocal, zoneOf } from './addresses.ts'
+import { type InterfaceAddress, interfaceAddresses, isLan, isLinkLocal, zoneOf } from './addresses.ts'
 
 /** The error codes of a system without IPv6. They are not reported. */
 const NO_IPV6 = ['EAFNOSUPPORT', 'EADDRNOTAVAIL']
@@ -141,19 +141,19 @@ function enableLinkLocal(listener: Listener, server: Server): void {
   server.prependListener('connection', (socket: Socket) => {
     const [ip, zone] = socket.remoteAddress?.split('%') ?? []
     // Connections through a tunnel stay rejected, because without the zone they would appear to come from the LAN.
-    if (zone !== undefined && interfaces().some(own => zoneOf(own) === zone && isLan(own)))
+    if (zone !== undefined && interfaceAddresses().some(own => zoneOf(own) === zone && isLan(own)))
       Object.defineProperty(socket, 'remoteAddress', { value: ip })
   })
   const getAddrs = listener.getAddrs.bind(listener)
   // Caches the result: libp2p queries the system's interfaces on every call, and calls this several times for each peer.
-  let last: { interfaces: Interface[]; port: number; addresses: Multiaddr[] } | undefined
+  let last: { interfaces: InterfaceAddress[]; port: number; addresses: Multiaddr[] } | undefined
   listener.getAddrs = () => {
     const address = server.address()
     if (address === null || typeof address === 'string') return getAddrs()
     const { address: host, port } = address
-    if (last?.interfaces === interfaces() && last.port === port) return [...last.addresses]
+    if (last?.interfaces === interfaceAddresses() && last.port === port) return [...last.addresses]
     const family = host === '0.0.0.0' ? 'IPv4' : host === '::' ? 'IPv6' : undefined
-    const linkLocal = interfaces()
+    const linkLocal = interfaceAddresses()
       .filter(own => own.family === family && isLinkLocal(own.address) && isLan(own))
       .map(
         own =>
@@ -161,7 +161,7 @@ function enableLinkLocal(listener: Listener, server: Server): void {
           `/${family === 'IPv4' ? 'ip4' : 'ip6'}/${own.address}/tcp/${port}`
       )
     last = {
-      interfaces: interfaces(),
+      interfaces: interfaceAddresses(),
       port,
       addresses: [...getAddrs(), ...linkLocal.map(text => multiaddr(text))]
     }

@@ -58,7 +58,7 @@ export class MdnsCache {
   }
 
   /** Returns the nodes whose record has at least half of its TTL left (RFC 6762, section 7.1), with the remaining TTL in seconds. */
-  known(now: number): Array<{ name: string; ttl: number }> {
+  knownAnswers(now: number): Array<{ name: string; ttl: number }> {
     const known: Array<{ name: string; ttl: number }> = []
     for (const [name, { at, lifeMs }] of this.#nodes) {
       const leftMs = at + lifeMs - now

@@ -62,13 +62,13 @@ export class MdnsSchedule {
     return backoffMs(this.#queryCount, FIRST_INTERVAL_MS, MAX_INTERVAL_MS)
   }
 
-  /** The time at which `take` next has a packet to send, in ms. */
-  get nextAt(): number {
+  /** The time at which `takeDuePackets` next has a packet to send, in ms. */
+  get nextSendAt(): number {
     return Math.min(this.#queryAt, this.#respondAt)
   }
 
   /** Returns whether a query and a response are due, and marks them as sent. */
-  take(now: number): { asks: boolean; answers: boolean } {
+  takeDuePackets(now: number): { asks: boolean; answers: boolean } {
     const asks = now >= this.#queryAt
     if (asks) {
       this.#queryAt = now + this.#intervalMs

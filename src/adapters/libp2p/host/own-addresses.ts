@@ -8,9 +8,9 @@
 import { Socket } from 'node:net'
 import type { Connection } from '@libp2p/interface'
 import { HostService } from '../host-service.ts'
-import { interfaces } from './addresses.ts'
+import { interfaceAddresses } from './addresses.ts'
 import type { Host } from './host.ts'
-import { withoutPeer } from './reported-addresses.ts'
+import { withoutPeerId } from './reported-addresses.ts'
 
 /** The polling interval, in ms. Node.js has no event for address changes. */
 const POLL_INTERVAL_MS = 1_000
@@ -31,7 +31,7 @@ export class OwnAddresses extends HostService<OwnAddressesOptions> {
   async start(): Promise<void> {
     this.#known = (this.options.current ?? currentAddresses)()
     await this.#announce()
-    this.every(POLL_INTERVAL_MS, () => this.#poll().catch(this.options.onError))
+    this.runEvery(POLL_INTERVAL_MS, () => this.#poll().catch(this.options.onError))
   }
 
   async #poll(): Promise<void> {
@@ -64,11 +64,11 @@ export class OwnAddresses extends HostService<OwnAddressesOptions> {
 
 /** Announces this node's addresses by updating its own peer store record, which makes libp2p push them to peers. */
 export async function announceAddresses(host: Host): Promise<void> {
-  await host.peerStore.patch(host.peerId, { multiaddrs: host.getMultiaddrs().map(withoutPeer) })
+  await host.peerStore.patch(host.peerId, { multiaddrs: host.getMultiaddrs().map(withoutPeerId) })
 }
 
 function currentAddresses(): ReadonlySet<string> {
-  return new Set(interfaces().map(({ address }) => address))
+  return new Set(interfaceAddresses().map(({ address }) => address))
 }
 
 /** Returns the TCP socket of a connection, or undefined for other transports. */

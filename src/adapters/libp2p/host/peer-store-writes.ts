@@ -5,7 +5,7 @@
  */
 import type { Peer, PeerData, PeerStore } from '@libp2p/interface'
 import type { Multiaddr } from '@multiformats/multiaddr'
-import { withoutPeer } from './reported-addresses.ts'
+import { withoutPeerId } from './reported-addresses.ts'
 
 /** A metadata key that libp2p writes but never reads. */
 const DIAL_FAILURE_KEY = 'last-dial-failure'
@@ -26,7 +26,7 @@ export function skipRedundantWrites(store: PeerStore): void {
 }
 
 function hasAddress({ addresses }: Peer, address: Multiaddr): boolean {
-  return addresses.some(({ multiaddr }) => multiaddr.equals(withoutPeer(address)))
+  return addresses.some(({ multiaddr }) => multiaddr.equals(withoutPeerId(address)))
 }
 
 function hasOnlyKey(data: PeerData | PeerData['metadata'], key: string): boolean {

@@ -9,8 +9,8 @@ import { isIP, type Socket } from 'node:net'
 import { unescape as decode } from 'node:querystring'
 import type { TLSSocket } from 'node:tls'
 import { inSubnets, parseSubnet } from '../../../node/peers/subnet.ts'
-import { trustedContext, untrustedCertificateError } from './certificates.ts'
-import { DialObstacle } from './dial-failure.ts'
+import { clientTlsContext, untrustedCertificateError } from './certificates.ts'
+import { ActionableDialError } from './dial-failure.ts'
 
 export interface TunnelEndpoint {
   /** A host name or IP address. An IPv6 address has no brackets. */
@@ -36,7 +36,7 @@ function proxySetting(env: NodeJS.ProcessEnv): { variable: string; named: string
 /**
  * Returns the proxy for an endpoint, or undefined for a direct connection. Interprets the environment variables as curl does.
  *
- * @throws DialObstacle
+ * @throws ActionableDialError
  */
 export function proxyFor(to: TunnelEndpoint, env: NodeJS.ProcessEnv): URL | undefined {
   const { variable, named } = proxySetting(env)
@@ -45,7 +45,7 @@ export function proxyFor(to: TunnelEndpoint, env: NodeJS.ProcessEnv): URL | unde
   const url = URL.parse(named.includes('://') ? named : `http://${named}`)
   // An unescaped / or # would make a part of the password look like the host.
   if (url && /^https?:$/.test(url.protocol) && url.pathname + url.search + url.hash === '/') return url
-  throw new DialObstacle(
+  throw new ActionableDialError(
     `${variable} is not the URL of an HTTP proxy`,
     'set it to http://HOST:PORT or http://USER:PASSWORD@HOST:PORT, with special characters percent-encoded'
   )
@@ -59,7 +59,7 @@ function matchesException(exception: string, { host, port }: TunnelEndpoint): bo
   return exception === '*' || (domain !== '' && names.some(name => name.endsWith(`.${domain}`)))
 }
 
-/** @throws DialObstacle */
+/** @throws ActionableDialError */
 export async function openTunnel(proxy: URL, to: TunnelEndpoint, signal: AbortSignal): Promise<Socket> {
   const target = authorityOf(to)
   const login =
@@ -70,7 +70,7 @@ export async function openTunnel(proxy: URL, to: TunnelEndpoint, signal: AbortSi
     headers: { host: target, ...(login && { 'proxy-authorization': `Basic ${login}` }) },
     // By default, the certificate of the proxy would be checked against the Host header.
     servername: /^[\d.]+$|^\[/.test(proxy.hostname) ? '' : proxy.hostname,
-    ...(proxy.protocol === 'https:' && { secureContext: trustedContext() }),
+    ...(proxy.protocol === 'https:' && { secureContext: clientTlsContext() }),
     agent: false,
     signal
   }).end()
@@ -81,7 +81,7 @@ export async function openTunnel(proxy: URL, to: TunnelEndpoint, signal: AbortSi
       const what = signal.aborted
         ? `did not connect to ${target} in time`
         : `cannot be reached (${cause.code})`
-      throw new DialObstacle(
+      throw new ActionableDialError(
         `the proxy ${proxy.host} ${what}`,
         `check ${proxySetting(process.env).variable}, or unset it if this network needs no proxy`,
         { cause }
@@ -92,16 +92,16 @@ export async function openTunnel(proxy: URL, to: TunnelEndpoint, signal: AbortSi
   socket.destroy()
   // tinyproxy rejects a wrong password with 401.
   if (statusCode === 407 || statusCode === 401)
-    throw new DialObstacle(
+    throw new ActionableDialError(
       `the proxy ${proxy.host} ${login ? 'rejected the user name or password' : 'requires a password'}`,
       `stop the node, and start it with HTTPS_PROXY=${proxy.protocol}//USER:PASSWORD@${proxy.host}`
     )
   throw statusCode === 403
-    ? new DialObstacle(
+    ? new ActionableDialError(
         `the proxy ${proxy.host} has blocked ${target}`,
         'use port 443, or ask the proxy administrator to allow that address'
       )
-    : new DialObstacle(
+    : new ActionableDialError(
         `the proxy ${proxy.host} cannot reach ${target} (HTTP ${statusCode})`,
         'check that the address is correct and that the web server at that address is running'
       )

@@ -6,7 +6,7 @@ import type { PeerKey } from '../../../base/ports.ts'
 import { withOverrides } from '../../../base/with-overrides.ts'
 
 /** The datastore prefix of kad-dht's provider records. The rest of a key is the hash in base32, then the PeerId. */
-export const PROVIDER_RECORDS = '/dht/provider'
+export const PROVIDER_KEY_PREFIX = '/dht/provider'
 /**
  * The record limit, about 7 MB of keys. A node publishes up to 500 records to 20 servers each, so a server stores at most about
  * 10,000 on average.
@@ -71,13 +71,13 @@ export interface RecordQuotaOptions {
 export function withRecordQuota(store: Datastore, { self, max, networkOf }: RecordQuotaOptions): Datastore {
   const quota = new RecordQuota(max)
   const isCounted = (key: Key): boolean =>
-    key.toString().startsWith(`${PROVIDER_RECORDS}/`) && key.baseNamespace() !== self
+    key.toString().startsWith(`${PROVIDER_KEY_PREFIX}/`) && key.baseNamespace() !== self
   const count = async (key: Key, network: string): Promise<void> => {
     const evicted = quota.add(key.toString(), network)
     if (evicted !== undefined) await store.delete(new Key(evicted))
   }
   const countStored = async (): Promise<void> => {
-    for await (const key of store.queryKeys({ prefix: PROVIDER_RECORDS }))
+    for await (const key of store.queryKeys({ prefix: PROVIDER_KEY_PREFIX }))
       if (isCounted(key)) await count(key, UNKNOWN_NETWORK)
   }
   let counted: Promise<void> | undefined

@@ -14,14 +14,14 @@ import { MAX_ADDRESS_BYTES } from '../../../wire/limits.ts'
 import {
   dialledIp,
   hasZone,
+  hidesPeerLocation,
   isCircuit,
-  isNeverLocal,
-  isPunchedPath,
+  isHolePunched,
   isSecureWebSocket,
   parseAddress,
   scopeOf
 } from './addresses.ts'
-import { peerAtEnd } from './dial-policy.ts'
+import { trailingPeerId } from './dial-policy.ts'
 
 /** The maximum number of reported addresses considered per peer. Equal to the limit of an mDNS response. */
 const MAX_REPORTED = 16
@@ -42,7 +42,7 @@ type Connected = Pick<Libp2p, 'getConnections'>
  */
 export function acceptedAddresses(host: Connected, reported: ReportedPeer, from: PeerKey): Multiaddr[] {
   // An IPv6 zone names an interface of the reporting peer.
-  return addressesInScopes(reported, scopesFor(host, from)).filter(address => !hasZone(address))
+  return addressesInScopes(reported, scopesVisibleTo(host, from)).filter(address => !hasZone(address))
 }
 
 /**
@@ -76,10 +76,10 @@ export async function storeReportedAddresses(
  * Returns the address scopes visible to `peer`. Private addresses are visible only to peers that connect from a private or
  * loopback address, and loopback addresses only to peers on this machine.
  */
-export function scopesFor(host: Connected, peer: PeerKey): readonly AddressScope[] {
+export function scopesVisibleTo(host: Connected, peer: PeerKey): readonly AddressScope[] {
   const connection = host.getConnections(peerIdFromString(peer)).find(({ status }) => status === 'open')
   const isLocationUnknown =
-    connection === undefined || isCircuit(connection.remoteAddr) || isNeverLocal(connection.remoteAddr)
+    connection === undefined || isCircuit(connection.remoteAddr) || hidesPeerLocation(connection.remoteAddr)
   return VISIBLE_SCOPES[isLocationUnknown ? 'public' : scopeOf(connection.remoteAddr)]
 }
 
@@ -109,16 +109,16 @@ export function parsePeerAddress(text: string, peer: PeerKey): Multiaddr[] {
   if (text.length > MAX_ADDRESS_BYTES) return []
   try {
     const address = parseAddress(text)
-    const addressPeer = peerAtEnd(address)
-    return (addressPeer ?? peer) === peer && !isPunchedPath(address) ? [withoutPeer(address)] : []
+    const addressPeer = trailingPeerId(address)
+    return (addressPeer ?? peer) === peer && !isHolePunched(address) ? [withoutPeerId(address)] : []
   } catch {
     // A malformed address from a peer is ignored, because the user cannot fix it.
     return []
   }
 }
 
-export function withoutPeer(address: Multiaddr): Multiaddr {
-  return peerAtEnd(address) === undefined
+export function withoutPeerId(address: Multiaddr): Multiaddr {
+  return trailingPeerId(address) === undefined
     ? address
     : multiaddr(address.toString().replace(/\/p2p\/[^/]+$/, ''))
 }

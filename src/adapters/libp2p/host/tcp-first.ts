@@ -7,7 +7,7 @@ import { circuitRelayAddressesLast, loopbackAddressLast, publicAddressesFirst } 
 import type { PeerKey } from '../../../base/ports.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import { isWebSocket } from './addresses.ts'
-import { peerAtEnd } from './dial-policy.ts'
+import { trailingPeerId } from './dial-policy.ts'
 
 /** The total connect time for the TCP addresses of a peer that also has a WebSocket address, in ms. It allows for one lost SYN. */
 const HEAD_START_MS = 2_000
@@ -27,14 +27,14 @@ export function dialOrder(a: Address, b: Address): -1 | 0 | 1 {
     Number(b.isCertified) - Number(a.isCertified)) as -1 | 0 | 1
 }
 
-export class TcpFirst {
+export class TcpFallbackTimeout {
   /** For each peer, the start time of the last dial that included a WebSocket address. */
   readonly #startedAt = new Map<PeerKey, number>()
 
   /** A gater that denies nothing. It is used because it sees all addresses of a dial before the first is tried. */
   readonly gater: ConnectionGater = {
     denyDialMultiaddr: address => {
-      const peer = isWebSocket(address) ? peerAtEnd(address) : undefined
+      const peer = isWebSocket(address) ? trailingPeerId(address) : undefined
       if (peer !== undefined) setMostRecent(this.#startedAt, peer, performance.now(), MAX_PEERS)
       return false
     }
@@ -48,7 +48,7 @@ export class TcpFirst {
       const tcp = makeTcp(components)
       const dial = tcp.dial.bind(tcp)
       tcp.dial = async (address, options) => {
-        const ageMs = performance.now() - (this.#startedAt.get(peerAtEnd(address) ?? '') ?? -Infinity)
+        const ageMs = performance.now() - (this.#startedAt.get(trailingPeerId(address) ?? '') ?? -Infinity)
         if (ageMs >= DIAL_TIMEOUT_MS) return await dial(address, options)
         const timeout = new AbortController()
         using timer = setTimeout(() => timeout.abort(), Math.max(MIN_CONNECT_MS, HEAD_START_MS - ageMs))

@@ -10,8 +10,8 @@ import { WebSocket } from 'ws'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { isSecureWebSocket, scopeOfIp } from './addresses.ts'
-import { trustedContext, untrustedCertificateError } from './certificates.ts'
-import { DialObstacle, userFacingDialError } from './dial-failure.ts'
+import { clientTlsContext, untrustedCertificateError } from './certificates.ts'
+import { ActionableDialError, userFacingDialError } from './dial-failure.ts'
 import { authorityOf, openTunnel, proxyFor, type TunnelEndpoint } from './proxy-tunnel.ts'
 import { WEBSOCKET_LIMITS } from './websocket-connection.ts'
 
@@ -54,7 +54,7 @@ export async function openWebSocket(
 
 async function waitForConnect(socket: Socket, to: TunnelEndpoint, signal: AbortSignal): Promise<void> {
   await once(socket, 'connect', { signal }).catch(cause => {
-    throw new DialObstacle(
+    throw new ActionableDialError(
       `${authorityOf(to)} cannot be reached directly (${userFacingDialError(cause).message})`,
       'check that the address is correct and that the web server at that address is running; if the port is blocked on this network, check HTTPS_PROXY and NO_PROXY',
       { cause }
@@ -79,7 +79,7 @@ const publicLookup: LookupFunction = (name, options, done) =>
   })
 
 async function secure(socket: Socket, { host }: TunnelEndpoint, signal: AbortSignal): Promise<Socket> {
-  const secureContext = trustedContext()
+  const secureContext = clientTlsContext()
   const secured = tls.connect({ socket, host, secureContext, ...(isIP(host) === 0 && { servername: host }) })
   try {
     await once(secured, 'secureConnect', { signal })
@@ -99,7 +99,10 @@ async function upgrade(socket: Socket, url: string, signal: AbortSignal): Promis
     .once('unexpected-response', (_request, { statusCode }) => {
       const advice =
         'check that the web server forwards WebSocket upgrades, and that the node behind it is running'
-      websocket.emit('error', new DialObstacle(`the web server responded with HTTP ${statusCode}`, advice))
+      websocket.emit(
+        'error',
+        new ActionableDialError(`the web server responded with HTTP ${statusCode}`, advice)
+      )
     })
   await once(websocket, 'open', { signal })
   return websocket

@@ -11,10 +11,9 @@ import { RelayQuota } from '../../../reach/relay-quota.ts'
 import { ipOf, isPublicDirectAddress, isWebSocket } from '../host/addresses.ts'
 import type { DialPolicy } from '../host/dial-policy.ts'
 import { composeGaters } from '../host/gaters.ts'
-import { type Host, listenAddresses, type ReachComponents, type RelayParts } from '../host/host.ts'
+import { type Host, listenAddresses, type RelayModules, type RelayServiceComponents } from '../host/host.ts'
 import { HostService } from '../host-service.ts'
 import type { Protocols } from '../protocols.ts'
-import { AddressTests, type OwnAddress } from './address-tests.ts'
 import { hasInternetPeer } from './circuits.ts'
 import { DialBacks } from './dial-backs.ts'
 import { DirectPaths, isWebRtcAvailable } from './direct/direct-paths.ts'
@@ -22,6 +21,7 @@ import { StunServer } from './direct/stun.ts'
 import { TcpPunches } from './direct/tcp-punches.ts'
 import { PeerDialer, type PeerDialerOptions } from './peer-dialer.ts'
 import { PortMapping } from './port-mapping.ts'
+import { type OwnAddress, ReachabilityProber } from './reachability-prober.ts'
 import { RelayReservations } from './relay-reservations.ts'
 import { RelayServer } from './relay-server.ts'
 
@@ -54,21 +54,21 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
   readonly #mapping: PortMapping
   readonly #stun: StunServer
   #host: Host | undefined
-  #components: ReachComponents | undefined
+  #components: RelayServiceComponents | undefined
   #dialBacks: DialBacks | undefined
   #punches: TcpPunches | undefined
   #paths: DirectPaths | undefined
   #dialer: PeerDialer | undefined
-  #tests: AddressTests | undefined
+  #tests: ReachabilityProber | undefined
   #testing: Promise<void> | undefined
   #isChecking = false
 
   constructor(options: NatTraversalOptions) {
     super(options)
     const { clock, relayBytes, mayRelay, isNeighbour, onError, onDebug } = options
-    const isKnown = (peer: PeerKey): boolean => isNeighbour(peer) || mayRelay(peer)
+    const isKnownPeer = (peer: PeerKey): boolean => isNeighbour(peer) || mayRelay(peer)
     const onReservation = (): void => void this.#dialer?.renewPaths()
-    this.#reservations = new RelayReservations({ clock, isKnown, onReservation, onError, onDebug })
+    this.#reservations = new RelayReservations({ clock, isKnownPeer, onReservation, onError, onDebug })
     const quota = relayBytes > 0 ? new RelayQuota(relayBytes, clock.now(), options.isGroup) : undefined
     this.#quota = quota
     this.#server = new RelayServer({ quota, clock, mayRelay, onDebug })
@@ -77,7 +77,7 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
   }
 
   /** Returns the relay components for `createHost`, which runs before `attach`. */
-  parts(): RelayParts {
+  relayModules(): RelayModules {
     const [reservations, server] = [this.#reservations, this.#server]
     return {
       transport: reservations.transport,
@@ -95,12 +95,12 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
     const { clock, dial, bulk, dialViaDht, onDebug } = this.options
     this.#host = host
     this.#dialBacks = new DialBacks({ host, clock, dial, protocols })
-    const components = this.#components as ReachComponents
+    const components = this.#components as RelayServiceComponents
     this.#paths = new DirectPaths({ host, components, clock, dial, protocols })
     const punches = new TcpPunches({ host, components, policy, clock, dial, protocols })
     this.#punches = punches
     const [dialBacks, paths, relays] = [this.#dialBacks, this.#paths, () => this.#reservations.relays()]
-    this.#tests = new AddressTests({ host, dialBacks, clock, onDebug })
+    this.#tests = new ReachabilityProber({ host, dialBacks, clock, onDebug })
     const dialableAddresses = (): Multiaddr[][] =>
       this.#ownAddresses().flatMap(({ addresses, reachability }) =>
         reachability.verdict === 'unreachable' ? [] : [addresses]
@@ -131,7 +131,7 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
     this.listen(host, 'connection:open', ({ detail }) => this.#dialer?.onConnection(detail))
     this.listen(host, 'peer:disconnect', ({ detail }) => this.#server.removeReservation(detail))
     this.listen(host, 'peer:identify', this.#onIdentify)
-    this.every(CHECK_INTERVAL_MS, this.#triggerCheck)
+    this.runEvery(CHECK_INTERVAL_MS, this.#triggerCheck)
   }
 
   override async stop(): Promise<void> {
@@ -171,10 +171,10 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
       test: this.#testResult(),
       relays: this.#reservations.reservedRelays(),
       findsPaths: CAN_FIND_PATHS,
-      randomPorts: this.#punches?.obstacle(),
+      randomPorts: this.#punches?.symmetricNatPeer(),
       mappedPort: this.#mapping.publicEndpoint(),
       isMappingOff: !this.options.mapPorts,
-      router: this.#mapping.obstacle(),
+      router: this.#mapping.problem(),
       isOnline: hasInternetPeer(host)
     }
   }
@@ -205,7 +205,8 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
   #testResult(): Observation | undefined {
     const all = this.#ownAddresses().map(({ reachability }) => reachability)
     const proven = all.find(({ verdict }) => verdict === 'reachable')
-    return (proven ?? (all.every(({ verdict }) => verdict === 'unreachable') ? all[0] : undefined))?.last
+    return (proven ?? (all.every(({ verdict }) => verdict === 'unreachable') ? all[0] : undefined))
+      ?.lastObservation
   }
 
   /**
@@ -243,7 +244,7 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
 
   async #check(): Promise<void> {
     if (this.#host?.status !== 'started') return
-    this.#dialer?.retryRelayed()
+    this.#dialer?.retryDirectUpgrades()
     if (this.options.mapPorts) this.#mapping.update(this.#host, this.options.clock.now())
     // Not awaited, because a test takes seconds and relay clients must be served in the meantime.
     this.#testing ??= this.#tests

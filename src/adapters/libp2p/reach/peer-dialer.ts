@@ -10,21 +10,21 @@ import type { Multiaddr } from '@multiformats/multiaddr'
 import { abortable } from '../../../base/abort.ts'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import { reasonOf } from '../../../base/reasons.ts'
+import { KeyedTaskQueue } from '../../../node/timing/keyed-task-queue.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
-import { TaskLanes } from '../../../node/timing/task-lanes.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { PathRetries } from '../../../reach/path-retries.ts'
 import { directConnection } from '../connected.ts'
-import { isCircuit, isDialable, isPunchedPath, isWebSocket } from '../host/addresses.ts'
+import { isCircuit, isDialable, isHolePunched, isWebSocket } from '../host/addresses.ts'
 import { setRedial } from '../host/connection-monitor.ts'
 import type { DialPolicy } from '../host/dial-policy.ts'
-import { closeIfSilent } from '../host/moved-peers.ts'
 import { socketOf } from '../host/own-addresses.ts'
-import { withoutPeer } from '../host/reported-addresses.ts'
+import { withoutPeerId } from '../host/reported-addresses.ts'
+import { closeIfUnresponsive } from '../host/stale-connection-pruner.ts'
 import { SEND_PROTOCOL } from '../send/send-streams.ts'
 import { directConnectionTo, hasInternetPeer } from './circuits.ts'
 import type { DialBacks } from './dial-backs.ts'
-import { isIdlePath } from './direct/channel-connection.ts'
+import { isIdleDataChannel } from './direct/channel-connection.ts'
 import type { DirectPaths } from './direct/direct-paths.ts'
 import type { TcpPunches } from './direct/tcp-punches.ts'
 import { NoRouteError } from './no-route.ts'
@@ -76,7 +76,7 @@ export class PeerDialer {
   readonly #options: PeerDialerOptions
   /** The upgrades to a direct connection that are in progress. */
   readonly #upgrades = new Map<PeerKey, { relayed: Connection; direct: Promise<Connection | undefined> }>()
-  readonly #relayedDials = new TaskLanes<'all'>(MAX_RELAYED_DIALS)
+  readonly #relayedDials = new KeyedTaskQueue<'all'>(MAX_RELAYED_DIALS)
   /** For each relayed connection in use: a promise for the first upgrade attempt, and the retry schedule. */
   readonly #attempts = new WeakMap<Connection, { first: Promise<unknown>; retries: PathRetries }>()
 
@@ -103,7 +103,7 @@ export class PeerDialer {
       const isLost = connection.status !== 'open'
       const isReplaced = isCircuit(connection.remoteAddr)
         ? isLost || directConnectionTo(this.#options.host, peer) !== undefined
-        : isLost && isPunchedPath(connection.remoteAddr)
+        : isLost && isHolePunched(connection.remoteAddr)
       if (!isReplaced) throw error
       // A dead path was detected in the meantime, or a direct connection has replaced the circuit.
       const next = await this.#connect(peer, signal)
@@ -133,18 +133,18 @@ export class PeerDialer {
 
   /** Replaces the hole-punched paths that have died, e.g. because this node's public address changed. Never rejects. */
   async renewPaths(): Promise<void> {
-    const paths = this.#options.host.getConnections().filter(({ remoteAddr }) => isPunchedPath(remoteAddr))
+    const paths = this.#options.host.getConnections().filter(({ remoteAddr }) => isHolePunched(remoteAddr))
     using limit = timeLimit(systemClock, CONNECT_TIMEOUT_MS)
     await Promise.allSettled(
       paths.map(
         async path =>
-          (await closeIfSilent(path)) && (await this.#connect(String(path.remotePeer), limit.signal))
+          (await closeIfUnresponsive(path)) && (await this.#connect(String(path.remotePeer), limit.signal))
       )
     )
   }
 
   /** Retries the upgrade to a direct path for peers that this node downloads from through a relay. Call it every few seconds. */
-  retryRelayed(): void {
+  retryDirectUpgrades(): void {
     const { host, bulk } = this.#options
     for (const connection of host.getConnections())
       if (
@@ -167,7 +167,7 @@ export class PeerDialer {
     const { host } = this.#options
     const open = directConnection(host, peer)
     // Probes an idle path, because it is not closed when the peer's address changes or, over UDP, when the peer is killed.
-    if (open !== undefined && this.#isIdle(open)) await abortable(closeIfSilent(open), signal)
+    if (open !== undefined && this.#isIdle(open)) await abortable(closeIfUnresponsive(open), signal)
     const found = directConnection(host, peer) ?? (await this.#dialWithRetries(peer, signal))
     if (!isCircuit(found.remoteAddr)) return found
     const attempt = this.#attempts.get(found) ?? {
@@ -182,7 +182,7 @@ export class PeerDialer {
 
   /** Whether the connection is a hole-punched path with no file transfer, so that a probe would get an immediate response. */
   #isIdle(connection: Connection): boolean {
-    if (!isPunched(connection)) return isIdlePath(connection)
+    if (!isPunched(connection)) return isIdleDataChannel(connection)
     return !connection.streams.some(({ protocol }) => protocol === this.#options.bulk)
   }
 
@@ -313,7 +313,7 @@ export class PeerDialer {
     const directAddresses = async (): Promise<Multiaddr[]> => {
       const known = await host.peerStore.get(id).catch(() => undefined)
       const all =
-        known?.addresses.map(({ multiaddr }) => withoutPeer(multiaddr).encapsulate(`/p2p/${peer}`)) ?? []
+        known?.addresses.map(({ multiaddr }) => withoutPeerId(multiaddr).encapsulate(`/p2p/${peer}`)) ?? []
       return all.filter(address => isDialable(address) && !isCircuit(address))
     }
     const circuitAddresses = relays().map(relayAddress => relayAddress.encapsulate(`/p2p/${peer}`))
@@ -362,7 +362,7 @@ export class PeerDialer {
 }
 
 function isPunched(connection: Connection): boolean {
-  return isPunchedPath(connection.remoteAddr) && socketOf(connection) !== undefined
+  return isHolePunched(connection.remoteAddr) && socketOf(connection) !== undefined
 }
 
 /**

@@ -5,9 +5,9 @@
 import { isIPv4 } from 'node:net'
 import type { AddressManager } from '@libp2p/interface-internal'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
-import type { RouterObstacle } from '../../../node/reach/reach-view.ts'
+import type { PortMappingProblem } from '../../../node/reach/reach-view.ts'
 import {
-  interfaces,
+  interfaceAddresses,
   ipOf,
   isInNetworkOf,
   isLan,
@@ -63,7 +63,7 @@ export class PortMapping {
   }
 
   /** Returns the reason why a responding router provides no complete mapping. */
-  obstacle(): RouterObstacle | undefined {
+  problem(): PortMappingProblem | undefined {
     return this.#keeper.obstacle
   }
 
@@ -111,7 +111,7 @@ function keyOf(mapped: Mapped | undefined): string {
 async function findHomeGateway(own: readonly Multiaddr[], signal: AbortSignal): Promise<Gateway | undefined> {
   const gateway = await defaultGateway(signal)
   if (gateway === undefined || !isHomeRouter(gateway)) return undefined
-  const lanInterfaces = interfaces().filter(it => isLan(it) && isInNetworkOf(gateway, [it]))
+  const lanInterfaces = interfaceAddresses().filter(it => isLan(it) && isInNetworkOf(gateway, [it]))
   for (const address of own) {
     const ip = ipOf(address)
     const [, { name, value } = { name: '' }] = address.getComponents()

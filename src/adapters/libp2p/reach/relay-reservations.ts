@@ -1,7 +1,7 @@
 /**
  * Makes a node that cannot be dialled reachable through relays, by holding reservations on up to three of them.
  *
- * Reservations are requested and renewed here, not by libp2p (see reserve.ts). libp2p would also advertise any address that a
+ * Reservations are requested and renewed here, not by libp2p (see reserve-relay-slot.ts). libp2p would also advertise any address that a
  * relay reports. This node advertises only the address at which it reached the relay, and one for the relay's other transport.
  */
 
@@ -20,13 +20,13 @@ import { TokenBucket } from '../../../base/token-bucket.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { RESERVATIONS_PER_CLIENT, UNKNOWN_RELAYED_PEER_RATE } from '../../../reach/limits.ts'
-import { isPublicDirectAddress, isPunchedPath, isWebSocket, scopeOf } from '../host/addresses.ts'
+import { isHolePunched, isPublicDirectAddress, isWebSocket, scopeOf } from '../host/addresses.ts'
 import type { Host } from '../host/host.ts'
 import { announceAddresses, socketOf } from '../host/own-addresses.ts'
-import { parsePeerAddress, withoutPeer } from '../host/reported-addresses.ts'
+import { parsePeerAddress, withoutPeerId } from '../host/reported-addresses.ts'
 import { HostService } from '../host-service.ts'
 import { directConnectionTo, HOP_PROTOCOL } from './circuits.ts'
-import { reserve } from './reserve.ts'
+import { reserveRelaySlot } from './reserve-relay-slot.ts'
 
 /** Renewal interval. Relays grant one or two hours; their expiry time is ignored, because their clock may differ from ours. */
 const RENEW_MS = 10 * 60_000
@@ -54,7 +54,7 @@ interface Reservation {
 
 interface RelayReservationsOptions {
   clock: Clock
-  isKnown(peer: PeerKey): boolean
+  isKnownPeer(peer: PeerKey): boolean
   onReservation(): void
   onDebug(error: unknown, what: string): void
   onError(error: unknown): void
@@ -71,7 +71,7 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
   #isNeeded = false
   #isReserving = false
 
-  /** @param options.isKnown - whether a peer is exempt from the rate limit on inbound relayed connections */
+  /** @param options.isKnownPeer - whether a peer is exempt from the rate limit on inbound relayed connections */
   constructor(options: RelayReservationsOptions) {
     super(options)
     this.#unknownPeerBudget = new TokenBucket(UNKNOWN_RELAYED_PEER_RATE, options.clock.now())
@@ -94,7 +94,7 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
       denyInboundRelayedConnection: (relay, source) => {
         if (!this.#reservations.has(relay.toString())) return true
         return (
-          !this.options.isKnown(source.toString()) &&
+          !this.options.isKnownPeer(source.toString()) &&
           !this.#unknownPeerBudget.take(1, this.options.clock.now())
         )
       }
@@ -185,7 +185,7 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
   async #request(peer: PeerKey, address: Multiaddr, connection: Connection): Promise<boolean> {
     using limit = timeLimit(systemClock, RESERVE_TIMEOUT_MS, this.stopped)
     try {
-      await reserve(connection, limit.signal)
+      await reserveRelaySlot(connection, limit.signal)
       this.#reservations.set(peer, { address, connection, renewedAt: this.options.clock.now() })
       socketOf(connection)?.setKeepAlive(true, KEEP_ALIVE_MS)
       await this.#host?.peerStore.merge(connection.remotePeer, { tags: RELAY_TAG }, { signal: limit.signal })
@@ -230,6 +230,6 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
  * the same address.
  */
 function circuitAddressOf({ direction, remoteAddr, remotePeer }: Connection): Multiaddr[] {
-  if (direction !== 'outbound' || scopeOf(remoteAddr) !== 'public' || isPunchedPath(remoteAddr)) return []
-  return [multiaddr(`${withoutPeer(remoteAddr)}/p2p/${remotePeer}/p2p-circuit`)]
+  if (direction !== 'outbound' || scopeOf(remoteAddr) !== 'public' || isHolePunched(remoteAddr)) return []
+  return [multiaddr(`${withoutPeerId(remoteAddr)}/p2p/${remotePeer}/p2p-circuit`)]
 }

@@ -16,7 +16,7 @@ import { MAX_RESERVATIONS } from '../../../reach/limits.ts'
 import { type Circuit, circuitsToEvict } from '../../../reach/relay-circuits.ts'
 import type { RelayQuota } from '../../../reach/relay-quota.ts'
 import { peerFromBytes } from '../../../wire/ids.ts'
-import { watchBytes } from '../host/traffic.ts'
+import { watchBytes } from '../host/traffic-meter.ts'
 import { networkOf } from './circuits.ts'
 
 interface OpenCircuit extends Circuit {

@@ -2,7 +2,7 @@
  * Finds the bootstrap nodes that respond. HyperDHT would try them in turn, and wait 4 s for each dead one.
  */
 import { lookup } from 'node:dns/promises'
-import { aborted } from '../../../base/abort.ts'
+import { untilAborted } from '../../../base/abort.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { hostPort } from './address-watch.ts'
@@ -46,8 +46,8 @@ export async function liveNodes(
     nodes.map(node => ping(node).catch(error => onDebug(error, `DHT bootstrap node ${hostPort(node)}`)))
   )
   using silence = timeLimit(systemClock, SILENCE_MS, signal)
-  await Promise.race([all, first.promise, aborted(silence.signal)])
+  await Promise.race([all, first.promise, untilAborted(silence.signal)])
   using grace = timeLimit(systemClock, GRACE_MS, silence.signal)
-  await Promise.race([all, aborted(grace.signal)])
+  await Promise.race([all, untilAborted(grace.signal)])
   return [...live]
 }

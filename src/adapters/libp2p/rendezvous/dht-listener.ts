@@ -2,7 +2,7 @@
  * Accepts streams through the DHT, and detects dialling peers that fail to connect.
  */
 import type { Problem } from '../../../base/reasons.ts'
-import { RANDOM_PORTS } from '../../../node/api/errors.ts'
+import { RANDOM_PORTS_MESSAGE } from '../../../node/api/errors.ts'
 import type { DhtServer, DhtStream, HyperDht } from './hyperdht.ts'
 
 /** Time after a handshake within which a dialling peer with a compatible router starts hole punching, in ms. */
@@ -16,7 +16,7 @@ const RENEW_MS = 280_000
 /** The presumed problem when a dialling peer gives up; the peer does not send its reason. */
 const DIALER_GAVE_UP: Problem = {
   reason: 'random-ports',
-  message: `a receiver could not connect, probably because ${RANDOM_PORTS}`
+  message: `a receiver could not connect, probably because ${RANDOM_PORTS_MESSAGE}`
 }
 
 export interface ListenerEvents {

@@ -4,11 +4,11 @@
  */
 import { abortable } from '../../../base/abort.ts'
 import { dhtName } from '../../../base/rendezvous-nodes.ts'
-import { unreachable } from '../../../node/api/errors.ts'
+import { unreachableError } from '../../../node/api/errors.ts'
 import { endpointsOf, liveNodes } from './dht-bootstrap.ts'
 import type { ListenerEvents } from './dht-listener.ts'
 import { DhtSession } from './dht-session.ts'
-import { explainSilence } from './dht-silence.ts'
+import { dhtUnreachableError } from './dht-silence.ts'
 import {
   type DhtEndpoint,
   type DhtQuery,
@@ -55,13 +55,13 @@ export class DhtNode implements AsyncDisposable {
   #previous: { beatMs: number; nodes: DhtEndpoint[] } | undefined
   #topic: Uint8Array | undefined
 
-  /** @throws NodeError `unreachable` when the package is missing, or the public DHT is disabled */
+  /** @throws NodeError `unreachableError` when the package is missing, or the public DHT is disabled */
   constructor(options: DhtNodeOptions) {
     const { nodes, seed } = options
     if (nodes.length === 0 && process.env.P2PNODE_NO_PUBLIC_DHT) {
       const message =
         'P2PNODE_NO_PUBLIC_DHT disables the public DHT; unset it, or choose a private DHT with --rendezvous HOST:PORT'
-      throw unreachable(message, 'rendezvous-unreachable')
+      throw unreachableError(message, 'rendezvous-unreachable')
     }
     this.#options = options
     this.#keyPair = loadHyperDht().keyPair(seed)
@@ -71,10 +71,11 @@ export class DhtNode implements AsyncDisposable {
   /**
    * Resolves when the DHT has responded.
    *
-   * @throws NodeError `unreachable` that names the cause
+   * @throws NodeError `unreachableError` that names the cause
    */
-  async check(signal: AbortSignal): Promise<void> {
-    if (this.#current !== undefined) await abortable((await this.#session(signal)).verify(), signal)
+  async checkReachable(signal: AbortSignal): Promise<void> {
+    if (this.#current !== undefined)
+      await abortable((await this.#session(signal)).endIfNetworkChanged(), signal)
     await this.#session(signal)
   }
 
@@ -97,7 +98,7 @@ export class DhtNode implements AsyncDisposable {
     return this.#keysOf(dht => dht.announce(topic, this.#keyPair), signal)
   }
 
-  /** @throws the errors of `check` and `DhtSession.connect` */
+  /** @throws the errors of `checkReachable` and `DhtSession.connect` */
   async connect(key: DhtKey, signal: AbortSignal): Promise<DhtStream> {
     return await (await this.#session(signal)).connect(key, signal)
   }
@@ -124,7 +125,7 @@ export class DhtNode implements AsyncDisposable {
     const live = await liveNodes(probe, [...given, ...(this.#previous?.nodes ?? [])], signal, onDebug)
     await probe.destroy({ force: true })
     signal.throwIfAborted()
-    if (live.length === 0) throw await explainSilence(given, dhtName(nodes))
+    if (live.length === 0) throw await dhtUnreachableError(given, dhtName(nodes))
     const session: DhtSession = new DhtSession(this.#create(live), {
       pingIntervalMs: this.#previous?.beatMs,
       onOutdated: () => {

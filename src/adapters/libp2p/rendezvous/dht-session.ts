@@ -4,7 +4,7 @@
  */
 import { setMaxListeners } from 'node:events'
 import { abortable } from '../../../base/abort.ts'
-import { NodeError, RANDOM_PORTS } from '../../../node/api/errors.ts'
+import { NodeError, RANDOM_PORTS_MESSAGE } from '../../../node/api/errors.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { AddressWatch, hostPort } from './address-watch.ts'
@@ -45,13 +45,13 @@ export class DhtSession {
     this.#options = options
     this.#watch = new AddressWatch(options.pingIntervalMs)
     // Each dial adds an abort listener.
-    setMaxListeners(0, this.ended)
-    this.#ready = this.verify()
-    this.#pingTimer = setInterval(() => void this.verify(), this.pingIntervalMs)
+    setMaxListeners(0, this.endSignal)
+    this.#ready = this.endIfNetworkChanged()
+    this.#pingTimer = setInterval(() => void this.endIfNetworkChanged(), this.pingIntervalMs)
   }
 
   /** Aborts when the session is outdated or closed. */
-  get ended(): AbortSignal {
+  get endSignal(): AbortSignal {
     return this.#ended.signal
   }
 
@@ -60,7 +60,7 @@ export class DhtSession {
   }
 
   /** Ends the session if the network has changed. Never rejects. */
-  verify(): Promise<void> {
+  endIfNetworkChanged(): Promise<void> {
     this.#verifying ??= this.#assertUnchanged()
       .catch(error => this.#retire(error))
       .finally(() => {
@@ -71,12 +71,12 @@ export class DhtSession {
 
   /** Resolves when peers can connect. Only the callbacks of the first call are used. */
   async listen(events: ListenerEvents): Promise<void> {
-    await abortable(this.#ready, this.ended)
+    await abortable(this.#ready, this.endSignal)
     this.#listener ??= new DhtListener(this.dht, this.pingIntervalMs, {
       ...events,
       onStream: stream => events.onStream(this.#track(stream))
     })
-    await abortable(this.#listener.ready, this.ended)
+    await abortable(this.#listener.ready, this.endSignal)
   }
 
   /** @throws NodeError `unreachable` when both routers use random ports; otherwise the library's error */
@@ -84,7 +84,7 @@ export class DhtSession {
     // Waits for bootstrapping: if the node finds itself reachable during a hole punch, the peer aborts the punch, and the stream
     // opens but carries no data.
     await abortable(this.#ready, signal)
-    this.ended.throwIfAborted()
+    this.endSignal.throwIfAborted()
     let isCompatible = false
     const holepunch = (): boolean => {
       isCompatible = true
@@ -97,20 +97,23 @@ export class DhtSession {
       .on('error', reject)
       .on('close', () => reject(new Error('the stream was closed')))
     try {
-      await abortable(abortable(promise, this.ended), signal)
+      await abortable(abortable(promise, this.endSignal), signal)
       return this.#track(stream)
     } catch (cause) {
       stream.destroy()
       // HyperDHT has an error code for two routers with random ports, but reports the subsequent abort instead.
       const isAborted = String((cause as { code?: unknown }).code).startsWith('HOLEPUNCH_')
       if (!isAborted || isCompatible || !this.dht.randomized) throw cause
-      throw new NodeError({ code: 'unreachable', reason: 'random-ports', message: RANDOM_PORTS }, { cause })
+      throw new NodeError(
+        { code: 'unreachable', reason: 'random-ports', message: RANDOM_PORTS_MESSAGE },
+        { cause }
+      )
     }
   }
 
   /** @param topic - the topic whose announcement is withdrawn */
   async close(topic: Uint8Array | undefined): Promise<void> {
-    if (!this.ended.aborted) {
+    if (!this.endSignal.aborted) {
       const { dht } = this
       this.#end(new Error('this node has left the DHT'))
       // Closing the last stream must not destroy the DHT while the announcements are being withdrawn.
@@ -126,7 +129,7 @@ export class DhtSession {
 
   async #assertUnchanged(): Promise<void> {
     const { dht } = this
-    await abortable(dht.fullyBootstrapped(), this.ended)
+    await abortable(dht.fullyBootstrapped(), this.endSignal)
     const known = dht.toArray()
     const replies = await Promise.all(
       this.#watch
@@ -135,7 +138,7 @@ export class DhtSession {
           dht.ping(node).catch(error => this.#options.onDebug(error, `DHT node ${hostPort(node)}`))
         )
     )
-    this.ended.throwIfAborted()
+    this.endSignal.throwIfAborted()
     const verdict = this.#watch.classify(
       replies.filter(pong => pong !== undefined),
       Date.now()
@@ -149,7 +152,7 @@ export class DhtSession {
   }
 
   #retire(reason: unknown): void {
-    if (this.ended.aborted) return
+    if (this.endSignal.aborted) return
     this.#options.onDebug(reason, 'rejoining the DHT')
     this.#end(reason)
     this.#options.onOutdated()
@@ -168,7 +171,7 @@ export class DhtSession {
   }
 
   #destroyIfUnused(): void {
-    if (this.ended.aborted && this.#streams.size === 0) void this.#destroy()
+    if (this.endSignal.aborted && this.#streams.size === 0) void this.#destroy()
   }
 
   #destroy(): Promise<void> {

@@ -4,7 +4,7 @@
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { connect } from 'node:net'
-import { type NodeError, unreachable } from '../../../node/api/errors.ts'
+import { type NodeError, unreachableError } from '../../../node/api/errors.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import type { DhtEndpoint } from './hyperdht.ts'
@@ -12,14 +12,14 @@ import type { DhtEndpoint } from './hyperdht.ts'
 const PROBE_MS = 1_000
 
 /** @param dht - the name of the DHT in error messages */
-export async function explainSilence(nodes: readonly DhtEndpoint[], dht: string): Promise<NodeError> {
+export async function dhtUnreachableError(nodes: readonly DhtEndpoint[], dht: string): Promise<NodeError> {
   const [first = { host: '', port: 0 }] = nodes
   using limit = timeLimit(systemClock, PROBE_MS)
   const [udp, tcp] = await Promise.all([probeUdp(first, limit.signal), probeTcp(first, limit.signal)])
   const isBlocked = udp === 'EPERM' || (udp === 'ABORT_ERR' && (tcp === undefined || tcp === 'ECONNREFUSED'))
   if (isBlocked) {
     const message = `${dht} is not responding, probably because a firewall blocks UDP; allow outgoing UDP, or use another network`
-    return unreachable(message, 'udp-blocked')
+    return unreachableError(message, 'udp-blocked')
   }
   const causes: Record<string, string> = {
     ECONNREFUSED: 'no DHT node is running there',
@@ -31,7 +31,7 @@ export async function explainSilence(nodes: readonly DhtEndpoint[], dht: string)
   const cause =
     causes[udp ?? ''] ?? 'check the Internet connection, and that this network allows outgoing UDP'
   const message = `${dht} cannot be reached: ${cause}`
-  return unreachable(message, 'rendezvous-unreachable')
+  return unreachableError(message, 'rendezvous-unreachable')
 }
 
 /** Sends one datagram and returns the code of the resulting error; ABORT_ERR if neither an error nor a reply arrives. */

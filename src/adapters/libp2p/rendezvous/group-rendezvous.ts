@@ -10,7 +10,7 @@ import type { Roster } from '../../../node/group/roster.ts'
 import { MIN_NEIGHBOURS } from '../../../node/peers/supervisor.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
-import { isCircuit, isFromRendezvous, isLocalAddress, isPunchedPath } from '../host/addresses.ts'
+import { isCircuit, isFromRendezvous, isHolePunched, isLocalAddress } from '../host/addresses.ts'
 import type { DhtKey } from './dht-node.ts'
 import { Rendezvous, type RendezvousOptions } from './rendezvous.ts'
 
@@ -46,9 +46,9 @@ export class GroupRendezvous implements AsyncDisposable {
   constructor(options: GroupRendezvousOptions) {
     this.#options = options
     this.#rendezvous = new Rendezvous(options)
-    const { closed: signal } = this.#rendezvous
+    const { closeSignal: signal } = this.#rendezvous
     options.host.addEventListener('connection:open', ({ detail }) => this.#preferTcp(detail), { signal })
-    options.host.addEventListener('peer:disconnect', () => this.#rendezvous.announceSoon(), { signal })
+    options.host.addEventListener('peer:disconnect', () => this.#rendezvous.scheduleAnnounce(), { signal })
     this.#running = this.#rendezvous.keepAnnounced(options.topic, { onKey: key => this.#onKey(key) })
   }
 
@@ -100,7 +100,7 @@ export class GroupRendezvous implements AsyncDisposable {
     if (first === undefined || this.#triedOnLan.has(first)) return
     if (![first, ...others].every(({ remoteAddr }) => isFromRendezvous(remoteAddr))) return
     this.#triedOnLan.add(first)
-    using limit = timeLimit(systemClock, LAN_DIAL_MS, this.#rendezvous.closed)
+    using limit = timeLimit(systemClock, LAN_DIAL_MS, this.#rendezvous.closeSignal)
     await host
       .dial(addresses, { force: true, signal: limit.signal })
       .catch(error => onDebug(error, `dialing ${peer} on the LAN`))
@@ -134,7 +134,7 @@ export class GroupRendezvous implements AsyncDisposable {
   #preferTcp({ remotePeer }: Connection): void {
     const { host, onDebug } = this.#options
     const open = host.getConnections(remotePeer).filter(({ status }) => status === 'open')
-    if (open.every(({ remoteAddr }) => isPunchedPath(remoteAddr) || isCircuit(remoteAddr))) return
+    if (open.every(({ remoteAddr }) => isHolePunched(remoteAddr) || isCircuit(remoteAddr))) return
     for (const connection of open.filter(({ remoteAddr }) => isFromRendezvous(remoteAddr)))
       connection.close().catch(error => onDebug(error, 'closing a connection through the DHT'))
   }

@@ -2,7 +2,7 @@
  * HyperDHT as a transport of one host. Its streams pass the host's upgrader, so TLS, admission and access rules apply to them.
  */
 import type { Connection } from '@libp2p/interface'
-import { aborted } from '../../../base/abort.ts'
+import { untilAborted } from '../../../base/abort.ts'
 import { backoffMs } from '../../../base/backoff.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import { type Problem, problemOf } from '../../../base/reasons.ts'
@@ -59,7 +59,7 @@ export class Rendezvous implements AsyncDisposable {
   }
 
   /** Aborts when this object is disposed. */
-  get closed(): AbortSignal {
+  get closeSignal(): AbortSignal {
     return this.#closed.signal
   }
 
@@ -71,20 +71,20 @@ export class Rendezvous implements AsyncDisposable {
   /** Accepts connections, and keeps this node announced under a topic until disposal. Never rejects. */
   async keepAnnounced(topic: Uint8Array, events: AnnounceEvents): Promise<void> {
     const schedule = new AnnounceSchedule()
-    while (!this.closed.aborted) {
+    while (!this.closeSignal.aborted) {
       const seen = this.#wakes.count
       using interval = timeLimit(
         systemClock,
         schedule.nextDelayMs(await this.#announce(topic, events)),
-        this.closed
+        this.closeSignal
       )
-      using shortest = timeLimit(systemClock, MIN_ANNOUNCE_INTERVAL_MS, this.closed)
-      await Promise.all([aborted(shortest.signal), this.#wakes.after(seen, interval.signal)])
+      using shortest = timeLimit(systemClock, MIN_ANNOUNCE_INTERVAL_MS, this.closeSignal)
+      await Promise.all([untilAborted(shortest.signal), this.#wakes.waitForChange(seen, interval.signal)])
       if (this.#wakes.count > seen) schedule.restart()
     }
   }
 
-  announceSoon(): void {
+  scheduleAnnounce(): void {
     this.#wakes.notify()
   }
 
@@ -116,23 +116,23 @@ export class Rendezvous implements AsyncDisposable {
   /** Forgets dial failures and announces again. Called when this node has a new address, which makes earlier failures irrelevant. */
   retry(): void {
     this.#failures.clear()
-    this.announceSoon()
+    this.scheduleAnnounce()
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    if (this.closed.aborted) return
+    if (this.closeSignal.aborted) return
     this.#closed.abort(new Error('this node has left the DHT'))
-    for (const connection of this.#open.keys()) connection.abort(this.closed.reason)
+    for (const connection of this.#open.keys()) connection.abort(this.closeSignal.reason)
     await this.dht[Symbol.asyncDispose]()
   }
 
   async #announce(topic: Uint8Array, { onKey, onObstacle }: AnnounceEvents): Promise<RoundOutcome> {
     try {
-      await this.dht.check(this.closed)
+      await this.dht.checkReachable(this.closeSignal)
       // Dials that failed during a DHT outage do not show that their peers are unreachable.
       if (this.problem !== undefined) this.#failures.clear()
-      await this.dht.listen({ onStream: stream => void this.#accept(stream), onObstacle }, this.closed)
-      using limit = timeLimit(systemClock, QUERY_MS, this.closed)
+      await this.dht.listen({ onStream: stream => void this.#accept(stream), onObstacle }, this.closeSignal)
+      using limit = timeLimit(systemClock, QUERY_MS, this.closeSignal)
       let outcome: RoundOutcome = 'settled'
       for await (const key of this.dht.announce(topic, limit.signal)) if (onKey?.(key)) outcome = 'seeking'
       limit.signal.throwIfAborted()
@@ -146,11 +146,11 @@ export class Rendezvous implements AsyncDisposable {
   }
 
   async #dial(key: DhtKey, peer: PeerKey | undefined): Promise<Connection> {
-    using limit = timeLimit(systemClock, DIAL_MS, this.closed)
+    using limit = timeLimit(systemClock, DIAL_MS, this.closeSignal)
     let raw: DhtConnection | undefined
     try {
       raw = this.#wrap(await this.dht.connect(key, limit.signal), 'outbound', peer)
-      using handshake = timeLimit(systemClock, HANDSHAKE_MS, this.closed)
+      using handshake = timeLimit(systemClock, HANDSHAKE_MS, this.closeSignal)
       const connection = await this.#options.upgrading.upgrader.upgradeOutbound(raw, {
         signal: handshake.signal
       })
@@ -169,7 +169,7 @@ export class Rendezvous implements AsyncDisposable {
   async #accept(stream: DhtStream): Promise<void> {
     const raw = this.#wrap(stream, 'inbound')
     try {
-      using limit = timeLimit(systemClock, HANDSHAKE_MS, this.closed)
+      using limit = timeLimit(systemClock, HANDSHAKE_MS, this.closeSignal)
       await this.#options.upgrading.upgrader.upgradeInbound(raw, { signal: limit.signal })
       this.#failures.delete(stream.remotePublicKey.toString('hex'))
     } catch (error) {

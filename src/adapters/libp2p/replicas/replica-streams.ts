@@ -5,7 +5,7 @@
 import type { Connection, IdentifyResult, Libp2p } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
 import type { PeerKey } from '../../../base/ports.ts'
-import type { Access } from '../../../node/peers/access.ts'
+import type { AccessPolicy } from '../../../node/peers/access.ts'
 import type { Contacts } from '../../../node/peers/ports.ts'
 import type { ReplicaLinks, ReplicaServer } from '../../../node/replicas/ports.ts'
 import type { HolderCandidate } from '../../../replicas/index.ts'
@@ -39,7 +39,7 @@ export interface ReplicaStreamsOptions {
     addressesFor(requester: PeerKey, peer: PeerKey): Promise<string[]>
   }
   protocols: Protocols
-  access: Pick<Access, 'mayStore' | 'mayHold'>
+  access: Pick<AccessPolicy, 'mayUseStorage' | 'mayHoldReplicas'>
 }
 
 export class ReplicaStreams implements ReplicaLinks {
@@ -79,7 +79,7 @@ export class ReplicaStreams implements ReplicaLinks {
       const known = await host.peerStore.get(id).catch(() => undefined)
       if (known?.protocols.includes(REPLICA_PROTOCOL) !== true) continue
       const peer = id.toString()
-      if (!this.#options.access.mayHold(peer)) continue
+      if (!this.#options.access.mayHoldReplicas(peer)) continue
       const { isNear, group } = this.classify(peer)
       found.push({ peer, group: isNear ? undefined : group })
     }
@@ -108,7 +108,7 @@ export class ReplicaStreams implements ReplicaLinks {
     const ip = ipOf(address)
     // All relayed peers form one group, because their own addresses are unknown.
     return {
-      isNear: this.#options.access.mayStore(peer),
+      isNear: this.#options.access.mayUseStorage(peer),
       group: ip === undefined ? 'relayed' : subnetPrefixOf(ip)
     }
   }

@@ -18,10 +18,10 @@ import {
 } from '../../../wire/restricted-message.ts'
 import { openStream } from '../connected.ts'
 import { HostService } from '../host-service.ts'
-import type { Inbound, Protocol, Protocols } from '../protocols.ts'
+import type { InboundContext, Protocol, Protocols } from '../protocols.ts'
 import { type FrameStream, StreamError } from '../streams.ts'
 
-export const RESTRICTED: Protocol = {
+export const RESTRICTED_PROTOCOL_SPEC: Protocol = {
   id: '/p2pnode/restricted/1.0.0',
   maxStreams: 64,
   maxFrameBytes: MAX_RESTRICTED_FRAME_BYTES
@@ -49,7 +49,7 @@ export class RestrictedStreams extends HostService<RestrictedStreamsOptions> imp
   async start(): Promise<void> {
     this.listen(this.options.host, 'peer:disconnect', ({ detail }) => this.#onDisconnect(String(detail)))
     this.listen(this.options.host, 'peer:connect', ({ detail }) => this.#absent.delete(String(detail)))
-    await this.accept(this.options.protocols, RESTRICTED, (frames, inbound) =>
+    await this.accept(this.options.protocols, RESTRICTED_PROTOCOL_SPEC, (frames, inbound) =>
       this.#onStream(frames, inbound)
     )
   }
@@ -64,7 +64,8 @@ export class RestrictedStreams extends HostService<RestrictedStreamsOptions> imp
   onPeer(listener: (peer: PeerKey) => void, signal: AbortSignal): void {
     this.options.host.addEventListener(
       'peer:identify',
-      ({ detail }) => detail.protocols.includes(RESTRICTED.id) && listener(detail.peerId.toString()),
+      ({ detail }) =>
+        detail.protocols.includes(RESTRICTED_PROTOCOL_SPEC.id) && listener(detail.peerId.toString()),
       { signal }
     )
   }
@@ -73,7 +74,7 @@ export class RestrictedStreams extends HostService<RestrictedStreamsOptions> imp
     return [...this.#providers]
   }
 
-  absent(): PeerKey[] {
+  disconnectedProviders(): PeerKey[] {
     return [...this.#absent].flatMap(([peer, since]) => (performance.now() - since < ABSENT_MS ? peer : []))
   }
 
@@ -103,7 +104,7 @@ export class RestrictedStreams extends HostService<RestrictedStreamsOptions> imp
       if (listing !== undefined) onListing?.(listing)
     } catch (error) {
       if ((error as Error).name === 'UnsupportedProtocolError') return
-      this.options.protocols.reportFailure(RESTRICTED, peer, error)
+      this.options.protocols.reportFailure(RESTRICTED_PROTOCOL_SPEC, peer, error)
       throw error
     } finally {
       frames?.abort('the listing has ended')
@@ -117,10 +118,10 @@ export class RestrictedStreams extends HostService<RestrictedStreamsOptions> imp
   /** Opens a stream, preferring the newest connection: after a peer has restarted, an older one can look open for a while. */
   #open(peer: PeerKey, signal: AbortSignal): Promise<FrameStream> {
     const newestFirst = { getConnections: (id?: PeerId) => this.options.host.getConnections(id).toReversed() }
-    return openStream(newestFirst, peer, RESTRICTED, signal)
+    return openStream(newestFirst, peer, RESTRICTED_PROTOCOL_SPEC, signal)
   }
 
-  async #onStream(frames: FrameStream, { peer, connection, signal }: Inbound): Promise<void> {
+  async #onStream(frames: FrameStream, { peer, connection, signal }: InboundContext): Promise<void> {
     const closed = new AbortController()
     frames.stream.addEventListener('close', () => closed.abort(), { once: true })
     const message = await read(frames, signal)

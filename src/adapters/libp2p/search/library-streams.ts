@@ -20,10 +20,10 @@ import type { ThumbnailRequest } from '../../../wire/thumbnail-message.ts'
 import { directConnection } from '../connected.ts'
 import { HostService } from '../host-service.ts'
 import { pacedConnectionOf } from '../pacing/paced-connection.ts'
-import type { Inbound, Protocols, RequestProtocol } from '../protocols.ts'
-import { type FrameStream, frame } from '../streams.ts'
+import type { InboundContext, Protocols, RequestProtocol } from '../protocols.ts'
+import { encodeFrame, type FrameStream } from '../streams.ts'
 
-export const LIBRARY: RequestProtocol<LibraryMessage> = {
+export const LIBRARY_PROTOCOL_SPEC: RequestProtocol<LibraryMessage> = {
   id: '/p2pnode/library/1.0.0',
   // Enough for all of a node's concurrent searches. Only MAX_OPEN_RESPONSES of them are served at a time.
   maxStreams: 128,
@@ -58,7 +58,9 @@ export class LibraryStreams extends HostService<LibraryStreamsInit> implements L
   #thumbnailServer: ThumbnailServer | undefined
 
   async start(): Promise<void> {
-    await this.accept(this.options.protocols, LIBRARY, (frames, inbound) => this.#onStream(frames, inbound))
+    await this.accept(this.options.protocols, LIBRARY_PROTOCOL_SPEC, (frames, inbound) =>
+      this.#onStream(frames, inbound)
+    )
   }
 
   serve(server: LibraryServer | undefined): void {
@@ -87,16 +89,16 @@ export class LibraryStreams extends HostService<LibraryStreamsInit> implements L
     const message = { type: 'find' as const, ...request }
     let bytes = 0
     const decode = (received: Uint8Array): LibraryMessage => {
-      bytes = frame(received).length
+      bytes = encodeFrame(received).length
       return decodeLibraryMessage(received)
     }
     using silence = watchSilence(connection)
     try {
       this.counts.add('requests-out')
-      onSent(frame(encodeLibraryMessage(message)).length)
+      onSent(encodeFrame(encodeLibraryMessage(message)).length)
       const response = await this.options.protocols.request(
         connection,
-        { ...LIBRARY, decode },
+        { ...LIBRARY_PROTOCOL_SPEC, decode },
         message,
         AbortSignal.any([signal, silence.signal])
       )
@@ -118,7 +120,7 @@ export class LibraryStreams extends HostService<LibraryStreamsInit> implements L
     if (connection === undefined) throw new Error(`not connected to ${peer}`)
     this.counts.add('requests-out')
     try {
-      return await this.options.protocols.request(connection, LIBRARY, request, signal)
+      return await this.options.protocols.request(connection, LIBRARY_PROTOCOL_SPEC, request, signal)
     } catch (error) {
       if ((error as Error).name === 'UnsupportedProtocolError') return { type: 'unsupported' }
       throw error
@@ -133,13 +135,13 @@ export class LibraryStreams extends HostService<LibraryStreamsInit> implements L
     try {
       return await connect(peer, limit.signal)
     } catch (error) {
-      protocols.reportFailure(LIBRARY, peer, error)
+      protocols.reportFailure(LIBRARY_PROTOCOL_SPEC, peer, error)
       return undefined
     }
   }
 
-  async #onStream(frames: FrameStream, { peer, signal }: Inbound): Promise<void> {
-    const limit = { signal, timeoutMs: LIBRARY.timeoutMs }
+  async #onStream(frames: FrameStream, { peer, signal }: InboundContext): Promise<void> {
+    const limit = { signal, timeoutMs: LIBRARY_PROTOCOL_SPEC.timeoutMs }
     const received = await frames.read(limit)
     if (received === undefined) return await frames.close(limit)
     this.counts.add('requests-in')
@@ -163,8 +165,8 @@ export class LibraryStreams extends HostService<LibraryStreamsInit> implements L
   async #send(frames: FrameStream, response: LibraryMessage, signal: AbortSignal): Promise<void> {
     const bytes = encodeLibraryMessage(response)
     this.counts.add('bytes-out', bytes.length)
-    await frames.write(bytes, { signal, timeoutMs: LIBRARY.timeoutMs })
-    using closing = timeLimit(systemClock, 6 * LIBRARY.timeoutMs, signal)
+    await frames.write(bytes, { signal, timeoutMs: LIBRARY_PROTOCOL_SPEC.timeoutMs })
+    using closing = timeLimit(systemClock, 6 * LIBRARY_PROTOCOL_SPEC.timeoutMs, signal)
     await frames.close({ signal: closing.signal })
   }
 }
@@ -187,7 +189,7 @@ function watchSilence(connection: Connection): { signal: AbortSignal } & Disposa
   const schedule = (): void => {
     timer = setTimeout(() => {
       immediate = setImmediate(check)
-    }, silence.dueAt(stats()) - performance.now())
+    }, silence.nextCheckAt(stats()) - performance.now())
   }
   if (paced !== undefined) schedule()
   return {

@@ -8,7 +8,7 @@ import type {
   HaveResponse,
   ManifestResponse,
   PieceOptions,
-  Refused,
+  RefusedResponse,
   RequestOptions,
   SessionEvents
 } from '../../../node/download/download-ports.ts'
@@ -17,9 +17,9 @@ import { SourceError } from '../../../swarm/index.ts'
 import {
   decodeFileMessage,
   encodeFileMessage,
+  type FileAttributes,
   type FileRequest,
   type FileResponse,
-  type FileTraits,
   type KnownSource
 } from '../../../wire/file-message.ts'
 import {
@@ -30,8 +30,8 @@ import {
 } from '../../../wire/limits.ts'
 import { pacedConnectionOf } from '../pacing/paced-connection.ts'
 import { type FrameStream, isMalformed } from '../streams.ts'
-import { unpack } from './packing.ts'
-import { protocolError, sourceError } from './source-errors.ts'
+import { decompressResponses } from './packing.ts'
+import { protocolError, toSourceError } from './source-errors.ts'
 
 /** A stream with open requests is aborted after this time without data, in ms. */
 export const RESPONSE_TIMEOUT_MS = 15_000
@@ -47,19 +47,19 @@ const SLOW_RESPONSE_MS = 500
 const MAX_UNWANTED_BYTES = 32 * BLOCK_BYTES
 
 /** Returns how many bytes of a stream's capacity a block request takes: the block's length, or `BLOCK_BYTES` if that is unknown. */
-export function costOf(length: number | undefined): number {
+export function blockRequestCost(length: number | undefined): number {
   return Math.min(length ?? BLOCK_BYTES, BLOCK_BYTES)
 }
 
-function traitsOf(response: FileResponse): FileTraits {
+function traitsOf(response: FileResponse): FileAttributes {
   const { modified, executable, private: isPrivate } = response as Extract<FileResponse, { type: 'block' }>
   return { modified, executable, ...(isPrivate === true && { private: true }) }
 }
 
 /** The result of a request: its value, or the server's refusal of the request or of the requested block. */
-type RequestResult<T> = { kind: 'ok'; value: T } | Refused
+type RequestResult<T> = { kind: 'ok'; value: T } | RefusedResponse
 
-interface Pending {
+interface PendingRequest {
   /** Bytes counted against MAX_STREAM_BYTES. */
   cost: number
   /** Whether the request was cancelled. Its responses may still arrive. */
@@ -67,18 +67,18 @@ interface Pending {
   /** Bytes that have arrived since the request was cancelled. */
   unwanted?: number
   /** Returns how many raw bytes follow a response. Throws if the response does not match this request. */
-  lengthAfter(response: FileResponse): number
+  payloadLength(response: FileResponse): number
   onBytes(bytes: number): void
   /** The first bytes of the block, received in an earlier attempt. */
   partial?: Uint8Array | undefined
   onInterrupted?: ((partial: Uint8Array) => void) | undefined
   onRestricted?: (() => void) | undefined
   /** Consumes a response and its bytes. Returns true if it was the last one. */
-  take(response: FileResponse, bytes: Uint8Array<ArrayBuffer>): boolean
+  consumeResponse(response: FileResponse, bytes: Uint8Array<ArrayBuffer>): boolean
   fail(error: Error): void
 }
 
-type Handler<T> = Pick<Pending, 'lengthAfter' | 'partial' | 'onInterrupted'> & {
+type Handler<T> = Pick<PendingRequest, 'payloadLength' | 'partial' | 'onInterrupted'> & {
   cost: number
   onBytes?: ((bytes: number) => void) | undefined
   /**
@@ -86,7 +86,7 @@ type Handler<T> = Pick<Pending, 'lengthAfter' | 'partial' | 'onInterrupted'> & {
    * `takeRefused` consumes the refusal as `take` does a response.
    */
   checkPart?(block: number): void
-  takeRefused?(refused: Refused): T | undefined
+  takeRefused?(refused: RefusedResponse): T | undefined
   /** Consumes a response. Returns the result, or undefined if more responses follow. */
   take(response: FileResponse, bytes: Uint8Array<ArrayBuffer>): T | undefined
 }
@@ -94,11 +94,11 @@ type Handler<T> = Pick<Pending, 'lengthAfter' | 'partial' | 'onInterrupted'> & {
 export type ChannelOptions = RequestOptions & Pick<SessionEvents, 'onRestricted'>
 
 /** Options for resuming a block. `onInterrupted` is called when the stream ends in the middle of the block. */
-export type BlockResumeOptions = Pick<Pending, 'partial' | 'onInterrupted'>
+export type BlockResumeOptions = Pick<PendingRequest, 'partial' | 'onInterrupted'>
 
 export interface ChannelEvents {
   /** Called when bytes of a response, or other bytes on the connection, are received. */
-  onAlive(bytes: number): void
+  onActivity(bytes: number): void
   /** Called when there is capacity for more requests, or the channel has ended. */
   onChange(): void
   /** Called when the server sends a malformed message. */
@@ -109,7 +109,7 @@ export class FileChannel {
   readonly #frames: FrameStream
   readonly #events: ChannelEvents
   readonly #timeoutMs: number
-  readonly #pending = new Map<number, Pending>()
+  readonly #pending = new Map<number, PendingRequest>()
   #nextId = 1
   #open = 0
   #requestedBytes = 0
@@ -166,11 +166,11 @@ export class FileChannel {
       id => ({ type: 'get-blocks', id, root, blocks: [block], zstd: true, crowd, skip: partial?.length }),
       options,
       {
-        cost: costOf(length),
+        cost: blockRequestCost(length),
         onBytes,
         partial,
         onInterrupted,
-        lengthAfter(response) {
+        payloadLength(response) {
           if (response.type !== 'block' || response.block !== block) throw protocolError('unasked-block')
           if (length === undefined ? response.length > BLOCK_BYTES : response.length !== length) {
             throw protocolError('wrong-length')
@@ -208,7 +208,7 @@ export class FileChannel {
         cost,
         onBytes: options.onBytes,
         checkPart,
-        lengthAfter(response) {
+        payloadLength(response) {
           if (response.type !== 'block' || response.skip !== undefined) throw protocolError('wrong-answer')
           checkPart(response.block)
           received += response.length
@@ -236,7 +236,7 @@ export class FileChannel {
     let isPrivate = false
     const response = await this.#request<true>(id => ({ type: 'get-manifest', id, root, slots }), options, {
       cost: 0,
-      lengthAfter(response) {
+      payloadLength(response) {
         if (response.type === 'end') return 0
         if (response.type !== 'node') throw protocolError('wrong-answer')
         if (response.length > MAX_DIRECTORY_NODE_BYTES) throw protocolError('wrong-length')
@@ -258,7 +258,7 @@ export class FileChannel {
       options,
       {
         cost: 0,
-        lengthAfter(response) {
+        payloadLength(response) {
           if (response.type !== 'have' || response.first !== first) throw protocolError('wrong-answer')
           return 0
         },
@@ -274,7 +274,7 @@ export class FileChannel {
   async sources(root: string, options: ChannelOptions): Promise<KnownSource[]> {
     const response = await this.#request<KnownSource[]>(id => ({ type: 'get-sources', id, root }), options, {
       cost: 0,
-      lengthAfter(response) {
+      payloadLength(response) {
         if (response.type !== 'sources') throw protocolError('wrong-answer')
         return 0
       },
@@ -312,11 +312,11 @@ export class FileChannel {
     }
     signal.addEventListener('abort', onAbort)
     const settled = promise.finally(() => signal.removeEventListener('abort', onAbort))
-    const pending: Pending = {
+    const pending: PendingRequest = {
       cost: handler.cost,
       cancelled: false,
-      lengthAfter(response) {
-        if (response.type !== 'refused') return handler.lengthAfter(response)
+      payloadLength(response) {
+        if (response.type !== 'refused') return handler.payloadLength(response)
         if (response.block !== undefined) handler.checkPart?.(response.block)
         return 0
       },
@@ -324,10 +324,14 @@ export class FileChannel {
       partial: handler.partial,
       onInterrupted: handler.onInterrupted,
       onRestricted,
-      take(response, bytes) {
+      consumeResponse(response, bytes) {
         let value: T | undefined
         if (response.type === 'refused') {
-          const refused: Refused = { kind: 'refused', reason: response.reason, position: response.position }
+          const refused: RefusedResponse = {
+            kind: 'refused',
+            reason: response.reason,
+            position: response.position
+          }
           const isPart = response.block !== undefined && handler.takeRefused !== undefined
           if (!isPart) resolve(refused)
           if (!isPart) return true
@@ -349,7 +353,7 @@ export class FileChannel {
   #send(request: FileRequest): void {
     this.#writing = this.#writing
       .then(() => this.#frames.write(encodeFileMessage(request)))
-      .catch(error => this.end(sourceError(error)))
+      .catch(error => this.end(toSourceError(error)))
   }
 
   /**
@@ -375,7 +379,7 @@ export class FileChannel {
     if (isSlow && this.#open === 0) this.end(new SourceError({ code: 'closed', reason: 'cancelled' }))
   }
 
-  #release(pending: Pending): void {
+  #release(pending: PendingRequest): void {
     this.#open--
     this.#requestedBytes -= pending.cost
   }
@@ -390,7 +394,7 @@ export class FileChannel {
       }
     } catch (error) {
       if (isMalformed(error)) this.#events.onMalformed?.()
-      this.end(sourceError(error))
+      this.end(toSourceError(error))
     }
   }
 
@@ -412,8 +416,8 @@ export class FileChannel {
     this.#events.onChange()
   }
 
-  async #readBytes(pending: Pending, response: FileResponse): Promise<Uint8Array<ArrayBuffer>> {
-    const length = pending.lengthAfter(response)
+  async #readBytes(pending: PendingRequest, response: FileResponse): Promise<Uint8Array<ArrayBuffer>> {
+    const length = pending.payloadLength(response)
     // One buffer per block: 16 KiB chunks retained until the block is complete would reach the old generation, which V8 collects
     // late.
     const bytes = new Uint8Array(Buffer.allocUnsafeSlow(length).buffer)
@@ -435,7 +439,7 @@ export class FileChannel {
     if (this.#isUnpacking()) throw protocolError('bad-packing')
     const packed = Buffer.allocUnsafeSlow(length)
     await this.#readInto(packed, count => this.#onReceived(count))
-    const responses = await unpack(packed, unpacked).catch(cause => {
+    const responses = await decompressResponses(packed, unpacked).catch(cause => {
       throw new SourceError({ code: 'protocol', reason: 'bad-packing' }, { cause })
     })
     this.#isUnpacking = this.#frames.unread(responses)
@@ -448,9 +452,9 @@ export class FileChannel {
     this.#readingSince = undefined
   }
 
-  #take(pending: Pending, response: FileResponse, bytes: Uint8Array<ArrayBuffer>): boolean {
+  #take(pending: PendingRequest, response: FileResponse, bytes: Uint8Array<ArrayBuffer>): boolean {
     try {
-      return pending.take(response, bytes)
+      return pending.consumeResponse(response, bytes)
     } catch (error) {
       // The error can only be about the received data, because the `onNode` callback verifies each DAG node.
       pending.fail(error as Error)
@@ -461,14 +465,14 @@ export class FileChannel {
     }
   }
 
-  #onBytes(pending: Pending, bytes: number): void {
+  #onBytes(pending: PendingRequest, bytes: number): void {
     if (bytes > 0 && !pending.cancelled) pending.onBytes(bytes)
     this.#onReceived(bytes)
   }
 
   #onReceived(bytes: number): void {
     this.#receivedAt = this.#clock.now()
-    this.#events.onAlive(bytes)
+    this.#events.onActivity(bytes)
   }
 
   /** Forgets the cancelled requests before `id`. Responses arrive in request order, so none can still arrive for those requests. */

@@ -22,18 +22,18 @@ import type {
   WatchOptions,
   WatchResponse
 } from '../../../node/download/download-ports.ts'
+import { KeyedTaskQueue } from '../../../node/timing/keyed-task-queue.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
-import { TaskLanes } from '../../../node/timing/task-lanes.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { SourceError } from '../../../swarm/index.ts'
 import { encodeFileMessage, type KnownSource, type RejectedBlock } from '../../../wire/file-message.ts'
 import { MAX_CONTROL_FRAME_BYTES } from '../../../wire/limits.ts'
 import { NoRouteError } from '../reach/no-route.ts'
 import { FrameStream, isMalformed } from '../streams.ts'
-import { type ChannelOptions, costOf, FileChannel } from './file-channel.ts'
+import { blockRequestCost, type ChannelOptions, FileChannel } from './file-channel.ts'
 import { FILE_PROTOCOL } from './file-server.ts'
 import { HAVE_PROTOCOL, watchPieces } from './have-streams.ts'
-import { protocolError, sourceError } from './source-errors.ts'
+import { protocolError, toSourceError } from './source-errors.ts'
 
 const MAX_CHANNELS = 2
 const OPEN_TIMEOUT_MS = 10_000
@@ -116,7 +116,7 @@ class ChannelPool {
   #dialing: AbortController | undefined
   readonly #waiting = new Set<() => void>()
   /** Sends reports of rejected blocks one at a time, because a server accepts few streams. */
-  readonly #reports = new TaskLanes<'all'>(1)
+  readonly #reports = new KeyedTaskQueue<'all'>(1)
   #aliveAt = 0
   #idleTimer: NodeJS.Timeout | undefined
 
@@ -137,7 +137,11 @@ class ChannelPool {
    * Calls `send` with a stream that has capacity for `bytes`, as soon as there is one, in FIFO order. `send` must issue its
    * request synchronously, or another request could take the capacity.
    */
-  async use<T>(bytes: number, signal: AbortSignal, send: (channel: FileChannel) => Promise<T>): Promise<T> {
+  async withChannel<T>(
+    bytes: number,
+    signal: AbortSignal,
+    send: (channel: FileChannel) => Promise<T>
+  ): Promise<T> {
     let mayGoFirst = this.#waiting.size === 0
     for (;;) {
       signal.throwIfAborted()
@@ -163,7 +167,7 @@ class ChannelPool {
     } catch (error) {
       options.signal.throwIfAborted()
       if (isMalformed(error)) this.#options.onStrike?.(this.peer, 'malformed')
-      const fault = sourceError(error)
+      const fault = toSourceError(error)
       if (fault.fault.code === 'protocol') throw fault
       return { kind: 'ended', cause: fault }
     }
@@ -173,7 +177,7 @@ class ChannelPool {
    * Reports rejected blocks to the peer. Uses a separate stream, because closing the session with the source may reset the other
    * streams.
    */
-  async reject(blocks: readonly RejectedBlock[]): Promise<void> {
+  async reportRejectedBlocks(blocks: readonly RejectedBlock[]): Promise<void> {
     using limit = timeLimit(systemClock, REPORT_TIMEOUT_MS)
     const { signal } = limit
     await this.#reports.run('all', async () => {
@@ -249,7 +253,7 @@ class ChannelPool {
       using limit = timeLimit(systemClock, OPEN_TIMEOUT_MS, dialing.signal)
       const frames = await this.#dial(FILE_PROTOCOL, limit.signal)
       const events = {
-        onAlive: (bytes: number) => this.#onAlive(bytes),
+        onActivity: (bytes: number) => this.#onActivity(bytes),
         onChange: () => this.#onChange(),
         onMalformed: () => this.#options.onStrike?.(this.peer, 'malformed')
       }
@@ -276,12 +280,12 @@ class ChannelPool {
     return new FrameStream(stream, { maxFrameBytes: MAX_CONTROL_FRAME_BYTES })
   }
 
-  #onAlive(bytes: number): void {
+  #onActivity(bytes: number): void {
     this.bytesRead += bytes
     const now = performance.now()
     if (now - this.#aliveAt < ALIVE_MS) return
     this.#aliveAt = now
-    for (const session of this.sessions) session.events.onAlive?.()
+    for (const session of this.sessions) session.events.onActivity?.()
   }
 
   #onChange(): void {
@@ -333,7 +337,7 @@ class Session implements BlockSession {
     const key = `${this.#pool.peer} ${root} ${block}`
     const onInterrupted = (partial: Uint8Array): void =>
       setMostRecent(this.#partialBlocks, key, partial, MAX_PARTIAL_BLOCKS)
-    return this.#request(costOf(options.length), options, async (channel, own) => {
+    return this.#request(blockRequestCost(options.length), options, async (channel, own) => {
       const response = await channel.block(root, block, {
         ...options,
         ...own,
@@ -356,7 +360,7 @@ class Session implements BlockSession {
   }
 
   reject(blocks: readonly RejectedBlock[]): Promise<void> {
-    return this.#pool.reject(blocks)
+    return this.#pool.reportRejectedBlocks(blocks)
   }
 
   bytesRead(): number {
@@ -406,7 +410,7 @@ class Session implements BlockSession {
     try {
       const { signal } = own
       const { onRestricted } = this.events
-      return await pool.use(bytes, signal, channel => send(channel, { signal, onRestricted }))
+      return await pool.withChannel(bytes, signal, channel => send(channel, { signal, onRestricted }))
     } finally {
       pool.load[kind] -= bytes
       given.removeEventListener('abort', onAbort)

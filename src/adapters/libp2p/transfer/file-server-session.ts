@@ -22,7 +22,7 @@ import {
   type RejectedBlock
 } from '../../../wire/file-message.ts'
 import { HAVE_WINDOW_BLOCKS, MAX_REQUESTS_PER_STREAM, MAX_STREAM_BYTES } from '../../../wire/limits.ts'
-import { type FrameStream, frame, StreamError } from '../streams.ts'
+import { encodeFrame, type FrameStream, StreamError } from '../streams.ts'
 import { type Request, ResponseQueue } from './response-queue.ts'
 import { type RequestedBlock, SendBufferPool } from './send-buffer-pool.ts'
 
@@ -116,7 +116,7 @@ export class FileServerSession {
   }
 
   /** Resets the stream if a queued response carries content that the peer may no longer read. Never rejects. */
-  async recheck(): Promise<void> {
+  async recheckAccess(): Promise<void> {
     try {
       for (const root of this.#queue.roots())
         if ((await this.#ports.find(root)) === undefined) throw new Error('the content was withdrawn')
@@ -210,7 +210,7 @@ export class FileServerSession {
             node
           ]
         }
-        this.#queue.addNext(request, [...inGroups(others).map(group => group.flatMap(withHeader)), end])
+        this.#queue.prepend(request, [...inGroups(others).map(group => group.flatMap(withHeader)), end])
         return withHeader(first)
       } catch (error) {
         return [header({ type: 'refused', id, reason: refusalFor(error) })]
@@ -266,7 +266,7 @@ export class FileServerSession {
     if (this.#queue.requestedBytes + cost > MAX_STREAM_BYTES) throw new ProtocolViolation('too-much-asked')
     const first = wanted.find(({ file }) => file !== undefined)
     if (first?.file !== undefined) {
-      const admission = this.#ports.uploads.begin(this.#peer, first.file, first.block, crowd)
+      const admission = this.#ports.uploads.admitRequest(this.#peer, first.file, first.block, crowd)
       if (admission.kind !== 'go') {
         this.#refuse(request, admission.kind, admission.kind === 'busy' ? admission.position : undefined)
         return
@@ -293,7 +293,7 @@ export class FileServerSession {
     const prepare = async (): Promise<Uint8Array[]> => {
       if (!file.has(block)) return [header({ type: 'refused', id, reason: 'not-found', block: index })]
       try {
-        const memory = this.#memory.memoryFor(requested)
+        const memory = this.#memory.bufferFor(requested)
         const bytes = await file.read(block, memory.subarray(HEADROOM_BYTES))
         unreported = bytes.byteLength - skip
         const length = bytes.byteLength
@@ -341,7 +341,7 @@ function inGroups(nodes: readonly Uint8Array[]): Uint8Array[][] {
 }
 
 function header(message: FileResponse): Uint8Array {
-  return frame(encodeFileMessage(message))
+  return encodeFrame(encodeFileMessage(message))
 }
 
 /**

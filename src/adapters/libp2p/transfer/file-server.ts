@@ -4,7 +4,7 @@
 
 import { Counters } from '../../../base/counters.ts'
 import type { PeerKey } from '../../../base/ports.ts'
-import type { FollowedDownloads } from '../../../node/download/sources/piece-log.ts'
+import type { PieceLogSource } from '../../../node/download/sources/piece-log.ts'
 import type { Uploads } from '../../../node/upload/uploads.ts'
 import type { BlockSource, ServedFile } from '../../../swarm/index.ts'
 import type { KnownSource } from '../../../wire/file-message.ts'
@@ -12,7 +12,7 @@ import { MAX_CONTROL_FRAME_BYTES, MAX_SOURCES } from '../../../wire/limits.ts'
 import type { Protocol, Protocols } from '../protocols.ts'
 import type { FrameStream } from '../streams.ts'
 import { FileServerSession } from './file-server-session.ts'
-import { HAVE, reportPieces } from './have-streams.ts'
+import { HAVE_PROTOCOL_SPEC, reportPieces } from './have-streams.ts'
 import { InnerNodeCache } from './inner-node-cache.ts'
 import { RejectedBlocks } from './rejected-blocks.ts'
 
@@ -36,7 +36,7 @@ export interface FileServerOptions {
   knownSources?: (root: string, requester: PeerKey) => Promise<KnownSource[]>
   isBlocked?: (cid: string) => boolean
   /** The running downloads whose pieces other downloaders can watch over the have protocol. */
-  downloads?: FollowedDownloads
+  downloads?: PieceLogSource
 }
 
 export class FileServer {
@@ -64,9 +64,9 @@ export class FileServer {
     this.#ended = new AbortController()
     signal.addEventListener('abort', () => this.#ended.abort(signal.reason), { signal: this.#ended.signal })
     await this.#options.protocols.handle(FILE, (frames, { peer }) => this.#serve(frames, peer))
-    await this.#options.protocols.handle(HAVE, (frames, { peer, signal }) =>
+    await this.#options.protocols.handle(HAVE_PROTOCOL_SPEC, (frames, { peer, signal }) =>
       reportPieces(frames, signal, {
-        follow: root =>
+        pieceLogOf: root =>
           this.#options.isBlocked?.(root) ? undefined : this.#options.downloads?.follow(root, peer),
         has: async root => (await this.#find(root, peer)) !== undefined
       })
@@ -75,16 +75,16 @@ export class FileServer {
 
   async stop(): Promise<void> {
     await this.#options.protocols.unhandle(FILE)
-    await this.#options.protocols.unhandle(HAVE)
+    await this.#options.protocols.unhandle(HAVE_PROTOCOL_SPEC)
     this.#ended.abort()
     await Promise.all([...this.#sessions].map(session => session.ended))
   }
 
   /** Ends the transfers of content that their peer may no longer read. */
-  recheck(): void {
+  recheckAccess(): void {
     this.#recheck ??= setImmediate(() => {
       this.#recheck = undefined
-      for (const session of this.#sessions) void session.recheck()
+      for (const session of this.#sessions) void session.recheckAccess()
     })
   }
 

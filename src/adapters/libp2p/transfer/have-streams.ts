@@ -14,7 +14,11 @@ import { protocolError } from './source-errors.ts'
 
 export const HAVE_PROTOCOL = '/p2pnode/have/1.0.0'
 /** `maxStreams` allows for four folder downloads, with one stream for each file in progress. */
-export const HAVE: Protocol = { id: HAVE_PROTOCOL, maxStreams: 96, maxFrameBytes: MAX_CONTROL_FRAME_BYTES }
+export const HAVE_PROTOCOL_SPEC: Protocol = {
+  id: HAVE_PROTOCOL,
+  maxStreams: 96,
+  maxFrameBytes: MAX_CONTROL_FRAME_BYTES
+}
 /** Timeout for the request, the first response and each write, in ms. */
 const TIMEOUT_MS = 15_000
 /** Minimum interval between reports, in ms. Pieces are batched because every piece is reported to every other downloader. */
@@ -22,8 +26,8 @@ const REPORT_GAP_MS = 400
 /** The maximum reports per second for one download. With many watching peers, the interval grows to stay within it. */
 const MAX_REPORTS_PER_S = 16
 
-export interface ReportPorts {
-  follow(root: string): PieceLog | undefined
+export interface PieceReportPorts {
+  pieceLogOf(root: string): PieceLog | undefined
   has(root: string): Promise<boolean>
 }
 
@@ -31,7 +35,7 @@ export interface ReportPorts {
 export async function reportPieces(
   frames: FrameStream,
   stopped: AbortSignal,
-  ports: ReportPorts
+  ports: PieceReportPorts
 ): Promise<void> {
   const bytes = await frames.read({ signal: stopped, timeoutMs: TIMEOUT_MS })
   const request = bytes && decodeFileMessage(bytes)
@@ -45,7 +49,7 @@ export async function reportPieces(
   )
   const limit = { signal: left.signal, timeoutMs: TIMEOUT_MS }
   const send = (response: FileResponse): Promise<void> => frames.write(encodeFileMessage(response), limit)
-  const log = ports.follow(root)
+  const log = ports.pieceLogOf(root)
   if (log === undefined)
     await send((await ports.has(root)) ? { type: 'end', id } : { type: 'refused', id, reason: 'not-found' })
   else

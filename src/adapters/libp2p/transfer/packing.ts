@@ -5,7 +5,7 @@ import { promisify } from 'node:util'
 import zlib from 'node:zlib'
 import { encodeFileMessage } from '../../../wire/file-message.ts'
 import { MAX_UNPACKED_BYTES } from '../../../wire/limits.ts'
-import { frame } from '../streams.ts'
+import { encodeFrame } from '../streams.ts'
 
 /** Smaller responses are not compressed, because they fit into one packet anyway. */
 const MIN_BYTES = 1024
@@ -21,7 +21,10 @@ const MAX_WINDOW_LOG = 21
  * Compresses complete responses into one `packed` message. Returns undefined if they are too small or too large, or would not
  * shrink enough.
  */
-export async function pack(id: number, parts: readonly Uint8Array[]): Promise<Uint8Array[] | undefined> {
+export async function compressResponses(
+  id: number,
+  parts: readonly Uint8Array[]
+): Promise<Uint8Array[] | undefined> {
   const unpacked = parts.reduce((sum, { length }) => sum + length, 0)
   if (unpacked < MIN_BYTES || unpacked > MAX_UNPACKED_BYTES) return undefined
   if (!mayShrink(parts, unpacked)) return undefined
@@ -32,7 +35,7 @@ export async function pack(id: number, parts: readonly Uint8Array[]): Promise<Ui
     params: { [zlib.constants.ZSTD_c_compressionLevel]: LEVEL }
   })
   if (packed.length > MAX_RATIO * unpacked) return undefined
-  return [frame(encodeFileMessage({ type: 'packed', id, length: packed.length, unpacked })), packed]
+  return [encodeFrame(encodeFileMessage({ type: 'packed', id, length: packed.length, unpacked })), packed]
 }
 
 /**
@@ -40,7 +43,7 @@ export async function pack(id: number, parts: readonly Uint8Array[]): Promise<Ui
  *
  * @throws unless the result has exactly `unpacked` bytes
  */
-export async function unpack(packed: Uint8Array, unpacked: number): Promise<Uint8Array> {
+export async function decompressResponses(packed: Uint8Array, unpacked: number): Promise<Uint8Array> {
   const responses = await promisify(zlib.zstdDecompress)(packed, {
     maxOutputLength: unpacked,
     chunkSize: Math.max(zlib.constants.Z_MIN_CHUNK, unpacked + 1),

@@ -11,7 +11,7 @@ import type { Uploads } from '../../../node/upload/uploads.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import { pacedConnectionOf } from '../pacing/paced-connection.ts'
 import type { FrameStream } from '../streams.ts'
-import { pack } from './packing.ts'
+import { compressResponses } from './packing.ts'
 
 /** A client that reads nothing of a response for this long is considered dead, in ms. */
 const WRITE_TIMEOUT_MS = 30_000
@@ -116,7 +116,7 @@ export class ResponseQueue {
   }
 
   /** Adds responses to the request that is being served, at the front of the queue. */
-  addNext(request: Request, responses: ReadonlyArray<Uint8Array[]>): void {
+  prepend(request: Request, responses: ReadonlyArray<Uint8Array[]>): void {
     this.#responses = [
       ...responses.map(parts => ({ request, cost: 0, prepare: () => parts })),
       ...this.#responses
@@ -199,7 +199,9 @@ export class ResponseQueue {
     })
     const responses = this.#responses.splice(0, end === -1 ? this.#responses.length : Math.max(1, end))
     const parts = (await Promise.all(responses.map(response => response.prepare()))).flat()
-    const packed = this.#isSlow() ? await pack((responses[0] as QueuedResponse).request.id, parts) : undefined
+    const packed = this.#isSlow()
+      ? await compressResponses((responses[0] as QueuedResponse).request.id, parts)
+      : undefined
     return { responses, parts: packed ?? parts }
   }
 
@@ -214,12 +216,12 @@ export class ResponseQueue {
       return this.#adjustDueBlocks(-responses.filter(({ onSent }) => onSent !== undefined).length)
     this.#sending = responses
     for (const response of responses) this.#settle(response)
-    const { partBytes } = this.#uploads
+    const { chunkBytes } = this.#uploads
     const onProgress = (bytes: number): void => responses[0]?.onProgress?.(bytes)
-    if (partBytes === undefined || responses.every(({ cost }) => cost === 0))
+    if (chunkBytes === undefined || responses.every(({ cost }) => cost === 0))
       await this.#write(parts, onProgress)
     else
-      for (const chunk of splitIntoChunks(parts, partBytes)) {
+      for (const chunk of splitIntoChunks(parts, chunkBytes)) {
         await this.#throttle(chunk)
         await this.#write(chunk)
         onProgress(chunk[0]?.length ?? 0)

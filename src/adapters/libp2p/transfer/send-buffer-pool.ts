@@ -51,7 +51,7 @@ export class SendBufferPool {
   }
 
   /** Returns a buffer with space for the headroom, followed by the block. */
-  memoryFor(block: RequestedBlock): Buffer {
+  bufferFor(block: RequestedBlock): Buffer {
     const length = this.#headroomBytes + block.bytes
     if (block.bytes < MIN_POOLED_BYTES || block.isCancelled) return Buffer.allocUnsafeSlow(length)
     block.memory = this.#free.pop() ?? Buffer.allocUnsafeSlow(this.#headroomBytes + BLOCK_BYTES)

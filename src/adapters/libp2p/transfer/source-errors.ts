@@ -9,7 +9,7 @@ export function protocolError(reason: string): SourceError {
   return new SourceError({ code: 'protocol', reason })
 }
 
-export function sourceError(error: unknown): SourceError {
+export function toSourceError(error: unknown): SourceError {
   if (error instanceof SourceError) return error
   if (error instanceof StreamError) {
     const { code } = error.fault

@@ -8,7 +8,7 @@ import { type FrameStream, isMalformed } from '../streams.ts'
 /** Limit of the send queue. It must hold a burst of 50 aggregate queries, or the answers to as many. */
 export const MAX_QUEUED_MESSAGES = 128
 /** Idle time after which the side that opened a stream closes it, in ms. */
-export const IDLE_MS = 60_000
+export const IDLE_TIMEOUT_MS = 60_000
 const WRITE_TIMEOUT_MS = 10_000
 
 export interface AggregateLinkOptions {
@@ -59,10 +59,10 @@ export class AggregateLink {
     await frames.close().catch(() => frames.abort('cannot be closed'))
   }
 
-  /** Closes our stream after `IDLE_MS` without traffic. */
+  /** Closes our stream after `IDLE_TIMEOUT_MS` without traffic. */
   tick(): void {
     const ours = this.#ours
-    if (ours === undefined || this.#isWriting || this.#options.now() - this.#usedAt < IDLE_MS) return
+    if (ours === undefined || this.#isWriting || this.#options.now() - this.#usedAt < IDLE_TIMEOUT_MS) return
     this.#ours = undefined
     ours.close().catch(() => ours.abort('cannot be closed'))
   }

@@ -11,7 +11,7 @@ import * as multihash from 'multiformats/hashes/digest'
 import type { PeerKey } from '../../../base/ports.ts'
 import type { ContentRouting } from '../../../node/word-index/ports.ts'
 import type { Host } from '../host/host.ts'
-import { PROVIDER_RECORDS } from '../host/record-quota.ts'
+import { PROVIDER_KEY_PREFIX } from '../host/record-quota.ts'
 import { storeReportedAddresses } from '../host/reported-addresses.ts'
 
 /** Limit on the providers taken from one response, which any peer can fill. */
@@ -51,9 +51,9 @@ export class DhtRecords implements ContentRouting {
    * Yields the cids of this node's provider records, from the datastore: kad-dht republishes them all, but has no API to list
    * them.
    */
-  async *own(signal: AbortSignal): AsyncGenerator<string> {
+  async *providedCids(signal: AbortSignal): AsyncGenerator<string> {
     const self = this.#host.peerId.toString()
-    for await (const key of this.#datastore.queryKeys({ prefix: PROVIDER_RECORDS }, { signal })) {
+    for await (const key of this.#datastore.queryKeys({ prefix: PROVIDER_KEY_PREFIX }, { signal })) {
       const parts = key.list()
       if (parts.at(-1) === self) yield cidOf(parts.at(-2) as string)
     }

@@ -7,7 +7,7 @@ import type { SingleKadDHT } from '@libp2p/kad-dht'
 import { peerIdFromString } from '@libp2p/peer-id'
 import { CID } from 'multiformats/cid'
 import type { DhtApi, DhtPeer, DhtTable, Ring } from '../../../node/api/api.ts'
-import { badInput, conflict } from '../../../node/api/errors.ts'
+import { badInputError, conflictError } from '../../../node/api/errors.ts'
 import { refuseSecrets } from '../../../node/secrets.ts'
 import type { Host } from '../host/host.ts'
 
@@ -77,7 +77,7 @@ export class DhtView implements DhtApi {
   #dht(): SingleKadDHT {
     const { dht } = this.#host.services
     if (dht !== undefined) return dht
-    throw conflict('this node has not joined the DHT, because it was started with --no-dht')
+    throw conflictError('this node has not joined the DHT, because it was started with --no-dht')
   }
 }
 
@@ -102,7 +102,7 @@ function parsedCid(text: string): CID {
   try {
     return CID.parse(text)
   } catch (cause) {
-    throw badInput('cid', `cid: ${JSON.stringify(text.slice(0, 80))} is not a cid`, cause as Error)
+    throw badInputError('cid', `cid: ${JSON.stringify(text.slice(0, 80))} is not a cid`, cause as Error)
   }
 }
 

@@ -11,7 +11,12 @@ import type { AddressScope } from '../../../node/peers/address-scope.ts'
 import type { AddressedPeer } from '../../../wire/index-message.ts'
 import { MAX_CONTACT_ADDRESSES } from '../../../wire/limits.ts'
 import { ipOf, isDialable, scopeOf, subnetPrefixOf } from '../host/addresses.ts'
-import { acceptedAddresses, parsePeerAddress, scopesFor, withoutPeer } from '../host/reported-addresses.ts'
+import {
+  acceptedAddresses,
+  parsePeerAddress,
+  scopesVisibleTo,
+  withoutPeerId
+} from '../host/reported-addresses.ts'
 
 /** The maximum number of peers with stored addresses. The least recently reported peer is evicted. */
 const MAX_PEERS = 8_192
@@ -40,7 +45,7 @@ export class IndexContacts {
   }
 
   /** Adds the addresses that `from` reported for a peer, as far as the address policy accepts them. */
-  learn(contact: AddressedPeer, from: PeerKey): void {
+  addReportedAddresses(contact: AddressedPeer, from: PeerKey): void {
     const addresses = acceptedAddresses(this.#host, contact, from)
     if (addresses.length > 0) this.#add(contact.peer, addresses)
   }
@@ -50,14 +55,14 @@ export class IndexContacts {
   }
 
   /** Addresses to dial, with PeerId. */
-  dialable(peer: PeerKey): Multiaddr[] {
+  dialableAddresses(peer: PeerKey): Multiaddr[] {
     return this.#known(peer)
       .filter(({ address }) => isDialable(address))
       .map(({ address }) => address.encapsulate(`/p2p/${peer}`))
   }
 
   /** Returns the /24 or /48 prefix of the peer's address, or undefined if the address is not public. */
-  groupOf(peer: PeerKey): string | undefined {
+  subnetOf(peer: PeerKey): string | undefined {
     const connected = this.#connection(peer)?.remoteAddr
     const address =
       connected === undefined
@@ -73,7 +78,7 @@ export class IndexContacts {
   }
 
   ownAddressesFor(requester: PeerKey): string[] {
-    const own = this.#host.getMultiaddrs().map(address => withoutPeer(address))
+    const own = this.#host.getMultiaddrs().map(address => withoutPeerId(address))
     return this.#visibleTo(
       own.map(address => ({ address, reach: scopeOf(address) })),
       requester
@@ -85,7 +90,7 @@ export class IndexContacts {
    * network, and loopback ones only for a requester on this machine.
    */
   #visibleTo(known: readonly ScopedAddress[], requester: PeerKey): string[] {
-    const scopes = scopesFor(this.#host, requester)
+    const scopes = scopesVisibleTo(this.#host, requester)
     return known
       .filter(({ reach: scope }) => scopes.includes(scope))
       .sort((a, b) => scopes.indexOf(a.reach) - scopes.indexOf(b.reach))

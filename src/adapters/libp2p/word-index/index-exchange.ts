@@ -18,7 +18,7 @@ import { directConnection } from '../connected.ts'
 import { storeReportedAddresses } from '../host/reported-addresses.ts'
 import { HostService } from '../host-service.ts'
 import type { Protocol, Protocols } from '../protocols.ts'
-import { FrameStream, frame, isMalformed, StreamError } from '../streams.ts'
+import { encodeFrame, FrameStream, isMalformed, StreamError } from '../streams.ts'
 import { IndexContacts } from './index-contacts.ts'
 
 export const INDEX_PROTOCOL = '/p2pnode/index/1.0.0'
@@ -65,7 +65,7 @@ export class IndexExchange extends HostService<IndexExchangeInit> implements Ind
   start(): void {
     this.listen(this.options.host, 'peer:update', this.#onUpdate)
     this.listen(this.options.host, 'peer:identify', ({ detail }) => this.#notifyServer(detail))
-    this.every(TICK_MS, () => this.#closeIdle())
+    this.runEvery(TICK_MS, () => this.#closeIdle())
   }
 
   override async stop(): Promise<void> {
@@ -101,7 +101,7 @@ export class IndexExchange extends HostService<IndexExchangeInit> implements Ind
       this.counts.add('requests-out')
       const bytes = await frames.read({ signal })
       if (bytes === undefined) throw new StreamError({ code: 'truncated', message: 'there was no answer' })
-      return { message: this.#receive(bytes), bytes: frame(bytes).length }
+      return { message: this.#receive(bytes), bytes: encodeFrame(bytes).length }
     } catch (error) {
       frames.abort('the request failed')
       if (isMalformed(error)) this.counts.add('malformed')
@@ -129,8 +129,8 @@ export class IndexExchange extends HostService<IndexExchangeInit> implements Ind
     return this.#connectionTo(peer)?.rtt ?? null
   }
 
-  groupOf(peer: PeerKey): string | undefined {
-    return this.#contacts.groupOf(peer)
+  subnetOf(peer: PeerKey): string | undefined {
+    return this.#contacts.subnetOf(peer)
   }
 
   contactOf(peer: PeerKey, requester: PeerKey): AddressedPeer {
@@ -141,13 +141,13 @@ export class IndexExchange extends HostService<IndexExchangeInit> implements Ind
     return this.#contacts.ownAddressesFor(requester)
   }
 
-  remember(contact: AddressedPeer, from: PeerKey): void {
-    this.#contacts.learn(contact, from)
+  recordServerAddresses(contact: AddressedPeer, from: PeerKey): void {
+    this.#contacts.addReportedAddresses(contact, from)
   }
 
-  async introduce(contact: AddressedPeer, from: PeerKey): Promise<void> {
+  async storeProviderAddresses(contact: AddressedPeer, from: PeerKey): Promise<void> {
     if (contact.addresses.length === 0 || this.isConnected(contact.peer)) return
-    this.#contacts.learn(contact, from)
+    this.#contacts.addReportedAddresses(contact, from)
     await storeReportedAddresses(this.options.host, contact, from)
   }
 
@@ -167,7 +167,7 @@ export class IndexExchange extends HostService<IndexExchangeInit> implements Ind
     return this.canReach(peer)
   }
 
-  onServer(handler: (peer: PeerKey, isServer: boolean) => void): void {
+  onPeerRole(handler: (peer: PeerKey, isServer: boolean) => void): void {
     this.#onServer.add(handler)
   }
 
@@ -181,7 +181,7 @@ export class IndexExchange extends HostService<IndexExchangeInit> implements Ind
   }
 
   async #dial(peer: PeerKey, signal: AbortSignal): Promise<Connection> {
-    const addresses = this.options.dial ? this.#contacts.dialable(peer) : []
+    const addresses = this.options.dial ? this.#contacts.dialableAddresses(peer) : []
     if (addresses.length === 0) {
       throw new StreamError({ code: 'closed', message: `${peer} is not connected and may not be dialled` })
     }
@@ -210,7 +210,7 @@ export class IndexExchange extends HostService<IndexExchangeInit> implements Ind
   /** Sends a message and closes our side of the stream. Returns the number of bytes sent. */
   async #send(frames: FrameStream, message: IndexMessage, signal: AbortSignal): Promise<number> {
     const bytes = encodeIndexMessage(message)
-    const { length } = frame(bytes)
+    const { length } = encodeFrame(bytes)
     this.counts.add('bytes-out', length)
     await frames.write(bytes, { signal, timeoutMs: REQUEST_TIMEOUT_MS })
     await frames.close({ signal })
@@ -218,7 +218,7 @@ export class IndexExchange extends HostService<IndexExchangeInit> implements Ind
   }
 
   #receive(bytes: Uint8Array): IndexMessage {
-    this.counts.add('bytes-in', frame(bytes).length)
+    this.counts.add('bytes-in', encodeFrame(bytes).length)
     return decodeIndexMessage(bytes)
   }
 

@@ -18,13 +18,13 @@ import type {
 import type { Entry, EntryKey } from '../../../wire/entry.ts'
 import { BLOCK_BYTES, HASH_BYTES } from '../../../wire/limits.ts'
 import type { MusicMetadata } from '../../../wire/tags.ts'
-import { type Hashed, hashedOf, inodeKey } from './hash-cache.ts'
+import { type HashCacheRecord, inodeKey, toHashCacheRecord } from './hash-cache.ts'
 import { IndexReader } from './index-reader.ts'
 import type { StorageOptions } from './index-storage.ts'
 import type { Task, TaskResult } from './index-tasks.ts'
 import { importLegacyIndex } from './legacy-index.ts'
 import { first48Bits, sectionOf } from './schema.ts'
-import { type Columns, SELECT_ROWS, StoredRow, tagsFrom } from './stored-row.ts'
+import { type FileRowColumns, parseStoredTags, SELECT_ROWS, StoredRow } from './stored-row.ts'
 
 /** A task that changes at most this many rows runs inline: it takes a few ms, whereas starting the worker thread takes 100 ms. */
 const INLINE_ROWS = 200
@@ -83,7 +83,7 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
   async importFrom(dataFolder: string): Promise<void> {
     await importLegacyIndex(dataFolder, {
       now: this.#options.now(),
-      remember: files => this.#remember(files),
+      storeHashes: files => this.#remember(files),
       sync: () => this.storage.sync()
     }).catch(this.#options.onError)
   }
@@ -181,16 +181,16 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
     if (found === undefined || (isSamePath(found) && mayBeRewritten(found[1], file.status))) return undefined
     const [, , cid, wasShared, since, tags] = found
     const isCertain = isUntouched(found) || isSamePath(found)
-    return { cid, since: wasShared ? since : undefined, tags: tagsFrom(tags), isCertain }
+    return { cid, since: wasShared ? since : undefined, tags: parseStoredTags(tags), isCertain }
   }
 
-  find(file: FileMetadata): string | undefined {
+  cidOf(file: FileMetadata): string | undefined {
     const recalled = this.lookup(file)
     return recalled?.isCertain ? recalled.cid : undefined
   }
 
   digests(file: FileMetadata): Uint8Array | undefined {
-    const cid = this.find(file)
+    const cid = this.cidOf(file)
     return cid && file.size <= BLOCK_BYTES ? parseCid(cid).digest : cid ? this.digestsOf(cid) : undefined
   }
 
@@ -205,10 +205,12 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
   }
 
   async put(files: readonly HashedFile[]): Promise<void> {
-    await this.#remember(files.map(file => hashedOf(file, this.#options.now()))).catch(this.#options.onError)
+    await this.#remember(files.map(file => toHashCacheRecord(file, this.#options.now()))).catch(
+      this.#options.onError
+    )
   }
 
-  *imported(below: string): Generator<{ absolute: string; cid: string }> {
+  *importedFiles(below: string): Generator<{ absolute: string; cid: string }> {
     const sql = `select absolute, cid from hashed where absolute > ? and absolute < ? and at is null order by absolute limit ${GROUP_ROWS}`
     for (let after: string | undefined = below; after !== undefined; ) {
       const rows: Array<[string, string]> = this.select(sql, after, `${below}\u{10ffff}`)
@@ -217,7 +219,7 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
     }
   }
 
-  lastAt(absolute: string): string | undefined {
+  lastCidAt(absolute: string): string | undefined {
     return this.select<[string]>(
       'select cid from hashed where absolute = ? order by at desc nulls first',
       absolute
@@ -227,7 +229,7 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
   async prune(isKept: (absolute: string) => boolean): Promise<void> {
     const before = this.#options.now() - HASH_RETENTION_MS
     const sql = `select absolute, stamp, at from hashed where (absolute, stamp) > (?, ?) order by absolute, stamp limit ${GROUP_ROWS}`
-    let hasForgotten = false
+    let isMissingFromHistory = false
     this.#purge()
     for (
       let after: [string, string] | undefined = ['', ''];
@@ -239,12 +241,12 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
         .filter(([absolute, , at]) => (at ?? 0) < before && !isKept(absolute))
         .map(([absolute, stamp]): [string, string] => [absolute, stamp])
       if (files.length > 0) await this.storage.run({ kind: 'forget', files }, () => true)
-      hasForgotten ||= files.length > 0
+      isMissingFromHistory ||= files.length > 0
       const last = rows[GROUP_ROWS - 1]
       after = last && [last[0], last[1]]
     }
     const hasContent = this.select('select 1 from content limit 1').length > 0
-    if (hasForgotten && hasContent) await this.storage.run({ kind: 'forget-content' }, () => false)
+    if (isMissingFromHistory && hasContent) await this.storage.run({ kind: 'forget-content' }, () => false)
   }
 
   /** @param count - the number of changed entries */
@@ -262,7 +264,7 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
     return result
   }
 
-  async #remember(files: readonly Hashed[]): Promise<void> {
+  async #remember(files: readonly HashCacheRecord[]): Promise<void> {
     const size = files.reduce(
       (sum, { digests }) => sum + (digests?.length ?? 0) / HASH_BYTES / 4,
       files.length / 4
@@ -311,7 +313,7 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
     const rows =
       inode === null
         ? this.known.containing(file.absolute).flatMap(([section, path]) => this.rowIn(section, path) ?? [])
-        : this.select<Columns>(
+        : this.select<FileRowColumns>(
             `${SELECT_ROWS} where f.inode = ? and f.stamp = ? limit ${MAX_LOCATIONS}`,
             inode,
             stamp

@@ -1,7 +1,7 @@
 /**
  * Computes the cids of the folders that have changed, and encodes their directory nodes.
  */
-import { albumOf, albumOfExtras, isAudio } from '../../../base/hit-folders.ts'
+import { albumOf, albumOfExtrasFolder, isAudio } from '../../../base/hit-folders.ts'
 import {
   buildDirectory,
   cidText,
@@ -16,7 +16,7 @@ import {
   type ShardStore
 } from '../../../content/index.ts'
 import type { DatabaseFile } from '../database-file.ts'
-import { joinPath, nameFrom, storedName } from './schema.ts'
+import { escapeName, joinPath, unescapeName } from './schema.ts'
 
 const NAMES_PER_STEP = 1_000
 /** If a folder has subfolders and its own files are at most this many images, as in an artist's folder, it gets no first-shared time. */
@@ -48,7 +48,7 @@ export function* buildFolders(database: DatabaseFile, section: number): Generato
       on conflict do update set cid = nullif(cid, '')`)
     .run(section)
   const changed = database
-    .rows(
+    .arrayStatement(
       'select id from folder indexed by folder_by_cid where cid is null and section = ? order by length(path) desc'
     )
     .all(section) as unknown as Array<[number]>
@@ -64,8 +64,8 @@ export function* buildFolders(database: DatabaseFile, section: number): Generato
  * @param isLegacy - use the subfolder cids that version 0.1.0 computed
  */
 export function entriesIn(database: DatabaseFile, folder: number, isLegacy: boolean): DirectoryEntry[] {
-  const files = (database.rows(FILES).all(folder) as unknown as FileLink[]).map(fileEntry)
-  const subfolders = database.rows(SUBFOLDERS).all(folder) as unknown as Subfolder[]
+  const files = (database.arrayStatement(FILES).all(folder) as unknown as FileLink[]).map(fileEntry)
+  const subfolders = database.arrayStatement(SUBFOLDERS).all(folder) as unknown as Subfolder[]
   // A file that has become a folder is briefly listed as both. `buildDirectory` keeps the last entry of each name.
   return [...files, ...subfolders.map(each => folderEntry(each, isLegacy))]
 }
@@ -73,11 +73,12 @@ export function entriesIn(database: DatabaseFile, folder: number, isLegacy: bool
 function* buildFolder(database: DatabaseFile, id: number): Generator<void, void> {
   const folder = database.sql('select path, files, link_bytes, is_sharded from folder where id = ?').get(id)
   const fileBytes = folder?.link_bytes as number
-  const subfolders = database.rows(SUBFOLDERS).all(id) as unknown as Subfolder[]
+  const subfolders = database.arrayStatement(SUBFOLDERS).all(id) as unknown as Subfolder[]
   const bytesOf = (isLegacy: boolean): number =>
     subfolders.reduce(
       (sum, [name, , dagSize, earlier, earlierDagSize]) =>
-        sum + linkBytes({ name: nameFrom(name), dagSize: isLegacy && earlier ? earlierDagSize : dagSize }),
+        sum +
+        linkBytes({ name: unescapeName(name), dagSize: isLegacy && earlier ? earlierDagSize : dagSize }),
       0
     )
   const needsShards = isSharded(fileBytes, bytesOf(false))
@@ -115,11 +116,13 @@ function* buildFolder(database: DatabaseFile, id: number): Generator<void, void>
  */
 function firstShared(database: DatabaseFile, id: number): number | null {
   const [share, inside, total] = database
-    .rows('select s.name, path, f.files from folder f join section s on number = section where f.id = ?')
+    .arrayStatement(
+      'select s.name, path, f.files from folder f join section s on number = section where f.id = ?'
+    )
     .get(id) as unknown as [string, string, number]
   const path = joinPath(share, inside)
   const subfolders = database
-    .rows('select id, name from folder where parent = ?')
+    .arrayStatement('select id, name from folder where parent = ?')
     .all(id) as unknown as Array<[number, string]>
   const filesIn = (folder: number): Array<{ mime: string; since: number | null }> =>
     database.sql('select mime, since from file where folder = ? and withheld is null').all(folder) as never
@@ -127,7 +130,7 @@ function firstShared(database: DatabaseFile, id: number): number | null {
   const files = [id, ...discs].flatMap(filesIn)
   const tracks = files.filter(isAudio)
   const isPart = (name: string, hasAudio: boolean): boolean =>
-    albumOfExtras(`${path}/${name}`, hasAudio) === path
+    albumOfExtrasFolder(`${path}/${name}`, hasAudio) === path
   const extras = (tracks.length > 0 ? subfolders : []).flatMap(([each, name]) =>
     isPart(name, true) || (isPart(name, false) && !filesIn(each).some(isAudio)) ? each : []
   )
@@ -143,9 +146,9 @@ function* markAllStale(database: DatabaseFile, folder: number): Generator<void, 
   for (const from of ['file where folder', 'folder where parent'])
     for (let after: string | undefined = ''; after !== undefined; yield) {
       const names = database
-        .rows(`select name from ${from} = ? and name > ? order by name limit ${NAMES_PER_STEP}`)
+        .arrayStatement(`select name from ${from} = ? and name > ? order by name limit ${NAMES_PER_STEP}`)
         .all(folder, after) as unknown as Array<[string]>
-      for (const name of names.map(([stored]) => nameFrom(stored)))
+      for (const name of names.map(([stored]) => unescapeName(stored)))
         database.sql('insert or ignore into stale values (?, ?, ?)').run(folder, rootSlotOf(name), name)
       after = names[NAMES_PER_STEP - 1]?.[0]
     }
@@ -164,14 +167,14 @@ function* updateShards(database: DatabaseFile, folder: number): Generator<void, 
         : database.sql('insert or replace into shard values (?, ?, ?)').run(folder, slots, bytes))
   }
   const entryAt = (name: string): DirectoryEntry | undefined => {
-    const subfolder = database.rows(`${SUBFOLDERS} and name = ?`).get(folder, storedName(name))
+    const subfolder = database.arrayStatement(`${SUBFOLDERS} and name = ?`).get(folder, escapeName(name))
     if (subfolder !== undefined) return folderEntry(subfolder as unknown as Subfolder, false)
-    const file = database.rows(`${FILES} and name = ?`).get(folder, storedName(name))
+    const file = database.arrayStatement(`${FILES} and name = ?`).get(folder, escapeName(name))
     return file && fileEntry(file as unknown as FileLink)
   }
   for (const { slot } of database.sql('select distinct slot from stale where folder = ?').all(folder)) {
     const names = database
-      .rows('delete from stale where folder = ? and slot = ? returning name')
+      .arrayStatement('delete from stale where folder = ? and slot = ? returning name')
       .all(folder, slot as number) as unknown as Array<[string]>
     editShards(store, new Map(names.map(([name]) => [name, entryAt(name)])))
     yield
@@ -182,7 +185,7 @@ function* updateShards(database: DatabaseFile, folder: number): Generator<void, 
 
 function fileEntry([name, cid, size]: FileLink): DirectoryEntry {
   const { codec, digest } = parseCid(cid)
-  return { name: nameFrom(name), codec, digest, dagSize: fileDagSize(size), isFolder: false }
+  return { name: unescapeName(name), codec, digest, dagSize: fileDagSize(size), isFolder: false }
 }
 
 function folderEntry(
@@ -191,7 +194,7 @@ function folderEntry(
 ): DirectoryEntry {
   const [text, size] = isLegacy && earlier !== null ? [earlier, earlierDagSize] : [cid, dagSize]
   return {
-    name: nameFrom(name),
+    name: unescapeName(name),
     codec: 'dag-pb',
     digest: parseCid(text).digest,
     dagSize: size,

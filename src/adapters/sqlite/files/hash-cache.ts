@@ -6,13 +6,13 @@ import { stampOf } from '../../../node/holdings/stamp.ts'
 import type { HashedFile } from '../../../node/library/ports.ts'
 import { HASH_BYTES } from '../../../wire/limits.ts'
 import type { DatabaseFile } from '../database-file.ts'
-import { first48Bits, keyOf } from './schema.ts'
+import { cidKeyOf, first48Bits } from './schema.ts'
 import type { StoredRow } from './stored-row.ts'
 
 const PUT = 'insert or replace into hashed values (?, ?, ?, ?, ?, ?, ?, ?, ?)'
 
 /** The columns of the `hashed` table that derive from a file, plus the file's block digests. */
-export interface Hashed {
+export interface HashCacheRecord {
   absolute: string
   stamp: string
   status: string | null
@@ -22,7 +22,7 @@ export interface Hashed {
   at: number | null
 }
 
-export function hashedOf({ file, root, digests }: HashedFile, at: number): Hashed {
+export function toHashCacheRecord({ file, root, digests }: HashedFile, at: number): HashCacheRecord {
   const { absolute, status = null } = file
   return { absolute, stamp: stampOf(file), status, inode: inodeKey(file), cid: root, digests, at }
 }
@@ -35,15 +35,15 @@ export function inodeKey(file: FileMetadata | undefined): bigint | null {
   return file === undefined || file.isRenumbered || file.written ? null : BigInt.asIntN(64, file.inode)
 }
 
-export function putHashRecords(database: DatabaseFile, files: readonly Hashed[]): void {
+export function putHashRecords(database: DatabaseFile, files: readonly HashCacheRecord[]): void {
   for (const { absolute, stamp, status, inode, cid, digests, at } of files) {
     database.sql(PUT).run(absolute, stamp, status, inode, cid, Number(at === null), null, null, at)
-    rememberContent(database, cid, digests)
+    storeBlockDigests(database, cid, digests)
   }
 }
 
 /** Caches the hash of a row that is being deleted, because a rename first appears as a deletion. */
-export function rememberRow(database: DatabaseFile, row: StoredRow, now: number): void {
+export function cacheRowHash(database: DatabaseFile, row: StoredRow, now: number): void {
   const { file, cid, since, withheld, columns } = row
   if (file === undefined || file.written !== undefined) return
   const wasShared = Number(withheld === undefined)
@@ -62,11 +62,15 @@ export function rememberRow(database: DatabaseFile, row: StoredRow, now: number)
     )
 }
 
-export function rememberContent(database: DatabaseFile, cid: string, digests: Uint8Array | undefined): void {
+export function storeBlockDigests(
+  database: DatabaseFile,
+  cid: string,
+  digests: Uint8Array | undefined
+): void {
   if (digests === undefined || digests.length <= HASH_BYTES) return
   const added = database
     .sql('insert or ignore into content values (null, ?, ?, ?)')
-    .run(cid, keyOf(cid), digests)
+    .run(cid, cidKeyOf(cid), digests)
   if (added.changes === 0) return
   for (let at = 0; at < digests.length; at += HASH_BYTES)
     database
@@ -82,9 +86,9 @@ export function deleteHashRecords(
 }
 
 /** Deletes the block digests that no file references any more. */
-export function* forgetContent(database: DatabaseFile): Generator<void, void> {
+export function* deleteUnusedDigests(database: DatabaseFile): Generator<void, void> {
   const unused = database
-    .rows(
+    .arrayStatement(
       `select id from content c where not exists (select 1 from file where key = c.key) and cid not in (select cid from hashed)`
     )
     .all() as unknown as Array<[number]>

@@ -9,9 +9,18 @@ import type { FileRow, FolderMatch, FolderRow, RowSearch, Section } from '../../
 import { entriesIn } from './folder-nodes.ts'
 import { IndexStorage, type StorageOptions } from './index-storage.ts'
 import { searchRows } from './row-search.ts'
-import { idsOf, keyOf, nameFrom, sectionOf, splitPath, storedName, TAGS_UNREAD, WITHHELD } from './schema.ts'
-import { type KnownSection, Sections } from './sections.ts'
-import { type Columns, SELECT_ROWS, StoredRow } from './stored-row.ts'
+import {
+  cidKeyOf,
+  escapeName,
+  RANK_WITHHELD,
+  rowIdRangeOf,
+  sectionOf,
+  splitPath,
+  TAGS_UNREAD,
+  unescapeName
+} from './schema.ts'
+import { type LoadedSection, Sections } from './sections.ts'
+import { type FileRowColumns, SELECT_ROWS, StoredRow } from './stored-row.ts'
 
 const GROUP_ROWS = 500
 /** Maximum rows read per query for one cid. A single section may have a million files with the same cid. */
@@ -22,7 +31,7 @@ const MAX_CACHED_FOLDERS = 32
 /** Prefix of every folder cid. Most lookups are for small files, whose cids have another codec. */
 const DAG_PB_PREFIX = 'bafybei'
 const FOLDER_ID = '(select id from folder where section = ? and path = ?)'
-const KEY_ROWS = `${SELECT_ROWS} where f.key = ? and f.rank > ${WITHHELD}`
+const KEY_ROWS = `${SELECT_ROWS} where f.key = ? and f.rank > ${RANK_WITHHELD}`
 const WITH_KEY = `${KEY_ROWS} limit ${CID_BATCH_ROWS}`
 const WITH_KEY_ELSEWHERE = `${KEY_ROWS} and f.id >> 32 not in (select value from json_each(?)) limit ${CID_BATCH_ROWS}`
 const NAMES = [
@@ -58,7 +67,7 @@ export class IndexReader {
     })
   }
 
-  onLost(listener: () => void): void {
+  onDatabaseReset(listener: () => void): void {
     this.#lostListeners.push(listener)
   }
 
@@ -110,7 +119,7 @@ export class IndexReader {
   *withheldRows(id: string): Generator<FileRow> {
     const section = this.known.get(id)
     if (!section?.withheld) return
-    const [first, last] = idsOf(section.number)
+    const [first, last] = rowIdRangeOf(section.number)
     for (let after: number | undefined = first; after !== undefined; ) {
       const where = `f.withheld is not null and f.id > ? and f.id <= ? order by f.id limit 100`
       const rows = this.#rows(section, where, after, last)
@@ -119,10 +128,10 @@ export class IndexReader {
     }
   }
 
-  untagged(id: string, afterId: number, limit: number): FileRow[] {
+  untaggedRows(id: string, afterId: number, limit: number): FileRow[] {
     const section = this.known.get(id)
     if (section === undefined) return []
-    const [first, last] = idsOf(section.number)
+    const [first, last] = rowIdRangeOf(section.number)
     const where = `f.tags = '${TAGS_UNREAD}' and f.id > ? and f.id <= ? order by f.id limit +?`
     return this.#rows(section, where, Math.max(first, afterId), last, limit)
   }
@@ -133,9 +142,9 @@ export class IndexReader {
     const rows = this.select<[string, string, string]>(
       `select iif(d.path = '', '', d.path || '/'), f.name, f.place from file f cross join folder d on d.id = f.folder
         where f.place is not null and f.id between ? and ?`,
-      ...idsOf(section.number)
+      ...rowIdRangeOf(section.number)
     )
-    return rows.map(([folder, name, place]) => ({ path: folder + nameFrom(name), place }))
+    return rows.map(([folder, name, place]) => ({ path: folder + unescapeName(name), place }))
   }
 
   rowsAt(absolute: string): FileRow[] {
@@ -144,13 +153,13 @@ export class IndexReader {
       .flatMap(([section, path]) => (!section.isDropped && this.rowIn(section, path)) || [])
   }
 
-  *withCid(cid: string): Generator<FileRow> {
-    const key = keyOf(cid)
+  *rowsWithCid(cid: string): Generator<FileRow> {
+    const key = cidKeyOf(cid)
     for (const visited = new Set<number>(); ; ) {
       const rows =
         visited.size === 0
-          ? this.select<Columns>(WITH_KEY, key)
-          : this.select<Columns>(WITH_KEY_ELSEWHERE, key, JSON.stringify([...visited]))
+          ? this.select<FileRowColumns>(WITH_KEY, key)
+          : this.select<FileRowColumns>(WITH_KEY_ELSEWHERE, key, JSON.stringify([...visited]))
       for (const columns of rows) {
         visited.add(sectionOf(columns[0]))
         const section = this.known.getByNumber(sectionOf(columns[0]))
@@ -194,19 +203,19 @@ export class IndexReader {
 
   hasFolderNamed(id: string, name: string): boolean {
     const sql = "select 1 from folder where name = ? and section = ? and files > 0 and path <> '' limit 1"
-    return this.select(sql, storedName(name), this.#numberOf(id)).length > 0
+    return this.select(sql, escapeName(name), this.#numberOf(id)).length > 0
   }
 
   *names(id: string, folder: string, from: string): Generator<string> {
     const [[folderId] = []] = this.select<[number]>(FOLDER_ID.slice(1, -1), this.#numberOf(id), folder)
-    for (let next: string | undefined = storedName(from); folderId !== undefined && next !== undefined; ) {
+    for (let next: string | undefined = escapeName(from); folderId !== undefined && next !== undefined; ) {
       const names: string[] = this.select<[string]>(
         `${NAMES} order by 1 limit ${GROUP_ROWS}`,
         folderId,
         next
       ).flat()
       next = names.length === GROUP_ROWS ? names.pop() : undefined
-      yield* names.map(nameFrom)
+      yield* names.map(unescapeName)
     }
   }
 
@@ -256,17 +265,17 @@ export class IndexReader {
   }
 
   protected select<Row>(sql: string, ...values: SQLInputValue[]): Row[] {
-    return this.storage.read([], database => database.rows(sql).all(...values) as unknown as Row[])
+    return this.storage.read([], database => database.arrayStatement(sql).all(...values) as unknown as Row[])
   }
 
-  protected rowIn(section: KnownSection | undefined, path: string): StoredRow | undefined {
+  protected rowIn(section: LoadedSection | undefined, path: string): StoredRow | undefined {
     const [folder, name] = splitPath(path)
     const where = `f.folder = ${FOLDER_ID} and f.name = ?`
-    return section && this.#rows(section, where, section.number, folder, storedName(name))[0]
+    return section && this.#rows(section, where, section.number, folder, escapeName(name))[0]
   }
 
-  #rows(section: KnownSection, where: string, ...values: SQLInputValue[]): StoredRow[] {
-    return this.select<Columns>(`${SELECT_ROWS} where ${where}`, ...values).map(
+  #rows(section: LoadedSection, where: string, ...values: SQLInputValue[]): StoredRow[] {
+    return this.select<FileRowColumns>(`${SELECT_ROWS} where ${where}`, ...values).map(
       columns => new StoredRow(section, columns)
     )
   }
@@ -275,10 +284,10 @@ export class IndexReader {
     return this.known.get(id)?.number ?? 0
   }
 
-  *#idsBelow(section: KnownSection, path: string): Generator<number[]> {
+  *#idsBelow(section: LoadedSection, path: string): Generator<number[]> {
     const { number } = section
     if (path === '') {
-      const [first, last] = idsOf(number)
+      const [first, last] = rowIdRangeOf(number)
       for (let after: number | undefined = first; after !== undefined; ) {
         const sql = `select id from file where id > ? and id <= ? order by id limit ${GROUP_ROWS}`
         const ids: number[] = this.select<[number]>(sql, after, last).flat()

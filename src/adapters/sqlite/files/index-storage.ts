@@ -46,7 +46,7 @@ export class IndexStorage {
 
   /** The error that made the index fall back to memory, if any. */
   get problem(): Error | undefined {
-    return this.#database.problem
+    return this.#database.fallbackError
   }
 
   /** Opens the file if there is one. */
@@ -61,8 +61,8 @@ export class IndexStorage {
     try {
       return run(database)
     } catch (error) {
-      if (!database.isDamage(error)) throw error
-      database.setAside(error)
+      if (!database.isCorruptionError(error)) throw error
+      database.quarantine(error)
       return empty
     }
   }
@@ -91,7 +91,7 @@ export class IndexStorage {
     this.#isClosed = true
     await this.#enqueue(async () => {
       try {
-        this.#database.returnToDisk()
+        this.#database.restoreFromMemory()
       } catch (error) {
         this.#options.onError(error)
       }

@@ -6,8 +6,8 @@ import type { Entry, EntryKey } from '../../../wire/entry.ts'
 import type { MusicMetadata } from '../../../wire/tags.ts'
 import type { DatabaseFile } from '../database-file.ts'
 import { buildFolders } from './folder-nodes.ts'
-import { deleteHashRecords, forgetContent, type Hashed, putHashRecords } from './hash-cache.ts'
-import { applyOrder, buildPages } from './page-builder.ts'
+import { deleteHashRecords, deleteUnusedDigests, type HashCacheRecord, putHashRecords } from './hash-cache.ts'
+import { applyBuildRequest, buildPages } from './page-builder.ts'
 import { openSection, RowWriter, type StoredSection } from './row-writer.ts'
 
 const PURGE_BATCH_ROWS = 5_000
@@ -20,7 +20,7 @@ export type Task =
   | { kind: 'folders'; section: SectionKey }
   | { kind: 'drop'; section: SectionKey }
   | { kind: 'purge'; number: number; now: number }
-  | { kind: 'remember'; files: readonly Hashed[] }
+  | { kind: 'remember'; files: readonly HashCacheRecord[] }
   | { kind: 'forget'; files: ReadonlyArray<[absolute: string, stamp: string]> }
   | { kind: 'forget-content' }
   | { kind: 'order'; order: PageBuildRequest }
@@ -71,9 +71,9 @@ function* stepsOf(database: DatabaseFile, task: Task): Generator<void, TaskResul
     case 'forget':
       return void deleteHashRecords(database, task.files)
     case 'forget-content':
-      return void (yield* forgetContent(database))
+      return void (yield* deleteUnusedDigests(database))
     case 'order':
-      return void applyOrder(database, task.order)
+      return void applyBuildRequest(database, task.order)
     case 'pages':
       return yield* buildPages(database, task.from)
   }

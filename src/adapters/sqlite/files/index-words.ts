@@ -5,37 +5,37 @@ import { looseWordsOf, type ParsedQuery, requiredTags, wordsOf } from '../../../
 import type { Entry } from '../../../wire/entry.ts'
 import { TAG_FIELDS, type TagField, type Tags } from '../../../wire/tags.ts'
 import type { DatabaseFile } from '../database-file.ts'
-import { cheapPrefixes } from '../prefixes.ts'
-import { anyOf, matchText, rowWords, termsOf, wordMatch } from '../row-words.ts'
+import { expandCheapPrefixes } from '../prefixes.ts'
+import { anyOf, buildFtsQuery, entryIndexTerms, termsOf, wordFtsQuery } from '../row-words.ts'
 
-export function indexWords(entry: Pick<Entry, 'path' | 'mime'>, tags: Tags | undefined): string {
-  if (tags === undefined) return rowWords(entry)
+export function indexTermsOf(entry: Pick<Entry, 'path' | 'mime'>, tags: Tags | undefined): string {
+  if (tags === undefined) return entryIndexTerms(entry)
   const tagged = TAG_FIELDS.flatMap(field => {
     const text = tags[field] ?? ''
     return Array.from(termsOf(wordsOf(text), looseWordsOf(text)), term => scopeOf(field) + term)
   })
-  return [rowWords(entry, tags), ...tagged].join(' ')
+  return [entryIndexTerms(entry, tags), ...tagged].join(' ')
 }
 
 /** Returns an FTS5 query that finds every matching row and possibly false positives. Undefined if it would find all rows. */
-export function indexMatch(
+export function indexFtsQuery(
   database: DatabaseFile,
   query: ParsedQuery,
   usesTags: boolean
 ): string | undefined {
-  if (!usesTags) return matchText(query, undefined, prefixesOf(database, query.words))
+  if (!usesTags) return buildFtsQuery(query, undefined, prefixesOf(database, query.words))
   const inScope = (scope: string, of: ParsedQuery, words = of.words): string | undefined => {
     const prefixes = prefixesOf(
       database,
       words.map(word => scope + word)
     )
-    const terms = words.flatMap(word => wordMatch(of, word, scope, prefixes) ?? [])
+    const terms = words.flatMap(word => wordFtsQuery(of, word, scope, prefixes) ?? [])
     return terms.length === 0 ? undefined : `(${terms.join(' AND ')})`
   }
   const choices = [
     ...query.words.map(word => ['', ...TAG_FIELDS.map(scopeOf)].map(scope => inScope(scope, query, [word]))),
     ...[...requiredTags(query)].map(([field, all]) => all.map(({ value }) => inScope(scopeOf(field), value))),
-    [matchText({ ...query, words: [] })]
+    [buildFtsQuery({ ...query, words: [] })]
   ]
   const terms = choices.flatMap(choice => (choice.every(each => each !== undefined) ? anyOf(choice) : []))
   return terms.join(' AND ') || undefined
@@ -49,7 +49,7 @@ function prefixesOf(database: DatabaseFile, words: readonly string[]): Map<strin
   const occurrence = database.sql(
     'select term from temp.occurrence where term >= ? and term <= ? limit 1 offset +?'
   )
-  return cheapPrefixes({ occurrence }, words)
+  return expandCheapPrefixes({ occurrence }, words)
 }
 
 function scopeOf(field: TagField): string {

@@ -4,10 +4,10 @@
  */
 import { existsSync } from 'node:fs'
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
-import { inData } from '../../../node/stored-state.ts'
+import { dataPath } from '../../../node/stored-state.ts'
 import { deleteDatabase } from '../database.ts'
 import { DatabaseFile } from '../database-file.ts'
-import type { Hashed } from './hash-cache.ts'
+import type { HashCacheRecord } from './hash-cache.ts'
 
 const GROUP_ROWS = 2_000
 /** Captures the inode number in a file stamp, which consists of size, mtime, inode and birth time. All but the size may be negative. */
@@ -24,17 +24,17 @@ type LegacyRow = [
 
 export interface ImportTarget {
   now: number
-  remember(files: readonly Hashed[]): Promise<void>
+  storeHashes(files: readonly HashCacheRecord[]): Promise<void>
   /** @returns whether all imported hashes are durable */
   sync(): Promise<boolean>
 }
 
 /** Imports the legacy hashes. Safe to interrupt and repeat: the old files are deleted only once the import is durable. */
 export async function importLegacyIndex(dataFolder: string, target: ImportTarget): Promise<void> {
-  const paths = [inData(dataFolder, 'tags.db'), inData(dataFolder, 'hashes.db')]
+  const paths = [dataPath(dataFolder, 'tags.db'), dataPath(dataFolder, 'hashes.db')]
   if (!paths.some(existsSync)) return
   {
-    using legacy = new DatabaseFile(inData(dataFolder, 'hashes.db'), {
+    using legacy = new DatabaseFile(dataPath(dataFolder, 'hashes.db'), {
       migrations: [],
       synchronous: 'normal'
     })
@@ -42,26 +42,26 @@ export async function importLegacyIndex(dataFolder: string, target: ImportTarget
       if (legacy.exists) await copyHashes(legacy, target)
     } catch (error) {
       // Damage is tolerated: the files whose hashes were not imported are hashed again.
-      if (!legacy.isDamage(error)) throw error
-      legacy.setAside(error)
+      if (!legacy.isCorruptionError(error)) throw error
+      legacy.quarantine(error)
     }
   }
   if (await target.sync()) for (const path of paths) deleteDatabase(path)
 }
 
-async function copyHashes(legacy: DatabaseFile, { remember, now }: ImportTarget): Promise<void> {
-  const tables = legacy.rows('select name from sqlite_schema').all().flat() as unknown as string[]
+async function copyHashes(legacy: DatabaseFile, { storeHashes, now }: ImportTarget): Promise<void> {
+  const tables = legacy.arrayStatement('select name from sqlite_schema').all().flat() as unknown as string[]
   if (!tables.includes('file')) return
   const status = tables.includes('file_status')
     ? '(select status from file_status s where s.path = file.path)'
     : 'null'
-  const select = legacy.rows(
+  const select = legacy.arrayStatement(
     `select path, stamp, root, digests, gone_at, ${status} from file where path > ? order by path limit ${GROUP_ROWS}`
   )
   for (let after: string | undefined = ''; after !== undefined; await yieldToOthers()) {
     const rows = select.all(after) as unknown as LegacyRow[]
-    await remember(
-      rows.map(([absolute, stamp, cid, digests, goneAt, status]): Hashed => {
+    await storeHashes(
+      rows.map(([absolute, stamp, cid, digests, goneAt, status]): HashCacheRecord => {
         const inode = INODE.exec(stamp)?.[1]
         return {
           absolute,

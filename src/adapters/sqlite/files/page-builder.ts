@@ -6,7 +6,7 @@ import type { Entry } from '../../../wire/entry.ts'
 import { MAX_PAGE_ENTRIES } from '../../../wire/limits.ts'
 import { encodePage, pageHash } from '../../../wire/page.ts'
 import type { DatabaseFile } from '../database-file.ts'
-import { idsOf, joinPath, keyOf, nameFrom } from './schema.ts'
+import { cidKeyOf, joinPath, rowIdRangeOf, unescapeName } from './schema.ts'
 
 const KEY_BITS = 48
 const BUCKET_BITS = 16
@@ -31,22 +31,25 @@ type EntryColumns = [
  * Marks the keys that a new `PageBuildRequest` adds to or removes from the pages as dirty, and deletes the replaced pages that are not
  * in `keep`.
  */
-export function applyOrder(database: DatabaseFile, { sections, blocked, keep }: PageBuildRequest): void {
+export function applyBuildRequest(
+  database: DatabaseFile,
+  { sections, blocked, keep }: PageBuildRequest
+): void {
   const switched = database
-    .rows(`update section set is_paged = not is_paged
+    .arrayStatement(`update section set is_paged = not is_paged
       where is_paged <> coalesce(id in (select value from json_each(?)), 0) returning number`)
     .all(JSON.stringify(sections)) as unknown as Array<[number]>
   for (const [number] of switched)
     database
       .sql('insert or ignore into dirty select key >> 32 from file where id between ? and ?')
-      .run(...idsOf(number))
+      .run(...rowIdRangeOf(number))
   const before = new Set(
     database
       .sql('select key from blocked')
       .all()
       .map(({ key }) => key as number)
   )
-  for (const key of before.symmetricDifference(new Set(blocked.map(keyOf)))) {
+  for (const key of before.symmetricDifference(new Set(blocked.map(cidKeyOf)))) {
     database
       .sql(before.has(key) ? 'delete from blocked where key = ?' : 'insert into blocked values (?)')
       .run(key)
@@ -95,14 +98,14 @@ function buildPage(database: DatabaseFile, prefix: string): void {
   const [range, bounds] = selectionOf(prefix)
   // Groups by key and rank to drop duplicates, because two shares with the same name may contain identical entries.
   const rows = database
-    .rows(`select s.name, d.path, f.name, f.cid, f.size, f.mime, f.modified
+    .arrayStatement(`select s.name, d.path, f.name, f.cid, f.size, f.mime, f.modified
       from (select min(id) as id from file where ${range} and ${ANNOUNCED} group by key, rank)
       cross join file f using (id) cross join section s on s.number = f.id >> 32 left join folder d on d.id = f.folder`)
     .all(...bounds) as unknown as EntryColumns[]
   database.sql("update page set prefix = null where prefix >= ?1 and prefix < ?1 || '2'").run(prefix)
   if (rows.length === 0) return
   const entries = rows.map(([share, folder, stored, cid, size, mime, modified]): Entry => {
-    const name = nameFrom(stored)
+    const name = unescapeName(stored)
     return { cid, name, path: joinPath(share, joinPath(folder ?? '', name)), size, mime, modified }
   })
   const bytes = encodePage(entries)

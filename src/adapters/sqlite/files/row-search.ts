@@ -6,10 +6,10 @@
 import type { IdRange } from '../../../catalog/index.ts'
 import type { RowSearch } from '../../../node/library/ports.ts'
 import type { DatabaseFile } from '../database-file.ts'
-import { indexMatch } from './index-words.ts'
-import { idsOf, keyOf, sectionOf, WITHHELD } from './schema.ts'
-import { addedAt, type KnownSection, monotonicMicros, type Sections } from './sections.ts'
-import { type Columns, SELECT_ROWS, StoredRow } from './stored-row.ts'
+import { indexFtsQuery } from './index-words.ts'
+import { cidKeyOf, RANK_WITHHELD, rowIdRangeOf, sectionOf } from './schema.ts'
+import { addedCountAt, type LoadedSection, monotonicMicros, type Sections } from './sections.ts'
+import { type FileRowColumns, SELECT_ROWS, StoredRow } from './stored-row.ts'
 
 /** Maximum candidates examined in one step, which takes about 10 ms. */
 const MAX_CANDIDATES = 1_000
@@ -30,29 +30,29 @@ export function searchRows(
   database: DatabaseFile,
   sections: Sections,
   run: string,
-  { query, cursor, includes, usesTags, take }: RowSearch
+  { query, cursor, includes, usesTags, visit }: RowSearch
 ): string | undefined {
-  const candidates = candidatesOf(database, query.cids, indexMatch(database, query, usesTags))
-  const isIncluded = (section: KnownSection | undefined): section is KnownSection =>
+  const candidates = candidatesOf(database, query.cids, indexFtsQuery(database, query, usesTags))
+  const isIncluded = (section: LoadedSection | undefined): section is LoadedSection =>
     section !== undefined && !section.isDropped && includes(section.id)
-  const nextBelow = (number: number): KnownSection | undefined => {
-    for (let below = idsOf(number)[0]; ; ) {
+  const nextBelow = (number: number): LoadedSection | undefined => {
+    for (let below = rowIdRangeOf(number)[0]; ; ) {
       const [id] = candidates(0, below, 1)
       if (id === undefined) return undefined
       const section = sections.getByNumber(sectionOf(id))
       if (isIncluded(section)) return section
-      below = idsOf(sectionOf(id))[0]
+      below = rowIdRangeOf(sectionOf(id))[0]
     }
   }
   let budget = MAX_CANDIDATES
-  const examine = (section: KnownSection, { floor, below }: IdRange): number | undefined => {
-    const [base] = idsOf(section.number)
+  const examine = (section: LoadedSection, { floor, below }: IdRange): number | undefined => {
+    const [base] = rowIdRangeOf(section.number)
     const ids = candidates(base + floor, base + below, Math.max(budget, 0) + 1)
     const examined = ids.slice(0, Math.max(budget, 0))
     budget -= examined.length
     for (let at = 0; at < examined.length; at += ROWS_PER_QUERY) {
       const rows = database
-        .rows(`${SELECT_ROWS} where f.id in (select value from json_each(?)) and f.size between ? and ? and f.modified >= ?
+        .arrayStatement(`${SELECT_ROWS} where f.id in (select value from json_each(?)) and f.size between ? and ? and f.modified >= ?
           order by f.id desc`)
         .all(
           JSON.stringify(examined.slice(at, at + ROWS_PER_QUERY)),
@@ -60,7 +60,9 @@ export function searchRows(
           query.maxSize,
           query.newerThan
         )
-      const rest = (rows as unknown as Columns[]).find(columns => !take(new StoredRow(section, columns)))
+      const rest = (rows as unknown as FileRowColumns[]).find(
+        columns => !visit(new StoredRow(section, columns))
+      )
       if (rest !== undefined) return rest[0] - base + 1
     }
     return ids.length > examined.length ? (ids.at(-1) as number) - base + 1 : undefined
@@ -76,14 +78,15 @@ export function searchRows(
   for (;;) {
     for (; section !== undefined; section = nextBelow(section.number), below = Infinity) {
       const rest = examine(section, {
-        floor: addedAt(section, since) + 1,
-        below: Math.min(below, addedAt(section, until) + 1)
+        floor: addedCountAt(section, since) + 1,
+        below: Math.min(below, addedCountAt(section, until) + 1)
       })
       if (rest !== undefined)
         return [run, ...[since, until, rest].map(each => each.toString(36)), section.id].join(':')
       budget -= SECTION_COST
     }
-    if (!sections.all().some(each => addedAt(each, until) < each.added && isIncluded(each))) return undefined
+    if (!sections.all().some(each => addedCountAt(each, until) < each.added && isIncluded(each)))
+      return undefined
     since = until
     until = monotonicMicros()
     section = nextBelow(MAX_SECTIONS)
@@ -97,7 +100,7 @@ function candidatesOf(
 ): Candidates {
   // Passes the limits as BigInts, because FTS5 ignores a rowid limit that is not an integer.
   const select = (sql: string, ...values: string[]): Candidates => {
-    const statement = database.rows(sql)
+    const statement = database.arrayStatement(sql)
     return (floor, below, limit) =>
       (statement.all(...values, BigInt(floor), BigInt(below), limit) as unknown as Array<[number]>).map(
         ([id]) => id
@@ -105,9 +108,9 @@ function candidatesOf(
   }
   if (cids.length > 0)
     return select(
-      `select id from file where key in (select value from json_each(?)) and rank > ${WITHHELD}
+      `select id from file where key in (select value from json_each(?)) and rank > ${RANK_WITHHELD}
         and +id >= ? and +id < ? order by +id desc limit +?`,
-      JSON.stringify(cids.map(keyOf))
+      JSON.stringify(cids.map(cidKeyOf))
     )
   return match === undefined
     ? select('select id from file where id >= ? and id < ? and withheld is null order by id desc limit +?')

@@ -9,21 +9,21 @@ import type { NewRow, SectionKey } from '../../../node/library/ports.ts'
 import type { Entry, EntryKey } from '../../../wire/entry.ts'
 import type { MusicMetadata } from '../../../wire/tags.ts'
 import type { DatabaseFile } from '../database-file.ts'
-import { inodeKey, rememberContent, rememberRow } from './hash-cache.ts'
-import { indexWords } from './index-words.ts'
+import { cacheRowHash, inodeKey, storeBlockDigests } from './hash-cache.ts'
+import { indexTermsOf } from './index-words.ts'
 import {
-  idsOf,
+  cidKeyOf,
+  escapeName,
   joinPath,
-  keyOf,
   NO_FOLDER,
+  pathHashRank,
   RANK_TOO_LONG,
-  rankOf,
+  RANK_WITHHELD,
+  rowIdRangeOf,
   splitPath,
-  storedName,
-  TAGS_UNREAD,
-  WITHHELD
+  TAGS_UNREAD
 } from './schema.ts'
-import { absoluteOf, type Columns, SELECT_ROWS, StoredRow } from './stored-row.ts'
+import { absolutePathOf, type FileRowColumns, SELECT_ROWS, StoredRow } from './stored-row.ts'
 
 const INSERT = `insert into file values (${'?, '.repeat(17)}?)`
 const KEYS_PER_BUCKET = 2 ** 32
@@ -77,7 +77,7 @@ export class RowWriter {
 
   /** Adds and removes rows. Each path may occur only once. @returns the id of the first added row */
   write(added: readonly NewRow[], removed: readonly string[]): number {
-    const firstId = idsOf(this.#section.number)[0] + this.#section.added + 1
+    const firstId = rowIdRangeOf(this.#section.number)[0] + this.#section.added + 1
     for (const path of removed) this.#removeAt(path)
     // FTS5 flushes its buffer whenever an id is lower than the previous one, so all deletions come first.
     const replaced = added.map(row => this.#removeAt(row.path, row))
@@ -94,19 +94,25 @@ export class RowWriter {
   }
 
   changeEntries(added: readonly Entry[], removed: readonly EntryKey[]): void {
-    const find = this.#database.rows(
+    const find = this.#database.arrayStatement(
       `${SELECT_ROWS} where f.key = ? and f.rank in (?, ${RANK_TOO_LONG}) and f.name = ? and +f.id between ? and ?`
     )
     for (const { cid, path } of [...removed, ...added])
       for (const columns of find.all(
-        keyOf(cid),
-        rankOf(path),
-        storedName(path),
-        ...idsOf(this.#section.number)
+        cidKeyOf(cid),
+        pathHashRank(path),
+        escapeName(path),
+        ...rowIdRangeOf(this.#section.number)
       ))
-        this.#delete(new StoredRow(this.#section, columns as unknown as Columns))
+        this.#delete(new StoredRow(this.#section, columns as unknown as FileRowColumns))
     for (const entry of added) {
-      this.#insert(NO_FOLDER, entry.path, entry, fitsPage(entry) ? rankOf(entry.path) : RANK_TOO_LONG, [])
+      this.#insert(
+        NO_FOLDER,
+        entry.path,
+        entry,
+        fitsPage(entry) ? pathHashRank(entry.path) : RANK_TOO_LONG,
+        []
+      )
       this.#count(entry.size, 1, false, false)
     }
     this.#finish()
@@ -114,7 +120,9 @@ export class RowWriter {
 
   setTags(all: ReadonlyArray<[id: number, tags: MusicMetadata]>): void {
     const rows = all.flatMap(([id, tags]) => {
-      const columns = this.#database.rows(`${SELECT_ROWS} where f.id = ?`).get(id) as Columns | undefined
+      const columns = this.#database.arrayStatement(`${SELECT_ROWS} where f.id = ?`).get(id) as
+        | FileRowColumns
+        | undefined
       return columns === undefined ? [] : { row: new StoredRow(this.#section, columns), tags }
     })
     for (const { row } of rows) this.#database.sql('delete from words where rowid = ?').run(BigInt(row.id))
@@ -128,11 +136,11 @@ export class RowWriter {
   purge(limit: number): void {
     const { number } = this.#section
     const rows = this.#database
-      .rows(`${SELECT_ROWS} where f.id between ? and ? limit +?`)
-      .all(...idsOf(number), limit)
+      .arrayStatement(`${SELECT_ROWS} where f.id between ? and ? limit +?`)
+      .all(...rowIdRangeOf(number), limit)
     for (const columns of rows) {
-      const row = new StoredRow(this.#section, columns as unknown as Columns)
-      rememberRow(this.#database, row, this.#now)
+      const row = new StoredRow(this.#section, columns as unknown as FileRowColumns)
+      cacheRowHash(this.#database, row, this.#now)
       this.#delete(row)
     }
     this.#finish()
@@ -150,13 +158,13 @@ export class RowWriter {
     const folder = this.#folder(folderPath)
     if (folder.isNew) return undefined
     const columns = this.#database
-      .rows(`${SELECT_ROWS} where f.folder = ? and f.name = ?`)
-      .get(folder.id, storedName(name)) as Columns | undefined
+      .arrayStatement(`${SELECT_ROWS} where f.folder = ? and f.name = ?`)
+      .get(folder.id, escapeName(name)) as FileRowColumns | undefined
     if (columns === undefined) return undefined
     const row = new StoredRow(this.#section, columns)
     // Unless the new row has the same inode, the old file may reappear under another name, so its hash is cached.
     if (successor === undefined || inodeKey(successor.file) !== inodeKey(row.file))
-      rememberRow(this.#database, row, this.#now)
+      cacheRowHash(this.#database, row, this.#now)
     this.#delete(row)
     this.#countIn(folder, name, row.entry, -1, row.withheld !== undefined)
     return row
@@ -177,20 +185,21 @@ export class RowWriter {
     const entry = { cid, name, path: joinPath(this.#section.name, path), size: file.size, mime, modified }
     const isTrack = isMusic && withheld === undefined
     const tags = isTrack ? (row.tags ?? (replaced?.cid === cid ? replaced.tags : undefined)) : undefined
-    const rank = withheld !== undefined ? WITHHELD : fitsPage(entry) ? rankOf(entry.path) : RANK_TOO_LONG
+    const rank =
+      withheld !== undefined ? RANK_WITHHELD : fitsPage(entry) ? pathHashRank(entry.path) : RANK_TOO_LONG
     const metadata = [
       stampOf(file),
       file.status ?? null,
       inodeKey(file),
       file.written?.stamp ?? null,
-      file.absolute === absoluteOf(this.#section.root, path) ? null : file.absolute,
+      file.absolute === absolutePathOf(this.#section.root, path) ? null : file.absolute,
       row.place ?? null,
       replaced === undefined || replaced.withheld !== undefined ? this.#firstShared(row) : replaced.since,
       isTrack ? (tags ? JSON.stringify(tags) : TAGS_UNREAD) : null,
       withheld ?? null
     ]
     this.#insert(folder.id, name, entry, rank, metadata, tags)
-    rememberContent(this.#database, cid, row.digests)
+    storeBlockDigests(this.#database, cid, row.digests)
     this.#count(file.size, 1, withheld !== undefined, isTrack)
     this.#countIn(folder, name, entry, 1, withheld !== undefined)
   }
@@ -214,7 +223,7 @@ export class RowWriter {
     const earlier = this.#database
       .sql(`select since from file where key = ?1 and cid = ?2 and +id between ?3 and ?4 and withheld is null
         union all select since from hashed where cid = ?2 and inode is null and was_shared and instr(absolute, ?5) = 1 limit 1`)
-      .get(keyOf(cid), cid, ...idsOf(number), root + sep)
+      .get(cidKeyOf(cid), cid, ...rowIdRangeOf(number), root + sep)
     return earlier === undefined ? since : (earlier.since as number | null)
   }
 
@@ -227,21 +236,21 @@ export class RowWriter {
     metadata: Array<string | number | bigint | null>,
     tags?: MusicMetadata
   ): void {
-    const id = idsOf(this.#section.number)[0] + ++this.#section.added
+    const id = rowIdRangeOf(this.#section.number)[0] + ++this.#section.added
     const { cid, size, mime, modified } = entry
-    const key = keyOf(cid)
+    const key = cidKeyOf(cid)
     const rest = metadata.length > 0 ? metadata : new Array<null>(9).fill(null)
     this.#database
       .sql(INSERT)
-      .run(id, folder, storedName(name), cid, size, mime, modified, key, rank, ...rest)
-    if (rank !== WITHHELD) this.#addWords(id, entry, tags)
+      .run(id, folder, escapeName(name), cid, size, mime, modified, key, rank, ...rest)
+    if (rank !== RANK_WITHHELD) this.#addWords(id, entry, tags)
     this.#buckets.add(Math.floor(key / KEYS_PER_BUCKET))
   }
 
   #addWords(id: number, entry: Entry, tags: MusicMetadata | undefined): void {
     this.#database
       .sql('insert into words (rowid, terms) values (?, ?)')
-      .run(BigInt(id), indexWords(entry, tags))
+      .run(BigInt(id), indexTermsOf(entry, tags))
   }
 
   #count(size: number, sign: 1 | -1, isWithheld: boolean, isMusic: boolean): void {
@@ -290,7 +299,7 @@ export class RowWriter {
       found?.id ??
       this.#database
         .sql('insert into folder (section, parent, path, name) values (?, ?, ?, ?)')
-        .run(number, parent?.id ?? null, path, storedName(name)).lastInsertRowid
+        .run(number, parent?.id ?? null, path, escapeName(name)).lastInsertRowid
     const folder: AffectedFolder = {
       id: Number(id),
       name,

@@ -6,13 +6,13 @@ import { hash } from 'node:crypto'
 import type { DatabaseSync } from 'node:sqlite'
 import { cidSortKey, cidToBytes } from '../../../wire/ids.ts'
 import { DatabaseFile, type DatabaseOptions } from '../database-file.ts'
-import { rowWords } from '../row-words.ts'
+import { entryIndexTerms } from '../row-words.ts'
 
 /** The upper bits of a file's id are the number of its section, so a section is a range of ids. */
 export const IDS_PER_SECTION = 2 ** 32
 /** Sentinel ranks for entries that are not in any catalog page. */
 export const RANK_TOO_LONG = -1
-export const WITHHELD = -2
+export const RANK_WITHHELD = -2
 /** Value of `file.folder` for an entry without a file on disk. `name` then holds the full path. */
 export const NO_FOLDER = 0
 /** Value of `file.tags` for a music file whose tags have not been read yet. */
@@ -143,13 +143,13 @@ function reindexWords(connection: DatabaseSync): void {
   for (const [id, folder, name, mime] of rows.iterate() as unknown as Iterable<
     [number, string, string, string]
   >) {
-    const path = joinPath(names.get(sectionOf(id)) as string, joinPath(folder, nameFrom(name)))
-    insert.run(BigInt(id), rowWords({ path, mime }))
+    const path = joinPath(names.get(sectionOf(id)) as string, joinPath(folder, unescapeName(name)))
+    insert.run(BigInt(id), entryIndexTerms({ path, mime }))
   }
 }
 
 /** Returns the first and last possible row id of a section. */
-export function idsOf(section: number): [first: number, last: number] {
+export function rowIdRangeOf(section: number): [first: number, last: number] {
   return [section * IDS_PER_SECTION, (section + 1) * IDS_PER_SECTION - 1]
 }
 
@@ -157,11 +157,11 @@ export function sectionOf(id: number): number {
   return Math.floor(id / IDS_PER_SECTION)
 }
 
-export function keyOf(cid: string): number {
+export function cidKeyOf(cid: string): number {
   return first48Bits(cidSortKey(cidToBytes(cid)))
 }
 
-export function rankOf(path: string): number {
+export function pathHashRank(path: string): number {
   return Number.parseInt(hash('sha256', path, 'hex').slice(0, 12), 16)
 }
 
@@ -178,11 +178,11 @@ const ESCAPED = /\ud7ff(.)/gsu
  * Escapes a name so that SQLite's UTF-8 order matches the UTF-16 order of listings, in which characters above U+FFFF precede
  * U+E000.
  */
-export function storedName(name: string): string {
+export function escapeName(name: string): string {
   return name.replace(MISORDERED, '\ud7ff$&')
 }
 
-export function nameFrom(stored: string): string {
+export function unescapeName(stored: string): string {
   return stored.includes('\ud7ff') ? stored.replace(ESCAPED, '$1') : stored
 }
 

@@ -10,7 +10,7 @@ const SELECT = `select s.*, d.cid from section s left join folder d on d.section
 
 const MAX_HISTORY = 64
 
-export interface KnownSection extends Section {
+export interface LoadedSection extends Section {
   number: number
   /** The last row id assigned, relative to the start of the section. */
   added: number
@@ -29,32 +29,32 @@ export function monotonicMicros(): number {
 }
 
 /** Returns the value of `added` at time `at`, or an earlier value if the history was thinned out. */
-export function addedAt({ history }: KnownSection, at: number): number {
+export function addedCountAt({ history }: LoadedSection, at: number): number {
   return history.findLast(([since]) => since <= at)?.[1] ?? 0
 }
 
 export class Sections {
-  readonly #byId = new Map<string, KnownSection>()
-  readonly #byNumber = new Map<number, KnownSection>()
-  readonly #byRoot = new MultiMap<string, KnownSection>()
+  readonly #byId = new Map<string, LoadedSection>()
+  readonly #byNumber = new Map<number, LoadedSection>()
+  readonly #byRoot = new MultiMap<string, LoadedSection>()
 
-  get(id: string): KnownSection | undefined {
+  get(id: string): LoadedSection | undefined {
     return this.#byId.get(id)
   }
 
   /** Returns the section with this number, even if it is dropped. */
-  getByNumber(number: number): KnownSection | undefined {
+  getByNumber(number: number): LoadedSection | undefined {
     return this.#byNumber.get(number)
   }
 
   /** Returns all sections, including dropped ones. */
-  all(): KnownSection[] {
+  all(): LoadedSection[] {
     return [...this.#byNumber.values()]
   }
 
   /** Returns the sections that contain a real path, including dropped ones, each with the path relative to its root. */
-  containing(absolute: string): Array<[section: KnownSection, path: string]> {
-    const found: Array<[KnownSection, string]> = []
+  containing(absolute: string): Array<[section: LoadedSection, path: string]> {
+    const found: Array<[LoadedSection, string]> = []
     for (let root = absolute, below = ''; root !== below; below = root, root = dirname(root))
       for (const section of this.#byRoot.get(root))
         found.push([section, relative(root, absolute).replaceAll(sep, '/').normalize()])
@@ -78,7 +78,7 @@ export class Sections {
     for (const section of this.all()) this.#delete(section)
   }
 
-  #set(row: Record<string, unknown>, history: KnownSection['history'] = []): void {
+  #set(row: Record<string, unknown>, history: LoadedSection['history'] = []): void {
     const { id, cid, memo, added } = row
     if (history.at(-1)?.[1] !== added) history.push([monotonicMicros(), added as number])
     const section = {
@@ -89,13 +89,13 @@ export class Sections {
       history:
         history.length > MAX_HISTORY ? history.filter((_, i) => i % 2 === 0 || i > MAX_HISTORY / 2) : history,
       isDropped: id === null
-    } as KnownSection
+    } as LoadedSection
     if (!section.isDropped) this.#byId.set(section.id, section)
     this.#byNumber.set(section.number, section)
     if (section.root !== '') this.#byRoot.add(section.root, section)
   }
 
-  #delete(section: KnownSection): void {
+  #delete(section: LoadedSection): void {
     if (!section.isDropped) this.#byId.delete(section.id)
     this.#byNumber.delete(section.number)
     this.#byRoot.delete(section.root, section)

@@ -4,10 +4,10 @@
 import { sep } from 'node:path'
 import type { FileMetadata } from '../../../node/holdings/ports.ts'
 import { stampOf } from '../../../node/holdings/stamp.ts'
-import type { FileRow, SectionKey, Withheld } from '../../../node/library/ports.ts'
+import type { FileRow, SectionKey, WithholdReason } from '../../../node/library/ports.ts'
 import type { Entry } from '../../../wire/entry.ts'
 import type { MusicMetadata } from '../../../wire/tags.ts'
-import { joinPath, nameFrom } from './schema.ts'
+import { joinPath, unescapeName } from './schema.ts'
 
 /**
  * Append `where …`; the file's alias is `f`. With a join instead of the subquery, SQLite would recompile the statement for each
@@ -18,7 +18,7 @@ export const SELECT_ROWS = `
     f.written, f.absolute, f.since, f.tags, f.withheld, f.folder, f.key
   from file f`
 
-export type Columns = [
+export type FileRowColumns = [
   id: number,
   folderPath: string | null,
   name: string,
@@ -32,7 +32,7 @@ export type Columns = [
   absolute: string | null,
   since: number | null,
   tags: string | null,
-  withheld: Withheld | null,
+  withheld: WithholdReason | null,
   folder: number,
   key: number
 ]
@@ -41,14 +41,14 @@ export type Columns = [
 const STAMP = /^\d+-(-?\d+)(?:-(-?\d+)-(-?\d+))?$/
 
 export class StoredRow implements FileRow {
-  readonly columns: Columns
+  readonly columns: FileRowColumns
   readonly path: string
   readonly #section: SectionKey
 
-  constructor(section: SectionKey, columns: Columns) {
+  constructor(section: SectionKey, columns: FileRowColumns) {
     this.#section = section
     this.columns = columns
-    this.path = joinPath(columns[1] ?? '', nameFrom(columns[2]))
+    this.path = joinPath(columns[1] ?? '', unescapeName(columns[2]))
   }
 
   get id(): number {
@@ -72,15 +72,15 @@ export class StoredRow implements FileRow {
   }
 
   get tags(): MusicMetadata | undefined {
-    return tagsFrom(this.columns[12])
+    return parseStoredTags(this.columns[12])
   }
 
-  get withheld(): Withheld | undefined {
+  get withheld(): WithholdReason | undefined {
     return this.columns[13] ?? undefined
   }
 
   get absolute(): string {
-    return this.columns[10] ?? absoluteOf(this.#section.root, this.path)
+    return this.columns[10] ?? absolutePathOf(this.#section.root, this.path)
   }
 
   get entry(): Entry {
@@ -113,11 +113,11 @@ export class StoredRow implements FileRow {
   }
 }
 
-export function absoluteOf(root: string, path: string): string {
+export function absolutePathOf(root: string, path: string): string {
   if (path === '') return root
   return (root.endsWith(sep) ? root : root + sep) + (sep === '/' ? path : path.replaceAll('/', sep))
 }
 
-export function tagsFrom(stored: string | null): MusicMetadata | undefined {
+export function parseStoredTags(stored: string | null): MusicMetadata | undefined {
   return stored ? JSON.parse(stored) : undefined
 }

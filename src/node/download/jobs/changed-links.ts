@@ -5,7 +5,7 @@ import { equals } from 'multiformats/bytes'
 import { type DirectoryLink, decodeDirectoryNode } from '../../../content/index.ts'
 
 /** Looks up a folder's node by its slot path: the names of the shard links that lead to the node, joined with `/`. */
-export type NodeAt = (slots: string) => Uint8Array | undefined
+export type NodeLookup = (slots: string) => Uint8Array | undefined
 
 export interface ChangedLinks {
   /** The links that are new or have changed. */
@@ -15,7 +15,7 @@ export interface ChangedLinks {
   nodes: Map<string, Uint8Array | null>
 }
 
-export function slotsBelow(slots: string, link: Pick<DirectoryLink, 'name'>): string {
+export function childSlotPath(slots: string, link: Pick<DirectoryLink, 'name'>): string {
   return slots === '' ? link.name : `${slots}/${link.name}`
 }
 
@@ -37,7 +37,7 @@ export function nodesBySlotPath(nodes: readonly Uint8Array[]): Map<string, Uint8
   if (nodes.length > 1)
     for (const [i, node] of nodes.entries())
       for (const link of decodeDirectoryNode(node).shards)
-        slotPaths.push(slotsBelow(slotPaths[i] as string, link))
+        slotPaths.push(childSlotPath(slotPaths[i] as string, link))
   return new Map(nodes.map((node, i) => [slotPaths[i] as string, node]))
 }
 
@@ -46,7 +46,7 @@ export function nodesBySlotPath(nodes: readonly Uint8Array[]): Map<string, Uint8
  *
  * @param next - must provide at least the root, and every shard that differs
  */
-export function changedLinks(old: NodeAt, next: NodeAt): ChangedLinks {
+export function changedLinks(old: NodeLookup, next: NodeLookup): ChangedLinks {
   const [before, after] = [new Map<string, DirectoryLink>(), new Map<string, DirectoryLink>()]
   const nodes: ChangedLinks['nodes'] = new Map()
   const queue = [{ slots: '', isThere: true }]
@@ -58,10 +58,10 @@ export function changedLinks(old: NodeAt, next: NodeAt): ChangedLinks {
     for (const link of b?.entries ?? []) after.set(link.name, link)
     const left = new Map(a?.shards.map(link => [link.name, link]))
     for (const link of b?.shards ?? []) {
-      if (!isSame(left.get(link.name), link)) queue.push({ slots: slotsBelow(slots, link), isThere: true })
+      if (!isSame(left.get(link.name), link)) queue.push({ slots: childSlotPath(slots, link), isThere: true })
       left.delete(link.name)
     }
-    for (const link of left.values()) queue.push({ slots: slotsBelow(slots, link), isThere: false })
+    for (const link of left.values()) queue.push({ slots: childSlotPath(slots, link), isThere: false })
   }
   return {
     changed: [...after.values()].filter(link => !isSame(before.get(link.name), link)),

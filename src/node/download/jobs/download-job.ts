@@ -12,7 +12,7 @@ import type { PeerKey } from '../../../base/ports.ts'
 import { buildManifest, type Manifest } from '../../../content/index.ts'
 import type { ReaderId } from '../../../swarm/index.ts'
 import { type ServedFile, Swarm } from '../../../swarm/index.ts'
-import type { FileTraits } from '../../../wire/file-message.ts'
+import type { FileAttributes } from '../../../wire/file-message.ts'
 import { NodeError, noSourceError } from '../../api/errors.ts'
 import { KEEP_ALIVE } from '../../timing/timers.ts'
 import type { BlockResponse, DownloadedFile, PartFile } from '../download-ports.ts'
@@ -80,7 +80,7 @@ export class DownloadJob implements Job {
   #placement: Placement | undefined
   /** The file's destination: a path beside the requested one if an update finds a conflict. */
   #target: string
-  #traits: FileTraits = {}
+  #traits: FileAttributes = {}
   #size: number | null
   #bytesDone: number
   #lastSourceAt: number
@@ -170,7 +170,7 @@ export class DownloadJob implements Job {
   }
 
   usefulPeers(expected: readonly PeerKey[]): PeerKey[] {
-    const remaining = this.pool.remaining(expected)
+    const remaining = this.pool.remainingCandidates(expected)
     return this.isEnding ? [] : (this.#fetch?.swarm.usefulPeers(remaining) ?? remaining)
   }
 
@@ -180,7 +180,7 @@ export class DownloadJob implements Job {
   }
 
   /** The time spent receiving blocks minus the time that the job took to get its first block, in ms. */
-  get gainMs(): number {
+  get transferMinusStartupMs(): number {
     const first = this.#firstBlockAt
     return first === undefined ? 0 : this.#ports.clock.steadyNow() - first - (first - this.#startedAt)
   }
@@ -191,9 +191,9 @@ export class DownloadJob implements Job {
   }
 
   /** Registers a reader at `block` until `endReading`. The blocks from there on are fetched first. */
-  readAt(reader: ReaderId, block: number): void {
+  setReadPosition(reader: ReaderId, block: number): void {
     this.#readers.set(reader, block)
-    this.#fetch?.swarm.readAt(reader, block)
+    this.#fetch?.swarm.setReaderPosition(reader, block)
     this.#fetcher.pump()
   }
 
@@ -205,12 +205,12 @@ export class DownloadJob implements Job {
 
   /** Returns the log of verified blocks for another downloader, and adds that downloader as a source. */
   follow(follower: PeerKey): PieceLog | undefined {
-    if (this.#log !== undefined) this.pool.joinSwarmPeer(follower, true)
+    if (this.#log !== undefined) this.pool.addSwarmPeer(follower, true)
     return this.#log
   }
 
   /** Returns the verified part of the file, for other peers to fetch. */
-  served(): ServedFile | undefined {
+  servedFile(): ServedFile | undefined {
     const [{ cid, name }, size] = [this.#task, this.#size]
     if (this.#fetch === undefined || size === null) return undefined
     const { manifest, blocks, part } = this.#fetch
@@ -327,11 +327,11 @@ export class DownloadJob implements Job {
       const { random } = this.#ports
       const { checkpoints } = this.#options
       if (size !== null) await checkpoints?.saveManifest(manifest)
-      const save = async (bytes: Uint8Array): Promise<void> => await checkpoints?.saveFlags(bytes)
+      const save = async (bytes: Uint8Array): Promise<void> => await checkpoints?.saveBitmap(bytes)
       const blocks = new VerifiedBlocks(flags, save, this.#complete.reject)
       await this.#reuse({ manifest, part, blocks })
       const swarm = new Swarm({ blocks: manifest.blocks, done: flags, sequential }, random)
-      for (const [reader, block] of this.#readers) swarm.readAt(reader, block)
+      for (const [reader, block] of this.#readers) swarm.setReaderPosition(reader, block)
       const fetch: Fetch = { manifest, part, blocks, swarm }
       this.#phase = { step: 'fetching', ...fetch }
       this.#log = this.#options.folder?.log ?? new PieceLog(manifest.blocks)
@@ -397,7 +397,11 @@ export class DownloadJob implements Job {
     }
     const placement = await this.#ports.plan({ size })
     this.#placement = placement
-    const [[missing], [existing], [failure]] = [placement.missing(), placement.files(), placement.failures()]
+    const [[missing], [existing], [failure]] = [
+      placement.missingFiles(),
+      placement.files(),
+      placement.failures()
+    ]
     if (failure !== undefined) throw failure
     this.#target = missing?.target ?? target
     if (missing !== undefined) return undefined

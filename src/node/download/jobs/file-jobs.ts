@@ -12,10 +12,10 @@ import type { DownloadRecord } from '../download-record.ts'
 import type { JobPorts } from '../job-ports.ts'
 import { PieceLog } from '../sources/piece-log.ts'
 import { SourcePool } from '../sources/source-pool.ts'
-import { listedSource, type SourceView } from '../sources/source-state.ts'
+import { type SourceView, toDownloadSource } from '../sources/source-state.ts'
 import { DownloadJob, type JobOptions } from './download-job.ts'
 import type { FolderPlan, WantedFile } from './folder-plan.ts'
-import { rootOf } from './root-job.ts'
+import { parseRootNode } from './root-job.ts'
 
 /** The time without a source after which a file yields to the other files, in ms. It is retried once they are saved. */
 const FILE_TIMEOUT_MS = 30_000
@@ -67,7 +67,7 @@ export class FileJobs {
     signal: AbortSignal
   ): Promise<DownloadedFile> {
     const { id, onExists, sequential, sourcePolicy } = this.#record
-    const sources = this.#pool.views().map(listedSource)
+    const sources = this.#pool.views().map(toDownloadSource)
     const task = { ...wanted, id, onExists, sequential, sourcePolicy, sources, size: null, bytesDone: 0 }
     const mayHaveSome = wanted.isLarge && !isNew
     const onChange = (): void => {
@@ -80,7 +80,7 @@ export class FileJobs {
       flags: mayHaveSome ? Bitset.full(blockCount(wanted.size)).toBytes() : undefined,
       manifest: manifestOf(wanted),
       folder: {
-        log: wanted.isLarge ? this.logOf(wanted) : undefined,
+        log: wanted.isLarge ? this.pieceLogOf(wanted) : undefined,
         patienceMs: FILE_TIMEOUT_MS,
         placement
       }
@@ -88,7 +88,7 @@ export class FileJobs {
     const ports = { ...this.#ports, onChange, folderPool: this.#pool }
     const job: DownloadJob = new DownloadJob(task, new SourcePool(task, ports), ports, options)
     this.running.set(wanted, job)
-    for (const [reader, block] of this.#readers.get(wanted.cid) ?? []) job.readAt(reader, block)
+    for (const [reader, block] of this.#readers.get(wanted.cid) ?? []) job.setReadPosition(reader, block)
     try {
       return await job.run(signal)
     } catch (error) {
@@ -100,10 +100,10 @@ export class FileJobs {
     }
   }
 
-  readAt(wanted: WantedFile, reader: ReaderId, block: number): void {
+  setReadPosition(wanted: WantedFile, reader: ReaderId, block: number): void {
     const readers = this.#readers.get(wanted.cid) ?? new Map<ReaderId, number>()
     this.#readers.set(wanted.cid, readers.set(reader, block))
-    this.running.get(wanted)?.readAt(reader, block)
+    this.running.get(wanted)?.setReadPosition(reader, block)
   }
 
   endReading(wanted: WantedFile, reader: ReaderId): void {
@@ -111,7 +111,7 @@ export class FileJobs {
     this.running.get(wanted)?.endReading(reader)
   }
 
-  logOf(wanted: WantedFile): PieceLog {
+  pieceLogOf(wanted: WantedFile): PieceLog {
     const log = this.#logs.get(wanted) ?? new PieceLog(blockCount(wanted.size))
     this.#logs.set(wanted, log)
     return log
@@ -132,13 +132,13 @@ export class FileJobs {
       rate: 0,
       state
     })
-    if (state.status === 'banned') this.#pool.end(peer, state)
+    if (state.status === 'banned') this.#pool.endSource(peer, state)
   }
 }
 
 function manifestOf({ cid, firstNode }: WantedFile): Manifest | undefined {
   try {
-    return firstNode && rootOf(cid, firstNode).manifest
+    return firstNode && parseRootNode(cid, firstNode).manifest
   } catch {
     // The file's own job hits the same error, and reports it.
     return undefined

@@ -12,7 +12,7 @@ import {
   type RowState
 } from '../../placed/placed-index.ts'
 import type { DownloadRecord } from '../download-record.ts'
-import { insideFolder, pathFilterFor } from '../placing/only-patterns.ts'
+import { pathFilterFor, relativizePatterns } from '../placing/only-patterns.ts'
 import { mayReuse } from '../placing/origins.ts'
 import type { VersionChanges } from '../placing/placement.ts'
 import type { FetchListing, LocalVersion } from './folder-listing.ts'
@@ -24,7 +24,7 @@ const RETRIED: readonly RowState[] = ['pending', 'waiting', 'skipped', 'unavaila
 const UNSETTLED: readonly RowState[] = [...RETRIED, 'edited', 'conflict', 'orphan']
 
 /** Returns the local version that a new listing is compared with, or undefined while the local copy has no index rows. */
-export function baseOf(
+export function baseVersionOf(
   record: DownloadRecord,
   copy: LocalCopy | undefined,
   placed: PlacedIndex
@@ -40,7 +40,7 @@ export function baseOf(
     mayReuse(copy.origin, record)
   return {
     row: source => placed.row(copy.id, source),
-    at: path => placed.at(copy.id, path),
+    rowsAt: path => placed.rowsAt(copy.id, path),
     ...(isDifference && {
       node: (folder, slots) => placed.node(copy.id, folder, slots),
       only: copy.only?.inside
@@ -74,12 +74,12 @@ export function changesOf(
     !rows.has(row.source) && row.state !== 'kept' && (isFolderRow(row) || isWanted(row.path, row.source))
   for (const row of removedRows(copy, listing, placed)) if (isOpen(row)) want(row, null)
   if (listing.isDifference)
-    for (const row of placed.withState(copy.id, copy.follow ? RETRIED : UNSETTLED))
+    for (const row of placed.rowsWithState(copy.id, copy.follow ? RETRIED : UNSETTLED))
       if (isOpen(row)) want(row, row.wanted)
   if (copy.follow !== undefined && files > MAX_FOLLOWED_FILES) throw tooManyFilesError(record.name)
   const { only: typed, sourceName = record.name } = record
   // A pattern that matches nothing yet may or may not start with the folder's own name, so both forms are stored.
-  const later = insideFolder(listing.unmatched, sourceName, each => !listing.unmatched.includes(each))
+  const later = relativizePatterns(listing.unmatched, sourceName, each => !listing.unmatched.includes(each))
   const only = listing.isDifference
     ? copy.only
     : typed && { typed, inside: [...(listing.only ?? []), ...later] }

@@ -3,7 +3,7 @@
  */
 
 import { posix } from 'node:path'
-import type { FileTraits } from '../../../wire/file-message.ts'
+import type { FileAttributes } from '../../../wire/file-message.ts'
 import { isTemporaryDiskError } from '../../api/errors.ts'
 import type { FolderFile } from '../../share/share-ports.ts'
 import type { DownloadedFile } from '../download-ports.ts'
@@ -23,7 +23,7 @@ export class FolderFiles {
   readonly byCid = new Map<string, WantedFile>()
   readonly placed = new Map<WantedFile, FolderFile>()
   /** The metadata of the small files, as sent by their source, so that serving them needs no `stat`. */
-  readonly traits = new Map<WantedFile, FileTraits>()
+  readonly traits = new Map<WantedFile, FileAttributes>()
   readonly failed = new Map<WantedFile, unknown>()
   bytesPlaced: number
   readonly #inProgress = new Map<WantedFile, Promise<void>>()
@@ -43,7 +43,7 @@ export class FolderFiles {
     return !this.placed.has(file) && !this.failed.has(file) && !this.#skipped.has(file)
   }
 
-  isFree(file: WantedFile): boolean {
+  canStart(file: WantedFile): boolean {
     return !this.#inProgress.has(file) && !this.#skipped.has(file)
   }
 
@@ -63,18 +63,18 @@ export class FolderFiles {
     await Promise.all(new Set(wanted.map(file => this.#inProgress.get(file))))
   }
 
-  async settled(): Promise<void> {
+  async waitForIdle(): Promise<void> {
     await Promise.allSettled(this.#inProgress.values())
   }
 
-  onFetched(wanted: WantedFile, result: DownloadedFile, traits?: FileTraits): void {
+  onFetched(wanted: WantedFile, result: DownloadedFile, traits?: FileAttributes): void {
     const file = this.plan.placement.onPlaced(wanted.target, result)
     if (file === undefined) return void this.#skipped.add(wanted)
     this.bytesPlaced += file.manifest.size
     this.placed.set(wanted, file)
     if (traits !== undefined) this.traits.set(wanted, traits)
     this.failed.delete(wanted)
-    this.small.onServed(wanted.path)
+    this.small.markServable(wanted.path)
     this.#ports.onPlaced(wanted, file)
   }
 
@@ -95,6 +95,6 @@ export class FolderFiles {
     const wanted = { path, shown: path, name: posix.basename(path), cid, size, isLarge: blocks > 1, target }
     this.byCid.set(cid, wanted)
     this.placed.set(wanted, file)
-    if (!file.wasThere) this.small.onServed(path)
+    if (!file.wasThere) this.small.markServable(path)
   }
 }

@@ -8,7 +8,7 @@
 
 import type { PeerKey } from '../../../base/ports.ts'
 import type { ServedFile } from '../../../swarm/index.ts'
-import { blockedContentError, hasFault, NodeError, noSourceError } from '../../api/errors.ts'
+import { blockedContentError, hasErrorCode, NodeError, noSourceError } from '../../api/errors.ts'
 import { servedFolder } from '../../holdings/verified-folder.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import { KEEP_ALIVE, sleep } from '../../timing/timers.ts'
@@ -16,7 +16,7 @@ import type { DownloadedFolder } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import type { JobPorts } from '../job-ports.ts'
 import type { Placement } from '../placing/placement.ts'
-import { type FetchedFile, servedFrom } from '../sources/fetched-file.ts'
+import { type FetchedFile, servePlacedFile } from '../sources/fetched-file.ts'
 import type { PieceLog } from '../sources/piece-log.ts'
 import type { SourcePool } from '../sources/source-pool.ts'
 import type { SourceView } from '../sources/source-state.ts'
@@ -133,14 +133,15 @@ export class FolderJob implements Job {
 
   usefulPeers(expected: readonly PeerKey[]): PeerKey[] {
     const swarm = this.#groups?.runner?.plan.swarm
-    if (swarm === undefined) return this.#files?.plan.files.length === 0 ? [] : this.pool.remaining(expected)
+    if (swarm === undefined)
+      return this.#files?.plan.files.length === 0 ? [] : this.pool.remainingCandidates(expected)
     const peers = expected.filter(peer => peer !== this.#ports.self)
     const running = [...this.#jobs.running]
     const isStuck = running.length >= CONCURRENT_FILES && running.every(([, job]) => job.isWaitingForSlot)
     const next = isStuck ? [] : [...this.#unstarted.values().take(1)]
     return [
       ...new Set([
-        ...swarm.usefulPeers(this.pool.remaining(peers)),
+        ...swarm.usefulPeers(this.pool.remainingCandidates(peers)),
         ...running.flatMap(([file, job]) => job.usefulPeers(this.#holdersOf(file, peers))),
         ...next.flatMap(file => this.#holdersOf(file, peers))
       ])
@@ -152,7 +153,9 @@ export class FolderJob implements Job {
    * progress, however often new versions arrive.
    */
   get isSafeToInterrupt(): boolean {
-    return this.#jobs.running.values().some(job => job.gainMs >= MIN_UNINTERRUPTED_MS + this.#planningMs)
+    return this.#jobs.running
+      .values()
+      .some(job => job.transferMinusStartupMs >= MIN_UNINTERRUPTED_MS + this.#planningMs)
   }
 
   get problem(): NodeError {
@@ -172,7 +175,7 @@ export class FolderJob implements Job {
   }
 
   /** Returns the directory nodes of the folder or of a subfolder, once the tree is listed. */
-  folder(cid: string): ServedFile | undefined {
+  servedFolder(cid: string): ServedFile | undefined {
     const nodes = this.#files?.plan.nodes.get(cid)
     return nodes && servedFolder(cid, this.#record.name, nodes)
   }
@@ -183,13 +186,13 @@ export class FolderJob implements Job {
    */
   follow(cid: string, follower: PeerKey): PieceLog | undefined {
     if (cid === this.#record.cid && this.#files?.plan.isShared) {
-      this.pool.joinSwarmPeer(follower, true)
+      this.pool.addSwarmPeer(follower, true)
       return this.#files.small.log
     }
     const wanted = this.#files?.byCid.get(cid)
     if (wanted?.isLarge !== true || this.#files?.placed.has(wanted)) return undefined
     this.#jobs.running.get(wanted)?.follow(follower)
-    return this.#jobs.logOf(wanted)
+    return this.#jobs.pieceLogOf(wanted)
   }
 
   /** Returns a handle to one of the folder's files, once the tree is listed. The handle stays valid after the run has ended. */
@@ -200,19 +203,19 @@ export class FolderJob implements Job {
     return {
       cid,
       name: wanted.name,
-      served: () => {
+      servedFile: () => {
         const file = files.placed.get(wanted)
         if (file?.wasThere) return undefined
         return file
-          ? { ...servedFrom(wanted.name, file, this.#ports.files), ...files.traits.get(wanted) }
-          : this.#jobs.running.get(wanted)?.served()
+          ? { ...servePlacedFile(wanted.name, file, this.#ports.files), ...files.traits.get(wanted) }
+          : this.#jobs.running.get(wanted)?.servedFile()
       },
-      placed: () => {
+      placedFile: () => {
         const file = files.placed.get(wanted)
         return file && { path: file.placed, manifest: file.manifest }
       },
-      readAt: (reader, block) => {
-        this.#jobs.readAt(wanted, reader, block)
+      setReadPosition: (reader, block) => {
+        this.#jobs.setReadPosition(wanted, reader, block)
         // The run awaits the same fetch and reports its failure.
         if (!this.isEnding) this.#fetch(wanted, files).catch(() => undefined)
       },
@@ -228,7 +231,7 @@ export class FolderJob implements Job {
     const cancelTimer = this.#ports.clock.timers.every(TICK_MS, () => this.#tick(), KEEP_ALIVE)
     const isResumed = this.#record.path !== null
     try {
-      if (this.#record.update === undefined) files.expectSmall()
+      if (this.#record.update === undefined) files.prepareForSmallFiles()
       let plan = await this.#fetchAll(await this.#plan({ skipMissing: true }))
       const hasFetched = plan.files.length > 0
       // Everything available is saved. Wait for the rest, then continue as a resumed download does.
@@ -238,7 +241,7 @@ export class FolderJob implements Job {
       const result = await resultOf(plan, this.#ports, this.#signal)
       // A killed run may have left part files for files that are now complete.
       if (isResumed && result.failure === undefined)
-        await files.removeIn({ id: this.#record.id, folder: plan.path })
+        await files.removeAllInFolder({ id: this.#record.id, folder: plan.path })
       return { ...result, isAllFound: result.isAllFound && !hasFetched }
     } finally {
       cancelTimer()
@@ -246,7 +249,7 @@ export class FolderJob implements Job {
       this.#jobs.closeLogs()
       this.#ended.abort(new Error('the download has ended'))
       // Also waits for the fetches that readers started.
-      await this.#files?.settled()
+      await this.#files?.waitForIdle()
       await this.pool.close()
       await this.#saving
     }
@@ -310,7 +313,7 @@ export class FolderJob implements Job {
     // This rejects only when the run ends, which the file fetches also report.
     const grouped = groups.waitWhileAvailable().catch(() => undefined)
     // Small files come first, unless that would leave a source idle that has only some of the files.
-    const expected = this.#ports.expected()
+    const expected = this.#ports.expectedPeers()
     if (left.every(file => this.#holdersOf(file, expected).length === expected.length)) await grouped
     for (;;) {
       await forEachLimit(left, CONCURRENT_FILES, async file => {
@@ -321,7 +324,7 @@ export class FolderJob implements Job {
         if (files.isMissing(file)) await this.#fetch(file, files)
       })
       signal.throwIfAborted()
-      left = [...failed].flatMap(([file, error]) => (hasFault(error, 'no-source') ? file : []))
+      left = [...failed].flatMap(([file, error]) => (hasErrorCode(error, 'no-source') ? file : []))
       if (left.length === 0 || plan.placement.copy.follow !== undefined) break
       await sleep(this.#ports.clock, RETRY_DELAY_MS, { signal })
       for (const file of left) failed.delete(file)
@@ -337,7 +340,7 @@ export class FolderJob implements Job {
    * last, because one that no group delivers has probably changed at its owner.
    */
   #inOrder(files: readonly WantedFile[], { placement }: FolderPlan): WantedFile[] {
-    const free = this.#ports.expected().filter(this.#ports.hasSlot)
+    const free = this.#ports.expectedPeers().filter(this.#ports.hasSlot)
     const keyOf = (file: WantedFile): number =>
       placement.copy.follow ? file.size : -this.#holdersOf(file, free).length
     const large = files.filter(({ isLarge }) => isLarge).sort((a, b) => keyOf(a) - keyOf(b))

@@ -10,8 +10,8 @@ import { type PlacedRow, pathKey, type StoredNode } from '../../placed/placed-in
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { PartFiles } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
-import { insideFolder, pathFilterFor } from '../placing/only-patterns.ts'
-import { changedLinks, type NodeAt, nodesBySlotPath } from './changed-links.ts'
+import { pathFilterFor, relativizePatterns } from '../placing/only-patterns.ts'
+import { changedLinks, type NodeLookup, nodesBySlotPath } from './changed-links.ts'
 import type { FolderOrFile } from './folder-reader.ts'
 
 /** The number of folders read concurrently. */
@@ -39,7 +39,7 @@ export interface ListedFolder extends ListedNode {
 /** The version of a folder that exists locally. Its files keep their local names. */
 export interface LocalVersion {
   row(source: string): PlacedRow | undefined
-  at(path: string): PlacedRow[]
+  rowsAt(path: string): PlacedRow[]
   /** Returns a stored directory node. If this method is present, only the entries that differ from the local version are listed. */
   node?(folder: string, slots: string): Uint8Array | undefined
   /** The `only` patterns of the local version, relative to the folder. */
@@ -89,7 +89,7 @@ export async function listFolder(
   record: Pick<DownloadRecord, 'cid' | 'only' | 'sourceName' | 'selection' | 'names' | 'apart'> & {
     name?: string
   },
-  read: (cid: string, old?: NodeAt) => Promise<FolderOrFile | undefined>,
+  read: (cid: string, old?: NodeLookup) => Promise<FolderOrFile | undefined>,
   names: Names,
   base?: LocalVersion
 ): Promise<FetchListing> {
@@ -185,7 +185,7 @@ class TreeWalk {
     const { found } = this
     const folder = item.source === '' ? '' : `${item.source}/`
     const node = this.#base?.node
-    const old: NodeAt | undefined = node?.(folder, '') && (slots => node(folder, slots))
+    const old: NodeLookup | undefined = node?.(folder, '') && (slots => node(folder, slots))
     const read = await this.#read(item.cid, old)
     if (read === undefined) return void found.unread.push(item.source)
     if (read.kind === 'file') {
@@ -230,7 +230,7 @@ class TreeWalk {
     return { changed: entries, isRemoved: name => !present.has(name) }
   }
 
-  #readDifference(folder: string, old: NodeAt, read: Exclude<FolderOrFile, { kind: 'file' }>): Links {
+  #readDifference(folder: string, old: NodeLookup, read: Exclude<FolderOrFile, { kind: 'file' }>): Links {
     const next = read.kind === 'folder' ? nodesBySlotPath(read.nodes) : read.shards
     const { changed, removed, nodes } = changedLinks(old, slots => next.get(slots))
     for (const [slots, bytes] of nodes) this.found.stored.push({ folder, slots, bytes })
@@ -260,7 +260,7 @@ function filterByPatterns(
     return ({ path, source }) => isWanted(path, source.replace(/\/$/, ''))
   }
   const matches = (pattern: string): boolean => [...allFiles, ...subfolders].some(matching([pattern]))
-  const only = isDifference ? base.only : typed && insideFolder(typed, sourceName ?? cid, matches)
+  const only = isDifference ? base.only : typed && relativizePatterns(typed, sourceName ?? cid, matches)
   const isWanted = matching(only)
   const [files, folders] = [only ? allFiles.filter(isWanted) : allFiles, subfolders.filter(isWanted)]
   if (files.length + folders.length + unread.length === 0 && only !== undefined && !isDifference) {
@@ -312,7 +312,7 @@ function pathsOf(
     wanted === null ? used.has(posix.basename(source)) : !isRemoved(posix.basename(source))
   // A conflict copy does not reserve its name, because it can be renumbered.
   const isTaken = (name: string): boolean =>
-    base?.at(inside(name)).some(row => pathKey(row.path) === pathKey(inside(name)) && stays(row)) === true
+    base?.rowsAt(inside(name)).some(row => pathKey(row.path) === pathKey(inside(name)) && stays(row)) === true
   const fresh = all.filter(each => each.path === undefined)
   for (const { name, link: entry } of withLocalNames(fresh, names, isTaken)) entry.path = inside(name)
   return all.map(({ link, source, path = '' }) => ({
@@ -330,7 +330,7 @@ function sourceName(name: string): string {
 }
 
 /** Unescapes a source path to the form that its author uses. */
-export function shownPath(source: string): string {
+export function unescapeSourcePath(source: string): string {
   return source.replace(/\/$/, '').replaceAll('\u0001', '/').split('\u0002')[0] as string
 }
 

@@ -12,9 +12,9 @@ import type { DownloadRecord } from '../download-record.ts'
 import type { JobPorts } from '../job-ports.ts'
 import type { Placement } from '../placing/placement.ts'
 import type { SourcePool } from '../sources/source-pool.ts'
-import type { NodeAt } from './changed-links.ts'
-import { baseOf, MAX_FOLLOWED_FILES, tooManyFilesError } from './folder-changes.ts'
-import { type FetchListing, type ListedFile, listFolder, shownPath } from './folder-listing.ts'
+import type { NodeLookup } from './changed-links.ts'
+import { baseVersionOf, MAX_FOLLOWED_FILES, tooManyFilesError } from './folder-changes.ts'
+import { type FetchListing, type ListedFile, listFolder, unescapeSourcePath } from './folder-listing.ts'
 import { readFolder } from './folder-reader.ts'
 
 import type { LeafFile } from './small-files.ts'
@@ -49,19 +49,19 @@ export interface FolderPlan extends Pick<FetchListing, 'nodes' | 'unread' | 'fol
 export async function planFolder(
   record: DownloadRecord,
   pool: SourcePool,
-  { files, placed, findLocal, plan, listed, progress, onListed }: JobPorts,
+  { files, placed, findLocal, plan, listed, progress, onFilesListed }: JobPorts,
   { skipMissing, signal }: { skipMissing: boolean; signal: AbortSignal }
 ): Promise<FolderPlan> {
   // An update needs the complete listing before it removes anything.
   const mayMiss = skipMissing && record.update === undefined
-  const read = (cid: string, old?: NodeAt) =>
+  const read = (cid: string, old?: NodeLookup) =>
     listed.read(cid, () =>
       readFolder(cid, pool, findLocal, { signal, isOptional: mayMiss && cid !== record.cid, old })
     )
-  const copy = placed.copy(record.copy ?? record.id)
+  const copy = placed.localCopy(record.copy ?? record.id)
   // In a recovery, this node signed the names itself, so they are trusted and only Windows needs their portable form.
   const names = record.recovery && sep === '/' ? { ...files, safeName: String } : files
-  const listing = await listFolder(record, read, names, baseOf(record, copy, placed))
+  const listing = await listFolder(record, read, names, baseVersionOf(record, copy, placed))
   if (copy?.follow !== undefined && listing.files.length > MAX_FOLLOWED_FILES)
     throw tooManyFilesError(record.name)
   const { isFiltered, unmatched } = listing
@@ -69,7 +69,7 @@ export async function planFolder(
     ...(isFiltered && { filtered: true }),
     unmatched: unmatched.length > 0 ? unmatched : undefined
   })
-  await onListed(
+  await onFilesListed(
     bytesToFetch(listing.files),
     listing.files.flatMap(({ cid, size }) => (size > 0 ? cid : []))
   )
@@ -83,7 +83,7 @@ export async function planFolder(
   const firstNodes = new Map(
     listing.files.flatMap(({ cid, firstNode }) => (firstNode ? [[cid, firstNode]] : []))
   )
-  const wanted = placement.missing().map(({ row, target }) => wantedFile(row, target, firstNodes))
+  const wanted = placement.missingFiles().map(({ row, target }) => wantedFile(row, target, firstNodes))
   const existing = placement.files()
   const isShared = listing.hasAllFiles && record.selection === undefined
   const bytesThere = isDifference
@@ -114,7 +114,16 @@ function wantedFile(row: PlacedRow, target: string, firstNodes: ReadonlyMap<stri
   const isLarge = parseCid(cid).codec !== 'raw'
   const name = posix.basename(row.path)
   const { path, source } = row
-  return { path, shown: shownPath(source), name, cid, size, isLarge, firstNode: firstNodes.get(cid), target }
+  return {
+    path,
+    shown: unescapeSourcePath(source),
+    name,
+    cid,
+    size,
+    isLarge,
+    firstNode: firstNodes.get(cid),
+    target
+  }
 }
 
 /** Returns the total size of the files. A small file's listed size is unverified, so it is capped at one block. */

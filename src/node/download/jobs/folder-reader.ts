@@ -10,8 +10,8 @@ import { KEEP_ALIVE } from '../../timing/timers.ts'
 import type { BlockSession } from '../download-ports.ts'
 import { localSession } from '../sources/local-session.ts'
 import type { SourcePool } from '../sources/source-pool.ts'
-import { SourceRefused } from '../sources/source-requests.ts'
-import { changedShards, type NodeAt, slotsBelow } from './changed-links.ts'
+import { SourceRefusedError } from '../sources/source-requests.ts'
+import { changedShards, childSlotPath, type NodeLookup } from './changed-links.ts'
 
 /** Another peer is tried if this time passes, in ms, without a node and with fewer than `MIN_PROGRESS_BYTES` received. */
 const NODE_TIMEOUT_MS = 15_000
@@ -24,7 +24,7 @@ const CONCURRENT_SHARDS = 8
 /** The content that a dag-pb cid resolves to. */
 export type FolderOrFile =
   | { kind: 'folder'; entries: readonly DirectoryLink[]; nodes: Uint8Array[]; isPrivate?: boolean }
-  /** The root node and the shards that differ from an earlier version, by slot path as in `NodeAt`. */
+  /** The root node and the shards that differ from an earlier version, by slot path as in `NodeLookup`. */
   | { kind: 'shards'; shards: Map<string, Uint8Array>; isPrivate?: boolean }
   /** `root` is the file's verified root node. */
   | { kind: 'file'; root: Uint8Array }
@@ -41,7 +41,7 @@ export async function readFolder(
   cid: string,
   pool: SourcePool,
   own: (root: string) => Promise<ServedFile | undefined>,
-  { signal, isOptional, old }: { signal: AbortSignal; isOptional: boolean; old?: NodeAt | undefined }
+  { signal, isOptional, old }: { signal: AbortSignal; isOptional: boolean; old?: NodeLookup | undefined }
 ): Promise<FolderOrFile | undefined> {
   const { clock } = pool
   const local = await own(cid)
@@ -54,7 +54,7 @@ export async function readFolder(
           (old && (await requestChangedShards(clock, cid, session, old, signal))) ??
           (await requestNodes(clock, cid, session, signal))
       } catch (error) {
-        if (!isOptional || !(error instanceof SourceRefused) || error.reason === 'busy') throw error
+        if (!isOptional || !(error instanceof SourceRefusedError) || error.reason === 'busy') throw error
         isMissing = true
         return false
       }
@@ -75,7 +75,7 @@ async function requestChangedShards(
   clock: Clock,
   cid: string,
   session: BlockSession,
-  old: NodeAt,
+  old: NodeLookup,
   signal: AbortSignal
 ): Promise<FolderOrFile | undefined> {
   const found = await requestNodes(clock, cid, session, signal, [])
@@ -86,7 +86,7 @@ async function requestChangedShards(
     const wanted = level.flatMap(above =>
       changedShards(shards.get(above) as Uint8Array, old(above)).map(link => ({
         ...link,
-        slots: slotsBelow(above, link)
+        slots: childSlotPath(above, link)
       }))
     )
     if (shards.size + wanted.length > MAX_SINGLE_SHARDS) return undefined
@@ -106,7 +106,7 @@ async function requestChangedShards(
  * Requests and verifies the nodes of a folder, or of one shard.
  *
  * @param slots - request only this shard, whose cid is `expected`
- * @throws SourceError or SourceRefused, or ContentError if the response is invalid
+ * @throws SourceError or SourceRefusedError, or ContentError if the response is invalid
  */
 async function requestNodes(
   clock: Clock,
@@ -149,7 +149,7 @@ async function requestNodes(
   try {
     const either = AbortSignal.any([signal, controller.signal])
     const response = await session.manifest(cid, onNode, { signal: either, slots })
-    if (response.kind === 'refused') throw new SourceRefused(response)
+    if (response.kind === 'refused') throw new SourceRefusedError(response)
     isPrivate = response.private === true
     if (!verifier.done && slots !== undefined && nodes.length === 1)
       return { kind: 'shards', shards: new Map([['', nodes[0] as Uint8Array]]), isPrivate }

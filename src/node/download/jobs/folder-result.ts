@@ -7,9 +7,9 @@ import { reasonOf } from '../../../base/reasons.ts'
 import type { UpdateReport } from '../../api/api.ts'
 import { NodeError } from '../../api/errors.ts'
 import type { DownloadedFolder } from '../download-ports.ts'
-import { renamedIn } from '../finished-result.ts'
+import { renamedFilesIn } from '../finished-result.ts'
 import type { JobPorts } from '../job-ports.ts'
-import { shownPath } from './folder-listing.ts'
+import { unescapeSourcePath } from './folder-listing.ts'
 import type { FolderPlan } from './folder-plan.ts'
 
 /** The maximum number of renamed files listed in the record of a follow's update. */
@@ -23,15 +23,15 @@ export async function resultOf(
 ): Promise<DownloadedFolder> {
   const { path, folders, nodes, placement } = plan
   const { copy } = placement
-  const renamed = renamedIn(copy, placed, copy.follow && MAX_LISTED)
-  for (const { source, path } of placement.savedBeside())
-    renamed.push({ name: shownPath(source), path, reason: 'exists' })
+  const renamed = renamedFilesIn(copy, placed, copy.follow && MAX_LISTED)
+  for (const { source, path } of placement.numberedFiles())
+    renamed.push({ name: unescapeSourcePath(source), path, reason: 'exists' })
   for (const folder of folders.filter(({ isEmpty }) => isEmpty)) {
     if (await placement.isProtected(folder.path)) continue
     signal.throwIfAborted()
     const opened = await files.openFolder(join(path, folder.path))
     if (basename(opened.path) !== posix.basename(folder.path))
-      renamed.push({ name: shownPath(folder.source), path: opened.path, reason: 'exists' })
+      renamed.push({ name: unescapeSourcePath(folder.source), path: opened.path, reason: 'exists' })
   }
   return {
     path,
@@ -41,7 +41,7 @@ export async function resultOf(
     renamed: [...new Map(renamed.map(each => [each.name, each])).values()],
     skipped: placement.skippedPaths(),
     updated: placement.report(),
-    trash: await placement.usedTrash(),
+    trash: await placement.trashFolderIfUsed(),
     failure: withChangeCounts(failureOf(plan), copy.follow ? undefined : placement.report())
   }
 }

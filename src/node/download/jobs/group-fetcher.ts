@@ -5,7 +5,7 @@
 import { NodeError } from '../../api/errors.ts'
 import { ChangeSignal } from '../../timing/change-signal.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
-import { TaskLanes } from '../../timing/task-lanes.ts'
+import { KeyedTaskQueue } from '../../timing/keyed-task-queue.ts'
 import type { SmallFile } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import type { JobPorts } from '../job-ports.ts'
@@ -14,7 +14,7 @@ import { mergeTraits } from '../sources/source-requests.ts'
 import { SwarmRunner } from '../sources/swarm-runner.ts'
 import type { FolderFiles } from './folder-files.ts'
 import type { WantedFile } from './folder-plan.ts'
-import { groupsOf, type Leaf, leafOf } from './small-files.ts'
+import { groupSmallFiles, type Leaf, leafOf } from './small-files.ts'
 
 /** The number of groups that are copied from local files concurrently. */
 const CONCURRENT_GROUPS = 3
@@ -28,7 +28,7 @@ const SWARM_TIMEOUT_MS = 3_000
  */
 const CROWD_TIMEOUT_MS = 20_000
 
-export interface GroupPorts extends JobPorts {
+export interface GroupFetcherPorts extends JobPorts {
   pool: SourcePool
   signal: AbortSignal
   onFault(error: unknown): void
@@ -38,12 +38,12 @@ export class GroupFetcher {
   runner: SwarmRunner | undefined
   readonly #record: DownloadRecord
   readonly #files: FolderFiles
-  readonly #ports: GroupPorts
-  readonly #writing = new TaskLanes(1)
+  readonly #ports: GroupFetcherPorts
+  readonly #writing = new KeyedTaskQueue(1)
   #next: { leaves: Map<WantedFile, Leaf>; written?: Promise<void> } | undefined
   readonly #changes = new ChangeSignal()
 
-  constructor(record: DownloadRecord, files: FolderFiles, ports: GroupPorts) {
+  constructor(record: DownloadRecord, files: FolderFiles, ports: GroupFetcherPorts) {
     this.#record = record
     this.#files = files
     this.#ports = ports
@@ -54,7 +54,7 @@ export class GroupFetcher {
     const { random, pool } = this.#ports
     const files = this.#files
     const small = files.plan.files.filter(file => !file.isLarge && files.isMissing(file))
-    await forEachLimit(groupsOf(small), CONCURRENT_GROUPS, group =>
+    await forEachLimit(groupSmallFiles(small), CONCURRENT_GROUPS, group =>
       files.runOnce(group, remaining => this.#copyLocal(remaining))
     )
     const byPath = new Map(small.map(file => [file.path, file]))
@@ -72,7 +72,7 @@ export class GroupFetcher {
     this.runner = runner
     pool.attach({
       swarm: () => plan.swarm,
-      use: (source, session) => runner.use(source, session),
+      downloadFrom: (source, session) => runner.downloadFrom(source, session),
       onLeft: peer => runner.onLeft(peer)
     })
     this.tick()
@@ -80,17 +80,20 @@ export class GroupFetcher {
 
   /** Resolves when the files have arrived, or no source has the remaining ones. */
   async waitWhileAvailable(): Promise<void> {
-    await this.waitForSwarm(() => (this.#ports.pool.isCrowded ? CROWD_TIMEOUT_MS : SWARM_TIMEOUT_MS))
+    await this.waitForSwarm(() =>
+      this.#ports.pool.hasCompetingDownloaders ? CROWD_TIMEOUT_MS : SWARM_TIMEOUT_MS
+    )
   }
 
   /** Drives the swarm, and adds the peers that have only some files of the folder as sources. */
   tick(): void {
-    const { pool, candidates, expected, onChange } = this.#ports
+    const { pool, candidates, expectedPeers, onChange } = this.#ports
     if (this.runner === undefined) return
     this.runner.pump()
     this.#changes.notify()
     if (this.runner.plan.swarm.isDone) return
-    for (const peer of pool.remaining(expected())) if (candidates.holders.includes(peer)) pool.join(peer)
+    for (const peer of pool.remainingCandidates(expectedPeers()))
+      if (candidates.holders.includes(peer)) pool.addSource(peer)
     onChange()
   }
 
@@ -98,10 +101,10 @@ export class GroupFetcher {
   async waitForSwarm(timeoutMs: () => number): Promise<void> {
     const { clock, signal } = this.#ports
     const { swarm } = (this.runner as SwarmRunner).plan
-    for (let lastProgressAt = clock.steadyNow(); !swarm.isDone && !swarm.isRefused; ) {
+    for (let lastProgressAt = clock.steadyNow(); !swarm.isDone && !swarm.isStalledByRefusals; ) {
       if (swarm.canProgress) lastProgressAt = clock.steadyNow()
       else if (clock.steadyNow() - lastProgressAt >= timeoutMs()) return
-      await this.#changes.after(this.#changes.count, signal)
+      await this.#changes.waitForChange(this.#changes.count, signal)
       signal.throwIfAborted()
     }
   }
@@ -117,7 +120,7 @@ export class GroupFetcher {
     for (const [file, leaf] of group) batch.leaves.set(file, leaf)
     batch.written ??= this.#writing.run('', () => {
       if (this.#next === batch) this.#next = undefined
-      const free = [...batch.leaves.keys()].filter(file => this.#files.isFree(file))
+      const free = [...batch.leaves.keys()].filter(file => this.#files.canStart(file))
       return this.#files.runOnce(free, remaining => this.#place(remaining, batch.leaves))
     })
     return batch.written

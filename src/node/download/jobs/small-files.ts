@@ -6,13 +6,19 @@ import { Bitset } from '../../../base/bitset.ts'
 import { buildManifest, type Manifest, sha256 } from '../../../content/index.ts'
 import { Swarm } from '../../../swarm/index.ts'
 import type { RejectedBlock } from '../../../wire/file-message.ts'
-import { BLOCK_BYTES, GROUP_BYTES, MAX_BLOCKS_PER_REQUEST } from '../../../wire/limits.ts'
-import type { BlockSession, PieceOptions, Refused, SmallFile, SourcePorts } from '../download-ports.ts'
+import { BLOCK_BYTES, MAX_BLOCKS_PER_REQUEST, SMALL_FILE_PIECE_BYTES } from '../../../wire/limits.ts'
+import type {
+  BlockSession,
+  PieceOptions,
+  RefusedResponse,
+  SmallFile,
+  SourcePorts
+} from '../download-ports.ts'
 import { PieceLog } from '../sources/piece-log.ts'
 import type { FetchedPiece, FetchPlan } from '../sources/swarm-runner.ts'
 
 /** The minimum group size assumed for scheduling, which limits the number of groups in flight when the files are tiny. */
-const MIN_GROUP_BYTES = GROUP_BYTES / 2
+const MIN_GROUP_BYTES = SMALL_FILE_PIECE_BYTES / 2
 
 export interface LeafFile {
   /** The path relative to the folder. */
@@ -42,7 +48,7 @@ export class SmallFiles {
 
   /** @param files - all small files of the folder, wanted or not, in the order of the listing */
   constructor(files: readonly LeafFile[]) {
-    this.#groups = groupsOf(files)
+    this.#groups = groupSmallFiles(files)
     this.log = new PieceLog(this.#groups.length)
     for (const [piece, group] of this.#groups.entries()) {
       const count = { piece, left: group.length }
@@ -51,7 +57,7 @@ export class SmallFiles {
   }
 
   /** Records that the file at `path` can now be served to other downloaders. */
-  onServed(path: string): void {
+  markServable(path: string): void {
     const count = this.#unserved.get(path)
     this.#unserved.delete(path)
     if (count !== undefined && --count.left === 0) this.log.add(count.piece)
@@ -78,7 +84,7 @@ async function fetchGroup(
   files: readonly LeafFile[],
   options: PieceOptions,
   { place }: SmallFilePorts
-): Promise<FetchedPiece | Refused> {
+): Promise<FetchedPiece | RefusedResponse> {
   const roots = files.map(({ cid }) => cid)
   const responses = files.length === 0 ? [] : await session.leaves(roots, bytesOf(files), options)
   if (responses[0]?.kind === 'refused' && responses.every(({ kind }) => kind === 'refused'))
@@ -106,16 +112,17 @@ export function leafOf({ bytes, traits }: Pick<Leaf, 'bytes' | 'traits'>): Leaf 
 }
 
 /**
- * Splits files into groups of consecutive files, limited by MAX_BLOCKS_PER_REQUEST and GROUP_BYTES. A larger file forms its own
+ * Splits files into groups of consecutive files, limited by MAX_BLOCKS_PER_REQUEST and SMALL_FILE_PIECE_BYTES. A larger file forms its own
  * group.
  */
-export function groupsOf<F extends Pick<LeafFile, 'size'>>(files: readonly F[]): F[][] {
+export function groupSmallFiles<F extends Pick<LeafFile, 'size'>>(files: readonly F[]): F[][] {
   const groups: F[][] = []
   let bytes = 0
   for (const file of files) {
     const last = groups.at(-1)
     bytes += bytesOf([file])
-    if (last !== undefined && last.length < MAX_BLOCKS_PER_REQUEST && bytes <= GROUP_BYTES) last.push(file)
+    if (last !== undefined && last.length < MAX_BLOCKS_PER_REQUEST && bytes <= SMALL_FILE_PIECE_BYTES)
+      last.push(file)
     else {
       groups.push([file])
       bytes = bytesOf([file])

@@ -95,22 +95,22 @@ export async function reverifyBlocks(
 }
 
 /** Returns the total size in bytes of the flagged blocks of a file of `size` bytes. */
-export function flaggedBytes(flags: Bitset, size: number): number {
+export function bytesInBitmap(flags: Bitset, size: number): number {
   const last = flags.size - 1
   return flags.count * BLOCK_BYTES - (flags.has(last) ? BLOCK_BYTES - blockLength(size, last) : 0)
 }
 
-/** Like `flaggedBytes`, for stored flags. Returns 0 if their length does not match a file of `size` bytes. */
-export function savedBytes(flags: Uint8Array, size: number): number {
+/** Like `bytesInBitmap`, for stored flags. Returns 0 if their length does not match a file of `size` bytes. */
+export function bytesInSavedBitmap(flags: Uint8Array, size: number): number {
   const blocks = blockCount(size)
-  return flags.length === Math.ceil(blocks / 8) ? flaggedBytes(Bitset.fromBytes(flags, blocks), size) : 0
+  return flags.length === Math.ceil(blocks / 8) ? bytesInBitmap(Bitset.fromBytes(flags, blocks), size) : 0
 }
 
 /** Saves the progress of a file for the next run. */
 export interface Checkpoints {
   manifest(): Promise<Manifest | undefined>
   saveManifest(manifest: Manifest): Promise<void>
-  saveFlags(flags: Uint8Array): Promise<void>
+  saveBitmap(flags: Uint8Array): Promise<void>
 }
 
 export function checkpointsOf(record: DownloadRecord, store: DownloadStore): Checkpoints {
@@ -120,7 +120,7 @@ export function checkpointsOf(record: DownloadRecord, store: DownloadStore): Che
       await store.save(record)
       if (blocks > 1) await store.saveData(record.id, 'hashes', digests)
     },
-    saveFlags: flags => store.saveData(record.id, 'have', flags)
+    saveBitmap: flags => store.saveData(record.id, 'have', flags)
   }
 }
 

@@ -23,7 +23,7 @@ export interface PlannedUpdate {
   now: number
 }
 
-export class NeedsConfirmation extends NodeError {
+export class NeedsConfirmationError extends NodeError {
   /** The message without its advice. */
   readonly summary: string
 
@@ -43,7 +43,7 @@ export class NeedsConfirmation extends NodeError {
 export async function holdUnconfirmedSteps(
   update: PlannedUpdate,
   { files, placed }: Pick<DownloadsOptions, 'files' | 'placed'>
-): Promise<NeedsConfirmation | undefined> {
+): Promise<NeedsConfirmationError | undefined> {
   const { copy, wanted, removals: gone, donors, now } = update
   const removals = (): PlanStep[] => gone.filter(step => step.action === 'remove' && !donors.has(step))
   const lost = lostFiles(update, placed)
@@ -72,7 +72,7 @@ export async function holdUnconfirmedSteps(
   // If a file's move to a new name is held, the file stays too, and may in turn block another file.
   do hold(blockedBy(update))
   while (hold(lostFiles(update, placed)))
-  return new NeedsConfirmation(reasons.join(', and '), copy)
+  return new NeedsConfirmationError(reasons.join(', and '), copy)
 }
 
 function hold(steps: readonly PlanStep[]): boolean {
@@ -95,7 +95,7 @@ function lostFiles({ copy, wanted, removals }: PlannedUpdate, placed: PlacedInde
   for (const { row, action } of wanted)
     if (action !== 'held' && action !== 'edited') removed.delete(row.wanted?.cid ?? '')
   const remains = (cid: string): boolean =>
-    placed.withCid(copy.id, cid).some(row => row.state === null && !changing.has(row.source))
+    placed.rowsWithCid(copy.id, cid).some(row => row.state === null && !changing.has(row.source))
   return [...removed].flatMap(([cid, steps]) => (remains(cid) ? [] : steps))
 }
 

@@ -9,28 +9,28 @@ import { servedFolder } from '../../holdings/verified-folder.ts'
 import { isFolderRow, type LocalCopy, type PlacedRow, savedPathOf } from '../../placed/placed-index.ts'
 import type { DownloadsOptions } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
-import { servedFrom } from '../sources/fetched-file.ts'
+import { servePlacedFile } from '../sources/fetched-file.ts'
 import { inspectPath, isIntact, manifestOf } from './on-disk.ts'
 import { mayReuse } from './origins.ts'
 
 /** The maximum number of local copies consulted at one destination, newest first. */
 const MAX_COPIES = 8
 
-export interface EarlierPorts extends Pick<DownloadsOptions, 'files' | 'placed' | 'clock' | 'onError'> {
+export interface EarlierFilesPorts extends Pick<DownloadsOptions, 'files' | 'placed' | 'clock' | 'onError'> {
   /** The ids of the local copies whose files an update may replace. */
   replaceable: ReadonlySet<string>
 }
 
 export class EarlierFiles {
   readonly #record: DownloadRecord
-  readonly #ports: EarlierPorts
+  readonly #ports: EarlierFilesPorts
   readonly #signal: AbortSignal
   readonly #copies: LocalCopy[]
   readonly #trashed = new Map<string, string>()
   /** The most recently opened file, cached because a large file is requested several times in a row. */
   #last: { key: string; opened: Promise<{ file: ServedFile; manifest: Manifest } | undefined> } | undefined
 
-  constructor(record: DownloadRecord, ports: EarlierPorts, signal: AbortSignal) {
+  constructor(record: DownloadRecord, ports: EarlierFilesPorts, signal: AbortSignal) {
     this.#record = record
     this.#ports = ports
     this.#signal = signal
@@ -42,7 +42,7 @@ export class EarlierFiles {
   }
 
   /** Returns the index row of another download that wrote this content at the absolute `path`. */
-  findWritten(path: string, cid: string | undefined): PlacedRow | undefined {
+  findWrittenRow(path: string, cid: string | undefined): PlacedRow | undefined {
     return this.#rowsIn(this.#copies, path).find(({ written }) => written?.cid === cid)
   }
 
@@ -71,7 +71,7 @@ export class EarlierFiles {
     const { placed, onError } = this.#ports
     try {
       for (const copy of this.#copies)
-        for (const row of placed.withCid(copy.id, cid)) {
+        for (const row of placed.rowsWithCid(copy.id, cid)) {
           const found = isFolderRow(row) ? this.#folder(copy, row) : (await this.#open(copy, row))?.file
           if (found !== undefined) return found
         }
@@ -96,7 +96,7 @@ export class EarlierFiles {
   #rowsAt(copy: LocalCopy, path: string): PlacedRow[] {
     const inside = relative(copy.root, path).replaceAll(sep, '/')
     return this.#ports.placed
-      .at(copy.id, inside)
+      .rowsAt(copy.id, inside)
       .filter(row => savedPathOf(row) === inside && !isFolderRow(row))
   }
 
@@ -134,7 +134,7 @@ export class EarlierFiles {
           this.#read(path, at => files.readBlock(at, block, into))
       }
       return {
-        file: { ...servedFrom(path, { placed: path, manifest }, reader), ...found.stats.traits },
+        file: { ...servePlacedFile(path, { placed: path, manifest }, reader), ...found.stats.traits },
         manifest
       }
     }

@@ -149,7 +149,7 @@ export async function isUnchanged(copy: LocalCopy, ports: CheckPorts, signal: Ab
 }
 
 /** Yields the files at or below the relative path `inside` that have no index row in the local copy. */
-export async function* unknownFiles(
+export async function* unindexedFiles(
   copy: LocalCopy,
   inside: string,
   ports: CheckPorts
@@ -157,7 +157,7 @@ export async function* unknownFiles(
   for await (const { path, isFolder } of entriesIn(copy.root, inside, ports))
     if (
       !isFolder &&
-      !ports.placed.at(copy.id, path).some(row => savedPathOf(row) === path && !isFolderRow(row))
+      !ports.placed.rowsAt(copy.id, path).some(row => savedPathOf(row) === path && !isFolderRow(row))
     )
       yield path
 }
@@ -185,7 +185,7 @@ export async function* entriesIn(
 }
 
 /** @returns a function that converts a path to its spelling on disk, if the two differ only in Unicode normalisation */
-export async function spellingIn(
+export async function createPathNormalizer(
   root: string,
   ports: Pick<CheckPorts, 'files' | 'onError'>
 ): Promise<(path: string) => string> {
@@ -203,10 +203,10 @@ function* rowsIn({ id }: LocalCopy, paths: readonly string[], { placed }: CheckP
   if (paths.includes('')) return yield* placed.rows(id)
   const keys = new Set(paths.map(pathKey))
   for (const path of paths) {
-    yield* placed.at(id, path)
-    yield* placed.below(id, path)
+    yield* placed.rowsAt(id, path)
+    yield* placed.rowsBelow(id, path)
   }
-  yield* placed.withState(id, ['conflict']).filter(({ path }) => keys.has(pathKey(path)))
+  yield* placed.rowsWithState(id, ['conflict']).filter(({ path }) => keys.has(pathKey(path)))
 }
 
 /** Returns the row updated with the result of the check, or undefined if the row is obsolete. */

@@ -7,10 +7,10 @@ import { type LocalCopy, newRow, UNKNOWN_SHARE } from '../../placed/placed-index
 import type { DownloadsOptions } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import { Placement, type PlacementPorts } from './placement.ts'
-import { inheritedUnshare } from './unshared.ts'
+import { inheritedUnsharedState } from './unshared.ts'
 
 /** The `source` of the only index row of a single-file download. */
-export const SINGLE_FILE = '.'
+export const SINGLE_FILE_SOURCE = '.'
 
 /**
  * Returns the local copy for a download. An update continues the local copy named in its record; any other download gets its own.
@@ -26,8 +26,8 @@ export function openCopy(
   const root = resolve(folder ?? dirname(record.target))
   const matches = (copy: LocalCopy | undefined): copy is LocalCopy =>
     copy?.isFolder === isFolder && copy.root === root
-  const known = [record.copy ?? record.id, record.id].map(id => placed.copy(id)).find(matches)
-  const isLost = record.copy !== undefined && record.copy !== record.id && !placed.copy(record.copy)
+  const known = [record.copy ?? record.id, record.id].map(id => placed.localCopy(id)).find(matches)
+  const isLost = record.copy !== undefined && record.copy !== record.id && !placed.localCopy(record.copy)
   if (known !== undefined) return known
   // Unrelated content may reuse the name of a deleted download.
   const isEarlier = (each: LocalCopy): boolean => {
@@ -42,7 +42,7 @@ export function openCopy(
   }
   const share = isLost
     ? { id: UNKNOWN_SHARE, real: root }
-    : inheritedUnshare(root, isEarlier, { placed, reshares })
+    : inheritedUnsharedState(root, isEarlier, { placed, reshares })
   const copy = { id: record.id, target: record.target, root, isFolder, identity: record.identity, share }
   placed.drop(copy.id)
   placed.create(copy)
@@ -57,7 +57,8 @@ export async function planSingleFile(
   ports: PlacementPorts,
   signal: AbortSignal
 ): Promise<Placement> {
-  const row = ports.placed.row(copy.id, SINGLE_FILE) ?? newRow(SINGLE_FILE, basename(record.target))
+  const row =
+    ports.placed.row(copy.id, SINGLE_FILE_SOURCE) ?? newRow(SINGLE_FILE_SOURCE, basename(record.target))
   const placement = new Placement(record, copy, ports, signal)
   await placement.begin({ rows: [{ ...row, wanted: { cid: record.cid, size: size ?? 0 } }] })
   return placement
@@ -68,7 +69,7 @@ export function recordOrigin(
   { id, root, identity }: LocalCopy,
   { placed }: Pick<DownloadsOptions, 'placed'>
 ): void {
-  if (identity === undefined || placed.copy(id) !== undefined) return
+  if (identity === undefined || placed.localCopy(id) !== undefined) return
   for (const other of placed.copies()) if (isOrigin(other) && other.root === root) placed.drop(other.id)
   placed.create({ id, target: '', root, isFolder: true, identity })
 }
@@ -79,7 +80,7 @@ function isOrigin({ target, share, identity, cid }: LocalCopy): boolean {
 }
 
 /** Drops from the index each of `copies` that no download, follow or share refers to. */
-export function dropUnused(
+export function dropUnusedCopies(
   copies: readonly LocalCopy[],
   records: Iterable<DownloadRecord>,
   { placed, destinations, reshares }: Pick<DownloadsOptions, 'placed' | 'destinations' | 'reshares'>
@@ -89,7 +90,7 @@ export function dropUnused(
     const { id, target, follow, root, isFolder, share } = copy
     if (used.has(id) || isOrigin(copy) || (follow !== undefined && destinations.follows.has(target))) continue
     const isUnshared = isFolder && reshares?.isUnshared(id) === true
-    if (reshares?.uses(copy) === true) {
+    if (reshares?.usesCopy(copy) === true) {
       // The files are still reshared, but no download or follow owns their folder.
       if (target !== '') placed.write(id, { copy: { target: '' } })
     } else if (!isUnshared || target !== '' || copy.hasFinished) {

@@ -5,7 +5,7 @@ import { basename, dirname, join, relative, resolve, sep } from 'node:path'
 import { newRow, type PlacedRow } from '../../placed/placed-index.ts'
 import type { DownloadsOptions } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
-import { SINGLE_FILE } from './local-copies.ts'
+import { SINGLE_FILE_SOURCE } from './local-copies.ts'
 import { isUntouchedSince } from './on-disk.ts'
 import { originOf } from './origins.ts'
 
@@ -26,7 +26,7 @@ type ListedFile = [
 type Ports = Pick<DownloadsOptions, 'files' | 'store' | 'placed' | 'onError'>
 
 /** Migrates a legacy record, and returns it with the id of its local copy. Safe to repeat after a crash. @throws NodeError `disk` */
-export async function migrate(record: DownloadRecord, ports: Ports): Promise<DownloadRecord> {
+export async function migrateRecord(record: DownloadRecord, ports: Ports): Promise<DownloadRecord> {
   const { id, target, path, state, cid, only } = record
   const isFolder = record.isFolder === true
   if (path !== null && record.finish !== 'decrypt') {
@@ -117,7 +117,7 @@ function namesOf(
   root: string,
   savedPath: string
 ): { source: string; path: string } {
-  if (!isFolder) return { source: SINGLE_FILE, path: basename(target) }
+  if (!isFolder) return { source: SINGLE_FILE_SOURCE, path: basename(target) }
   const moves = new Map(renamed.map(each => [relativePath(root, each.path), each]))
   const parts = savedPath.split('/')
   const depth = parts.findLastIndex((_, i) => moves.has(parts.slice(0, i + 1).join('/'))) + 1

@@ -39,7 +39,7 @@ export function pathFilterFor(
  * @param name - the name of the folder
  * @param matches - whether a pattern matches anything in the folder
  */
-export function insideFolder(
+export function relativizePatterns(
   patterns: readonly string[],
   name: string,
   matches: (pattern: string) => boolean

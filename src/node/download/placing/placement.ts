@@ -9,7 +9,7 @@
 import { basename, dirname, join, posix, relative, sep } from 'node:path'
 import { problemOf } from '../../../base/reasons.ts'
 import type { Manifest } from '../../../content/index.ts'
-import type { FileTraits } from '../../../wire/file-message.ts'
+import type { FileAttributes } from '../../../wire/file-message.ts'
 import type { UpdateReport } from '../../api/api.ts'
 import { formatPathList, NodeError } from '../../api/errors.ts'
 import {
@@ -17,10 +17,10 @@ import {
   type FileOrigin,
   type IndexChange,
   isFolderRow,
+  LOST_IN_RESTORE_NOTE,
   type LocalCopy,
   type PlacedRow,
   pathKey,
-  RESTORED,
   savedPathOf
 } from '../../placed/placed-index.ts'
 import { writeInSlices } from '../../placed/write-in-slices.ts'
@@ -30,13 +30,13 @@ import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type {
   DownloadedFile,
   DownloadsOptions,
-  OldFile,
   PlacePolicy,
   PlaceResult,
+  ReplacedFile,
   TargetStats
 } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
-import { holdUnconfirmedSteps, type NeedsConfirmation } from './deletion-guard.ts'
+import { holdUnconfirmedSteps, type NeedsConfirmationError } from './deletion-guard.ts'
 import type { EarlierFiles } from './earlier-files.ts'
 import {
   cidOf,
@@ -50,7 +50,7 @@ import {
 import { mayReuse, originOf } from './origins.ts'
 import { Planner, type PlanStep } from './plan.ts'
 import { TRASH_FOLDER } from './trash-rules.ts'
-import { unsharedInside } from './unshared.ts'
+import { unsharedPathMatcher } from './unshared.ts'
 
 const CONCURRENT_FILES = 32
 const STAT_BATCH_SIZE = 250
@@ -80,7 +80,7 @@ interface StepOutcome extends PlanStep {
 export class Placement {
   readonly copy: LocalCopy
   /** The confirmation request for the steps that are held until the user confirms, if any. */
-  confirmation: NeedsConfirmation | undefined
+  confirmation: NeedsConfirmationError | undefined
   readonly #record: DownloadRecord
   readonly #ports: PlacementPorts
   readonly #signal: AbortSignal
@@ -125,8 +125,8 @@ export class Placement {
     else {
       await this.#planner.renumberConflictCopies(rows)
       await this.#planner.renumberRetainedFiles(rows)
-      await this.#planner.examine(steps)
-      await this.#planner.rescueReplaced(wanted)
+      await this.#planner.decideActions(steps)
+      await this.#planner.preserveReplacedFiles(wanted)
     }
     for (const step of steps) if (step.row.placing !== null) await this.#recoverOrigin(step)
     await this.#confirm(wanted)
@@ -138,7 +138,9 @@ export class Placement {
           .remove({ id: this.#record.id, target: this.#absolute(savedPathOf(row)) })
           .catch(error => this.#ports.onError?.(error))
     if (await this.#removeBlocking(wanted, donors))
-      await this.#planner.examine(wanted.filter(({ action }) => !['add', 'failed', 'held'].includes(action)))
+      await this.#planner.decideActions(
+        wanted.filter(({ action }) => !['add', 'failed', 'held'].includes(action))
+      )
     await this.#planner.nameConflictCopies(wanted)
     const moves = new Map<StepOutcome, PlanStep>()
     for (const step of wanted) {
@@ -163,7 +165,7 @@ export class Placement {
   }
 
   /** Returns the files that still have to be fetched, with their destination paths. */
-  missing(): Array<{ row: PlacedRow; target: string }> {
+  missingFiles(): Array<{ row: PlacedRow; target: string }> {
     return [...this.#wanted].flatMap(([target, { row, action, file }]) =>
       file === undefined && (action === 'add' || action === 'replace') ? { row, target } : []
     )
@@ -175,7 +177,7 @@ export class Placement {
   }
 
   /** Returns the files that were saved under a numbered name because their own name was taken. */
-  savedBeside(): Array<{ source: string; path: string }> {
+  numberedFiles(): Array<{ source: string; path: string }> {
     return [...this.#wanted.values()].flatMap(({ row, file }) =>
       file && row.savedAs !== null ? { source: row.source, path: file.placed } : []
     )
@@ -203,8 +205,8 @@ export class Placement {
    */
   async preparePlacing(
     target: string,
-    traits: FileTraits | undefined
-  ): Promise<{ onExists: PlacePolicy; traits: FileTraits | undefined }> {
+    traits: FileAttributes | undefined
+  ): Promise<{ onExists: PlacePolicy; traits: FileAttributes | undefined }> {
     const step = this.#wanted.get(target)
     const { update, onExists } = this.#record
     if (step?.action !== 'replace') return { onExists: update ? { replaces: undefined } : onExists, traits }
@@ -282,7 +284,7 @@ export class Placement {
   }
 
   /** Writes the outcome of every step to the index, and resolves once it is durable. @throws NodeError `disk` */
-  async record(): Promise<void> {
+  async saveToIndex(): Promise<void> {
     // A failed run has no report, so its retry has to list the orphans (locally changed files that the author has deleted).
     const keepsOrphans = this.copy.follow !== undefined || this.failures().length > 0
     const isDropped = ({ action }: PlanStep): boolean =>
@@ -298,7 +300,7 @@ export class Placement {
         state: null,
         written: row.wanted && { ...row.wanted, stamp: null, digests: null }
       })
-    const isUnshared = unsharedInside(this.copy, this.#ports)
+    const isUnshared = unsharedPathMatcher(this.copy, this.#ports)
     for (const step of steps) if (isUnshared(step.row.path)) step.origin = 'local'
     const outcome = {
       copy: { hasFinished: true, origin: originOf(this.#record) },
@@ -324,7 +326,7 @@ export class Placement {
   }
 
   /** Returns the trash folder if it holds files that this download saved before the remote folder changed. */
-  async usedTrash(): Promise<string | undefined> {
+  async trashFolderIfUsed(): Promise<string | undefined> {
     const trash = join(this.copy.root, TRASH_FOLDER)
     return this.#replacesOwn && (await this.#ports.files.lstat(trash)) ? trash : undefined
   }
@@ -375,7 +377,7 @@ export class Placement {
     return donors
   }
 
-  /** Holds the steps that need confirmation. @throws NeedsConfirmation, except for a follow, which applies the other steps */
+  /** Holds the steps that need confirmation. @throws NeedsConfirmationError, except for a follow, which applies the other steps */
   async #confirm(wanted: readonly PlanStep[]): Promise<void> {
     const { copy } = this
     const { update, only } = this.#record
@@ -443,7 +445,7 @@ export class Placement {
     if (content === undefined) return
     const placed = this.#absolute(savedPathOf(row))
     const isOld = action === 'keep' && row.written?.cid === content.cid && row.origin !== 'changed'
-    const before = earlier.findWritten(placed, content.cid)?.origin
+    const before = earlier.findWrittenRow(placed, content.cid)?.origin
     const isTrusted =
       row.placing === content.cid || row.origin === 'changed' || mayReuse(before, this.#record)
     if (isOld) step.origin = row.origin
@@ -614,17 +616,17 @@ export class Placement {
     const state = (['edited', 'skipped', 'orphan', 'unavailable', 'kept'] as const).find(
       each => each === action
     )
-    if (state === 'kept' && this.copy.follow?.isDiverged) row.note = RESTORED
+    if (state === 'kept' && this.copy.follow?.isDiverged) row.note = LOST_IN_RESTORE_NOTE
     return { ...row, state: state ?? 'pending', savedAs: state === 'orphan' ? null : row.savedAs }
   }
 
-  async #prepareTrash(step: StepOutcome): Promise<OldFile> {
+  async #prepareTrash(step: StepOutcome): Promise<ReplacedFile> {
     const old = await this.#oldFile(this.#absolute(savedPathOf(step.row)), step.found as InspectedFile)
     this.#trashed.set(step, old.trashed)
     return old
   }
 
-  async #oldFile(path: string, found: InspectedFile): Promise<OldFile> {
+  async #oldFile(path: string, found: InspectedFile): Promise<ReplacedFile> {
     const { files, earlier } = this.#ports
     const trashed = await files.trash.prepare(this.copy.root, path, {
       at: this.#startedAt,

@@ -6,19 +6,19 @@
 
 import { basename, join, posix } from 'node:path'
 import { parseCid } from '../../../content/index.ts'
-import { isMarked } from '../../placed/marks.ts'
+import { isMarkedUnreadable } from '../../placed/marks.ts'
 import {
   isFolderRow,
   isLostByAuthor,
+  LOST_IN_RESTORE_NOTE,
   type LocalCopy,
   newRow,
   type PlacedRow,
   pathKey,
-  RESTORED,
   savedPathOf
 } from '../../placed/placed-index.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
-import type { DownloadsOptions, OldFile } from '../download-ports.ts'
+import type { DownloadsOptions, ReplacedFile } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import { decidePathAction, type PathAction, type PathContent } from './decide.ts'
 import type { EarlierFiles } from './earlier-files.ts'
@@ -50,7 +50,7 @@ export interface PlanStep {
 export interface PlanPorts extends Pick<DownloadsOptions, 'files' | 'placed' | 'clock' | 'onError'> {
   earlier: EarlierFiles
   /** Allocates a path in the trash for a file of the local copy. */
-  prepareTrash(path: string, found: InspectedFile): Promise<OldFile>
+  prepareTrash(path: string, found: InspectedFile): Promise<ReplacedFile>
 }
 
 export class Planner {
@@ -78,7 +78,7 @@ export class Planner {
    * Decides the action of each step, and may be called again after the disk has changed. An unreadable path fails only its own
    * step.
    */
-  async examine(steps: readonly PlanStep[]): Promise<void> {
+  async decideActions(steps: readonly PlanStep[]): Promise<void> {
     this.#blocked.clear()
     for (const { row } of steps) if (row.wanted) this.#reserved.add(pathKey(row.path))
     await forEachLimit(steps, CONCURRENT_FILES, async step => {
@@ -104,7 +104,7 @@ export class Planner {
   /** Renumbers a conflict copy when the author adds a file or folder with its name. */
   async renumberConflictCopies(rows: readonly PlacedRow[]): Promise<void> {
     const { placed, onError } = this.#ports
-    const copies = this.#record.update === undefined ? [] : placed.withState(this.#copy.id, ['conflict'])
+    const copies = this.#record.update === undefined ? [] : placed.rowsWithState(this.#copy.id, ['conflict'])
     if (copies.length === 0) return
     for (const { path, wanted } of rows) if (wanted) this.#reserved.add(pathKey(path))
     for (const stored of copies.filter(row => this.#reserved.has(pathKey(savedPathOf(row))))) {
@@ -129,7 +129,7 @@ export class Planner {
       (follow?.keepsDeleted === true && !isFolderRow(row) && row.written !== null && !row.isUsers)
     for (const folder of rows.filter(row => isFolderRow(row) && row.wanted !== null)) {
       const row = placed
-        .at(id, folder.path)
+        .rowsAt(id, folder.path)
         .find(each => each.source === folder.source.slice(0, -1) && isKept(each))
       if (row === undefined || (await files.lstat(this.#absolute(row.path)))?.kind !== 'file') continue
       // A file that the user has edited keeps its name, as in any other update.
@@ -146,7 +146,7 @@ export class Planner {
    * Rescues each file that would be replaced although the author may have lost its content in a restore, by moving it to a
    * numbered name.
    */
-  async rescueReplaced(steps: readonly PlanStep[]): Promise<void> {
+  async preserveReplacedFiles(steps: readonly PlanStep[]): Promise<void> {
     const { files, placed } = this.#ports
     const { id, follow } = this.#copy
     const wanted = new Set(follow?.isDiverged ? steps.map(({ row }) => row.wanted?.cid) : [])
@@ -174,7 +174,7 @@ export class Planner {
   }
 
   async #renumber(row: PlacedRow): Promise<string | undefined> {
-    if (await this.isBlocked(posix.dirname(row.path))) return undefined
+    if (await this.isBlockedByFile(posix.dirname(row.path))) return undefined
     const savedAs = await this.findFreeName(row.path)
     await this.#ports.files.move(this.#absolute(savedPathOf(row)), this.#absolute(savedAs))
     return savedAs
@@ -185,7 +185,8 @@ export class Planner {
     for (let number = 2; ; number++) {
       const path = posix.join(posix.dirname(taken), files.numberedName(posix.basename(taken), number))
       const isTaken =
-        this.#reserved.has(pathKey(path)) || placed.at(this.#copy.id, path).some(row => row.path !== taken)
+        this.#reserved.has(pathKey(path)) ||
+        placed.rowsAt(this.#copy.id, path).some(row => row.path !== taken)
       if (!isTaken && (await files.lstat(this.#absolute(path))) === undefined) return path
     }
   }
@@ -194,13 +195,13 @@ export class Planner {
   async isProtected(path: string): Promise<boolean> {
     if (this.#record.update === undefined) return false
     const names = path.toLowerCase().split('/')
-    return names.some(name => PROTECTED_NAMES.has(name)) || (await this.isBlocked(posix.dirname(path)))
+    return names.some(name => PROTECTED_NAMES.has(name)) || (await this.isBlockedByFile(posix.dirname(path)))
   }
 
-  isBlocked(folder: string): Promise<boolean> {
+  isBlockedByFile(folder: string): Promise<boolean> {
     const check = async (): Promise<boolean> =>
       folder !== '.' &&
-      ((await this.isBlocked(posix.dirname(folder))) ||
+      ((await this.isBlockedByFile(posix.dirname(folder))) ||
         ((await this.#ports.files.lstat(this.#absolute(folder)))?.kind ?? 'folder') !== 'folder')
     const known = this.#blocked.get(folder) ?? check()
     this.#blocked.set(folder, known)
@@ -236,7 +237,7 @@ export class Planner {
     }
     if (existing.path !== target) row.savedAs = this.#relative(row, existing.path)
     if (row.placing === cid || (row.written?.cid === cid && !row.isUsers)) return 'keep'
-    return earlier.findWritten(existing.path, cid) ? 'adopt' : 'found'
+    return earlier.findWrittenRow(existing.path, cid) ? 'adopt' : 'found'
   }
 
   /** Finds the unedited file that this download saved before the remote folder changed, and assigns it to the step. */
@@ -262,7 +263,7 @@ export class Planner {
   async #updateAction(step: PlanStep): Promise<PathAction> {
     const { row } = step
     const isProtected = await this.isProtected(row.path)
-    const isReachable = !(await this.isBlocked(posix.dirname(row.path)))
+    const isReachable = !(await this.isBlockedByFile(posix.dirname(row.path)))
     if (isReachable && row.savedAs !== null) await this.#resolveConflict(row)
     step.found = isReachable ? await this.#inspect(row, savedPathOf(row)) : undefined
     // An interrupted update may have replaced the file with a folder already.
@@ -292,7 +293,7 @@ export class Planner {
     // The unavailable-path marks of another version do not apply to this one, so its missing files are all left in place.
     return (
       follow.cid !== this.#record.cid ||
-      isMarked(this.#unavailableMarks, source.split('/'), this.#ports.files.safeName)
+      isMarkedUnreadable(this.#unavailableMarks, source.split('/'), this.#ports.files.safeName)
     )
   }
 
@@ -381,5 +382,5 @@ export class Planner {
  * it.
  */
 function rescuedRow(path: string, { written, origin }: Pick<PlacedRow, 'written' | 'origin'>): PlacedRow {
-  return { ...newRow(path, path), written, origin, state: 'kept', note: RESTORED }
+  return { ...newRow(path, path), written, origin, state: 'kept', note: LOST_IN_RESTORE_NOTE }
 }

@@ -9,7 +9,7 @@ import { mayRequest, type SourceLoad } from './request-order.ts'
 const RECENT_MS = 2_000
 
 /** The permissions that the scheduler grants one download. */
-export interface Permissions {
+export interface DownloadPermissions {
   id: string
   /** Whether the download may send requests now. */
   mayRun(): boolean
@@ -19,7 +19,7 @@ export interface Permissions {
   /** Whether the download lacks at most one block. */
   isSmall(): boolean
   /** Called when one of the download's swarms has requested its last missing block, so a source may have become free. */
-  onRequestedAll(): void
+  onAllBlocksRequested(): void
 }
 
 export interface Permit {
@@ -30,7 +30,8 @@ export interface Permit {
 }
 
 /** One swarm's access to the gate. */
-export interface Requester extends Pick<Permissions, 'hasSlot' | 'isAbandoned' | 'onRequestedAll'> {
+export interface Requester
+  extends Pick<DownloadPermissions, 'hasSlot' | 'isAbandoned' | 'onAllBlocksRequested'> {
   /**
    * Clears the swarm's waiting state. Must be called before each round of `permit` calls, and without arguments when the swarm
    * ends.
@@ -43,7 +44,7 @@ export interface Requester extends Pick<Permissions, 'hasSlot' | 'isAbandoned' |
 }
 
 interface Client {
-  download: Permissions
+  download: DownloadPermissions
   wake(): void
   /** The creation order. Within a download, the oldest swarm is served first. */
   serial: number
@@ -58,7 +59,7 @@ class SourceQueue implements SourceLoad {
   readonly waiting = new Set<Client>()
   readonly readers = new Set<Client>()
   /** For each download, the sequence number of its last bulk request. */
-  readonly served = new WeakMap<Permissions, number>()
+  readonly served = new WeakMap<DownloadPermissions, number>()
   #decayedAt = -Infinity
 
   get isIdle(): boolean {
@@ -90,14 +91,14 @@ export class RequestGate {
   }
 
   /** @param wake - makes the swarm repeat its requests */
-  requester(download: Permissions, wake: () => void): Requester {
+  requester(download: DownloadPermissions, wake: () => void): Requester {
     const client: Client = { download, wake, serial: this.#count++ }
     /** The queues of the sources at which this client is waiting or has a reader. */
     const queues = new Set<SourceQueue>()
     return {
       hasSlot: download.hasSlot,
       isAbandoned: download.isAbandoned,
-      onRequestedAll: download.onRequestedAll,
+      onAllBlocksRequested: download.onAllBlocksRequested,
       reset: (awaited = []) => {
         this.#unscheduled.delete(client)
         for (const queue of queues) {
@@ -130,7 +131,7 @@ export class RequestGate {
   }
 
   /** Returns the ids of the downloads that are waiting behind another download's reader, and have no open request. */
-  behindReaders(): Set<string> {
+  downloadsBehindReaders(): Set<string> {
     const queues = [...this.#queues.values()]
     const idsOf = (clients: Iterable<Client>): string[] => Array.from(clients, ({ download }) => download.id)
     const waiting = new Set(queues.flatMap(queue => (queue.readers.size > 0 ? idsOf(queue.waiting) : [])))

@@ -68,7 +68,7 @@ export interface SchedulerInput {
 export type WaitReason = Exclude<Download['waitReason'], 'playback' | undefined>
 
 /** The decision for one download. `search`: the download searches for a source or prefetches its listing, but requests no blocks. */
-export type Decision =
+export type ScheduleDecision =
   | { action: 'run'; turns: readonly PeerKey[] }
   | { action: 'search'; reason: 'no-source' | 'source-busy' }
   | { action: 'wait'; reason: WaitReason }

@@ -3,23 +3,23 @@
  * and `request-order.ts` orders the requests of the running downloads.
  */
 import type { PeerKey } from '../../../base/ports.ts'
-import { overlapsReal } from '../../share/share-refusals.ts'
+import { realPathsOverlap } from '../../share/share-refusals.ts'
 import type {
-  Decision,
   DownloadKind,
   DownloadSnapshot,
+  ScheduleDecision,
   SchedulerInput,
   WaitReason
 } from './scheduler-types.ts'
 import { chooseSearches } from './searches.ts'
 import { SourceSlots } from './source-slots.ts'
 
-export const MAX_RUNNING = 16
+export const MAX_RUNNING_DOWNLOADS = 16
 /**
- * The maximum number of urgent downloads (for readers and sends) that run in addition to MAX_RUNNING. Any more are scheduled as
+ * The maximum number of urgent downloads (for readers and sends) that run in addition to MAX_RUNNING_DOWNLOADS. Any more are scheduled as
  * `file` downloads.
  */
-export const MAX_URGENT = 8
+export const MAX_URGENT_DOWNLOADS = 8
 /** Replicas run only while fewer than this many downloads are running, but one replica may always run. */
 const MAX_WITH_REPLICAS = 4
 /** The number of waiting downloads whose listings are prefetched, for each kind and set of candidate sources. */
@@ -27,15 +27,15 @@ export const MAX_PREFETCHED_LISTINGS = 32
 
 export interface Schedule {
   /** The decision for each download that is not `ending` or `restarting`, by id. */
-  decisions: ReadonlyMap<string, Decision>
+  decisions: ReadonlyMap<string, ScheduleDecision>
   /** Whether a source has a free slot, for a running download that has only just found that source. */
-  isFree(peer: PeerKey, kind: DownloadKind): boolean
+  hasFreeSlot(peer: PeerKey, kind: DownloadKind): boolean
 }
 
 export function schedule({ downloads, freeBytes, servedAt }: SchedulerInput, now: number): Schedule {
   const ordered = sortByPriority(downloads, servedAt)
   const grants = new Grants(ordered, freeBytes)
-  const decisions = new Map<string, Decision>()
+  const decisions = new Map<string, ScheduleDecision>()
   const serve = (download: DownloadSnapshot): void => {
     if (download.status === 'restarting') grants.sourceSlots.take(download)
     else decisions.set(download.id, grants.decide(download))
@@ -55,7 +55,7 @@ export function schedule({ downloads, freeBytes, servedAt }: SchedulerInput, now
   const unlisted = frontOf(waitingFor('source-busy')).filter(({ isListed }) => !isListed)
   for (const { id, hasSource } of chooseSearches([...unlisted, ...waitingFor('no-source')], now))
     decisions.set(id, { action: 'search', reason: hasSource ? 'source-busy' : 'no-source' })
-  return { decisions, isFree: (peer, kind) => grants.sourceSlots.isFree(peer, kind) }
+  return { decisions, hasFreeSlot: (peer, kind) => grants.sourceSlots.hasFreeSlot(peer, kind) }
 }
 
 /** Whether a download counts as running. A download that has lost its sources holds no resources. */
@@ -75,7 +75,7 @@ function sortByPriority(
     ({ kind, hasSource, status }) => kind === 'urgent' && hasSource && status !== 'ending'
   )
   const surplus = new Set(
-    urgent.sort((a, b) => Number(isRunning(b)) - Number(isRunning(a))).slice(MAX_URGENT)
+    urgent.sort((a, b) => Number(isRunning(b)) - Number(isRunning(a))).slice(MAX_URGENT_DOWNLOADS)
   )
   const rank = ({ kind, isFirst }: DownloadSnapshot): number =>
     kind === 'urgent' ? 0 : kind === 'replica' ? 3 : isFirst ? 1 : 2
@@ -113,7 +113,7 @@ class Grants {
       if ((status === 'ending' || status === 'restarting') && path !== undefined) this.#paths.push(path)
   }
 
-  decide(download: DownloadSnapshot): Decision {
+  decide(download: DownloadSnapshot): ScheduleDecision {
     const reason = this.#waitReasonOf(download)
     if (reason !== undefined) return { action: 'wait', reason }
     if (!isRunning(download)) this.#occupy(download)
@@ -124,7 +124,7 @@ class Grants {
   #waitReasonOf(download: DownloadSnapshot): WaitReason | undefined {
     const { path, disk, hasSource, status } = download
     const isStarting = !isRunning(download)
-    if (isStarting && path !== undefined && this.#paths.some(other => overlapsReal(other, path)))
+    if (isStarting && path !== undefined && this.#paths.some(other => realPathsOverlap(other, path)))
       return 'same-path'
     if (
       disk &&
@@ -140,7 +140,7 @@ class Grants {
 
   #hasRunSlot({ kind }: DownloadSnapshot): boolean {
     if (kind === 'replica') return this.#replicas < Math.max(1, MAX_WITH_REPLICAS - this.#running)
-    return kind === 'urgent' || this.#running < MAX_RUNNING
+    return kind === 'urgent' || this.#running < MAX_RUNNING_DOWNLOADS
   }
 
   #occupy({ kind, path }: DownloadSnapshot): void {

@@ -4,7 +4,7 @@
  */
 import type { DownloadSnapshot } from './scheduler-types.ts'
 
-export const MAX_SEARCHING = 8
+export const MAX_SEARCHING_DOWNLOADS = 8
 /** The minimum time before a search is interrupted, in ms. Most sources respond within a second. */
 const MIN_SEARCH_MS = 3_000
 /** The time after which a search yields to another of equal rank, in ms. Long enough for a DHT lookup and a relayed dial. */
@@ -49,7 +49,7 @@ export function chooseSearches(candidates: readonly DownloadSnapshot[], now: num
       each.rank = RANK.begun
   return ranked
     .sort(byPriority)
-    .slice(0, MAX_SEARCHING)
+    .slice(0, MAX_SEARCHING_DOWNLOADS)
     .map(({ download }) => download)
 }
 

@@ -27,10 +27,10 @@ export class SourceSlots {
     for (const { id, kind, account, sources, turns } of running)
       for (const peer of turns.filter(each => sources.includes(each)))
         if (kind === 'folder') this.#accounts.set(peer, account)
-        else if (this.isFree(peer, kind)) this.#add(peer, kind, id)
+        else if (this.hasFreeSlot(peer, kind)) this.#add(peer, kind, id)
   }
 
-  isFree(peer: PeerKey, kind: DownloadKind): boolean {
+  hasFreeSlot(peer: PeerKey, kind: DownloadKind): boolean {
     return (this.#holdersAt(peer, kind)?.size ?? 0) < SLOTS_PER_SOURCE[kind]
   }
 
@@ -57,7 +57,7 @@ export class SourceSlots {
 
   #mayTakeSlot({ id, kind, account, isFirst }: DownloadSnapshot, peer: PeerKey): boolean {
     if (kind === 'folder' && !isFirst && (this.#accounts.get(peer) ?? account) !== account) return false
-    return this.isFree(peer, kind) || this.#holdersAt(peer, kind)?.has(id) === true
+    return this.hasFreeSlot(peer, kind) || this.#holdersAt(peer, kind)?.has(id) === true
   }
 
   #holdersAt(peer: PeerKey, kind: DownloadKind): Set<string> | undefined {

@@ -50,10 +50,10 @@ export class BlockFetcher {
       onFault: this.#ports.onFault,
       local: () => this.#ports.findLocal(this.#cid),
       swarm: () => this.#runner?.plan.swarm,
-      blocks: () => this.#runner?.plan.pieces,
-      use: async (source, session) => {
+      blockCount: () => this.#runner?.plan.pieces,
+      downloadFrom: async (source, session) => {
         if (this.#runner === undefined) await this.#getManifest(source, session)
-        await this.#runner?.use(source, session)
+        await this.#runner?.downloadFrom(source, session)
       },
       onLeft: peer => this.#runner?.onLeft(peer)
     })

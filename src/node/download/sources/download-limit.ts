@@ -34,7 +34,7 @@ export class DownloadLimit {
   }
 
   /** Returns a budget for background work, which gets only the bandwidth that other downloads leave unused. */
-  background(): RequestBudget {
+  backgroundBudget(): RequestBudget {
     return {
       allowedBlocks: () => this.allowedBlocks(this.#burst / 2),
       onRequested: bytes => this.onRequested(bytes)

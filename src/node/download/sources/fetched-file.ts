@@ -11,16 +11,16 @@ export interface FetchedFile {
   readonly cid: string
   readonly name: string
   /** Returns the verified part of the file, or undefined if nothing can be served yet. */
-  served(): ServedFile | undefined
+  servedFile(): ServedFile | undefined
   /** Returns the file's final path once it has been placed, with its manifest if available. */
-  placed(): { path: string; manifest?: Manifest } | undefined
+  placedFile(): { path: string; manifest?: Manifest } | undefined
   /** Prioritises the blocks from `block` onwards for a reader, until `endReading` is called. */
-  readAt(reader: ReaderId, block: number): void
+  setReadPosition(reader: ReaderId, block: number): void
   endReading(reader: ReaderId): void
 }
 
 /** Serves a file from its final path. Each block is verified again, because the file may have been modified. */
-export function servedFrom(
+export function servePlacedFile(
   name: string,
   { placed, manifest }: Pick<FolderFile, 'placed' | 'manifest'>,
   files: Pick<PartFiles, 'readBlock'>

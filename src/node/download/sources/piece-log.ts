@@ -7,7 +7,7 @@ import type { PeerKey } from '../../../base/ports.ts'
 import type { PieceRun } from '../../../wire/file-message.ts'
 import { ChangeSignal } from '../../timing/change-signal.ts'
 
-export interface FollowedDownloads {
+export interface PieceLogSource {
   /**
    * Returns the piece log of `root`, or undefined unless it is being downloaded and served. The download then also tries
    * `follower` as a source.
@@ -61,7 +61,8 @@ export class PieceLog {
         else runs.push({ first: piece, count: 1 })
       }
       yield runs
-      if (at === this.#order.length && !this.#isClosed) await this.#changes.after(this.#changes.count, signal)
+      if (at === this.#order.length && !this.#isClosed)
+        await this.#changes.waitForChange(this.#changes.count, signal)
       if (at === this.#order.length) return
     }
   }

@@ -13,7 +13,7 @@ import type { RestrictedListings } from '../../restricted/restricted-listings.ts
 import type { Searches } from '../../search/searches.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
 import type { ContentRouting } from '../../word-index/ports.ts'
-import type { FindProviders } from '../download-ports.ts'
+import type { ProviderLookup } from '../download-ports.ts'
 
 /** The maximum number of cids with provider hints; the oldest is evicted. */
 const MAX_HINTED_CIDS = 1_000
@@ -22,7 +22,7 @@ const MAX_NAME_WORDS = 3
 const SEARCH_TIMEOUT_MS = 5_000
 const ROUTING_TIMEOUT_MS = 20_000
 
-export class ProviderFinder implements FindProviders {
+export class ProviderFinder implements ProviderLookup {
   readonly #clock: Clock
   readonly restricted: RestrictedListings | undefined
   readonly #self: PeerKey
@@ -61,14 +61,14 @@ export class ProviderFinder implements FindProviders {
     setMostRecent(this.#hints, cid, [...all], MAX_HINTED_CIDS)
   }
 
-  async known(cid: string): Promise<PeerKey[]> {
+  async knownProviders(cid: string): Promise<PeerKey[]> {
     const listed = this.restricted?.cids.get(cid)?.peers ?? []
-    return [...new Set([...listed, ...(this.#hints.get(cid) ?? []), ...this.announced(cid)])].filter(
+    return [...new Set([...listed, ...(this.#hints.get(cid) ?? []), ...this.announcedProviders(cid)])].filter(
       peer => peer !== this.#self
     )
   }
 
-  announced(cid: string): PeerKey[] {
+  announcedProviders(cid: string): PeerKey[] {
     const providers = new Set(this.#store.byCid(cid).map(({ provider }) => provider))
     return [...providers].filter(provider => provider !== this.#self)
   }

@@ -11,7 +11,7 @@ const MAX_HOLDERS = 8
 const MAX_FOUND = 64
 
 /** Returns an id for the newest connection to a peer, or undefined if the peer is not connected. */
-export type ConnectionOf = (peer: PeerKey) => number | undefined
+export type ConnectionIdLookup = (peer: PeerKey) => number | undefined
 
 export class SourceCandidates {
   /** The candidate peers, sorted. */
@@ -61,13 +61,13 @@ export class SourceCandidates {
   }
 
   /** Returns the connected candidates that have not failed on their current connection. */
-  usablePeers(connectionOf: ConnectionOf): PeerKey[] {
+  usablePeers(connectionOf: ConnectionIdLookup): PeerKey[] {
     return this.peers.filter(
       peer => ![undefined, this.#missed.get(peer)?.connection].includes(connectionOf(peer))
     )
   }
 
-  onMissed(peers: readonly PeerKey[], connectionOf: ConnectionOf, { wasSilent = false } = {}): void {
+  onMissed(peers: readonly PeerKey[], connectionOf: ConnectionIdLookup, { wasSilent = false } = {}): void {
     for (const peer of peers) this.#missed.set(peer, { connection: connectionOf(peer), wasSilent })
   }
 

@@ -14,13 +14,13 @@ import { timeLimit } from '../../timing/time-limit.ts'
 import type { BlockSession, SourcePorts } from '../download-ports.ts'
 import type { FileTask, SourcePolicy } from '../download-record.ts'
 import { localSession } from './local-session.ts'
-import { SourceRefused } from './source-requests.ts'
+import { SourceRefusedError } from './source-requests.ts'
 import { SourceRetries } from './source-retries.ts'
 import { SourceSearch } from './source-search.ts'
 import {
-  hasLeftFor,
+  hasLeftWithReason,
   isRefusal,
-  type SourceEnd,
+  type SourceEndState,
   type SourceState,
   type SourceView,
   stateOf,
@@ -73,7 +73,7 @@ export interface PoolPorts
       | 'random'
       | 'onRestricted'
       | 'onChange'
-      | 'onSource'
+      | 'onSourceState'
     >,
     PoolClient {
   /** The sources of the folder that the file belongs to. */
@@ -86,7 +86,7 @@ export interface PoolClient {
    * Downloads from a source; if it rejects, the source is removed with that error. If absent, sources stay idle until a request
    * is made.
    */
-  use?(source: PooledSource, session: BlockSession): Promise<void>
+  downloadFrom?(source: PooledSource, session: BlockSession): Promise<void>
   local?: (() => Promise<ServedFile | undefined>) | undefined
   /** Called when a source has failed and was removed. */
   onLeft?(peer: PeerKey): void
@@ -95,7 +95,7 @@ export interface PoolClient {
   /** Returns the job's swarm, which tracks what each source is currently delivering. */
   swarm?(): Swarm | undefined
   /** The number of blocks of a file, once it is known. */
-  blocks?(): number | undefined
+  blockCount?(): number | undefined
 }
 
 export class SourcePool {
@@ -156,26 +156,27 @@ export class SourcePool {
       clock,
       restrictedSignal,
       finder: {
-        known: async () =>
+        knownProviders: async () =>
           (await this.#joinLocal())
             ? [ports.self]
             : [
                 ...this.#chosen,
                 ...this.#joinFolder(),
-                ...(this.isOpenToAll ? [...(await finder.known(cid)), ...peers] : [])
+                ...(this.allowsAnyPeer ? [...(await finder.knownProviders(cid)), ...peers] : [])
               ],
         // The name of an encrypted file is as secret as its key.
         find: (_cid, signal) =>
           finder.find(cid, signal, key === undefined && ports.folderPool === undefined ? name : undefined)
       },
-      isOpenToAll: () => this.isOpenToAll,
-      join: peer => {
+      allowsAnyPeer: () => this.allowsAnyPeer,
+      addSource: peer => {
         this.#swarmPeers.delete(peer)
-        return this.join(peer)
+        return this.addSource(peer)
       },
-      joinNeighbours: () => this.#joinNeighbours(),
+      tryNeighbours: () => this.#joinNeighbours(),
       hasDenied: peer => this.#isBanned(peer) || this.#retries.hasRefused(peer),
-      isCovered: () => this.respondingCount > 0 && this.#ports.swarm?.()?.isCovered !== false
+      sourcesHaveAllContent: () =>
+        this.respondingCount > 0 && this.#ports.swarm?.()?.isAllMissingAvailable !== false
     })
   }
 
@@ -184,7 +185,7 @@ export class SourcePool {
   }
 
   /** Whether peers that the source policy does not name may be tried now. */
-  get isOpenToAll(): boolean {
+  get allowsAnyPeer(): boolean {
     const policy = this.#policy
     return policy === undefined || ('first' in policy && this.#now() - this.#deliveredAt >= policy.patienceMs)
   }
@@ -195,10 +196,10 @@ export class SourcePool {
   }
 
   /** Whether the sources include other downloaders, or a source that delivered data has timed out. */
-  get isCrowded(): boolean {
+  get hasCompetingDownloaders(): boolean {
     return (
       this.#sources.values().some(({ isSwarmPeer, hasResponded }) => isSwarmPeer && hasResponded) ||
-      this.#departed.values().some(({ bytes, state }) => bytes > 0 && hasLeftFor(state, ['timeout']))
+      this.#departed.values().some(({ bytes, state }) => bytes > 0 && hasLeftWithReason(state, ['timeout']))
     )
   }
 
@@ -230,12 +231,12 @@ export class SourcePool {
       .map(({ peer, state }) => this.#departed.get(peer)?.state ?? state)
     if (states.some(isRefusal)) return 'refused'
     const reasons = ['not-dialled', 'relay-used-up', 'random-ports', ...AWAITING_PATH_REASONS] as const
-    const isEach = (reason: string): boolean => states.every(state => hasLeftFor(state, [reason]))
+    const isEach = (reason: string): boolean => states.every(state => hasLeftWithReason(state, [reason]))
     return (states.length > 0 && reasons.find(isEach)) || 'unreachable'
   }
 
   /** Whether sources are known, but none can be reached until a relay or a reservation appears. */
-  get awaitsPath(): boolean {
+  get awaitsNetworkPath(): boolean {
     return this.respondingCount === 0 && AWAITING_PATH_REASONS.some(reason => reason === this.noSourceReason)
   }
 
@@ -262,19 +263,22 @@ export class SourcePool {
     const own = this.#sources.get(this.#ports.self)
     if (own !== undefined && client.local === undefined) this.#disconnect(own)
     for (const [source, session] of this.openSessions())
-      if (client.use) this.track(client.use(source, session).catch(error => this.leave(source, error)))
+      if (client.downloadFrom)
+        this.track(
+          client.downloadFrom(source, session).catch(error => this.removeFailedSource(source, error))
+        )
     this.#searching ??= this.#search.run(this.#closing.signal)
   }
 
   /** Tries a peer as a source, unless it already is one or is not allowed. Returns whether it was added. */
-  join(peer: PeerKey): boolean {
+  addSource(peer: PeerKey): boolean {
     const { client, self, onRestricted } = this.#ports
     if (peer === self || this.#isSurplus(peer)) return false
-    const onAlive = (): void => {
+    const onActivity = (): void => {
       this.#receivedAt = this.#now()
       this.#ports.swarm?.()?.onBytes(peer, 0, this.#receivedAt)
     }
-    return this.#join(peer, signal => client.open(peer, { signal, onAlive, onRestricted }))
+    return this.#join(peer, signal => client.open(peer, { signal, onActivity, onRestricted }))
   }
 
   /**
@@ -282,13 +286,13 @@ export class SourcePool {
    * @param isFollower - whether the peer has just shown that it downloads the same content, which makes an earlier refusal
    *   obsolete
    */
-  joinSwarmPeer(peer: PeerKey, isFollower = false): void {
+  addSwarmPeer(peer: PeerKey, isFollower = false): void {
     const isAllowed =
-      this.isOpenToAll && !this.#ports.restrictedSignal.aborted && this.size < MAX_SESSIONS_FOR_SWARM_PEERS
+      this.allowsAnyPeer && !this.#ports.restrictedSignal.aborted && this.size < MAX_SESSIONS_FOR_SWARM_PEERS
     if (!isAllowed || this.#sources.has(peer) || this.#sources.has(this.#ports.self)) return
     if (!this.#departed.has(peer)) setMostRecent(this.#swarmPeers, peer, true, MAX_REMEMBERED)
     if (isFollower) this.#retries.onBlock(peer)
-    this.join(peer)
+    this.addSource(peer)
   }
 
   /** Returns the current sources that have responded. */
@@ -297,7 +301,7 @@ export class SourcePool {
   }
 
   /** Filters out the peers that have been tried without success, and swarm peers that have not responded. */
-  remaining(peers: readonly PeerKey[]): PeerKey[] {
+  remainingCandidates(peers: readonly PeerKey[]): PeerKey[] {
     return peers.filter(
       peer =>
         this.#sources.get(peer)?.hasResponded === true ||
@@ -317,7 +321,7 @@ export class SourcePool {
   #joinNeighbours(): void {
     const { neighbours, random, swarm, folderPool } = this.#ports
     if (neighbours === undefined || folderPool !== undefined || swarm?.() !== undefined) return
-    for (const peer of sample(neighbours(), NEIGHBOURS_PER_SEARCH, random)) this.joinSwarmPeer(peer)
+    for (const peer of sample(neighbours(), NEIGHBOURS_PER_SEARCH, random)) this.addSwarmPeer(peer)
   }
 
   /** Adds the swarm peers of the folder's pool. @returns that pool's other sources, including recently failed ones */
@@ -325,7 +329,7 @@ export class SourcePool {
     const { folderPool: folder } = this.#ports
     if (folder === undefined) return []
     const peers = folder.views().flatMap(({ peer, state }) => (state.status === 'banned' ? [] : peer))
-    for (const peer of peers) if (folder.#swarmPeers.has(peer)) this.joinSwarmPeer(peer)
+    for (const peer of peers) if (folder.#swarmPeers.has(peer)) this.addSwarmPeer(peer)
     return peers.filter(peer => !folder.#swarmPeers.has(peer))
   }
 
@@ -343,8 +347,8 @@ export class SourcePool {
 
   /** Retries the useful sources whose backoff has expired. */
   retry(): void {
-    this.#retries.wakeConnected(peer => this.#ports.connectedAt?.(peer))
-    for (const peer of this.#retries.due(this.#now())) this.join(peer)
+    this.#retries.resetBackoffIfReconnected(peer => this.#ports.connectedAt?.(peer))
+    for (const peer of this.#retries.peersToRetry(this.#now())) this.addSource(peer)
   }
 
   /**
@@ -368,7 +372,7 @@ export class SourcePool {
           return true
       } catch (error) {
         signal.throwIfAborted()
-        this.leave(source, error)
+        this.removeFailedSource(source, error)
         signal.throwIfAborted()
       } finally {
         this.#pendingRequests--
@@ -408,19 +412,23 @@ export class SourcePool {
   }
 
   /** Removes a failed source, and bans it if it violated the protocol or sent invalid data. */
-  leave(source: PooledSource, error: unknown): void {
+  removeFailedSource(source: PooledSource, error: unknown): void {
     const { peer } = source
     if (this.#sources.get(peer) !== source) return
     const { onFault, onLeft } = this.#ports
     const reason = reasonOf(error)
     if (error instanceof ContentError && !isSendersFault(error)) {
-      this.end(peer, { status: 'left', reason })
+      this.endSource(peer, { status: 'left', reason })
       onFault?.(new NodeError({ code: 'bad-content', message: error.message }, { cause: error }))
       return
     }
     const isBanned =
       error instanceof ContentError || (error instanceof SourceError && error.fault.code === 'protocol')
-    this.end(peer, { status: isBanned ? 'banned' : 'left', reason }, error instanceof SourceRefused)
+    this.endSource(
+      peer,
+      { status: isBanned ? 'banned' : 'left', reason },
+      error instanceof SourceRefusedError
+    )
     onLeft?.(peer)
   }
 
@@ -429,7 +437,7 @@ export class SourcePool {
    *
    * @param hasRefused - whether the source does not have the requested content
    */
-  end(peer: PeerKey, state: SourceEnd, hasRefused = false): void {
+  endSource(peer: PeerKey, state: SourceEndState, hasRefused = false): void {
     // Several invalid blocks from one peer may already have arrived when the first is detected.
     if (this.#isBanned(peer)) return
     const source = this.#sources.get(peer)
@@ -441,12 +449,12 @@ export class SourcePool {
     if (source === undefined) return
     if (source.hasResponded) setMostRecent(this.#leftAfterResponding, peer, true, MAX_REMEMBERED)
     // A dial that timed out has already waited, and may be about to succeed, so it is retried soon.
-    const hasNoPath = hasLeftFor(state, [...AWAITING_PATH_REASONS, 'dial-timeout'])
+    const hasNoPath = hasLeftWithReason(state, [...AWAITING_PATH_REASONS, 'dial-timeout'])
     const cause = hasNoPath
       ? 'no-path'
       : hasRefused
         ? 'refused'
-        : hasLeftFor(state, ['timeout'])
+        : hasLeftWithReason(state, ['timeout'])
           ? 'silent'
           : 'closed'
     // A peer named by the source policy may itself still be fetching the file, so it is retried soon.
@@ -504,12 +512,13 @@ export class SourcePool {
    * open a relayed connection between every pair of them.
    */
   #isSurplus(peer: PeerKey): boolean {
-    const { blocks, connectedAt, swarm, self } = this.#ports
+    const { blockCount, connectedAt, swarm, self } = this.#ports
     // A source that has left before without delivering anything may do so again, so it must not block other sources.
     const promising = [...this.#sources.values()].filter(
       ({ peer, hasResponded, bytes }) => hasResponded && (bytes > 0 || !this.#leftAfterResponding.has(peer))
     )
-    const hasEnough = promising.length > (blocks?.() ?? MAX_SESSIONS) && swarm?.()?.isCovered !== false
+    const hasEnough =
+      promising.length > (blockCount?.() ?? MAX_SESSIONS) && swarm?.()?.isAllMissingAvailable !== false
     const needsDial = peer !== self && connectedAt?.(peer) === undefined
     return hasEnough && needsDial && this.#now() - this.#progressAt < IDLE_SOURCES_MS
   }
@@ -531,7 +540,7 @@ export class SourcePool {
       isSwarmPeer: this.#swarmPeers.has(peer)
     }
     this.#sources.set(peer, source)
-    this.track(this.#use(source, open).catch(error => this.leave(source, error)))
+    this.track(this.#use(source, open).catch(error => this.removeFailedSource(source, error)))
     return true
   }
 
@@ -542,7 +551,7 @@ export class SourcePool {
     source.session = session
     this.#joined.resolve()
     this.#joined = Promise.withResolvers()
-    await this.#ports.use?.(source, session)
+    await this.#ports.downloadFrom?.(source, session)
   }
 
   #disconnect(source: PooledSource): void {
@@ -553,12 +562,12 @@ export class SourcePool {
 
   /** Logs a change of a source's state, so that a stalled download can be diagnosed. */
   #logState(peer: PeerKey, state: string): void {
-    if (!this.isClosed) this.#ports.onSource?.(this.#cid, peer, state)
+    if (!this.isClosed) this.#ports.onSourceState?.(this.#cid, peer, state)
   }
 }
 
 function reasonOf(error: unknown): string {
-  if (error instanceof SourceRefused) return error.reason
+  if (error instanceof SourceRefusedError) return error.reason
   if (error instanceof ContentError) return error.fault.code
   if (!(error instanceof SourceError)) return 'failed'
   return error.fault.code === 'protocol' ? error.fault.reason : error.fault.code

@@ -4,14 +4,14 @@
 import { Bitset } from '../../../base/bitset.ts'
 import { ManifestVerifier } from '../../../content/index.ts'
 import { type BlockAvailability, SourceError } from '../../../swarm/index.ts'
-import type { FileTraits } from '../../../wire/file-message.ts'
+import type { FileAttributes } from '../../../wire/file-message.ts'
 import { HAVE_WINDOW_BLOCKS } from '../../../wire/limits.ts'
-import type { BlockSession, Refused } from '../download-ports.ts'
+import type { BlockSession, RefusedResponse } from '../download-ports.ts'
 
 /** The peer does not serve the requested content, but has not misbehaved. */
-export class SourceRefused extends Error {
+export class SourceRefusedError extends Error {
   readonly reason: string
-  constructor({ reason }: Pick<Refused, 'reason'>) {
+  constructor({ reason }: Pick<RefusedResponse, 'reason'>) {
     super(reason)
     this.reason = reason
   }
@@ -21,7 +21,7 @@ export class SourceRefused extends Error {
  * Requests and verifies all inner nodes of a file.
  *
  * @param onNode - called after each valid node
- * @throws ContentError, SourceError, SourceRefused
+ * @throws ContentError, SourceError, SourceRefusedError
  */
 export async function requestManifest(
   session: BlockSession,
@@ -36,7 +36,7 @@ export async function requestManifest(
     onNode(verifier)
   }
   const response = await session.manifest(cid, addNode, { signal })
-  if (response.kind === 'refused') throw new SourceRefused(response)
+  if (response.kind === 'refused') throw new SourceRefusedError(response)
   if (!verifier.done) throw new SourceError({ code: 'protocol', reason: 'short-manifest' })
   return verifier
 }
@@ -44,7 +44,7 @@ export async function requestManifest(
 /**
  * Requests which blocks a source has. No request is sent for a single-block file, which cannot be partially available.
  *
- * @throws SourceError, SourceRefused
+ * @throws SourceError, SourceRefusedError
  */
 export async function requestHave(
   session: BlockSession,
@@ -56,7 +56,7 @@ export async function requestHave(
   const have = new Bitset(blocks)
   for (let first = 0; first < blocks; first += HAVE_WINDOW_BLOCKS) {
     const response = await session.have(cid, first, { signal })
-    if (response.kind === 'refused') throw new SourceRefused(response)
+    if (response.kind === 'refused') throw new SourceRefusedError(response)
     if (response.total !== size) throw new SourceError({ code: 'protocol', reason: 'wrong-size' })
     const count = Math.min(HAVE_WINDOW_BLOCKS, blocks - first)
     if (response.bits.length < Math.ceil(count / 8)) {
@@ -73,9 +73,9 @@ export async function requestHave(
  * downloaded file may carry the date of its download.
  */
 export function mergeTraits(
-  known: FileTraits,
-  { modified, executable, private: isPrivate }: FileTraits = {}
-): FileTraits {
+  known: FileAttributes,
+  { modified, executable, private: isPrivate }: FileAttributes = {}
+): FileAttributes {
   const dates = [known.modified, modified].filter(date => date !== undefined)
   return {
     ...(dates.length > 0 ? { modified: Math.min(...dates) } : {}),

@@ -92,14 +92,14 @@ export class SourceRetries {
   }
 
   /** Ends the backoff of useful sources that have a new connection. */
-  wakeConnected(connectedAt: (peer: PeerKey) => number | undefined): void {
+  resetBackoffIfReconnected(connectedAt: (peer: PeerKey) => number | undefined): void {
     for (const [peer, retry] of this.#retries)
       if (retry.isUseful && (connectedAt(peer) ?? retry.connectedAt) !== retry.connectedAt)
         Object.assign(retry, { at: 0, failures: 0 })
   }
 
   /** Returns the sources that were useful or are waiting for a network path, and whose backoff has expired. */
-  due(now: number): PeerKey[] {
+  peersToRetry(now: number): PeerKey[] {
     return [...this.#retries]
       .filter(([, { at, isUseful, awaitsPath }]) => (isUseful || awaitsPath) && at <= now)
       .map(([peer]) => peer)

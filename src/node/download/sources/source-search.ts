@@ -22,15 +22,15 @@ const MAX_NETWORK_SEARCH_INTERVAL_MS = 10 * 60_000
 
 export interface SourceSearchPorts extends Pick<SourcePorts, 'finder' | 'clock' | 'restrictedSignal'> {
   /** Whether the source policy allows unknown peers. */
-  isOpenToAll(): boolean
+  allowsAnyPeer(): boolean
   /** Tries a peer as a source, and returns whether it was newly added. */
-  join(peer: PeerKey): boolean
+  addSource(peer: PeerKey): boolean
   /** Tries some neighbours, which may be downloading the same content. */
-  joinNeighbours(): void
+  tryNeighbours(): void
   /** Whether the peer has reported not having the content, or was banned. */
   hasDenied(peer: PeerKey): boolean
   /** Whether the current sources together have all missing content. */
-  isCovered(): boolean
+  sourcesHaveAllContent(): boolean
 }
 
 export class SourceSearch {
@@ -52,12 +52,12 @@ export class SourceSearch {
     while (!signal.aborted) {
       let hasNewSource = false
       try {
-        const { finder, join } = this.#ports
-        const known = await finder.known(this.#cid)
-        for (const peer of known) hasNewSource = join(peer) || hasNewSource
+        const { finder, addSource } = this.#ports
+        const known = await finder.knownProviders(this.#cid)
+        for (const peer of known) hasNewSource = addSource(peer) || hasNewSource
         if (this.#maySearchNetwork(known)) {
           // A source with many downloaders may be too busy for a handshake, and no search finds those downloaders.
-          if (!known.every(this.#ports.hasDenied)) this.#ports.joinNeighbours()
+          if (!known.every(this.#ports.hasDenied)) this.#ports.tryNeighbours()
           hasNewSource = (await this.#searchNetwork(signal)) || hasNewSource
         }
       } catch {
@@ -76,27 +76,27 @@ export class SourceSearch {
   }
 
   #maySearchNetwork(known: readonly PeerKey[]): boolean {
-    const { clock, restrictedSignal, hasDenied, isCovered, isOpenToAll } = this.#ports
+    const { clock, restrictedSignal, hasDenied, sourcesHaveAllContent, allowsAnyPeer } = this.#ports
     const now = clock.steadyNow()
-    if (isCovered()) {
+    if (sourcesHaveAllContent()) {
       this.#stalledSince = undefined
       this.#networkSearches = 0
       return false
     }
     this.#stalledSince ??= now
-    if (restrictedSignal.aborted || !isOpenToAll() || now < this.#nextNetworkSearchAt) return false
+    if (restrictedSignal.aborted || !allowsAnyPeer() || now < this.#nextNetworkSearchAt) return false
     return known.every(hasDenied) || now - this.#stalledSince >= NETWORK_SEARCH_DELAY_MS
   }
 
   async #searchNetwork(signal: AbortSignal): Promise<boolean> {
-    const { finder, clock, restrictedSignal, join } = this.#ports
+    const { finder, clock, restrictedSignal, addSource } = this.#ports
     let hasNewSource = false
     const searching = new AbortController()
     const end = (): void => searching.abort(new Error('strangers are not asked any more'))
     for (const each of [signal, restrictedSignal]) each.addEventListener('abort', end)
     try {
       for await (const peer of finder.find(this.#cid, searching.signal))
-        hasNewSource = join(peer) || hasNewSource
+        hasNewSource = addSource(peer) || hasNewSource
     } finally {
       for (const each of [signal, restrictedSignal]) each.removeEventListener('abort', end)
       this.#nextNetworkSearchAt =

@@ -6,12 +6,12 @@ import type { SourceActivity } from '../../../swarm/index.ts'
 import type { DownloadSource } from '../../api/api.ts'
 
 /** A source that has `left` may be retried. One that is `banned` sent invalid data. */
-export interface SourceEnd {
+export interface SourceEndState {
   status: 'left' | 'banned'
   reason: string
 }
 
-export type SourceState = SourceActivity | SourceEnd
+export type SourceState = SourceActivity | SourceEndState
 
 export interface SourceView {
   peer: PeerKey
@@ -24,17 +24,17 @@ export interface SourceView {
 
 const REFUSALS = ['changed', 'not-found', 'refused']
 
-export function hasEnded(state: SourceState): state is SourceEnd {
+export function hasEnded(state: SourceState): state is SourceEndState {
   return state.status === 'left' || state.status === 'banned'
 }
 
-export function hasLeftFor(state: SourceState, reasons: readonly string[]): boolean {
+export function hasLeftWithReason(state: SourceState, reasons: readonly string[]): boolean {
   return state.status === 'left' && reasons.includes(state.reason)
 }
 
 /** Whether the source was reached, and does not have the content. */
 export function isRefusal(state: SourceState): boolean {
-  return hasLeftFor(state, REFUSALS)
+  return hasLeftWithReason(state, REFUSALS)
 }
 
 /** Returns the text form of a state, e.g. `active` or `banned: bad-block`. */
@@ -42,7 +42,7 @@ export function stateText(state: SourceState): string {
   return hasEnded(state) ? `${state.status}: ${state.reason}` : state.status
 }
 
-export function listedSource({ peer, bytes, rate, state }: SourceView): DownloadSource {
+export function toDownloadSource({ peer, bytes, rate, state }: SourceView): DownloadSource {
   const position = state.status === 'busy' ? state.position : undefined
   const listed = { peerId: peer, bytes, rate: Math.round(rate), state: stateText(state) }
   return position === undefined ? listed : { ...listed, position }

@@ -8,10 +8,10 @@ import { sample } from '../../../base/random.ts'
 import { type BlockAvailability, RateMeter, type Swarm, type WantedBlock } from '../../../swarm/index.ts'
 import type { PieceRun, RejectedBlock } from '../../../wire/file-message.ts'
 import { sleep } from '../../timing/timers.ts'
-import type { BlockSession, PieceOptions, Refused, SourcePorts } from '../download-ports.ts'
+import type { BlockSession, PieceOptions, RefusedResponse, SourcePorts } from '../download-ports.ts'
 import type { Permit, Requester } from '../scheduling/request-gate.ts'
 import { type PooledSource, SOURCE_DROPPED_ERROR, type SourcePool } from './source-pool.ts'
-import { SourceRefused } from './source-requests.ts'
+import { SourceRefusedError } from './source-requests.ts'
 
 /** Polling interval for a partial source that does not report its pieces, ms. */
 const POLL_MS = 5_000
@@ -40,7 +40,7 @@ export interface FetchPlan {
   pieces: number
   /** Expected size of a piece. */
   bytesOf(piece: number): number
-  fetch(session: BlockSession, piece: number, options: PieceOptions): Promise<FetchedPiece | Refused>
+  fetch(session: BlockSession, piece: number, options: PieceOptions): Promise<FetchedPiece | RefusedResponse>
   /** Requests the blocks that a source has. Undefined for a folder, whose sources count as complete until they report otherwise. */
   requestHave?: ((session: BlockSession, signal: AbortSignal) => Promise<BlockAvailability>) | undefined
   /** Whether the file is part of a folder download, which discovers the other downloaders for it. */
@@ -51,7 +51,14 @@ export interface FetchPlan {
 
 export type RunnerPorts = Pick<
   SourcePorts,
-  'limit' | 'clock' | 'random' | 'introduce' | 'restrictedSignal' | 'requester' | 'onChange' | 'onError'
+  | 'limit'
+  | 'clock'
+  | 'random'
+  | 'addPeerAddresses'
+  | 'restrictedSignal'
+  | 'requester'
+  | 'onChange'
+  | 'onError'
 > & {
   /** Reports a fatal error that no other source can fix. */
   onFault(error: unknown): void
@@ -106,7 +113,7 @@ export class SwarmRunner {
   }
 
   /** Downloads from a source until it leaves the pool. @throws the error for which the source must be removed */
-  async use(source: PooledSource, session: BlockSession): Promise<void> {
+  async downloadFrom(source: PooledSource, session: BlockSession): Promise<void> {
     const { pieces, requestHave, isInFolder } = this.plan
     // A folder discovers other downloaders even if it has few groups, because its large files need them too.
     const isShared = pieces > 1 || requestHave === undefined
@@ -162,7 +169,7 @@ export class SwarmRunner {
         }
       } else {
         // A peer that lacks the only block has nothing at all.
-        this.#pool.end(
+        this.#pool.endSource(
           peer,
           { status: 'left', reason: action.reason },
           action.reason === 'not-found' && pieces === 1
@@ -170,7 +177,7 @@ export class SwarmRunner {
       }
     }
     for (const unused of permits.values()) unused.end()
-    if (swarm.hasRequestedAll && !hadRequestedAll) this.#requester.onRequestedAll()
+    if (swarm.hasRequestedAll && !hadRequestedAll) this.#requester.onAllBlocksRequested()
   }
 
   /** Schedules one `pump` for all piece reports of this event-loop tick, so batches grow with the load. */
@@ -182,7 +189,7 @@ export class SwarmRunner {
   }
 
   get #isPublic(): boolean {
-    return this.plan.isIsolated !== true && this.#pool.isOpenToAll && !this.#ports.restrictedSignal.aborted
+    return this.plan.isIsolated !== true && this.#pool.allowsAnyPeer && !this.#ports.restrictedSignal.aborted
   }
 
   /** The number of sources in whose upload queue this node waits. */
@@ -201,7 +208,7 @@ export class SwarmRunner {
   #add(source: PooledSource, have: BlockAvailability, roundTripMs?: number): void {
     const { swarm } = this.plan
     source.ended.signal.throwIfAborted()
-    if (!swarm.addSource(source.peer, have, this.#now())) throw new SourceRefused({ reason: 'busy' })
+    if (!swarm.addSource(source.peer, have, this.#now())) throw new SourceRefusedError({ reason: 'busy' })
     this.#pool.onResponded(source)
     if (roundTripMs !== undefined) swarm.onRoundTrip(source.peer, roundTripMs)
     this.pump()
@@ -229,7 +236,7 @@ export class SwarmRunner {
     if (response.kind === 'ended' && response.cause !== undefined) this.#ports.onError?.(response.cause)
     let have: BlockAvailability | undefined = response.kind === 'complete' ? 'all' : undefined
     if (have === undefined && requestHave === undefined) {
-      if (isSwarmPeer || !isFirst) throw new SourceRefused({ reason: 'not-found' })
+      if (isSwarmPeer || !isFirst) throw new SourceRefusedError({ reason: 'not-found' })
       return
     }
     for (;;) {
@@ -246,16 +253,16 @@ export class SwarmRunner {
     { peer: from, ended: { signal } }: PooledSource,
     session: BlockSession
   ): Promise<void> {
-    const { introduce, random, onError } = this.#ports
-    if (introduce === undefined) return
+    const { addPeerAddresses, random, onError } = this.#ports
+    if (addPeerAddresses === undefined) return
     for (let round = 0; ; round++) {
       const isDue = this.#isPublic && this.#needsSources && (round > 0 || !this.plan.isInFolder)
       const named = isDue ? await session.sources(this.plan.cid, { signal }) : []
       const others = named.filter(({ peer }) => this.#pool.get(peer) === undefined)
       for (const { peer, addresses } of sample(others, ENOUGH_SOURCES, random)) {
         if (!this.#needsSources) break
-        await introduce(peer, addresses, from).then(
-          () => this.#pool.joinSwarmPeer(peer),
+        await addPeerAddresses(peer, addresses, from).then(
+          () => this.#pool.addSwarmPeer(peer),
           onError ?? (() => undefined)
         )
       }
@@ -288,23 +295,23 @@ export class SwarmRunner {
       permit.onBytes(bytes)
     }
     try {
-      const crowd = this.#isPublic && swarm.isInCrowd(peer, this.#now())
+      const crowd = this.#isPublic && swarm.maySourceRefuse(peer, this.#now())
       const options = { signal: cancelled.signal, onBytes, crowd, isPrompt: permit.isPrompt }
       const response = await this.plan.fetch(session, piece, options).finally(permit.end)
       limit?.onRequested((response.kind === 'piece' ? response.bytes : 0) - expectedBytes)
       if (response.kind === 'piece') {
-        swarm.onReceived(peer, piece, this.#now())
+        swarm.onBlockReceived(peer, piece, this.#now())
         this.pump()
         await this.#savePiece(source, session, piece, response)
       } else if (response.reason === 'not-found' && source.isSwarmPeer) {
         // The peer reported having the piece, so its download has just finished or stopped. It is retried shortly.
-        throw new SourceRefused(response)
+        throw new SourceRefusedError(response)
       } else {
         swarm.onRefused(peer, [piece], response.reason, response.position, this.#now())
         onChange()
       }
     } catch (error) {
-      if (!cancelled.signal.aborted) this.#pool.leave(source, error)
+      if (!cancelled.signal.aborted) this.#pool.removeFailedSource(source, error)
     } finally {
       this.bytesPending -= received
       if (this.#fetches.get(key) === cancelled) this.#fetches.delete(key)
@@ -323,19 +330,19 @@ export class SwarmRunner {
     try {
       const outcome = await save()
       if (outcome === 'whole')
-        this.#pool.onDelivered(source, swarm.onBlock(peer, piece, this.#now()) ? bytes : 0)
+        this.#pool.onDelivered(source, swarm.onBlockStored(peer, piece, this.#now()) ? bytes : 0)
       else if (outcome === 'partial') {
-        swarm.onDiscarded(peer, piece, this.#now())
+        swarm.onBlockDiscarded(peer, piece, this.#now())
         swarm.onRefused(peer, [piece], 'not-found', undefined, this.#now())
         this.#pool.onDelivered(source, bytes)
       } else {
         swarm.onBadBlock(peer, piece, this.#now())
         const report = session.reject?.(outcome.wrong).catch(error => this.#ports.onError?.(error))
-        this.#pool.end(peer, { status: 'banned', reason: 'bad-block' })
+        this.#pool.endSource(peer, { status: 'banned', reason: 'bad-block' })
         if (report !== undefined) this.#pool.track(report)
       }
     } catch (error) {
-      swarm.onDiscarded(peer, piece, this.#now())
+      swarm.onBlockDiscarded(peer, piece, this.#now())
       this.#ports.onFault(error)
     }
     this.#ports.onPieceProcessed?.()

@@ -4,10 +4,10 @@
  */
 import type { ServedFile } from '../../../swarm/index.ts'
 import { blockedContentError } from '../../api/errors.ts'
-import type { BlockClient, DownloadsOptions, Refused } from '../download-ports.ts'
+import type { BlockClient, DownloadsOptions, RefusedResponse } from '../download-ports.ts'
 import type { DownloadRecord, DownloadTarget } from '../download-record.ts'
 
-const NOT_FOUND: Refused = { kind: 'refused', reason: 'not-found' }
+const NOT_FOUND: RefusedResponse = { kind: 'refused', reason: 'not-found' }
 
 export interface LocalContent {
   /** Whether the result of the download must stay private. */
@@ -15,7 +15,7 @@ export interface LocalContent {
   find(cid: string): Promise<ServedFile | undefined>
 }
 
-export function refuseBlocked(
+export function assertNotBlocked(
   { cid, name = cid }: DownloadTarget,
   ports: Pick<DownloadsOptions, 'isBlocked'>
 ): void {
@@ -47,7 +47,8 @@ export function publicOnlyClient(client: BlockClient): BlockClient {
         isRestricted = true
       }
       const session = await client.open(peer, { ...options, onRestricted })
-      const checked = <Result>(response: Result): Result | Refused => (isRestricted ? NOT_FOUND : response)
+      const checked = <Result>(response: Result): Result | RefusedResponse =>
+        isRestricted ? NOT_FOUND : response
       return {
         manifest: (root, onNode, requestOptions) =>
           session

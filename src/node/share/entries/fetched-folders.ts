@@ -13,7 +13,7 @@ import type { SavedShare } from '../share-ports.ts'
 /** The maximum number of folders per share. The oldest is forgotten first. */
 const MAX_FOLDERS = 256
 
-export interface FetchedPorts {
+export interface FetchedFoldersPorts {
   holdings: Holdings
   holdOptions: HoldOptions
   folders: FolderStore
@@ -37,12 +37,12 @@ export interface FolderEntry extends Pick<Entry, 'cid' | 'size'> {
 
 export class FetchedFolders {
   readonly #saved: SavedShare
-  readonly #ports: FetchedPorts
+  readonly #ports: FetchedFoldersPorts
   /** The verified folders, by cid. */
   readonly #known = new Map<string, VerifiedFolder & { path: string }>()
   #held: Disposable | undefined
 
-  constructor(saved: SavedShare, ports: FetchedPorts) {
+  constructor(saved: SavedShare, ports: FetchedFoldersPorts) {
     this.#saved = saved
     this.#ports = ports
   }

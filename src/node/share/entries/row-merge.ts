@@ -21,12 +21,12 @@ export class RowMerge {
   }
 
   /** Marks a row as seen, so that `end` does not remove it. */
-  keepRow({ id }: Pick<FileRow, 'id'>): void {
+  markRowSeen({ id }: Pick<FileRow, 'id'>): void {
     this.#seen.add(id)
   }
 
   /** Marks a file without a row as seen. The row that it gets later counts as seen too. */
-  keep(known: KnownFile): void {
+  markFileSeen(known: KnownFile): void {
     known.merge = this
   }
 
@@ -34,16 +34,16 @@ export class RowMerge {
    * Retains the rows at and below a path that the scan could not examine, unless the share's rows are still unconfirmed and
    * hidden.
    */
-  keepBelow(path: string): void {
+  retainRowsBelow(path: string): void {
     if (this.#entries.oldRows.isShown) this.#unsure.add(path)
   }
 
-  isUnsure(path: string): boolean {
+  isUnexamined(path: string): boolean {
     return isUnderAny(path, this.#unsure)
   }
 
   /** Whether `end` would remove anything. @param scope - the paths that were scanned; the empty path means everything */
-  async hasUnseen(scope: ReadonlySet<string>): Promise<boolean> {
+  async hasUnseenFiles(scope: ReadonlySet<string>): Promise<boolean> {
     if (this.#unseenFiles(scope).length > 0) return true
     for await (const rows of this.#unseenRows(scope)) if (rows.length > 0) return true
     return false
@@ -64,7 +64,7 @@ export class RowMerge {
 
   #unseenFiles(scope: ReadonlySet<string>): KnownFile[] {
     const isUnseen = ({ path, merge }: KnownFile): boolean =>
-      merge !== this && isUnderAny(path, scope) && !this.isUnsure(path)
+      merge !== this && isUnderAny(path, scope) && !this.isUnexamined(path)
     return [...this.#files.values()].filter(isUnseen)
   }
 
@@ -79,6 +79,6 @@ export class RowMerge {
 
   #isUnseen({ id, path }: FileRow): boolean {
     const isChanging = this.#files.get(path) !== undefined || this.#entries.rows.has(path)
-    return !isChanging && !this.#seen.has(id) && !this.isUnsure(path)
+    return !isChanging && !this.#seen.has(id) && !this.isUnexamined(path)
   }
 }

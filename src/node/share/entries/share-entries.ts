@@ -16,9 +16,9 @@ import type { FileIndex, FileRow, NewRow, SectionKey } from '../../library/ports
 import { entriesSection } from '../../library/viewers.ts'
 import type { KnownFile, ShareState } from '../share-files.ts'
 import type { FileMetadata, ShareScanner } from '../share-ports.ts'
-import { ALSO_PUBLIC } from '../share-summary.ts'
+import { ALSO_PUBLIC_REMARK } from '../share-summary.ts'
 import { isMusic } from '../tags/share-tags.ts'
-import { FetchedFolders, type FetchedPorts, type FolderEntry } from './fetched-folders.ts'
+import { FetchedFolders, type FetchedFoldersPorts, type FolderEntry } from './fetched-folders.ts'
 import { RowBatches, type RowChange } from './row-batches.ts'
 import { ShareFolder } from './share-folder.ts'
 import { UnconfirmedRows } from './unconfirmed-rows.ts'
@@ -29,7 +29,7 @@ import { UnconfirmedRows } from './unconfirmed-rows.ts'
  */
 const OUTDATED_MS = 2_000
 
-export interface EntriesPorts extends FetchedPorts {
+export interface EntriesPorts extends FetchedFoldersPorts {
   clock: Clock
   index: FileIndex
   library: Pick<Library, 'refresh'>
@@ -48,14 +48,14 @@ export interface EntriesOwner
   extends Pick<ShareState, 'saved' | 'files' | 'signal' | 'onChange'>,
     Partial<Pick<ShareState, 'published'>> {
   /** See `UnconfirmedRowsPorts`. */
-  terms(): string | undefined
+  privacyRevision(): string | undefined
   /** Called when the share's folder has been built. */
   onAnnounced?(): void
   /**
    * Selects the folders to announce under their author's cid. `root` replaces the cid that the files yield. Defaults to
    * `fetched`.
    */
-  originals?(fetched: readonly FolderEntry[]): OriginalFolders
+  originalFolders?(fetched: readonly FolderEntry[]): OriginalFolders
 }
 
 export class ShareEntries implements ListedContent {
@@ -94,7 +94,7 @@ export class ShareEntries implements ListedContent {
     })
     this.oldRows = new UnconfirmedRows(this.#section, {
       ...ports,
-      terms: share.terms,
+      privacyRevision: share.privacyRevision,
       onChange: () => library.refresh()
     })
     this.folder = new ShareFolder(this.#section, {
@@ -113,7 +113,7 @@ export class ShareEntries implements ListedContent {
     if (stored !== undefined && (stored.name !== name || stored.root !== root))
       await Promise.all([index.drop(id), index.drop(entriesSection(id))])
     this.#single = undefined
-    this.#isRefilling = !this.oldRows.hasMemo
+    this.#isRefilling = !this.oldRows.hasFinishedScan
     this.#folderEntries = [...index.rowsBelow(entriesSection(id), '')].flat().map(({ entry }) => entry)
     await this.fetched.load()
   }
@@ -128,12 +128,12 @@ export class ShareEntries implements ListedContent {
     return this.#announcing !== undefined
   }
 
-  async announced(): Promise<void> {
+  async waitUntilAnnounced(): Promise<void> {
     await this.#announcing
   }
 
   /** The `since` time for the row of a newly found file. Null while the index is being refilled. */
-  get since(): number | null {
+  get newRowTimestamp(): number | null {
     return this.#isRefilling ? null : this.#ports.clock.now()
   }
 
@@ -192,7 +192,7 @@ export class ShareEntries implements ListedContent {
   }
 
   /** Returns the file or folder at a path, or undefined if it is not hashed yet. */
-  at(path: string): Pick<Entry, 'cid' | 'name' | 'size'> | undefined {
+  entryAt(path: string): Pick<Entry, 'cid' | 'name' | 'size'> | undefined {
     const inside = path.normalize('NFC')
     if (!this.oldRows.isShown || this.#share.files.get(inside) !== undefined) return undefined
     const entry = this.fileAt(inside)
@@ -235,7 +235,7 @@ export class ShareEntries implements ListedContent {
         if (!files.isCurrent(known)) return
         if (id === undefined) return files.onFailed(known, error)
         files.delete(known)
-        known.merge?.keepRow({ id })
+        known.merge?.markRowSeen({ id })
         if (more.withheld === undefined) published?.onAdded(path, cid)
       }
     })
@@ -264,7 +264,7 @@ export class ShareEntries implements ListedContent {
   }
 
   /** Marks a row as outdated, because its file has changed and will get a new row. */
-  outdate(row: FileRow): void {
+  markRowOutdated(row: FileRow): void {
     if (!this.oldRows.isShown) {
       this.removeRow(row)
       return
@@ -284,7 +284,7 @@ export class ShareEntries implements ListedContent {
     const cid = this.root?.cid ?? this.folder.cid ?? null
     const isAlsoPublic =
       view.to !== 'all' && view.bytes > 0 && cid !== null && this.#ports.holdings.isPublic(cid)
-    const remarks = isAlsoPublic ? [...view.remarks, ALSO_PUBLIC] : view.remarks
+    const remarks = isAlsoPublic ? [...view.remarks, ALSO_PUBLIC_REMARK] : view.remarks
     return { ...view, cid, remarks, ...(this.oldRows.isOffline && { files: 0, bytes: 0, hashed: 0 }) }
   }
 
@@ -295,7 +295,7 @@ export class ShareEntries implements ListedContent {
   }
 
   /** Called when the index was damaged and is now empty. */
-  onLost(): void {
+  onIndexLost(): void {
     this.#isRefilling = true
     this.#single = undefined
     this.#folderEntries = []
@@ -318,16 +318,16 @@ export class ShareEntries implements ListedContent {
 
   /** Updates the folder entries, unless the folders are being rebuilt. */
   announceFolders(): void {
-    const { signal, onChange, originals } = this.#share
+    const { signal, onChange, originalFolders } = this.#share
     const { cid, isCurrent } = this.folder
     const { files = 0, size = 0, modified = 0 } = this.folderAt('') ?? {}
     if (cid === undefined || !isCurrent || signal.aborted) return
     const fetched = this.fetched.refresh({
       folderAt: this.folderAt,
       sizeOf: cid =>
-        Iterator.from(this.#ports.index.withCid(cid)).find(row => row.section === this.#section.id)?.size
+        Iterator.from(this.#ports.index.rowsWithCid(cid)).find(row => row.section === this.#section.id)?.size
     })
-    const { root, others } = originals?.(fetched) ?? { others: fetched }
+    const { root, others } = originalFolders?.(fetched) ?? { others: fetched }
     this.#lacksFiles = root !== undefined && !fetched.some(complete => complete === root)
     const folders = new Set([root ?? { cid, path: '', size }, ...others])
     const entries = [...folders].map(({ cid, path: inside, size }): Entry => {

@@ -18,7 +18,7 @@ export interface UnconfirmedRowsPorts {
   index: FileIndex
   scanner: Pick<ShareScanner, 'ignoreDigests'>
   /** Returns a value that changes whenever the share might have to withhold a file. Undefined while any file may be private. */
-  terms(): string | undefined
+  privacyRevision(): string | undefined
   /** Called when `isShown` has changed. */
   onChange(): void
   onError(error: unknown): void
@@ -57,7 +57,7 @@ export class UnconfirmedRows {
   }
 
   /** Whether a scan has finished since the share's rows were added to the index. */
-  get hasMemo(): boolean {
+  get hasFinishedScan(): boolean {
     return this.#memo() !== undefined
   }
 
@@ -84,7 +84,7 @@ export class UnconfirmedRows {
   }
 
   /** Called when a scan has read the ignore files of a folder. */
-  onRules(folder: string, digest: string): void {
+  onIgnoreRules(folder: string, digest: string): void {
     const known = this.#rules.get(folder)
     if (known === digest) return
     // Until the scan ends, the rows match neither the old nor the new ignore files.
@@ -102,12 +102,12 @@ export class UnconfirmedRows {
 
   /** Stores the current privacy terms and the digests of the ignore files. Never rejects. */
   async save(): Promise<void> {
-    const { index, terms, onError } = this.#ports
+    const { index, privacyRevision, onError } = this.#ports
     if (!this.#areClassified || index.section(this.#section.id) === undefined) return
     try {
       await index.setMemo(
         this.#section,
-        JSON.stringify({ terms: terms(), rules: [...this.#rules] } satisfies Memo)
+        JSON.stringify({ terms: privacyRevision(), rules: [...this.#rules] } satisfies Memo)
       )
     } catch (error) {
       onError(error)
@@ -115,7 +115,7 @@ export class UnconfirmedRows {
   }
 
   #checkTerms(): boolean {
-    const terms = this.#ports.terms()
+    const terms = this.#ports.privacyRevision()
     this.#areClassified ||= terms !== undefined && terms === this.#memo()?.terms
     return this.#areClassified
   }

@@ -25,7 +25,7 @@ export class HashMeter {
   }
 
   /** Records that a file has finished, successfully or not. `bytes` is the total that was passed to `add` for it. */
-  end(bytes: number): void {
+  finishFile(bytes: number): void {
     this.#files.add(1, this.#uptime())
     this.#partialBytes -= bytes
   }

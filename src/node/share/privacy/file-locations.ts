@@ -13,7 +13,7 @@ import { storedInode } from '../../holdings/stamp.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import { inBatches } from '../../timing/run-in-slices.ts'
 import type { ShareScanner } from '../share-ports.ts'
-import { containsReal } from '../share-refusals.ts'
+import { containsRealPath } from '../share-refusals.ts'
 import type { FileLocation, LedgerStore } from './ports.ts'
 import type { PrivatePaths } from './private-paths.ts'
 
@@ -75,7 +75,7 @@ export class FileLocations {
   /** Checks the disk of a real path, and the disks below it. */
   async refresh(root: string): Promise<void> {
     const { store } = this.#ports
-    const disks = store.disks().filter(disk => containsReal(root, disk) || disk === store.diskOf(root))
+    const disks = store.disks().filter(disk => containsRealPath(root, disk) || disk === store.diskOf(root))
     await Promise.all(disks.map(disk => this.#queueCheck(disk)))
   }
 
@@ -157,7 +157,7 @@ export class FileLocations {
     if (root === 'unreadable') return
     const lastRoot = this.#roots.get(disk)
     let seen = await this.#examine(store.locationsOn(disk, SAMPLED_FILES))
-    const isKnown = root === lastRoot && !store.hasUnexamined(disk)
+    const isKnown = root === lastRoot && !store.hasUnexaminedFiles(disk)
     if (isKnown && seen.every(observation => this.#isAsRecorded(observation))) return
     const present = seen.filter(({ file }) => file !== undefined)
     const areOnlyMissing =
@@ -216,7 +216,7 @@ export class FileLocations {
       store.putLocation({ path, id, number: numberOf(file), modified, at })
       if (location.id !== '') return
       // An earlier version has recorded the file by its inode number.
-      store.retireNumber(storedInode(file.inode), modified)
+      store.retireInode(storedInode(file.inode), modified)
       store.putFile({
         inode: id,
         born: modified,
@@ -238,7 +238,9 @@ export class FileLocations {
   }
 
   #isProtected(path: string): boolean {
-    return this.#paths.get({ kind: 'file', path }) !== undefined || this.#paths.writersAt(path).length > 0
+    return (
+      this.#paths.get({ kind: 'file', path }) !== undefined || this.#paths.downloadsWritingTo(path).length > 0
+    )
   }
 }
 

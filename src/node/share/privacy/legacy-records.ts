@@ -4,7 +4,7 @@
 import { join } from 'node:path'
 import { isFolderRow, type PlacedIndex, savedPathOf } from '../../placed/placed-index.ts'
 import type { SavedShare } from '../share-ports.ts'
-import { containsReal, pathInside } from '../share-refusals.ts'
+import { containsRealPath, pathInside } from '../share-refusals.ts'
 import type { PrivatePath } from './ports.ts'
 import { isAllowedIn } from './publish-permission.ts'
 
@@ -13,7 +13,7 @@ const GUARD = 'needs-newer-version'
 const FOLLOW = 'follow:'
 
 /** Returns the private paths that a share's own record lists. */
-export function pathsListedIn({
+export function privatePathsOfShare({
   path: root,
   withheld = [],
   incoming = [],
@@ -40,7 +40,10 @@ export function withPrivatePaths(share: SavedShare, paths: readonly PrivatePath[
   const withheld: string[] = []
   const incoming: NonNullable<SavedShare['incoming']> = []
   for (const record of paths) {
-    if (!containsReal(share.path, record.path) || (record.kind !== 'follow' && isAllowedIn(share, record)))
+    if (
+      !containsRealPath(share.path, record.path) ||
+      (record.kind !== 'follow' && isAllowedIn(share, record))
+    )
       continue
     const path = pathInside(share.path, record.path).normalize()
     if (record.kind === 'file') withheld.push(path)
@@ -53,7 +56,7 @@ export function withPrivatePaths(share: SavedShare, paths: readonly PrivatePath[
  * Yields the private paths from the placed index. Earlier versions recorded no paths outside shares, but that index knows where
  * private downloads were saved.
  */
-export function* pathsPlacedIn(placed: PlacedIndex): Generator<PrivatePath> {
+export function* privatePathsOfDownloads(placed: PlacedIndex): Generator<PrivatePath> {
   for (const { id, root, origin, follow } of placed.copies()) {
     if (!origin?.startsWith('from ')) continue
     if (follow !== undefined) yield { kind: 'follow', path: root, at: 0 }

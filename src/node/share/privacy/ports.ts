@@ -89,7 +89,7 @@ export interface LedgerEvidence {
   /** Returns the minimum number of commits that the database must have. */
   expectedCommits(): Promise<number>
   /** Records the expected number of commits. Call it once those commits are durable. */
-  expect(commits: number): Promise<void>
+  setExpectedCommits(commits: number): Promise<void>
   detectCopy(): DataFolderCopy | undefined
   markOriginal(): void
   legacyLedgerIn(data: string): LegacyLedger
@@ -114,47 +114,47 @@ export interface LedgerStore {
   confirm(): Promise<void>
   markPathsImported(): void
   /** Adds the missing records, and an unexamined location for each new file path. */
-  adopt(records: LedgerRecords): void
+  importRecords(records: LedgerRecords): void
   /** Imports the records of the separate node that runs `get --outside`, if they have changed. */
-  adoptOutside(signal: AbortSignal): Promise<void>
+  importOutsideRecords(signal: AbortSignal): Promise<void>
 
   /** Whether any record has this inode, cid or file path. It takes one query, and none while the ledger is empty. */
-  mentions(inode: string, cid: string, path: string): boolean
+  hasRecordFor(inode: string, cid: string, path: string): boolean
   /** Returns the records with this inode number, oldest first. */
-  filesAt(inode: string): PrivateFile[]
+  filesWithInode(inode: string): PrivateFile[]
   /** Returns the earliest arrival of a cid for each distinct set of shares that may publish it. */
-  receiptsOf(cid: string): PrivateArrival[]
+  earliestArrivalsOf(cid: string): PrivateArrival[]
   putFile(record: PrivateFile): void
   deleteFile(record: PrivateFile): void
   /** Clears the inode number of one record with this `born` time: a record with this inode number, or failing that an undated record. */
-  retireNumber(inode: string, born: string): void
+  retireInode(inode: string, born: string): void
 
   filePath(path: string): PrivatePath | undefined
   /** Returns the `file` records at and below a real path. */
   filePathsWithin(folder: string): PrivatePath[]
   /** The records of follows and unfinished downloads. */
-  writers(): PrivatePath[]
+  activeDownloadPaths(): PrivatePath[]
   putPath(record: PrivatePath): void
   deletePath(record: PrivatePath): void
 
   /** Ids of the unfinished downloads that are fetching a cid. */
   downloadsOf(cid: string): string[]
-  expectedBy(download: string): string[]
-  expect(download: string, cids: readonly string[]): void
-  forgetExpected(download: string): void
+  expectedCidsOf(download: string): string[]
+  expectCids(download: string, cids: readonly string[]): void
+  forgetExpectedCids(download: string): void
 
   /**
    * Returns the time at which the first private download of a cid began, or the creation time of its oldest private file if that
    * is earlier, in ms.
    */
-  arrivalOf(cid: string): number | undefined
+  arrivalTimeOf(cid: string): number | undefined
   addArrivals(cids: readonly string[], at: number): void
 
   /** The mount point of a real path. */
   diskOf(path: string): string
   /** Returns the disks that have file locations. */
   disks(): string[]
-  hasUnexamined(disk: string): boolean
+  hasUnexaminedFiles(disk: string): boolean
   locationAt(path: string): FileLocation | undefined
   /** Returns the locations with this path or inode number, and the lost locations with this name. */
   findLocations(path: string, number: string, name: string): FileLocation[]

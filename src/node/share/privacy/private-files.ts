@@ -35,16 +35,16 @@ export class PrivateFiles {
   recordsOf(file: FileMetadata): PrivateFile[] {
     const { birthtimeNs, mtimeNs } = file
     const location = this.#locations.find(file)
-    if (location !== undefined) return this.#store.filesAt(location.id)
+    if (location !== undefined) return this.#store.filesWithInode(location.id)
     // On a disk that renumbers its files, only earlier versions have recorded the number itself.
-    return this.#store.filesAt(storedInode(file.inode)).filter(({ born, isUndated, at }) => {
+    return this.#store.filesWithInode(storedInode(file.inode)).filter(({ born, isUndated, at }) => {
       if (!isUndated) return born === String(birthtimeNs || mtimeNs)
       return !birthtimeNs && (!file.isRenumbered || mayBeRecordedFile(file, { modified: born, at }))
     })
   }
 
   hasContent(cid: string): boolean {
-    return this.#store.receiptsOf(cid).length > 0
+    return this.#store.earliestArrivalsOf(cid).length > 0
   }
 
   /** Whether `add` would record any new information. */

@@ -19,14 +19,14 @@ import { forEachLimit } from '../../timing/for-each-limit.ts'
 import { inBatches } from '../../timing/run-in-slices.ts'
 import { futureRealPath } from '../share-lookup.ts'
 import type { HashCache, SavedShare, ShareScanner } from '../share-ports.ts'
-import { containsReal, overlapsReal } from '../share-refusals.ts'
+import { containsRealPath, realPathsOverlap } from '../share-refusals.ts'
 import { FileLocations } from './file-locations.ts'
-import { pathsListedIn, pathsPlacedIn } from './legacy-records.ts'
+import { privatePathsOfDownloads, privatePathsOfShare } from './legacy-records.ts'
 import type { LedgerGap, LedgerStore, PrivateArrival, PrivateFile, PrivatePath } from './ports.ts'
 import { type FileWithCid, hasStableIdentity, PrivateFiles } from './private-files.ts'
 import { PrivatePaths } from './private-paths.ts'
 import { isAllowedIn, isReleasedIn, type SharePrivacy } from './publish-permission.ts'
-import { type PrivacyVerdict, WITHHELD } from './verdicts.ts'
+import { type PrivacyVerdict, WITHHELD_ERRORS } from './verdicts.ts'
 
 const CONCURRENT_STATS = 32
 const NO_RECORDS: FileRecords = { records: [], copies: [], expected: [], path: undefined }
@@ -145,19 +145,19 @@ export class PrivateLedger {
   }
 
   /** Whether a real path may contain private downloads that this copy of the data folder has no record of. */
-  isUnrecorded(real: string): boolean {
-    return this.#unrecorded !== undefined && overlapsReal(this.#unrecorded.folder, real)
+  mayHaveUnrecordedDownloads(real: string): boolean {
+    return this.#unrecorded !== undefined && realPathsOverlap(this.#unrecorded.folder, real)
   }
 
   warnings(): Problem[] {
-    return this.gap === undefined ? [] : [WITHHELD[this.gap]]
+    return this.gap === undefined ? [] : [WITHHELD_ERRORS[this.gap]]
   }
 
   /**
    * @param listener - called when the withheld files at or beside a real path, or everywhere if it is undefined, should be
    *   reclassified
    */
-  onRelaxed(listener: (path: string | undefined) => void): void {
+  onReclassifyNeeded(listener: (path: string | undefined) => void): void {
     this.#listeners.add(listener)
   }
 
@@ -189,11 +189,12 @@ export class PrivateLedger {
   #recordsOf(file: FileMetadata, cid: string): FileRecords {
     const { store } = this.#ports
     const mayHaveLocation = file.isRenumbered && store.disks().length > 0
-    if (!mayHaveLocation && !store.mentions(storedInode(file.inode), cid, file.absolute)) return NO_RECORDS
+    if (!mayHaveLocation && !store.hasRecordFor(storedInode(file.inode), cid, file.absolute))
+      return NO_RECORDS
     return {
       records: this.#files.recordsOf(file),
-      copies: store.receiptsOf(cid),
-      expected: this.#paths.expecting(cid),
+      copies: store.earliestArrivalsOf(cid),
+      expected: this.#paths.downloadsFetching(cid),
       path: store.filePath(file.absolute)
     }
   }
@@ -202,7 +203,7 @@ export class PrivateLedger {
     const gap = this.#unrecorded
     if (gap === undefined) return undefined
     const [bornAt, changedAt] = [Number(birthtimeNs) / 1e6, Number.parseInt(status, 10) / 1e6]
-    const isInGap = containsReal(gap.folder, absolute)
+    const isInGap = containsRealPath(gap.folder, absolute)
       ? bornAt < gap.beforeMs
       : [bornAt, changedAt].some(at => gap.sinceMs <= at && at < gap.beforeMs)
     return isInGap ? 'restored' : undefined
@@ -232,7 +233,7 @@ export class PrivateLedger {
    * @param expected - the cids that it will fetch, so that files which are moved before it ends stay private
    * @throws NodeError `disk`
    */
-  async begin(
+  async beginDownload(
     { id, target }: { id: string; target: string },
     expected: readonly string[] = []
   ): Promise<void> {
@@ -248,7 +249,7 @@ export class PrivateLedger {
     this.#active.add(path)
     await inBatches(secrets, cids => {
       this.#recordArrivals(cids)
-      store.expect(id, cids)
+      store.expectCids(id, cids)
     })
     await store.flush()
   }
@@ -257,7 +258,7 @@ export class PrivateLedger {
    * Records that a private download has ended or was cancelled. Only the files that it wrote stay private.
    * @throws NodeError `disk`
    */
-  async finish(
+  async finishDownload(
     { id = '', target }: { id?: string; target: string },
     written: ReadonlyArray<{ path: string; cid: string }>
   ): Promise<void> {
@@ -280,7 +281,7 @@ export class PrivateLedger {
       for (const { file } of isFollow ? [] : batch)
         this.#paths.put({ kind: 'file', path: file.absolute, ...arrival })
     })
-    await inBatches(store.expectedBy(id), cids => {
+    await inBatches(store.expectedCidsOf(id), cids => {
       // Files with these cids may have been moved elsewhere meanwhile.
       for (const cid of cids)
         if (!this.hasContent(cid)) store.putFile({ inode: '', born: '0', cid, ...arrival })
@@ -293,7 +294,7 @@ export class PrivateLedger {
   }
 
   /**
-   * Marks an upload as private. Call it before the file gets its final name, and call `finish` afterwards.
+   * Marks an upload as private. Call it before the file gets its final name, and call `finishDownload` afterwards.
    * @throws NodeError `disk`
    */
   async markPrivate(path: string, cid: string): Promise<void> {
@@ -306,7 +307,7 @@ export class PrivateLedger {
   }
 
   /** Lets one share publish these files. @throws NodeError `disk` */
-  async release(share: string, files: readonly FileWithCid[]): Promise<void> {
+  async allowPublishing(share: string, files: readonly FileWithCid[]): Promise<void> {
     this.#files.add(files, { at: this.#ports.clock.now(), allowedIn: [share] })
     const paths = files.flatMap(({ file }) => this.#paths.get({ kind: 'file', path: file.absolute }) ?? [])
     for (const each of paths) this.#paths.put({ ...each, allowedIn: [...(each.allowedIn ?? []), share] })
@@ -334,9 +335,9 @@ export class PrivateLedger {
   }
 
   /** Returns the records that expire if their path no longer exists, for some paths inside a share or for the whole share. */
-  expiringAt(root: string, inside: Iterable<string> | undefined): PrivatePath[] {
+  expirablePaths(root: string, inside: Iterable<string> | undefined): PrivatePath[] {
     const isFetching = ({ download }: PrivatePath): boolean =>
-      download !== undefined && this.#ports.store.expectedBy(download).length > 0
+      download !== undefined && this.#ports.store.expectedCidsOf(download).length > 0
     return inside === undefined
       ? this.#paths.within(root).filter(record => !isFetching(record))
       : [...inside].flatMap(path => this.#paths.get({ kind: 'file', path: join(root, path) }) ?? [])
@@ -348,7 +349,7 @@ export class PrivateLedger {
    * @param unpublished - files that an interrupted download may have written
    */
   expire(records: readonly PrivatePath[], unpublished: readonly FileMetadata[]): void {
-    const used = new Set(unpublished.flatMap(({ absolute }) => this.#paths.writersAt(absolute)))
+    const used = new Set(unpublished.flatMap(({ absolute }) => this.#paths.downloadsWritingTo(absolute)))
     for (const record of records) {
       if (this.#active.has(record.path) || used.has(record)) continue
       // The path may have been recorded again meanwhile.
@@ -374,7 +375,7 @@ export class PrivateLedger {
   #adoptOutside(): Promise<void> {
     const { store, onError } = this.#ports
     const { signal } = this.#stopping
-    this.#adopting = this.#adopting.then(() => store.adoptOutside(signal)).catch(onError)
+    this.#adopting = this.#adopting.then(() => store.importOutsideRecords(signal)).catch(onError)
     return this.#adopting
   }
 
@@ -383,12 +384,12 @@ export class PrivateLedger {
     const { store } = this.#ports
     const placed: PrivatePath[] = []
     const realPath = this.#realPaths()
-    for (const record of store.hasPaths ? [] : [...pathsPlacedIn(this.#ports.placed)]) {
+    for (const record of store.hasPaths ? [] : [...privatePathsOfDownloads(this.#ports.placed)]) {
       const path = await realPath(record.path)
-      const isInShare = shares.some(share => containsReal(share.path, path))
+      const isInShare = shares.some(share => containsRealPath(share.path, path))
       if (record.kind === 'follow' || !isInShare) placed.push({ ...record, path })
     }
-    this.#paths.addMissing([...placed, ...shares.flatMap(pathsListedIn)])
+    this.#paths.addMissing([...placed, ...shares.flatMap(privatePathsOfShare)])
     store.markPathsImported()
     await store.flush()
   }
@@ -406,7 +407,7 @@ export class PrivateLedger {
   }
 
   #isInRestrictedFollow({ absolute }: FileMetadata): boolean {
-    return this.#paths.writersAt(absolute).some(({ kind }) => kind === 'follow')
+    return this.#paths.downloadsWritingTo(absolute).some(({ kind }) => kind === 'follow')
   }
 
   /** Whether a file is recognised, by its path or its inode, as a private download that the share may not publish. */
@@ -434,7 +435,7 @@ export class PrivateLedger {
    * the author's mtime.
    */
   #predatesArrival({ file, cid, since }: Pick<FileToPublish, 'file' | 'cid' | 'since'>): boolean {
-    const arrivedAt = this.#ports.store.arrivalOf(cid) ?? -Infinity
+    const arrivedAt = this.#ports.store.arrivalTimeOf(cid) ?? -Infinity
     const ctimeNs = Number.parseInt(file.status ?? '', 10)
     if (
       hasStableIdentity(file) &&
@@ -455,7 +456,7 @@ export class PrivateLedger {
     const mayBeOwn = isFirstScan && known.expected.length === 0 && known.records.length === 0
     const isWaived = (writer: PrivatePath): boolean =>
       writer.shared?.includes(cid) === true || (mayBeOwn ? isAllowedIn : isReleasedIn)(share, writer)
-    return !this.#paths.writersAt(file.absolute).every(isWaived) && !wasPublished('here')
+    return !this.#paths.downloadsWritingTo(file.absolute).every(isWaived) && !wasPublished('here')
   }
 
   /** Creates the arrival record for a destination. Files that arrive in a followed folder are never allowed in any share. */
@@ -467,7 +468,8 @@ export class PrivateLedger {
   }
 
   #recordArrivals(cids: readonly string[]): void {
-    const isNew = (cid: string): boolean => !this.hasContent(cid) && this.#paths.expecting(cid).length === 0
+    const isNew = (cid: string): boolean =>
+      !this.hasContent(cid) && this.#paths.downloadsFetching(cid).length === 0
     this.#ports.store.addArrivals(cids.filter(isNew), this.#ports.clock.now())
   }
 

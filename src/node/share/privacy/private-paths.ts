@@ -3,7 +3,7 @@
  */
 import { dirname } from 'node:path'
 import { MultiMap } from '../../../base/multi-map.ts'
-import { containsReal } from '../share-refusals.ts'
+import { containsRealPath } from '../share-refusals.ts'
 import type { LedgerStore, PrivateArrival, PrivatePath } from './ports.ts'
 
 /** The suffix of a download that is saved beside an existing name. */
@@ -23,7 +23,7 @@ export class PrivatePaths {
   }
 
   load(): void {
-    for (const record of this.#store.writers()) this.#index('add', record)
+    for (const record of this.#store.activeDownloadPaths()) this.#index('add', record)
   }
 
   get(key: PathKey): PrivatePath | undefined {
@@ -31,13 +31,13 @@ export class PrivatePaths {
   }
 
   /** Returns the records of the unfinished downloads that are fetching a cid. */
-  expecting(cid: string): PrivateArrival[] {
+  downloadsFetching(cid: string): PrivateArrival[] {
     if (this.byDownload.size === 0) return []
     return this.#store.downloadsOf(cid).flatMap(download => this.byDownload.get(download))
   }
 
   /** The follows and unfinished downloads that may write at a real path. */
-  writersAt(path: string): PrivatePath[] {
+  downloadsWritingTo(path: string): PrivatePath[] {
     const writers: PrivatePath[] = []
     if (this.#follows.size + this.#byDestination.size === 0) return writers
     for (let at = path.normalize(); ; at = dirname(at)) {
@@ -52,7 +52,7 @@ export class PrivatePaths {
 
   /** The records at and below a real path. */
   within(folder: string): PrivatePath[] {
-    const writers = this.#writers.values().filter(({ path }) => containsReal(folder, path))
+    const writers = this.#writers.values().filter(({ path }) => containsRealPath(folder, path))
     return [...writers, ...this.#store.filePathsWithin(folder)]
   }
 
@@ -66,11 +66,11 @@ export class PrivatePaths {
     const { kind, download = '' } = record
     this.#store.deletePath(record)
     this.#unindex(record)
-    if (kind === 'download' && !this.byDownload.has(download)) this.#store.forgetExpected(download)
+    if (kind === 'download' && !this.byDownload.has(download)) this.#store.forgetExpectedCids(download)
   }
 
   addMissing(records: readonly PrivatePath[]): void {
-    this.#store.adopt({ files: [], paths: records })
+    this.#store.importRecords({ files: [], paths: records })
     for (const record of records)
       if (record.kind !== 'file' && this.get(record) === undefined) this.#index('add', record)
   }

@@ -36,7 +36,7 @@ function admitsReadersOf({ to, network }: SavedShare, outer: Outer): boolean {
  * are added to `keptOut`, so that they are not published when the restricted share is removed or another directory takes its
  * path.
  */
-export function restrictionFor(
+export function restrictedFolderPredicate(
   outer: Outer,
   all: Iterable<SavedShare>,
   onSaved?: () => void

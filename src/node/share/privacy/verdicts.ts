@@ -10,12 +10,12 @@ export type PrivacyVerdict = 'own' | 'released' | 'private' | LedgerGap
 
 export const RECEIVED_PRIVATELY = 'it was received privately'
 
-export const CONFIRM_WITH_DISK =
+export const UNMOUNTED_DISK_MESSAGE =
   'this share cannot be confirmed while a disk inside it is unmounted; mount the disk, check the withheld files, then run: p2pnode shares --confirm'
 
 const CONFIRM = 'check the withheld files with `p2pnode shares`, then run: p2pnode shares --confirm'
 
-export const WITHHELD = {
+export const WITHHELD_ERRORS = {
   private: {
     reason: 'received-privately',
     message: `${RECEIVED_PRIVATELY}; to share it: p2pnode share --with-private PATH`
@@ -33,12 +33,12 @@ export const WITHHELD = {
 /** Returns the error for a withheld file. Its advice names the share, so that following the advice confirms no other share. */
 export function withheldError(
   share: string,
-  verdict: keyof typeof WITHHELD
+  verdict: keyof typeof WITHHELD_ERRORS
 ): Pick<ShareError, 'message'> & { reason: Reason } {
-  const { reason, message } = WITHHELD[verdict]
+  const { reason, message } = WITHHELD_ERRORS[verdict]
   return { reason, message: verdict === 'private' ? message : `${message} ${share}` }
 }
 
-export function isWithheld(verdict: PrivacyVerdict): verdict is keyof typeof WITHHELD {
-  return verdict in WITHHELD
+export function isWithheld(verdict: PrivacyVerdict): verdict is keyof typeof WITHHELD_ERRORS {
+  return verdict in WITHHELD_ERRORS
 }

@@ -55,7 +55,7 @@ export class ShareRoot {
   }
 
   /** The root's real path, or the saved path until the root has been found. */
-  get real(): string {
+  get realPath(): string {
     return this.#metadata?.real ?? this.#saved.path
   }
 
@@ -109,7 +109,7 @@ export class ShareRoot {
   }
 
   /** Whether the current root directory has held files of the share. */
-  get hasHeldFiles(): boolean {
+  get hasContainedFiles(): boolean {
     return (
       this.#saved.born !== undefined && this.#metadata !== undefined && !this.isReplacement(this.#metadata)
     )

@@ -47,7 +47,7 @@ export class ShareWatching {
     return { warning: this.warning?.message ?? null, ...withReason(this.warning?.reason) }
   }
 
-  /** Records a full scan. The times are in ms, on the same clock as for `takeDue`. */
+  /** Records a full scan. The times are in ms, on the same clock as for `takePathsToRescan`. */
   onFullScan(begunAt: number, now: number): void {
     this.#fullScanAt = now
     this.#fullScanMs = now - begunAt
@@ -60,8 +60,8 @@ export class ShareWatching {
    *
    * @param rescanMs - the interval between two scans of the watched paths
    */
-  takeDue(now: number, rescanMs: number): string[] {
-    const unwatched = this.warning === undefined ? [] : this.#watch?.unwatched?.()
+  takePathsToRescan(now: number, rescanMs: number): string[] {
+    const unwatched = this.warning === undefined ? [] : this.#watch?.unwatchedPaths?.()
     const isDue = (since: number, tookMs: number, mode: keyof typeof INTERVAL_FACTOR): boolean => {
       const intervalMs = mode === 'watched' ? rescanMs : Math.min(rescanMs, POLL_MS)
       return (

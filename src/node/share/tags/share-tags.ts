@@ -93,7 +93,7 @@ export class ShareTags {
 
   #next(limit: number, after = this.#lastRowId): FileRow[] {
     const { id, tags } = this.#share.saved
-    return tags ? this.#ports.index.untagged(id, after, limit) : []
+    return tags ? this.#ports.index.untaggedRows(id, after, limit) : []
   }
 
   async #run(): Promise<void> {
@@ -106,7 +106,7 @@ export class ShareTags {
     }
     this.#running = undefined
     if (signal.aborted) return
-    if (this.#hasFailed) this.#retry.within(RETRY_MS)
+    if (this.#hasFailed) this.#retry.scheduleWithin(RETRY_MS)
     onProgress()
     this.resume()
   }

@@ -4,10 +4,10 @@
 import type { ComponentChildren } from 'preact'
 import { useEffect, useId, useRef, useState } from 'preact/hooks'
 import { avatarPath } from '../../ui/shapes.ts'
-import { isWide } from '../../ui/wide.ts'
+import { isWideViewport } from '../../ui/wide.ts'
 import { boxAround, LABEL_HEIGHT } from './labels.ts'
 import type { MapLayout, MapSize, Point } from './layout.ts'
-import { type Label, ringLabelY, type Text } from './names.ts'
+import { type Label, type LabelText, ringLabelY } from './names.ts'
 import { ringPath } from './paths.ts'
 import { mapStrings } from './words.ts'
 
@@ -15,7 +15,7 @@ const SEED = 2.4
 const canvasContext = document.createElement('canvas').getContext('2d') as CanvasRenderingContext2D
 
 /** Returns the rendered width of a label plus a little padding, in px. */
-export function widthOf({ name, rest }: Text): number {
+export function widthOf({ name, rest }: LabelText): number {
   const family = getComputedStyle(document.documentElement).fontFamily
   canvasContext.font = `650 14px ${family}`
   const first = canvasContext.measureText(name).width
@@ -37,10 +37,10 @@ export function useSize() {
     if (box.current !== null) observer.observe(box.current)
     return () => observer.disconnect()
   }, [])
-  return { box, size: { width, height, isNarrow: !isWide.value } satisfies MapSize }
+  return { box, size: { width, height, isNarrow: !isWideViewport.value } satisfies MapSize }
 }
 
-export function Chart({
+export function HopRingChart({
   title,
   size: { width, height },
   layout: { middle, rings, you },
@@ -57,7 +57,7 @@ export function Chart({
   layout: MapLayout
   labels: readonly Label[]
   /** The labels of the hop rings, innermost first. */
-  ringLabels?: readonly Text[]
+  ringLabels?: readonly LabelText[]
   /** The outermost ring that the query was allowed to reach, counted from 1. */
   lastReachedRing?: number
   /** This node's value, shown on its avatar. */

@@ -2,7 +2,7 @@
  * Reduces a query trace to as many nodes as the map can show. The remaining nodes collapse into one count per branch and ring.
  * Pure.
  */
-import type { QueryDelivery } from '../../../base/flood-plan.ts'
+import type { QueryDelivery } from '../../../base/flood-layout.ts'
 
 export interface CollapsedBranch extends QueryDelivery {
   /** The number of nodes that this map marker represents; 1 for a single node. */

@@ -4,17 +4,17 @@
  */
 
 import { useEffect, useMemo } from 'preact/hooks'
-import type { QueryDelivery } from '../../../base/flood-plan.ts'
+import type { QueryDelivery } from '../../../base/flood-layout.ts'
 import { isViewer } from '../../api/client.ts'
-import { downloads, isTransferring, peers, shownName, status } from '../../api/live.ts'
+import { downloads, isTransferring, peerDisplayName, peers, status } from '../../api/live.ts'
 import type { Flood } from '../../search/floods.ts'
 import { navigate } from '../../ui/routes.ts'
-import { Chart, useSize, widthOf } from './chart.tsx'
+import { HopRingChart, useSize, widthOf } from './chart.tsx'
 import { HOP_RINGS } from './collapse.ts'
-import { type MapLayout, type Mark, mapLayout } from './layout.ts'
-import { type Label, labelsFor, shortName, type Text } from './names.ts'
+import { type MapLayout, mapLayout, type NodeMarker } from './layout.ts'
+import { type Label, type LabelText, labelsFor, shortName } from './names.ts'
 import { arrowPath, crossPath, diamondPath, linesPath } from './paths.ts'
-import { hop, replayPosition } from './player.ts'
+import { completedHops, replayPosition } from './player.ts'
 import { duplicateDeliveries, frameAt, interpolate, wasReached } from './replay.ts'
 import { mapStrings } from './words.ts'
 
@@ -39,7 +39,7 @@ export function FloodChart({
   const { width, height, isNarrow } = size
   const layout = useMemo(() => mapLayout(me, copies, size), [me, copies, width, height, isNarrow])
   const names = nicknames(flood)
-  const textOf = ({ peer, hops, hits }: Mark): Text | undefined => {
+  const textOf = ({ peer, hops, hits }: NodeMarker): LabelText | undefined => {
     if (isNarrow && flood !== undefined) return hits > 0 ? { name: w.f.number(hits), rest: '' } : undefined
     const name = shortName(names.get(peer) ?? '')
     if (hits > 0) return { name, rest: w.files(hits) }
@@ -59,7 +59,7 @@ export function FloodChart({
   // A node's hit count is hidden until the replayed query has reached it.
   const visibleLabel = (label: Label): Label[] => {
     const mark = layout.marks.find(({ peer }) => peer === label.key)
-    if (mark === undefined || wasReached(mark, hop.value)) return [label]
+    if (mark === undefined || wasReached(mark, completedHops.value)) return [label]
     return mark.hops === 1 && !isNarrow ? [{ ...label, rest: '' }] : []
   }
   const reached = copies.filter(({ again }) => !again)
@@ -70,7 +70,7 @@ export function FloodChart({
   return (
     <figure class={isViewer.value ? 'chart' : 'chart browsable'} ref={box}>
       {width > 0 && (
-        <Chart
+        <HopRingChart
           title={title}
           size={size}
           layout={layout}
@@ -88,7 +88,7 @@ export function FloodChart({
         >
           <Marks layout={layout} names={names} isRest={flood === undefined} />
           {flood !== undefined && <MovingMessages layout={layout} />}
-        </Chart>
+        </HopRingChart>
       )}
     </figure>
   )
@@ -100,7 +100,7 @@ export function nicknames(flood: Flood | undefined): Map<string, string> {
 }
 
 /** Returns the ring labels, which show the TTL with which the query arrived at each ring. */
-function ringLabels(ttl: number, deepest: number, isNarrow: boolean): Text[] {
+function ringLabels(ttl: number, deepest: number, isNarrow: boolean): LabelText[] {
   const rings = Math.min(HOP_RINGS, deepest)
   return Array.from({ length: rings }, (_, i) => {
     const first = ttl - i
@@ -121,7 +121,7 @@ function Routes({
 }) {
   const duplicates = useMemo(() => duplicateDeliveries(layout, copies), [layout, copies])
   const { travelled, ahead, back } = frameAt(layout, isRest ? Number.POSITIVE_INFINITY : replayPosition.value)
-  const dropped = duplicates.filter(({ hops }) => hops <= hop.value)
+  const dropped = duplicates.filter(({ hops }) => hops <= completedHops.value)
   return (
     <>
       <path class="twice" d={linesPath(dropped)} />
@@ -143,7 +143,7 @@ function Marks({
   isRest: boolean
 }) {
   const w = mapStrings.value
-  const now = isRest ? Number.POSITIVE_INFINITY : hop.value
+  const now = isRest ? Number.POSITIVE_INFINITY : completedHops.value
   return (
     <>
       {marks.map(mark => {
@@ -155,7 +155,7 @@ function Marks({
               {w.f.number(count)}
             </text>
           )
-        const title = `${shownName({ peerId: peer, nickname: names.get(peer) })}${hits > 0 ? `, ${w.files(hits)}` : ''}`
+        const title = `${peerDisplayName({ peerId: peer, nickname: names.get(peer) })}${hits > 0 ? `, ${w.files(hits)}` : ''}`
         return isReached && hits > 0 ? (
           <path key={peer} d={diamondPath(mark, radius + 4)} class="has" data-peer={peer}>
             <title>{title}</title>

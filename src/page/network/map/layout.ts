@@ -2,7 +2,7 @@
  * Lays out the map: this node in the centre, each hop in its own ring, and a gap at the top for the ring labels. Single-pass and
  * deterministic. Pure.
  */
-import { floodPlan, type QueryDelivery } from '../../../base/flood-plan.ts'
+import { layOutFlood, type QueryDelivery } from '../../../base/flood-layout.ts'
 import { type CollapsedBranch, collapseTrace, HOP_RINGS } from './collapse.ts'
 
 export interface Point {
@@ -10,10 +10,10 @@ export interface Point {
   y: number
 }
 
-export interface Mark extends CollapsedBranch, Point {
+export interface NodeMarker extends CollapsedBranch, Point {
   radius: number
   /** The node that forwarded the query to this one. Undefined if the trace does not show it. */
-  parent: Mark | undefined
+  parent: NodeMarker | undefined
 }
 
 export interface HopRing {
@@ -25,8 +25,8 @@ export interface MapLayout {
   middle: Point
   /** The hop rings, innermost first. There are always three; a small network uses only the inner ones. */
   rings: HopRing[]
-  you: Mark
-  marks: Mark[]
+  you: NodeMarker
+  marks: NodeMarker[]
 }
 
 export interface MapSize {
@@ -73,7 +73,7 @@ export function mapLayout(origin: string, deliveries: readonly QueryDelivery[], 
   const ends = RING_EDGES[Math.min(HOP_RINGS, deepest) - 1] as readonly number[]
   const rings = ends.map(end => ({ rx: outer.rx * end, ry: outer.ry * end }))
 
-  const you: Mark = {
+  const you: NodeMarker = {
     peer: origin,
     from: origin,
     hops: 0,
@@ -84,8 +84,8 @@ export function mapLayout(origin: string, deliveries: readonly QueryDelivery[], 
     radius: size.isNarrow ? YOU_RADIUS.narrow : YOU_RADIUS.wide,
     parent: undefined
   }
-  const { positions } = floodPlan(origin, branches)
-  const byPeer = new Map<string, Mark>([[origin, you]])
+  const { positions } = layOutFlood(origin, branches)
+  const byPeer = new Map<string, NodeMarker>([[origin, you]])
   for (const branch of branches) {
     const angle = positions.get(branch.peer)?.angle ?? 0
     const direction = (GAP / 2 + (angle / (2 * Math.PI)) * (1 - GAP) - 0.25) * 2 * Math.PI
@@ -121,7 +121,7 @@ function depthOf(hops: number, deepest: number): number {
   )
 }
 
-function nearestDistance(mark: Mark, marks: readonly Mark[]): number {
+function nearestDistance(mark: NodeMarker, marks: readonly NodeMarker[]): number {
   return Math.min(
     Number.POSITIVE_INFINITY,
     ...marks.map(other => (other === mark ? Number.POSITIVE_INFINITY : distance(mark, other)))

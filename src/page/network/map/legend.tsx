@@ -5,10 +5,10 @@ import type { ComponentChildren } from 'preact'
 import { isViewer } from '../../api/client.ts'
 import { peers } from '../../api/live.ts'
 import { type Flood, MAX_TTL } from '../../search/floods.ts'
-import { text as lastSearch } from '../../search/search.ts'
-import { Wave } from '../../ui/parts.tsx'
+import { queryText as lastSearch } from '../../search/search.ts'
+import { ActivityIndicator } from '../../ui/parts.tsx'
 import { arrowPath, crossPath, diamondPath } from './paths.ts'
-import { hop } from './player.ts'
+import { completedHops } from './player.ts'
 import { isQuerying, queryError, queryNetwork } from './query.ts'
 import { mapStrings } from './words.ts'
 
@@ -65,7 +65,7 @@ function QueryForm({ flood }: { flood: Flood | undefined }) {
       <div role="status">
         {isQuerying.value && (
           <p>
-            <Wave /> {w.asking}
+            <ActivityIndicator /> {w.asking}
           </p>
         )}
         {queryError.value !== '' && <p class="trouble">{queryError.value}</p>}
@@ -93,7 +93,7 @@ function Hops({ flood: { visits, ttl, nodes } }: { flood: Flood }) {
       <tbody>
         {Array.from({ length: deepest }, (_, i) => {
           const atHop = first.filter(({ hops }) => hops === i + 1)
-          const isReached = hop.value > i
+          const isReached = completedHops.value > i
           const withHits = atHop.filter(({ hits }) => hits > 0).length
           return (
             <tr key={i}>

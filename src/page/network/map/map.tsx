@@ -2,7 +2,7 @@
  * The network map, which shows the nearby nodes and how a query spreads.
  */
 
-import { shownName, status } from '../../api/live.ts'
+import { peerDisplayName, status } from '../../api/live.ts'
 import type { Flood } from '../../search/floods.ts'
 import { BrowseLink } from '../../ui/browse-link.tsx'
 import { FloodChart, nicknames } from './flood-chart.tsx'
@@ -33,7 +33,7 @@ function TraceTable({ flood }: { flood: Flood }) {
   const w = mapStrings.value
   const names = nicknames(flood)
   const nameOf = (peer: string): string =>
-    peer === status.value?.peerId ? w.map.you : shownName({ peerId: peer, nickname: names.get(peer) })
+    peer === status.value?.peerId ? w.map.you : peerDisplayName({ peerId: peer, nickname: names.get(peer) })
   const first = flood.visits.filter(({ again }) => !again).toSorted((a, b) => a.hops - b.hops)
   return (
     <details class="in-words">

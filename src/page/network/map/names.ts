@@ -2,15 +2,15 @@
  * Decides which nodes get a label and where it goes. Pure; the caller supplies the function that measures text.
  */
 import { type Box, boxAround, LABEL_HEIGHT, placeLabels, type Segment } from './labels.ts'
-import type { MapLayout, MapSize, Mark } from './layout.ts'
+import type { MapLayout, MapSize, NodeMarker } from './layout.ts'
 
-export interface Text {
+export interface LabelText {
   /** The part of the label that is shown in bold. */
   name: string
   rest: string
 }
 
-export interface Label extends Text, Box {
+export interface Label extends LabelText, Box {
   key: string
 }
 
@@ -28,10 +28,10 @@ export const shortName = (name: string): string => {
 export function labelsFor(
   { you, middle, rings, marks }: MapLayout,
   { width, height, isNarrow }: MapSize,
-  textOf: (mark: Mark) => Text | undefined,
-  widthOf: (text: Text) => number
+  textOf: (mark: NodeMarker) => LabelText | undefined,
+  widthOf: (text: LabelText) => number
 ): Label[] {
-  const texts = new Map<string, Text>()
+  const texts = new Map<string, LabelText>()
   for (const mark of marks) {
     const text = textOf(mark)
     if (text !== undefined) texts.set(mark.peer, text)
@@ -47,7 +47,7 @@ export function labelsFor(
     mark.parent === undefined ? [] : [{ from: mark.parent, to: mark }]
   )
   const labels: Label[] = []
-  const addLabels = (wanted: ReadonlyMap<string, Text>): void => {
+  const addLabels = (wanted: ReadonlyMap<string, LabelText>): void => {
     const requests = byWeight.flatMap(mark => {
       const text = wanted.get(mark.peer)
       return text === undefined
@@ -56,7 +56,7 @@ export function labelsFor(
     })
     const within = { x: 0, y: 0, width, height }
     for (const [key, box] of placeLabels(requests, { taken: [...taken, ...labels], lines, within }))
-      labels.push({ key, ...box, ...(wanted.get(key) as Text) })
+      labels.push({ key, ...box, ...(wanted.get(key) as LabelText) })
   }
   addLabels(texts)
   // A label that did not fit may fit without its name.

@@ -3,7 +3,7 @@
  */
 import type { Segment } from './labels.ts'
 import type { HopRing, Point } from './layout.ts'
-import type { Frame } from './replay.ts'
+import type { ReplayFrame } from './replay.ts'
 
 const n = (value: number): string => value.toFixed(1)
 
@@ -21,7 +21,7 @@ export function crossPath({ x, y }: Point, radius = 4): string {
 }
 
 /** Returns a notched arrowhead with its tip at `at`. */
-export function arrowPath({ at, turn }: Frame['queries'][number], size = 12): string {
+export function arrowPath({ at, turn }: ReplayFrame['queries'][number], size = 12): string {
   const angle = (turn * Math.PI) / 180
   const corner = (along: number, across: number): string => {
     const x = at.x + along * Math.cos(angle) - across * Math.sin(angle)

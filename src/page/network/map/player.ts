@@ -20,7 +20,7 @@ export const isPlaying = signal(false)
 export const speed = signal<number>(1)
 export const replayEnd = computed(() => replayLength(shownFlood.value?.visits ?? []))
 /** The number of completed hops. Static parts of the map are redrawn only when it changes. */
-export const hop = computed(() => Math.floor(replayPosition.value))
+export const completedHops = computed(() => Math.floor(replayPosition.value))
 
 /** Matches if the user has turned off animations. */
 export const prefersReducedMotion = matchMedia('(prefers-reduced-motion: reduce)')
@@ -41,7 +41,7 @@ export function playOrPause(): void {
   })
 }
 
-export function goTo(flood: Flood | undefined, at: number): void {
+export function seekReplay(flood: Flood | undefined, at: number): void {
   batch(() => {
     isPlaying.value = false
     shownFlood.value = flood
@@ -52,7 +52,10 @@ export function goTo(flood: Flood | undefined, at: number): void {
 /** Steps one hop forward or back, stopping where the arrows are visible. */
 export function step(by: 1 | -1): void {
   const now = replayPosition.value - STEP_OFFSET
-  goTo(shownFlood.value, (by > 0 ? Math.floor(now + 0.001) + 1 : Math.ceil(now - 0.001) - 1) + STEP_OFFSET)
+  seekReplay(
+    shownFlood.value,
+    (by > 0 ? Math.floor(now + 0.001) + 1 : Math.ceil(now - 0.001) - 1) + STEP_OFFSET
+  )
 }
 
 /** Replays each new flood, and animates it while the map is open. */

@@ -7,8 +7,8 @@ import type { Hit } from '../../../node/api/api.ts'
 import { stream } from '../../api/client.ts'
 import { MAX_TTL, recordFlood } from '../../search/floods.ts'
 import { type Explanation, explain } from '../../ui/attempt.ts'
-import { divertInvitation } from '../../ui/invitation.ts'
-import { classifyInput } from '../../ui/typed.ts'
+import { classifyInput } from '../../ui/input-action.ts'
+import { openIfInvitation } from '../../ui/invitation.ts'
 import { words } from '../../words/words.ts'
 
 /** A high result limit, so that the search does not end after the first hits. */
@@ -18,7 +18,7 @@ export const isQuerying = signal(false)
 export const queryError = signal<Explanation>('')
 
 export async function queryNetwork(text: string, ttl: number): Promise<void> {
-  if (divertInvitation(text)) return
+  if (openIfInvitation(text)) return
   if (classifyInput(text).action === 'fetch') {
     queryError.value = words.value.notAQuery
     return

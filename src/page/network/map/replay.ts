@@ -1,11 +1,11 @@
 /**
  * Computes the frames of a flood's replay. A real flood takes milliseconds, so replay time is measured in hops. Pure.
  */
-import type { QueryDelivery } from '../../../base/flood-plan.ts'
+import type { QueryDelivery } from '../../../base/flood-layout.ts'
 import type { Segment } from './labels.ts'
-import { distance, type MapLayout, type Mark, type Point } from './layout.ts'
+import { distance, type MapLayout, type NodeMarker, type Point } from './layout.ts'
 
-export interface Frame {
+export interface ReplayFrame {
   /** The segments that the query has travelled. */
   travelled: Segment[]
   /** The segments that the query has yet to travel. */
@@ -26,10 +26,10 @@ export function replayLength(deliveries: readonly Pick<QueryDelivery, 'hops' | '
   return Math.max(1, ...deliveries.map(({ hops, hits }) => (hits > 0 ? 2 * hops : hops)))
 }
 
-export const wasReached = ({ hops }: Pick<Mark, 'hops'>, moment: number): boolean => hops <= moment
+export const wasReached = ({ hops }: Pick<NodeMarker, 'hops'>, moment: number): boolean => hops <= moment
 
-export function frameAt({ marks }: MapLayout, moment: number): Frame {
-  const frame: Frame = { travelled: [], ahead: [], queries: [], back: [], responses: [] }
+export function frameAt({ marks }: MapLayout, moment: number): ReplayFrame {
+  const frame: ReplayFrame = { travelled: [], ahead: [], queries: [], back: [], responses: [] }
   for (const mark of marks) {
     const { parent } = mark
     if (parent === undefined) continue
@@ -49,7 +49,7 @@ export function frameAt({ marks }: MapLayout, moment: number): Frame {
 }
 
 /** @param hopsTravelled - the number of hops that the response has travelled */
-function addResponse(frame: Frame, mark: Mark, hopsTravelled: number): void {
+function addResponse(frame: ReplayFrame, mark: NodeMarker, hopsTravelled: number): void {
   if (mark.hits === 0) return
   const lines: Segment[] = []
   for (let at = mark; at.parent !== undefined; at = at.parent) lines.push({ from: at, to: at.parent })

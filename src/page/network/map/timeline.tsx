@@ -3,11 +3,10 @@
  */
 
 import { type Flood, floods } from '../../search/floods.ts'
-import { SPAN_S, samples } from '../../transfers/rates.ts'
-import { isWide } from '../../ui/wide.ts'
+import { GRAPH_SPAN_S, samples } from '../../transfers/rates.ts'
+import { isWideViewport } from '../../ui/wide.ts'
 import { shortName } from './names.ts'
 import {
-  goTo,
   isPlaying,
   playOrPause,
   prefersReducedMotion,
@@ -15,6 +14,7 @@ import {
   replayEnd,
   replayPosition,
   SPEEDS,
+  seekReplay,
   shownFlood,
   speed,
   step
@@ -52,7 +52,7 @@ export function Timeline({ flood }: { flood: Flood }) {
         type="button"
         onClick={() => {
           shownFlood.value = latest
-          goTo(latest, replayEnd.value)
+          seekReplay(latest, replayEnd.value)
         }}
       >
         {w.backToNow}
@@ -66,7 +66,7 @@ function TimeAxis({ flood }: { flood: Flood }) {
   const { map: w } = mapStrings.value
   const latest = floods.value.at(-1) ?? flood
   const last = Math.max(Date.now(), latest.at + replayEnd.value * 1_000)
-  const first = last - SPAN_S * 1_000
+  const first = last - GRAPH_SPAN_S * 1_000
   const secondOf = (at: number): number => Math.max(0, (at - first) / 1_000)
   const seen = floods.value.filter(({ at }) => at >= first)
   const named = labelledFloods(seen, flood)
@@ -77,7 +77,7 @@ function TimeAxis({ flood }: { flood: Flood }) {
   const move = (second: number): void => {
     const at = first + second * 1_000
     const under = seen.findLast(each => each.at <= at) ?? seen[0] ?? flood
-    goTo(under, (at - under.at) / 1_000)
+    seekReplay(under, (at - under.at) / 1_000)
   }
   return (
     <div class="minutes-of">
@@ -85,22 +85,22 @@ function TimeAxis({ flood }: { flood: Flood }) {
         <button
           key={each.at}
           type="button"
-          class={secondOf(each.at) > SPAN_S / 2 ? 'link late' : 'link'}
+          class={secondOf(each.at) > GRAPH_SPAN_S / 2 ? 'link late' : 'link'}
           aria-current={each === flood}
-          style={{ insetInlineStart: `${(100 * secondOf(each.at)) / SPAN_S}%` }}
+          style={{ insetInlineStart: `${(100 * secondOf(each.at)) / GRAPH_SPAN_S}%` }}
           aria-label={each.text}
           onClick={() => replay(each)}
         >
           {named.includes(each) && <bdi>{shortName(each.text)}</bdi>}
         </button>
       ))}
-      <svg viewBox={`0 0 ${SPAN_S} 24`} preserveAspectRatio="none" aria-hidden="true">
+      <svg viewBox={`0 0 ${GRAPH_SPAN_S} 24`} preserveAspectRatio="none" aria-hidden="true">
         <path d={bars.join('')} />
       </svg>
       <input
         type="range"
         min="0"
-        max={SPAN_S}
+        max={GRAPH_SPAN_S}
         step="any"
         aria-label={w.moment}
         aria-valuetext={momentName(flood)}
@@ -124,7 +124,7 @@ function TimeAxis({ flood }: { flood: Flood }) {
 
 /** Returns the searches that get a label. Of searches that are close together only one does, preferably the one shown on the map. */
 function labelledFloods(seen: readonly Flood[], flood: Flood): Flood[] {
-  const minGapMs = (isWide.value ? LABEL_SPAN_S.wide : LABEL_SPAN_S.narrow) * 1_000
+  const minGapMs = (isWideViewport.value ? LABEL_SPAN_S.wide : LABEL_SPAN_S.narrow) * 1_000
   const named = seen.includes(flood) ? [flood] : []
   for (const each of seen.toReversed())
     if (named.every(({ at }) => Math.abs(at - each.at) > minGapMs)) named.push(each)

@@ -3,14 +3,14 @@
  */
 import { useMemo } from 'preact/hooks'
 import type { AggregateAnswer } from '../../../node/api/api.ts'
-import { peers, shownName, status } from '../../api/live.ts'
+import { peerDisplayName, peers, status } from '../../api/live.ts'
 import { floods } from '../../search/floods.ts'
-import { Chart, useSize, widthOf } from './chart.tsx'
+import { HopRingChart, useSize, widthOf } from './chart.tsx'
 import { nicknames } from './flood-chart.tsx'
 import { inferRoutes } from './infer-routes.ts'
 import { withoutOverlaps } from './labels.ts'
-import { type Mark, mapLayout } from './layout.ts'
-import { labelsFor, shortName, type Text } from './names.ts'
+import { mapLayout, type NodeMarker } from './layout.ts'
+import { type LabelText, labelsFor, shortName } from './names.ts'
 import { linesPath } from './paths.ts'
 import { mapStrings } from './words.ts'
 
@@ -34,7 +34,7 @@ export function ValueChart({ answer }: { answer: AggregateAnswer | undefined }) 
     const value = values.get(peer) ?? (answer === undefined ? '' : '?')
     return value.length > MAX_VALUE_LENGTH ? `${value.slice(0, MAX_VALUE_LENGTH - 1)}…` : value
   }
-  const textOf = ({ peer, hops }: Mark): Text | undefined => {
+  const textOf = ({ peer, hops }: NodeMarker): LabelText | undefined => {
     const name = isNarrow ? '' : shortName(names.get(peer) ?? '')
     return hops === 1 ? { name, rest: valueAt(peer) } : undefined
   }
@@ -42,8 +42,9 @@ export function ValueChart({ answer }: { answer: AggregateAnswer | undefined }) 
   const lines = layout.marks.flatMap(mark =>
     mark.parent === undefined ? [] : [{ from: mark.parent, to: mark }]
   )
-  const isSilent = (mark: Mark): boolean => answer !== undefined && !values.has(mark.peer)
-  const textAt = ({ peer, count }: Mark): string => (count > 1 ? `+${w.f.number(count)}` : valueAt(peer))
+  const isSilent = (mark: NodeMarker): boolean => answer !== undefined && !values.has(mark.peer)
+  const textAt = ({ peer, count }: NodeMarker): string =>
+    count > 1 ? `+${w.f.number(count)}` : valueAt(peer)
   const texts = withoutOverlaps(
     layout.marks
       .filter(({ hops, count }) => hops > 1 || count > 1)
@@ -53,7 +54,7 @@ export function ValueChart({ answer }: { answer: AggregateAnswer | undefined }) 
   return (
     <figure class="chart" ref={box}>
       {width > 0 && (
-        <Chart
+        <HopRingChart
           title={answer === undefined ? w.map.restPicture(neighbours.length) : w.map.values(values.size)}
           size={size}
           layout={layout}
@@ -69,7 +70,7 @@ export function ValueChart({ answer }: { answer: AggregateAnswer | undefined }) 
         >
           {layout.marks.map(mark => {
             const { peer, x, y, radius } = mark
-            const title = `${shownName({ peerId: peer, nickname: names.get(peer) })}: ${values.get(peer) ?? w.map.noValue}`
+            const title = `${peerDisplayName({ peerId: peer, nickname: names.get(peer) })}: ${values.get(peer) ?? w.map.noValue}`
             if (!isText.has(peer))
               return (
                 <circle key={peer} cx={x} cy={y} r={radius} class={isSilent(mark) ? 'waiting' : 'asked'}>
@@ -83,7 +84,7 @@ export function ValueChart({ answer }: { answer: AggregateAnswer | undefined }) 
               </text>
             )
           })}
-        </Chart>
+        </HopRingChart>
       )}
       {layout.marks.some(({ parent }) => parent === undefined) && <figcaption>{w.map.unknownWay}</figcaption>}
     </figure>

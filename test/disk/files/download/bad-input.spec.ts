@@ -7,7 +7,7 @@ import { execFileSync } from 'node:child_process'
 import { chmod, mkdir, symlink, truncate, utimes, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:net'
 import { safeName } from '../../../../src/adapters/files/index.ts'
-import { safe } from '../../../../src/cli/render/safe-text.ts'
+import { escapeForTerminal } from '../../../../src/cli/render/safe-text.ts'
 import { ManifestVerifier } from '../../../../src/content/index.ts'
 import { eventually } from '../../../../src/testnet/eventually.ts'
 import { decodePage, encodePage } from '../../../../src/wire/page.ts'
@@ -59,7 +59,7 @@ describe('Sharing with bad input', () => {
         !/[\p{Cc}/\\:*?"<>|\u202e]/u.test(made) && !/[. ]$/.test(made) && Buffer.byteLength(made) <= 255
       )
       assert.ok(!/^(con|aux)(\.|$)/i.test(made))
-      assert.ok(!/[\p{Cc}\u202e]/u.test(safe(name)))
+      assert.ok(!/[\p{Cc}\u202e]/u.test(escapeForTerminal(name)))
     })
   }
 
@@ -170,7 +170,7 @@ describe('Sharing with bad input', () => {
     await net.folder.write('s/.p2pignore', 'huge')
     await net.until(() => net.shares.list()[0]!.files === 0)
     // Workers exit after an idle period.
-    await eventually(() => net.pool.threads === 0)
+    await eventually(() => net.pool.threadCount === 0)
   })
 
   it('continues when the clock jumps forwards or backwards', async () => {

@@ -4,13 +4,13 @@ import fs from 'node:fs'
 import { move, remove, replace } from '../../../../src/adapters/files/download/change-file.ts'
 import { stampOf } from '../../../../src/adapters/files/download/stamp.ts'
 import { fileSwapperIn } from '../../../../src/adapters/os/swap-files.ts'
-import type { OldFile } from '../../../../src/node/download/download-ports.ts'
+import type { ReplacedFile } from '../../../../src/node/download/download-ports.ts'
 import { replaceBuiltin, stopPretending } from '../../../support/pretend.ts'
 import { SAVES, save } from '../../../support/saves.ts'
 import { type TemporaryFolder, temporaryFolder } from '../temporary.ts'
 
 const NFS = 0x6969
-const CHANGES: Record<string, (path: string, old: OldFile) => unknown> = {
+const CHANGES: Record<string, (path: string, old: ReplacedFile) => unknown> = {
   replaced: (path, old) => replace(`${path}.new`, path, old),
   'replaced by a moved file': (path, replaces) => move(`${path}.new`, path, { replaces }),
   moved: (path, expected) => move(path, `${path}.moved`, { expected }),
@@ -18,7 +18,7 @@ const CHANGES: Record<string, (path: string, old: OldFile) => unknown> = {
   deleted: (path, old) => remove(path, old)
 }
 
-async function examined(folder: TemporaryFolder): Promise<[string, OldFile]> {
+async function examined(folder: TemporaryFolder): Promise<[string, ReplacedFile]> {
   const path = await folder.write('a', 'old')
   await folder.write('a.new', 'new')
   fs.utimesSync(path, 1e9, 1e9)

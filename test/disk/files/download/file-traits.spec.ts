@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { stat } from 'node:fs/promises'
 import { diskPartFiles } from '../../../../src/adapters/files/index.ts'
 import { sha256 } from '../../../../src/content/index.ts'
-import type { FileTraits } from '../../../../src/wire/file-message.ts'
+import type { FileAttributes } from '../../../../src/wire/file-message.ts'
 import { requires } from '../../../support/platform.ts'
 import { temporaryFolder } from '../temporary.ts'
 
@@ -15,7 +15,7 @@ describe('the modification time and executable bit of a download', () => {
   after(() => files.stop())
 
   const writers: Array<
-    [name: string, save: (target: string, bytes: Buffer, traits: FileTraits) => Promise<unknown>]
+    [name: string, save: (target: string, bytes: Buffer, traits: FileAttributes) => Promise<unknown>]
   > = [
     [
       'a small file',
@@ -31,7 +31,7 @@ describe('the modification time and executable bit of a download', () => {
     ]
   ]
   const cases: Array<
-    [what: string, content: string, traits: FileTraits, isOld: boolean, isProgram: boolean]
+    [what: string, content: string, traits: FileAttributes, isOld: boolean, isProgram: boolean]
   > = [
     [
       'keeps its modification time and executable bit',

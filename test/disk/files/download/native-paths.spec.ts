@@ -4,7 +4,7 @@ import { syncBuiltinESMExports } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join, parse, sep } from 'node:path'
 import { mock } from 'node:test'
-import { makeFolder } from '../../../../src/adapters/files/common/sync-folder.ts'
+import { ensureFolderDurably } from '../../../../src/adapters/files/common/sync-folder.ts'
 import { diskPartFiles } from '../../../../src/adapters/files/index.ts'
 import { destinationOf } from '../../../../src/node/download/destination.ts'
 import { CID } from '../../../support/api-samples.ts'
@@ -27,7 +27,7 @@ describe('the destination of a download', () => {
     const mkdir = mock.method(fs, 'mkdir', () => Promise.reject(new Error('EPERM')))
     syncBuiltinESMExports()
     try {
-      assert.equal(await makeFolder(root), undefined)
+      assert.equal(await ensureFolderDurably(root), undefined)
     } finally {
       mkdir.mock.restore()
       syncBuiltinESMExports()

@@ -46,7 +46,7 @@ describe('HashPool', () => {
     }
     assert.equal(progress.length, 3)
     assert.equal(pool.bytesHashed, bytes.length)
-    assert.equal(pool.threads, 2)
+    assert.equal(pool.threadCount, 2)
   })
 
   it('hashes many small files', async () => {
@@ -101,7 +101,7 @@ describe('HashPool', () => {
     const hashing = assert.rejects(pool.hash(file, { signal }), NodeError)
     await pool.stop()
     await hashing
-    assert.equal(pool.threads, 0)
+    assert.equal(pool.threadCount, 0)
   })
 
   describe('while yielding to interactive work', () => {

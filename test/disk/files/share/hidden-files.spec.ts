@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { mkdir } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { Scanner } from '../../../../src/adapters/files/index.ts'
-import type { ListHidden } from '../../../../src/adapters/files/share/hidden-files.ts'
+import type { HiddenFileLister } from '../../../../src/adapters/files/share/hidden-files.ts'
 import type { ScanOptions } from '../../../../src/node/share/share-ports.ts'
 import { IS_WINDOWS } from '../../../support/platform.ts'
 import { type TemporaryFolder, temporaryFolder } from '../temporary.ts'
@@ -46,7 +46,7 @@ describe('files with the hidden attribute', () => {
     const names = Array.from({ length: 30 }, (_, i) => `${i}/file`)
     for (const name of names) await folder.write(name)
     let listings = 0
-    const list: ListHidden = async () => {
+    const list: HiddenFileLister = async () => {
       listings++
       return []
     }

@@ -4,7 +4,7 @@ import fs, { closeSync, openSync, writeSync } from 'node:fs'
 import { appendFile, chmod, mkdir, rename, rm } from 'node:fs/promises'
 import { Watcher } from '../../../../src/adapters/files/index.ts'
 import { FolderWatches } from '../../../../src/adapters/files/share/folder-watches.ts'
-import { networkDisk } from '../../../../src/adapters/files/share/network-disk.ts'
+import { linuxNetworkDiskType } from '../../../../src/adapters/files/share/network-disk.ts'
 import { requires } from '../../../support/platform.ts'
 import { replaceBuiltin, stopPretending } from '../../../support/pretend.ts'
 import { type TemporaryFolder, temporaryFolder } from '../temporary.ts'
@@ -41,7 +41,7 @@ async function watched(
   } finally {
     await watch.close()
   }
-  assert.equal(watcher.folders, 0)
+  assert.equal(watcher.folderCount, 0)
 }
 
 describe('Watcher', () => {
@@ -125,7 +125,7 @@ describe('Watcher', () => {
     for (const path of ['.git/x', 'private/x', 'open/x']) await folder.write(path)
     await folder.write('.p2pignore', 'private')
     await watched(folder, async (reported, watcher) => {
-      if (process.platform === 'linux') assert.equal(watcher.folders, 2)
+      if (process.platform === 'linux') assert.equal(watcher.folderCount, 2)
       await folder.write('.p2pignore', '')
       await reported.until(undefined)
       await folder.write('private/y')
@@ -145,10 +145,10 @@ describe('Watcher', () => {
 
   it('distinguishes a network disk from a local drive mounted through FUSE', () => {
     const fuse = 0x65735546
-    assert.equal(networkDisk(fuse, 0x2a), 'FUSE')
-    assert.equal(networkDisk(fuse, 0x811), undefined)
-    assert.equal(networkDisk(0xff534d42, 0x2a), 'SMB')
-    assert.equal(networkDisk(0xef53, 0x811), undefined)
+    assert.equal(linuxNetworkDiskType(fuse, 0x2a), 'FUSE')
+    assert.equal(linuxNetworkDiskType(fuse, 0x811), undefined)
+    assert.equal(linuxNetworkDiskType(0xff534d42, 0x2a), 'SMB')
+    assert.equal(linuxNetworkDiskType(0xef53, 0x811), undefined)
   })
 
   it('watches a single file, even after another file replaces it', async () => {
@@ -160,13 +160,13 @@ describe('Watcher', () => {
       await watcher.watch(file, reported.listener),
       await watcher.watch(await folder.write('b'), () => {})
     ]
-    assert.equal(watcher.folders, 1)
+    assert.equal(watcher.folderCount, 1)
     await rename(await folder.write('c'), file)
     await reported.until('')
     await appendFile(file, 'x')
     await reported.until('')
     for (const watch of watches) await watch.close()
-    assert.equal(watcher.folders, 0)
+    assert.equal(watcher.folderCount, 0)
   })
 })
 

@@ -7,7 +7,7 @@ import { MAX_LOGIN_ATTEMPTS } from '../../../../src/adapters/http/accounts/accou
 import { Passwords } from '../../../../src/adapters/http/accounts/passwords.ts'
 import { Accounts, buildApi, Sessions } from '../../../../src/adapters/http/index.ts'
 import type { Api } from '../../../../src/adapters/http/operations.ts'
-import { MAX_SESSIONS, MAX_USER_SESSIONS } from '../../../../src/adapters/http/page/sessions.ts'
+import { MAX_OWNER_SESSIONS, MAX_USER_SESSIONS } from '../../../../src/adapters/http/page/sessions.ts'
 import { FakeNode } from '../../../support/fake-node.ts'
 
 const TOKEN = 'a-token'
@@ -133,7 +133,7 @@ describe('accounts', () => {
     const { code } = (await asOwner('POST', '/login/codes')).json()
     const owner = (await api.inject({ method: 'POST', url: '/api/v1/login', payload: { code } })).json().token
     const tokens: string[] = []
-    for (let i = 0; i < MAX_SESSIONS + 1; i++) tokens.push((await login('ana', PASSWORD)).json().token)
+    for (let i = 0; i < MAX_OWNER_SESSIONS + 1; i++) tokens.push((await login('ana', PASSWORD)).json().token)
     assert.equal(await status(owner), 200)
     const statuses = await Promise.all(tokens.map(status))
     assert.equal(statuses.filter(code => code === 200).length, MAX_USER_SESSIONS)

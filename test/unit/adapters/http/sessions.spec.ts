@@ -4,7 +4,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { buildApi, Sessions, SessionsFile } from '../../../../src/adapters/http/index.ts'
 import type { Api } from '../../../../src/adapters/http/operations.ts'
-import { CODE_MS, MAX_SESSIONS, SESSION_MS } from '../../../../src/adapters/http/page/sessions.ts'
+import {
+  LOGIN_CODE_TTL_MS,
+  MAX_OWNER_SESSIONS,
+  SESSION_TTL_MS
+} from '../../../../src/adapters/http/page/sessions.ts'
 import { CID } from '../../../support/api-samples.ts'
 import { FakeNode } from '../../../support/fake-node.ts'
 import { IS_WINDOWS } from '../../../support/platform.ts'
@@ -46,7 +50,7 @@ describe('sessions of the page', () => {
 
   it('reject an expired or unknown login code', async () => {
     const { code } = (await post('/login/codes', TOKEN)).json()
-    now += CODE_MS
+    now += LOGIN_CODE_TTL_MS
     assert.equal((await post('/login', undefined, { code })).statusCode, 401)
     assert.equal((await post('/login', undefined, { code: 'guessed' })).statusCode, 401)
   })
@@ -64,23 +68,23 @@ describe('sessions of the page', () => {
     assert.equal(await status(token), 401)
     assert.equal((await api.inject({ url: path })).statusCode, 401)
     assert.equal(await status(other), 200)
-    now += SESSION_MS
+    now += SESSION_TTL_MS
     assert.equal(await status(other), 401)
     assert.equal(await status(TOKEN), 200)
   })
 
   it('are limited in number, evicting the oldest', async () => {
     const first = await login()
-    for (let i = 0; i < MAX_SESSIONS; i++) await login()
+    for (let i = 0; i < MAX_OWNER_SESSIONS; i++) await login()
     assert.equal(await status(first), 401)
-    assert.equal(sessions.hashes.length, MAX_SESSIONS)
+    assert.equal(sessions.hashes.length, MAX_OWNER_SESSIONS)
   })
 
   it('persist across restarts, as hashes in a file that only its owner can read', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'p2pnode-sessions-'))
     try {
       const earlier = await Sessions.open(new SessionsFile(folder))
-      const { token } = await earlier.login(earlier.newCode())
+      const { token } = await earlier.login(earlier.newLoginCode())
       const path = join(folder, 'sessions.json')
       if (!IS_WINDOWS) assert.equal((await stat(path)).mode & 0o777, 0o600)
       assert.ok(!(await readFile(path, 'utf8')).includes(token))

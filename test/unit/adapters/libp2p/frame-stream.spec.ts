@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { mock } from 'node:test'
-import { frame, isMalformed, StreamError } from '../../../../src/adapters/libp2p/streams.ts'
+import { encodeFrame, isMalformed, StreamError } from '../../../../src/adapters/libp2p/streams.ts'
 import { eventually } from '../../../../src/testnet/index.ts'
 import { closePairs, MAX_FRAME_BYTES, pair } from './stream-pair.ts'
 
@@ -26,7 +26,7 @@ describe('FrameStream', () => {
     it(`reassembles frames that arrive in chunks of ${piece} bytes, with raw bytes between the frames`, async () => {
       const [far, near] = await pair()
       const raw = bytes(300)
-      const all = Buffer.concat(sizes.flatMap(size => [frame(bytes(size)), raw]))
+      const all = Buffer.concat(sizes.flatMap(size => [encodeFrame(bytes(size)), raw]))
       // Only the first 2,000 bytes are sent in small chunks.
       const count = piece < 100_000 ? 2_000 : all.length
       for (let at = 0; at < count; at += piece) far.send(all.subarray(at, Math.min(count, at + piece)))
@@ -42,7 +42,7 @@ describe('FrameStream', () => {
 
   it('reads several frames from one chunk in order', async () => {
     const [far, near] = await pair()
-    far.send(Buffer.concat([1, 0, 3].map(size => frame(bytes(size)))))
+    far.send(Buffer.concat([1, 0, 3].map(size => encodeFrame(bytes(size)))))
     assert.deepEqual([(await near.read())?.length, (await near.read())?.length], [1, 0])
     assert.equal((await near.read())?.length, 3)
   })
@@ -66,7 +66,7 @@ describe('FrameStream', () => {
   it('reports a stream that ends within a frame or raw read as truncated', async () => {
     for (const partial of [[0x80], [5], [5, 1, 2]]) {
       const [far, near] = await pair()
-      far.send(frame(bytes(2)))
+      far.send(encodeFrame(bytes(2)))
       far.send(Uint8Array.from(partial))
       await far.close()
       assert.equal((await near.read())?.length, 2)

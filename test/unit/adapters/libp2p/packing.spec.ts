@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
 import { hash } from 'node:crypto'
-import { pack, unpack } from '../../../../src/adapters/libp2p/transfer/packing.ts'
+import { compressResponses, decompressResponses } from '../../../../src/adapters/libp2p/transfer/packing.ts'
 
 const noise = (bytes: number) =>
   hash('shake256', 'noise', { outputEncoding: 'buffer', outputLength: bytes }) as Buffer
 
 describe('compression of responses', () => {
   it('is skipped for random bytes', async () => {
-    assert.equal(await pack(1, [noise(30), noise(500_000)]), undefined)
+    assert.equal(await compressResponses(1, [noise(30), noise(500_000)]), undefined)
   })
 
   for (const [what, parts] of Object.entries({
@@ -18,8 +18,8 @@ describe('compression of responses', () => {
   }))
     it(`is used for ${what}`, async () => {
       const original = Buffer.concat(parts)
-      const packed = await pack(1, parts)
+      const packed = await compressResponses(1, parts)
       assert.ok(packed !== undefined)
-      assert.ok(original.equals(await unpack(packed[1]!, original.length)))
+      assert.ok(original.equals(await decompressResponses(packed[1]!, original.length)))
     })
 })

@@ -23,7 +23,7 @@ async function servedCatalog(count: number) {
   const requests: CatalogMessage['type'][] = []
   const links: CatalogLinks = {
     neighbours: () => [ANA],
-    hasLibrary: () => true,
+    servesLibraryProtocol: () => true,
     push: async () => {},
     request: (_to, message, signal) => {
       requests.push(message.type)
@@ -127,7 +127,7 @@ describe('readPages', () => {
     const chosen = own.pageList()?.hashes.slice(1) ?? []
     const pages: string[][] = []
     const result = await read(links, {
-      choose: hashes => hashes.slice(1),
+      selectPages: hashes => hashes.slice(1),
       onPage: (hash, entries) => pages.push([hash, pageHash(encodePage(entries))])
     })
     assert.deepEqual([result.head?.files, result.isWhole], [600, true])
@@ -139,7 +139,10 @@ describe('readPages', () => {
 
   it('reports a chosen page that the peer no longer has', async () => {
     const { links } = await servedCatalog(3)
-    const { isWhole } = await read(links, { choose: () => ['00'.repeat(32)], onPage: () => assert.fail() })
+    const { isWhole } = await read(links, {
+      selectPages: () => ['00'.repeat(32)],
+      onPage: () => assert.fail()
+    })
     assert.equal(isWhole, false)
   })
 })

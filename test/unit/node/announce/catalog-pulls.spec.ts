@@ -45,7 +45,7 @@ async function puller(
   )
   const links: CatalogLinks = {
     neighbours: () => Object.keys(senders),
-    hasLibrary: () => true,
+    servesLibraryProtocol: () => true,
     push: async () => {},
     request: (to, message) => (senders[to] as RequestHandler)(message),
     serve: (_server: CatalogServer | undefined) => {}
@@ -57,7 +57,7 @@ async function puller(
     opener: new HeadOpener(fakeSeal(SELF)),
     links,
     clock,
-    onLaterHead: (later, sender) => known.onHead(later, 1, sender, NOW),
+    onNewerHead: (later, sender) => known.onHead(later, 1, sender, NOW),
     onChange: provider => changed.push(provider),
     onError: error => errors.push(error)
   })
@@ -186,7 +186,7 @@ describe('CatalogPulls', () => {
     }))
     await node.pull()
     assert.deepEqual([node.changed, node.known.pageList(ANA)], [[], undefined])
-    assert.deepEqual(node.known.notices(peer('cleo'), 0, NOW).heads, [])
+    assert.deepEqual(node.known.headNotices(peer('cleo'), 0, NOW).heads, [])
 
     isAnaUp = true
     await node.clock.advance(60_000)
@@ -242,7 +242,7 @@ describe('CatalogPulls', () => {
         opener,
         links,
         clock,
-        onLaterHead: () => {},
+        onNewerHead: () => {},
         onChange: () => {},
         onError: assert.ifError
       })
@@ -273,10 +273,10 @@ describe('CatalogPulls of many providers', () => {
       for (const neighbour of neighbours) known.onHead(signed, 1, neighbour, NOW)
     }
     let choices = 0
-    const { wanted } = known
-    known.wanted = skip => {
+    const { pendingPulls } = known
+    known.pendingPulls = skip => {
       choices++
-      return wanted.call(known, skip)
+      return pendingPulls.call(known, skip)
     }
     const requested: Array<{ to: string; provider: string }> = []
     const clock = new ManualClock(NOW)
@@ -291,7 +291,7 @@ describe('CatalogPulls of many providers', () => {
         }
       },
       clock,
-      onLaterHead: () => {},
+      onNewerHead: () => {},
       onChange: () => {},
       onError: error => assert.fail(String(error))
     })

@@ -36,7 +36,7 @@ async function isolatedNode(options: Partial<CatalogSyncInit> = {}) {
     seal: fakeSeal(SELF),
     links: {
       neighbours: () => NEIGHBOURS.map(peer),
-      hasLibrary: () => true,
+      servesLibraryProtocol: () => true,
       push: async () => {},
       request: async function* () {},
       serve: given => {
@@ -57,7 +57,7 @@ async function isolatedNode(options: Partial<CatalogSyncInit> = {}) {
     lastSeq: 0,
     ...options
   })
-  pages.onChanged = count => sync.onChanged(count)
+  pages.onChanged = count => sync.onOwnEntriesChanged(count)
   await sync.start(new AbortController().signal)
   const heads = () =>
     Promise.all(
@@ -205,7 +205,7 @@ describe('CatalogSync', () => {
   describe('listing state', () => {
     async function withShares(first: ListingState, options: Partial<CatalogSyncInit> = {}) {
       let listing = first
-      const node = await isolatedNode({ listing: () => listing, ...options })
+      const node = await isolatedNode({ listingState: () => listing, ...options })
       return Object.assign(node, {
         async become(next: ListingState, ms: number) {
           listing = next
@@ -265,7 +265,7 @@ describe('CatalogSync', () => {
       await node.become('scanning', 1_000)
       node.pages.change(entries(999), [])
       node.pages.change([], [first])
-      node.sync.onChanged(1, true)
+      node.sync.onOwnEntriesChanged(1, true)
       await node.clock.advance(600)
       assert.equal((await node.listings()).at(-1), '999 scanning')
     })

@@ -19,11 +19,11 @@ function pusher(mesh: string[] = [], { hasLibrary = false, count = HEADS } = {})
   const lasts: number[] = []
   const forwardedFlags: boolean[] = []
   const heads = Array.from({ length: count }, () => ({ envelope: Uint8Array.of(1), hops: 1 }))
-  const own = { current: { head: { seq: 7 }, envelope: Uint8Array.of(2) } }
+  const own = { currentHead: { head: { seq: 7 }, envelope: Uint8Array.of(2) } }
   const pushes = new HeadPushes({
     own: own as unknown as OwnCatalog,
     known: {
-      notices: (
+      headNotices: (
         _peer: string,
         sentVersion: number,
         _now: number,
@@ -38,7 +38,7 @@ function pusher(mesh: string[] = [], { hasLibrary = false, count = HEADS } = {})
     } as unknown as KnownCatalog,
     links: {
       neighbours: () => (isConnected ? ['ann'] : []),
-      hasLibrary: () => hasLibrary,
+      servesLibraryProtocol: () => hasLibrary,
       push: async (_peer: string, message: CatalogMessage) => {
         pushed.push(message.type === 'heads' ? message.heads.length : 0)
         if (message.type === 'heads' && message.last) lasts.push(pushed.length)
@@ -93,7 +93,7 @@ describe('HeadPushes', () => {
   ]) {
     it(name, async () => {
       const { clock, pushes, lasts, own, stopping, change } = pusher([], options)
-      Object.assign(own, { current: undefined })
+      Object.assign(own, { currentHead: undefined })
       pushes.start(stopping.signal)
       await clock.advance(0)
       change()
@@ -131,7 +131,7 @@ describe('HeadPushes', () => {
     assert.equal(forwardedFlags[0], false)
     assert.equal(forwardedFlags.at(-1), true)
     pushed.length = 0
-    own.current.head.seq = 8
+    own.currentHead.head.seq = 8
     pushes.onPublished(8, ['ann'])
     change()
     await clock.advance(50)
@@ -143,11 +143,11 @@ describe('HeadPushes', () => {
 
   it('pushes its first head directly even if the topic delivers it, and leaves later heads to the topic', async () => {
     const { clock, pushes, pushed, own, stopping, change } = pusher(['ann'])
-    const { current } = own
-    Object.assign(own, { current: undefined })
+    const current = own.currentHead
+    Object.assign(own, { currentHead: undefined })
     pushes.start(stopping.signal)
     await clock.advance(0)
-    own.current = current
+    own.currentHead = current
     for (const seq of [7, 8]) {
       current.head.seq = seq
       pushes.onPublished(seq, ['ann'])

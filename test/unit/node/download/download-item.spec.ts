@@ -3,7 +3,7 @@ import { decodeRecord, encodeRecord } from '../../../../src/adapters/files/downl
 import { DownloadItem } from '../../../../src/node/download/download-item.ts'
 import type { DownloadsOptions } from '../../../../src/node/download/download-ports.ts'
 import { DownloadView } from '../../../../src/node/download/download-view.ts'
-import { diskFaultOf } from '../../../../src/node/download/wait-for-download.ts'
+import { diskErrorOf } from '../../../../src/node/download/wait-for-download.ts'
 import { CID } from '../../../support/api-samples.ts'
 
 /** Returns a download loaded from a stored record with these fields. */
@@ -38,8 +38,8 @@ describe('the reason of a failed download', () => {
       error: 'no room',
       reason: 'disk-full'
     })
-    assert.equal(diskFaultOf(item).reason, 'disk-full')
-    item.reopen()
+    assert.equal(diskErrorOf(item).reason, 'disk-full')
+    item.requeue()
     assert.equal('reason' in JSON.parse(encodeRecord(item.record)), false)
   })
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
-import { continuesHistory, FIRST_RUN } from '../../../../src/node/follow/history.ts'
+import { continuesHistory, FIRST_RUN_ID } from '../../../../src/node/follow/history.ts'
 import { OwnHistory, type SavedHistory } from '../../../../src/node/follow/own-history.ts'
 import type { FolderVersion, HistoryPoint } from '../../../../src/wire/follow-message.ts'
 
@@ -30,7 +30,7 @@ describe('OwnHistory', () => {
   it('continues the history of an earlier release, and survives any number of restarts without changes', async () => {
     const first = await start().record('s', 'a', 10)
     assert.deepEqual(
-      [5, 6].map(seq => knows(first, [{ run: FIRST_RUN, seq }])),
+      [5, 6].map(seq => knows(first, [{ run: FIRST_RUN_ID, seq }])),
       [true, false]
     )
     for (let seq = 11; seq < 60; seq++) await start().record('s', 'a', seq)

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { generateKeyPair } from '@libp2p/crypto/keys'
-import { EnvelopeSeal, FOLDER_VERSION } from '../../../../src/adapters/libp2p/announce/envelope.ts'
+import { EnvelopeSeal, FOLDER_VERSION_ENVELOPE } from '../../../../src/adapters/libp2p/announce/envelope.ts'
 import { OwnVersions } from '../../../../src/node/follow/own-versions.ts'
-import { collapseMarks, pathHash } from '../../../../src/node/placed/marks.ts'
+import { collapseUnreadablePaths, pathHash } from '../../../../src/node/placed/marks.ts'
 import { completeClock } from '../../../../src/node/timing/system-clock.ts'
 import {
   decodeFollowMessage,
@@ -12,7 +12,7 @@ import {
 import { MAX_FOLLOWED_PATH_BYTES, MAX_UNREADABLE_PATHS } from '../../../../src/wire/limits.ts'
 import { CID } from '../../../support/api-samples.ts'
 
-const seal = new EnvelopeSeal(await generateKeyPair('Ed25519'), FOLDER_VERSION)
+const seal = new EnvelopeSeal(await generateKeyPair('Ed25519'), FOLDER_VERSION_ENVELOPE)
 const paths = (count: number, folder = ''): string[] =>
   Array.from({ length: count }, (_, i) => `${folder}${i}`)
 
@@ -29,7 +29,7 @@ describe('a restricted share whose versions are delayed by a recovery', () => {
     seqStore: { load: async () => 0, save: async () => {} },
     history: {} as never,
     forwardableVersion: () => undefined,
-    isDelayed: () => true,
+    withholdsVersions: () => true,
     safeName: name => name,
     clock: completeClock({ now: () => 1 })
   })
@@ -82,7 +82,7 @@ describe('the unreadable-path marks of a version', () => {
   })
 
   it('are collapsed no further than necessary', () => {
-    assert.deepEqual(collapseMarks([...paths(3, 'a/b/'), 'a/c/d', 'e'], 3), ['a/c/d', 'e', 'a/b'])
-    assert.equal(collapseMarks(paths(4), 3), undefined)
+    assert.deepEqual(collapseUnreadablePaths([...paths(3, 'a/b/'), 'a/c/d', 'e'], 3), ['a/c/d', 'e', 'a/b'])
+    assert.equal(collapseUnreadablePaths(paths(4), 3), undefined)
   })
 })

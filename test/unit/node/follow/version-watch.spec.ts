@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { generateKeyPair } from '@libp2p/crypto/keys'
 import type { PrivateKey } from '@libp2p/interface'
 import { peerIdFromPrivateKey } from '@libp2p/peer-id'
-import { EnvelopeSeal, FOLDER_VERSION } from '../../../../src/adapters/libp2p/announce/envelope.ts'
+import { EnvelopeSeal, FOLDER_VERSION_ENVELOPE } from '../../../../src/adapters/libp2p/announce/envelope.ts'
 import type { SavedFollow } from '../../../../src/node/follow/ports.ts'
 import { VersionWatch } from '../../../../src/node/follow/version-watch.ts'
 import { ChangeSignal } from '../../../../src/node/timing/change-signal.ts'
@@ -20,7 +20,7 @@ const VERSION: FolderVersion = {
   restricted: false,
   unreadable: []
 }
-const signed = (key: PrivateKey, version: Partial<FolderVersion>, purpose = FOLDER_VERSION) =>
+const signed = (key: PrivateKey, version: Partial<FolderVersion>, purpose = FOLDER_VERSION_ENVELOPE) =>
   new EnvelopeSeal(key, purpose).seal(encodeVersion({ ...VERSION, ...version }))
 
 /** Runs one polling round in which the author is offline and a neighbour responds with `envelope`. */
@@ -38,12 +38,12 @@ async function pollWith(envelope: Uint8Array, follow: Partial<SavedFollow> = {})
         return { type: 'newer', envelope }
       }
     },
-    seal: new EnvelopeSeal(mallory, FOLDER_VERSION),
+    seal: new EnvelopeSeal(mallory, FOLDER_VERSION_ENVELOPE),
     exclusionOf: () => undefined,
     neighbours: () => ['neighbour'],
     peerChanges: new ChangeSignal(),
     clock: completeClock({ now: () => 9_000 }),
-    onForged: () => seen.strikes++,
+    onForgedVersion: () => seen.strikes++,
     onError: () => undefined
   })
   await watch.load()
@@ -75,7 +75,7 @@ describe('a version from another follower', () => {
       await signed(mallory, { seq: 6 }),
       await signed(ana, { seq: 6, share: 'other' }),
       await signed(ana, { seq: 6, path: 'sub' }),
-      await signed(ana, { seq: 6 }, { ...FOLDER_VERSION, domain: 'p2pnode-head' })
+      await signed(ana, { seq: 6 }, { ...FOLDER_VERSION_ENVELOPE, domain: 'p2pnode-head' })
     ]
     for (const envelope of envelopes) assert.deepEqual(await pollWith(envelope), refused)
   })

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { NewFolders } from '../../../../src/node/listings/new-folders.ts'
-import type { FolderPage, Item } from '../../../../src/wire/list-message.ts'
+import type { FolderPage, FolderPageItem } from '../../../../src/wire/list-message.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
 const HOUR = 3_600_000
@@ -12,7 +12,7 @@ describe('New folders', () => {
       await clock.advance(HOUR)
       const { signal } = new AbortController()
       const dates = new Map([['ahead', clock.now() + 24 * HOUR]])
-      const item = (path: string, mime: string): Item => ({
+      const item = (path: string, mime: string): FolderPageItem => ({
         path,
         mime,
         cid: path,
@@ -22,11 +22,11 @@ describe('New folders', () => {
         modified: 0,
         entries: []
       })
-      const page = (items: Item[]): FolderPage => ({ items, more: false, listing: 'whole' })
+      const page = (items: FolderPageItem[]): FolderPage => ({ items, more: false, listing: 'whole' })
       const folders = new NewFolders({
-        connected: () => [...dates.keys()],
+        connectedPeers: () => [...dates.keys()],
         folders: {
-          newest: async peer => ({
+          newestFolders: async peer => ({
             ...page([{ ...item(peer, 'inode/directory'), since: dates.get(peer) }]),
             now: reportsTime ? clock.now() + (peer === 'ahead' ? 24 * HOUR : 0) : undefined
           }),
@@ -34,7 +34,7 @@ describe('New folders', () => {
             yield page([item(`${peer}/1`, peer === 'ahead' ? 'audio/mpeg' : 'application/pdf')])
           }
         },
-        held: () => new Set(),
+        heldCids: () => new Set(),
         clock,
         stopped: signal,
         onError: assert.ifError

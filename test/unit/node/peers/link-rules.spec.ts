@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { CROSSING_MS, keepsOwnLink, refusalOf } from '../../../../src/node/peers/link-rules.ts'
+import { outboundLinkWins, refusalOf, SIMULTANEOUS_OPEN_MS } from '../../../../src/node/peers/link-rules.ts'
 
 describe('the neighbour link rules', () => {
   const state = { isStruckOut: false, isNeighbour: false, neighbours: 0, maxNeighbours: 2 }
@@ -16,12 +16,15 @@ describe('the neighbour link rules', () => {
 
   it('keep exactly one of two simultaneously opened links', () => {
     const crossed = { isHelloPending: true, age: undefined }
-    assert.deepEqual([keepsOwnLink('a', 'b', crossed), keepsOwnLink('b', 'a', crossed)], [true, false])
-    assert.equal(keepsOwnLink('a', 'b', { isHelloPending: false, age: CROSSING_MS - 1 }), true)
+    assert.deepEqual(
+      [outboundLinkWins('a', 'b', crossed), outboundLinkWins('b', 'a', crossed)],
+      [true, false]
+    )
+    assert.equal(outboundLinkWins('a', 'b', { isHelloPending: false, age: SIMULTANEOUS_OPEN_MS - 1 }), true)
   })
 
   it('treat a later inbound link as a replacement for a link that the peer has lost', () => {
-    assert.equal(keepsOwnLink('a', 'b', { isHelloPending: false, age: CROSSING_MS }), false)
-    assert.equal(keepsOwnLink('a', 'b', { isHelloPending: false, age: undefined }), false)
+    assert.equal(outboundLinkWins('a', 'b', { isHelloPending: false, age: SIMULTANEOUS_OPEN_MS }), false)
+    assert.equal(outboundLinkWins('a', 'b', { isHelloPending: false, age: undefined }), false)
   })
 })

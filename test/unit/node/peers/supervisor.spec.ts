@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import type { PeerKey } from '../../../../src/base/ports.ts'
 import { seededRandom } from '../../../../src/base/random.ts'
 import type { ConnectedPeer, LinkOutcome } from '../../../../src/node/peers/ports.ts'
-import { Supervisor } from '../../../../src/node/peers/supervisor.ts'
+import { ConnectionSupervisor } from '../../../../src/node/peers/supervisor.ts'
 import { completeClock } from '../../../../src/node/timing/system-clock.ts'
 
 /** A fake network around a Supervisor: a dial succeeds if the peer is in `alive`, and a link opens if the peer accepts it. */
@@ -18,11 +18,11 @@ class FakeNetwork {
   isTrusted: (from: PeerKey) => boolean = () => true
   linkOutcome: (peer: PeerKey) => LinkOutcome = () => 'neighbour'
   remembered: PeerKey[] = []
-  readonly supervisor: Supervisor
+  readonly supervisor: ConnectionSupervisor
   readonly #stop = new AbortController()
 
   constructor(options: { bootstrap?: string[]; dial?: boolean } = {}) {
-    this.supervisor = new Supervisor({
+    this.supervisor = new ConnectionSupervisor({
       self: 'me',
       bootstrap: options.bootstrap ?? [],
       dial: options.dial ?? true,
@@ -41,7 +41,7 @@ class FakeNetwork {
           return target
         },
         hangUp: async peer => this.lose(peer),
-        remembered: async () => this.remembered,
+        storedPeers: async () => this.remembered,
         remember: async () => undefined,
         addDiscoveredAddresses: async (_peer, addresses, from) => {
           this.learned.push({ from, addresses })
@@ -92,7 +92,7 @@ class FakeNetwork {
   }
 }
 
-describe('Supervisor', () => {
+describe('ConnectionSupervisor', () => {
   it('keeps dialling a bootstrap address until the peer is online, then links to it', async () => {
     await using network = new FakeNetwork({ bootstrap: ['/dns4/seed/tcp/1/p2p/seed'] })
     await network.start()

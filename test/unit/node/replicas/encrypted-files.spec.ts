@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict'
-import { ctrFrom, formatEncryptedLink } from '../../../../src/encryption/index.ts'
+import { createCtrCipher, formatEncryptedLink } from '../../../../src/encryption/index.ts'
 import type { Content } from '../../../../src/node/api/api.ts'
-import { EncryptedFiles, type EncryptedPorts } from '../../../../src/node/replicas/encrypted-files.ts'
+import { EncryptedFiles, type EncryptedFilesPorts } from '../../../../src/node/replicas/encrypted-files.ts'
 import { CID_TEXT } from '../../wire/samples.ts'
 
 describe('an encrypted file', () => {
   it('is decrypted from any offset, and takes its name from the link', async () => {
     const plain = Uint8Array.from({ length: 100 }, (_, i) => i)
     const key = new Uint8Array(32).fill(5)
-    const encrypted = ctrFrom(key)(plain)
+    const encrypted = createCtrCipher(key)(plain)
     const content: Content = {
       cid: CID_TEXT,
       name: '0f.p2pe',
@@ -21,7 +21,7 @@ describe('an encrypted file', () => {
     }
     const link = formatEncryptedLink({ cid: CID_TEXT, key, name: 'film.mp4', addresses: [] })
     const ports = { mimeOf: (name: string) => `type of ${name}`, remember: async () => undefined }
-    const film = await new EncryptedFiles(ports as unknown as EncryptedPorts).open(
+    const film = await new EncryptedFiles(ports as unknown as EncryptedFilesPorts).open(
       { target: link },
       async ({ target }) => {
         assert.equal(target, CID_TEXT)

@@ -54,11 +54,11 @@ describe('nodes that store replicas for each other', () => {
       await eventually(async () => bob.has.has(kept.order.cid), WITHIN)
       bob.stuck = true
       const { envelope } = await cluster.order(ann, 1)
-      await eventually(async () => bob.replicas.files.held().length === 2, WITHIN)
+      await eventually(async () => bob.replicas.files.heldReplicas().length === 2, WITHIN)
       excluded.add(ann.peer)
       bob.replicas.onAccessChanged()
       await ann.replicas.drop(kept.order.cid)
-      await eventually(async () => bob.replicas.files.held().length < 2, WITHIN)
+      await eventually(async () => bob.replicas.files.heldReplicas().length < 2, WITHIN)
       const response = await bob.replicas.respond('forwarder', {
         type: 'offer',
         order: envelope,

@@ -10,7 +10,7 @@ describe('ListingResponder', () => {
     const budget = new ResponseCpuBudget(0)
     const responder = new ListingResponder({
       library: {
-        *matching(): Generator<Entry[], undefined> {
+        *matchingEntries(): Generator<Entry[], undefined> {
           yield [entry('song 1')]
           yield [entry('song 2')]
         }

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict'
 import { sample, seededRandom } from '../../../../src/base/random.ts'
 import type { Hit, SearchQuery } from '../../../../src/node/api/api.ts'
 import type { Entry } from '../../../../src/wire/entry.ts'
-import { MAX_HEAD_HOPS, MAX_QUERY_REACH } from '../../../../src/wire/limits.ts'
+import { MAX_HEAD_HOPS, MAX_QUERY_HOPS } from '../../../../src/wire/limits.ts'
 import { entries } from '../../catalog/fixtures.ts'
 import { type Edge, line, randomGraph, ring, star } from '../../search/flood/virtual-network.ts'
 import { type Searched, VirtualSearches } from './virtual-searches.ts'
@@ -81,7 +81,7 @@ class Trial implements AsyncDisposable {
     const routes = this.net.routesFrom(0)
     return this.providers.filter(number => {
       const { isDialable, isFrozen, budget } = this.net.node(number)
-      const isNear = (routes.get(number)?.hops ?? Number.POSITIVE_INFINITY) <= MAX_QUERY_REACH
+      const isNear = (routes.get(number)?.hops ?? Number.POSITIVE_INFINITY) <= MAX_QUERY_HOPS
       return !isFrozen && !this.#busy.has(budget) && (isNear || (this.canDial && isDialable))
     })
   }

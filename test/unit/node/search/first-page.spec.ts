@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { COLLECT_MS } from '../../../../src/search/index.ts'
+import { COLLECT_HITS_MS } from '../../../../src/search/index.ts'
 import { entries, entry } from '../../catalog/fixtures.ts'
 import { line, star } from '../../search/flood/virtual-network.ts'
 import { type Searched, VirtualSearches } from './virtual-searches.ts'
@@ -74,13 +74,13 @@ describe('Searches: the first page', () => {
     assert.deepEqual([...new Set(foldersOf(await net.search(LOVE_SONG)))], ['best', 'online'])
   })
 
-  it('waits only COLLECT_MS for a slow provider, whose hit then leads the next page', async () => {
+  it('waits only COLLECT_HITS_MS for a slow provider, whose hit then leads the next page', async () => {
     await using net = new VirtualSearches(2, line(2), { latencyMs: () => 900 })
     net.node(0).share(scattered(200, 'own'))
     net.node(1).share([EXACT])
     net.gossip()
     const first = await net.search(LOVE_SONG)
-    assert.deepEqual([first.hits.length, first.done.elapsedMs], [50, COLLECT_MS])
+    assert.deepEqual([first.hits.length, first.done.elapsedMs], [50, COLLECT_HITS_MS])
     assert.equal(foldersOf(await net.search({ after: first.done.next }))[0], 'best')
   })
 
@@ -90,8 +90,8 @@ describe('Searches: the first page', () => {
     net.node(1).share([EXACT])
     net.gossip()
     net.node(1).isFrozen = true
-    assert.equal((await net.search(LOVE_SONG)).done.elapsedMs, COLLECT_MS)
-    await net.advance(COLLECT_MS)
+    assert.equal((await net.search(LOVE_SONG)).done.elapsedMs, COLLECT_HITS_MS)
+    await net.advance(COLLECT_HITS_MS)
     const { done } = await net.search(LOVE_SONG)
     assert.deepEqual([done.elapsedMs, done.gaps.map(({ reason }) => reason)], [0, ['more', 'unreachable']])
   })

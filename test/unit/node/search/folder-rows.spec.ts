@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { matchingFolderOf, parseQuery } from '../../../../src/catalog/index.ts'
 import type { Hit } from '../../../../src/node/api/api.ts'
-import { folderResults, hitFolders } from '../../../../src/node/search/folder-results.ts'
+import { candidateFolders, folderResults } from '../../../../src/node/search/folder-results.ts'
 import { hitFolderRows } from '../../../../src/node/search/folder-rows.ts'
 
 function foldersShown(text: string, paths: string[]): string[] {
@@ -19,7 +19,10 @@ function foldersShown(text: string, paths: string[]): string[] {
       elapsedMs: 0
     })
   )
-  const folders = hitFolders(hits, parseQuery(text, 0)).map(folder => ({ ...folder, isReachable: true }))
+  const folders = candidateFolders(hits, parseQuery(text, 0)).map(folder => ({
+    ...folder,
+    isReachable: true
+  }))
   const shown = folderResults(folders).map(({ path }) => path)
   return hitFolderRows(hits).flatMap(({ row, path }) => (shown.includes(path) ? `${row} ${path}` : []))
 }

@@ -21,7 +21,7 @@ describe('ListedRows', () => {
   })
 
   const list = async (terminal: string | undefined, ...names: string[]): Promise<void> => {
-    const listed = rows.begin(terminal)
+    const listed = rows.beginList(terminal)
     for (const [i, name] of names.entries()) listed.set(i + 1, row(name))
     listed.saveSoon()
     await rows.flush()
@@ -31,13 +31,13 @@ describe('ListedRows', () => {
 
   it('does not fall back to an earlier continuation token after an incomplete or interrupted search', () => {
     const listed = new ListedRows({ load: async () => [], save: async () => {} }, assert.ifError)
-    listed.begin('one').recordSearch({ next: 'token' })
-    listed.begin('one', 'token').recordSearch()
-    assert.equal(listed.nextOf('one'), 'token')
-    listed.begin('one').recordSearch({ truncated: true })
-    assert.throws(() => listed.nextOf('one'), /was incomplete/)
-    listed.begin('one').recordSearch()
-    assert.throws(() => listed.nextOf('one'), /was interrupted/)
+    listed.beginList('one').recordSearch({ next: 'token' })
+    listed.beginList('one', 'token').recordSearch()
+    assert.equal(listed.continuationTokenOf('one'), 'token')
+    listed.beginList('one').recordSearch({ truncated: true })
+    assert.throws(() => listed.continuationTokenOf('one'), /was incomplete/)
+    listed.beginList('one').recordSearch()
+    assert.throws(() => listed.continuationTokenOf('one'), /was interrupted/)
   })
 
   it('keeps the rows of the last list when a search is refused or finds nothing', async () => {
@@ -72,7 +72,7 @@ describe('ListedRows', () => {
   })
 
   it('serves the rows of a running search, and does not let that search replace a later list', async () => {
-    const slow = rows.begin('one')
+    const slow = rows.beginList('one')
     slow.set(1, row('slow'))
     assert.equal(await nameOf(1, 'one'), 'slow')
     await list('one', 'quick')
@@ -92,7 +92,7 @@ describe('ListedRows', () => {
     }
     rows = new ListedRows({ ...store, save }, assert.ifError)
     for (const name of ['a', 'b', 'c']) {
-      const listed = rows.begin()
+      const listed = rows.beginList()
       listed.set(1, row(name))
       listed.saveSoon()
       assert.equal(await nameOf(1), name)
@@ -114,7 +114,7 @@ describe('ListedRows', () => {
     await assert.rejects(rows.get(1), { message: /^there is no row 1: search first/ })
     await list('one', 'a')
     await assert.rejects(rows.get(0, 'one'), { message: 'there is no row 0: the last list ends at row 1' })
-    const many = rows.begin('one')
+    const many = rows.beginList('one')
     for (let i = 1; i <= MAX_LISTED_ROWS + 1; i++) many.set(i, row(`${i}`))
     assert.equal(await nameOf(MAX_LISTED_ROWS, 'one'), `${MAX_LISTED_ROWS}`)
     await assert.rejects(

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
-import { albumOf, nameIn } from '../../../../src/base/hit-folders.ts'
+import { albumOf, baseNameOf } from '../../../../src/base/hit-folders.ts'
 import { parseQuery } from '../../../../src/catalog/index.ts'
 import type { Hit } from '../../../../src/node/api/api.ts'
-import { type Numbering, resultRows, rowFolders } from '../../../../src/node/search/result-rows.ts'
+import { foldersForRows, type RowNumbering, resultRows } from '../../../../src/node/search/result-rows.ts'
 import { withFlushMarks } from '../../../../src/node/timing/with-flush-marks.ts'
 import { aHit } from '../../../support/api-samples.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
@@ -11,9 +11,14 @@ const tracks = (folder: string, count: number, name = 'song') =>
   Array.from({ length: count }, (_, i) => `${folder}/${name}${i + 1}.mp3`)
 
 /** Builds the result rows for `libraries`. Every file matches, and its name is its cid. The peer `away` is offline. */
-function search(text: string, libraries: Record<string, string[]>, own: string[] = [], earlier?: Numbering) {
+function search(
+  text: string,
+  libraries: Record<string, string[]>,
+  own: string[] = [],
+  earlier?: RowNumbering
+) {
   const files = Object.entries(libraries).flatMap(([peerId, paths]) => paths.map(path => ({ peerId, path })))
-  const hits = [...Map.groupBy(files, ({ path }) => nameIn(path))].map(
+  const hits = [...Map.groupBy(files, ({ path }) => baseNameOf(path))].map(
     ([cid, locations], i): Hit =>
       aHit({
         row: i + 1,
@@ -30,13 +35,13 @@ function search(text: string, libraries: Record<string, string[]>, own: string[]
       })
   )
   const query = parseQuery(text, 0)
-  const places = rowFolders(hits, query).map(folder => {
+  const places = foldersForRows(hits, query).map(folder => {
     const count = libraries[folder.provider.peerId]?.filter(path => path.startsWith(`${folder.path}/`)).length
     return { ...folder, files: count, size: count, isReachable: folder.provider.confirmed }
   })
   const { rows, numbering } = resultRows(hits, places, {
     query,
-    ownPath: cid => own.find(path => nameIn(path) === cid),
+    localPathOf: cid => own.find(path => baseNameOf(path) === cid),
     isConnected: () => false,
     numbersAllMatches: false,
     earlier: earlier ?? { last: 0, folders: new Map() }

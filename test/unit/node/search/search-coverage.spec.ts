@@ -228,7 +228,9 @@ describe('Searches: gaps', () => {
       await using net = netOf([1, 0, 1], options)
       const retry = async (afterMs: number): Promise<void> => {
         await net.advance(afterMs)
-        await net.runUntil(net.node(0).searches.finds.retryAbsent(net.now, new AbortController().signal))
+        await net.runUntil(
+          net.node(0).searches.finds.retryMissingProvider(net.now, new AbortController().signal)
+        )
       }
       net.kill(2)
       await net.search(SONG)

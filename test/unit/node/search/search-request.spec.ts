@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { withoutLink } from '../../../../src/node/search/search-request.ts'
+import { linkToCidQuery } from '../../../../src/node/search/search-request.ts'
 
 const CID = 'bafkreihdwdcefgh4dqkjv67uzcmw7ojee6xedzdetojuzjevtenxquvyku'
 
@@ -14,5 +14,5 @@ describe('the query text after link normalisation', () => {
     ['banana', 'banana'],
     ['p2p: how it works', 'p2p: how it works']
   ] as const)
-    it(`is ${text} for ${given}`, () => assert.equal(withoutLink(given), text))
+    it(`is ${text} for ${given}`, () => assert.equal(linkToCidQuery(given), text))
 })

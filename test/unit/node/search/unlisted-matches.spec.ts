@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { parseQuery } from '../../../../src/catalog/index.ts'
-import { STEP_MATCHES, UnlistedMatches } from '../../../../src/node/search/unlisted-matches.ts'
+import { MATCHES_PER_STEP, UnlistedMatches } from '../../../../src/node/search/unlisted-matches.ts'
 import { systemClock } from '../../../../src/node/timing/system-clock.ts'
 import { StoreSearch } from '../../../../src/search/index.ts'
 import type { Entry } from '../../../../src/wire/entry.ts'
@@ -23,7 +23,7 @@ describe('UnlistedMatches', () => {
     const disk = Promise.withResolvers<void>()
     async function* groups(): AsyncGenerator<Entry[]> {
       await disk.promise
-      yield Array.from({ length: STEP_MATCHES + 5 }, (_, i) => entry(`song ${i}`))
+      yield Array.from({ length: MATCHES_PER_STEP + 5 }, (_, i) => entry(`song ${i}`))
     }
     const local = new UnlistedMatches(search, groups(), { clock: systemClock })
     await local.start()
@@ -36,6 +36,6 @@ describe('UnlistedMatches', () => {
       disk.resolve()
       await nextTurn()
     } while (cursor !== undefined)
-    assert.deepEqual(steps, [1, STEP_MATCHES, 5])
+    assert.deepEqual(steps, [1, MATCHES_PER_STEP, 5])
   })
 })

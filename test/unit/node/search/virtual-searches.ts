@@ -16,7 +16,7 @@ import {
   type SearchesOptions
 } from '../../../../src/node/search/searches.ts'
 import { systemClock } from '../../../../src/node/timing/system-clock.ts'
-import type { Census, FindResponse, SearchDone } from '../../../../src/search/index.ts'
+import type { FindResponse, ProviderCensus, SearchDone } from '../../../../src/search/index.ts'
 import { EventHeap } from '../../../../src/sim/event-heap.ts'
 import type { Entry } from '../../../../src/wire/entry.ts'
 import {
@@ -103,7 +103,7 @@ export class VirtualNode {
     this.budget = new UnmeasuredBudget(now)
   }
 
-  get own(): Census['own'] {
+  get own(): ProviderCensus['own'] {
     return { files: this.entries.length, listing: this.listing }
   }
 
@@ -272,8 +272,8 @@ export class VirtualSearches implements AsyncDisposable {
       catalog: {
         ownSummary: () => node.own,
         census: () => ({ ...node, own: node.own, providers: [...node.heads.values()] }),
-        readPages: async (peer, { choose, onPage }) => {
-          onPage(choose(['page'])[0] as string, this.node(this.#numberOf(peer)).entries)
+        readPages: async (peer, { selectPages, onPage }) => {
+          onPage(selectPages(['page'])[0] as string, this.node(this.#numberOf(peer)).entries)
           return { head: undefined, isWhole: true }
         }
       },

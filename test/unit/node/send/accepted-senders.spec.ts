@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { AcceptedSenders, DAILY_BYTES } from '../../../../src/node/send/accepted-senders.ts'
+import { AcceptedSenders, MAX_DAILY_BYTES } from '../../../../src/node/send/accepted-senders.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
 describe('always accepted senders', () => {
@@ -8,8 +8,8 @@ describe('always accepted senders', () => {
     const senders = new AcceptedSenders({ load: async () => ['ana', 'ben'], save: async () => {} }, clock)
     await senders.start()
     assert.equal(senders.admit('carla', 1), 'ask')
-    assert.equal(senders.admit('ana', DAILY_BYTES + 1), 'over-limit')
-    assert.equal(senders.admit('ana', DAILY_BYTES), 'accept')
+    assert.equal(senders.admit('ana', MAX_DAILY_BYTES + 1), 'over-limit')
+    assert.equal(senders.admit('ana', MAX_DAILY_BYTES), 'accept')
     assert.equal(senders.admit('ana', 0), 'over-limit')
     assert.equal(senders.admit('ben', 1), 'accept')
     await clock.advance(24 * 60 * 60_000)

@@ -4,7 +4,7 @@ import type { SendStream } from '../../../../src/node/send/send-ports.ts'
 import { MAX_RESPONDERS, SenderSearch } from '../../../../src/node/send/sender-search.ts'
 import { ChangeSignal } from '../../../../src/node/timing/change-signal.ts'
 import { completeClock } from '../../../../src/node/timing/system-clock.ts'
-import { CodeGuard, EXAMPLE_CODE, readCode } from '../../../../src/send/index.ts'
+import { CodeGuard, EXAMPLE_CODE, parseSendCode } from '../../../../src/send/index.ts'
 import type { SendMessage } from '../../../../src/wire/send-message.ts'
 
 const random = seededRandom(3)
@@ -34,20 +34,20 @@ describe('SenderSearch', () => {
     const search = new SenderSearch({
       self: 'bob',
       links: { open: async peer => streamToImpostor(peer, () => tested.push(peer)) },
-      sends: { openOwn: () => undefined },
+      sends: { openLocalStream: () => undefined },
       joins: new ChangeSignal(),
       onError: assert.ifError,
       async *find() {
         for (let i = 0; i < 20; i++) yield `eve${i}`
         now += 10_000
       },
-      neighbours: () => 1,
-      contacts: () => 1,
-      unreachedBootstrap: () => [],
+      neighbourCount: () => 1,
+      connectedPeerCount: () => 1,
+      unreachedBootstrapAddresses: () => [],
       clock: completeClock({ now: () => now }),
       random
     })
-    await assert.rejects(search.find(readCode(EXAMPLE_CODE), 30_000, never), {
+    await assert.rejects(search.find(parseSendCode(EXAMPLE_CODE), 30_000, never), {
       reason: 'wrong-code',
       message: /the code is wrong/
     })

@@ -15,7 +15,7 @@ describe('Uploads', () => {
 
   it('limits the total rate across all peers', () => {
     const uploads = new Uploads({ clock, bytesPerSecond: MIB })
-    const part = uploads.partBytes as number
+    const part = uploads.chunkBytes as number
     let sent = 0
     while (now < 10_000) {
       now += uploads.sendWaitMs(sent % 3 === 0 ? 'ann' : 'bob', part)
@@ -32,9 +32,9 @@ describe('Uploads', () => {
   })
 
   it('sends unsplit blocks without a rate limit, and smaller parts at lower rates', () => {
-    assert.equal(new Uploads({ clock }).partBytes, undefined)
-    assert.equal(new Uploads({ clock, bytesPerSecond: 64 * 1024 }).partBytes, 8 * 1024)
-    assert.equal(new Uploads({ clock, peerBytesPerSecond: 100 * MIB }).partBytes, 64 * 1024)
+    assert.equal(new Uploads({ clock }).chunkBytes, undefined)
+    assert.equal(new Uploads({ clock, bytesPerSecond: 64 * 1024 }).chunkBytes, 8 * 1024)
+    assert.equal(new Uploads({ clock, peerBytesPerSecond: 100 * MIB }).chunkBytes, 64 * 1024)
   })
 
   it('calls onBegan for the first upload after an idle period, not for each block', () => {

@@ -58,7 +58,7 @@ export class IndexCluster {
       links,
       store,
       neighbours: { onJoin: () => {}, onLeave: () => {} },
-      catalog: () => this.catalogState,
+      catalogStatus: () => this.catalogState,
       responseBudget,
       clock: tickingClock(
         () => this.now,
@@ -194,7 +194,7 @@ export class ClusterLinks implements IndexLinks {
     return 1
   }
 
-  groupOf(): undefined {
+  subnetOf(): undefined {
     return undefined
   }
 
@@ -206,15 +206,15 @@ export class ClusterLinks implements IndexLinks {
     return ['/memory/x']
   }
 
-  remember(): void {}
+  recordServerAddresses(): void {}
 
-  async introduce(): Promise<void> {}
+  async storeProviderAddresses(): Promise<void> {}
 
   async rememberedServers(): Promise<string[]> {
     return []
   }
 
-  onServer(handler: (peer: string, isServer: boolean) => void): void {
+  onPeerRole(handler: (peer: string, isServer: boolean) => void): void {
     this.#onServer = handler
   }
 }

@@ -41,12 +41,12 @@ function writer(
         own.delete(cidText('raw', parseCid(cid).digest))
         options.onWithdraw?.()
       },
-      async *own() {
+      async *providedCids() {
         yield* [...own]
       },
       find: () => assert.fail('nothing is looked for here')
     },
-    shared: cids,
+    sharedCids: cids,
     isNeeded: () => options.isNeeded ?? true,
     clock,
     onError: error => errors.push(error)

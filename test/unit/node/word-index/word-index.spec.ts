@@ -123,7 +123,7 @@ describe('WordIndex', () => {
     cluster.share(0, entry('blue whale.txt'))
     await cluster.advance(5_000)
     const links = cluster.links[5] as ClusterLinks
-    links.introduce = async () => await Promise.reject(new Error('no such address'))
+    links.storeProviderAddresses = async () => await Promise.reject(new Error('no such address'))
     assert.deepEqual((await cluster.lookUp(5, 'whale')).names, ['blue whale.txt'])
   })
 

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
 import { StrikeList } from '../../../../src/node/peers/strike-list.ts'
 import {
-  DEPARTED_PEER_MS,
+  DEPARTED_PEER_TTL_MS,
   FLOOD_LIMITS,
   MAX_DEPARTED_PEERS,
   MAX_OWN_QUERIES,
+  MAX_SEEN_QUERIES,
   QUERY_RATE,
-  SEEN_QUERIES,
   SEEN_QUERY_MS,
   type SearchAction,
   type SearchEngine,
@@ -38,11 +38,11 @@ describe('SearchEngine: remembered query ids', () => {
   it('include at least the last 8,192 and at most the last 16,384, at any query rate @slow', () => {
     const node = engine(2, { isFree: true })
     const first = query()
-    fill(node, SEEN_QUERIES / 2 - 1)
+    fill(node, MAX_SEEN_QUERIES / 2 - 1)
     assert.ok(isForwarded(node, first, 0))
-    fill(node, SEEN_QUERIES / 2)
+    fill(node, MAX_SEEN_QUERIES / 2)
     assert.ok(!isForwarded(node, first, 0))
-    fill(node, SEEN_QUERIES / 2)
+    fill(node, MAX_SEEN_QUERIES / 2)
     assert.ok(isForwarded(node, first, 0), 'forgotten, so it is a new one')
   })
 
@@ -99,7 +99,7 @@ describe('SearchEngine: neighbours that send queries at the maximum rate', () =>
   it('do not evict an open own query @slow', () => {
     const node = engine(5)
     const { id } = node.startFlood(request, 0)
-    for (let i = 0; i < SEEN_QUERIES; i++) node.onMessage(2 + (i % 4), query({ ttl: 1, budget: 0 }), 20)
+    for (let i = 0; i < MAX_SEEN_QUERIES; i++) node.onMessage(2 + (i % 4), query({ ttl: 1, budget: 0 }), 20)
     assert.equal(node.drops.get('over-rate'), 0)
     assert.equal(node.onMessage(1, { type: 'hits', id, hits: [hitOf(1)] }, 30)[0]?.kind, 'hits')
     const own = query({ id, ttl: 4 })
@@ -135,9 +135,9 @@ describe('SearchEngine: departed neighbours', () => {
   it('regain only the tokens that accrued while they were disconnected', () => {
     const node = engine(0)
     exhaustAndLeave(node, 1, 0)
-    assert.ok(!isAccepted(node, 1, DEPARTED_PEER_MS / 10))
+    assert.ok(!isAccepted(node, 1, DEPARTED_PEER_TTL_MS / 10))
     const half = query({ budget: QUERY_RATE.perSecond * 6 - 1 })
-    assert.equal(strikes(node.onMessage(1, half, DEPARTED_PEER_MS / 10)), 0)
+    assert.equal(strikes(node.onMessage(1, half, DEPARTED_PEER_TTL_MS / 10)), 0)
     assert.equal(node.drops.get('over-rate'), 1)
   })
 })

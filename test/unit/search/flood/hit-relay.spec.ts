@@ -6,8 +6,8 @@ import {
   MAX_HELD_HITS,
   MAX_MERGE_KEYS
 } from '../../../../src/search/constants.ts'
-import { HitRelay, type Relayed } from '../../../../src/search/flood/hit-relay.ts'
-import { HitReturn } from '../../../../src/search/flood/hit-return.ts'
+import { HitRelay, type HitRelayResult } from '../../../../src/search/flood/hit-relay.ts'
+import { HitRouter } from '../../../../src/search/flood/hit-router.ts'
 import { QueryState } from '../../../../src/search/flood/query-state.ts'
 import { MAX_QUERY_HIT_BYTES, MAX_QUERY_HITS } from '../../../../src/wire/limits.ts'
 import type { WireHit } from '../../../../src/wire/search-message.ts'
@@ -16,7 +16,11 @@ import { hitOf } from './virtual-network.ts'
 const many = (node: number, count: number): WireHit[] =>
   Array.from({ length: count }, (_, i) => hitOf(node, i))
 
-const counts = ({ pass, repeated, dropped }: Relayed): object => ({ passed: pass.length, repeated, dropped })
+const counts = ({ pass, repeated, dropped }: HitRelayResult): object => ({
+  passed: pass.length,
+  repeated,
+  dropped
+})
 
 /** Feeds the relay hits of `bytes` each from one of `sources` sources, and returns the resulting counts. */
 function take(
@@ -83,11 +87,11 @@ describe('HitRelay', () => {
   })
 })
 
-describe('HitReturn', () => {
+describe('HitRouter', () => {
   it('holds at most 16 MiB across all queries, and frees capacity when a query ends', () => {
     const drops = new Counters<never>()
     const options = { drops, sizeOf: () => 1_000, send: () => 0, isNeighbour: () => true }
-    const back = new HitReturn<number>(options)
+    const back = new HitRouter<number>(options)
     const hits = many(1, 16 + 131)
     const queryWithHits = (i: number): QueryState<number> => {
       const id = `${i}`

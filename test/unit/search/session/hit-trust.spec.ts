@@ -2,11 +2,11 @@ import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import {
   DECOY_DELAY_MS,
-  DECOY_MS,
-  LIAR_MS,
+  DECOY_TIMEOUT_MS,
+  LIAR_VERDICT_TTL_MS,
   MAX_DECOYS,
   MAX_DECOYS_AMONG_LIARS,
-  PASSED_MS
+  PASSED_VERDICT_TTL_MS
 } from '../../../../src/search/constants.ts'
 import { HitTrust, type StageHit } from '../../../../src/search/session/hit-trust.ts'
 import { Reputation } from '../../../../src/search/session/reputation.ts'
@@ -83,8 +83,8 @@ describe('HitTrust', () => {
     assert.deepEqual(due(100), ['ann'], 'one of them is enough')
     assert.deepEqual(answer('ann', 0), ['a', 'a'])
     const later = search(reputation)
-    later.send('b', 'cid', LIAR_MS)
-    assert.deepEqual(later.send('b', 'dan', LIAR_MS), ['b', 'b'])
+    later.send('b', 'cid', LIAR_VERDICT_TTL_MS)
+    assert.deepEqual(later.send('b', 'dan', LIAR_VERDICT_TTL_MS), ['b', 'b'])
   })
 
   it('never shows hits from accomplices that all return hits for their decoys', () => {
@@ -98,7 +98,7 @@ describe('HitTrust', () => {
       for (const peer of peersDue) assert.deepEqual(answer(peer, 5), [])
     }
     assert.deepEqual(tested, ['x', 'y', 'z'])
-    assert.equal(trust.heldCount, 0)
+    assert.equal(trust.withheldFileCount, 0)
     assert.deepEqual(trust.releaseAll(), [])
   })
 
@@ -157,9 +157,9 @@ describe('HitTrust', () => {
       const { trust, send, due, answer, reputation } = search()
       send('a', 'mute')
       due(1_000)
-      assert.deepEqual(cids(trust.expire(1_000 + DECOY_MS - 1)), [])
+      assert.deepEqual(cids(trust.expire(1_000 + DECOY_TIMEOUT_MS - 1)), [])
       assert.equal(trust.isWaiting, true)
-      if (isSilent) assert.deepEqual(cids(trust.expire(1_000 + DECOY_MS)), [])
+      if (isSilent) assert.deepEqual(cids(trust.expire(1_000 + DECOY_TIMEOUT_MS)), [])
       else assert.deepEqual(answer('mute', null, 1_100), [])
       assert.equal(trust.isWaiting, false)
       assert.deepEqual(cids(trust.releaseAll()), ['a'])
@@ -172,7 +172,7 @@ describe('HitTrust', () => {
     for (const { tookMs, patienceMs } of [
       { tookMs: 10, patienceMs: 200 },
       { tookMs: 300, patienceMs: 600 },
-      { tookMs: 4_000, patienceMs: DECOY_MS }
+      { tookMs: 4_000, patienceMs: DECOY_TIMEOUT_MS }
     ]) {
       const { trust, send, due } = search()
       send('a', 'ann', tookMs, 'neighbours')
@@ -197,7 +197,7 @@ describe('HitTrust', () => {
     send('a', 'slow')
     send('b', 'liar')
     assert.deepEqual(due(1_000), ['slow', 'liar'])
-    trust.expire(1_000 + DECOY_MS)
+    trust.expire(1_000 + DECOY_TIMEOUT_MS)
     assert.deepEqual(answer('slow', 0, 2_500), ['a'])
     lies('liar', 2_500)
     assert.equal(reputation.verdictOf('liar', 2_500), 'liar')
@@ -264,10 +264,10 @@ describe('Reputation', () => {
     const reputation = new Reputation(0)
     reputation.record('ann', 'passed', 1_000)
     reputation.record('liar', 'liar', 1_000)
-    assert.equal(reputation.verdictOf('ann', 1_000 + PASSED_MS - 1), 'passed')
-    assert.equal(reputation.verdictOf('ann', 1_000 + PASSED_MS), undefined)
-    assert.equal(reputation.isLiar('liar', 1_000 + LIAR_MS - 1), true)
-    assert.equal(reputation.isLiar('liar', 1_000 + LIAR_MS), false)
+    assert.equal(reputation.verdictOf('ann', 1_000 + PASSED_VERDICT_TTL_MS - 1), 'passed')
+    assert.equal(reputation.verdictOf('ann', 1_000 + PASSED_VERDICT_TTL_MS), undefined)
+    assert.equal(reputation.isLiar('liar', 1_000 + LIAR_VERDICT_TTL_MS - 1), true)
+    assert.equal(reputation.isLiar('liar', 1_000 + LIAR_VERDICT_TTL_MS), false)
   })
 
   it('keeps a peer marked as a liar even if it passes a later decoy test', () => {

@@ -54,7 +54,7 @@ function searchOf({
     ...NETWORK_VIEW,
     now: () => now,
     random: seededRandom(2),
-    knownNodes: () => 1_000,
+    knownNodeCount: () => 1_000,
     find: () => assert.fail('no provider is known'),
     verify: () => false,
     neighbours: () => ['ann', 'bob'].map(peer => ({ peer, rttMs: 300, hasLibrary: true })),

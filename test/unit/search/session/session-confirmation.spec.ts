@@ -59,7 +59,7 @@ describe('SearchSession: confirmation', () => {
       rows.slice(0, 10).map(({ entry }) => ({ cid: entry.cid, peer: 'p1' }))
     )
     const next = (cid: string, peer: string, has: boolean | null) =>
-      confirmsOf(search.onConfirmed({ cid, peer }, has, 10)).map(request => request.peer)
+      confirmsOf(search.onConfirmResponse({ cid, peer }, has, 10)).map(request => request.peer)
     assert.deepEqual(next('c0', 'p1', true), [])
     assert.deepEqual(confirmsOf(search.hits([claims('c0', 'p9')], 10, 20)), [], 'somebody has it')
     assert.deepEqual(next('c1', 'p1', false), ['p2'])
@@ -76,7 +76,7 @@ describe('SearchSession: confirmation', () => {
     const search = session()
     const hits = [known('a', ['p1'], ['p2'], ['live', true])]
     assert.deepEqual(confirmsOf(search.begin({ ...canConfirm(), hits })), [{ cid: 'a', peer: 'live' }])
-    const [updated] = search.onConfirmed({ cid: 'a', peer: 'live' }, false, 10).events
+    const [updated] = search.onConfirmResponse({ cid: 'a', peer: 'live' }, false, 10).events
     assert.deepEqual(updated?.type === 'hit-updated' && updated.providers.at(-1), {
       peerId: 'live',
       nickname: 'live',
@@ -116,16 +116,20 @@ describe('SearchSession: confirmation', () => {
       step.events.flatMap(event =>
         event.type === 'hit-updated' ? event.providers.map(p => `${p.peerId}${p.confirmed ? '!' : ''}`) : []
       )
-    assert.deepEqual(shown(search.onConfirmed({ cid: 'a', peer: 'p2' }, true, 10)), ['p2!', 'p1', 'p3'])
-    assert.deepEqual(shown(search.onConfirmed({ cid: 'a', peer: 'p1' }, false, 11)), ['p2!', 'p3', 'p1'])
-    assert.deepEqual(shown(search.onConfirmed({ cid: 'a', peer: 'p3' }, null, 12)), [])
+    assert.deepEqual(shown(search.onConfirmResponse({ cid: 'a', peer: 'p2' }, true, 10)), ['p2!', 'p1', 'p3'])
+    assert.deepEqual(shown(search.onConfirmResponse({ cid: 'a', peer: 'p1' }, false, 11)), [
+      'p2!',
+      'p3',
+      'p1'
+    ])
+    assert.deepEqual(shown(search.onConfirmResponse({ cid: 'a', peer: 'p3' }, null, 12)), [])
   })
 
   it('keeps the only known provider when it denies, and marks it as denied', () => {
     const search = session()
     search.begin(canConfirm())
     search.hits([claims('a', 'p1')], 10, 5)
-    const [updated] = search.onConfirmed({ cid: 'a', peer: 'p1' }, false, 10).events
+    const [updated] = search.onConfirmResponse({ cid: 'a', peer: 'p1' }, false, 10).events
     assert.deepEqual(updated?.type === 'hit-updated' && updated.providers, [
       { peerId: 'p1', nickname: 'p1', how: 'known', confirmed: false, denied: true }
     ])
@@ -140,8 +144,8 @@ describe('SearchSession: confirmation', () => {
     const closing = search.tick(200)
     assert.deepEqual([done(closing), search.isClosing], [undefined, true])
     assert.deepEqual(search.hits([hitOf('late')], 10, 210).events, [])
-    search.onConfirmed({ cid: 'a', peer: 'p1' }, true, 220)
-    const end = done(search.onConfirmed({ cid: 'a', peer: 'p2' }, null, 230))
+    search.onConfirmResponse({ cid: 'a', peer: 'p1' }, true, 220)
+    const end = done(search.onConfirmResponse({ cid: 'a', peer: 'p2' }, null, 230))
     assert.deepEqual([end?.hits, end?.elapsedMs, end?.truncated], [1, 230, false])
     assert.deepEqual(end?.stages[1]?.droppedHits, { late: 1 })
     assert.equal(search.tick(5_000).events.length, 0)

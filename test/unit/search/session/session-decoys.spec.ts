@@ -139,9 +139,9 @@ describe('SearchSession: drops', () => {
     const search = session({ limit: 4 })
     search.begin({ ...initialState([hitOf('a')]), hasIndex: true })
     search.hits([hitOf('a'), hitOf('b', 'bob')], 10, 5)
-    search.stages.dropHits('neighbours', 'hit-limit', 30)
-    search.stages.dropHits('neighbours', 'hit-limit', 20)
-    search.stages.dropHits('neighbours', 'not-matching', 0)
+    search.stages.countDroppedHits('neighbours', 'hit-limit', 30)
+    search.stages.countDroppedHits('neighbours', 'hit-limit', 20)
+    search.stages.countDroppedHits('neighbours', 'not-matching', 0)
     search.tick(200)
     search.hits([hitOf('c', 'bob')], 10, 205)
     const { catalogue, neighbours, index } = stagesOf(
@@ -162,7 +162,7 @@ describe('SearchSession: drops', () => {
     search.begin({ ...initialState(), canConfirm: true })
     for (let i = 0; i < 32; i++) search.hits([hitOf('a', 'ann', { provider: `p${i}` })], 10, 5)
     search.hits([hitOf('a', 'ann', { provider: 'one more' })], 10, 6)
-    for (const peer of ['p0', 'p1', 'p2']) search.onConfirmed({ cid: 'a', peer }, peer !== 'p1', 10)
+    for (const peer of ['p0', 'p1', 'p2']) search.onConfirmResponse({ cid: 'a', peer }, peer !== 'p1', 10)
     assert.deepEqual(stagesOf(search.tick(200)).neighbours?.droppedHits, { 'row-full': 1, denied: 1 })
   })
 

@@ -9,7 +9,11 @@ import {
   type SearchSessionOptions
 } from '../../../../src/search/index.ts'
 import { SearchSession } from '../../../../src/search/session/session.ts'
-import type { NetworkView, OpenQuery, SessionStep } from '../../../../src/search/session/session-steps.ts'
+import type {
+  NeighbourQuery,
+  NetworkView,
+  SessionStep
+} from '../../../../src/search/session/session-steps.ts'
 import type { FloodReport } from '../../../../src/wire/search-message.ts'
 
 export type { SessionStep }
@@ -67,7 +71,7 @@ export const NETWORK_VIEW: NetworkView = {
   mayFlood: () => true,
   canDial: false,
   canConfirm: false,
-  knownNodes: 1_000,
+  knownNodeCount: 1_000,
   isLarge: true,
   hasIndex: false
 }
@@ -81,7 +85,7 @@ export const initialState = (hits: Hit[] = [], neighbours = 3, rttMs: number | n
 /** A session that reads the catalog immediately, and attributes hits and reports to its latest query. */
 class DrivenSession extends SearchSession {
   readonly #network: NetworkView
-  #query!: OpenQuery
+  #query!: NeighbourQuery
 
   constructor(options: SearchSessionOptions, network = { ...NETWORK_VIEW }) {
     super(options, network, new SearchProgress(), 0)
@@ -91,7 +95,7 @@ class DrivenSession extends SearchSession {
   begin({ hits, cursor, ...network }: Partial<NetworkView> & { hits: Hit[]; cursor?: string }): SessionStep {
     Object.assign(this.#network, network)
     this.start(0)
-    return this.#trackQuery(this.onRead({ hits, cursor }, 0))
+    return this.#trackQuery(this.onLocalHits({ hits, cursor }, 0))
   }
 
   override tick(now: number): SessionStep {
@@ -107,7 +111,7 @@ class DrivenSession extends SearchSession {
   }
 
   ended(report: FloodReport, now: number): SessionStep {
-    return this.onEnded(this.#query, report, now)
+    return this.onFloodEnded(this.#query, report, now)
   }
 
   #trackQuery(step: SessionStep): SessionStep {

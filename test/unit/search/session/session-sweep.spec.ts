@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { MissingProviders, SearchProgress, type SearchSessionOptions } from '../../../../src/search/index.ts'
 import { SearchSession } from '../../../../src/search/session/session.ts'
-import type { NetworkView, OpenQuery } from '../../../../src/search/session/session-steps.ts'
+import type { NeighbourQuery, NetworkView } from '../../../../src/search/session/session-steps.ts'
 import { done, hitsFrom, NETWORK_VIEW, optionsOf, type SessionStep } from './session-fixture.ts'
 
 const SWEEP_NETWORK: NetworkView = {
@@ -24,8 +24,10 @@ function page(
     0
   )
   const start = session.start(0)
-  const flood = floodOf(progress.pages === 1 ? session.onRead({ hits: [], cursor: undefined }, 0) : start)
-  return { session, progress, flood: flood as OpenQuery }
+  const flood = floodOf(
+    progress.pages === 1 ? session.onLocalHits({ hits: [], cursor: undefined }, 0) : start
+  )
+  return { session, progress, flood: flood as NeighbourQuery }
 }
 
 describe('SearchSession: sweeps', () => {
@@ -77,7 +79,7 @@ describe('SearchSession: sweeps', () => {
       done(session.tick(2_300))?.gaps.map(({ reason, count }) => [reason, count]),
       [['unreachable', 1]]
     )
-    assert.equal(absences.of('far', 1), undefined)
+    assert.equal(absences.get('far', 1), undefined)
   })
 
   it('leave the hits of an untested provider for the next page once a liar is found', () => {

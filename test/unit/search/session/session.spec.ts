@@ -160,7 +160,7 @@ describe('SearchSession: the word index', () => {
   it('reports its hits and costs as a separate stage', () => {
     const search = session()
     search.begin(withIndex())
-    search.stages.charge('index', 2, 100)
+    search.stages.addCost('index', 2, 100)
     search.hits([hitOf('a', 'ann')], 100, 10)
     const [hit] = search.onIndexHits([hitOf('b', 'holder')], 200, 20).events
     assert.equal(hit?.type === 'hit' && hit.stage, 'index')

@@ -4,13 +4,13 @@ import {
   FIND_RATE,
   type HolderLimits,
   IndexHolder,
-  MAX_FOUND,
   MAX_FULL_KEYS,
-  MAX_RATED_PEERS,
+  MAX_RATE_LIMITED_PEERS,
   MAX_RECORD_BYTES,
   MAX_RECORDS,
   MAX_RECORDS_PER_KEY,
   MAX_RECORDS_PER_PROVIDER,
+  MAX_RESPONSE_HITS,
   MemoryRecordStore,
   STORE_RATE
 } from '../../../../src/search/word-index/index.ts'
@@ -100,14 +100,14 @@ describe('IndexHolder: storage limits', () => {
 describe('IndexHolder: the full flag', () => {
   it('is set when a response is capped at 200 files', () => {
     const { put, find } = newHolder()
-    put('ann', files(MAX_FOUND - 1, 'a'))
+    put('ann', files(MAX_RESPONSE_HITS - 1, 'a'))
     const few = find()
     assert.ok(few !== 'over-rate')
     assert.deepEqual([few.hits.length, few.full], [199, false])
     put('bob', files(50, 'b'))
     const many = find()
     assert.ok(many !== 'over-rate')
-    assert.deepEqual([many.hits.length, many.full], [MAX_FOUND, true])
+    assert.deepEqual([many.hits.length, many.full], [MAX_RESPONSE_HITS, true])
   })
 
   it('stays set until a word has lost more than a tenth of its records', () => {
@@ -169,7 +169,7 @@ describe('IndexHolder: rates', () => {
   it('are tracked for 4,096 peers, evicting the least recently active', () => {
     const { find } = newHolder()
     for (const peer of ['ann', 'bob']) for (let i = 0; i < FIND_RATE.burst; i++) find(peer, 0, 0)
-    for (let i = 0; i < MAX_RATED_PEERS - 2; i++) find(`peer ${i}`, 0, 0)
+    for (let i = 0; i < MAX_RATE_LIMITED_PEERS - 2; i++) find(`peer ${i}`, 0, 0)
     // Ann sends another request, so Bob is evicted for the next peer.
     assert.equal(find('ann', 0, 0), 'over-rate')
     find('one more', 0, 0)

@@ -137,7 +137,7 @@ describe('IndexHolder', () => {
     assert.equal(holder.withdraw({ from: 'ann', key: 'k' }, 0), 2)
     assert.equal(holder.withdraw({ from: 'ann' }, 0), 1)
     assert.equal(holder.withdraw({ from: 'mallory' }, 0), 0)
-    assert.equal(store.countOf('bob'), 3)
+    assert.equal(store.countByProvider('bob'), 3)
   })
 
   it('limits each peer to a burst of 60 finds and 10 per second', () => {
@@ -220,10 +220,13 @@ describe('MemoryRecordStore', () => {
         const left = [...model.values()].filter(({ lifeMs }) => lifeMs > end)
         assert.equal(store.count, left.length)
         for (const provider of ['a', 'b', 'c']) {
-          assert.equal(store.countOf(provider), left.filter(given => given.provider === provider).length)
+          assert.equal(
+            store.countByProvider(provider),
+            left.filter(given => given.provider === provider).length
+          )
         }
         for (const key of ['k', 'l']) {
-          assert.equal(store.countAt(key), left.filter(given => given.key === key).length)
+          assert.equal(store.countByKey(key), left.filter(given => given.key === key).length)
           const cids = new Set(left.filter(given => given.key === key).map(({ name }) => name))
           assert.equal(store.find(key, parseQuery('blue', 0), 100).length, cids.size)
         }

@@ -30,7 +30,7 @@ export class PublisherHarness {
       keyOf: words => words.join('+'),
       wordsOf: ({ words }) => words,
       idOf: ({ id }) => id,
-      modifiedOf: ({ modified = 0 }) => modified,
+      modifiedTimeOf: ({ modified = 0 }) => modified,
       sizeOf: ({ bytes = 100 }) => bytes,
       space: { compare: (_key, a, b) => a - b },
       random: seededRandom(1)

@@ -49,7 +49,7 @@ describe('IndexWalk', () => {
       const walk = walkTo(servers)
       run(servers, walk)
       assert.deepEqual(walk.holders, servers.nearest(KEY, 3), `seed ${seed}`)
-      assert.ok(walk.requests <= 16, `${walk.requests} requests with seed ${seed}`)
+      assert.ok(walk.requestCount <= 16, `${walk.requestCount} requests with seed ${seed}`)
     }
   })
 
@@ -65,7 +65,7 @@ describe('IndexWalk', () => {
     servers.set(servers.nearest(KEY, 2)[1], found(1))
     const walk = walkTo(servers, { known: servers.peers })
     run(servers, walk)
-    assert.equal(walk.requests, 3)
+    assert.equal(walk.requestCount, 3)
   })
 
   it('has at most three requests in flight', () => {
@@ -163,7 +163,7 @@ describe('IndexWalk', () => {
     for (const peer of servers.peers) servers.set(peer, { kind: 'answer', afterMs: 10, closer: fakePeers() })
     const walk = walkTo(servers)
     run(servers, walk)
-    assert.equal(walk.requests, 24)
+    assert.equal(walk.requestCount, 24)
   })
 
   it('accepts at most eight closer peers per response', () => {
@@ -172,9 +172,9 @@ describe('IndexWalk', () => {
     walk.next(0)
     walk.onResponse(servers.peers[0] as number, { found: 0, closer: servers.peers.slice(1, 40) })
     walk.next(1)
-    assert.equal(walk.requests, 1 + 3)
+    assert.equal(walk.requestCount, 1 + 3)
     for (let now = 1; !walk.isDone && now < 50_000; now += 100) walk.next(now)
-    assert.equal(walk.requests, 1 + 8)
+    assert.equal(walk.requestCount, 1 + 8)
   })
 
   it('keeps the 64 closest candidates, regardless of input order', () => {
@@ -196,7 +196,7 @@ describe('IndexWalk', () => {
     assert.equal(walk.next(0).length, 3)
     walk.add(sorted.slice(0, 80))
     for (const peer of farthest) walk.onResponse(peer, { found: 0, closer: [] })
-    assert.deepEqual(walk.queried, farthest)
+    assert.deepEqual(walk.responders, farthest)
   })
 
   it('ignores unsolicited responses', () => {
@@ -205,7 +205,7 @@ describe('IndexWalk', () => {
     walk.next(0)
     walk.onResponse(servers.peers[99] as number, { found: 5, closer: servers.peers })
     walk.onFailed(servers.peers[98] as number)
-    assert.equal(walk.queried.length, 0)
+    assert.equal(walk.responders.length, 0)
   })
 
   it('always ends, queries no server twice, and stays within its request limit', () => {

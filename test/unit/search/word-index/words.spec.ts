@@ -4,11 +4,11 @@ import fc from 'fast-check'
 import { matches, parseQuery } from '../../../../src/catalog/index.ts'
 import {
   indexWords,
-  isIndexed,
   lookupWords,
+  needsWordIndex,
   peerPosition,
   rarestFirst,
-  refreshMs,
+  refreshIntervalMs,
   SessionMedian,
   wordKey,
   XorSpace
@@ -122,15 +122,15 @@ describe('index keys', () => {
 
 describe('the word index threshold', () => {
   it('is 512 known peers, unless overridden', () => {
-    assert.deepEqual([isIndexed(511), isIndexed(512), isIndexed(3, 3)], [false, true, true])
+    assert.deepEqual([needsWordIndex(511), needsWordIndex(512), needsWordIndex(3, 3)], [false, true, true])
   })
 })
 
 describe('the republish interval', () => {
   it('is half the median session length, clamped between ten minutes and an hour', () => {
-    assert.equal(refreshMs(50 * MINUTE), 25 * MINUTE)
-    assert.equal(refreshMs(1), 10 * MINUTE)
-    assert.equal(refreshMs(50 * HOUR), HOUR)
+    assert.equal(refreshIntervalMs(50 * MINUTE), 25 * MINUTE)
+    assert.equal(refreshIntervalMs(1), 10 * MINUTE)
+    assert.equal(refreshIntervalMs(50 * HOUR), HOUR)
   })
 
   it('assumes one-hour sessions at first, then learns from ended sessions and long ongoing ones', () => {

@@ -16,7 +16,7 @@ const BULK_BYTES = 4 * 1024
 const BULK_MS = 20_000
 
 /** Whether a connection is a data channel that has carried no file data recently, so that a response would arrive promptly. */
-export function isIdlePath(connection: Connection): boolean {
+export function isIdleDataChannel(connection: Connection): boolean {
   const { maConn } = connection as { maConn?: unknown }
   return maConn instanceof ChannelConnection && performance.now() - maConn.bulkAt > BULK_MS
 }

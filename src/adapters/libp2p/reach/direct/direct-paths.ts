@@ -177,7 +177,7 @@ export class DirectPaths extends HostService<DirectPathsOptions> {
     direction: 'inbound' | 'outbound',
     signal: AbortSignal
   ): Promise<ChannelConnection> {
-    const channel = await agent.opened(signal)
+    const channel = await agent.waitForChannel(signal)
     const { ip, port } = agent.remoteEndpoint() ?? { ip: '0.0.0.0', port: 0 }
     const connection = new ChannelConnection({
       channel,

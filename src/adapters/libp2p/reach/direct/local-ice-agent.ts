@@ -27,7 +27,7 @@ export class LocalIceAgent {
       iceServers: stun === undefined ? [] : [stun],
       maxMessageSize: MAX_MESSAGE_BYTES
     })
-    // Prevents an unhandled rejection when no caller is awaiting `opened`.
+    // Prevents an unhandled rejection when no caller is awaiting `waitForChannel`.
     this.#opened.promise.catch(() => undefined)
     this.#connection.onStateChange(state => {
       if (['disconnected', 'failed', 'closed'].includes(state)) this.end()
@@ -61,7 +61,7 @@ export class LocalIceAgent {
   }
 
   /** Resolves with the data channel once it is open. */
-  async opened(signal: AbortSignal): Promise<DataChannel> {
+  async waitForChannel(signal: AbortSignal): Promise<DataChannel> {
     return await abortable(this.#opened.promise, signal)
   }
 

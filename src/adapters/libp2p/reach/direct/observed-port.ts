@@ -9,7 +9,7 @@ import type { ComponentLogger, PrivateKey, Upgrader } from '@libp2p/interface'
 import { createLibp2p } from 'libp2p'
 import type { IpEndpoint } from '../../../../reach/dial-back-limits.ts'
 import type { RelayEndpoint } from '../circuits.ts'
-import { connectFrom, reset, tcpEndpointOf } from './tcp-socket.ts'
+import { connectFrom, resetSocket, tcpEndpointOf } from './tcp-socket.ts'
 
 export interface PunchComponents {
   privateKey: PrivateKey
@@ -53,7 +53,7 @@ export async function observePort(
       if (endpoint === undefined) throw new Error('the relay sees no public IPv4 address of this node')
       return { localPort, endpoint }
     } finally {
-      await reset(raw)
+      await resetSocket(raw)
     }
   }
   try {

@@ -58,7 +58,7 @@ export class StunServer {
     const socket = createSocket('udp4', (message: Buffer, from: RemoteInfo) => {
       const now = this.#clock.now()
       const response = stunResponse(message, from.address, from.port)
-      if (response === undefined || !this.#rates.of(from.address, now).take(1, now)) return
+      if (response === undefined || !this.#rates.forPeer(from.address, now).take(1, now)) return
       // Send errors are ignored, because the client retransmits its request.
       socket.send(response, from.port, from.address, () => undefined)
     })

@@ -6,9 +6,9 @@
 import type { Connection, Libp2p } from '@libp2p/interface'
 import { abortable } from '../../../../base/abort.ts'
 import type { Clock, PeerKey } from '../../../../base/ports.ts'
-import type { RandomPorts } from '../../../../node/reach/reach-view.ts'
+import type { SymmetricNatPeer } from '../../../../node/reach/reach-view.ts'
+import { KeyedTaskQueue } from '../../../../node/timing/keyed-task-queue.ts'
 import { systemClock } from '../../../../node/timing/system-clock.ts'
-import { TaskLanes } from '../../../../node/timing/task-lanes.ts'
 import { timeLimit } from '../../../../node/timing/time-limit.ts'
 import { DialBackLimits, type IpEndpoint, isDialBackPort } from '../../../../reach/dial-back-limits.ts'
 import {
@@ -23,7 +23,7 @@ import { isCircuit } from '../../host/addresses.ts'
 import type { DialPolicy } from '../../host/dial-policy.ts'
 import { parsePeerAddress } from '../../host/reported-addresses.ts'
 import { HostService } from '../../host-service.ts'
-import type { Inbound, Protocols, RequestProtocol } from '../../protocols.ts'
+import type { InboundContext, Protocols, RequestProtocol } from '../../protocols.ts'
 import { FrameStream } from '../../streams.ts'
 import { directConnectionTo, relayEndpointOf } from '../circuits.ts'
 import { type ObservedPort, observePort, type PunchComponents } from './observed-port.ts'
@@ -34,7 +34,7 @@ const STEP_TIMEOUT_MS = 8_000
 /** Limit on concurrent port observations. A relay accepts four connections per peer, and two may already be in use. */
 const MAX_OBSERVATIONS = 2
 
-export const PUNCH: RequestProtocol<PunchMessage> = {
+export const PUNCH_PROTOCOL: RequestProtocol<PunchMessage> = {
   id: '/p2pnode/punch/1.0.0',
   maxStreams: 2,
   maxFrameBytes: MAX_DIRECT_FRAME_BYTES,
@@ -56,19 +56,21 @@ export interface TcpPunchesOptions {
 export class TcpPunches extends HostService<TcpPunchesOptions> {
   /** Dial-back limits, separate from those of WebRTC, which must still be allowed after a TCP punch fails. */
   readonly #limits = new DialBackLimits()
-  readonly #observations = new TaskLanes<'all'>(MAX_OBSERVATIONS)
+  readonly #observations = new KeyedTaskQueue<'all'>(MAX_OBSERVATIONS)
   /** For each relayed connection, the side whose router had random ports at the last attempt. */
-  readonly #obstacles = new WeakMap<Connection, RandomPorts['router']>()
+  readonly #obstacles = new WeakMap<Connection, SymmetricNatPeer['router']>()
 
   async start(): Promise<void> {
-    await this.accept(this.options.protocols, PUNCH, (frames, inbound) => this.#serve(frames, inbound))
+    await this.accept(this.options.protocols, PUNCH_PROTOCOL, (frames, inbound) =>
+      this.#serve(frames, inbound)
+    )
   }
 
   /**
    * Returns a peer that is still relayed because of random ports. Prefers a case caused by our own router, which the user can
    * change.
    */
-  obstacle(): RandomPorts | undefined {
+  symmetricNatPeer(): SymmetricNatPeer | undefined {
     const { host } = this.options
     const found = host.getConnections().flatMap(relayed => {
       const router = this.#obstacles.get(relayed)
@@ -101,18 +103,18 @@ export class TcpPunches extends HostService<TcpPunchesOptions> {
     signal: AbortSignal
   ): Promise<{ own: ObservedPort; answer: PunchMessage }> {
     // Opens the stream first, so that no connection to the relay is wasted on a peer that does not support the protocol.
-    const stream = await relayed.newStream(PUNCH.id, { signal, runOnLimitedConnection: true })
+    const stream = await relayed.newStream(PUNCH_PROTOCOL.id, { signal, runOnLimitedConnection: true })
     const own = await this.#observe(relayed, signal).catch(error => {
-      new FrameStream(stream, PUNCH).abort('no offer')
+      new FrameStream(stream, PUNCH_PROTOCOL).abort('no offer')
       throw error
     })
     using limit = timeLimit(systemClock, STEP_TIMEOUT_MS, signal)
     const opened = { remotePeer: relayed.remotePeer, newStream: async () => stream }
     const offer: PunchMessage = { type: 'offer', end: toPunchEndpoint(own) }
-    return { own, answer: await this.options.protocols.request(opened, PUNCH, offer, limit.signal) }
+    return { own, answer: await this.options.protocols.request(opened, PUNCH_PROTOCOL, offer, limit.signal) }
   }
 
-  async #serve(frames: FrameStream, { connection: relayed, signal }: Inbound): Promise<void> {
+  async #serve(frames: FrameStream, { connection: relayed, signal }: InboundContext): Promise<void> {
     const limit = { signal, timeoutMs: STEP_TIMEOUT_MS }
     const reply = async (message: PunchMessage): Promise<void> => {
       await frames.write(encodePunchMessage(message), limit)

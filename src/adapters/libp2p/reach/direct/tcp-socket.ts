@@ -69,7 +69,7 @@ export async function openSimultaneously(
 }
 
 /** Resets the socket, which frees the local port immediately. After an orderly close, Windows refuses to bind it again. */
-export async function reset({ socket }: SocketConnection): Promise<void> {
+export async function resetSocket({ socket }: SocketConnection): Promise<void> {
   // OpenSSL may still be reading from the socket in this event-loop tick.
   await setImmediate()
   if (socket.closed) return

@@ -26,7 +26,7 @@ export interface Gateway {
 }
 
 /** The lease lifetime to request, in seconds. Its expiry frees the port of a node that was killed. */
-export const LEASE_S = 60 * 60
+export const LEASE_SECONDS = 60 * 60
 
 export type MappedProtocol = 'TCP' | 'UDP'
 
@@ -41,7 +41,7 @@ export interface Router {
   ip: string
   /** Whether the router identifies mappings by their internal port, so that a new mapping replaces the previous one. */
   replacesMappings: boolean
-  /** Maps an external port to the port of this node. @throws RouterRefusal */
+  /** Maps an external port to the port of this node. @throws RouterRefusedError */
   add(protocol: MappedProtocol, port: number, signal: AbortSignal): Promise<PortLease>
   remove(protocol: MappedProtocol, port: number, signal: AbortSignal): Promise<void>
 }
@@ -54,16 +54,16 @@ export type FindRouter = (
 ) => Promise<Router>
 
 /** The router refused a request. The message is shown to the user, so it contains no text from the router. */
-export class RouterRefusal extends Error {}
+export class RouterRefusedError extends Error {}
 
-export class PortTaken extends RouterRefusal {
+export class PortTakenError extends RouterRefusedError {
   constructor() {
     super('the requested ports are mapped to other devices')
   }
 }
 
 /** The router is behind another NAT, or offline. */
-export class NoPublicAddress extends Error {
+export class NoPublicAddressError extends Error {
   /** The router's private external address, if it reports one. */
   readonly ip: string | undefined
 
@@ -84,20 +84,20 @@ export interface RouterRequest<T> {
   /** A multicast address to which the request is also sent. */
   group?: string
   /** Parses a datagram from the router. Returns undefined if it is not a response to the request. */
-  read(message: Buffer): T | undefined
+  parseResponse(message: Buffer): T | undefined
 }
 
 /** @throws when no response arrives in time, or when `read` throws */
 export async function requestFromRouter<T>(
   { gateway, own }: Gateway,
-  { request, port, group, read }: RouterRequest<T>,
+  { request, port, group, parseResponse }: RouterRequest<T>,
   signal: AbortSignal
 ): Promise<T> {
   const { promise, resolve, reject } = Promise.withResolvers<T>()
   const socket = createSocket('udp4', (message: Buffer, { address }: RemoteInfo) => {
     if (address !== gateway) return
     try {
-      const response = read(message)
+      const response = parseResponse(message)
       if (response !== undefined) resolve(response)
     } catch (error) {
       reject(error)

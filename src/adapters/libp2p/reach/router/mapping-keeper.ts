@@ -2,11 +2,17 @@
  * Keeps a port mapped at the router: requests and renews the mapping, and records the reason if that fails.
  */
 import { isIPv4 } from 'node:net'
-import type { RouterObstacle } from '../../../../node/reach/reach-view.ts'
+import type { PortMappingProblem } from '../../../../node/reach/reach-view.ts'
 import { systemClock } from '../../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../../node/timing/time-limit.ts'
 import { scopeOfIp } from '../../host/addresses.ts'
-import { type FindRouter, type Gateway, LEASE_S, NoPublicAddress, RouterRefusal } from './gateway.ts'
+import {
+  type FindRouter,
+  type Gateway,
+  LEASE_SECONDS,
+  NoPublicAddressError,
+  RouterRefusedError
+} from './gateway.ts'
 import { type Mapping, mapPort, releaseMapping } from './mapping.ts'
 import { findNatPmp } from './nat-pmp.ts'
 import { findUpnp } from './upnp.ts'
@@ -20,15 +26,15 @@ const RETRY_MS = 60_000
 const REQUEST_TIMEOUT_MS = 15_000
 const RELEASE_TIMEOUT_MS = 1_000
 
-export interface HeldMapping extends Mapping {
+export interface ActiveMapping extends Mapping {
   home: Gateway
   find: FindRouter
   expiresAt: number
 }
 
 export class MappingKeeper {
-  held: HeldMapping | undefined
-  obstacle: RouterObstacle | undefined
+  held: ActiveMapping | undefined
+  obstacle: PortMappingProblem | undefined
   /** When `refresh` should be called next. */
   dueAt = Number.NEGATIVE_INFINITY
   /** The last external port, which is requested again after a mapping was lost. */
@@ -60,9 +66,9 @@ export class MappingKeeper {
     if (held !== undefined) await this.#release(held)
   }
 
-  async #request(home: Gateway, now: number, signal: AbortSignal): Promise<RouterObstacle | undefined> {
+  async #request(home: Gateway, now: number, signal: AbortSignal): Promise<PortMappingProblem | undefined> {
     using limit = timeLimit(systemClock, REQUEST_TIMEOUT_MS, signal)
-    let obstacle: RouterObstacle | undefined
+    let obstacle: PortMappingProblem | undefined
     for (const find of this.held === undefined ? this.#protocols : [this.held.find]) {
       try {
         const { hasUdp, leaseS } = await this.#map(find, home, now, limit.signal)
@@ -70,8 +76,8 @@ export class MappingKeeper {
         return hasUdp ? undefined : { kind: 'tcp-only' }
       } catch (error) {
         this.#onDebug(error, 'port mapping')
-        if (error instanceof NoPublicAddress) obstacle = { kind: 'double-nat', ip: error.ip }
-        else if (error instanceof RouterRefusal && obstacle?.kind !== 'double-nat')
+        if (error instanceof NoPublicAddressError) obstacle = { kind: 'double-nat', ip: error.ip }
+        else if (error instanceof RouterRefusedError && obstacle?.kind !== 'double-nat')
           obstacle = { kind: 'refused', reason: error.message }
       }
     }
@@ -86,12 +92,12 @@ export class MappingKeeper {
 
   async #map(find: FindRouter, home: Gateway, now: number, signal: AbortSignal): Promise<Mapping> {
     const router = await find(home, signal, this.#onDebug)
-    if (!isIPv4(router.ip) || scopeOfIp(router.ip) !== 'public') throw new NoPublicAddress(router.ip)
+    if (!isIPv4(router.ip) || scopeOfIp(router.ip) !== 'public') throw new NoPublicAddressError(router.ip)
     const before = this.held
     const request = { port: this.#port ?? home.port, isRenewal: before !== undefined, onDebug: this.#onDebug }
     const mapping = await mapPort(router, request, signal)
     this.#port = mapping.port
-    this.held = { ...mapping, home, find, expiresAt: now + Math.min(mapping.leaseS, LEASE_S) * 1_000 }
+    this.held = { ...mapping, home, find, expiresAt: now + Math.min(mapping.leaseS, LEASE_SECONDS) * 1_000 }
     if (before !== undefined && before.port !== mapping.port && !router.replacesMappings)
       await this.#release({ ...before, router })
     return mapping

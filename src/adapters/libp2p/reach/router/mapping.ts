@@ -3,7 +3,7 @@
  * of a relay's TCP address.
  */
 import { randomInt } from 'node:crypto'
-import { type MappedProtocol, type PortLease, PortTaken, type Router } from './gateway.ts'
+import { type MappedProtocol, type PortLease, PortTakenError, type Router } from './gateway.ts'
 
 /** The maximum number of external ports to try if ports are already taken. */
 const MAX_PORTS = 3
@@ -32,7 +32,7 @@ export async function mapPort(
   for (let attempt = 1, port = request.port; ; attempt++, port = randomInt(FIRST_UNPRIVILEGED_PORT, 65_536)) {
     const isLast = attempt === MAX_PORTS
     const tcp = await router.add('TCP', port, signal).catch((error: unknown) => {
-      if (isLast || !(error instanceof PortTaken)) throw error
+      if (isLast || !(error instanceof PortTakenError)) throw error
       request.onDebug(error, 'TCP port mapping')
     })
     if (tcp === undefined) continue
@@ -42,7 +42,7 @@ export async function mapPort(
     } catch (error) {
       request.onDebug(error, 'UDP port mapping')
       const isKnown = request.isRenewal && tcp.port === request.port
-      if (isLast || isKnown || !(error instanceof PortTaken)) return { ...tcp, router, hasUdp: false }
+      if (isLast || isKnown || !(error instanceof PortTakenError)) return { ...tcp, router, hasUdp: false }
       await router.remove('TCP', tcp.port, signal)
     }
   }
@@ -59,5 +59,5 @@ async function addUdp(router: Router, port: number, signal: AbortSignal): Promis
   const lease = await router.add('UDP', port, signal)
   if (lease.port === port) return lease
   await router.remove('UDP', lease.port, signal)
-  throw new PortTaken()
+  throw new PortTakenError()
 }

@@ -4,11 +4,11 @@
  */
 import {
   type Gateway,
-  LEASE_S,
+  LEASE_SECONDS,
   type MappedProtocol,
-  NoPublicAddress,
+  NoPublicAddressError,
   type Router,
-  RouterRefusal,
+  RouterRefusedError,
   requestFromRouter
 } from './gateway.ts'
 
@@ -32,10 +32,10 @@ export async function findNatPmp(home: Gateway, signal: AbortSignal): Promise<Ro
     ip: address.subarray(0, 4).join('.'),
     replacesMappings: true,
     add: async (protocol, port, signal) => {
-      const granted = await sendRequest(home, mapRequest(protocol, home.port, port, LEASE_S), 8, signal)
+      const granted = await sendRequest(home, mapRequest(protocol, home.port, port, LEASE_SECONDS), 8, signal)
       const lease = { port: granted.readUInt16BE(2), leaseS: granted.readUInt32BE(4) }
       if (lease.port === 0 || lease.leaseS === 0)
-        throw new RouterRefusal('NAT-PMP returned a mapping with a port or lifetime of 0')
+        throw new RouterRefusedError('NAT-PMP returned a mapping with a port or lifetime of 0')
       return lease
     },
     remove: async (protocol, _, signal) => {
@@ -60,7 +60,7 @@ async function sendRequest(
   bytes: number,
   signal: AbortSignal
 ): Promise<Buffer> {
-  const read = (message: Buffer): Buffer | undefined => {
+  const parseResponse = (message: Buffer): Buffer | undefined => {
     if (
       message.length < HEADER_BYTES ||
       message[0] !== 0 ||
@@ -68,12 +68,12 @@ async function sendRequest(
     )
       return undefined
     const result = message.readUInt16BE(RESULT_OFFSET)
-    if (result === NETWORK_FAILURE && request[1] === ADDRESS) throw new NoPublicAddress()
+    if (result === NETWORK_FAILURE && request[1] === ADDRESS) throw new NoPublicAddressError()
     if (result !== 0) {
       const code = `NAT-PMP error ${result}`
-      throw new RouterRefusal(result in REASONS ? `${code}: ${REASONS[result]}` : code)
+      throw new RouterRefusedError(result in REASONS ? `${code}: ${REASONS[result]}` : code)
     }
     return message.length < HEADER_BYTES + bytes ? undefined : message.subarray(HEADER_BYTES)
   }
-  return await requestFromRouter(home, { request, port: PORT, read }, signal)
+  return await requestFromRouter(home, { request, port: PORT, parseResponse }, signal)
 }

@@ -10,12 +10,12 @@ import { timeLimit } from '../../../../node/timing/time-limit.ts'
 import { scopeOfIp } from '../../host/addresses.ts'
 import {
   type Gateway,
-  LEASE_S,
+  LEASE_SECONDS,
   type MappedProtocol,
   type PortLease,
-  PortTaken,
+  PortTakenError,
   type Router,
-  RouterRefusal,
+  RouterRefusedError,
   requestFromRouter
 } from './gateway.ts'
 
@@ -101,7 +101,7 @@ async function add(
     }
     return soapCall(service, 'AddPortMapping', values, signal)
   }
-  let leaseS = LEASE_S
+  let leaseS = LEASE_SECONDS
   let response = await request(leaseS)
   if (ONLY_PERMANENT.includes(errorIn(response))) {
     leaseS = 0
@@ -112,7 +112,7 @@ async function add(
     await soapCall(service, 'DeletePortMapping', keyOf(protocol, port), signal)
     response = await request(leaseS)
   }
-  if (response.includes('AddPortMappingResponse')) return { port, leaseS: LEASE_S }
+  if (response.includes('AddPortMappingResponse')) return { port, leaseS: LEASE_SECONDS }
   throw refusalError(errorIn(response))
 }
 
@@ -152,8 +152,10 @@ function errorIn(response: string): number {
 
 function refusalError(code: number): Error {
   if (code === 0) return new Error('the router sent a malformed response')
-  if (code === PORT_TAKEN) return new PortTaken()
-  return new RouterRefusal(code in REASONS ? `UPnP error ${code}: ${REASONS[code]}` : `UPnP error ${code}`)
+  if (code === PORT_TAKEN) return new PortTakenError()
+  return new RouterRefusedError(
+    code in REASONS ? `UPnP error ${code}: ${REASONS[code]}` : `UPnP error ${code}`
+  )
 }
 
 async function findServices(home: Gateway, signal: AbortSignal): Promise<Service[]> {
@@ -164,11 +166,11 @@ async function findServices(home: Gateway, signal: AbortSignal): Promise<Service
     'MX: 1',
     `ST: ${DEVICE}`
   ]
-  const read = (message: Buffer): URL | undefined =>
+  const parseResponse = (message: Buffer): URL | undefined =>
     urlOf(home, /^location:[ \t]*(\S+)/im.exec(message.toString('latin1'))?.[1])
   const location = await requestFromRouter(
     home,
-    { ...SEARCH, request: Buffer.from(`${request.join('\r\n')}\r\n\r\n`), read },
+    { ...SEARCH, request: Buffer.from(`${request.join('\r\n')}\r\n\r\n`), parseResponse },
     signal
   )
   const description = await fetchText(location, {}, signal)

@@ -9,11 +9,11 @@ import os from 'node:os'
 import { mock } from 'node:test'
 import type { Connection, Libp2p } from '@libp2p/interface'
 import { multiaddr } from '@multiformats/multiaddr'
-import { AccessWatch } from '../../../../../src/adapters/libp2p/access/access-watch.ts'
+import { AccessEnforcer } from '../../../../../src/adapters/libp2p/access/access-enforcer.ts'
 import { LocalNetworks } from '../../../../../src/adapters/libp2p/access/local-networks.ts'
-import { interfaces } from '../../../../../src/adapters/libp2p/host/addresses.ts'
-import { Access } from '../../../../../src/node/peers/access.ts'
-import { Blocks } from '../../../../../src/node/peers/blocks.ts'
+import { interfaceAddresses } from '../../../../../src/adapters/libp2p/host/addresses.ts'
+import { AccessPolicy } from '../../../../../src/node/peers/access.ts'
+import { Blocklist } from '../../../../../src/node/peers/blocklist.ts'
 import { LanTrust, type SavedTrust } from '../../../../../src/node/peers/lan-trust.ts'
 import { systemClock } from '../../../../../src/node/timing/system-clock.ts'
 import { pretendSystem, replaceBuiltin, stopPretending } from '../../../../support/pretend.ts'
@@ -40,7 +40,7 @@ function listInterfaces(list: () => object): void {
 /** Expires the interface list, which is cached for half a second, and reads it again. */
 function rereadInterfaces(): void {
   skewMs += 501
-  interfaces()
+  interfaceAddresses()
 }
 
 class Laptop {
@@ -51,8 +51,8 @@ class Laptop {
   processes = 0
   saved: SavedTrust | undefined
   lan!: LanTrust
-  watch!: AccessWatch
-  #access!: Access
+  watch!: AccessEnforcer
+  #access!: AccessPolicy
   #connections: Connection[] = []
   readonly #host = Object.assign(new EventTarget(), { getConnections: () => this.#connections })
 
@@ -94,14 +94,14 @@ class Laptop {
       onGranted: () => {},
       onError: assert.ifError
     })
-    this.#access = new Access({
-      blocks: new Blocks({ load: async () => [], save: async () => {} }),
+    this.#access = new AccessPolicy({
+      blocks: new Blocklist({ load: async () => [], save: async () => {} }),
       lan: this.lan,
       originsOf: () => this.#connections.map(connection => networks.originOf(connection)),
       runsP2pnode: () => true,
       now: () => 0
     })
-    this.watch = new AccessWatch({
+    this.watch = new AccessEnforcer({
       host: () => this.#host as unknown as Libp2p,
       access: this.#access,
       networks

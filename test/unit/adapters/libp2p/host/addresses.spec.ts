@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { multiaddr } from '@multiformats/multiaddr'
 import {
-  type Interface,
+  type InterfaceAddress,
   isDialable,
   isOnOurLan,
   scopeOf,
@@ -100,7 +100,7 @@ describe('addresses', () => {
 })
 
 /** Builds interfaces in the format of `os.networkInterfaces()`, with the name added. */
-function interfacesOf(name: string, networks: string, mac: string): Interface[] {
+function interfacesOf(name: string, networks: string, mac: string): InterfaceAddress[] {
   return networks
     .split(' ')
     .filter(cidr => cidr !== '')

@@ -5,16 +5,22 @@
 import assert from 'node:assert/strict'
 import type { Socket } from 'node:dgram'
 import { EventEmitter } from 'node:events'
-import type { Interface } from '../../../../../src/adapters/libp2p/host/addresses.ts'
+import type { InterfaceAddress } from '../../../../../src/adapters/libp2p/host/addresses.ts'
 import { userFacingDialError } from '../../../../../src/adapters/libp2p/host/dial-failure.ts'
 import { LAN_SERVICE, LanDiscovery } from '../../../../../src/adapters/libp2p/host/lan-discovery.ts'
 import { eventually } from '../../../../../src/testnet/eventually.ts'
 import { PEER } from '../../../wire/samples.ts'
 
 const common = { mac: '02:00:00:00:00:01', netmask: '', internal: false }
-const WIFI: Interface = { ...common, name: 'en0', family: 'IPv4', address: '10.1.1.5', cidr: '10.1.1.5/24' }
-const TUNNEL: Interface = { ...WIFI, name: 'utun3', address: '10.8.0.2', mac: '00:00:00:00:00:00' }
-const IPV6: Interface = {
+const WIFI: InterfaceAddress = {
+  ...common,
+  name: 'en0',
+  family: 'IPv4',
+  address: '10.1.1.5',
+  cidr: '10.1.1.5/24'
+}
+const TUNNEL: InterfaceAddress = { ...WIFI, name: 'utun3', address: '10.8.0.2', mac: '00:00:00:00:00:00' }
+const IPV6: InterfaceAddress = {
   ...common,
   name: 'en5',
   family: 'IPv6',
@@ -69,7 +75,7 @@ class StubSocket extends EventEmitter {
 async function discover(
   resources: AsyncDisposableStack,
   platform: NodeJS.Platform,
-  own: Interface[],
+  own: InterfaceAddress[],
   codeFor: (from: string) => string | undefined,
   sockets: StubSocket[] = []
 ): Promise<LanDiscovery> {

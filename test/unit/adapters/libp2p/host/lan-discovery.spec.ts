@@ -1,13 +1,19 @@
 import assert from 'node:assert/strict'
-import { type Interface, zoneOf } from '../../../../../src/adapters/libp2p/host/addresses.ts'
+import { type InterfaceAddress, zoneOf } from '../../../../../src/adapters/libp2p/host/addresses.ts'
 import { isOnLink } from '../../../../../src/adapters/libp2p/host/lan-discovery.ts'
 
 const common = { name: 'eth0', mac: '02:00:00:00:00:01', netmask: '', internal: false }
-const V4: Interface = { ...common, family: 'IPv4', address: '10.1.1.5', cidr: '10.1.1.5/24' }
-const V6: Interface = { ...common, family: 'IPv6', address: 'fe80::5', cidr: 'fe80::5/64', scopeid: 2 }
+const V4: InterfaceAddress = { ...common, family: 'IPv4', address: '10.1.1.5', cidr: '10.1.1.5/24' }
+const V6: InterfaceAddress = { ...common, family: 'IPv6', address: 'fe80::5', cidr: 'fe80::5/64', scopeid: 2 }
 
 describe('a multicast DNS packet (RFC 6762)', () => {
-  const senders: Array<{ address: string; port?: number; own: Interface; counts: boolean; who: string }> = [
+  const senders: Array<{
+    address: string
+    port?: number
+    own: InterfaceAddress
+    counts: boolean
+    who: string
+  }> = [
     { address: '10.1.1.77', own: V4, counts: true, who: 'a machine on the link' },
     { address: '10.1.1.77', port: 40_000, own: V4, counts: false, who: 'another port (section 6)' },
     { address: '10.1.2.77', own: V4, counts: false, who: 'another network (section 11)' },

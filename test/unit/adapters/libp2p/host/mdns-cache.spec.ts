@@ -9,13 +9,13 @@ function newCache(): MdnsCache {
   return new MdnsCache(new TokenBucket({ burst: 100, perSecond: 1 }, 0))
 }
 
-const names = (cache: MdnsCache, now: number): string[] => cache.known(now).map(({ name }) => name)
+const names = (cache: MdnsCache, now: number): string[] => cache.knownAnswers(now).map(({ name }) => name)
 
 describe('MdnsCache', () => {
   it('lists a node as a known answer while at least half of its TTL remains (RFC 6762, section 7.1)', () => {
     const cache = newCache()
     cache.onResponse({ name: 'ann', ttl: TTL, text: 'here' }, 0)
-    assert.deepEqual(cache.known(500 * SECOND), [{ name: 'ann', ttl: 4_000 }])
+    assert.deepEqual(cache.knownAnswers(500 * SECOND), [{ name: 'ann', ttl: 4_000 }])
     assert.deepEqual(names(cache, 2_250 * SECOND), ['ann'])
     assert.deepEqual(names(cache, 2_251 * SECOND), [])
     cache.onResponse({ name: 'ann', ttl: TTL, text: 'here' }, 2_300 * SECOND)
@@ -46,7 +46,7 @@ describe('MdnsCache', () => {
       cache.onResponse({ name, ttl: TTL, text: name }, 0)
     )
     assert.equal(admitted.length, 100)
-    assert.equal(cache.known(0).length, 100)
+    assert.equal(cache.knownAnswers(0).length, 100)
     assert.equal(cache.onResponse({ name: 'ann', ttl: TTL, text: 'here' }, 500), false)
     assert.equal(cache.onResponse({ name: 'ann', ttl: TTL, text: 'here' }, SECOND), true)
   })

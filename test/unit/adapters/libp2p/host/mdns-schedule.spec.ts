@@ -14,9 +14,9 @@ function newSchedule(next = 0): MdnsSchedule {
 /** Runs the schedule until `end`, and returns the packets sent, with their times. */
 function run(link: MdnsSchedule, end: number): Array<{ at: number; what: 'question' | 'answer' }> {
   const sent: Array<{ at: number; what: 'question' | 'answer' }> = []
-  while (link.nextAt <= end) {
-    const at = link.nextAt
-    const { asks, answers } = link.take(at)
+  while (link.nextSendAt <= end) {
+    const at = link.nextSendAt
+    const { asks, answers } = link.takeDuePackets(at)
     if (asks) sent.push({ at, what: 'question' })
     if (answers) sent.push({ at, what: 'answer' })
   }
@@ -36,7 +36,7 @@ const rest: MdnsQuestion = { ...QUESTION, isQuestion: false, knowsUs: true }
 describe('MdnsSchedule, by RFC 6762,', () => {
   it('sends the first query after 20 to 120 ms (section 5.2)', () => {
     assert.deepEqual(
-      RANDOM_EXTREMES.map(next => Math.round(newSchedule(next).nextAt)),
+      RANDOM_EXTREMES.map(next => Math.round(newSchedule(next).nextSendAt)),
       [20, 120]
     )
   })

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict'
 import { multiaddr } from '@multiformats/multiaddr'
-import type { Interface } from '../../../../../src/adapters/libp2p/host/addresses.ts'
-import { defaultRouteFirst, gatewayIn } from '../../../../../src/adapters/libp2p/host/default-route.ts'
+import type { InterfaceAddress } from '../../../../../src/adapters/libp2p/host/addresses.ts'
+import {
+  parseDefaultGateway,
+  sortDefaultRouteFirst
+} from '../../../../../src/adapters/libp2p/host/default-route.ts'
 import { isHomeRouter } from '../../../../../src/adapters/libp2p/reach/router/gateway.ts'
 
 const LINUX = `Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask
@@ -24,22 +27,22 @@ const WINDOWS = `Aktive Routen:
         127.0.0.0        255.0.0.0   Auf Verbindung         127.0.0.1    331`
 
 it('the default gateway is parsed from the routing tables of Linux, macOS and Windows', () => {
-  assert.deepEqual([LINUX, MACOS, WINDOWS].map(gatewayIn), Array(3).fill('192.168.1.1'))
-  assert.equal(gatewayIn('eth0\t0001A8C0\t00000000\t0001'), undefined)
+  assert.deepEqual([LINUX, MACOS, WINDOWS].map(parseDefaultGateway), Array(3).fill('192.168.1.1'))
+  assert.equal(parseDefaultGateway('eth0\t0001A8C0\t00000000\t0001'), undefined)
 })
 
 it('the default route with the lowest metric wins', () => {
   const linux = `wlan0\t00000000\t0102A8C0\t0003\t0\t0\t600\t00000000\n${LINUX}`
   const windows = `0.0.0.0    0.0.0.0    192.168.2.1    192.168.2.9    281\r\n${WINDOWS}`
-  assert.deepEqual([linux, windows].map(gatewayIn), ['192.168.1.1', '192.168.1.1'])
+  assert.deepEqual([linux, windows].map(parseDefaultGateway), ['192.168.1.1', '192.168.1.1'])
 })
 
 it('addresses are sorted: default route, public, bridges, loopback', () => {
   const ips = ['192.168.1.20', '11.2.0.1', '192.168.56.1', '127.0.0.1']
-  const own = ips.map(address => ({ address, cidr: `${address}/24`, family: 'IPv4' }) as Interface)
+  const own = ips.map(address => ({ address, cidr: `${address}/24`, family: 'IPv4' }) as InterfaceAddress)
   const addresses = ips.map(ip => multiaddr(`/ip4/${ip}/tcp/4801`))
   assert.deepEqual(
-    defaultRouteFirst(addresses.toReversed(), '192.168.1.1', own).map(String),
+    sortDefaultRouteFirst(addresses.toReversed(), '192.168.1.1', own).map(String),
     addresses.map(String)
   )
 })

@@ -8,7 +8,11 @@ import { ContentError } from '../../../../../src/content/index.ts'
 import { systemClock } from '../../../../../src/node/timing/system-clock.ts'
 import { Uploads } from '../../../../../src/node/upload/uploads.ts'
 import type { ServedFile } from '../../../../../src/swarm/index.ts'
-import { decodeFileMessage, encodeFileMessage, MAX_SLOT_PATH } from '../../../../../src/wire/file-message.ts'
+import {
+  decodeFileMessage,
+  encodeFileMessage,
+  MAX_SHARD_PATH_DEPTH
+} from '../../../../../src/wire/file-message.ts'
 import * as pb from '../../../../../src/wire/generated/file.js'
 import { cidToBytes } from '../../../../../src/wire/ids.ts'
 import { peerId } from '../../../search/flood/virtual-network.ts'
@@ -90,7 +94,7 @@ describe('requests for single directory nodes', () => {
   })
 
   it('reject a slot path that is too long or has a slot above 255', () => {
-    const slots = new Uint8Array(MAX_SLOT_PATH + 1)
+    const slots = new Uint8Array(MAX_SHARD_PATH_DEPTH + 1)
     const long = pb.FileMessage.encode({ getManifest: { id: 1, root: cidToBytes(ROOT, 'root'), slots } })
     assert.throws(() => decodeFileMessage(long), /slots/)
     assert.throws(() => encodeFileMessage({ type: 'get-manifest', id: 1, root: ROOT, slots: [256] }), /slots/)

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { mock } from 'node:test'
 import { setImmediate as turn } from 'node:timers/promises'
 import type { Stream } from '@libp2p/interface'
-import { frame, isMalformed } from '../../../../../src/adapters/libp2p/streams.ts'
+import { encodeFrame, isMalformed } from '../../../../../src/adapters/libp2p/streams.ts'
 import { FileServerSession } from '../../../../../src/adapters/libp2p/transfer/file-server-session.ts'
 import { Counters } from '../../../../../src/base/counters.ts'
 import { completeClock } from '../../../../../src/node/timing/system-clock.ts'
@@ -62,7 +62,7 @@ async function session() {
 }
 
 const requestBlocks = (client: Stream, id: number): boolean =>
-  client.send(frame(encodeFileMessage({ type: 'get-blocks', id, root: ROOT, blocks: [0, 1] })))
+  client.send(encodeFrame(encodeFileMessage({ type: 'get-blocks', id, root: ROOT, blocks: [0, 1] })))
 
 /** Consumes all incoming data on the client stream, and counts the bytes. */
 function readAll(client: Stream): { bytes: number } {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { FrameStream, frame } from '../../../../../src/adapters/libp2p/streams.ts'
+import { encodeFrame, FrameStream } from '../../../../../src/adapters/libp2p/streams.ts'
 import { reportPieces, watchPieces } from '../../../../../src/adapters/libp2p/transfer/have-streams.ts'
 import { PieceLog } from '../../../../../src/node/download/sources/piece-log.ts'
 import { encodeFileMessage, type FileMessage, type PieceRun } from '../../../../../src/wire/file-message.ts'
@@ -14,7 +14,7 @@ describe('the have protocol', () => {
 
   async function watch(log: PieceLog, onPieces: (runs: readonly PieceRun[]) => void) {
     const [far, near] = await pair()
-    const serving = reportPieces(near, signal, { follow: () => log, has: async () => false })
+    const serving = reportPieces(near, signal, { pieceLogOf: () => log, has: async () => false })
     const frames = new FrameStream(far, { maxFrameBytes: MAX_FRAME_BYTES })
     const outcome = await watchPieces(frames, ROOT, { total: log.total, onPieces, signal })
     await serving
@@ -57,7 +57,7 @@ describe('the have protocol', () => {
   for (const [what, messages] of Object.entries(INVALID_REPORTS))
     it(`refuses ${what}`, async () => {
       const [far, near] = await pair()
-      for (const message of messages) far.send(frame(message))
+      for (const message of messages) far.send(encodeFrame(message))
       const watching = watchPieces(near, ROOT, { total: 10, onPieces: () => undefined, signal })
       await assert.rejects(watching, { name: /^(Source|Wire)Error$/ })
     })

@@ -51,7 +51,7 @@ class Stream {
   send(): void {
     const block = this.#due.shift()
     if (block === undefined) return
-    const { buffer, length } = this.memory.memoryFor(block)
+    const { buffer, length } = this.memory.bufferFor(block)
     assert.equal(length, HEADROOM + block.bytes)
     assert.ok(!this.#inFlight.some(sent => sent.buffer === buffer), 'memory that is still under way')
     this.allocated.add(buffer)

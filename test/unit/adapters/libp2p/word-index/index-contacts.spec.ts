@@ -44,14 +44,14 @@ describe('IndexContacts', () => {
     const ports = Array.from({ length: 6 }, (_, i) => `/ip4/8.8.4.4/tcp/${i + 1}`)
     for (const address of ports) known.add(PEER, [address])
     assert.deepEqual(known.addressesFor(PEER, REQUESTER), ports.slice(3).reverse())
-    assert.equal(known.dialable(PEER).length, 4)
+    assert.equal(known.dialableAddresses(PEER).length, 4)
   })
 
   it('ignores malformed addresses and addresses that name a different peer', () => {
     const known = contacts()
     known.add(PEER, ['/nothing', `${PUBLIC}/p2p/${REQUESTER}`, `${PUBLIC}/p2p/${PEER}`, '/ip4/8.8.4.4'])
-    assert.deepEqual(known.dialable(PEER).map(String).slice(0, 1), [`${PUBLIC}/p2p/${PEER}`])
-    assert.ok(known.dialable(PEER).every(address => !address.toString().includes(REQUESTER)))
+    assert.deepEqual(known.dialableAddresses(PEER).map(String).slice(0, 1), [`${PUBLIC}/p2p/${PEER}`])
+    assert.ok(known.dialableAddresses(PEER).every(address => !address.toString().includes(REQUESTER)))
   })
 
   it('does not dial a private address outside its own networks', () => {
@@ -59,29 +59,29 @@ describe('IndexContacts', () => {
     const foreign = ['10.253.77.1', '172.31.254.77', '192.168.251.77'].find(ip => !isOnOurLan(ip))
     known.add(PEER, [`/ip4/${foreign}/tcp/4801`])
     assert.equal(known.isDialable(PEER), false)
-    assert.deepEqual(known.dialable(PEER), [])
+    assert.deepEqual(known.dialableAddresses(PEER), [])
   })
 
   it('accepts loopback and LAN addresses only from a peer in that scope', () => {
     const viaInternet = contacts({ [REQUESTER]: '/ip4/9.9.9.9/tcp/1' })
-    viaInternet.learn({ peer: PEER, addresses: [LOOPBACK, PRIVATE, PUBLIC] }, REQUESTER)
-    assert.deepEqual(viaInternet.dialable(PEER).map(String), [`${PUBLIC}/p2p/${PEER}`])
+    viaInternet.addReportedAddresses({ peer: PEER, addresses: [LOOPBACK, PRIVATE, PUBLIC] }, REQUESTER)
+    assert.deepEqual(viaInternet.dialableAddresses(PEER).map(String), [`${PUBLIC}/p2p/${PEER}`])
     const viaLoopback = contacts({ [REQUESTER]: '/ip4/127.0.0.1/tcp/1' })
-    viaLoopback.learn({ peer: PEER, addresses: [LOOPBACK] }, REQUESTER)
-    assert.equal(viaLoopback.dialable(PEER).length, 1)
+    viaLoopback.addReportedAddresses({ peer: PEER, addresses: [LOOPBACK] }, REQUESTER)
+    assert.equal(viaLoopback.dialableAddresses(PEER).length, 1)
   })
 
   it('groups peers by subnet, preferring the observed address', () => {
     const known = contacts({ [REQUESTER]: '/ip4/8.8.8.8/tcp/1' })
     known.add(REQUESTER, ['/ip4/1.1.1.1/tcp/1'])
     known.add(PEER, [PRIVATE, '/ip4/8.8.8.9/tcp/1'])
-    assert.equal(known.groupOf(REQUESTER), '8.8.8')
-    assert.equal(known.groupOf(PEER), '8.8.8')
+    assert.equal(known.subnetOf(REQUESTER), '8.8.8')
+    assert.equal(known.subnetOf(PEER), '8.8.8')
   })
 
   it('assigns no group to LAN peers and unknown peers', () => {
     const known = contacts()
     known.add(PEER, [PRIVATE, LOOPBACK])
-    assert.deepEqual([known.groupOf(PEER), known.groupOf(REQUESTER)], [undefined, undefined])
+    assert.deepEqual([known.subnetOf(PEER), known.subnetOf(REQUESTER)], [undefined, undefined])
   })
 })

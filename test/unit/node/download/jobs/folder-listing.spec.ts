@@ -47,7 +47,7 @@ describe('listFolder', () => {
       const rows = [{ ...newRow('a (2)', 'a (2)'), ...state }]
       const base: LocalVersion = {
         row: source => rows.find(row => row.source === source),
-        at: path => rows.filter(row => row.path === path)
+        rowsAt: path => rows.filter(row => row.path === path)
       }
       assert.deepEqual(await pathsOf(['A', 'a (2)', 'a'], undefined, base), ['A', 'a (2)', 'a (3)'])
     })

@@ -273,11 +273,11 @@ export class DownloadSimulation {
     const permissions = {
       mayRun: () => download.status === 'running',
       hasSlot: (peer: string) =>
-        download.turns.includes(peer) || this.#schedule?.isFree(peer, download.kind) === true,
+        download.turns.includes(peer) || this.#schedule?.hasFreeSlot(peer, download.kind) === true,
       id: download.id,
       isAbandoned: () => false,
       isSmall: () => false,
-      onRequestedAll: () => undefined
+      onAllBlocksRequested: () => undefined
     }
     const status = download.blocks.every(block => block.status === 'done') ? 'ending' : 'waiting'
     const requester = this.#gate.requester(permissions, () => undefined)

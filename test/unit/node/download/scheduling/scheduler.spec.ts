@@ -162,7 +162,7 @@ describe('the download scheduler', () => {
         for (const { download, peer, permit, isBehindReader } of simulation.advance()) {
           if (permit.isPrompt || download.kind === 'urgent') continue
           assert.ok(
-            download.turns.includes(peer) || decided.isFree(peer, download.kind),
+            download.turns.includes(peer) || decided.hasFreeSlot(peer, download.kind),
             'a bulk request needs a turn'
           )
           if (isBehindReader) seen.add('bulk beside a reader')

@@ -24,7 +24,7 @@ describe('ProviderFinder', () => {
     const finder = finderOf([])
     finder.addHints(CID, ['ann', 'bob', 'me'])
     finder.addHints(CID, ['bob', 'ann', 'cid'], ['ann'])
-    assert.deepEqual(await finder.known(CID), ['bob', 'cid', 'ann'])
+    assert.deepEqual(await finder.knownProviders(CID), ['bob', 'cid', 'ann'])
   })
 
   it('queries the DHT for a cid, unless the cid is from a restricted share', async () => {

@@ -14,7 +14,7 @@ async function poolWithAnn(ports: Partial<PoolPorts> = {}): Promise<SourcePool> 
     { cid: 'cid', name: 'film.mkv', sources: [] },
     {
       client: { open: async () => ({ close: async () => undefined }) as BlockSession },
-      finder: { known: async () => [], find: async function* () {} },
+      finder: { knownProviders: async () => [], find: async function* () {} },
       self: 'me',
       random: seededRandom(1),
       clock: completeClock({ now: () => 0 }),
@@ -22,11 +22,11 @@ async function poolWithAnn(ports: Partial<PoolPorts> = {}): Promise<SourcePool> 
       onRestricted: () => assert.fail('nobody says so'),
       onChange: () => undefined,
       onFault: () => assert.fail('nothing is wrong'),
-      use: async () => onUsed(),
+      downloadFrom: async () => onUsed(),
       ...ports
     }
   )
-  assert.ok(pool.join('ann'))
+  assert.ok(pool.addSource('ann'))
   await used
   return pool
 }
@@ -37,24 +37,24 @@ describe('SourcePool', () => {
     const ann = pool.get('ann')
     assert.ok(ann)
     pool.onDelivered(ann, 10)
-    pool.end('ann', { status: 'left', reason: 'closed' })
+    pool.endSource('ann', { status: 'left', reason: 'closed' })
     pool.onDelivered(ann, 5)
     assert.deepEqual(pool.views(), [
       { peer: 'ann', bytes: 15, rate: 0, state: { status: 'left', reason: 'closed' } }
     ])
-    pool.end('ann', { status: 'banned', reason: 'bad-block' })
-    pool.end('ann', { status: 'left', reason: 'closed' })
+    pool.endSource('ann', { status: 'banned', reason: 'bad-block' })
+    pool.endSource('ann', { status: 'left', reason: 'closed' })
     assert.deepEqual(pool.views(), [
       { peer: 'ann', bytes: 15, rate: 0, state: { status: 'banned', reason: 'bad-block' } }
     ])
-    assert.equal(pool.join('ann'), false)
+    assert.equal(pool.addSource('ann'), false)
     await pool.close()
   })
 
   it('stops dialling while a file has more sources than blocks, unless they deliver nothing', async () => {
     let now = 0
     const pool = await poolWithAnn({
-      blocks: () => 1,
+      blockCount: () => 1,
       clock: completeClock({ now: () => now }),
       connectedAt: peer => (peer === 'connected' ? 0 : undefined),
       client: {
@@ -64,13 +64,13 @@ describe('SourcePool', () => {
         }
       }
     })
-    assert.ok(pool.join('ben') && pool.join('dialled'))
+    assert.ok(pool.addSource('ben') && pool.addSource('dialled'))
     await setImmediate()
     for (const peer of ['ann', 'ben']) pool.onResponded(pool.get(peer)!)
     assert.equal(pool.get('dialled'), undefined)
-    assert.deepEqual([pool.join('carla'), pool.join('connected')], [false, true])
+    assert.deepEqual([pool.addSource('carla'), pool.addSource('connected')], [false, true])
     now = 60_000
-    assert.ok(pool.join('carla'))
+    assert.ok(pool.addSource('carla'))
     await pool.close()
   })
 
@@ -80,7 +80,7 @@ describe('SourcePool', () => {
     const pool = await poolWithAnn({
       swarm: () => swarm,
       finder: {
-        known: async () => [],
+        knownProviders: async () => [],
         find: async function* () {
           yield `stranger ${++found}`
         }
@@ -95,30 +95,30 @@ describe('SourcePool', () => {
 
   it('dials new peers even though sources that never deliver keep reconnecting', async () => {
     let now = 0
-    const pool = await poolWithAnn({ blocks: () => 1, clock: completeClock({ now: () => now }) })
-    assert.ok(pool.join('ben'))
+    const pool = await poolWithAnn({ blockCount: () => 1, clock: completeClock({ now: () => now }) })
+    assert.ok(pool.addSource('ben'))
     for (const peer of ['ann', 'ben']) {
       pool.onResponded(pool.get(peer)!)
-      pool.end(peer, { status: 'left', reason: 'not-found' }, true)
+      pool.endSource(peer, { status: 'left', reason: 'not-found' }, true)
     }
     now = 60_000
-    assert.ok(pool.join('ann') && pool.join('ben'))
+    assert.ok(pool.addSource('ann') && pool.addSource('ben'))
     await setImmediate()
     for (const peer of ['ann', 'ben']) pool.onResponded(pool.get(peer)!)
-    assert.ok(pool.join('carla'))
+    assert.ok(pool.addSource('carla'))
     await pool.close()
   })
 
   it('counts a source whose earlier dial failed towards its source limit, so that overload does not cause ever more dials', async () => {
     let now = 0
-    const pool = await poolWithAnn({ blocks: () => 1, clock: completeClock({ now: () => now }) })
-    assert.ok(pool.join('ben'))
-    pool.end('ben', { status: 'left', reason: 'dial-timeout' })
+    const pool = await poolWithAnn({ blockCount: () => 1, clock: completeClock({ now: () => now }) })
+    assert.ok(pool.addSource('ben'))
+    pool.endSource('ben', { status: 'left', reason: 'dial-timeout' })
     now = 60_000
-    assert.ok(pool.join('ben'))
+    assert.ok(pool.addSource('ben'))
     await setImmediate()
     for (const peer of ['ann', 'ben']) pool.onResponded(pool.get(peer)!)
-    assert.equal(pool.join('carla'), false)
+    assert.equal(pool.addSource('carla'), false)
     await pool.close()
   })
 

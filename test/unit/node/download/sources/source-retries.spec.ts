@@ -9,7 +9,7 @@ describe('SourceRetries', () => {
     for (let i = 0; i < 10; i++) {
       retries.onLeft('ann', 'closed', i === 0, now)
       const since = now
-      while (!retries.due(now).includes('ann')) now += 50
+      while (!retries.peersToRetry(now).includes('ann')) now += 50
       delays.push(now - since)
     }
     assert.deepEqual(delays.slice(0, 4), [250, 500, 1_000, 2_000])
@@ -29,8 +29,8 @@ describe('SourceRetries', () => {
     const retries = new SourceRetries()
     retries.onLeft('silent', 'silent', true, 0)
     retries.onLeft('useless', 'closed', false, 0)
-    assert.deepEqual(retries.due(1_000), [])
-    assert.deepEqual(retries.due(60_000), ['silent'])
+    assert.deepEqual(retries.peersToRetry(1_000), [])
+    assert.deepEqual(retries.peersToRetry(60_000), ['silent'])
     assert.equal(retries.mayTry('useless', 9_000), false)
     assert.equal(retries.mayTry('useless', 10_000), true)
   })
@@ -38,17 +38,17 @@ describe('SourceRetries', () => {
   it('retries a useful source immediately when it has reconnected', () => {
     const retries = new SourceRetries()
     for (let i = 0; i < 8; i++) retries.onLeft('ann', 'closed', true, 1_000, 500)
-    retries.wakeConnected(() => undefined)
-    retries.wakeConnected(() => 500)
-    assert.deepEqual(retries.due(2_000), [])
-    retries.wakeConnected(() => 1_500)
-    assert.deepEqual(retries.due(2_000), ['ann'])
+    retries.resetBackoffIfReconnected(() => undefined)
+    retries.resetBackoffIfReconnected(() => 500)
+    assert.deepEqual(retries.peersToRetry(2_000), [])
+    retries.resetBackoffIfReconnected(() => 1_500)
+    assert.deepEqual(retries.peersToRetry(2_000), ['ann'])
   })
 
   it('tracks at most 256 sources', () => {
     const retries = new SourceRetries()
     for (let i = 0; i < 300; i++) retries.onLeft(`p${i}`, 'closed', true, 0)
-    assert.equal(retries.due(60_000).length, 256)
+    assert.equal(retries.peersToRetry(60_000).length, 256)
   })
 
   it('retries soon after the first refusal by a source, which may be about to serve the file', () => {

@@ -27,7 +27,7 @@ async function sourcesWith(response: 'busy' | 'piece'): Promise<number> {
           mayRun: () => true,
           hasSlot: () => true,
           isSmall: () => false,
-          onRequestedAll: () => undefined
+          onAllBlocksRequested: () => undefined
         },
         wake
       ),
@@ -51,13 +51,13 @@ async function sourcesWith(response: 'busy' | 'piece'): Promise<number> {
       ...ports,
       self: 'me',
       client: { open: async () => session },
-      finder: { known: async () => [], find: async function* () {} },
+      finder: { knownProviders: async () => [], find: async function* () {} },
       onRestricted: () => undefined,
-      use: async source => (source.isSwarmPeer ? undefined : runner.use(source, session))
+      downloadFrom: async source => (source.isSwarmPeer ? undefined : runner.downloadFrom(source, session))
     }
   )
-  const runner = new SwarmRunner(plan, pool, { ...ports, introduce: async () => undefined })
-  pool.join('ann')
+  const runner = new SwarmRunner(plan, pool, { ...ports, addPeerAddresses: async () => undefined })
+  pool.addSource('ann')
   while (pool.size === 1) await setImmediate()
   const { size } = pool
   await pool.close()

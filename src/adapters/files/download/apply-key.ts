@@ -1,6 +1,0 @@
-import { ctrFrom } from '../../../encryption/index.ts'
-
-/** Converts between the plaintext on disk and the ciphertext that the cid identifies. Without a key, returns the bytes unchanged. */
-export function applyKey(bytes: Uint8Array, position: number, key: Uint8Array | undefined): Uint8Array {
-  return key === undefined ? bytes : ctrFrom(key, position)(bytes)
-}

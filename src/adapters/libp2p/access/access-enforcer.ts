@@ -1,0 +1,92 @@
+/**
+ * Applies the access policy to open connections, and notifies the policy when the network may have changed.
+ */
+
+import type {
+  Connection,
+  ConnectionGater,
+  IdentifyResult,
+  Libp2p,
+  MultiaddrConnection
+} from '@libp2p/interface'
+import type { AccessPolicy } from '../../../node/peers/access.ts'
+import { inSubnets } from '../../../node/peers/subnet.ts'
+import { ipOf } from '../host/addresses.ts'
+import { HostService } from '../host-service.ts'
+import type { LocalNetworks } from './local-networks.ts'
+
+/** The interval between checks of the network interfaces, in ms. */
+const CHECK_INTERVAL_MS = 5_000
+
+export interface AccessEnforcerOptions {
+  host(): Libp2p
+  access: AccessPolicy
+  networks: LocalNetworks
+}
+
+export class AccessEnforcer extends HostService<AccessEnforcerOptions> {
+  /**
+   * The other addresses that each connection's peer claims on the same LAN. Without them, a peer could use IPv6 to bypass a block
+   * on its IPv4 address.
+   */
+  readonly #aliases = new WeakMap<Connection, string[]>()
+
+  async start(): Promise<void> {
+    const { host, access, networks } = this.options
+    access.blocks.onChange(() => {
+      for (const connection of host().getConnections()) this.#enforce(connection)
+    })
+    this.runEvery(CHECK_INTERVAL_MS, () => {
+      networks.detectChanges()
+      if (networks.isRefreshDue()) void access.lan.refresh()
+    })
+    this.listen(host(), 'connection:open', this.#onOpen)
+    this.listen(host(), 'peer:identify', this.#onIdentify)
+    await access.lan.refresh()
+  }
+
+  /**
+   * Returns a gater that denies nothing, but delays a LAN connection until the network is identified, so that its first request
+   * is not refused.
+   */
+  gater(): ConnectionGater {
+    const { access, networks } = this.options
+    const delay = async (_peer: unknown, { remoteAddr }: MultiaddrConnection): Promise<boolean> => {
+      const ip = ipOf(remoteAddr)
+      if (ip !== undefined && networks.needsRefreshFor(ip)) await access.lan.refresh()
+      return false
+    }
+    return { denyInboundEncryptedConnection: delay, denyOutboundEncryptedConnection: delay }
+  }
+
+  admits({ remotePeer, remoteAddr }: Connection): boolean {
+    const { access } = this.options
+    return (
+      access.mayConnect(remotePeer.toString(), ipOf(remoteAddr)) && access.isAdmitted(remotePeer.toString())
+    )
+  }
+
+  #enforce(connection: Connection): void {
+    for (const ip of this.#aliases.get(connection) ?? [])
+      this.options.access.blocks.recordAddress(connection.remotePeer.toString(), ip)
+    if (connection.status === 'open' && !this.admits(connection))
+      connection.abort(new Error('the peer is blocked'))
+  }
+
+  readonly #onOpen = ({ detail }: CustomEvent<Connection>): void => {
+    const { access, networks } = this.options
+    if (networks.subnetsOf(detail).length === 0) return
+    networks.detectChanges()
+    if (networks.isRefreshDue()) void access.lan.refresh()
+  }
+
+  readonly #onIdentify = ({ detail: { connection, listenAddrs } }: CustomEvent<IdentifyResult>): void => {
+    const subnets = this.options.networks.subnetsOf(connection)
+    if (subnets.length === 0) return
+    this.#aliases.set(
+      connection,
+      listenAddrs.flatMap(address => ipOf(address) ?? []).filter(inSubnets(subnets))
+    )
+    this.#enforce(connection)
+  }
+}

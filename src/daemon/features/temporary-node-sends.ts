@@ -1,0 +1,108 @@
+/**
+ * Sends over the Internet or outside a group, through a temporary node that has a fresh identity and serves nothing else.
+ */
+import { scratchFolder } from '../../adapters/system/scratch-folder.ts'
+import type { SendEvent, SendRequest } from '../../node/api/api.ts'
+import { badInputError, stoppingError } from '../../node/api/errors.ts'
+import type { Network } from '../core/network.ts'
+import type { NodeContext } from '../core/node-context.ts'
+import {
+  type ParsedOptions,
+  type RunningNode,
+  secondNodeListenAddresses,
+  TEMPORARY_NODE_OPTIONS
+} from '../core/options.ts'
+
+/** Options for an Internet sender: it connects only with peers that find it through the DHT, and does not reveal the nickname. */
+const INTERNET_ONLY: Partial<ParsedOptions> = {
+  isInternetSender: true,
+  name: 'sender',
+  listen: [],
+  bootstrap: [],
+  lan: false,
+  dht: false,
+  dial: false,
+  relay: 0
+}
+
+export class TemporaryNodeSends {
+  readonly #context: NodeContext
+  readonly #network: Pick<Network, 'view'>
+  readonly #stopping = new AbortController()
+  readonly #closers = new Set<() => Promise<void>>()
+
+  constructor(context: NodeContext, network: Pick<Network, 'view'>) {
+    this.#context = context
+    this.#network = network
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort(stoppingError())
+    await Promise.all([...this.#closers].map(close => close()))
+  }
+
+  isNeededFor({ internet, outside }: SendRequest): boolean {
+    const { options, group } = this.#context
+    return internet === true ? options.isInternetSender !== true : outside === true && group !== undefined
+  }
+
+  /** @throws the same errors as `Sends.send` */
+  async *send(request: SendRequest, given: AbortSignal): AsyncGenerator<SendEvent> {
+    if (request.internet === true && request.web === true)
+      throw badInputError(
+        'web',
+        '--web cannot be used with --internet, because a browser can download only on the local network'
+      )
+    const signal = AbortSignal.any([given, this.#stopping.signal])
+    signal.throwIfAborted()
+    const starting = this.#start(request)
+    let closing: Promise<void> | undefined
+    const close = (): Promise<void> => {
+      closing ??= starting
+        .then(started => started[Symbol.asyncDispose]())
+        .catch(err => this.#context.log.debug({ err }, 'temporary node'))
+        .finally(() => this.#closers.delete(close))
+      return closing
+    }
+    this.#closers.add(close)
+    // A caller that aborts may never resume the generator, and the temporary node must not outlive the send.
+    signal.addEventListener('abort', close)
+    try {
+      yield* (await starting).node.send(request, { signal })
+    } catch (error) {
+      signal.throwIfAborted()
+      throw error
+    } finally {
+      signal.removeEventListener('abort', close)
+      await close()
+    }
+  }
+
+  async #start({ internet }: SendRequest): Promise<Pick<RunningNode, 'node'> & AsyncDisposable> {
+    const { dataFolder, nickname } = this.#context
+    const options = this.#context.settings.options()
+    await using starting = new AsyncDisposableStack()
+    const folder = starting.use(
+      await scratchFolder().catch(err => {
+        this.#context.log.debug({ err }, 'no temporary folder')
+        return scratchFolder(this.#context.dataPath('spool'))
+      })
+    )
+    const { node } = starting.use(
+      await this.#context.startNode({
+        ...options,
+        ...TEMPORARY_NODE_OPTIONS,
+        data: folder.path,
+        mainData: options.mainData ?? dataFolder,
+        name: nickname,
+        listen: secondNodeListenAddresses(options.listen, this.#network.view.addresses()),
+        announce: [],
+        // Saved settings must not override these options.
+        fixedBy: { ...options.fixedBy, name: 'send', bootstrap: 'send', rendezvous: 'send' },
+        ...(internet === true && INTERNET_ONLY)
+      })
+    )
+    const started = starting.move()
+    return { node, [Symbol.asyncDispose]: () => started.disposeAsync() }
+  }
+}

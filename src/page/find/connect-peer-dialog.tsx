@@ -1,0 +1,63 @@
+/**
+ * A dialog for connecting to a node in another network: shows this node's address, and accepts the other node's.
+ */
+
+import { useState } from 'preact/hooks'
+import { joinAddresses } from '../../base/join-addresses.ts'
+import { callApi } from '../api/client.ts'
+import { status } from '../api/live.ts'
+import { type Explanation, explain } from '../ui/attempt.ts'
+import { CopyButton } from '../ui/copy.tsx'
+import { openIfInvitation } from '../ui/invitation.ts'
+import { Dialog } from '../ui/parts.tsx'
+import { words } from '../words/words.ts'
+
+export function ConnectPeerDialog({ onClose }: { onClose(): void }) {
+  const w = words.value
+  const [message, setMessage] = useState<Explanation>('')
+  const { elsewhere, lan } = joinAddresses(
+    status.value?.addresses ?? [],
+    status.value?.reach.by === 'address'
+  )
+  const address = elsewhere ?? lan
+  const join = async (event: SubmitEvent): Promise<void> => {
+    event.preventDefault()
+    const typed = new FormData(event.target as HTMLFormElement).get('address')
+    if (openIfInvitation(String(typed))) return
+    try {
+      await callApi('POST /peers', { body: { address: addressIn(String(typed)) } })
+      setMessage(w.joined)
+    } catch (error) {
+      setMessage(explain(error))
+    }
+  }
+  return (
+    <Dialog title={w.invite} onClose={onClose}>
+      <h2>{w.invite}</h2>
+      <p>{elsewhere === undefined ? w.inviteUnreachable : w.inviteHelp}</p>
+      {elsewhere === undefined && lan !== undefined && <p>{w.inviteLan}</p>}
+      {address !== undefined && (
+        <>
+          <p class="code">{address}</p>
+          <CopyButton text={address} label={w.copy} class="main" />
+        </>
+      )}
+      <form onSubmit={event => void join(event)}>
+        <label>
+          {w.joinHelp}
+          <input name="address" required placeholder="203.0.113.7:4801" />
+        </label>
+        <button type="submit">{w.join}</button>
+      </form>
+      <p role="status">{message}</p>
+      <button type="button" class="link" onClick={onClose}>
+        {w.close}
+      </button>
+    </Dialog>
+  )
+}
+
+/** Extracts the address from the input, because users may paste an entire `--bootstrap` command. */
+function addressIn(typed: string): string {
+  return typed.replace(/^.*--bootstrap\s+/, '').trim()
+}

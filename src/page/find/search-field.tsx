@@ -1,0 +1,112 @@
+/**
+ * The search field: large on Home, and in the header of every other view.
+ */
+
+import { signal } from '@preact/signals'
+import type { ComponentChildren } from 'preact'
+import { useLayoutEffect, useRef } from 'preact/hooks'
+import { isViewer } from '../api/client.ts'
+import { peers, wantMatches } from '../api/live.ts'
+import * as search from '../search/search.ts'
+import { classifyInput, queryForUrl } from '../ui/input-action.ts'
+import { openIfInvitation } from '../ui/invitation.ts'
+import { ActivityIndicator } from '../ui/parts.tsx'
+import { navigate, pathTo } from '../ui/routes.ts'
+import { words } from '../words/words.ts'
+
+const isSearchWanted = signal(false)
+/** The code or link that is being looked up. The Home view shows it, even if it was typed in another view's header. */
+let pasted = ''
+
+addEventListener('keydown', event => {
+  const { key, ctrlKey, metaKey, target } = event
+  const isTyping = target instanceof Element && target.closest('input, textarea, select') !== null
+  if (key !== '/' || ctrlKey || metaKey || isTyping || isViewer.value) return
+  if (document.querySelector('dialog[open]') !== null) return
+  event.preventDefault()
+  isSearchWanted.value = true
+})
+
+export function SearchField({ isLarge = false }: { isLarge?: boolean }) {
+  const w = words.value
+  const input = useRef<HTMLInputElement>(null)
+  const submit = async (event: Event): Promise<void> => {
+    event.preventDefault()
+    if (openIfInvitation(input.current?.value ?? '')) return
+    const typed = classifyInput(input.current?.value ?? '', peers.value)
+    pasted = typed.action === 'fetch' ? (input.current?.value ?? '') : ''
+    // Codes and links are secrets, so they are kept out of the browser history.
+    navigate('find', { q: typed.action === 'search' ? queryForUrl(typed.text) : '' })
+    if (typed.action === 'search') await search.search(typed.text)
+    else if (typed.action !== 'fetch') search.clear()
+    else if (await search.fetchTarget(typed)) navigate('transfers')
+  }
+  const text = search.queryText.value
+  useLayoutEffect(() => {
+    if (input.current !== null)
+      input.current.value = text || (search.phase.value === 'fetching' ? pasted : '')
+  }, [text])
+  useLayoutEffect(() => {
+    if (!isSearchWanted.value) return
+    input.current?.focus()
+    input.current?.select()
+    isSearchWanted.value = false
+  }, [isSearchWanted.value])
+  const isFetching = search.phase.value === 'fetching'
+  return (
+    <>
+      <search>
+        <form class={isLarge ? 'field large' : 'field'} onSubmit={event => void submit(event)}>
+          <input
+            ref={input}
+            type="search"
+            name="text"
+            placeholder={w.findHint}
+            aria-keyshortcuts="/"
+            aria-label={w.findHint}
+            autocomplete="off"
+            autocapitalize="off"
+            spellcheck={false}
+            maxLength={8192}
+          />
+          <button type="submit" class="main">
+            {w.find}
+          </button>
+        </form>
+      </search>
+      {isLarge && isFetching && (
+        <p class="life" role="status">
+          <ActivityIndicator /> {lookupText(pasted)}{' '}
+          <button type="button" class="link" onClick={search.clear}>
+            {w.stop}
+          </button>
+        </p>
+      )}
+      {isLarge && search.failure.value !== '' && (
+        <p class="trouble" role="alert">
+          {search.failure.value}
+        </p>
+      )}
+    </>
+  )
+}
+
+function lookupText(text: string): string {
+  const w = words.value
+  const typed = classifyInput(text)
+  if (typed.action !== 'fetch' || !typed.isCode) return w.linkSearch
+  return typed.rendezvous === undefined ? w.codeSearch : w.internet.codeSearch
+}
+
+/** Runs a saved search, and closes its notice. A query that resembles a secret is kept out of the URL. */
+export function SearchLink({ text, children }: { text: string; children: ComponentChildren }) {
+  const show = (): void => {
+    wantMatches.value = wantMatches.value.filter(each => each.text !== text)
+    void search.search(text)
+  }
+  return (
+    <a href={pathTo('find', { q: queryForUrl(text) })} onClick={show}>
+      {children}
+    </a>
+  )
+}

@@ -1,0 +1,54 @@
+/**
+ * Lists the sends and running downloads, which the node serves in addition to shares and replicas.
+ */
+import { useEffect, useState } from 'preact/hooks'
+import type { Served } from '../../node/api/api.ts'
+import { callApi } from '../api/client.ts'
+import { downloads, isTransferring, sendsRevision } from '../api/live.ts'
+import { extensionLabelOf } from '../ui/kinds.ts'
+import { Badge } from '../ui/parts.tsx'
+import { words } from '../words/words.ts'
+
+export function OtherServedContent() {
+  const { f, served: w } = words.value
+  const [served, setServed] = useState<Served>({ sends: [], copies: [], downloads: [] })
+  const running = downloads.value
+    .flatMap(each => (isTransferring(each) && each.bytesDone > 0 ? each.id : []))
+    .join()
+  useEffect(() => {
+    const controller = new AbortController()
+    // A lost connection is reported elsewhere, and reconnecting triggers a reload.
+    callApi('GET /served', { signal: controller.signal }).then(setServed, error =>
+      console.debug('what is served could not be read', error)
+    )
+    return () => controller.abort()
+  }, [sendsRevision.value, running])
+  const rows = [
+    ...served.sends.map(send => ({ ...send, help: w.send })),
+    ...served.downloads.map(download => ({ ...download, help: w.download }))
+  ]
+  if (rows.length === 0) return null
+  return (
+    <section class="copies" aria-label={w.title}>
+      <header>
+        <h2>{w.title}</h2>
+      </header>
+      <ul class="rows">
+        {rows.map(({ name, size, help }, i) => (
+          <li class="row" key={i}>
+            <Badge kind={extensionLabelOf(name) === '' ? 'folder' : 'other'} label={extensionLabelOf(name)} />
+            <div class="what">
+              <b>
+                <bdi>{name}</bdi>
+              </b>
+              <p>
+                {size !== null && `${f.bytes(size)}. `}
+                {help}
+              </p>
+            </div>
+          </li>
+        ))}
+      </ul>
+    </section>
+  )
+}

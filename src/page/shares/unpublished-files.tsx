@@ -1,0 +1,40 @@
+/**
+ * Lists the files that are temporarily missing from a share's published version, with the reasons.
+ */
+import type { Share } from '../../node/api/api.ts'
+import { callApi, isAdmin } from '../api/client.ts'
+import { words } from '../words/words.ts'
+
+const MAX_SHOWN = 10
+
+export function UnpublishedFiles({
+  share,
+  attempt
+}: {
+  share: Share
+  attempt(work: Promise<unknown>): void
+}) {
+  const w = words.value.waitingFiles
+  const { waiting = [], moreWaiting = 0 } = share
+  const more = Math.max(0, waiting.length - MAX_SHOWN) + moreWaiting
+  const forget = (path: string): void => {
+    if (confirm(w.forgetSure(path)))
+      attempt(callApi('POST /shares/forget-disk', { body: { path: `${share.path}/${path}` } }))
+  }
+  return (
+    <>
+      {waiting.slice(0, MAX_SHOWN).map(({ path, why, wasPublished }) => (
+        <p key={path}>
+          <bdi>{path}</bdi>
+          {`: ${w.why[why]} ${wasPublished ? w.kept : ''} `}
+          {why === 'disk-missing' && isAdmin.value && (
+            <button type="button" class="link" onClick={() => forget(path)}>
+              {w.forget}
+            </button>
+          )}
+        </p>
+      ))}
+      {more > 0 && <p>{w.more(more)}</p>}
+    </>
+  )
+}

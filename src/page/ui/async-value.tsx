@@ -1,0 +1,45 @@
+import { useEffect, useRef, useState } from 'preact/hooks'
+import { type Explanation, useAttempt } from './attempt.ts'
+
+interface AsyncValue<Value> {
+  value: Value | undefined
+  isLoading: boolean
+  /** The error of the last load or attempt. Empty if it succeeded. */
+  problem: Explanation
+  attempt(work: Promise<unknown>): void
+  reload(): Promise<void>
+}
+
+/** Loads a value when the component mounts. */
+export function useAsyncValue<Value>(load: (signal: AbortSignal) => Promise<Value>): AsyncValue<Value> {
+  const [value, setValue] = useState<Value>()
+  const [isLoading, setLoading] = useState(true)
+  const [problem, attempt] = useAttempt()
+  const running = useRef<AbortController>(undefined)
+  const reload = async (): Promise<void> => {
+    running.current?.abort()
+    running.current = new AbortController()
+    const { signal } = running.current
+    setLoading(true)
+    try {
+      setValue(await load(signal))
+    } catch (error) {
+      if (!signal.aborted) throw error
+    } finally {
+      if (!signal.aborted) setLoading(false)
+    }
+  }
+  useEffect(() => {
+    attempt(reload())
+    return () => running.current?.abort()
+  }, [])
+  return { value, isLoading, problem, attempt, reload }
+}
+
+export function ErrorMessage({ text }: { text: Explanation }) {
+  return text === '' ? null : (
+    <p class="trouble" role="alert">
+      <bdi>{text}</bdi>
+    </p>
+  )
+}

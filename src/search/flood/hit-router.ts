@@ -1,0 +1,100 @@
+/**
+ * Sends hits back along the reverse path of their query.
+ */
+import type { Counters } from '../../base/counters.ts'
+import { MAX_HITS_PER_FRAME } from '../../wire/limits.ts'
+import type { SearchReceipt } from '../../wire/receipt.ts'
+import type { SearchMessage, WireHit } from '../../wire/search-message.ts'
+import { MAX_ALL_HELD_BYTES } from '../constants.ts'
+import type { SearchDropReason } from './actions.ts'
+import type { HitRelayResult } from './hit-relay.ts'
+import type { FloodRound, QueryState } from './query-state.ts'
+import { addReport, emptyReport } from './report.ts'
+
+export interface HitRouterOptions<Peer> {
+  drops: Counters<SearchDropReason>
+  sizeOf: (message: SearchMessage) => number
+  /** Sends a message and returns its size in bytes. */
+  send: (to: Peer, message: SearchMessage) => number
+  isNeighbour: (peer: Peer) => boolean
+}
+
+const NOTHING: HitRelayResult = { pass: [], repeated: 0, dropped: 0 }
+
+export class HitRouter<Peer> {
+  readonly #options: HitRouterOptions<Peer>
+  /** The size of the held hits of all queries, in bytes. */
+  #heldBytes = 0
+
+  constructor(options: HitRouterOptions<Peer>) {
+    this.#options = options
+  }
+
+  /** Returns the neighbour to send hits to: the query's first parent, or the second if the first has left. */
+  upstreamPeer(query: QueryState<Peer>): Peer | undefined {
+    return query.parents.find(this.#options.isNeighbour)
+  }
+
+  /**
+   * Forwards the hits of one source as far as its share allows. `source` is undefined for this node. A receipt is never held
+   * back.
+   */
+  forward(
+    query: QueryState<Peer>,
+    source: Peer | undefined,
+    hits: readonly WireHit[],
+    round: FloodRound<Peer> | undefined,
+    receipt?: SearchReceipt
+  ): void {
+    if (hits.length === 0) {
+      this.#send(query, NOTHING, round, receipt)
+      return
+    }
+    const sizeOf = (hit: WireHit): number => this.#options.sizeOf({ type: 'hits', id: query.id, hits: [hit] })
+    const heldBefore = query.relay.heldBytes
+    const freeBytes = MAX_ALL_HELD_BYTES - this.#heldBytes
+    const relayed = query.relay.take(source, hits, query.sourceCount, freeBytes, sizeOf)
+    this.#heldBytes += query.relay.heldBytes - heldBefore
+    this.#send(query, relayed, round, receipt)
+  }
+
+  /** Sends the held hits, once all sources are done. */
+  release(query: QueryState<Peer>, round: FloodRound<Peer> | undefined): void {
+    this.#heldBytes -= query.heldBytes
+    const relayed = query.releaseHeldHits()
+    if (relayed !== undefined) this.#send(query, relayed, round)
+  }
+
+  /** Discards the held hits of a cancelled query. */
+  discard(query: QueryState<Peer>): void {
+    this.#heldBytes -= query.heldBytes
+    query.releaseHeldHits()
+  }
+
+  /** @param round - the round whose report counts the messages */
+  #send(
+    query: QueryState<Peer>,
+    relayed: HitRelayResult,
+    round: FloodRound<Peer> | undefined,
+    receipt?: SearchReceipt
+  ): void {
+    const { drops, send } = this.#options
+    if (relayed.repeated > 0) drops.add('hit-repeated', relayed.repeated)
+    if (relayed.dropped > 0) drops.add('hit-limit', relayed.dropped)
+    // With receipts, the requester can detect which providers' hits are missing.
+    if (relayed.dropped > 0 && round !== undefined && query.receipts === undefined)
+      round.totals.truncated = true
+    if (relayed.pass.length === 0 && receipt === undefined) return
+    const to = this.upstreamPeer(query)
+    if (to === undefined) {
+      drops.add('no-way-back', relayed.pass.length)
+      return
+    }
+    for (let i = 0; i === 0 || i < relayed.pass.length; i += MAX_HITS_PER_FRAME) {
+      const hits = relayed.pass.slice(i, i + MAX_HITS_PER_FRAME).map(({ hit }) => hit)
+      const isLast = i + hits.length === relayed.pass.length
+      const bytes = send(to, { type: 'hits', id: query.id, hits, ...(isLast && receipt && { receipt }) })
+      if (round !== undefined) addReport(round.totals, { ...emptyReport(), answers: 1, bytes })
+    }
+  }
+}

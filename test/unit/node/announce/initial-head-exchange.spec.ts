@@ -1,0 +1,50 @@
+import assert from 'node:assert/strict'
+import { InitialHeadExchange } from '../../../../src/node/announce/initial-head-exchange.ts'
+
+describe('InitialHeadExchange', () => {
+  it('waits for the last heads of the first neighbour, for at most 30 seconds', () => {
+    const exchange = new InitialHeadExchange()
+    assert.equal(exchange.isUnfinished(0), false)
+    exchange.onJoined('ana', true, 0)
+    exchange.onFinished('stranger')
+    assert.deepEqual([exchange.isUnfinished(29_999), exchange.isUnfinished(30_000)], [true, false])
+    exchange.onFinished('ana')
+    assert.equal(exchange.isUnfinished(0), false)
+  })
+
+  it('waits two seconds for an additional neighbour, unless it is a legacy node', () => {
+    const exchange = new InitialHeadExchange()
+    exchange.onJoined('ana', true, 0)
+    exchange.onFinished('ana')
+    exchange.onJoined('old', false, 0)
+    assert.equal(exchange.isUnfinished(0), false)
+    exchange.onJoined('bob', true, 0)
+    assert.deepEqual([exchange.isUnfinished(1_999), exchange.isUnfinished(2_000)], [true, false])
+  })
+
+  it('waits one second if the first neighbour is a legacy node', () => {
+    const exchange = new InitialHeadExchange()
+    exchange.onJoined('old', false, 0)
+    assert.deepEqual([exchange.isUnfinished(999), exchange.isUnfinished(1_000)], [true, false])
+  })
+
+  it('counts heads that arrive before the link is established, but not heads from an earlier link', () => {
+    const exchange = new InitialHeadExchange()
+    exchange.onFinished('ana')
+    exchange.onJoined('ana', true, 0)
+    assert.equal(exchange.isUnfinished(0), false)
+    exchange.onLeft('ana')
+    exchange.onJoined('ana', true, 0)
+    assert.equal(exchange.isUnfinished(0), true)
+  })
+
+  it('evicts non-neighbours when there are too many, but keeps neighbours', () => {
+    const exchange = new InitialHeadExchange()
+    exchange.onJoined('ana', true, 0)
+    exchange.onFinished('ana')
+    for (let i = 0; i < 100; i++) exchange.onFinished(`stranger ${i}`)
+    assert.equal(exchange.isUnfinished(0), false)
+    exchange.onJoined('stranger 0', true, 0)
+    assert.equal(exchange.isUnfinished(0), true)
+  })
+})
