@@ -18,7 +18,7 @@ import { diskPartFiles, Scanner } from '../../src/adapters/files/index.ts'
 import { Protocols } from '../../src/adapters/libp2p/protocols.ts'
 import { FileClient } from '../../src/adapters/libp2p/transfer/file-client.ts'
 import { FileServer } from '../../src/adapters/libp2p/transfer/file-server.ts'
-import { SqlitePlacedIndex } from '../../src/adapters/sqlite/index.ts'
+import { SqliteDownloadedFileIndex } from '../../src/adapters/sqlite/index.ts'
 import { directTls } from '../../src/adapters/tls/index.ts'
 import { buildManifest, sha256 } from '../../src/content/index.ts'
 import { Destinations } from '../../src/node/destinations.ts'
@@ -119,7 +119,7 @@ async function getOurs(node: Libp2p, job: Job, peer: string): Promise<string> {
   const downloads = new Downloads({
     client: new FileClient({ host: node }),
     files: diskPartFiles(),
-    placed: new SqlitePlacedIndex(`${job.folder}.placed.db`),
+    placed: new SqliteDownloadedFileIndex(`${job.folder}.placed.db`),
     store: {
       load: async () => [],
       save: async () => {},

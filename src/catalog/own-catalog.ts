@@ -18,7 +18,7 @@ import type { ListingState } from '../wire/listing.ts'
 import { decodePage, pagesRoot } from '../wire/page.ts'
 import { MAX_DELTA_PAGES } from './foreign-delta.ts'
 import type { HeadSigner, OwnPages, PageSet } from './ports.ts'
-import { sealHead } from './signed-head.ts'
+import { signHead } from './signed-head.ts'
 
 /**
  * The entry limit: a million files, plus the folders of their shares. With evenly spread keys they fill about 6,200 pages, within
@@ -260,7 +260,7 @@ export class OwnCatalog {
       pagesRoot: pagesRoot(hashes)
     }
     try {
-      const signed = await sealHead(seal, head)
+      const signed = await signHead(seal, head)
       if (head.seq === this.#seq) this.#onPublished(signed, hashes, now)
       return { signed, announcement: encodeWithDelta(signed.envelope, baseSeq, delta) }
     } catch (error) {

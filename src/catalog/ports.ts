@@ -114,7 +114,7 @@ export interface OwnPages {
 /** Signs and verifies heads. The adapter uses libp2p's signed envelopes. */
 export interface HeadSigner {
   /** Envelope of `payload` signed by this node. */
-  seal(payload: Uint8Array): Promise<Uint8Array>
+  sign(payload: Uint8Array): Promise<Uint8Array>
   /** Returns the signer and payload of an envelope, or undefined if it is malformed or its signature is invalid. */
   open(envelope: Uint8Array): Promise<{ signer: PeerKey; payload: Uint8Array } | undefined>
 }

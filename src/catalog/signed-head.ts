@@ -15,8 +15,8 @@ export type OpenedHead =
   | { kind: 'open'; signed: SignedHead }
   | { kind: 'bad'; reason: 'bad-signature' | 'bad-head' | 'not-the-provider' }
 
-export async function sealHead(seal: HeadSigner, head: Head): Promise<SignedHead> {
-  return { head, envelope: await seal.seal(encodeHead(head)) }
+export async function signHead(seal: HeadSigner, head: Head): Promise<SignedHead> {
+  return { head, envelope: await seal.sign(encodeHead(head)) }
 }
 
 export class HeadOpener {

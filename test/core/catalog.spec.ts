@@ -3,7 +3,7 @@ import { generateKeyPair } from '@libp2p/crypto/keys'
 import { peerIdFromPrivateKey } from '@libp2p/peer-id'
 import { ANNOUNCE_TOPIC } from '../../src/adapters/libp2p/announce/announce-topic.ts'
 import { CATALOG_PROTOCOL } from '../../src/adapters/libp2p/announce/catalog-exchange.ts'
-import { EnvelopeSeal } from '../../src/adapters/libp2p/announce/envelope.ts'
+import { EnvelopeSigner } from '../../src/adapters/libp2p/announce/envelope.ts'
 import { FrameStream } from '../../src/adapters/libp2p/streams.ts'
 import { eventually } from '../../src/testnet/eventually.ts'
 import { encodeAnnouncement } from '../../src/wire/announcement.ts'
@@ -116,7 +116,7 @@ describe('catalogs of real nodes', () => {
       pagesRoot: pagesRoot([])
     }
     const announce = async (head: Head): Promise<void> => {
-      const envelope = await new EnvelopeSeal(key).seal(encodeHead(head))
+      const envelope = await new EnvelopeSigner(key).sign(encodeHead(head))
       await evil.services.pubsub.publish(
         ANNOUNCE_TOPIC,
         encodeAnnouncement({ head: envelope, baseSeq: 0, added: [], removed: [] })

@@ -2,11 +2,15 @@ import assert from 'node:assert/strict'
 import { ENTRIES_PER_FILTER, parseQuery } from '../../src/catalog/index.ts'
 import type { DownloadedFilesPorts } from '../../src/node/listings/downloaded-files.ts'
 import { DISK_TIMEOUT_MS, LocalCopySearch } from '../../src/node/listings/local-copy-search.ts'
-import { type LocalCopy, newRow, type PlacedRow } from '../../src/node/placed/placed-index.ts'
+import {
+  type DownloadedFileRow,
+  type LocalCopy,
+  newRow
+} from '../../src/node/placed/downloaded-file-index.ts'
 import { ManualClock } from '../support/manual-clock.ts'
 import { cidOf, ShareFixture } from './share-fixture.ts'
 
-function rowOf(path: string): PlacedRow {
+function rowOf(path: string): DownloadedFileRow {
   return { ...newRow(path, path), written: { cid: cidOf(path), size: 1, stamp: null, digests: null } }
 }
 

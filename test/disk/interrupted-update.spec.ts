@@ -8,7 +8,7 @@ import { unindexedFiles } from '../../src/node/download/placing/local-changes.ts
 import { manifestOf } from '../../src/node/download/placing/on-disk.ts'
 import { Placement } from '../../src/node/download/placing/placement.ts'
 import { Planner } from '../../src/node/download/placing/plan.ts'
-import { newRow } from '../../src/node/placed/placed-index.ts'
+import { newRow } from '../../src/node/placed/downloaded-file-index.ts'
 import { systemClock } from '../../src/node/timing/system-clock.ts'
 import { cidOf, ShareFixture } from './share-fixture.ts'
 

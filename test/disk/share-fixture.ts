@@ -17,7 +17,11 @@ import {
   TagThread,
   Watcher
 } from '../../src/adapters/files/index.ts'
-import { SqliteFileIndex, SqlitePlacedIndex, SqlitePublishedStore } from '../../src/adapters/sqlite/index.ts'
+import {
+  SqliteDownloadedFileIndex,
+  SqliteFileIndex,
+  SqlitePublishedStore
+} from '../../src/adapters/sqlite/index.ts'
 import { seededRandom } from '../../src/base/random.ts'
 import { MATCH_ALL_QUERY } from '../../src/catalog/index.ts'
 import type { Manifest } from '../../src/content/index.ts'
@@ -31,7 +35,7 @@ import type { Viewer } from '../../src/node/holdings/ports.ts'
 import { Library } from '../../src/node/library/library.ts'
 import { PublicLibrary } from '../../src/node/library/public-library.ts'
 import { allows } from '../../src/node/peers/access.ts'
-import { newRow } from '../../src/node/placed/placed-index.ts'
+import { newRow } from '../../src/node/placed/downloaded-file-index.ts'
 import { CopyMonitors } from '../../src/node/reshare/copy-monitor.ts'
 import { Reshares } from '../../src/node/reshare/reshares.ts'
 import type { PlacedFile } from '../../src/node/share/hashing/cache-hashes.ts'
@@ -79,7 +83,7 @@ export class ShareFixture implements AsyncDisposable {
   aheadMs = 0
   /** A simulated adjustment of the wall clock only, in ms. */
   clockAheadMs = 0
-  readonly placed: SqlitePlacedIndex
+  readonly placed: SqliteDownloadedFileIndex
   readonly #public: PublicLibrary
   #wake: Array<() => void> = []
 
@@ -99,7 +103,7 @@ export class ShareFixture implements AsyncDisposable {
       blockedCids: () => [],
       onChanged
     })
-    this.placed = new SqlitePlacedIndex(folder.join('data/placed.db'))
+    this.placed = new SqliteDownloadedFileIndex(folder.join('data/placed.db'))
     const ports: SharePorts = {
       destinations: this.destinations,
       placed: this.placed,

@@ -16,7 +16,7 @@ import {
   GossipAnnounceTopic
 } from '../../src/adapters/libp2p/announce/announce-topic.ts'
 import { CatalogExchange } from '../../src/adapters/libp2p/announce/catalog-exchange.ts'
-import { EnvelopeSeal } from '../../src/adapters/libp2p/announce/envelope.ts'
+import { EnvelopeSigner } from '../../src/adapters/libp2p/announce/envelope.ts'
 import type { CacheLimits } from '../../src/catalog/index.ts'
 import { CatalogSync } from '../../src/node/announce/catalog-sync.ts'
 import { systemClock } from '../../src/node/timing/system-clock.ts'
@@ -81,7 +81,7 @@ export async function startCatalogNode(
     own: pages,
     others: store,
     store,
-    seal: new EnvelopeSeal(privateKey),
+    seal: new EnvelopeSigner(privateKey),
     links: exchange,
     topic: new GossipAnnounceTopic(host.services.pubsub),
     clock: systemClock,

@@ -11,7 +11,7 @@ import { multiaddr } from '@multiformats/multiaddr'
 import { createLibp2p } from 'libp2p'
 import { GroupFile } from '../../src/adapters/files/common/group-file.ts'
 import { ADMISSION_PREFIX, GroupAdmission } from '../../src/adapters/libp2p/group/admission.ts'
-import { GROUP_SEALS } from '../../src/adapters/libp2p/group/group-seals.ts'
+import { GROUP_SIGNER } from '../../src/adapters/libp2p/group/group-signer.ts'
 import { DialPolicy } from '../../src/adapters/libp2p/host/dial-policy.ts'
 import { AccessPolicy } from '../../src/node/peers/access.ts'
 import { Blocklist } from '../../src/node/peers/blocklist.ts'
@@ -87,13 +87,13 @@ describe('admission to a group', () => {
   it('ignores an old or foreign removal list, and merges lists that have diverged', async () => {
     const { founder } = (await new GroupFile(join(net.node(0).folder, 'data', 'group.json')).load())!
     const [a = '', b = '', c = '', d = ''] = await Promise.all(
-      [1, 2, 3, 4].map(() => GROUP_SEALS.publicIdOf(GROUP_SEALS.newSecret()))
+      [1, 2, 3, 4].map(() => GROUP_SIGNER.publicIdOf(GROUP_SIGNER.newSecret()))
     )
     const group = await membershipOf(await generateKeyPair('Ed25519'), link)
     for (const ids of [[a, b], [a], [a, c]])
       await group.mergeRemovalLists([await statements.signRemovalList(founder!.secret, ids)])
     await group.mergeRemovalLists([
-      await statements.signRemovalList(GROUP_SEALS.newSecret(), [d]),
+      await statements.signRemovalList(GROUP_SIGNER.newSecret(), [d]),
       group.ticket.invitation
     ])
     assert.deepEqual([[...group.removedInvitations].sort(), group.removalLists.length], [[a, b, c].sort(), 2])

@@ -21,7 +21,7 @@ import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
 const { signal } = new AbortController()
 const numbered = (name: string, count: number) => Array.from({ length: count }, (_, i) => `${name}${i}`)
 
-describe('Safeguards', () => {
+describe('A node that guards against data loss and exposure', () => {
   let net: BackupNodes
   let ana: BackupNode
   let ben: BackupNode
@@ -80,7 +80,7 @@ describe('Safeguards', () => {
     return id
   }
 
-  it('hold back only a large deletion and the changes that depend on it, however many files are added', async () => {
+  it('holds back only a large deletion and the changes that depend on it, however many files are added', async () => {
     const [good, bad, added] = [numbered('good', 10), numbered('bad/', 15), numbered('new', 20)]
     await follow([...good, ...bad])
     move('Photos/bad', 'bad')
@@ -97,7 +97,7 @@ describe('Safeguards', () => {
     await waitForFiles(COPY, [...good, 'bad', ...added, 'last'])
   })
 
-  it('hold back a replacement that would overflow the trash, but no addition', async function () {
+  it('holds back a replacement that would overflow the trash, but no addition', async function () {
     // The trash is filled with a sparse file.
     requires(this, 'Linux')
     await follow(['a', 'b'])
@@ -116,7 +116,7 @@ describe('Safeguards', () => {
     await eventually(() => textOf('a') === 'edited', WITHIN)
   })
 
-  it('do not count content that remains under another name as deleted', async () => {
+  it('does not count content that remains under another name as deleted', async () => {
     await follow([...numbered('raw/best/', 22), 'raw/a', 'raw/b'])
     cpSync(net.path('Photos/raw/best'), net.path('Photos/best'), { recursive: true })
     await waitForFiles(COPY, [...numbered('raw/best/', 22), 'raw/a', 'raw/b', ...numbered('best/', 22)])
@@ -126,7 +126,7 @@ describe('Safeguards', () => {
     await waitForFiles(COPY, numbered('best/', 21))
   })
 
-  it('hide the photos that wait for deletion from an album', async () => {
+  it('does not list the photos of an album whose deletion awaits confirmation', async () => {
     const paths = ['good', ...numbered('oops/', 22)]
     const id = await album(paths)
     move('ana/downloads/Trip/ana/oops', 'oops')
@@ -138,7 +138,7 @@ describe('Safeguards', () => {
     assert.doesNotMatch(listing, /oops/)
   })
 
-  it('keep a download unshared through another get, a follow and a rename', async () => {
+  it('keeps a download unshared through another get, a follow and a rename', async () => {
     await share('Photos', ['a'])
     await run(ben, 'get', await linkOf('Photos'))
     await run(ben, 'unshare', net.path(COPY))
@@ -154,7 +154,7 @@ describe('Safeguards', () => {
     assert.deepEqual(await sharedPaths(ben), [])
   })
 
-  it('keep a download unshared when its parent folder is downloaded', async () => {
+  it('keeps a download unshared when its parent folder is downloaded', async () => {
     await share('Music', ['Queen/Hits/a', 'Queen/Jazz/b'])
     await eventually(() => run(ben, 'get', '--parents', 'ana/Music/Queen/Hits'), WITHIN)
     await run(ben, 'unshare', net.path('ben/downloads/Queen/Hits'))
@@ -166,7 +166,7 @@ describe('Safeguards', () => {
   })
 
   for (const flags of [['--parents'], []])
-    it(`unshare or restrict any part of a download permanently, after get ${flags}`, async () => {
+    it(`unshares or restricts any part of a download permanently, after get ${flags}`, async () => {
       const paths = ['Hits/a', 'Jazz/b', 'Jazz/c', 'Live/d', 'live/e'].slice(
         0,
         process.platform === 'linux' ? 5 : 4
@@ -200,14 +200,14 @@ describe('Safeguards', () => {
       )
     })
 
-  it('do not leave a restricted subfolder of a followed folder shared with everyone', async () => {
+  it('does not leave a restricted subfolder of a followed folder shared with everyone', async () => {
     await follow(['open/a', 'secret/b'])
     const { out, err } = await run(ben, 'share', '--wait', '--to', 'ana', net.path(`${COPY}/secret`))
     assert.doesNotMatch(out, /also shared with everyone/)
     assert.match(err, /only ana/)
   })
 
-  it('keep a restricted share out of a public one, even after it is unshared', async () => {
+  it('keeps a restricted share out of a public one, even after it is unshared', async () => {
     await share('Documents', ['flyer'])
     await share('Taxes', ['2025/payslip'], '--to', 'ben')
     move('Taxes', 'Documents/Old')
@@ -233,7 +233,7 @@ describe('Safeguards', () => {
     )
   })
 
-  it('keep followers updating after a share is renamed, and warn if it is moved to an unrelated folder', async () => {
+  it('keeps followers updating after a share is renamed, and warns if it is moved to an unrelated folder', async () => {
     await follow(['a', 'b', 'c'])
     move('Photos', 'Renamed')
     remove('Renamed/a')
@@ -253,7 +253,7 @@ describe('Safeguards', () => {
     )
   })
 
-  it('continue a follow after its local copy is renamed', async () => {
+  it('continues a follow after its local copy is renamed', async () => {
     await follow(['a', 'sub/b'])
     const { ino } = statSync(net.path(`${COPY}/a`))
     mkdirSync(net.path('ben/downloads/Friends'))
@@ -269,7 +269,7 @@ describe('Safeguards', () => {
     )
   })
 
-  it('recover a lost album after leaving and rejoining it', async () => {
+  it('recovers a lost album after leaving and rejoining it', async () => {
     await album(['a', 'b'])
     remove('ana/downloads/Trip')
     await ana.api.groupFolders.leave('Trip')
@@ -280,7 +280,7 @@ describe('Safeguards', () => {
     assert.equal((await sharedPaths(await net.start('ana', {}, []))).length, 2)
   })
 
-  it("share the user's own file although the same content was received privately, but withhold a copy of a received file", async () => {
+  it("shares the user's own file although the same content was received privately, but withholds a copy of a received file", async () => {
     await net.write('Course/sheet', 'Work/sheet')
     await share('Work', ['sheet', 'answer'], '--to', 'ben')
     await run(ben, 'get', await linkOf('Work'))
@@ -291,7 +291,7 @@ describe('Safeguards', () => {
     assert.partialDeepStrictEqual(ben.api.status().warningDetails, [{ reason: 'files-withheld' }])
   })
 
-  it('ignore a chmod in the data folder, and withhold new files after that folder is copied, until each share is confirmed', async () => {
+  it('ignores a chmod in the data folder, and withholds new files after that folder is copied, until each share is confirmed', async () => {
     for (const root of ['ana/downloads/A', 'ana/downloads/B', 'Photos']) await share(root, ['old', 'x', 'y'])
     await ana.kill()
     // Longer than the tolerance for coarse timestamps.
@@ -322,7 +322,7 @@ describe('Safeguards', () => {
     })
   })
 
-  it('restore the name, follows, saved searches and a moved inbox from a group backup', async () => {
+  it('restores the name, follows, saved searches and a moved inbox from a group backup', async () => {
     await formGroup()
     await follow(['a'])
     await ben.api.groupFolders.create('Essays', { inbox: true })

@@ -18,7 +18,7 @@ import {
   FileServer,
   type FileServerOptions
 } from '../../src/adapters/libp2p/transfer/file-server.ts'
-import { SqlitePlacedIndex } from '../../src/adapters/sqlite/index.ts'
+import { SqliteDownloadedFileIndex } from '../../src/adapters/sqlite/index.ts'
 import type { Clock } from '../../src/base/ports.ts'
 import { seededRandom } from '../../src/base/random.ts'
 import { blockLength, buildManifest, type Manifest, sha256 } from '../../src/content/index.ts'
@@ -197,7 +197,7 @@ export async function startGetter(
     },
     async *find() {}
   }
-  const placed = new SqlitePlacedIndex(join(data, 'placed.db'))
+  const placed = new SqliteDownloadedFileIndex(join(data, 'placed.db'))
   const skipping = new SkippingClock()
   const time = options.clock ?? { now: () => skipping.now(), steadyNow: () => skipping.now() }
   const downloads = new Downloads({

@@ -6,7 +6,7 @@ import { memory } from '@libp2p/memory'
 import { plaintext } from '@libp2p/plaintext'
 import { yamux } from '@libp2p/yamux'
 import { createLibp2p } from 'libp2p'
-import { EnvelopeSeal } from '../../src/adapters/libp2p/announce/envelope.ts'
+import { EnvelopeSigner } from '../../src/adapters/libp2p/announce/envelope.ts'
 import { TWIN_PROOF_ENVELOPE, TWIN_PROTOCOL, TwinWatch } from '../../src/adapters/libp2p/group/twin-watch.ts'
 import { Protocols } from '../../src/adapters/libp2p/protocols.ts'
 import { eventually } from '../../src/testnet/index.ts'
@@ -41,7 +41,7 @@ describe('the proof that another node has the same identity', () => {
       peer.protocols.request(connection, TWIN_PROTOCOL, message, AbortSignal.timeout(30_000))
     const signedBy = (key: PrivateKey) => async (nonce: Uint8Array) => ({
       type: 'answer' as const,
-      proof: await new EnvelopeSeal(key, TWIN_PROOF_ENVELOPE).seal(nonce)
+      proof: await new EnvelopeSigner(key, TWIN_PROOF_ENVELOPE).sign(nonce)
     })
     const responses = [
       (nonce: Uint8Array) => send({ type: 'prove', nonce }),

@@ -4,7 +4,7 @@
 import type { PrivateKey } from '@libp2p/interface'
 import { peerIdFromPrivateKey } from '@libp2p/peer-id'
 import type { EncrypterFactory } from '../../src/adapters/libp2p/group/admission.ts'
-import { GROUP_SEALS } from '../../src/adapters/libp2p/group/group-seals.ts'
+import { GROUP_SIGNER } from '../../src/adapters/libp2p/group/group-signer.ts'
 import type { GroupState } from '../../src/node/group/group-ports.ts'
 import { Membership } from '../../src/node/group/membership.ts'
 import { GroupStatements } from '../../src/node/group/statements.ts'
@@ -20,7 +20,7 @@ export const GROUP_PROTOCOLS = [
   '/p2pnode/punch/1.0.0',
   '/p2pnode/direct/1.0.0'
 ]
-export const statements = new GroupStatements(GROUP_SEALS)
+export const statements = new GroupStatements(GROUP_SIGNER)
 // biome-ignore lint/suspicious/noExplicitAny: each encrypter takes its own components
 export type Encrypter = EncrypterFactory<any>
 

@@ -13,7 +13,7 @@ import { yamux } from '@libp2p/yamux'
 import { multiaddr } from '@multiformats/multiaddr'
 import { createLibp2p } from 'libp2p'
 import {
-  EnvelopeSeal,
+  EnvelopeSigner,
   REPLICA_ORDER_ENVELOPE,
   REPLICA_REVOCATION_ENVELOPE
 } from '../../src/adapters/libp2p/announce/envelope.ts'
@@ -36,7 +36,7 @@ const { signal } = new AbortController()
 
 interface ScriptedPeer extends AsyncDisposable {
   peerId: string
-  seals: Record<'order' | 'revocation', EnvelopeSeal>
+  seals: Record<'order' | 'revocation', EnvelopeSigner>
   request(message: ReplicaMessage): Promise<ReplicaMessage>
 }
 
@@ -82,8 +82,8 @@ async function scriptedPeer(
   return {
     peerId: host.peerId.toString(),
     seals: {
-      order: new EnvelopeSeal(privateKey, REPLICA_ORDER_ENVELOPE),
-      revocation: new EnvelopeSeal(privateKey, REPLICA_REVOCATION_ENVELOPE)
+      order: new EnvelopeSigner(privateKey, REPLICA_ORDER_ENVELOPE),
+      revocation: new EnvelopeSigner(privateKey, REPLICA_REVOCATION_ENVELOPE)
     },
     request: message => links.request(node.peerId, message, signal),
     [Symbol.asyncDispose]: async () => await host.stop()
@@ -150,7 +150,7 @@ describe('replica guards', () => {
       }
       const answer = await author.request({
         type: 'offer',
-        order: await author.seals.order.seal(encodeOrder(order)),
+        order: await author.seals.order.sign(encodeOrder(order)),
         holders: []
       })
       assert.equal(answer.type, 'accepted')
@@ -164,7 +164,7 @@ describe('replica guards', () => {
     const ana = await net.start('ana')
     const { cid, author } = await ana.backUp(await net.write('a.txt'))
     const other = test.use(await scriptedPeer(ben))
-    const revocation = await other.seals.revocation.seal(
+    const revocation = await other.seals.revocation.sign(
       encodeRevocation({ cid, author, issuedAt: Date.now() })
     )
     await other.request({

@@ -90,8 +90,8 @@ export class DatabaseFile implements Disposable {
   }
 
   /**
-   * Checks the open databases in a folder. Call it regularly, so that idle ones also detect changes to their files and return to
-   * the disk.
+   * Checks the open databases in a folder. Call it regularly, so that idle ones also detect changes to their files and switch
+   * from the in-memory fallback back to their files.
    */
   static checkAll(folder: string, onError: (error: unknown) => void): void {
     for (const database of [...opened])

@@ -1,8 +1,9 @@
 /**
  * The SQLite stores: the index of this node's files, the entries of peers, and the records of downloaded and published files.
  */
+
+export { SqliteDownloadedFileIndex } from './downloaded-file-index.ts'
 export { SqliteEntryStore, type SqliteEntryStoreOptions } from './entry-store.ts'
 export { SqliteFileIndex } from './files/file-index.ts'
 export { SqliteLedgerStore } from './ledger-store.ts'
-export { SqlitePlacedIndex } from './placed-index.ts'
 export { SqlitePublishedStore } from './published-store.ts'

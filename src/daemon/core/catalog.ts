@@ -6,7 +6,7 @@ import { KeptHeadsFile } from '../../adapters/files/common/roster-file.ts'
 import { isOnNetworkDisk, SeqFile } from '../../adapters/files/index.ts'
 import { GossipAnnounceTopic } from '../../adapters/libp2p/announce/announce-topic.ts'
 import { CatalogExchange } from '../../adapters/libp2p/announce/catalog-exchange.ts'
-import { EnvelopeSeal } from '../../adapters/libp2p/announce/envelope.ts'
+import { EnvelopeSigner } from '../../adapters/libp2p/announce/envelope.ts'
 import { ipOf } from '../../adapters/libp2p/host/addresses.ts'
 import { limitHeapGrowth } from '../../adapters/os/heap.ts'
 import { SqliteEntryStore, SqliteFileIndex } from '../../adapters/sqlite/index.ts'
@@ -100,7 +100,7 @@ export async function openCatalog(
     own,
     others,
     store,
-    seal: new EnvelopeSeal(privateKey),
+    seal: new EnvelopeSigner(privateKey),
     isBlocked: id => isBlocked(id) || context.group?.isRemoved(id) === true,
     links: exchange,
     topic: new GossipAnnounceTopic(host.services.pubsub),

@@ -39,16 +39,16 @@ export interface Core {
 
 export async function createCore(longLived: LongLivedContext, run: RunContext): Promise<Core> {
   const contentSources = new ContentSources()
-  // Discover
+  // Peer discovery
   const { context, network } = await openNetwork(longLived, run)
-  // Announce
+  // Catalog gossip
   const catalog = await openCatalog(context, network, (peer, signal) =>
     restricted.listings.browse(peer, signal)
   )
   const restricted: RestrictedSharesFeature = createRestrictedSharesFeature(context, network, catalog)
   // Search
   const search = createSearch(context, network, catalog, restricted, contentSources)
-  // Transfer
+  // File transfer
   const transfer = createTransfer({ context, network, catalog, search, contentSources })
   const jobs = [network, ...(network.members ? [network.members] : []), restricted, search, catalog, transfer]
   return { context, contentSources, network, catalog, restricted, search, transfer, jobs }

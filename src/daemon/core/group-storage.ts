@@ -17,7 +17,7 @@ import { JsonConfiguredShareStore } from '../../adapters/files/share/configured-
 import { isGroupIdentity, setIdentityNetwork } from '../../adapters/libp2p/host/identity.ts'
 import { freeBytes } from '../../adapters/os/free-space.ts'
 import { renameFile } from '../../adapters/os/rename.ts'
-import { SqlitePlacedIndex } from '../../adapters/sqlite/index.ts'
+import { SqliteDownloadedFileIndex } from '../../adapters/sqlite/index.ts'
 import type { DataFolder } from '../../adapters/system/data-folder.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import { NodeError } from '../../node/api/errors.ts'
@@ -172,7 +172,7 @@ export class GroupStorage {
 
   /** Sets the origin of the files downloaded in the group to `local`, so that they are neither reshared nor reused in the open network. */
   #keepPlacedPrivate({ onCorrupt }: Required<Pick<StateFileOptions, 'onCorrupt'>>): void {
-    const placed = new SqlitePlacedIndex(this.#pathOf('placed.db'), onCorrupt)
+    const placed = new SqliteDownloadedFileIndex(this.#pathOf('placed.db'), onCorrupt)
     try {
       for (const { id } of placed.copies()) {
         const rows = [...placed.rows(id)].map(row => ({ ...row, origin: 'local' as const, placing: null }))

@@ -1,6 +1,6 @@
 import type { PrivateKey } from '@libp2p/interface'
 import { peerIdFromPrivateKey, peerIdFromString } from '@libp2p/peer-id'
-import { GROUP_SEALS } from '../../adapters/libp2p/group/group-seals.ts'
+import { GROUP_SIGNER } from '../../adapters/libp2p/group/group-signer.ts'
 import { loadIdentity } from '../../adapters/libp2p/host/identity.ts'
 import type { DataFolder } from '../../adapters/system/data-folder.ts'
 import { Membership } from '../../node/group/membership.ts'
@@ -10,7 +10,7 @@ import { GroupStorage } from './group-storage.ts'
 import { peerOf } from './network.ts'
 import type { Log } from './options.ts'
 
-export const groupStatements = new GroupStatements(GROUP_SEALS)
+export const groupStatements = new GroupStatements(GROUP_SIGNER)
 
 /** Loads a data folder's identity, and its group if it has one. @throws NodeError `disk` */
 export async function openIdentity(

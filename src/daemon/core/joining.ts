@@ -7,7 +7,7 @@ import { peerIdFromPrivateKey } from '@libp2p/peer-id'
 import { diskError } from '../../adapters/files/common/disk-error.ts'
 import { readText } from '../../adapters/files/common/text-file.ts'
 import { JsonReplicaStore } from '../../adapters/files/index.ts'
-import { GROUP_SEALS } from '../../adapters/libp2p/group/group-seals.ts'
+import { GROUP_SIGNER } from '../../adapters/libp2p/group/group-signer.ts'
 import type { DataFolder } from '../../adapters/system/data-folder.ts'
 import { conflictError } from '../../node/api/errors.ts'
 import { stateAfterInvitation } from '../../node/group/internet-option.ts'
@@ -20,7 +20,7 @@ import type { Log, ParsedOptions } from './options.ts'
 /** Large enough for an email that contains the longest link. */
 const MAX_FILE_BYTES = 64 * 1024
 
-const statements = new GroupStatements(GROUP_SEALS)
+const statements = new GroupStatements(GROUP_SIGNER)
 
 /** Joins the group of the configured invitation. Does nothing for a member, unless its invitation was revoked. @throws NodeError */
 export async function joinAtStart(data: DataFolder, options: ParsedOptions, log: Log): Promise<void> {

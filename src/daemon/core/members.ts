@@ -3,9 +3,9 @@
  */
 
 import { RosterFile } from '../../adapters/files/common/roster-file.ts'
-import { EnvelopeSeal } from '../../adapters/libp2p/announce/envelope.ts'
+import { EnvelopeSigner } from '../../adapters/libp2p/announce/envelope.ts'
 import { directConnection } from '../../adapters/libp2p/connected.ts'
-import { envelopeKindOf, GROUP_SEALS } from '../../adapters/libp2p/group/group-seals.ts'
+import { envelopeKindOf, GROUP_SIGNER } from '../../adapters/libp2p/group/group-signer.ts'
 import { isPublicDirectAddress } from '../../adapters/libp2p/host/addresses.ts'
 import type { RequestProtocol } from '../../adapters/libp2p/protocols.ts'
 import { GroupRendezvous } from '../../adapters/libp2p/rendezvous/group-rendezvous.ts'
@@ -86,7 +86,7 @@ export function createMembers(
   const { host, protocols, links, access } = network
   const onDebug = (err: unknown, label: string): void => log.debug({ err }, label)
   const roster = new Roster(self)
-  const seal = new EnvelopeSeal(privateKey, envelopeKindOf('device'))
+  const seal = new EnvelopeSigner(privateKey, envelopeKindOf('device'))
   const queue = new KeyedTaskQueue<'all'>(1)
   let inUse: { nodes: string[]; rendezvous?: GroupRendezvous; failure?: Problem } | undefined
   let isRunning = false
@@ -96,8 +96,8 @@ export function createMembers(
     self,
     membership,
     roster,
-    seals: GROUP_SEALS,
-    seal: payload => seal.seal(payload),
+    seals: GROUP_SIGNER,
+    sign: payload => seal.sign(payload),
     ownRecord: () => ({
       nickname,
       addresses: preferredAddresses(

@@ -4,7 +4,7 @@
 
 import { HistoryFile, JsonFollowStore, RecoveryFile } from '../../adapters/files/common/follow-files.ts'
 import { SeqFile } from '../../adapters/files/index.ts'
-import { EnvelopeSeal, FOLDER_VERSION_ENVELOPE } from '../../adapters/libp2p/announce/envelope.ts'
+import { EnvelopeSigner, FOLDER_VERSION_ENVELOPE } from '../../adapters/libp2p/announce/envelope.ts'
 import { FollowStreams } from '../../adapters/libp2p/follow/follow-streams.ts'
 import type { Block, NodeEvent } from '../../node/api/api.ts'
 import { Follows } from '../../node/follow/follows.ts'
@@ -23,7 +23,7 @@ export function createFollows(
   const { finder } = base.search
   const { self, options, privateKey, dataPath, events, clock, random, log } = context
   const { holdings } = base.transfer
-  const seal = new EnvelopeSeal(privateKey, FOLDER_VERSION_ENVELOPE)
+  const seal = new EnvelopeSigner(privateKey, FOLDER_VERSION_ENVELOPE)
   const peerChanges = new ChangeSignal()
   const neighbours = (): string[] => network.links.neighbours().map(({ peer }) => peer)
   const versions: OwnVersions = new OwnVersions({

@@ -30,7 +30,7 @@ import {
   Scanner,
   SeqFile
 } from '../../adapters/files/index.ts'
-import { GROUP_SEALS } from '../../adapters/libp2p/group/group-seals.ts'
+import { GROUP_SIGNER } from '../../adapters/libp2p/group/group-signer.ts'
 import { hasZone } from '../../adapters/libp2p/host/addresses.ts'
 import { isGroupIdentity, loadIdentity } from '../../adapters/libp2p/host/identity.ts'
 import { writeAtomically } from '../../adapters/os/atomic-write.ts'
@@ -62,7 +62,7 @@ import { ledgerStoreIn } from './ledger-store.ts'
 const MAX_DIALED_MEMBERS = 16
 const MAX_ADDRESSES_PER_MEMBER = 8
 
-const statements = new GroupStatements(GROUP_SEALS)
+const statements = new GroupStatements(GROUP_SIGNER)
 
 type Moves = NonNullable<RestoreOptions['moved']>
 

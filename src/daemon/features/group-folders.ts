@@ -5,8 +5,8 @@
 import { mkdir } from 'node:fs/promises'
 import { diskError } from '../../adapters/files/common/disk-error.ts'
 import { GroupFolderFile } from '../../adapters/files/common/group-folder-file.ts'
-import { EnvelopeSeal } from '../../adapters/libp2p/announce/envelope.ts'
-import { envelopeKindOf, GROUP_SEALS } from '../../adapters/libp2p/group/group-seals.ts'
+import { EnvelopeSigner } from '../../adapters/libp2p/announce/envelope.ts'
+import { envelopeKindOf, GROUP_SIGNER } from '../../adapters/libp2p/group/group-signer.ts'
 import type { NodeEvent } from '../../node/api/api.ts'
 import { Roster } from '../../node/group/roster.ts'
 import { GroupFolders } from '../../node/group-folders/group-folders.ts'
@@ -22,7 +22,7 @@ export function createGroupFolders(
   const { context } = base
   const { members } = base.network
   const { self, nickname, group, options, privateKey, events, random, log } = context
-  const seal = new EnvelopeSeal(privateKey, envelopeKindOf('folder'))
+  const seal = new EnvelopeSigner(privateKey, envelopeKindOf('folder'))
   const onError = (err: unknown): void => log.debug({ err }, 'group folders')
   const folders = new GroupFolders({
     clock: context.clock,
@@ -30,8 +30,8 @@ export function createGroupFolders(
     nickname,
     membership: group,
     roster: () => members?.records ?? new Roster(self),
-    seals: GROUP_SEALS,
-    seal: payload => seal.seal(payload),
+    seals: GROUP_SIGNER,
+    sign: payload => seal.sign(payload),
     store: new GroupFolderFile(context.dataPath('group-folders.json'), context),
     shares: base.shares,
     follows,

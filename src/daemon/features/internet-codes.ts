@@ -37,7 +37,7 @@ export class InternetCodes {
     await rendezvous.dht.checkReachable(signal)
     return {
       nodes,
-      announce: (topic, onObstacle) => void rendezvous.keepAnnounced(topic, { onObstacle })
+      announce: (topic, onProblem) => void rendezvous.keepAnnounced(topic, { onProblem })
     }
   }
 

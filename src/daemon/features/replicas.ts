@@ -13,7 +13,7 @@ import {
   Scanner
 } from '../../adapters/files/index.ts'
 import {
-  EnvelopeSeal,
+  EnvelopeSigner,
   REPLICA_ORDER_ENVELOPE,
   REPLICA_REVOCATION_ENVELOPE
 } from '../../adapters/libp2p/announce/envelope.ts'
@@ -59,8 +59,8 @@ export function createReplicas(base: FeatureBase, added: IncomingFiles): Feature
     isBlocked: id => access.isBlocked(id),
     isRemoved: peer => context.group?.isRemoved(peer) === true || context.group?.view().isRemoved === true,
     seals: {
-      order: new EnvelopeSeal(privateKey, REPLICA_ORDER_ENVELOPE),
-      revocation: new EnvelopeSeal(privateKey, REPLICA_REVOCATION_ENVELOPE)
+      order: new EnvelopeSigner(privateKey, REPLICA_ORDER_ENVELOPE),
+      revocation: new EnvelopeSigner(privateKey, REPLICA_REVOCATION_ENVELOPE)
     },
     store: new JsonReplicaStore(dataPath('replicas.json'), { onCorrupt }),
     tombstoneStore: new JsonTombstoneStore(dataPath('replica-drops.json'), { onCorrupt }),

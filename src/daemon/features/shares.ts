@@ -13,8 +13,8 @@ import { onDiskRecovered } from '../../adapters/os/disk-gate.ts'
 import { diskGateOfRealPath } from '../../adapters/os/disks.ts'
 import { deleteDatabase } from '../../adapters/sqlite/database.ts'
 import {
+  SqliteDownloadedFileIndex,
   type SqliteLedgerStore,
-  SqlitePlacedIndex,
   SqlitePublishedStore
 } from '../../adapters/sqlite/index.ts'
 import type { Share } from '../../node/api/api.ts'
@@ -42,7 +42,7 @@ export interface ShareFeature extends Feature {
   ledger: PrivateLedger
   ledgerStore: SqliteLedgerStore
   published: SqlitePublishedStore
-  placed: SqlitePlacedIndex
+  placed: SqliteDownloadedFileIndex
   folders: JsonFolderStore
 }
 
@@ -69,7 +69,7 @@ export function createShares({
   })
   const files = diskPartFiles(disks, onError, transfer.reader)
   const folders = new JsonFolderStore(dataPath('folders'))
-  const placed = new SqlitePlacedIndex(dataPath('placed.db'), onCorrupt)
+  const placed = new SqliteDownloadedFileIndex(dataPath('placed.db'), onCorrupt)
   const published = new SqlitePublishedStore(dataPath('published.db'), {
     onNetwork: isOnNetworkDisk(dataFolder),
     onCorrupt,

@@ -17,7 +17,7 @@ import type { NodeError } from '../api/errors.ts'
 import type { Destinations } from '../destinations.ts'
 import type { Holdings } from '../holdings/holdings.ts'
 import type { FolderNodes } from '../holdings/ports.ts'
-import type { LocalCopy, PlacedIndex } from '../placed/placed-index.ts'
+import type { DownloadedFileIndex, LocalCopy } from '../placed/downloaded-file-index.ts'
 import type { FolderTree } from '../share/entries/folder-tree.ts'
 import type { PlacedFile } from '../share/hashing/cache-hashes.ts'
 import type { PrivateLedger } from '../share/privacy/private-ledger.ts'
@@ -390,7 +390,7 @@ export interface TransferPorts {
   client: BlockClient
   files: PartFiles
   store: DownloadStore
-  placed: PlacedIndex
+  placed: DownloadedFileIndex
   finder: ProviderLookup
   self: PeerKey
   clock: Clock

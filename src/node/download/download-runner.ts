@@ -15,7 +15,7 @@ import { exceedsOffer, isReceivedPrivately } from './download-record.ts'
 import type { DownloadRun } from './download-run.ts'
 import { DownloadScheduling } from './download-scheduling.ts'
 import { finishDownload } from './finish-download.ts'
-import { filesPlacedSoFar } from './finished-result.ts'
+import { filesSavedSoFar } from './finished-result.ts'
 import { createLocalJobPorts, type JobPorts } from './job-ports.ts'
 import { SINGLE_FILE_SOURCE } from './placing/local-copies.ts'
 import type { RemotePathResolver } from './remote-path-resolver.ts'
@@ -93,7 +93,7 @@ export class DownloadRunner {
       if (record.state === 'done') return
       item.cancel(new NodeError({ code: 'conflict', message: `download ${record.id} was cancelled` }))
       if (isReceivedPrivately(record))
-        await ledger?.finishDownload(record, filesPlacedSoFar(record, placed)).catch(onError)
+        await ledger?.finishDownload(record, filesSavedSoFar(record, placed)).catch(onError)
       await this.#removeParts(record).catch(error => {
         if (problemOf(error).reason !== 'disk-not-responding') throw error
         onError?.(error)

@@ -5,7 +5,7 @@
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { isInternetCode } from '../../typed/code-text.ts'
 import { formatPathList, NodeError } from '../api/errors.ts'
-import { isFolderRow, type PlacedIndex } from '../placed/placed-index.ts'
+import { type DownloadedFileIndex, isFolderRow } from '../placed/downloaded-file-index.ts'
 import { sleep } from '../timing/timers.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import {
@@ -125,7 +125,7 @@ function classifyByList(
   record: DownloadRecord,
   list: AuthorList,
   { target, isOnly }: { target: DownloadTarget; isOnly: boolean },
-  placed: PlacedIndex
+  placed: DownloadedFileIndex
 ): Verdict {
   const { namesakes, candidates } = list
   if (candidates.length === 0) return 'unknown'
@@ -149,7 +149,7 @@ function isUnique([first, second]: readonly Namesake[]): boolean {
 function pathsOf(
   record: DownloadRecord,
   { author, namesakes }: AuthorList,
-  placed: PlacedIndex
+  placed: DownloadedFileIndex
 ): string[] | undefined {
   const recorded = pathsAt(author, record)
   if (recorded.length > 0) return recorded

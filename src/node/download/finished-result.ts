@@ -4,7 +4,7 @@
 
 import { basename, join } from 'node:path'
 import type { RenamedFile } from '../api/api.ts'
-import { type LocalCopy, type PlacedIndex, savedPathOf } from '../placed/placed-index.ts'
+import { type DownloadedFileIndex, type LocalCopy, savedPathOf } from '../placed/downloaded-file-index.ts'
 import type { DownloadResult, PartFiles, ResharedDownload } from './download-ports.ts'
 import type { DownloadRecord } from './download-record.ts'
 import { unescapeSourcePath } from './jobs/folder-listing.ts'
@@ -55,7 +55,10 @@ export async function savedFilesOf(
 }
 
 /** Returns the files that an unfinished download may have placed. */
-export function filesPlacedSoFar({ id, copy: copyId = id }: DownloadRecord, placed: PlacedIndex): SavedFiles {
+export function filesSavedSoFar(
+  { id, copy: copyId = id }: DownloadRecord,
+  placed: DownloadedFileIndex
+): SavedFiles {
   const copy = placed.localCopy(copyId)
   if (copy === undefined) return []
   return placed
@@ -66,7 +69,11 @@ export function filesPlacedSoFar({ id, copy: copyId = id }: DownloadRecord, plac
 }
 
 /** Returns the entries that were given a portable name. The contents of a renamed folder are not listed separately. */
-export function renamedFilesIn({ id, root }: LocalCopy, placed: PlacedIndex, limit?: number): RenamedFile[] {
+export function renamedFilesIn(
+  { id, root }: LocalCopy,
+  placed: DownloadedFileIndex,
+  limit?: number
+): RenamedFile[] {
   return placed
     .renamedRows(id, limit)
     .filter(({ wanted }) => wanted !== null)

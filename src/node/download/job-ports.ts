@@ -3,7 +3,7 @@
  */
 
 import type { PeerKey } from '../../base/ports.ts'
-import type { LocalCopy } from '../placed/placed-index.ts'
+import type { LocalCopy } from '../placed/downloaded-file-index.ts'
 import type { DownloadsOptions, SourcePorts } from './download-ports.ts'
 import type { DownloadRecord } from './download-record.ts'
 import { isReceivedPrivately } from './download-record.ts'

@@ -13,14 +13,14 @@ import { entriesIn } from '../download/placing/local-changes.ts'
 import { inspectPath, isIntact } from '../download/placing/on-disk.ts'
 import { inheritedUnsharedState } from '../download/placing/unshared.ts'
 import {
+  type DownloadedFileRow,
   isFolderRow,
   LOST_IN_RESTORE_NOTE,
   type LocalCopy,
   newRow,
-  type PlacedRow,
   savedPathOf,
   UNKNOWN_SHARE
-} from '../placed/placed-index.ts'
+} from '../placed/downloaded-file-index.ts'
 import { FolderTree } from '../share/entries/folder-tree.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
 import type { SavedFollow } from './ports.ts'
@@ -55,7 +55,7 @@ export async function claimCopy(
     : legacyCopy(saved, ports)
   const isReused = earlier?.root === saved.path && placed.totals(earlier.id).written > 0
   const id = isReused ? earlier.id : `follow-${saved.id}`
-  const rows: PlacedRow[] = []
+  const rows: DownloadedFileRow[] = []
   const exists = (await files.stat(saved.path))?.isFolder === true
   let moved: LocalCopy | undefined
   if (!isReused && exists) {
@@ -97,10 +97,10 @@ export async function claimCopy(
  */
 async function* unknownFileRows(
   root: string,
-  known: readonly PlacedRow[],
+  known: readonly DownloadedFileRow[],
   ports: ClaimPorts,
   signal: AbortSignal
-): AsyncGenerator<PlacedRow> {
+): AsyncGenerator<DownloadedFileRow> {
   const explained = new Set(known.flatMap(row => [row.source, row.path, savedPathOf(row)]))
   for await (const { path, isFolder } of entriesIn(root, '', ports)) {
     signal.throwIfAborted()
@@ -189,8 +189,8 @@ async function equalRows(
   root: string,
   ports: ClaimPorts,
   signal: AbortSignal
-): Promise<PlacedRow[]> {
-  const rows: PlacedRow[] = []
+): Promise<DownloadedFileRow[]> {
+  const rows: DownloadedFileRow[] = []
   await forEachLimit([...ports.placed.rows(copy.id)], CONCURRENT_FILES, async row => {
     signal.throwIfAborted()
     if (isFolderRow(row)) return void rows.push(row)
@@ -211,7 +211,7 @@ function* unlistedRows(
   { path: root, conflicts }: SavedFollow,
   id: string,
   { downloads, placed }: ClaimPorts
-): Iterable<PlacedRow> {
+): Iterable<DownloadedFileRow> {
   for (const { path, savedAs } of conflicts) {
     const inside = relative(root, path).replaceAll(sep, '/')
     if (savedAs === null && !placed.row(id, inside)) yield { ...newRow(inside, inside), state: 'orphan' }
@@ -231,12 +231,12 @@ async function verifiedRows(
   version: SignedVersion,
   ports: ClaimPorts,
   signal: AbortSignal
-): Promise<PlacedRow[]> {
+): Promise<DownloadedFileRow[]> {
   const known = saved.isNew ? saved.cid : saved.applied
   // If the link names the current version, no rows are needed: the first update adopts the matching files one by one.
   if (!known || (saved.isNew && known === version.root)) return []
   const tree = new FolderTree()
-  const rows: PlacedRow[] = []
+  const rows: DownloadedFileRow[] = []
   for await (const { path, isFolder } of entriesIn(saved.path, '', ports)) {
     signal.throwIfAborted()
     if (isFolder) {

@@ -14,14 +14,14 @@ import { renamedFilesIn } from '../download/finished-result.ts'
 import { unindexedFiles } from '../download/placing/local-changes.ts'
 import {
   AWAITING_CONFIRMATION,
+  type DownloadedFileRow,
   isFolderRow,
   isLostByAuthor,
   type LocalCopy,
-  type PlacedRow,
   type RowState,
   savedPathOf,
   UNKNOWN_SHARE
-} from '../placed/placed-index.ts'
+} from '../placed/downloaded-file-index.ts'
 import type { CopyMonitor, CopyMonitors, CopyObserver } from '../reshare/copy-monitor.ts'
 import { isInside } from '../share/share-refusals.ts'
 import { type ClaimPorts, claimCopy, findRenamedPath } from './claim-copy.ts'
@@ -167,7 +167,7 @@ export class FollowedCopy implements CopyObserver {
     await files.checkMounted(copy.root)
     const exists = (await files.stat(copy.root))?.isFolder === true
     const monitor = await this.#joinMonitor()
-    await abortable(monitor.idle(), signal)
+    await abortable(monitor.whenIdle(), signal)
     const startedAt = this.#ports.clock.timers.uptime()
     await abortable(monitor.check(startedAt >= this.checkAt && !this.#changed.has('') ? [''] : []), signal)
     this.#markAbandonedCopies(copy)
@@ -201,9 +201,9 @@ export class FollowedCopy implements CopyObserver {
     const { placed } = this.#ports
     const copy = this.#copy()
     if (copy === undefined) return
-    const rows = (...states: RowState[]): PlacedRow[] =>
+    const rows = (...states: RowState[]): DownloadedFileRow[] =>
       placed.rowsWithState(copy.id, states, MAX_LISTED_DIFFERENCES).filter(row => !isFolderRow(row))
-    const pathOf = ({ path }: Pick<PlacedRow, 'path'>): string => join(copy.root, path)
+    const pathOf = ({ path }: Pick<DownloadedFileRow, 'path'>): string => join(copy.root, path)
     const conflicts = rows('conflict', 'orphan')
     for (const path of this.#extra)
       if (
@@ -274,7 +274,7 @@ export class FollowedCopy implements CopyObserver {
         code: 'conflict',
         message: `${discarded} was just modified, so it was kept; check it, then retry`
       })
-    const next: PlacedRow = { ...row, savedAs: null, state: keep === 'mine' ? 'edited' : 'pending' }
+    const next: DownloadedFileRow = { ...row, savedAs: null, state: keep === 'mine' ? 'edited' : 'pending' }
     placed.write(copy.id, {
       ...(row.wanted === null ? { dropped: [row.source] } : { rows: [next] }),
       isDurable: true

@@ -72,7 +72,7 @@ export class Follows implements FollowsApi {
 
   async stop(): Promise<void> {
     this.#isStopped = true
-    await this.#changes.idle()
+    await this.#changes.whenIdle()
     await Promise.all([...this.#followers.values()].map(follower => follower.stop()))
     if (this.#followers.size > 0) await this.#save().catch(this.#ports.onError)
   }

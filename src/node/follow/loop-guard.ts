@@ -3,7 +3,7 @@
  * detected by an echo: content that this node created reappears in the author's version.
  */
 import type { Clock } from '../../base/ports.ts'
-import { isFolderRow, type PlacedIndex } from '../placed/placed-index.ts'
+import { type DownloadedFileIndex, isFolderRow } from '../placed/downloaded-file-index.ts'
 import { FOLLOWER_POLL_MS, type LoopDetector, type LoopTrace } from './loop-detector.ts'
 import { LONG_POLL_MS } from './own-versions.ts'
 import type { SavedFollow } from './ports.ts'
@@ -16,7 +16,7 @@ const NUMBER = / \(\d+\)/g
 
 export interface LoopGuardPorts {
   loops: Pick<LoopDetector, 'trace' | 'servedRootsContaining'>
-  placed: PlacedIndex
+  placed: DownloadedFileIndex
   clock: Clock
   /** Saves the follow, and resolves once it is durable. */
   save(): Promise<void>

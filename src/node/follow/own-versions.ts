@@ -186,7 +186,7 @@ export class OwnVersions {
   /** Signs a version. Drops the oldest history runs if version 0.2.0 would reject the envelope only because of their size. */
   async #seal(version: FolderVersion & { history: HistoryPoint[] }): Promise<Uint8Array> {
     const { history, unreadable } = version
-    const envelope = await this.#ports.seal.seal(encodeVersion(version))
+    const envelope = await this.#ports.seal.sign(encodeVersion(version))
     const fits = envelope.length <= MAX_ENVELOPE_BYTES || unreadable.length > DEFAULT_UNREADABLE_PATHS
     return fits || history.length === 1
       ? envelope

@@ -12,16 +12,16 @@ import {
 import { writtenFileMetadata } from '../download/placing/local-changes.ts'
 import { type DiskPorts, inspectPath, isIntact } from '../download/placing/on-disk.ts'
 import type { Holdings } from '../holdings/holdings.ts'
-import type { FolderStore, HeldFile } from '../holdings/ports.ts'
+import type { FolderStore, LocalFile } from '../holdings/ports.ts'
 import { verifyFolder } from '../holdings/verified-folder.ts'
 import {
+  type DownloadedFileIndex,
+  type DownloadedFileRow,
   isFolderRow,
   isLostByAuthor,
   type LocalCopy,
-  type PlacedIndex,
-  type PlacedRow,
   savedPathOf
-} from '../placed/placed-index.ts'
+} from '../placed/downloaded-file-index.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
 import type { SavedFollow, SavedVersion } from './ports.ts'
 import type { SignedVersion } from './version-rules.ts'
@@ -31,7 +31,7 @@ export const MAX_RETAINED_VERSIONS = 8
 const CONCURRENT_FILES = 32
 
 export interface RetainedVersionsPorts extends DiskPorts {
-  placed: PlacedIndex
+  placed: DownloadedFileIndex
   folders: FolderStore
   holdings: Pick<Holdings, 'hold'>
   onError?: ((error: unknown) => void) | undefined
@@ -68,11 +68,11 @@ export class RetainedVersions {
   }
 
   /** Returns the kept files whose content the author does not have under another name. */
-  lostFiles(): PlacedRow[] {
+  lostFiles(): DownloadedFileRow[] {
     const { placed } = this.#ports
     const copy = this.#saved.forgotten && this.#copy()
     if (copy === undefined) return []
-    const isLost = ({ written }: PlacedRow): boolean =>
+    const isLost = ({ written }: DownloadedFileRow): boolean =>
       written !== null &&
       !placed.rowsWithCid(copy.id, written.cid).some(({ wanted }) => wanted?.cid === written.cid)
     return placed.rowsWithState(copy.id, ['kept']).filter(row => isLostByAuthor(row) && isLost(row))
@@ -114,7 +114,7 @@ export class RetainedVersions {
     const nodes = isIndexed ? placed.allNodes(copy.id) : await folders.load(this.#keyOf(version))
     const tree = await verifyFolder(version.root, nodes ?? new Map())
     const signed = new Set(tree.files.map(({ cid }) => cid))
-    const files: HeldFile[] = []
+    const files: LocalFile[] = []
     await forEachLimit(
       isIndexed ? [...placed.rows(copy.id)] : this.lostFiles(),
       CONCURRENT_FILES,

@@ -5,7 +5,7 @@ import { join, relative, sep } from 'node:path'
 import type { DownloadsOptions } from '../download/download-ports.ts'
 import type { FolderStore } from '../holdings/ports.ts'
 import { verifyFolder } from '../holdings/verified-folder.ts'
-import { type LocalCopy, newRow, type PlacedRow, pathKey } from '../placed/placed-index.ts'
+import { type DownloadedFileRow, type LocalCopy, newRow, pathKey } from '../placed/downloaded-file-index.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
 import type { SavedFollow } from './ports.ts'
 
@@ -48,12 +48,12 @@ export class TreeBackup {
    * Returns a row for each file that is still at its path. The next update hashes the file, and adopts it only if the cid
    * matches.
    */
-  async rows(signal: AbortSignal): Promise<PlacedRow[]> {
+  async rows(signal: AbortSignal): Promise<DownloadedFileRow[]> {
     const { files, onError } = this.#ports
     const { path: root, conflicts } = this.#saved
     const savedAsByPath = new Map(conflicts.map(({ path, savedAs }) => [path, savedAs]))
     const listed = (await this.#files().catch(onError)) ?? []
-    const all = listed.map(({ path: source, cid }): PlacedRow => {
+    const all = listed.map(({ path: source, cid }): DownloadedFileRow => {
       const path = source.split('/').map(files.safeName).join('/')
       const savedAs = savedAsByPath.get(join(root, path))
       return {
@@ -66,7 +66,7 @@ export class TreeBackup {
     const distinct = Map.groupBy(all, ({ path }) => pathKey(path))
       .values()
       .flatMap(same => (same.length === 1 ? same : []))
-    const rows: PlacedRow[] = []
+    const rows: DownloadedFileRow[] = []
     await forEachLimit([...distinct], CONCURRENT_FILES, async row => {
       signal.throwIfAborted()
       if ((await files.lstat(join(root, row.path)).catch(onError))?.kind === 'file') rows.push(row)

@@ -45,7 +45,7 @@ export interface GroupFolderPorts {
   roster(): Pick<Roster, 'entries' | 'recordOf'>
   seals: Pick<GroupSigner, 'open'>
   /** Signs a `folder` statement with this node's key. */
-  seal(payload: Uint8Array): Promise<Uint8Array>
+  sign(payload: Uint8Array): Promise<Uint8Array>
   /** The storage of the group folders. `save` is durable. */
   store: { load(): Promise<SavedGroupFolder[]>; save(folders: readonly SavedGroupFolder[]): Promise<void> }
   shares: Pick<Shares, 'share' | 'unshare' | 'setPath' | 'hasId' | 'list' | 'content'>

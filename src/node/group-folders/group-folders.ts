@@ -75,7 +75,7 @@ export class GroupFolders implements GroupFoldersApi {
   async stop(): Promise<void> {
     this.#isRunning = false
     await this.#syncing.cancel()
-    await this.#queue.idle()
+    await this.#queue.whenIdle()
   }
 
   /** Schedules a sync, because a device record, a member's removal or a share may have changed. */
@@ -132,7 +132,7 @@ export class GroupFolders implements GroupFoldersApi {
     options: GroupFolderLocation & { inbox?: boolean | undefined } = {}
   ): Promise<GroupFolder> {
     return this.#change(async () => {
-      const { seal, random } = this.#ports
+      const { sign, random } = this.#ports
       const { data: name, error } = groupFolderCreateSchema.shape.name.safeParse(input)
       if (name === undefined)
         throw badInputError('name', `invalid group folder name: ${error.issues[0]?.message}`)
@@ -146,7 +146,7 @@ export class GroupFolders implements GroupFoldersApi {
         name,
         isInbox: options.inbox === true
       })
-      return await this.#join(await this.#announcements.open(await seal(payload)), options)
+      return await this.#join(await this.#announcements.open(await sign(payload)), options)
     })
   }
 

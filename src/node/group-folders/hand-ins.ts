@@ -11,7 +11,7 @@ import type { Follow } from '../api/api.ts'
 import type { InboxSubmission } from '../api/group-folder-shapes.ts'
 import type { Follows } from '../follow/follows.ts'
 import type { VersionClient } from '../follow/ports.ts'
-import { isFolderRow, type PlacedIndex } from '../placed/placed-index.ts'
+import { type DownloadedFileIndex, isFolderRow } from '../placed/downloaded-file-index.ts'
 import { DelayedTask } from '../timing/delayed-task.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { GroupFolderPorts, SavedGroupFolder } from './folder-ports.ts'
@@ -27,7 +27,7 @@ export interface HandInShare {
 export interface ReceiptPorts {
   clock: Clock
   follows: Pick<Follows, 'memberFollows'>
-  placed: Pick<PlacedIndex, 'copies' | 'rows'>
+  placed: Pick<DownloadedFileIndex, 'copies' | 'rows'>
   links: VersionClient
   /** Returns the members' shares in inboxes that this device created after its restored backup was made, and has not rejoined. */
   sharesOfLostInboxes(): Promise<HandInShare[]>

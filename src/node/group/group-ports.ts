@@ -29,7 +29,7 @@ export type StatementKind = 'invitation' | 'membership' | 'removals' | 'internet
 export interface GroupSigner {
   newSecret(): Uint8Array
   publicIdOf(secret: Uint8Array): Promise<PeerKey>
-  seal(kind: StatementKind, secret: Uint8Array, payload: Uint8Array): Promise<Uint8Array>
+  sign(kind: StatementKind, secret: Uint8Array, payload: Uint8Array): Promise<Uint8Array>
   /** Verifies an envelope. Returns undefined unless it is a valid statement of this kind. */
   open(
     kind: StatementKind,

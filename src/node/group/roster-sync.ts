@@ -27,7 +27,7 @@ export interface RosterSyncPorts {
   roster: Roster
   seals: Pick<GroupSigner, 'open'>
   /** Signs a `device` statement with this node's key. */
-  seal(payload: Uint8Array): Promise<Uint8Array>
+  sign(payload: Uint8Array): Promise<Uint8Array>
   ownRecord(): Omit<DeviceRecord, 'seq' | 'ticket'>
   connectedPeers(): PeerKey[]
   neighbours(): PeerKey[]
@@ -192,13 +192,13 @@ export class RosterSync {
   }
 
   async #signOwnRecord(): Promise<void> {
-    const { self, roster, membership, ownRecord, seal, clock } = this.#ports
+    const { self, roster, membership, ownRecord, sign, clock } = this.#ports
     const content = ownRecord()
     if (JSON.stringify(content) === this.#signed) return
     this.#signed = JSON.stringify(content)
     // After a restore, a clock-based sequence number would replace the last record before this device has read it.
     const seq = Math.max((roster.recordOf(self)?.seq ?? 0) + 1, this.#isLatest ? Math.floor(clock.now()) : 0)
-    const envelope = await seal(encodeDeviceRecord({ ...content, seq, ticket: membership.ticket }))
+    const envelope = await sign(encodeDeviceRecord({ ...content, seq, ticket: membership.ticket }))
     roster.put(self, { ...content, seq, envelope })
   }
 

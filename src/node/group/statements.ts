@@ -37,7 +37,7 @@ export class GroupStatements {
     secret: Uint8Array = this.seals.newSecret()
   ): Promise<Credentials & { id: PeerKey }> {
     const id = await this.seals.publicIdOf(secret)
-    return { id, secret, invitation: await this.seals.seal('invitation', groupSecret, concatIds([id])) }
+    return { id, secret, invitation: await this.seals.sign('invitation', groupSecret, concatIds([id])) }
   }
 
   /**
@@ -74,7 +74,7 @@ export class GroupStatements {
   }
 
   async ticket(group: PeerKey, { invitation, secret }: Credentials, peer: PeerKey): Promise<Ticket> {
-    return { invitation, membership: await this.seals.seal('membership', secret, concatIds([group, peer])) }
+    return { invitation, membership: await this.seals.sign('membership', secret, concatIds([group, peer])) }
   }
 
   /** Returns the id of the ticket's invitation. Undefined unless the ticket is valid for this group and this peer. */
@@ -107,11 +107,11 @@ export class GroupStatements {
   }
 
   signRemovalList(groupSecret: Uint8Array, ids: Iterable<PeerKey>): Promise<Uint8Array> {
-    return this.seals.seal('removals', groupSecret, concatIds([...ids].sort()))
+    return this.seals.sign('removals', groupSecret, concatIds([...ids].sort()))
   }
 
   signInternetOption(groupSecret: Uint8Array, option: InternetOption): Promise<Uint8Array> {
-    return this.seals.seal('internet', groupSecret, encodeInternetOption(option))
+    return this.seals.sign('internet', groupSecret, encodeInternetOption(option))
   }
 
   /**

@@ -268,7 +268,7 @@ export class GuestNode implements GuestApi {
   wants(): Want[] {
     return this.#node
       .wants()
-      .filter(({ id }) => this.#policy.ownsWant(id))
+      .filter(({ id }) => this.#policy.ownsSavedSearch(id))
       .map(withPublicMatches)
   }
 
@@ -277,7 +277,7 @@ export class GuestNode implements GuestApi {
   }
 
   async removeWant(id: string): Promise<Want> {
-    if (this.#policy.ownsWant(id)) return withPublicMatches(await this.#node.removeWant(id))
+    if (this.#policy.ownsSavedSearch(id)) return withPublicMatches(await this.#node.removeWant(id))
     throw notFoundError(`there is no saved search ${id}`)
   }
 

@@ -14,7 +14,7 @@ export class GuestPolicy {
     this.#ports = ports
   }
 
-  ownsWant(wantId: string): boolean {
+  ownsSavedSearch(wantId: string): boolean {
     return this.#ports.wants.accountOf(wantId) === this.#account
   }
 
@@ -83,7 +83,7 @@ export class GuestPolicy {
       case 'upload:began':
         return this.#ports.holdings.isShared(event.cid) ? event : undefined
       case 'want:matched':
-        return this.ownsWant(event.id) && !event.match.restricted ? event : undefined
+        return this.ownsSavedSearch(event.id) && !event.match.restricted ? event : undefined
       default:
         return undefined
     }

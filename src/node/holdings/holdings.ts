@@ -6,10 +6,10 @@
 import { MultiMap } from '../../base/multi-map.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import type { BlockSource, ServedFile } from '../../swarm/index.ts'
-import type { FileReader, HeldFile, OnStale, Viewer } from './ports.ts'
+import type { FileReader, LocalFile, OnStale, Viewer } from './ports.ts'
 
-export interface HeldTree {
-  files?: readonly HeldFile[]
+export interface LocalTree {
+  files?: readonly LocalFile[]
   folders?: readonly ServedFile[]
 }
 
@@ -25,7 +25,7 @@ export interface HoldOptions {
 }
 
 export interface Holding {
-  content: HeldFile | ServedFile
+  content: LocalFile | ServedFile
   options: HoldOptions
 }
 
@@ -53,7 +53,7 @@ export class Holdings implements BlockSource {
   }
 
   /** Serves content from now until the result is disposed. Other holdings of the same content are unaffected. */
-  hold({ files = [], folders = [] }: HeldTree, options: HoldOptions): Disposable {
+  hold({ files = [], folders = [] }: LocalTree, options: HoldOptions): Disposable {
     const held = [...files, ...folders].map(content => ({ content, options }))
     for (const holding of held) this.#index('add', holding)
     return {

@@ -27,7 +27,7 @@ export interface FileMetadata {
    * with the same attributes suggests a write that has preserved the size and `mtimeNs`.
    */
   status?: string
-  /** The placed index's record of a downloaded file. If present, its file stamp alone determines whether the file is unchanged. */
+  /** The file's record in the index of downloaded files. If present, its file stamp alone determines whether the file is unchanged. */
   written?: { cid: string; stamp: string; digests: Uint8Array | null }
 }
 
@@ -35,7 +35,7 @@ export interface FileMetadata {
 export type Viewer = 'owner' | 'account' | 'public' | { peer: PeerKey }
 
 /** A file on disk whose cid is known. */
-export interface HeldFile {
+export interface LocalFile {
   cid: string
   file: FileMetadata
   /** sha2-256 of each block, packed. Default: from the hash cache. */
@@ -61,7 +61,7 @@ export interface FileReader {
    *
    * @param onStale - called when that is detected, now or during a later read
    */
-  open(held: HeldFile, onStale?: OnStale): Promise<ServedFile | undefined>
+  open(held: LocalFile, onStale?: OnStale): Promise<ServedFile | undefined>
   /** Closes any cached handle of a file. */
   release(absolute: string): void
 }

@@ -20,7 +20,7 @@ import type { FolderPage, FolderRequest } from '../../wire/list-message.ts'
 import type { ListingState } from '../../wire/listing.ts'
 import { type TaggedEntry, withTags } from '../../wire/tags.ts'
 import type { Holding } from '../holdings/holdings.ts'
-import type { FileMetadata, HeldFile, Viewer } from '../holdings/ports.ts'
+import type { FileMetadata, LocalFile, Viewer } from '../holdings/ports.ts'
 import { FOLDER_MIME, folderPage, NO_CONTENT } from './folder-pages.ts'
 import type { FileIndex, FolderMatch } from './ports.ts'
 import {
@@ -54,7 +54,7 @@ export interface LibraryRange {
 type MatchOptions = Pick<LibraryRange, 'usesTags' | 'isUnannounced'>
 
 /** A held file whose digests are read from the index on demand. */
-class IndexedFile implements HeldFile {
+class IndexedFile implements LocalFile {
   readonly cid: string
   readonly file: FileMetadata
   readonly #index: FileIndex

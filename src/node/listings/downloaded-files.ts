@@ -13,7 +13,12 @@ import type { PartFiles } from '../download/download-ports.ts'
 import type { Downloads } from '../download/downloads.ts'
 import { inspectPath, isIntact } from '../download/placing/on-disk.ts'
 import { originOf } from '../download/placing/origins.ts'
-import { isFolderRow, type PlacedIndex, type PlacedRow, savedPathOf } from '../placed/placed-index.ts'
+import {
+  type DownloadedFileIndex,
+  type DownloadedFileRow,
+  isFolderRow,
+  savedPathOf
+} from '../placed/downloaded-file-index.ts'
 import type { Reshares } from '../reshare/reshares.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
 
@@ -22,7 +27,7 @@ const CONCURRENT_STATS = 16
 export interface DownloadedFilesPorts {
   downloads: Pick<Downloads, 'finishedDownload' | 'list'>
   reshares: Pick<Reshares, 'isPublic'>
-  placed: PlacedIndex
+  placed: DownloadedFileIndex
   files: Pick<PartFiles, 'lstat' | 'manifestOf' | 'readBlock'>
   clock: Clock
   stopped: AbortSignal
@@ -31,7 +36,7 @@ export interface DownloadedFilesPorts {
 }
 
 interface DownloadedFile {
-  row: PlacedRow
+  row: DownloadedFileRow
   /** The absolute path. */
   path: string
 }
@@ -122,7 +127,11 @@ export class DownloadedFiles {
   }
 
   /** @param isGuest - omit later updates and pre-existing files, which may be private */
-  #filesOf(id: string, isGuest: boolean, rowsOf: (copy: string) => Iterable<PlacedRow>): DownloadedFile[] {
+  #filesOf(
+    id: string,
+    isGuest: boolean,
+    rowsOf: (copy: string) => Iterable<DownloadedFileRow>
+  ): DownloadedFile[] {
     const { record, copy } = this.#ports.downloads.finishedDownload(id)
     if (copy === undefined || (isGuest && copy.cid !== record.cid)) return []
     const origin = originOf(record)

@@ -14,7 +14,7 @@ import type { GroupFolder } from '../api/group-folder-shapes.ts'
 import type { ListingItem } from '../api/listing-shapes.ts'
 import { writtenFileMetadata } from '../download/placing/local-changes.ts'
 import { FOLDER_MIME } from '../library/folder-pages.ts'
-import { isFolderRow, type PlacedIndex, savedPathOf } from '../placed/placed-index.ts'
+import { type DownloadedFileIndex, isFolderRow, savedPathOf } from '../placed/downloaded-file-index.ts'
 import type { FileMetadata, FoundFile, ShareScanner } from '../share/share-ports.ts'
 import { isInside } from '../share/share-refusals.ts'
 import type { SharedContent } from '../share/shared-content.ts'
@@ -28,7 +28,7 @@ export interface GroupFolderFilePorts {
   self: NonNullable<ListingItem['author']>
   folders(): Promise<GroupFolder[]>
   scanner: Pick<ShareScanner, 'scan' | 'metadata'>
-  placed: PlacedIndex
+  placed: DownloadedFileIndex
   shared: Pick<SharedContent, 'filesAt'>
   /** Reads part of a file. Returns fewer than `length` bytes at the end of the file. */
   read(path: string, position: number, length: number): Promise<Uint8Array>

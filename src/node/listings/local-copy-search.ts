@@ -13,13 +13,13 @@ import {
 } from '../../catalog/index.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
 import {
+  type DownloadedFileRow,
   isFolderRow,
   isPrivateCopy,
   type LocalCopy,
-  type PlacedRow,
-  type RowBlock,
+  type RowRange,
   savedPathOf
-} from '../placed/placed-index.ts'
+} from '../placed/downloaded-file-index.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { DownloadedFilesPorts } from './downloaded-files.ts'
 
@@ -28,14 +28,14 @@ export const DISK_TIMEOUT_MS = 2_000
 
 /** A possible match. The entry's date is not known yet, and the size of a new file is an estimate. */
 interface Candidate {
-  row: PlacedRow
+  row: DownloadedFileRow
   entry: ListedEntry
 }
 
 export class LocalCopySearch {
   readonly #ports: DownloadedFilesPorts
   /** The word filter of each block of rows. It is valid for one root, because it includes the root's name. */
-  readonly #filters = new WeakMap<RowBlock, { root: string; filter: WordFilter }>()
+  readonly #filters = new WeakMap<RowRange, { root: string; filter: WordFilter }>()
 
   constructor(ports: DownloadedFilesPorts) {
     this.#ports = ports
@@ -74,7 +74,7 @@ export class LocalCopySearch {
     if (pending !== undefined && pending.length < ENTRIES_PER_FILTER)
       return yield this.#describe(copy, pending)
     const mayMatch = wordFilterPredicate(query)
-    for (const block of placed.rowBlocks(id)) {
+    for (const block of placed.rowRanges(id)) {
       const known = this.#filters.get(block)
       if (known?.root === root && !mayMatch(known.filter)) continue
       const all = this.#describe(copy, placed.rowsIn(id, block))
@@ -84,7 +84,7 @@ export class LocalCopySearch {
     }
   }
 
-  #describe(copy: LocalCopy, rows: readonly PlacedRow[]): Candidate[] {
+  #describe(copy: LocalCopy, rows: readonly DownloadedFileRow[]): Candidate[] {
     return rows.flatMap(row => {
       const isNew = row.placing === row.wanted?.cid
       const { cid, size = 0 } = (isNew ? row.wanted : row.written) ?? {}

@@ -106,7 +106,7 @@ export class LanTrust {
   }
 
   async stop(): Promise<void> {
-    await this.#changes.idle()
+    await this.#changes.whenIdle()
   }
 
   /** @param ip - the address of a peer on the network, because `--trust-lan` may cover only part of the network */

@@ -2,7 +2,7 @@
  * Writes a large change to the index in several transactions, so that the node stays responsive.
  */
 import { setImmediate as yieldTurn } from 'node:timers/promises'
-import type { IndexChange, PlacedIndex, PlacedRow } from './placed-index.ts'
+import type { DownloadedFileIndex, DownloadedFileRow, IndexChange } from './downloaded-file-index.ts'
 
 export const SLICE_ROWS = 2_000
 
@@ -14,13 +14,13 @@ export const SLICE_ROWS = 2_000
  * @throws NodeError `disk`, or the reason of `signal`
  */
 export async function writeInSlices(
-  placed: PlacedIndex,
+  placed: DownloadedFileIndex,
   id: string,
-  { rows, ...change }: IndexChange & { rows: Iterable<PlacedRow> },
+  { rows, ...change }: IndexChange & { rows: Iterable<DownloadedFileRow> },
   signal: AbortSignal
 ): Promise<void> {
   const hasFinished = placed.localCopy(id)?.hasFinished
-  const slice: PlacedRow[] = []
+  const slice: DownloadedFileRow[] = []
   for (const row of rows) {
     if (slice.push(row) < SLICE_ROWS) continue
     placed.write(id, { copy: { hasFinished: false }, rows: slice.splice(0) })

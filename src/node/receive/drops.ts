@@ -73,7 +73,7 @@ export class BrowserDrops implements DropsApi {
   /** Deletes all open drops. Call it after `incoming` has stopped. */
   async stop(): Promise<void> {
     this.#open.clear()
-    await this.#lanes.idle()
+    await this.#lanes.whenIdle()
     await this.#remove(this.#ports.staging)
   }
 

@@ -37,8 +37,8 @@ export class Auditor {
     this.#ports = ports
   }
 
-  async idle(): Promise<void> {
-    await this.#proofs.idle()
+  async whenIdle(): Promise<void> {
+    await this.#proofs.whenIdle()
   }
 
   /** Starts an audit, replacing any audit in progress. */

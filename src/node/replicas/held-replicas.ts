@@ -82,9 +82,9 @@ export class HeldReplicas {
     }
   }
 
-  async idle(): Promise<void> {
-    await this.#jobs.idle()
-    await this.#removals.idle()
+  async whenIdle(): Promise<void> {
+    await this.#jobs.whenIdle()
+    await this.#removals.whenIdle()
   }
 
   /** Resumes unfinished fetches and failed repairs, and rehashes the replicas that no peer audits. */

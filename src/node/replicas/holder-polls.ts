@@ -48,8 +48,8 @@ export class HolderPolls {
     this.#ports = ports
   }
 
-  async idle(): Promise<void> {
-    await this.#rounds.idle()
+  async whenIdle(): Promise<void> {
+    await this.#rounds.whenIdle()
   }
 
   /** Starts the polls that are due. @returns whether more will be due shortly */

@@ -36,8 +36,8 @@ export class OrderLists {
     this.#ports = ports
   }
 
-  async idle(): Promise<void> {
-    await this.#reads.idle()
+  async whenIdle(): Promise<void> {
+    await this.#reads.whenIdle()
   }
 
   /** Returns one page of the replica orders and revocations by `author` that this node holds. */

@@ -32,8 +32,8 @@ export interface ReplicaServer {
 }
 
 /** Signs this node's replica orders or revocations, and verifies those of other nodes. */
-export interface OrderSeal {
-  seal(payload: Uint8Array): Promise<Uint8Array>
+export interface OrderSigner {
+  sign(payload: Uint8Array): Promise<Uint8Array>
   /** Returns undefined if the envelope is malformed or its signature is invalid. */
   open(envelope: Uint8Array): Promise<{ signer: PeerKey; payload: Uint8Array } | undefined>
 }

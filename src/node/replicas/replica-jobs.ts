@@ -47,8 +47,8 @@ export class ReplicaJobs {
     return this.#progressCount
   }
 
-  async idle(): Promise<void> {
-    await this.#rehashes.idle()
+  async whenIdle(): Promise<void> {
+    await this.#rehashes.whenIdle()
     await Promise.all(this.#jobs.values().map(({ fetch }) => fetch))
   }
 

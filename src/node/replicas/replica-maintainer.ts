@@ -37,8 +37,8 @@ export class ReplicaMaintainer {
     this.#polls = new HolderPolls({ ...ports, placer: this.#placer, auditor: this.#auditor })
   }
 
-  async idle(): Promise<void> {
-    for (const part of [this.#polls, this.#auditor, this.#placer]) await part.idle()
+  async whenIdle(): Promise<void> {
+    for (const part of [this.#polls, this.#auditor, this.#placer]) await part.whenIdle()
   }
 
   /** Starts the polls that are due. @returns whether more will be due shortly */

@@ -38,8 +38,8 @@ export class ReplicaPlacer {
     this.#ports = ports
   }
 
-  async idle(): Promise<void> {
-    await this.#lane.idle()
+  async whenIdle(): Promise<void> {
+    await this.#lane.whenIdle()
   }
 
   /** Whether holders are being sought for a waiting user. Periodic retries do not count. */

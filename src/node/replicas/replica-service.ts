@@ -27,7 +27,7 @@ import { OwnOrders } from './own-orders.ts'
 import type {
   ErrorReporter,
   ListStore,
-  OrderSeal,
+  OrderSigner,
   Proofs,
   ReplicaLinks,
   ReplicaServer,
@@ -54,7 +54,7 @@ const MAX_LIMITED_PEERS = 1_024
 export interface ReplicaServicePorts extends ErrorReporter {
   self: PeerKey
   links: ReplicaLinks
-  seals: { order: OrderSeal; revocation: OrderSeal }
+  seals: { order: OrderSigner; revocation: OrderSigner }
   store: ReplicatedFileStore
   tombstoneStore: ListStore<Tombstone>
   disk: ReplicaFiles
@@ -149,7 +149,7 @@ export class ReplicaService implements ReplicaServer {
     this.#stopping.abort(stoppingError())
     await this.#running
     await this.#ports.links.serve(undefined)
-    for (const part of [this.maintainer, this.lists, this.#tombstones, this.#held]) await part.idle()
+    for (const part of [this.maintainer, this.lists, this.#tombstones, this.#held]) await part.whenIdle()
     await this.#ports.disk.stop()
     await this.files.close()
   }

@@ -92,7 +92,7 @@ export class ReplicaStorage {
   }
 
   async stop(): Promise<void> {
-    await this.#lanes.idle()
+    await this.#lanes.whenIdle()
   }
 
   /** Whether a replica is complete, judging by the sizes and timestamps of its files. */

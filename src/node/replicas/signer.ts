@@ -2,7 +2,7 @@
  * Signs and verifies one kind of statement by an author.
  */
 import type { OrderKey } from '../../wire/replica-order.ts'
-import type { ErrorReporter, OrderSeal } from './ports.ts'
+import type { ErrorReporter, OrderSigner } from './ports.ts'
 
 export interface Signer<Statement> {
   sign(statement: Statement): Promise<Uint8Array>
@@ -11,12 +11,12 @@ export interface Signer<Statement> {
 }
 
 export function createSigner<Statement extends OrderKey>(
-  seal: OrderSeal,
+  seal: OrderSigner,
   codec: { encode(statement: Statement): Uint8Array; decode(payload: Uint8Array): Statement },
   onDebug: ErrorReporter['onDebug']
 ): Signer<Statement> {
   return {
-    sign: statement => seal.seal(codec.encode(statement)),
+    sign: statement => seal.sign(codec.encode(statement)),
     async open(envelope) {
       const opened = await seal.open(envelope)
       try {

@@ -6,7 +6,7 @@ import { buildManifest, ContentError } from '../../content/index.ts'
 import type { ServedFile } from '../../swarm/index.ts'
 import type { OrderKey, ReplicaOrder } from '../../wire/replica-message.ts'
 import { NodeError } from '../api/errors.ts'
-import type { FolderStore, HeldFile } from '../holdings/ports.ts'
+import type { FolderStore, LocalFile } from '../holdings/ports.ts'
 import { type VerifiedFolder, verifyFolder } from '../holdings/verified-folder.ts'
 import { FolderTree } from '../share/entries/folder-tree.ts'
 import type { FileHasher, HashCache, HashedFile, ShareScanner } from '../share/share-ports.ts'
@@ -38,7 +38,7 @@ export interface StoredReplicaPorts {
   onError(error: unknown): void
 }
 
-type ReplicaFile = HeldFile & { path: string }
+type ReplicaFile = LocalFile & { path: string }
 
 export interface StoredReplica {
   /** Intact files, with the author's paths. */

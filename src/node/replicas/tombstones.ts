@@ -37,8 +37,8 @@ export class Tombstones {
     for (const tombstone of await this.#ports.store.load()) this.#remember(tombstone)
   }
 
-  async idle(): Promise<void> {
-    await this.#deliveries.idle()
+  async whenIdle(): Promise<void> {
+    await this.#deliveries.whenIdle()
   }
 
   get(key: OrderKey): Tombstone | undefined {

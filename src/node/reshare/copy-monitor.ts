@@ -6,7 +6,7 @@ import { setImmediate as yieldTurn } from 'node:timers/promises'
 import { stoppingError } from '../api/errors.ts'
 import type { Destinations } from '../destinations.ts'
 import { type CheckedFile, type CheckPorts, checkFiles } from '../download/placing/local-changes.ts'
-import type { LocalCopy } from '../placed/placed-index.ts'
+import type { LocalCopy } from '../placed/downloaded-file-index.ts'
 import { ShareWatching } from '../share/scan/share-watching.ts'
 import { isUnderAny } from '../share/share-files.ts'
 import type { ShareScanner, ShareWatcher } from '../share/share-ports.ts'
@@ -140,13 +140,13 @@ export class CopyMonitor {
     return this.#lanes.isBusy('all')
   }
 
-  idle(): Promise<void> {
-    return this.#lanes.idle()
+  whenIdle(): Promise<void> {
+    return this.#lanes.whenIdle()
   }
 
   async close(): Promise<void> {
     this.#closed.abort(stoppingError())
-    await this.idle()
+    await this.whenIdle()
     await this.watching.close()
   }
 

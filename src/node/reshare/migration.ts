@@ -3,7 +3,7 @@
  */
 import { basename, dirname, join } from 'node:path'
 import type { PartFiles } from '../download/download-ports.ts'
-import { type LocalCopy, newRow, type PlacedRow } from '../placed/placed-index.ts'
+import { type DownloadedFileRow, type LocalCopy, newRow } from '../placed/downloaded-file-index.ts'
 import type { SavedShare, SharePorts } from '../share/share-ports.ts'
 
 export interface MigrationPorts extends Pick<SharePorts, 'scanner' | 'index' | 'placed' | 'onCacheError'> {
@@ -17,7 +17,7 @@ export function migrate(share: SavedShare, ports: MigrationPorts): void {
   if (cids?.length === 0) return
   const root = only ? share.path : dirname(share.path)
   const id = `${share.id} ${root}`
-  const rows = (only ?? [basename(share.path)]).map((path, i): PlacedRow => {
+  const rows = (only ?? [basename(share.path)]).map((path, i): DownloadedFileRow => {
     // Version 0.1.0 did not store the downloaded cid. Use the last hashed cid instead, so that later edits stay private.
     const cid = (cids === undefined ? cached(() => cache.lastCidAt(join(root, path)), ports) : cids[i]) ?? ''
     const written = { cid, size: 0, stamp: null, digests: null }

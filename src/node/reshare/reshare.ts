@@ -8,7 +8,7 @@ import { problemOf } from '../../base/reasons.ts'
 import type { ListingState } from '../../wire/listing.ts'
 import type { Share, ShareError } from '../api/api.ts'
 import type { CheckedFile } from '../download/placing/local-changes.ts'
-import { isPrivateCopy, isPublicFile, type LocalCopy, savedPathOf } from '../placed/placed-index.ts'
+import { isPrivateCopy, isPublicFile, type LocalCopy, savedPathOf } from '../placed/downloaded-file-index.ts'
 import type { ActiveShare, FinishedDownload } from '../share/active-share.ts'
 import type { FolderEntry } from '../share/entries/fetched-folders.ts'
 import { RowMerge } from '../share/entries/row-merge.ts'
@@ -165,7 +165,7 @@ export class Reshare implements ActiveShare, CopyObserver {
     const { placed } = this.#ports
     const inside = pathInside(this.real, real)
     // A running check could write the earlier rows back.
-    await this.#monitor.idle()
+    await this.#monitor.whenIdle()
     const branches = this.#branchesBelow(new Set([inside]))
     // Link each branch to a share id that is not in the share list, which marks the branch as unshared.
     for (const { id, root } of branches) placed.write(id, { copy: { share: { id, real: root } } })
@@ -193,8 +193,8 @@ export class Reshare implements ActiveShare, CopyObserver {
     )
   }
 
-  idle(): Promise<void> {
-    return this.#monitor.idle()
+  whenIdle(): Promise<void> {
+    return this.#monitor.whenIdle()
   }
 
   async close(): Promise<void> {

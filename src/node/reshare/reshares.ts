@@ -14,7 +14,7 @@ import {
   type LocalCopy,
   savedPathOf,
   UNKNOWN_SHARE
-} from '../placed/placed-index.ts'
+} from '../placed/downloaded-file-index.ts'
 import type { ActiveShare, FinishedDownload } from '../share/active-share.ts'
 import { cacheHashes } from '../share/hashing/cache-hashes.ts'
 import type { ShareList } from '../share/share-list.ts'

@@ -7,11 +7,11 @@ import { ContentError } from '../../content/index.ts'
 import type { ServedFile } from '../../swarm/index.ts'
 import { servedFolder } from '../holdings/verified-folder.ts'
 import type { ListedContent } from '../library/folder-pages.ts'
-import type { LocalCopy, PlacedIndex } from '../placed/placed-index.ts'
+import type { DownloadedFileIndex, LocalCopy } from '../placed/downloaded-file-index.ts'
 import type { FolderEntry } from '../share/entries/fetched-folders.ts'
 import type { AnnouncedFolder } from '../share/entries/share-entries.ts'
 
-export function storedFolders(copy: string, placed: PlacedIndex): ServedFile[] {
+export function storedFolders(copy: string, placed: DownloadedFileIndex): ServedFile[] {
   return placed.folders(copy).flatMap(({ source, wanted }) => {
     if (wanted === null) return []
     const name = posix.basename(source) || wanted.cid
@@ -24,7 +24,7 @@ export function storedFolders(copy: string, placed: PlacedIndex): ServedFile[] {
 }
 
 /** Returns the ancestor folders of edited files, root first. A subfolder's size is the total size of its blocks. */
-export function editedFolders(copy: string, placed: PlacedIndex): AnnouncedFolder[] {
+export function editedFolders(copy: string, placed: DownloadedFileIndex): AnnouncedFolder[] {
   const sources = placed
     .rowsWithState(copy, ['edited'])
     .flatMap(({ source }) => source.split(/(?<=\/)/).map((_, i, parts) => parts.slice(0, i).join('')))
@@ -42,7 +42,7 @@ export function editedFolders(copy: string, placed: PlacedIndex): AnnouncedFolde
 export function downloadedFolders(
   copies: readonly LocalCopy[],
   fetched: readonly FolderEntry[],
-  { placed, folderAt }: { placed: PlacedIndex } & Pick<ListedContent, 'folderAt'>
+  { placed, folderAt }: { placed: DownloadedFileIndex } & Pick<ListedContent, 'folderAt'>
 ): AnnouncedFolder[] {
   const latest = new Map(copies.map(copy => [copy.share?.branch?.normalize() ?? '', copy]))
   return [...latest].flatMap(([path, { id, cid }]) => {

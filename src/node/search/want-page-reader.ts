@@ -63,7 +63,7 @@ export class WantPageReader {
     return (this.#read.get(peer)?.seq ?? -1) >= seq
   }
 
-  /** @param uncached - all providers that need reading; the others are forgotten */
+  /** @param uncached - all providers whose catalog pages must be fetched; the state of any other provider is discarded */
   update(uncached: readonly KnownProvider[]): void {
     const peers = new Set(uncached.map(({ peer }) => peer))
     for (const peer of this.#read.keys()) if (!peers.has(peer)) this.#read.delete(peer)

@@ -48,9 +48,9 @@ export interface CodeAnnouncer {
   /**
    * Keeps the topic announced until the node stops.
    *
-   * @param onObstacle - called with the reason why a receiver could not connect, and with undefined once receivers can connect
+   * @param onProblem - called with the reason why a receiver could not connect, and with undefined once receivers can connect
    */
-  announce(topic: Uint8Array, onObstacle: (obstacle: Problem | undefined) => void): void
+  announce(topic: Uint8Array, onProblem: (obstacle: Problem | undefined) => void): void
 }
 
 /** Connects a receiver to the sender of one Internet code, under an identity that the receiver uses for nothing else. */

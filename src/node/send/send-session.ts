@@ -106,7 +106,7 @@ export class SendSession {
     return to === undefined || to.peerId === peer
   }
 
-  onObstacle(obstacle: Problem | undefined): void {
+  onProblem(obstacle: Problem | undefined): void {
     this.#obstacle = obstacle
     this.changes.notify()
   }

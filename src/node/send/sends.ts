@@ -103,7 +103,7 @@ export class Sends {
     const sending = await this.#begin(request, to, ended)
     if (to !== undefined) void this.#track(this.#offer(sending, to, ended))
     const topic = topicOf(sending.code)
-    if (topic !== undefined) announcer?.announce(topic, obstacle => sending.onObstacle(obstacle))
+    if (topic !== undefined) announcer?.announce(topic, obstacle => sending.onProblem(obstacle))
     const { leftOut: errors, renamed } = sending.files.selection
     const code = formatCode(sending.code)
     yield {

@@ -37,8 +37,8 @@ export interface ActiveShare {
   reset(): void
   /** Checks the root, and rescans the whole share if the last full check is older than `rescanMs`. */
   check(rescanMs: number): Promise<void>
-  /** Resolves when all known changes are handled. @param withBusy - also wait for files that are being written continuously */
-  idle(withBusy?: boolean): Promise<void>
+  /** Resolves when all known changes are handled. @param includeBusyFiles - also wait for files that are being written continuously */
+  whenIdle(includeBusyFiles?: boolean): Promise<void>
   /** Whether a path inside the share is excluded because it was received privately. */
   isWithheld?(inside: string): boolean
   /** Unshares the files at and below a real path. Only reshares implement it. @returns whether there were any such files */

@@ -331,7 +331,7 @@ export class ShareList {
       const [share] = collectionOf(id)
       if (!this.#saved.has(share) && !library.has(share)) await index.drop(id)
     }
-    await Promise.all(this.all().map(share => share.idle()))
+    await Promise.all(this.all().map(share => share.whenIdle()))
     if (this.#cancelTimer === undefined) return
     onScanned?.()
     await this.#prune()

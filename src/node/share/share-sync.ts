@@ -316,8 +316,8 @@ export class ShareSync implements ActiveShare {
   }
 
   /** Resolves when all known changes are scanned and hashed, or when the share is closed. */
-  async idle(withBusy = false): Promise<void> {
-    while (!this.#isIdle() || (withBusy && this.#files.pendingCount > 0 && !this.#isStopped()))
+  async whenIdle(includeBusyFiles = false): Promise<void> {
+    while (!this.#isIdle() || (includeBusyFiles && this.#files.pendingCount > 0 && !this.#isStopped()))
       await new Promise<void>(resolve => this.#onIdle.push(resolve))
   }
 
@@ -355,7 +355,7 @@ export class ShareSync implements ActiveShare {
   async pathsToConfirm(): Promise<string[] | undefined> {
     const { root, disks } = this.#scan
     const isOffline = typeof (await root.inspect()) === 'string' || (await disks.hasChanged(root.realPath))
-    await this.idle()
+    await this.whenIdle()
     if (isOffline || root.isMissing || this.#abort.signal.aborted) return undefined
     if (!this.#files.areAllPendingFilesBusy)
       throw conflictError(

@@ -10,7 +10,7 @@ import { shellSafeName } from '../../base/shell-safe-name.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { Audience, Share, SharePreview } from '../api/api.ts'
 import { conflictError, NodeError } from '../api/errors.ts'
-import type { LocalCopy } from '../placed/placed-index.ts'
+import type { LocalCopy } from '../placed/downloaded-file-index.ts'
 import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import type { ActiveShare } from './active-share.ts'
 import { HashQueue } from './hashing/hash-queue.ts'
@@ -208,7 +208,7 @@ export class Shares {
     const containing = await sharesContaining(path, this.#list.all(), this.#ports.scanner)
     for (const { share, inside } of containing) share.onFilesChanged(inside === '' ? undefined : [inside])
     const shares = containing.map(({ share }) => share)
-    await abortable(Promise.all(shares.map(share => share.idle(true))), signal)
+    await abortable(Promise.all(shares.map(share => share.whenIdle(true))), signal)
     return await entryAt(path, shares, this.#ports.scanner)
   }
 
@@ -296,7 +296,7 @@ export class Shares {
     const named = target === undefined ? undefined : await this.#find(target)
     const syncs = this.#userShares().filter(sync => (named ?? sync) === sync)
     for (const sync of syncs) if (this.#ledger.isUnconfirmed || this.#ledgerGapIn(sync)) sync.onFilesChanged()
-    await abortable(Promise.all(syncs.map(sync => sync.idle())), signal)
+    await abortable(Promise.all(syncs.map(sync => sync.whenIdle())), signal)
     const isUnconfirmed =
       (named === undefined && this.#ledger.isUnconfirmed) || syncs.some(sync => this.#ledgerGapIn(sync))
     const confirmed =
@@ -455,7 +455,7 @@ export class Shares {
       const inside = pathInside(sync.real, real)
       // Rescans first, so that files which were moved there a moment ago are released too.
       sync.onFilesChanged(inside === '' ? undefined : [inside])
-      await sync.idle()
+      await sync.whenIdle()
       await sync.releaseWithheldFiles(inside)
     }
     const before = { includeReceived: saved.includeReceived, tags: saved.tags }
@@ -596,8 +596,9 @@ export class Shares {
   async scan(target: string | undefined, options: { signal: AbortSignal }): Promise<Share[]> {
     const syncs = target == null ? this.#list.all() : [await this.#find(target)]
     for (const sync of syncs) sync.onFilesChanged()
-    await abortable(Promise.all(syncs.map(sync => sync.idle())), options.signal)
-    for (const sync of syncs) if (sync instanceof ShareSync) await abortable(sync.tags.idle(), options.signal)
+    await abortable(Promise.all(syncs.map(sync => sync.whenIdle())), options.signal)
+    for (const sync of syncs)
+      if (sync instanceof ShareSync) await abortable(sync.tags.whenIdle(), options.signal)
     this.#list.updates.flush()
     return syncs.map(sync => sync.view())
   }

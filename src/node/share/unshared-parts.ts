@@ -4,7 +4,12 @@
  */
 import { hash } from 'node:crypto'
 import { join } from 'node:path'
-import { type LocalCopy, type PlacedIndex, savedPathOf, UNKNOWN_SHARE } from '../placed/placed-index.ts'
+import {
+  type DownloadedFileIndex,
+  type LocalCopy,
+  savedPathOf,
+  UNKNOWN_SHARE
+} from '../placed/downloaded-file-index.ts'
 import { containsRealPath } from './share-refusals.ts'
 
 /**
@@ -13,10 +18,10 @@ import { containsRealPath } from './share-refusals.ts'
  * @param inside - a file or subfolder of the local copy
  * @returns whether anything at that path was still shared
  */
-export function unsharePart(id: string, inside: string, placed: PlacedIndex): boolean {
+export function unsharePart(id: string, inside: string, placed: DownloadedFileIndex): boolean {
   const copy = placed.localCopy(id)
   if (!copy?.isFolder) return false
-  // The placed index ignores case, so its rows are filtered by exact path.
+  // The index of downloaded files ignores case, so its rows are filtered by exact path.
   const rows = [...placed.rowsAt(id, inside), ...placed.rowsBelow(id, inside)].filter(row =>
     `${savedPathOf(row)}/`.normalize().startsWith(`${inside}/`.normalize())
   )
@@ -30,7 +35,7 @@ export function unsharePart(id: string, inside: string, placed: PlacedIndex): bo
   return true
 }
 
-export function hasUnsharedPart(copy: LocalCopy | undefined, placed: PlacedIndex): boolean {
+export function hasUnsharedPart(copy: LocalCopy | undefined, placed: DownloadedFileIndex): boolean {
   if (!copy?.isFolder) return false
   return placed
     .copies({ share: UNKNOWN_SHARE })

@@ -36,7 +36,7 @@ export class KeyedTaskQueue<Key = string> {
   }
 
   /** Resolves when no task is running or waiting. Never rejects. */
-  async idle(): Promise<void> {
+  async whenIdle(): Promise<void> {
     while (this.#tasks.size > 0) await Promise.allSettled(this.#tasks)
   }
 

@@ -75,7 +75,6 @@ export interface WordIndexOptions {
 }
 
 export class WordIndex {
-  /** The interface through which searches use the index. */
   readonly search: IndexSearch
   readonly #options: WordIndexOptions
   readonly #space: XorSpace

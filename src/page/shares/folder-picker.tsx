@@ -51,7 +51,7 @@ export function FolderPicker() {
       onFile={isSend ? sendPath : undefined}
       onClose={close}
     >
-      {/* For a local node the page has no other upload button, but a tunnel can make a remote node look local. */}
+      {/* The only upload button for a local node. It is needed because a tunnel can make a remote node look local. */}
       {isOwnMachine && (
         <FileButton
           class="link"

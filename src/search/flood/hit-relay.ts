@@ -6,7 +6,7 @@
  */
 import { MAX_QUERY_HIT_BYTES, MAX_QUERY_HITS } from '../../wire/limits.ts'
 import type { WireHit } from '../../wire/search-message.ts'
-import { MAX_HELD_BYTES, MAX_HELD_HITS, MAX_MERGE_KEYS } from '../constants.ts'
+import { MAX_BUFFERED_HIT_BYTES, MAX_BUFFERED_HITS, MAX_MERGE_KEYS } from '../constants.ts'
 
 export interface SizedHit {
   hit: WireHit
@@ -130,7 +130,8 @@ export class HitRelay<Source> {
   }
 
   #hold(source: Source, sized: SizedHit, remaining: number): boolean {
-    if (this.#heldHits >= MAX_HELD_HITS || this.#heldBytes + sized.bytes > MAX_HELD_BYTES) return false
+    if (this.#heldHits >= MAX_BUFFERED_HITS || this.#heldBytes + sized.bytes > MAX_BUFFERED_HIT_BYTES)
+      return false
     if (sized.bytes > remaining) return false
     const queue = this.#held.get(source)
     if (queue === undefined) this.#held.set(source, [sized])

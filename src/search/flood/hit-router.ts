@@ -5,7 +5,7 @@ import type { Counters } from '../../base/counters.ts'
 import { MAX_HITS_PER_FRAME } from '../../wire/limits.ts'
 import type { SearchReceipt } from '../../wire/receipt.ts'
 import type { SearchMessage, WireHit } from '../../wire/search-message.ts'
-import { MAX_ALL_HELD_BYTES } from '../constants.ts'
+import { MAX_TOTAL_BUFFERED_HIT_BYTES } from '../constants.ts'
 import type { SearchDropReason } from './actions.ts'
 import type { HitRelayResult } from './hit-relay.ts'
 import type { FloodRound, QueryState } from './query-state.ts'
@@ -52,7 +52,7 @@ export class HitRouter<Peer> {
     }
     const sizeOf = (hit: WireHit): number => this.#options.sizeOf({ type: 'hits', id: query.id, hits: [hit] })
     const heldBefore = query.relay.heldBytes
-    const freeBytes = MAX_ALL_HELD_BYTES - this.#heldBytes
+    const freeBytes = MAX_TOTAL_BUFFERED_HIT_BYTES - this.#heldBytes
     const relayed = query.relay.take(source, hits, query.sourceCount, freeBytes, sizeOf)
     this.#heldBytes += query.relay.heldBytes - heldBefore
     this.#send(query, relayed, round, receipt)
@@ -61,14 +61,14 @@ export class HitRouter<Peer> {
   /** Sends the held hits, once all sources are done. */
   release(query: QueryState<Peer>, round: FloodRound<Peer> | undefined): void {
     this.#heldBytes -= query.heldBytes
-    const relayed = query.releaseHeldHits()
+    const relayed = query.releaseBufferedHits()
     if (relayed !== undefined) this.#send(query, relayed, round)
   }
 
   /** Discards the held hits of a cancelled query. */
   discard(query: QueryState<Peer>): void {
     this.#heldBytes -= query.heldBytes
-    query.releaseHeldHits()
+    query.releaseBufferedHits()
   }
 
   /** @param round - the round whose report counts the messages */

@@ -4,7 +4,7 @@
  */
 import type { PeerKey } from '../../base/ports.ts'
 import { SeenTable } from '../../base/seen-table.ts'
-import { LIAR_VERDICT_TTL_MS, PASSED_VERDICT_TTL_MS, REMEMBERED_VERDICTS } from '../constants.ts'
+import { HONEST_VERDICT_TTL_MS, LIAR_VERDICT_TTL_MS, REMEMBERED_VERDICTS } from '../constants.ts'
 
 export type DecoyVerdict = 'passed' | 'liar'
 
@@ -17,7 +17,7 @@ export class Reputation {
     const table = (lifetimeMs: number): SeenTable<PeerKey, number> =>
       new SeenTable({ lifetimeMs, capacity: REMEMBERED_VERDICTS }, now)
     // Separate tables, so that peers that pass cannot evict liars.
-    this.#verdicts = { passed: table(PASSED_VERDICT_TTL_MS), liar: table(LIAR_VERDICT_TTL_MS) }
+    this.#verdicts = { passed: table(HONEST_VERDICT_TTL_MS), liar: table(LIAR_VERDICT_TTL_MS) }
   }
 
   /** The number of stored verdicts. */
@@ -32,7 +32,7 @@ export class Reputation {
   verdictOf(peer: PeerKey, now: number): DecoyVerdict | undefined {
     if (this.isLiar(peer, now)) return 'liar'
     const at = this.#verdicts.passed.get(peer) ?? Number.NEGATIVE_INFINITY
-    return now - at < PASSED_VERDICT_TTL_MS ? 'passed' : undefined
+    return now - at < HONEST_VERDICT_TTL_MS ? 'passed' : undefined
   }
 
   isLiar(peer: PeerKey, now: number): boolean {

@@ -20,7 +20,7 @@ const NEAR = [
 ]
 
 describe('The stored library of an offline member', () => {
-  it('lists the folders of one member from the disk, without dropped pages @slow', async () => {
+  it('lists the folders of one member from the disk, excluding pages that were dropped @slow', async () => {
     await using folder = await temporaryFolder()
     const open = () => new SqliteEntryStore(folder.join('kept.db'), { isKept: true, tidy: false })
     const first = open()

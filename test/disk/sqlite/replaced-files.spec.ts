@@ -7,8 +7,8 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import {
+  SqliteDownloadedFileIndex,
   SqliteEntryStore,
-  SqlitePlacedIndex,
   SqlitePublishedStore
 } from '../../../src/adapters/sqlite/index.ts'
 import { SqliteRestrictedCidStore } from '../../../src/adapters/sqlite/restricted-cid-store.ts'
@@ -52,7 +52,7 @@ const STORES: Record<string, (path: string, onCorrupt: () => void) => Store> = {
     }
   },
   'placed.db'(path, onCorrupt) {
-    const store = new SqlitePlacedIndex(path, onCorrupt)
+    const store = new SqliteDownloadedFileIndex(path, onCorrupt)
     return {
       add: id => store.create({ id, target: id, root: id, isFolder: true }),
       has: id => store.localCopy(id) !== undefined,

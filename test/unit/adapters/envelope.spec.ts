@@ -3,25 +3,25 @@ import { generateKeyPair } from '@libp2p/crypto/keys'
 import { peerIdFromPrivateKey } from '@libp2p/peer-id'
 import { RecordEnvelope } from '@libp2p/peer-record'
 import {
-  EnvelopeSeal,
+  EnvelopeSigner,
   HEAD_DOMAIN,
   HEAD_PAYLOAD_TYPE
 } from '../../../src/adapters/libp2p/announce/envelope.ts'
 
-describe('EnvelopeSeal', () => {
+describe('EnvelopeSigner', () => {
   const payload = new Uint8Array([1, 2, 3])
 
   it('opens an envelope that it sealed, and returns the signer', async () => {
     const key = await generateKeyPair('Ed25519')
-    const seal = new EnvelopeSeal(key)
-    const opened = await seal.open(await seal.seal(payload))
+    const seal = new EnvelopeSigner(key)
+    const opened = await seal.open(await seal.sign(payload))
     assert.equal(opened?.signer, peerIdFromPrivateKey(key).toString())
     assert.deepEqual(new Uint8Array(opened?.payload ?? []), payload)
   })
 
   it('rejects an envelope in which any single byte was changed', async () => {
-    const seal = new EnvelopeSeal(await generateKeyPair('Ed25519'))
-    const envelope = await seal.seal(payload)
+    const seal = new EnvelopeSigner(await generateKeyPair('Ed25519'))
+    const envelope = await seal.sign(payload)
     for (let i = 0; i < envelope.length; i++) {
       const changed = envelope.slice()
       changed[i] = (changed[i] as number) ^ 1
@@ -30,8 +30,8 @@ describe('EnvelopeSeal', () => {
   })
 
   it('rejects a non-canonical encoding of a valid envelope', async () => {
-    const seal = new EnvelopeSeal(await generateKeyPair('Ed25519'))
-    const envelope = await seal.seal(payload)
+    const seal = new EnvelopeSigner(await generateKeyPair('Ed25519'))
+    const envelope = await seal.sign(payload)
     const unknownField = Uint8Array.of(0xa0, 0x06, 0x01)
     assert.equal(await seal.open(Buffer.concat([envelope, unknownField])), undefined)
   })
@@ -45,12 +45,12 @@ describe('EnvelopeSeal', () => {
       const key = await generateKeyPair('Ed25519')
       const record = { domain, codec, marshal: () => payload, equals: () => false }
       const envelope = (await RecordEnvelope.seal(record, key)).marshal()
-      assert.equal(await new EnvelopeSeal(key).open(envelope), undefined)
+      assert.equal(await new EnvelopeSigner(key).open(envelope), undefined)
     })
   }
 
   it('rejects empty and malformed input', async () => {
-    const seal = new EnvelopeSeal(await generateKeyPair('Ed25519'))
+    const seal = new EnvelopeSigner(await generateKeyPair('Ed25519'))
     assert.equal(await seal.open(new Uint8Array()), undefined)
     assert.equal(await seal.open(new Uint8Array(100).fill(7)), undefined)
   })

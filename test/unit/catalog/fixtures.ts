@@ -43,7 +43,7 @@ export function peer(name: string): PeerKey {
 /** Envelopes that carry their signer's name instead of a signature. A first byte of 0 is a bad one. */
 export function fakeSeal(self: PeerKey): HeadSigner {
   return {
-    async seal(payload) {
+    async sign(payload) {
       return Buffer.concat([Buffer.from([1, self.length]), Buffer.from(self), payload])
     },
     async open(envelope) {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { HeadOpener, sealHead } from '../../../src/catalog/signed-head.ts'
+import { HeadOpener, signHead } from '../../../src/catalog/signed-head.ts'
 import { fakeSeal, peer } from './fixtures.ts'
 
 const ANA = peer('ana')
@@ -7,7 +7,7 @@ const ANA = peer('ana')
 async function envelope(seq: number, provider = ANA): Promise<Uint8Array> {
   const counts = { ttlS: 600, files: 0, bytes: 0, pledgeFree: 0, pageCount: 0 }
   const head = { provider, nickname: 'a', seq, ...counts, pagesRoot: new Uint8Array(32) }
-  return (await sealHead(fakeSeal(provider), head)).envelope
+  return (await signHead(fakeSeal(provider), head)).envelope
 }
 
 describe('HeadOpener', () => {

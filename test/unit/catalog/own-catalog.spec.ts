@@ -132,7 +132,7 @@ describe('OwnCatalog', () => {
     let fails = true
     const flaky = {
       ...seal,
-      seal: async (p: Uint8Array) => (fails ? Promise.reject(new Error('no')) : seal.seal(p))
+      sign: async (p: Uint8Array) => (fails ? Promise.reject(new Error('no')) : seal.sign(p))
     }
     const catalogue = new TestCatalog('ana', 60, undefined, 0, flaky)
     catalogue.change([entry('a')], [])

@@ -16,7 +16,7 @@ import { diskError, isMissing } from './disk-error.ts'
 import { FOLLOW_SCHEMA } from './follow-files.ts'
 import { base64Bytes, SAVED_GROUP_SCHEMA } from './group-file.ts'
 import { GROUP_FOLDER_SCHEMA } from './group-folder-file.ts'
-import { WANT_SCHEMA } from './state-files.ts'
+import { SAVED_SEARCH_SCHEMA } from './state-files.ts'
 
 const BEGIN = '-----BEGIN P2PNODE GROUP PRIVATE KEY-----'
 const END = '-----END P2PNODE GROUP PRIVATE KEY-----'
@@ -56,7 +56,7 @@ const BACKUP = z.object({
   /** The follows, with the versions that they had applied. */
   follows: z.array(FOLLOW_SCHEMA).optional(),
   name: z.string().optional(),
-  wants: z.array(WANT_SCHEMA).optional(),
+  wants: z.array(SAVED_SEARCH_SCHEMA).optional(),
   putKeys: z.array(z.object({ copy: z.string().regex(/^\w[\w.-]*$/), key: base64Bytes, name: z.string() }))
 })
 export type Backup = Omit<z.output<typeof BACKUP>, 'format'>

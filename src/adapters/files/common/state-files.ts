@@ -190,7 +190,7 @@ export class JsonValueStore extends JsonList<NamedValue> {
   }
 }
 
-export const WANT_SCHEMA = z.object({
+export const SAVED_SEARCH_SCHEMA = z.object({
   id: z.string(),
   text: z.string(),
   get: z.boolean(),
@@ -214,7 +214,7 @@ export const WANT_SCHEMA = z.object({
 
 export class JsonWantStore extends JsonList<SavedWant> implements WantStore {
   constructor(path: string, options?: StateFileOptions) {
-    super(path, { schema: WANT_SCHEMA, keyOf: ({ id }) => id }, options)
+    super(path, { schema: SAVED_SEARCH_SCHEMA, keyOf: ({ id }) => id }, options)
   }
 }
 

@@ -13,7 +13,7 @@ import {
   sha256
 } from '../../../content/index.ts'
 import { NodeError } from '../../../node/api/errors.ts'
-import type { FileMetadata, FileReader, HeldFile, OnStale } from '../../../node/holdings/ports.ts'
+import type { FileMetadata, FileReader, LocalFile, OnStale } from '../../../node/holdings/ports.ts'
 import { runInSlices } from '../../../node/timing/run-in-slices.ts'
 import type { ServedFile } from '../../../swarm/ports.ts'
 import type { FileAttributes } from '../../../wire/file-message.ts'
@@ -48,7 +48,7 @@ export class DiskReader implements FileReader, OpenFiles {
     this.#digests = digests
   }
 
-  async open(held: HeldFile, onStale?: OnStale): Promise<ServedFile | undefined> {
+  async open(held: LocalFile, onStale?: OnStale): Promise<ServedFile | undefined> {
     const traits = await this.#traitsOf(held.file)
     if (traits === 'unknown') return undefined
     if (traits !== undefined) return Object.assign(this.#serve(held, onStale), traits, held.traits)
@@ -79,7 +79,7 @@ export class DiskReader implements FileReader, OpenFiles {
     }
   }
 
-  #serve(held: HeldFile, onStale?: OnStale): ServedFile {
+  #serve(held: LocalFile, onStale?: OnStale): ServedFile {
     const { cid: root, file } = held
     const name = basename(file.absolute).normalize('NFC')
     let checkedAt = performance.now()
@@ -123,11 +123,11 @@ export class DiskReader implements FileReader, OpenFiles {
     }
   }
 
-  async #digestsOf({ digests, file }: HeldFile): Promise<Uint8Array | undefined> {
+  async #digestsOf({ digests, file }: LocalFile): Promise<Uint8Array | undefined> {
     return digests ?? file.written?.digests ?? (await this.#digests(file))
   }
 
-  async #innerNodes(held: HeldFile, name: string): Promise<Uint8Array[]> {
+  async #innerNodes(held: LocalFile, name: string): Promise<Uint8Array[]> {
     const { cid: root, file } = held
     if (file.size <= BLOCK_BYTES) return []
     const digests = await this.#digestsOf(held)

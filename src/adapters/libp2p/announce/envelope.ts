@@ -34,7 +34,7 @@ export const FOLDER_VERSION_ENVELOPE: EnvelopeKind = {
   maxBytes: MAX_VERSION_BYTES
 }
 
-export class EnvelopeSeal implements HeadSigner {
+export class EnvelopeSigner implements HeadSigner {
   readonly #privateKey: PrivateKey
   readonly #purpose: EnvelopeKind
 
@@ -43,7 +43,7 @@ export class EnvelopeSeal implements HeadSigner {
     this.#purpose = purpose
   }
 
-  async seal(payload: Uint8Array): Promise<Uint8Array> {
+  async sign(payload: Uint8Array): Promise<Uint8Array> {
     const record = {
       domain: this.#purpose.domain,
       codec: this.#purpose.payloadType,

@@ -20,7 +20,7 @@ import {
   TWIN_NONCE_BYTES,
   type TwinMessage
 } from '../../../wire/twin-message.ts'
-import { type EnvelopeKind, EnvelopeSeal } from '../announce/envelope.ts'
+import { type EnvelopeKind, EnvelopeSigner } from '../announce/envelope.ts'
 import { HostService } from '../host-service.ts'
 import type { Protocols, RequestProtocol } from '../protocols.ts'
 
@@ -52,7 +52,7 @@ export interface TwinWatchOptions {
 }
 
 export class TwinWatch extends HostService<TwinWatchOptions> {
-  readonly #seal: EnvelopeSeal
+  readonly #seal: EnvelopeSigner
   readonly #rates = new PeerBuckets(REQUEST_RATE, MAX_LIMITED_PEERS)
   /** The nonce of each check in progress. */
   readonly #checks = new Map<Connection, Buffer>()
@@ -61,7 +61,7 @@ export class TwinWatch extends HostService<TwinWatchOptions> {
 
   constructor(options: TwinWatchOptions) {
     super(options)
-    this.#seal = new EnvelopeSeal(options.privateKey, TWIN_PROOF_ENVELOPE)
+    this.#seal = new EnvelopeSigner(options.privateKey, TWIN_PROOF_ENVELOPE)
   }
 
   get hasTwin(): boolean {
@@ -97,7 +97,7 @@ export class TwinWatch extends HostService<TwinWatchOptions> {
     if (message.type === 'notice') return void this.#check(connection)
     const { nonce } = message
     if (message.type === 'prove')
-      return this.#checks.values().some(own => own.equals(nonce)) ? undefined : await this.#seal.seal(nonce)
+      return this.#checks.values().some(own => own.equals(nonce)) ? undefined : await this.#seal.sign(nonce)
     const proofs = this.#siblingsOf(connection).map(other => this.#request(other, { type: 'prove', nonce }))
     return (await Promise.all(proofs)).find(proof => proof !== undefined)
   }

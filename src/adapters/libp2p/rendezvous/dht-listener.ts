@@ -22,7 +22,7 @@ const DIALER_GAVE_UP: Problem = {
 export interface ListenerEvents {
   onStream(stream: DhtStream): void
   /** Called with the reason why a peer could not connect, and with undefined once a peer can. */
-  onObstacle?: ((obstacle: Problem | undefined) => void) | undefined
+  onProblem?: ((obstacle: Problem | undefined) => void) | undefined
 }
 
 export class DhtListener {
@@ -34,16 +34,16 @@ export class DhtListener {
   #isStopped = false
 
   /** @param pingIntervalMs - interval between pings of the DHT relays; the pings keep the NAT mappings open */
-  constructor(dht: HyperDht, pingIntervalMs: number, { onStream, onObstacle }: ListenerEvents) {
+  constructor(dht: HyperDht, pingIntervalMs: number, { onStream, onProblem }: ListenerEvents) {
     const firewall = (): boolean => {
       if (dht.randomized)
-        this.#punchTimer ??= setTimeout(() => onObstacle?.(DIALER_GAVE_UP), PUNCH_START_MS).unref()
+        this.#punchTimer ??= setTimeout(() => onProblem?.(DIALER_GAVE_UP), PUNCH_START_MS).unref()
       return this.#isStopped
     }
     const onProgress = (): true => {
       clearTimeout(this.#punchTimer)
       this.#punchTimer = undefined
-      onObstacle?.(undefined)
+      onProblem?.(undefined)
       return true
     }
     this.#server = dht.createServer({ firewall, holepunch: onProgress }, stream => {

@@ -35,7 +35,7 @@ export interface DialOptions {
   maxBackoffMs: number
 }
 
-export interface AnnounceEvents extends Pick<ListenerEvents, 'onObstacle'> {
+export interface AnnounceEvents extends Pick<ListenerEvents, 'onProblem'> {
   /** Called for each other key under the topic. @returns whether a connection to it is still wanted */
   onKey?(key: DhtKey): boolean
 }
@@ -126,12 +126,12 @@ export class Rendezvous implements AsyncDisposable {
     await this.dht[Symbol.asyncDispose]()
   }
 
-  async #announce(topic: Uint8Array, { onKey, onObstacle }: AnnounceEvents): Promise<RoundOutcome> {
+  async #announce(topic: Uint8Array, { onKey, onProblem }: AnnounceEvents): Promise<RoundOutcome> {
     try {
       await this.dht.checkReachable(this.closeSignal)
       // Dials that failed during a DHT outage do not show that their peers are unreachable.
       if (this.problem !== undefined) this.#failures.clear()
-      await this.dht.listen({ onStream: stream => void this.#accept(stream), onObstacle }, this.closeSignal)
+      await this.dht.listen({ onStream: stream => void this.#accept(stream), onProblem }, this.closeSignal)
       using limit = timeLimit(systemClock, QUERY_MS, this.closeSignal)
       let outcome: RoundOutcome = 'settled'
       for await (const key of this.dht.announce(topic, limit.signal)) if (onKey?.(key)) outcome = 'seeking'

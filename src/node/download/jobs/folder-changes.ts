@@ -4,13 +4,13 @@
 import { posix } from 'node:path'
 import { NodeError } from '../../api/errors.ts'
 import {
+  type DownloadedFileIndex,
+  type DownloadedFileRow,
   isFolderRow,
   type LocalCopy,
   newRow,
-  type PlacedIndex,
-  type PlacedRow,
   type RowState
-} from '../../placed/placed-index.ts'
+} from '../../placed/downloaded-file-index.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import { pathFilterFor, relativizePatterns } from '../placing/only-patterns.ts'
 import { mayReuse } from '../placing/origins.ts'
@@ -27,7 +27,7 @@ const UNSETTLED: readonly RowState[] = [...RETRIED, 'edited', 'conflict', 'orpha
 export function baseVersionOf(
   record: DownloadRecord,
   copy: LocalCopy | undefined,
-  placed: PlacedIndex
+  placed: DownloadedFileIndex
 ): LocalVersion | undefined {
   if (copy === undefined || !copy.isFolder || Iterator.from(placed.rows(copy.id)).next().done)
     return undefined
@@ -53,12 +53,12 @@ export function changesOf(
   record: DownloadRecord,
   copy: LocalCopy,
   listing: FetchListing,
-  placed: PlacedIndex
+  placed: DownloadedFileIndex
 ): VersionChanges {
-  const rows = new Map<string, PlacedRow>()
+  const rows = new Map<string, DownloadedFileRow>()
   const hasRows = listing.hasBase
   let { files } = placed.totals(copy.id)
-  const want = (row: PlacedRow, wanted: PlacedRow['wanted']): void => {
+  const want = (row: DownloadedFileRow, wanted: DownloadedFileRow['wanted']): void => {
     if (!isFolderRow(row)) files += Number(wanted !== null) - Number(row.wanted !== null)
     rows.set(row.source, { ...row, wanted })
   }
@@ -70,7 +70,7 @@ export function changesOf(
   for (const row of rows.values()) if (isFolderRow(row)) row.note = empty.has(row.source) ? 'empty' : null
   const isWanted = pathFilterFor(listing.only)
   // A file that was kept after the author deleted it stays kept, even if the follow's settings have changed.
-  const isOpen = (row: PlacedRow): boolean =>
+  const isOpen = (row: DownloadedFileRow): boolean =>
     !rows.has(row.source) && row.state !== 'kept' && (isFolderRow(row) || isWanted(row.path, row.source))
   for (const row of removedRows(copy, listing, placed)) if (isOpen(row)) want(row, null)
   if (listing.isDifference)
@@ -104,7 +104,11 @@ export function tooManyFilesError(name: string): NodeError {
 }
 
 /** Yields the rows that are, or may be, missing from the listing. */
-function* removedRows({ id }: LocalCopy, listing: FetchListing, placed: PlacedIndex): Iterable<PlacedRow> {
+function* removedRows(
+  { id }: LocalCopy,
+  listing: FetchListing,
+  placed: DownloadedFileIndex
+): Iterable<DownloadedFileRow> {
   if (!listing.isDifference) {
     // The contents of an unread subfolder are not known yet.
     if (listing.hasBase && listing.unread.length === 0) yield* placed.rows(id)

@@ -6,7 +6,7 @@ import { posix } from 'node:path'
 import { cidText, type DirectoryLink, fileSizeOf } from '../../../content/index.ts'
 import { MAX_DIRECTORY_ENTRIES, MAX_PATH_DEPTH, MAX_REQUESTS_PER_STREAM } from '../../../wire/limits.ts'
 import { formatPathList, NodeError } from '../../api/errors.ts'
-import { type PlacedRow, pathKey, type StoredNode } from '../../placed/placed-index.ts'
+import { type DownloadedFileRow, pathKey, type StoredNode } from '../../placed/downloaded-file-index.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { PartFiles } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
@@ -19,7 +19,7 @@ const CONCURRENT_FOLDERS = MAX_REQUESTS_PER_STREAM
 
 type Names = Pick<PartFiles, 'safeName' | 'numberedName'>
 
-export interface ListedNode extends Pick<PlacedRow, 'source' | 'path' | 'isRenamed'> {
+export interface ListedNode extends Pick<DownloadedFileRow, 'source' | 'path' | 'isRenamed'> {
   cid: string
   /** The size in bytes; an estimate until the file has been fetched. */
   size: number
@@ -38,8 +38,8 @@ export interface ListedFolder extends ListedNode {
 
 /** The version of a folder that exists locally. Its files keep their local names. */
 export interface LocalVersion {
-  row(source: string): PlacedRow | undefined
-  rowsAt(path: string): PlacedRow[]
+  row(source: string): DownloadedFileRow | undefined
+  rowsAt(path: string): DownloadedFileRow[]
   /** Returns a stored directory node. If this method is present, only the entries that differ from the local version are listed. */
   node?(folder: string, slots: string): Uint8Array | undefined
   /** The `only` patterns of the local version, relative to the folder. */
@@ -308,7 +308,7 @@ function pathsOf(
     const row = base?.row(source) ?? base?.row(`${source}/`)
     return { name: apart.get(source) ?? link.name, link, source, path: row?.path }
   })
-  const stays = ({ wanted, source }: PlacedRow): boolean =>
+  const stays = ({ wanted, source }: DownloadedFileRow): boolean =>
     wanted === null ? used.has(posix.basename(source)) : !isRemoved(posix.basename(source))
   // A conflict copy does not reserve its name, because it can be renumbered.
   const isTaken = (name: string): boolean =>

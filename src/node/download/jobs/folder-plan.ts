@@ -6,7 +6,7 @@
 import { join, posix, sep } from 'node:path'
 import { parseCid } from '../../../content/index.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
-import type { PlacedRow } from '../../placed/placed-index.ts'
+import type { DownloadedFileRow } from '../../placed/downloaded-file-index.ts'
 import type { FolderFile } from '../../share/share-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import type { JobPorts } from '../job-ports.ts'
@@ -109,8 +109,12 @@ export async function planFolder(
   }
 }
 
-function wantedFile(row: PlacedRow, target: string, firstNodes: ReadonlyMap<string, Uint8Array>): WantedFile {
-  const { cid, size } = row.wanted as NonNullable<PlacedRow['wanted']>
+function wantedFile(
+  row: DownloadedFileRow,
+  target: string,
+  firstNodes: ReadonlyMap<string, Uint8Array>
+): WantedFile {
+  const { cid, size } = row.wanted as NonNullable<DownloadedFileRow['wanted']>
   const isLarge = parseCid(cid).codec !== 'raw'
   const name = posix.basename(row.path)
   const { path, source } = row

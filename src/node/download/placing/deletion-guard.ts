@@ -4,7 +4,12 @@
  */
 import { formatBytes } from '../../../base/format-bytes.ts'
 import { NodeError } from '../../api/errors.ts'
-import { type LocalCopy, type PlacedIndex, pathKey, savedPathOf } from '../../placed/placed-index.ts'
+import {
+  type DownloadedFileIndex,
+  type LocalCopy,
+  pathKey,
+  savedPathOf
+} from '../../placed/downloaded-file-index.ts'
 import { foldersAbove } from '../../share/published-paths.ts'
 import type { DownloadsOptions } from '../download-ports.ts'
 import { deletionSeriesAfter, type FileCounts, removesMostFiles } from './decide.ts'
@@ -69,7 +74,7 @@ export async function holdUnconfirmedSteps(
     }
   }
   if (reasons.length === 0) return undefined
-  // If a file's move to a new name is held, the file stays too, and may in turn block another file.
+  // If a rename is deferred, the file remains at its old path, where it may block another file.
   do hold(blockedBy(update))
   while (hold(lostFiles(update, placed)))
   return new NeedsConfirmationError(reasons.join(', and '), copy)
@@ -85,7 +90,7 @@ function sizeOf({ found }: PlanStep): number {
 }
 
 /** Returns the removals whose content does not remain under another name. */
-function lostFiles({ copy, wanted, removals }: PlannedUpdate, placed: PlacedIndex): PlanStep[] {
+function lostFiles({ copy, wanted, removals }: PlannedUpdate, placed: DownloadedFileIndex): PlanStep[] {
   const removed = Map.groupBy(
     removals.filter(({ action }) => action === 'remove'),
     ({ found }) => cidOf(found) as string
@@ -118,7 +123,7 @@ function countsOf(
   { copy, wanted, removals, donors, isPart }: PlannedUpdate,
   removed: number,
   duplicates: number,
-  placed: PlacedIndex
+  placed: DownloadedFileIndex
 ): Counts {
   const known = isPart
     ? [...removals, ...wanted.filter(({ row }) => row.written)]
@@ -135,7 +140,7 @@ function countsOf(
 function largeDeletion(
   { copy, now }: PlannedUpdate,
   counts: Counts,
-  placed: PlacedIndex
+  placed: DownloadedFileIndex
 ): string | undefined {
   const { id, root, follow, shrinking: stored } = copy
   const { removed, present, duplicates } = counts

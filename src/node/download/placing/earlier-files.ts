@@ -6,7 +6,12 @@ import { join, relative, sep } from 'node:path'
 import type { Manifest } from '../../../content/index.ts'
 import type { ServedFile } from '../../../swarm/index.ts'
 import { servedFolder } from '../../holdings/verified-folder.ts'
-import { isFolderRow, type LocalCopy, type PlacedRow, savedPathOf } from '../../placed/placed-index.ts'
+import {
+  type DownloadedFileRow,
+  isFolderRow,
+  type LocalCopy,
+  savedPathOf
+} from '../../placed/downloaded-file-index.ts'
 import type { DownloadsOptions } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import { servePlacedFile } from '../sources/fetched-file.ts'
@@ -42,19 +47,19 @@ export class EarlierFiles {
   }
 
   /** Returns the index row of another download that wrote this content at the absolute `path`. */
-  findWrittenRow(path: string, cid: string | undefined): PlacedRow | undefined {
+  findWrittenRow(path: string, cid: string | undefined): DownloadedFileRow | undefined {
     return this.#rowsIn(this.#copies, path).find(({ written }) => written?.cid === cid)
   }
 
   /** Returns the index rows at `path` of the other downloads whose files this update may replace. */
-  rowsAt(path: string): PlacedRow[] {
+  rowsAt(path: string): DownloadedFileRow[] {
     return this.#rowsIn(
       this.#copies.filter(({ id }) => this.#ports.replaceable.has(id)),
       path
     )
   }
 
-  #rowsIn(copies: readonly LocalCopy[], path: string): PlacedRow[] {
+  #rowsIn(copies: readonly LocalCopy[], path: string): DownloadedFileRow[] {
     const others = copies.filter(({ id }) => id !== this.#record.copy)
     return others
       .flatMap(copy => this.#rowsAt(copy, path))
@@ -93,14 +98,14 @@ export class EarlierFiles {
     return digest => blocks.get(keyOf(digest))?.()
   }
 
-  #rowsAt(copy: LocalCopy, path: string): PlacedRow[] {
+  #rowsAt(copy: LocalCopy, path: string): DownloadedFileRow[] {
     const inside = relative(copy.root, path).replaceAll(sep, '/')
     return this.#ports.placed
       .rowsAt(copy.id, inside)
       .filter(row => savedPathOf(row) === inside && !isFolderRow(row))
   }
 
-  #folder(copy: LocalCopy, { source, wanted }: PlacedRow): ServedFile | undefined {
+  #folder(copy: LocalCopy, { source, wanted }: DownloadedFileRow): ServedFile | undefined {
     const nodes = mayReuse(copy.origin, this.#record) ? this.#ports.placed.nodes(copy.id, source) : []
     return wanted && nodes.length > 0 ? servedFolder(wanted.cid, source, nodes) : undefined
   }
@@ -120,7 +125,7 @@ export class EarlierFiles {
   /** Opens the file of a row if it is unchanged and may be reused. Never rejects. */
   async #open(
     copy: LocalCopy,
-    row: PlacedRow
+    row: DownloadedFileRow
   ): Promise<{ file: ServedFile; manifest: Manifest } | undefined> {
     const { files, onError } = this.#ports
     if (row.isUsers || !mayReuse(row.origin, this.#record)) return undefined

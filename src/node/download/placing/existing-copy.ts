@@ -3,7 +3,7 @@
  */
 import { basename, dirname, join } from 'node:path'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
-import { pathKey } from '../../placed/placed-index.ts'
+import { pathKey } from '../../placed/downloaded-file-index.ts'
 import type { DownloadedFile, DownloadsOptions, PartFiles } from '../download-ports.ts'
 import type { FileTask } from '../download-record.ts'
 

@@ -8,13 +8,13 @@ import { isDeepStrictEqual } from 'node:util'
 import { reasonOf } from '../../../base/reasons.ts'
 import type { FileMetadata } from '../../holdings/ports.ts'
 import {
+  type DownloadedFileRow,
   isFolderRow,
   type LocalCopy,
-  type PlacedRow,
   pathKey,
   savedPathOf,
   type WrittenContent
-} from '../../placed/placed-index.ts'
+} from '../../placed/downloaded-file-index.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { DownloadsOptions } from '../download-ports.ts'
 import { type InspectedPath, inspectPath, isIntact } from './on-disk.ts'
@@ -30,7 +30,7 @@ export type CheckPorts = Pick<DownloadsOptions, 'files' | 'placed' | 'clock' | '
 
 export interface CheckedFile {
   /** The index row as it was before the check. */
-  row: PlacedRow
+  row: DownloadedFileRow
   /** The file's metadata, set only if the file is unchanged since it was written. */
   file?: (FileMetadata & Required<Pick<FileMetadata, 'written'>>) | undefined
   isEdited?: boolean
@@ -56,10 +56,12 @@ export async function checkFiles(
   monitoring?: Monitoring
 ): Promise<void> {
   const isWanted = pathFilterFor(copy.only?.inside)
-  const isLeftToRun = ({ state, path, source }: PlacedRow): boolean =>
+  const isLeftToRun = ({ state, path, source }: DownloadedFileRow): boolean =>
     state === 'pending' || state === 'waiting' || state === 'skipped' || !isWanted(path, source)
   const expectsRun = monitoring === undefined || copy.follow !== undefined
-  const inspect = async (row: PlacedRow): Promise<CheckedFile & { next: PlacedRow | undefined }> => {
+  const inspect = async (
+    row: DownloadedFileRow
+  ): Promise<CheckedFile & { next: DownloadedFileRow | undefined }> => {
     const path = join(copy.root, savedPathOf(row))
     if (row.written?.stamp && monitoring?.trusted?.has(path))
       return { row, next: row, file: writtenFileMetadata(path, row.written, row.written.stamp) }
@@ -72,7 +74,7 @@ export async function checkFiles(
     const isEdited = found !== undefined && file === undefined && row.placing === null
     return { row, file, isEdited, next: await updatedRow(copy, rowCopy, found, ports, signal) }
   }
-  const check = async (batch: PlacedRow[]): Promise<void> => {
+  const check = async (batch: DownloadedFileRow[]): Promise<void> => {
     const seen: Array<Awaited<ReturnType<typeof inspect>>> = []
     await forEachLimit(batch, CONCURRENT_FILES, async row => {
       signal.throwIfAborted()
@@ -106,7 +108,7 @@ export async function checkFiles(
     await monitoring?.onFilesChecked(seen)
     await yieldTurn()
   }
-  const batch: PlacedRow[] = []
+  const batch: DownloadedFileRow[] = []
   for (const row of rowsIn(copy, paths, ports)) {
     if (isFolderRow(row) || (isLeftToRun(row) && !(monitoring && row.written))) continue
     if (batch.push(row) === BATCH_ROWS) await check(batch.splice(0))
@@ -114,7 +116,7 @@ export async function checkFiles(
   await check(batch)
 }
 
-function isSameRow({ state, written }: PlacedRow, next: PlacedRow | undefined): boolean {
+function isSameRow({ state, written }: DownloadedFileRow, next: DownloadedFileRow | undefined): boolean {
   return next?.state === state && next.written?.stamp === written?.stamp && next.written?.cid === written?.cid
 }
 
@@ -199,7 +201,11 @@ export async function createPathNormalizer(
   return spellings.size === 0 ? path => path : spell
 }
 
-function* rowsIn({ id }: LocalCopy, paths: readonly string[], { placed }: CheckPorts): Iterable<PlacedRow> {
+function* rowsIn(
+  { id }: LocalCopy,
+  paths: readonly string[],
+  { placed }: CheckPorts
+): Iterable<DownloadedFileRow> {
   if (paths.includes('')) return yield* placed.rows(id)
   const keys = new Set(paths.map(pathKey))
   for (const path of paths) {
@@ -212,11 +218,11 @@ function* rowsIn({ id }: LocalCopy, paths: readonly string[], { placed }: CheckP
 /** Returns the row updated with the result of the check, or undefined if the row is obsolete. */
 async function updatedRow(
   copy: LocalCopy,
-  row: PlacedRow,
+  row: DownloadedFileRow,
   found: InspectedPath,
   ports: CheckPorts,
   signal: AbortSignal
-): Promise<PlacedRow | undefined> {
+): Promise<DownloadedFileRow | undefined> {
   const { written, wanted, savedAs } = row
   if (wanted === null) return found && row
   if (!isIntact(found, written))

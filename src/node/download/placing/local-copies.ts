@@ -3,7 +3,7 @@
  */
 
 import { basename, dirname, resolve } from 'node:path'
-import { type LocalCopy, newRow, UNKNOWN_SHARE } from '../../placed/placed-index.ts'
+import { type LocalCopy, newRow, UNKNOWN_SHARE } from '../../placed/downloaded-file-index.ts'
 import type { DownloadsOptions } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import { Placement, type PlacementPorts } from './placement.ts'

@@ -2,7 +2,7 @@
  * Migrates the file lists that legacy versions stored with each download into the index.
  */
 import { basename, dirname, join, relative, resolve, sep } from 'node:path'
-import { newRow, type PlacedRow } from '../../placed/placed-index.ts'
+import { type DownloadedFileRow, newRow } from '../../placed/downloaded-file-index.ts'
 import type { DownloadsOptions } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import { SINGLE_FILE_SOURCE } from './local-copies.ts'
@@ -31,7 +31,7 @@ export async function migrateRecord(record: DownloadRecord, ports: Ports): Promi
   const isFolder = record.isFolder === true
   if (path !== null && record.finish !== 'decrypt') {
     const root = resolve(isFolder ? path : dirname(path))
-    const rows = new Map<string, PlacedRow>()
+    const rows = new Map<string, DownloadedFileRow>()
     const listed = state === 'done' ? await listOf(record, ports) : []
     for (const file of listed) {
       const row = await rowOf(record, root, file, ports)
@@ -85,7 +85,7 @@ async function rowOf(
   root: string,
   file: ListedFile,
   { files, onError }: Ports
-): Promise<PlacedRow> {
+): Promise<DownloadedFileRow> {
   const [listed, size, placedAt, cid, isForeign, stamp, digests] = file
   const savedPath = listed.replaceAll(sep, '/')
   if (savedPath.endsWith('/')) return { ...newRow(savedPath, savedPath.slice(0, -1)), note: 'empty' }

@@ -5,7 +5,7 @@ import type { Clock } from '../../../base/ports.ts'
 import { blockCount, buildManifest, type Manifest, parseCid } from '../../../content/index.ts'
 import { BLOCK_BYTES, HASH_BYTES } from '../../../wire/limits.ts'
 import { NodeError } from '../../api/errors.ts'
-import type { WrittenContent } from '../../placed/placed-index.ts'
+import type { WrittenContent } from '../../placed/downloaded-file-index.ts'
 import type { ExpectedFile, PartFiles, TargetStats } from '../download-ports.ts'
 
 /**

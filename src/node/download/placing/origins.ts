@@ -3,7 +3,7 @@
  * sources what this node has. Pure.
  */
 import type { PeerKey } from '../../../base/ports.ts'
-import type { FileOrigin } from '../../placed/placed-index.ts'
+import type { FileOrigin } from '../../placed/downloaded-file-index.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import { hasEnded, stateOf } from '../sources/source-state.ts'
 

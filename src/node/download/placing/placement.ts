@@ -14,15 +14,15 @@ import type { UpdateReport } from '../../api/api.ts'
 import { formatPathList, NodeError } from '../../api/errors.ts'
 import {
   AWAITING_CONFIRMATION,
+  type DownloadedFileRow,
   type FileOrigin,
   type IndexChange,
   isFolderRow,
   LOST_IN_RESTORE_NOTE,
   type LocalCopy,
-  type PlacedRow,
   pathKey,
   savedPathOf
-} from '../../placed/placed-index.ts'
+} from '../../placed/downloaded-file-index.ts'
 import { writeInSlices } from '../../placed/write-in-slices.ts'
 import { foldersAbove } from '../../share/published-paths.ts'
 import type { FolderFile } from '../../share/share-ports.ts'
@@ -67,7 +67,7 @@ export interface PlacementPorts
 
 /** The changes in a new version. `rows` lists the files and folders to process, with `wanted` taken from that version. */
 export interface VersionChanges extends Pick<IndexChange, 'copy' | 'nodes' | 'cleared'> {
-  rows: PlacedRow[]
+  rows: DownloadedFileRow[]
 }
 
 interface StepOutcome extends PlanStep {
@@ -94,7 +94,7 @@ export class Placement {
   readonly #trashed = new Map<StepOutcome, string>()
   readonly #foldersToSync = new Set<string>()
   #deleted: StepOutcome[] = []
-  #folders: PlacedRow[] = []
+  #folders: DownloadedFileRow[] = []
   /** Whether this run, or an interrupted one, replaces files that the download had saved before the remote folder changed. */
   #replacesOwn = false
 
@@ -145,7 +145,7 @@ export class Placement {
     const moves = new Map<StepOutcome, PlanStep>()
     for (const step of wanted) {
       const { row, action } = step
-      const { cid } = row.wanted as NonNullable<PlacedRow['wanted']>
+      const { cid } = row.wanted as NonNullable<DownloadedFileRow['wanted']>
       const donor = action === 'add' || action === 'replace' ? donors.get(cid)?.pop() : undefined
       if (donor !== undefined) moves.set(step, donor)
       // The existing file must stay recognisable until it is replaced.
@@ -165,7 +165,7 @@ export class Placement {
   }
 
   /** Returns the files that still have to be fetched, with their destination paths. */
-  missingFiles(): Array<{ row: PlacedRow; target: string }> {
+  missingFiles(): Array<{ row: DownloadedFileRow; target: string }> {
     return [...this.#wanted].flatMap(([target, { row, action, file }]) =>
       file === undefined && (action === 'add' || action === 'replace') ? { row, target } : []
     )
@@ -356,7 +356,7 @@ export class Placement {
    * Records a file's unplanned name. An update writes it to the index immediately, or the file would count as the user's after an
    * interruption.
    */
-  #onSavedBeside(row: PlacedRow, path: string): void {
+  #onSavedBeside(row: DownloadedFileRow, path: string): void {
     row.savedAs = this.#relative(path)
     try {
       if (this.#record.update) this.#ports.placed.write(this.copy.id, { rows: [row] })
@@ -554,7 +554,7 @@ export class Placement {
   }
 
   /** Removes the empty folders that the version no longer has, deepest first. */
-  async #removeFolders(rows: readonly PlacedRow[]): Promise<void> {
+  async #removeFolders(rows: readonly DownloadedFileRow[]): Promise<void> {
     const paths = rows.flatMap(({ path, wanted }) => (wanted === null && path !== '' ? path : []))
     const kept = new Set(this.#folders.flatMap(({ path, wanted }) => (wanted ? path : [])))
     for (const path of paths.sort((a, b) => b.length - a.length))
@@ -603,7 +603,7 @@ export class Placement {
     Object.assign(file, { placed: path, placedAt: stats.mtimeMs })
   }
 
-  #finalRow({ row, action, file, origin, error }: StepOutcome): PlacedRow {
+  #finalRow({ row, action, file, origin, error }: StepOutcome): DownloadedFileRow {
     if (file !== undefined) {
       const wanted = { cid: file.manifest.root, size: file.manifest.size }
       const state = row.savedAs === null ? null : 'conflict'

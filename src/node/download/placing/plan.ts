@@ -6,17 +6,17 @@
 
 import { basename, join, posix } from 'node:path'
 import { parseCid } from '../../../content/index.ts'
-import { isMarkedUnreadable } from '../../placed/marks.ts'
 import {
+  type DownloadedFileRow,
   isFolderRow,
   isLostByAuthor,
   LOST_IN_RESTORE_NOTE,
   type LocalCopy,
   newRow,
-  type PlacedRow,
   pathKey,
   savedPathOf
-} from '../../placed/placed-index.ts'
+} from '../../placed/downloaded-file-index.ts'
+import { isMarkedUnreadable } from '../../placed/marks.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { DownloadsOptions, ReplacedFile } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
@@ -37,7 +37,7 @@ const CONCURRENT_FILES = 32
 const PROTECTED_NAMES = new Set(['.git', '.p2pignore', '.p2pignore.txt', TRASH_FOLDER])
 
 export interface PlanStep {
-  row: PlacedRow
+  row: DownloadedFileRow
   /** The planned action. `failed` means that `error` is set; `held` means that the step needs confirmation. */
   action: PathAction | 'failed' | 'held'
   /** The current content of the destination of the author's file. */
@@ -102,7 +102,7 @@ export class Planner {
   }
 
   /** Renumbers a conflict copy when the author adds a file or folder with its name. */
-  async renumberConflictCopies(rows: readonly PlacedRow[]): Promise<void> {
+  async renumberConflictCopies(rows: readonly DownloadedFileRow[]): Promise<void> {
     const { placed, onError } = this.#ports
     const copies = this.#record.update === undefined ? [] : placed.rowsWithState(this.#copy.id, ['conflict'])
     if (copies.length === 0) return
@@ -120,11 +120,11 @@ export class Planner {
    * Renumbers a retained file that the author has deleted, when the author adds a folder with its name. The file then belongs to
    * the user, unless the author may have lost it in a restore.
    */
-  async renumberRetainedFiles(rows: readonly PlacedRow[]): Promise<void> {
+  async renumberRetainedFiles(rows: readonly DownloadedFileRow[]): Promise<void> {
     const { files, placed, onError } = this.#ports
     const { id, follow } = this.#copy
     if (this.#record.update === undefined) return
-    const isKept = (row: PlacedRow): boolean =>
+    const isKept = (row: DownloadedFileRow): boolean =>
       row.state === 'kept' ||
       (follow?.keepsDeleted === true && !isFolderRow(row) && row.written !== null && !row.isUsers)
     for (const folder of rows.filter(row => isFolderRow(row) && row.wanted !== null)) {
@@ -173,7 +173,7 @@ export class Planner {
     }
   }
 
-  async #renumber(row: PlacedRow): Promise<string | undefined> {
+  async #renumber(row: DownloadedFileRow): Promise<string | undefined> {
     if (await this.isBlockedByFile(posix.dirname(row.path))) return undefined
     const savedAs = await this.findFreeName(row.path)
     await this.#ports.files.move(this.#absolute(savedPathOf(row)), this.#absolute(savedAs))
@@ -287,7 +287,7 @@ export class Planner {
     return action === 'edited' && !this.#copy.isFolder ? 'conflict' : action
   }
 
-  #isUnavailable({ wanted, source }: PlacedRow): boolean {
+  #isUnavailable({ wanted, source }: DownloadedFileRow): boolean {
     const { follow } = this.#copy
     if (wanted !== null || follow === undefined || follow.isDiverged) return false
     // The unavailable-path marks of another version do not apply to this one, so its missing files are all left in place.
@@ -298,7 +298,7 @@ export class Planner {
   }
 
   /** Ends a conflict if one of its two files has been deleted, or the files no longer differ. */
-  async #resolveConflict(row: PlacedRow): Promise<void> {
+  async #resolveConflict(row: DownloadedFileRow): Promise<void> {
     const { files, prepareTrash } = this.#ports
     const [path, beside] = [this.#absolute(row.path), this.#absolute(savedPathOf(row))]
     const [local, conflictCopy] = [
@@ -331,14 +331,14 @@ export class Planner {
    * Records a file's content before it is moved. `placing` identifies a file only at the row's saved path, which would be wrong
    * after a move and a crash.
    */
-  #recordWritten({ source }: PlacedRow, { content }: InspectedFile): void {
+  #recordWritten({ source }: DownloadedFileRow, { content }: InspectedFile): void {
     const { placed } = this.#ports
     const stored = placed.row(this.#copy.id, source)
     if (stored)
       placed.write(this.#copy.id, { rows: [{ ...stored, written: content ?? null, origin: 'local' }] })
   }
 
-  async #inspect(row: PlacedRow, inside: string): Promise<InspectedPath> {
+  async #inspect(row: DownloadedFileRow, inside: string): Promise<InspectedPath> {
     const path = this.#absolute(inside)
     const hashesAnySize = row.placing !== null || this.#earlierRows(path).length > 0
     return await inspectPath(
@@ -349,7 +349,7 @@ export class Planner {
     )
   }
 
-  #classify(row: PlacedRow, inside: string, found: InspectedPath): PathContent {
+  #classify(row: DownloadedFileRow, inside: string, found: InspectedPath): PathContent {
     if (found === undefined) return { whose: 'nothing' }
     const cid = cidOf(found)
     const isPlaced = cid === row.placing && inside === savedPathOf(row)
@@ -363,7 +363,7 @@ export class Planner {
    * Returns the replaceable rows of other downloads at `path`. A follow gets none, because it never modifies the files of another
    * owner.
    */
-  #earlierRows(path: string): PlacedRow[] {
+  #earlierRows(path: string): DownloadedFileRow[] {
     return this.#copy.follow === undefined ? this.#ports.earlier.rowsAt(path) : []
   }
 
@@ -372,7 +372,7 @@ export class Planner {
   }
 
   /** @param path - an absolute path in the same folder as `row` */
-  #relative(row: PlacedRow, path: string): string {
+  #relative(row: DownloadedFileRow, path: string): string {
     return posix.join(posix.dirname(row.path), basename(path))
   }
 }
@@ -381,6 +381,9 @@ export class Planner {
  * Creates the row for a rescued file. The origin is preserved, so that the file is reshared again once its author has recovered
  * it.
  */
-function rescuedRow(path: string, { written, origin }: Pick<PlacedRow, 'written' | 'origin'>): PlacedRow {
+function rescuedRow(
+  path: string,
+  { written, origin }: Pick<DownloadedFileRow, 'written' | 'origin'>
+): DownloadedFileRow {
   return { ...newRow(path, path), written, origin, state: 'kept', note: LOST_IN_RESTORE_NOTE }
 }

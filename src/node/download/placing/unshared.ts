@@ -1,7 +1,7 @@
 /**
  * Applies the user's decision to unshare a download to later downloads to the same destination.
  */
-import { type LocalCopy, type ShareLink, UNKNOWN_SHARE } from '../../placed/placed-index.ts'
+import { type LocalCopy, type ShareLink, UNKNOWN_SHARE } from '../../placed/downloaded-file-index.ts'
 import { foldersAbove } from '../../share/published-paths.ts'
 import { containsRealPath, pathInside } from '../../share/share-refusals.ts'
 import type { DownloadsOptions } from '../download-ports.ts'

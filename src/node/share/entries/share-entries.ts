@@ -306,7 +306,7 @@ export class ShareEntries implements ListedContent {
     this.folder.close()
     this.#withdrawOutdated()
     await this.rows.flushed()
-    await Promise.all([this.#announcing, this.folder.idle()])
+    await Promise.all([this.#announcing, this.folder.whenIdle()])
     await this.oldRows.save()
   }
 

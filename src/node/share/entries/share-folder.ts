@@ -63,7 +63,7 @@ export class ShareFolder {
     this.cancelScheduledBuild()
   }
 
-  async idle(): Promise<void> {
+  async whenIdle(): Promise<void> {
     await this.#building
   }
 

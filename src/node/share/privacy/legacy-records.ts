@@ -2,7 +2,7 @@
  * Converts between the ledger's paths and the lists in each share that group backups and earlier versions contain.
  */
 import { join } from 'node:path'
-import { isFolderRow, type PlacedIndex, savedPathOf } from '../../placed/placed-index.ts'
+import { type DownloadedFileIndex, isFolderRow, savedPathOf } from '../../placed/downloaded-file-index.ts'
 import type { SavedShare } from '../share-ports.ts'
 import { containsRealPath, pathInside } from '../share-refusals.ts'
 import type { PrivatePath } from './ports.ts'
@@ -53,10 +53,10 @@ export function withPrivatePaths(share: SavedShare, paths: readonly PrivatePath[
 }
 
 /**
- * Yields the private paths from the placed index. Earlier versions recorded no paths outside shares, but that index knows where
+ * Yields the private paths from the index of downloaded files. Earlier versions recorded no paths outside shares, but that index knows where
  * private downloads were saved.
  */
-export function* privatePathsOfDownloads(placed: PlacedIndex): Generator<PrivatePath> {
+export function* privatePathsOfDownloads(placed: DownloadedFileIndex): Generator<PrivatePath> {
   for (const { id, root, origin, follow } of placed.copies()) {
     if (!origin?.startsWith('from ')) continue
     if (follow !== undefined) yield { kind: 'follow', path: root, at: 0 }

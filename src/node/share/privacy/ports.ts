@@ -103,7 +103,7 @@ export interface LedgerStore {
   /** Changes whenever a record changes, and is stored with the records. */
   readonly revision: string
   readonly gap: LedgerGap | undefined
-  /** Whether the downloads of earlier versions have been imported from the placed index. */
+  /** Whether the downloads of earlier versions have been imported from the index of downloaded files. */
   readonly hasPaths: boolean
 
   open(): Promise<void>

@@ -14,7 +14,7 @@ import type { Holdings } from '../../holdings/holdings.ts'
 import type { FileMetadata } from '../../holdings/ports.ts'
 import { storedInode } from '../../holdings/stamp.ts'
 import type { CachedHash } from '../../library/ports.ts'
-import type { PlacedIndex } from '../../placed/placed-index.ts'
+import type { DownloadedFileIndex } from '../../placed/downloaded-file-index.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import { inBatches } from '../../timing/run-in-slices.ts'
 import { futureRealPath } from '../share-lookup.ts'
@@ -36,7 +36,7 @@ export interface LedgerPorts {
   scanner: Pick<ShareScanner, 'inspect' | 'metadata'>
   cache: Pick<HashCache, 'lookup'>
   holdings: Pick<Holdings, 'isPublic' | 'isSharedAt'>
-  placed: PlacedIndex
+  placed: DownloadedFileIndex
   clock: Clock
   destinations: Pick<Destinations, 'follows'>
   downloadsFolder?: string

@@ -77,7 +77,7 @@ export class ShareTags {
   }
 
   /** Resolves when the tags of all hashed files have been read, or hashing is paused. */
-  async idle(): Promise<void> {
+  async whenIdle(): Promise<void> {
     await this.#running
   }
 

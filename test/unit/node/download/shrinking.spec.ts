@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { deletionSeriesAfter } from '../../../../src/node/download/placing/decide.ts'
-import type { DeletionSeries } from '../../../../src/node/placed/placed-index.ts'
+import type { DeletionSeries } from '../../../../src/node/placed/downloaded-file-index.ts'
 
 const MINUTE_MS = 60_000
 

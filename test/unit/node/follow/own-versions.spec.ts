@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { generateKeyPair } from '@libp2p/crypto/keys'
-import { EnvelopeSeal, FOLDER_VERSION_ENVELOPE } from '../../../../src/adapters/libp2p/announce/envelope.ts'
+import { EnvelopeSigner, FOLDER_VERSION_ENVELOPE } from '../../../../src/adapters/libp2p/announce/envelope.ts'
 import { OwnVersions } from '../../../../src/node/follow/own-versions.ts'
 import { collapseUnreadablePaths, pathHash } from '../../../../src/node/placed/marks.ts'
 import { completeClock } from '../../../../src/node/timing/system-clock.ts'
@@ -12,7 +12,7 @@ import {
 import { MAX_FOLLOWED_PATH_BYTES, MAX_UNREADABLE_PATHS } from '../../../../src/wire/limits.ts'
 import { CID } from '../../../support/api-samples.ts'
 
-const seal = new EnvelopeSeal(await generateKeyPair('Ed25519'), FOLDER_VERSION_ENVELOPE)
+const seal = new EnvelopeSigner(await generateKeyPair('Ed25519'), FOLDER_VERSION_ENVELOPE)
 const paths = (count: number, folder = ''): string[] =>
   Array.from({ length: count }, (_, i) => `${folder}${i}`)
 

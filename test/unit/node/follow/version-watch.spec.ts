@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { generateKeyPair } from '@libp2p/crypto/keys'
 import type { PrivateKey } from '@libp2p/interface'
 import { peerIdFromPrivateKey } from '@libp2p/peer-id'
-import { EnvelopeSeal, FOLDER_VERSION_ENVELOPE } from '../../../../src/adapters/libp2p/announce/envelope.ts'
+import { EnvelopeSigner, FOLDER_VERSION_ENVELOPE } from '../../../../src/adapters/libp2p/announce/envelope.ts'
 import type { SavedFollow } from '../../../../src/node/follow/ports.ts'
 import { VersionWatch } from '../../../../src/node/follow/version-watch.ts'
 import { ChangeSignal } from '../../../../src/node/timing/change-signal.ts'
@@ -21,7 +21,7 @@ const VERSION: FolderVersion = {
   unreadable: []
 }
 const signed = (key: PrivateKey, version: Partial<FolderVersion>, purpose = FOLDER_VERSION_ENVELOPE) =>
-  new EnvelopeSeal(key, purpose).seal(encodeVersion({ ...VERSION, ...version }))
+  new EnvelopeSigner(key, purpose).sign(encodeVersion({ ...VERSION, ...version }))
 
 /** Runs one polling round in which the author is offline and a neighbour responds with `envelope`. */
 async function pollWith(envelope: Uint8Array, follow: Partial<SavedFollow> = {}) {
@@ -38,7 +38,7 @@ async function pollWith(envelope: Uint8Array, follow: Partial<SavedFollow> = {})
         return { type: 'newer', envelope }
       }
     },
-    seal: new EnvelopeSeal(mallory, FOLDER_VERSION_ENVELOPE),
+    seal: new EnvelopeSigner(mallory, FOLDER_VERSION_ENVELOPE),
     exclusionOf: () => undefined,
     neighbours: () => ['neighbour'],
     peerChanges: new ChangeSignal(),

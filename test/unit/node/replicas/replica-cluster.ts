@@ -4,7 +4,7 @@
  */
 
 import { seededRandom } from '../../../../src/base/random.ts'
-import type { OrderSeal, ReplicaServer, ReplicatedFileStore } from '../../../../src/node/replicas/ports.ts'
+import type { OrderSigner, ReplicaServer, ReplicatedFileStore } from '../../../../src/node/replicas/ports.ts'
 import { ReplicaService, type ReplicaServicePorts } from '../../../../src/node/replicas/replica-service.ts'
 import type { ReplicaFiles } from '../../../../src/node/replicas/replica-storage.ts'
 import { systemClock } from '../../../../src/node/timing/system-clock.ts'
@@ -59,8 +59,8 @@ export class ReplicaCluster implements AsyncDisposable {
       compact: async () => undefined
     }
     // A fake signature: the envelope is prefixed with the signer's peer id.
-    const seal: OrderSeal = {
-      seal: async payload => new Uint8Array([...Buffer.from(peer), ...payload]),
+    const seal: OrderSigner = {
+      sign: async payload => new Uint8Array([...Buffer.from(peer), ...payload]),
       open: async envelope => ({
         signer: Buffer.from(envelope.subarray(0, peer.length)).toString(),
         payload: envelope.subarray(peer.length)

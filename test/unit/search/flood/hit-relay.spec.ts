@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { Counters } from '../../../../src/base/counters.ts'
 import {
-  MAX_ALL_HELD_BYTES,
-  MAX_HELD_BYTES,
-  MAX_HELD_HITS,
-  MAX_MERGE_KEYS
+  MAX_BUFFERED_HIT_BYTES,
+  MAX_BUFFERED_HITS,
+  MAX_MERGE_KEYS,
+  MAX_TOTAL_BUFFERED_HIT_BYTES
 } from '../../../../src/search/constants.ts'
 import { HitRelay, type HitRelayResult } from '../../../../src/search/flood/hit-relay.ts'
 import { HitRouter } from '../../../../src/search/flood/hit-router.ts'
@@ -46,8 +46,13 @@ describe('HitRelay', () => {
   })
 
   const held = [
-    { name: '400 hits', given: { bytes: 10 }, passed: 50, kept: MAX_HELD_HITS },
-    { name: '128 KiB', given: { bytes: 1_000 }, passed: 16, kept: Math.floor(MAX_HELD_BYTES / 1_000) },
+    { name: '400 hits', given: { bytes: 10 }, passed: 50, kept: MAX_BUFFERED_HITS },
+    {
+      name: '128 KiB',
+      given: { bytes: 1_000 },
+      passed: 16,
+      kept: Math.floor(MAX_BUFFERED_HIT_BYTES / 1_000)
+    },
     { name: 'the capacity left by other queries', given: { room: 95 }, passed: 50, kept: 9 }
   ]
   for (const { name, given, passed, kept } of held) {
@@ -108,10 +113,10 @@ describe('HitRouter', () => {
       return query
     }
     const each = 131 * 1_000
-    const full = Math.floor(MAX_ALL_HELD_BYTES / each)
+    const full = Math.floor(MAX_TOTAL_BUFFERED_HIT_BYTES / each)
     const queries = Array.from({ length: full + 1 }, (_, i) => queryWithHits(i))
     assert.equal(queries[full - 1]?.heldBytes, each)
-    const left = Math.floor((MAX_ALL_HELD_BYTES - full * each) / 1_000)
+    const left = Math.floor((MAX_TOTAL_BUFFERED_HIT_BYTES - full * each) / 1_000)
     assert.equal(queries[full]?.heldBytes, left * 1_000)
     assert.equal(queryWithHits(-1).heldBytes, 0)
     back.discard(queries[0] as QueryState<number>)

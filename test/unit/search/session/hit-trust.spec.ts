@@ -3,10 +3,10 @@ import fc from 'fast-check'
 import {
   DECOY_DELAY_MS,
   DECOY_TIMEOUT_MS,
+  HONEST_VERDICT_TTL_MS,
   LIAR_VERDICT_TTL_MS,
   MAX_DECOYS,
-  MAX_DECOYS_AMONG_LIARS,
-  PASSED_VERDICT_TTL_MS
+  MAX_DECOYS_AMONG_LIARS
 } from '../../../../src/search/constants.ts'
 import { HitTrust, type StageHit } from '../../../../src/search/session/hit-trust.ts'
 import { Reputation } from '../../../../src/search/session/reputation.ts'
@@ -264,8 +264,8 @@ describe('Reputation', () => {
     const reputation = new Reputation(0)
     reputation.record('ann', 'passed', 1_000)
     reputation.record('liar', 'liar', 1_000)
-    assert.equal(reputation.verdictOf('ann', 1_000 + PASSED_VERDICT_TTL_MS - 1), 'passed')
-    assert.equal(reputation.verdictOf('ann', 1_000 + PASSED_VERDICT_TTL_MS), undefined)
+    assert.equal(reputation.verdictOf('ann', 1_000 + HONEST_VERDICT_TTL_MS - 1), 'passed')
+    assert.equal(reputation.verdictOf('ann', 1_000 + HONEST_VERDICT_TTL_MS), undefined)
     assert.equal(reputation.isLiar('liar', 1_000 + LIAR_VERDICT_TTL_MS - 1), true)
     assert.equal(reputation.isLiar('liar', 1_000 + LIAR_VERDICT_TTL_MS), false)
   })

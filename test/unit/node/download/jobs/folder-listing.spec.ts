@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { numberedName, safeName } from '../../../../../src/adapters/files/index.ts'
 import { parseCid } from '../../../../../src/content/index.ts'
 import { type LocalVersion, listFolder } from '../../../../../src/node/download/jobs/folder-listing.ts'
-import { newRow } from '../../../../../src/node/placed/placed-index.ts'
+import { newRow } from '../../../../../src/node/placed/downloaded-file-index.ts'
 
 const ROOT = 'bafybeihdwdcefgh4dqkjv67uzcmw7ojee6xedzdetojuzjevtenxquvyku'
 const { digest } = parseCid(ROOT)

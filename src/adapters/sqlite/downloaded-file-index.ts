@@ -7,21 +7,21 @@ import { cidText, sha256 } from '../../content/index.ts'
 import { conflictError, NodeError, stoppingError } from '../../node/api/errors.ts'
 import type { FolderNodes } from '../../node/holdings/ports.ts'
 import {
+  type DownloadedFileIndex,
+  type DownloadedFileRow,
   type FileOrigin,
   type IndexChange,
   isFolderRow,
   type LocalCopy,
-  type PlacedIndex,
-  type PlacedRow,
   pathKey,
-  type RowBlock,
+  type RowRange,
   type RowState,
   savedPathOf
-} from '../../node/placed/placed-index.ts'
+} from '../../node/placed/downloaded-file-index.ts'
 import { batchPerTick } from '../os/batch-per-tick.ts'
 import { inTransaction, isCorruptionError, isDiskFull } from './database.ts'
 import { DatabaseFile } from './database-file.ts'
-import { RowBlocks } from './row-blocks.ts'
+import { RowRanges } from './row-ranges.ts'
 
 /** The number of rows read per query. No statement stays open while a caller waits or writes. */
 const PAGE_ROWS = 500
@@ -82,12 +82,12 @@ type StoredRow = Record<string, SQLOutputValue>
 
 interface OpenState {
   copies: Map<string, { number: number; copy: LocalCopy }>
-  blocks?: RowBlocks
+  blocks?: RowRanges
   /** The local copies by target and by share; built on demand. */
   groups?: Map<string, LocalCopy[]> | undefined
 }
 
-export class SqlitePlacedIndex implements PlacedIndex {
+export class SqliteDownloadedFileIndex implements DownloadedFileIndex {
   readonly #file: DatabaseFile
   #open: OpenState | undefined
   #isClosed = false
@@ -212,15 +212,15 @@ export class SqlitePlacedIndex implements PlacedIndex {
     return { files: 0, bytes: 0, written: 0, ...found }
   }
 
-  row(id: string, source: string): PlacedRow | undefined {
+  row(id: string, source: string): DownloadedFileRow | undefined {
     return this.#where(id, 'source = ?', source)[0]
   }
 
-  rowsAt(id: string, path: string): PlacedRow[] {
+  rowsAt(id: string, path: string): DownloadedFileRow[] {
     return this.#where(id, 'key = ?', pathKey(path))
   }
 
-  *rowsBelow(id: string, path: string): Iterable<PlacedRow> {
+  *rowsBelow(id: string, path: string): Iterable<DownloadedFileRow> {
     const prefix = path === '' ? '' : `${pathKey(path)}/`
     const sql = `select rowid, * from files indexed by files_by_key where copy = ? and (key, rowid) > (?, ?) and key < ?
       order by key, rowid limit ${PAGE_ROWS}`
@@ -233,7 +233,7 @@ export class SqlitePlacedIndex implements PlacedIndex {
     }
   }
 
-  *rows(id: string, prefix = ''): Iterable<PlacedRow> {
+  *rows(id: string, prefix = ''): Iterable<DownloadedFileRow> {
     for (let [from, operator] = [prefix, '>=']; ; ) {
       const rest = `source ${operator} ? and source < ? order by source limit ${PAGE_ROWS}`
       const page = this.#where(id, rest, from, prefix + LAST)
@@ -244,36 +244,36 @@ export class SqlitePlacedIndex implements PlacedIndex {
     }
   }
 
-  rowBlocks(id: string): Iterable<RowBlock> {
+  rowRanges(id: string): Iterable<RowRange> {
     const open = this.#existing()
     const { number } = open?.copies.get(id) ?? {}
     if (open === undefined || number === undefined) return []
     return this.#guarded(() => {
-      open.blocks ??= new RowBlocks(this.#file.connection)
+      open.blocks ??= new RowRanges(this.#file.connection)
       return open.blocks.blocksOf(number)
     })
   }
 
-  rowsIn(id: string, { first, last }: RowBlock): PlacedRow[] {
+  rowsIn(id: string, { first, last }: RowRange): DownloadedFileRow[] {
     const sql = 'select * from files not indexed where copy = ? and rowid between ? and ?'
     return this.#select(id, sql, first, last).map(rowOf)
   }
 
-  rowsWithCid(id: string, cid: string): PlacedRow[] {
+  rowsWithCid(id: string, cid: string): DownloadedFileRow[] {
     // A few rows are enough, however many files have this content.
     return this.#where(id, 'substr(cid, 9, 12) = substr(?, 9, 12) and cid = ? limit 8', cid, cid)
   }
 
-  rowsWithState(id: string, states: readonly RowState[], limit = -1): PlacedRow[] {
+  rowsWithState(id: string, states: readonly RowState[], limit = -1): DownloadedFileRow[] {
     return states.flatMap(state => this.#where(id, 'state = ? limit ?', state, limit))
   }
 
-  renamedRows(id: string, limit = -1): PlacedRow[] {
+  renamedRows(id: string, limit = -1): DownloadedFileRow[] {
     const sql = 'select * from files indexed by files_renamed where copy = ? and is_renamed limit ?'
     return this.#select(id, sql, limit).map(rowOf)
   }
 
-  folders(id: string): PlacedRow[] {
+  folders(id: string): DownloadedFileRow[] {
     const sql =
       "select files.* from nodes cross join files using (copy) where copy = ? and slots = '' and source = folder"
     return this.#select(id, sql).map(rowOf)
@@ -295,7 +295,7 @@ export class SqlitePlacedIndex implements PlacedIndex {
     return new Map(all.map(nodes => [cidText('dag-pb', sha256(nodes[0] as Uint8Array)), nodes]))
   }
 
-  #where(id: string, condition: string, ...values: SQLInputValue[]): PlacedRow[] {
+  #where(id: string, condition: string, ...values: SQLInputValue[]): DownloadedFileRow[] {
     return this.#select(id, `select * from files where copy = ? and ${condition}`, ...values).map(rowOf)
   }
 
@@ -354,7 +354,7 @@ function addToGroup(groups: Map<string, LocalCopy[]>, key: string, copy: LocalCo
   if (groups.get(key)?.push(copy) === undefined) groups.set(key, [copy])
 }
 
-function valuesOf(row: PlacedRow): SQLInputValue[] {
+function valuesOf(row: DownloadedFileRow): SQLInputValue[] {
   const { source, path, wanted, written } = row
   return [
     source,
@@ -377,7 +377,7 @@ function valuesOf(row: PlacedRow): SQLInputValue[] {
   ]
 }
 
-function rowOf(stored: StoredRow): PlacedRow {
+function rowOf(stored: StoredRow): DownloadedFileRow {
   const { source, path, wanted, cid } = stored
   return {
     source: source as string,

@@ -2,14 +2,18 @@ import assert from 'node:assert/strict'
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { SqlitePlacedIndex } from '../../src/adapters/sqlite/index.ts'
+import { SqliteDownloadedFileIndex } from '../../src/adapters/sqlite/index.ts'
 import type { DownloadRecord } from '../../src/node/download/download-record.ts'
 import { changesOf, MAX_FOLLOWED_FILES } from '../../src/node/download/jobs/folder-changes.ts'
 import type { FetchListing } from '../../src/node/download/jobs/folder-listing.ts'
-import { type LocalCopy, newRow, type PlacedRow } from '../../src/node/placed/placed-index.ts'
+import {
+  type DownloadedFileRow,
+  type LocalCopy,
+  newRow
+} from '../../src/node/placed/downloaded-file-index.ts'
 import { SLICE_ROWS, writeInSlices } from '../../src/node/placed/write-in-slices.ts'
 
-const rowsOf = (count: number, prefix = ''): PlacedRow[] =>
+const rowsOf = (count: number, prefix = ''): DownloadedFileRow[] =>
   Array.from({ length: count }, (_, i) => ({
     ...newRow(`${prefix}${i}`, `${prefix}${i}`),
     wanted: { cid: `cid ${i}`, size: 10 }
@@ -17,15 +21,15 @@ const rowsOf = (count: number, prefix = ''): PlacedRow[] =>
 
 describe('The index of placed files', () => {
   let folder: string
-  let placed: SqlitePlacedIndex
+  let placed: SqliteDownloadedFileIndex
   const reopen = (onCorrupt?: (path: string) => void) => {
     placed.close()
-    placed = new SqlitePlacedIndex(join(folder, 'placed.db'), onCorrupt)
+    placed = new SqliteDownloadedFileIndex(join(folder, 'placed.db'), onCorrupt)
   }
 
   beforeEach(async () => {
     folder = await mkdtemp(join(tmpdir(), 'p2pnode-placed-'))
-    placed = new SqlitePlacedIndex(join(folder, 'placed.db'))
+    placed = new SqliteDownloadedFileIndex(join(folder, 'placed.db'))
     placed.create({ id: 'a', target: '/a', root: '/a', isFolder: true, hasFinished: true })
   })
   afterEach(async () => {

@@ -119,7 +119,7 @@ export interface WrittenContent {
   digests: Uint8Array | null
 }
 
-export interface PlacedRow {
+export interface DownloadedFileRow {
   /** The author's path. A folder's path ends in `/`, and the root's path is empty. */
   source: string
   /** The local path relative to the root, with `/` separators. It never changes while the row exists. */
@@ -151,9 +151,9 @@ export interface StoredNode {
 
 export interface IndexChange {
   copy?: Partial<LocalCopy>
-  rows?: Iterable<PlacedRow>
+  rows?: Iterable<DownloadedFileRow>
   /** Existing rows of which only `placing` has changed. */
-  placing?: Iterable<Pick<PlacedRow, 'source' | 'placing'>>
+  placing?: Iterable<Pick<DownloadedFileRow, 'source' | 'placing'>>
   /** The `source` of each row to delete. */
   dropped?: Iterable<string>
   /** Folders whose nodes are deleted before `nodes` are written. */
@@ -164,7 +164,7 @@ export interface IndexChange {
 }
 
 /** Paths are compared without regard to case and Unicode form. Every method may throw NodeError `disk`. */
-export interface PlacedIndex {
+export interface DownloadedFileIndex {
   localCopy(id: string): LocalCopy | undefined
   /** Returns the matching local copies, oldest first. */
   copies(of?: { target: string } | { share: string }): LocalCopy[]
@@ -176,20 +176,20 @@ export interface PlacedIndex {
   drop(id: string): void
   /** Returns the number and total size of the wanted files, and the number of written files. */
   totals(id: string): { files: number; bytes: number; written: number }
-  row(id: string, source: string): PlacedRow | undefined
+  row(id: string, source: string): DownloadedFileRow | undefined
   /** Returns the rows whose file is saved at a path (`savedAs` if set, otherwise `path`). */
-  rowsAt(id: string, path: string): PlacedRow[]
+  rowsAt(id: string, path: string): DownloadedFileRow[]
   /** Like `rowsAt`, but returns the rows of everything inside a folder. */
-  rowsBelow(id: string, path: string): Iterable<PlacedRow>
+  rowsBelow(id: string, path: string): Iterable<DownloadedFileRow>
   /** Returns the rows whose source begins with `prefix`. */
-  rows(id: string, prefix?: string): Iterable<PlacedRow>
-  rowBlocks(id: string): Iterable<RowBlock>
-  rowsIn(id: string, block: RowBlock): PlacedRow[]
-  rowsWithCid(id: string, cid: string): PlacedRow[]
-  rowsWithState(id: string, states: readonly RowState[], limit?: number): PlacedRow[]
-  renamedRows(id: string, limit?: number): PlacedRow[]
+  rows(id: string, prefix?: string): Iterable<DownloadedFileRow>
+  rowRanges(id: string): Iterable<RowRange>
+  rowsIn(id: string, block: RowRange): DownloadedFileRow[]
+  rowsWithCid(id: string, cid: string): DownloadedFileRow[]
+  rowsWithState(id: string, states: readonly RowState[], limit?: number): DownloadedFileRow[]
+  renamedRows(id: string, limit?: number): DownloadedFileRow[]
   /** Returns the rows of the folders that have stored directory nodes. */
-  folders(id: string): PlacedRow[]
+  folders(id: string): DownloadedFileRow[]
   node(id: string, folder: string, slots: string): Uint8Array | undefined
   /** Returns a folder's directory nodes in breadth-first order. */
   nodes(id: string, folder: string): Uint8Array[]
@@ -197,7 +197,7 @@ export interface PlacedIndex {
   allNodes(id: string): FolderNodes
 }
 
-export function newRow(source: string, path: string): PlacedRow {
+export function newRow(source: string, path: string): DownloadedFileRow {
   return {
     source,
     path,
@@ -218,16 +218,16 @@ export const AWAITING_CONFIRMATION = 'held'
 export const LOST_IN_RESTORE_NOTE = 'restored'
 
 /** Whether the author lost the file when restoring a backup, so that it may exist only on this node. */
-export function isLostByAuthor({ note }: PlacedRow): boolean {
+export function isLostByAuthor({ note }: DownloadedFileRow): boolean {
   return note === LOST_IN_RESTORE_NOTE
 }
 
-export function isFolderRow({ source }: Pick<PlacedRow, 'source'>): boolean {
+export function isFolderRow({ source }: Pick<DownloadedFileRow, 'source'>): boolean {
   return source === '' || source.endsWith('/')
 }
 
 /** Whether the file came from a public source and is still in the author's version. */
-export function isPublicFile(row: PlacedRow): boolean {
+export function isPublicFile(row: DownloadedFileRow): boolean {
   const isPublic = row.origin === 'public' || row.origin === 'changed'
   return isPublic && row.written !== null && row.wanted !== null && !isFolderRow(row)
 }
@@ -238,7 +238,7 @@ export function isPrivateCopy({ origin = 'public' }: LocalCopy): boolean {
 }
 
 /** Returns the local path of the author's file. */
-export function savedPathOf({ savedAs, path }: PlacedRow): string {
+export function savedPathOf({ savedAs, path }: DownloadedFileRow): string {
   return savedAs ?? path
 }
 
@@ -248,7 +248,7 @@ export function pathKey(path: string): string {
 }
 
 /** A range of rows of one local copy. The object is replaced whenever a row in the range is added or changed. */
-export interface RowBlock {
+export interface RowRange {
   first: number
   last: number
 }
