@@ -15,7 +15,7 @@ export interface AllEntriesInit {
   self: PeerKey
   own: Entries
   others: Entries
-  /** The kept lists: the stored catalogs of group members, which stay searchable while those members are offline. */
+  /** The stored member catalogs, which stay searchable while their group members are offline. */
   kept?: Entries | undefined
   isBlocked?: (cid: string) => boolean
 }

@@ -18,7 +18,10 @@ export const CACHE_LIMITS: Readonly<CacheLimits> = {
   maxUncachedHeads: 512
 }
 
-/** Overhead charged per page, so that single-entry pages cannot fill the heap: a page's hashes and record take about 400 bytes. */
+/**
+ * The bytes charged against `maxBytes` for each page, so that single-entry pages cannot fill the heap. The charge limits the number
+ * of pages, but covers only part of the roughly 400 bytes of heap that a page's hashes and record take.
+ */
 export const PAGE_OVERHEAD_BYTES = 256
 /** The size of an encoded entry without its path and media type: cid, size, time, field tags and lengths. */
 const ENTRY_BYTES = 56

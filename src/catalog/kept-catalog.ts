@@ -1,6 +1,6 @@
 /**
- * The kept lists: the catalogs that a group member stores for the other members. Tracks which head applies, which pages are
- * missing, and which heads to forward. The caller verifies signatures. Rules: ../wire/SPEC.md, "Kept lists".
+ * The member catalogs: the catalogs that a group member stores for the other members. Tracks which head applies, which pages are
+ * missing, and which heads to forward. The caller verifies signatures. Rules: ../wire/SPEC.md, "Member catalogs".
  */
 import type { PeerKey } from '../base/ports.ts'
 import { tryOrUndefined } from '../base/try-or-undefined.ts'
@@ -84,7 +84,7 @@ export class KeptCatalog {
    * Handles a verified head.
    *
    * @param sender - a peer that has pages of this head
-   * @returns whether the newest or the kept head changed
+   * @returns whether the newest head or the head of the stored member catalog changed
    */
   onHead(signed: SignedHead, sender: PeerKey | undefined, now: number): boolean {
     const { provider, seq } = signed.head
@@ -109,7 +109,7 @@ export class KeptCatalog {
     for (const [each, { senders }] of this.#members) if ((provider ?? each) === each) senders.delete(peer)
   }
 
-  /** Yields a pending pull for each incomplete kept list that fits within the limits. */
+  /** Yields a pending pull for each incomplete member catalog that fits within the limits. */
   *pendingPulls(
     skip: (provider: PeerKey, senders: readonly PeerKey[]) => boolean = () => false
   ): Generator<PendingPull> {
@@ -163,7 +163,7 @@ export class KeptCatalog {
     )
   }
 
-  /** Whether the store's pages of a provider all belong to its kept head. */
+  /** Whether the store's pages of a provider all belong to the head of its member catalog. */
   hasConsistentPages(provider: PeerKey): boolean {
     return this.#member(provider)?.hashes !== undefined
   }
@@ -175,7 +175,7 @@ export class KeptCatalog {
     )
   }
 
-  /** Returns the state of a provider's kept list, or undefined if the provider has no catalog that members should store. */
+  /** Returns the state of a provider's member catalog, or undefined if the provider has no catalog that members should store. */
   stateOf(provider: PeerKey, now: number): KeptListState | undefined {
     const member = this.#member(provider)
     const head = member?.kept?.head
@@ -218,7 +218,7 @@ export class KeptCatalog {
   }
 
   /**
-   * Deletes expired kept lists, and those of former members.
+   * Deletes expired member catalogs, and those of former members.
    *
    * @param stored - the providers that have pages in the store
    */
@@ -275,7 +275,7 @@ export class KeptCatalog {
     return hashes?.filter(hash => !this.#store.hasPage(newest.head.provider, hash))
   }
 
-  /** Whether a kept list fits within the limits and on the disk. Other lists that are being pulled count at their full size. */
+  /** Whether a member catalog fits within the limits and on the disk. Other catalogs that are being pulled count at their full size. */
   #fits({ provider, files }: Head): boolean {
     const { limits = KEPT_LIMITS, hasSpace } = this.#init
     let entries = files

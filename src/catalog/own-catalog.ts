@@ -45,7 +45,7 @@ export interface OwnCatalogInit {
   ttlS: number
   /** `seq` of the last head that was ever published with this key, 0 for none. */
   lastSeq: number
-  /** Whether the node is in a group, whose members may store its catalog as a kept list. */
+  /** Whether the node is in a group, whose members may store its catalog as a member catalog. */
   isKept?: boolean | undefined
 }
 

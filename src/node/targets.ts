@@ -57,7 +57,7 @@ interface Nicknames {
 
 export interface TargetPorts {
   resolveFolder: Listings['resolve']
-  /** Returns the content at a path of an offline member, according to the member's kept file list. */
+  /** Returns the content at a path of an offline member, according to its stored member catalog. */
   keptListContent?(place: RemotePath): Promise<KeptContent | undefined>
   uniqueName?: PeerFolders['uniqueName']
   self: PeerKey
@@ -379,7 +379,7 @@ export class Targets {
     return { ...target, from: peer }
   }
 
-  /** Resolves a path from an offline member's kept file list. The member is queried again when it is back online. */
+  /** Resolves a path from an offline member's stored catalog. The member is queried again when it is back online. */
   async #fromKeptList(
     peer: PeerKey,
     path: string

@@ -68,7 +68,7 @@ export class BlockTable {
     return true
   }
 
-  /** Whether any partial source has a missing block. */
+  /** Whether any partial source has a block that this node lacks and has not requested. */
   get isAnyMissingAvailable(): boolean {
     return this.#copies?.some((copies, block) => copies > 0 && this.#status[block] === MISSING) === true
   }

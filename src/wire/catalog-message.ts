@@ -24,8 +24,8 @@ export interface HeadNotice {
 }
 
 /**
- * With `kept`, a message concerns the file lists that a group stores for its offline members (kept lists). `wantsKept` requests
- * the heads of all of them.
+ * With `kept`, a message concerns the file lists that a group stores for its offline members (member catalogs). `wantsKept`
+ * requests the heads of all of them.
  */
 export type CatalogMessage =
   /** Unsolicited: heads that are new to the sender. Has no response. `last` ends the first exchange on a link. */

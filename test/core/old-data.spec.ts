@@ -65,7 +65,7 @@ describe('A data folder left by a killed version 0.1.0 node', function () {
     ])
   })
 
-  it('keeps all values and wants', async () => {
+  it('keeps all values and saved searches', async () => {
     assert.deepEqual(await bob.values(), [
       { name: 'value', value: '12' },
       { name: 'value', value: '-3.5' },

@@ -19,7 +19,7 @@ const rowsOf = (count: number, prefix = ''): DownloadedFileRow[] =>
     wanted: { cid: `cid ${i}`, size: 10 }
   }))
 
-describe('The index of placed files', () => {
+describe('The index of downloaded files', () => {
   let folder: string
   let placed: SqliteDownloadedFileIndex
   const reopen = (onCorrupt?: (path: string) => void) => {

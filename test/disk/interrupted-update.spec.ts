@@ -47,7 +47,7 @@ describe('An update that follows a killed update', () => {
     assert.equal(placement.missingFiles()[0]?.target, join(root, name))
   }
 
-  it('replaces the conflict copy that was placed beside a concurrently saved file', async () => {
+  it('replaces the conflict copy that was created beside a concurrently saved file', async () => {
     leaveKilledUpdate({ a: 'v1' })
     const { record, copy, ports, row } = nextRun()
     const killed = new Placement(record, copy, ports, signal)
@@ -61,7 +61,7 @@ describe('An update that follows a killed update', () => {
   })
 
   for (const origin of ['public', 'local'] as const)
-    it(`moves a file that the killed update has placed, and keeps its ${origin} origin`, async () => {
+    it(`moves a file that the killed update has finalized, and keeps its ${origin} origin`, async () => {
       leaveKilledUpdate({ a: 'v2' })
       net.placed.write('copy', { copy: { origin } })
       const { record, copy, ports, row } = nextRun()

@@ -26,7 +26,7 @@ const JOURNAL = `${JSON.stringify([
   ['1:1:removed', null],
   ['1:1:journaled', file('journaled')]
 ])}\n`
-/** The JSON ledger files as version 0.4.0 leaves them after a crash. */
+/** The privacy ledger's JSON files as version 0.4.0 leaves them after a crash. */
 const JSON_LEDGER = {
   'private-files.json': JSON.stringify([file('listed'), file('removed')]),
   'private-files.json.journal': JOURNAL,
@@ -38,7 +38,7 @@ const JSON_LEDGER = {
   'witnesses/private-paths.json': '1'
 }
 
-describe('The database of the private ledger', () => {
+describe('The database of the privacy ledger', () => {
   let folder: TemporaryFolder
   let data: string
   let store: SqliteLedgerStore

@@ -114,7 +114,7 @@ describe('Private downloads in a share', () => {
     assert.deepEqual(net.shares.list(), [])
   })
 
-  it('stay withheld when the ledger is damaged, along with all new files, until the owner confirms', async () => {
+  it('stay withheld when the privacy ledger is damaged, along with all new files, until the owner confirms', async () => {
     await share()
     await writeFile(join(root, 'upload.part'), 'passport')
     await net.ledger.markPrivate(join(root, 'upload.part'), cidOf('passport'))

@@ -90,7 +90,7 @@ describe('Shares after a restart', () => {
       ])
     })
 
-  it('serve nothing before the scan if the private ledger is damaged', async () => {
+  it('serve nothing before the scan if the privacy ledger is damaged', async () => {
     const folder = await stoppedWith('s/a')
     await folder.write('data/private.db', 'this is no database'.repeat(300))
     assert.deepEqual((await servedAroundScan(folder, 's/a'))[0], { paths: [], isServed: false })

@@ -45,7 +45,7 @@ async function start(store: WantStore = new MemoryWantStore(), given: Partial<Wa
   return { wants, catalogue, events, fetched, clock }
 }
 
-describe('Wants', () => {
+describe('Saved searches', () => {
   it('are matched as entries arrive, once per provider and cid', async () => {
     const { wants, events, fetched } = await start()
     const { id } = await wants.add('summer ext:flac')
@@ -69,7 +69,7 @@ describe('Wants', () => {
     await wants.stop()
   })
 
-  it('fetch the matches of every want, even if more are queued than a single want retains', async () => {
+  it('fetch the matches of every saved search, even if more are queued than a single saved search retains', async () => {
     const { promise: released, resolve } = Promise.withResolvers<void>()
     const fetched = new Set<string>()
     const { wants } = await start(undefined, { fetch: cid => released.then(() => void fetched.add(cid)) })
@@ -219,7 +219,7 @@ describe('Wants', () => {
     assert.deepEqual((await start(store)).fetched, [])
   })
 
-  it('do not retry the downloads of a removed want', async () => {
+  it('do not retry the downloads of a removed saved search', async () => {
     const tried: string[] = []
     const fetch = async (cid: string) => {
       tried.push(cid)

@@ -259,7 +259,7 @@ describe('The download queue', function () {
     assert.equal(await get(ben, 'ana/Music/Old/Owls/Hits', '-o', `${net.path('ben/downloads')}/`), 'Hits')
   })
 
-  it('keeps folders apart after their downloads are removed from the list, and when a directory is reused', async () => {
+  it('saves same-named folders in separate directories, even after a download is removed from the list or a directory is reused', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana'), await net.start('ben')]
     await share(net, ana, 'Music', ['Larks/Hits/1.txt', 'Owls/Hits/2.txt', 'Wrens/Hits/3.txt'])

@@ -20,7 +20,7 @@ import { BlockGate, type Content, content, served, startGetter, startSeed } from
 import { failsWith } from './transfer-outcomes.ts'
 
 describe('a folder download', () => {
-  it('syncs the directory once, after all files are placed', async () => {
+  it('syncs the directory once, after all files are finalized', async () => {
     const sizes = [1_000, 2_000, 3_000_000]
     const files = Object.fromEntries(sizes.map((size, n) => [`${n + 1}.bin`, content(size, n)]))
     const folder = folderOf(files)
@@ -47,7 +47,7 @@ describe('a folder download', () => {
     assert.deepEqual(synced, [
       { path: join(getter.folder, 'files', folder.cid), names: ['1.bin', '2.bin', '3.bin'] }
     ])
-    // Small files are placed without being opened as part files.
+    // Small files are finalized without being opened as part files.
     assert.equal(opened.length, 1)
     await disk.stop()
   })
@@ -356,7 +356,7 @@ describe('a folder download', () => {
     assert.equal(getter.downloads.list()[0]?.state, 'downloading')
     afterLast.open()
     await getting
-    // The reader keeps working after the file has been placed.
+    // The reader keeps working after the file has been finalized.
     assert.ok(Buffer.from(await reading.read(0, signal)).equals(last.bytes.subarray(0, MIB)))
     reading.close()
     assert.equal(getter.downloads.list().length, 1)

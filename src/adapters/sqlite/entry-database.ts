@@ -61,7 +61,7 @@ const PATH_INDEX = 'create index entry_by_path on entry (owner, path, page, size
  */
 const CHECKPOINT_PAGES = 4_096
 /**
- * SQLite page cache sizes. The store of kept lists (the catalogs of other group members) is far larger than any cache, so it
+ * SQLite page cache sizes. The store of member catalogs (those of the other group members) is far larger than any cache, so it
  * relies on the operating system's cache.
  */
 const CACHE_KIB = { cached: 8_000, kept: 1_000 }

@@ -52,7 +52,7 @@ export interface LedgerState {
 }
 
 export class LedgerDatabase {
-  /** The ledger's state, which is stored with the next commit. */
+  /** The privacy ledger's state, which is stored with the next commit. */
   state: LedgerState = { commits: 0, revision: '', hasRecords: false, hasPaths: false }
   readonly #file: DatabaseFile
   /** Whether the file is locked only while in use. True in the outside node, whose ledger the main node reads, and after `close`. */

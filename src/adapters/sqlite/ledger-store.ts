@@ -1,5 +1,5 @@
 /**
- * The records of the private ledger, and the detection of their loss.
+ * The records of the privacy ledger, and the detection of their loss.
  */
 import { existsSync } from 'node:fs'
 import { sep } from 'node:path'
@@ -25,8 +25,8 @@ import { isBusy, isCorruptionError } from './database.ts'
 import { LedgerDatabase, type LedgerState } from './ledger-database.ts'
 
 /**
- * Retry limits for reading the ledger of the outside node (the temporary node for transfers outside a group), which locks it
- * while recording a download.
+ * Retry limits for reading the privacy ledger of the outside node (the temporary node for transfers outside a group), which locks
+ * it while recording a download.
  */
 const OUTSIDE_BUSY = { attempts: 1_200, ms: 50 }
 

@@ -36,7 +36,7 @@ export function storeFormat(folder: string, hasLedger?: true): Promise<void> {
 }
 
 /**
- * Whether `format.json` records a private ledger. Unlike a `LossMarker`, this flag survives a backup of only the JSON files.
+ * Whether `format.json` records a privacy ledger. Unlike a `LossMarker`, this flag survives a backup of only the JSON files.
  *
  * @throws NodeError `disk`
  */

@@ -1,5 +1,5 @@
 /**
- * The commands for wants (saved searches): `want add`, `want ls` and `want rm`.
+ * The commands for saved searches: `want add`, `want ls` and `want rm`.
  */
 
 import type { Command } from 'commander'
@@ -14,7 +14,7 @@ import { wantGapLine } from '../render/coverage.ts'
 import { escapeForTerminal } from '../render/safe-text.ts'
 import { table } from '../render/table.ts'
 
-/** The maximum number of matches shown for each want. */
+/** The maximum number of matches shown for each saved search. */
 const MAX_SHOWN_MATCHES = 3
 
 export function addWantCommands(program: Command, run: ActionRunner): void {

@@ -1,5 +1,6 @@
 /**
- * Parses typed durations, integers and percentages. Parsers for setting values are in `node/api/typed-values.ts`.
+ * Parses durations, integers and percentages that the user has entered. Parsers for setting values are in
+ * `node/api/typed-values.ts`.
  *
  * Every error names the field, the rejected value and a valid example.
  */

@@ -19,7 +19,7 @@ export function coverageLine(done: SearchDone, request: SearchQuery): string {
     )
   )
   const members = done.offlineMembers?.filter(({ peerId, list }) => list || !unreached.has(peerId)) ?? []
-  // Only a few offline members are named. Those whose kept file list is incomplete come first, and those without one last.
+  // Only a few offline members are named. Those whose stored member catalog is incomplete come first, and those without one last.
   const priority = ({ list }: (typeof members)[number]): number =>
     list === undefined ? 0 : list === 'whole' ? 1 : 2
   const peers = members.toSorted((a, b) => priority(b) - priority(a))

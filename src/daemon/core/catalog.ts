@@ -33,8 +33,8 @@ export interface CatalogParts extends Feature {
   store: AllEntries
   sync: CatalogSync
   /**
-   * The kept lists (the stored file lists of group members); undefined outside a group. Its `store` also includes the entries of
-   * offline members.
+   * The member catalogs (the stored file lists of group members); undefined outside a group. Its `store` also includes the entries
+   * of offline members.
    */
   kept: { library: KeptLibrary; store: AllEntries } | undefined
 }

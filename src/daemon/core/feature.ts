@@ -40,7 +40,7 @@ interface FeatureHooks {
   onOwnEntriesChanged(): void
   /** Called when entries of another provider are received. */
   onEntriesReceived(provider: PeerKey, entries: readonly Entry[]): void
-  /** Called when the kept file list of a group member changes. */
+  /** Called when a stored member catalog changes. */
   onKeptListChanged(provider: PeerKey): void
   /** Called with unsigned entries of a provider whose catalog is not cached. */
   onUnsignedEntries(provider: PeerKey, entries: readonly Entry[]): void

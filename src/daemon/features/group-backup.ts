@@ -484,7 +484,7 @@ export class GroupBackups {
     return new JsonShareStore(this.#pathOf('shares.json'), this.#files)
   }
 
-  /** Runs `use` on the opened ledger. The node must be stopped. Changes are durable when the promise resolves. */
+  /** Runs `use` on the opened privacy ledger. The node must be stopped. Changes are durable when the promise resolves. */
   async #withLedger<Result>(use: (store: SqliteLedgerStore) => Result): Promise<Result> {
     const store = ledgerStoreIn(this.#data, this.#files.onCorrupt)
     await using opened = new AsyncDisposableStack()

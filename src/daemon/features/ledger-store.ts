@@ -7,7 +7,7 @@ import { hadLedger, storeFormat } from '../../adapters/system/data-format.ts'
 import type { LedgerEvidence } from '../../node/share/privacy/ports.ts'
 import { dataPath } from '../../node/stored-state.ts'
 
-/** Creates the store for a data folder's private ledger. The caller must hold the folder's lock. */
+/** Creates the store for a data folder's privacy ledger. The caller must hold the folder's lock. */
 export function ledgerStoreIn(
   data: string,
   onCorrupt: (path: string, error: unknown) => void
@@ -23,8 +23,8 @@ export function ledgerStoreIn(
       await lossMarker.setExpectedBytes(commits)
       if (!isInFormatFile) await storeFormat(data, true)
       isInFormatFile = true
-      // Rewrite the marker file that identifies the original data folder, because earlier backups now lack a ledger commit. A
-      // copied data folder keeps its old marker until the user confirms the copy.
+      // Rewrite the marker file that identifies the original data folder, because earlier backups now lack a privacy ledger commit.
+      // A copied data folder keeps its old marker until the user confirms the copy.
       if (detectDataFolderCopy(data) === undefined) markOriginal(data)
     },
     detectCopy: () => detectDataFolderCopy(data),

@@ -45,7 +45,7 @@ export interface AnnouncementReceiverInit {
   isBlocked?: ((provider: PeerKey) => boolean) | undefined
   /**
    * Called for every verified head, before the catalog receives it.
-   * @param source - a peer that has the head's pages: its provider, or a peer that stores them in a kept list
+   * @param source - a peer that has the head's pages: its provider, or a peer that stores them in a member catalog
    * @returns false if the cache must ignore the head
    */
   onVerified?: ((signed: SignedHead, from: PeerKey, source: PeerKey | undefined) => boolean) | undefined

@@ -22,7 +22,7 @@ export interface CatalogResponderInit {
   self: PeerKey
   own: OwnCatalog
   known: KnownCatalog
-  /** The members' kept lists; undefined outside a group. */
+  /** The stored member catalogs; undefined outside a group. */
   kept?: KeptCatalog | undefined
   clock: Clock
 }

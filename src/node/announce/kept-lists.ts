@@ -1,5 +1,5 @@
 /**
- * Synchronises the kept lists of a group's members with the neighbours, and stores their heads.
+ * Synchronises a group's member catalogs with the neighbours, and stores their heads.
  */
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import type { Clock, PeerKey } from '../../base/ports.ts'
@@ -63,7 +63,7 @@ export class KeptLists {
   readonly #saving: DelayedTask
   readonly #pushing: DelayedTask
   readonly #keepers = new Map<PeerKey, Keeper>()
-  /** Neighbours whose kept heads have not been requested yet. */
+  /** Neighbours that have not been asked for the heads of their stored member catalogs yet. */
   readonly #unrequested = new Set<PeerKey>()
   /** Providers whose heads have arrived before their device records. */
   readonly #early = new Set<PeerKey>()
@@ -143,7 +143,10 @@ export class KeptLists {
     if (this.catalog.head(provider) !== undefined) this.#pulls.wake(provider)
   }
 
-  /** Called when a peer has sent kept heads. @param wantsAll - whether the peer has requested all of this node's kept heads */
+  /**
+   * Called when a peer has sent the heads of member catalogs.
+   * @param wantsAll - whether the peer has requested the heads of all member catalogs that this node stores
+   */
   onKeptHeadsReceived(peer: PeerKey, wantsAll: boolean): void {
     if (!wantsAll && this.#keepers.has(peer)) return
     this.#keepers.set(peer, { version: undefined, isBusy: false })

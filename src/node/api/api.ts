@@ -227,7 +227,7 @@ export interface AskOptions {
   terminal?: string | undefined
   /** Makes `search` and `browse` omit restricted shares. */
   publicOnly?: boolean | undefined
-  /** Makes `browse` use the kept list of an offline group member. */
+  /** Makes `browse` use the stored member catalog of an offline group member. */
   offline?: boolean | undefined
 }
 

@@ -151,7 +151,7 @@ export interface ProviderLookup {
 export interface PlaceResult {
   path: string
   placed: boolean
-  /** For an update, the file stamp (see `TargetStats.stamp`) at the time the file was placed. */
+  /** For an update, the file stamp (see `TargetStats.stamp`) at the time the file was finalized. */
   stamp?: string | undefined
 }
 
@@ -275,7 +275,7 @@ export interface PartFiles {
     size?: number
     key?: Uint8Array | undefined
   }): Promise<PartFile>
-  /** Starts the write thread ahead of the first small files, because starting it takes as long as placing a hundred of them. */
+  /** Starts the write thread ahead of the first small files, because starting it takes as long as finalizing a hundred of them. */
   prepareForSmallFiles(): void
   /**
    * Writes complete small files to their final paths in one batch, which is much cheaper than separate calls. The caller makes
@@ -364,7 +364,7 @@ export type DownloadResult = DownloadedFile | DownloadedFolder
  *
  * - `have`: the bitmap of verified blocks, as produced by `Bitset.toBytes`
  * - `hashes`: the concatenated hashes of all blocks, from which later runs rebuild the manifest
- * - the rest: legacy lists, which are read once to populate the index of placed files
+ * - the rest: legacy lists, which are read once to populate the index of downloaded files
  */
 export type DownloadData = 'have' | 'hashes' | 'files' | 'fetched' | 'inherited' | 'nodes'
 
@@ -430,7 +430,7 @@ export interface SourcePorts extends TransferPorts {
   onChange(): void
 }
 
-/** A download in the user's list whose placed files may be reshared. */
+/** A download in the user's list whose saved files may be reshared. */
 export interface ResharedDownload {
   path: string
   /** The name that the author gave the file or folder. */
@@ -459,8 +459,8 @@ export interface DownloadsOptions extends TransferPorts {
   remotePaths?: {
     resolve(remotePath: RemotePath, signal: AbortSignal): Promise<DownloadTarget>
     /**
-     * Returns an offline member's folder from its kept list: the folder's nodes, and the cids and total size of its files. Sends
-     * no requests.
+     * Returns an offline member's folder from its stored member catalog: the folder's nodes, and the cids and total size of its
+     * files. Sends no requests.
      */
     keptFolder?(
       remotePath: RemotePath

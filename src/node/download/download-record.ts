@@ -242,7 +242,7 @@ export function exceedsOffer({ offer, isFolder, size }: DownloadRecord, bytesDon
   return offer !== undefined && Math.max(bytesDone, isFolder ? 0 : (size ?? 0)) > offer.size
 }
 
-/** Whether the private ledger records the download's files. */
+/** Whether the privacy ledger records the download's files. */
 export function isReceivedPrivately({ finish, recovery }: DownloadRecord): boolean {
   return finish !== 'hold' && recovery?.isPrivate !== false
 }

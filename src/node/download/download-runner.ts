@@ -84,7 +84,7 @@ export class DownloadRunner {
     this.stopped.addEventListener('abort', cancelTimer)
   }
 
-  /** Removes a download and its part files. Files that it has already placed are kept. */
+  /** Removes a download and its part files. Files that it has already finalized are kept. */
   async cancel(item: DownloadItem): Promise<void> {
     const { ledger, placed, onError } = this.#options
     const { record } = item

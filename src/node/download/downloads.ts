@@ -416,7 +416,7 @@ export class Downloads implements BlockSource, PieceLogSource {
   async #endWithoutReaders(item: DownloadItem): Promise<void> {
     const { record, job, bytesDone } = item
     const isKept = item.restoreUserOwnership()
-    // A file that has all its bytes only needs to be placed, so its run continues.
+    // A file that has all its bytes only needs to be finalized, so its run continues.
     if (job !== undefined && bytesDone > 0 && bytesDone === record.size) return
     await (bytesDone === 0 && !isKept ? this.cancel(record.id) : this.pause(record.id))
   }

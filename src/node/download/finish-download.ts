@@ -1,5 +1,5 @@
 /**
- * Finishes a download whose run has placed its files: records the files, and reshares them.
+ * Finishes a download whose run has finalized its files: records the files, and reshares them.
  */
 
 import { dirname } from 'node:path'
@@ -20,7 +20,7 @@ export async function finishDownload(
   const { files, clock } = ports
   const [{ record }, { result, placement }] = [item, finished]
   if (!('files' in result) && result.outcome === 'written') await files.syncFolder(dirname(result.path))
-  // The ledger is updated before the index, because a file that the index has recorded is not part of a later run's result.
+  // The privacy ledger is updated before the index, because a file that the index has recorded is not part of a later run's result.
   if (isReceivedPrivately(record))
     await ports.ledger?.finishDownload(record, await savedFilesOf(record, result, files, halted))
   await placement.saveToIndex()

@@ -54,7 +54,7 @@ export async function savedFilesOf(
   return [{ path, cid: (plain ?? manifest).root }]
 }
 
-/** Returns the files that an unfinished download may have placed. */
+/** Returns the files that an unfinished download may have finalized. */
 export function filesSavedSoFar(
   { id, copy: copyId = id }: DownloadRecord,
   placed: DownloadedFileIndex

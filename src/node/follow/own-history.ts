@@ -14,7 +14,7 @@ export interface ShareHistory {
 }
 
 export interface SavedHistory {
-  /** The last sequence number used by a version without a history. */
+  /** The last folder version number used by p2pnode releases up to 0.3.0, which stored no history. 0 if there is none. */
   firstRunSeq: number
   shares: ShareHistory[]
 }

@@ -1,5 +1,5 @@
 /**
- * Reads the kept lists of a group's offline members: searches them, and lists their folders.
+ * Reads the stored catalogs of a group's offline members (member catalogs): searches them, and lists their folders.
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type {
@@ -15,7 +15,7 @@ import type { Entry } from '../../wire/entry.ts'
 import type { FolderPage, FolderPageItem, FolderRequest } from '../../wire/list-message.ts'
 import { FOLDER_MIME } from './folder-pages.ts'
 
-/** A placeholder share id, because kept lists do not contain share ids. */
+/** A placeholder share id, because member catalogs do not contain share ids. */
 const SHARE = 'kept'
 /** The number of files read per batch. */
 const BATCH_FILES = 1_000
@@ -36,7 +36,7 @@ export class KeptLibrary {
     this.#ports = ports
   }
 
-  /** Returns the state of a peer's kept list. Undefined unless the peer is offline and has a list that it wants kept. */
+  /** Returns the state of a peer's member catalog. Undefined unless the peer is offline and has a catalog that members should store. */
   stateOf(peer: PeerKey): KeptListState | undefined {
     const { catalog, isOffline, clock } = this.#ports
     const state = catalog.stateOf(peer, clock.now())
@@ -57,7 +57,7 @@ export class KeptLibrary {
     return this.#shownWith(cid).filter(({ provider }) => this.#ports.isOffline(provider))
   }
 
-  /** Returns the kept entries with this cid from online members, whose lists may be too large for the catalog cache. */
+  /** Returns the entries with this cid in the stored catalogs of online members, which may be too large for the catalog cache. */
   onlineEntries(cid: string): ProviderEntry[] {
     return this.#shownWith(cid).filter(({ provider }) => !this.#ports.isOffline(provider))
   }
@@ -68,7 +68,7 @@ export class KeptLibrary {
     return catalog.hasConsistentPages(provider) && isOffline(provider) ? store.count(provider) : 0
   }
 
-  /** Returns the number of a peer's kept entries, excluding folders. */
+  /** Returns the number of entries in a peer's member catalog, excluding folders. */
   fileCountOf(peer: PeerKey): number {
     return this.count(peer) && this.count(peer) - this.#ports.store.foldersBetween(peer, '', END).length
   }

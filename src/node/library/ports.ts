@@ -29,7 +29,7 @@ export interface Section extends SectionKey {
   memo: string | undefined
 }
 
-/** The reason why the private ledger prevents a file from being published. */
+/** The reason why the privacy ledger prevents a file from being published. */
 export type WithholdReason = 'private' | 'damaged' | 'restored'
 
 export interface NewRow {

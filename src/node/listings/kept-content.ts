@@ -1,5 +1,5 @@
 /**
- * Resolves a path of an offline member to the content to download, using the member's kept list.
+ * Resolves a path of an offline member to the content to download, using its stored member catalog.
  */
 import { setImmediate as yieldTurn } from 'node:timers/promises'
 import type { PeerKey } from '../../base/ports.ts'

@@ -50,7 +50,7 @@ export interface PeerFoldersPorts {
   clock: Clock
   self: PeerKey
   ownPage(request: FolderRequest): FolderPage
-  /** Returns a peer's kept list. Undefined unless the peer is an offline member of the group and this node stores its list. */
+  /** Returns a peer's member catalog. Undefined unless the peer is an offline member of the group and this node stores its catalog. */
   keptListOf?(peer: PeerKey): { owner: OfflineMember; page(request: FolderRequest): FolderPage } | undefined
   /** Dials the peer if necessary, and keeps that connection open. @throws NodeError `unreachable` */
   connect(peer: PeerKey, signal: AbortSignal): Promise<AsyncDisposable | undefined>
@@ -73,7 +73,7 @@ export class PeerFolders {
     this.#ports = ports
   }
 
-  /** Returns the offline member if a request with these options is served from its kept list, and otherwise undefined. */
+  /** Returns the offline member if a request with these options is served from its stored member catalog, and otherwise undefined. */
   offlineOwner(peer: PeerKey, options: AskOptions): OfflineMember | undefined {
     return options.offline ? this.#ports.keptListOf?.(peer)?.owner : undefined
   }

@@ -132,7 +132,7 @@ export interface DownloadedFileRow {
   wanted: { cid: string; size: number } | null
   /** The content that was last written to disk. */
   written: WrittenContent | null
-  /** The cid of a file that is being placed, and may already have replaced `written`. */
+  /** The cid of a file that is being finalized, and may already have replaced `written`. */
   placing: string | null
   origin: FileOrigin
   /** Whether the file existed before the download, in which case it is never replaced or removed. */

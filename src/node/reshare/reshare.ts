@@ -1,5 +1,5 @@
 /**
- * Reshares a downloaded file or folder, or a tree of downloads. It serves each placed file that came from a public source, for as
+ * Reshares a downloaded file or folder, or a tree of downloads. It serves each saved file that came from a public source, for as
  * long as the file is intact.
  */
 
@@ -281,7 +281,7 @@ export class Reshare implements ActiveShare, CopyObserver {
     if (paths.has('')) await this.entries.onScanned(new Map())
     this.#check = undefined
     this.#files.clearErrors(paths)
-    // Another download may have placed its own file at that path.
+    // Another download may have saved its own file at that path.
     for (const error of check.errors)
       if (error.message !== CHANGED) this.#files.addError(error)
       else if (this.entries.row(error.path) === undefined)

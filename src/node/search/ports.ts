@@ -1,5 +1,5 @@
 /**
- * The network and storage ports for searches and the want list (saved searches).
+ * The network and storage ports for searches and saved searches.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import type {
@@ -55,7 +55,7 @@ export interface ProviderCheck {
   has(peer: PeerKey, cid: string, signal: AbortSignal): Promise<boolean | null>
 }
 
-/** A want in the form that is stored across restarts. */
+/** A saved search in the form that is stored across restarts. */
 export interface SavedWant extends Omit<Want, 'count' | 'gaps'> {
   /** Cids that were fetched, or that the user cancelled, so that each is fetched once. */
   fetched: string[]

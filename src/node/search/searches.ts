@@ -67,7 +67,7 @@ export interface SearchesOptions extends Pick<SearchResponderPorts, 'folderPage'
   nickname: string
   nicknameOf(peer: PeerKey): string | undefined
   store: Pick<EntryStore, 'search' | 'count' | 'byCid'>
-  /** The kept lists of offline members, and a store that combines them with `store`. Only this node's own searches read them. */
+  /** The stored catalogs of offline members, and a store that combines them with `store`. Only this node's own searches read them. */
   kept?:
     | { library: Pick<KeptLibrary, 'providers' | 'fileCountOf'>; store: SearchesOptions['store'] }
     | undefined
@@ -119,9 +119,9 @@ interface Search extends Omit<InternalSearchOptions, 'signal'> {
   checked: CheckedSearch
   progress: SearchProgress
   local: Pick<StoreSearch, 'find'> & Partial<Pick<UnlistedMatches, 'start'>>
-  /** Set if the search also reads the kept lists of offline members. */
+  /** Set if the search also reads the stored catalogs of offline members. */
   kept: SearchesOptions['kept']
-  /** Set if the search reads only this member's kept list, which it treats as this node's own. */
+  /** Set if the search reads only this member's stored catalog, which it treats as this node's own. */
   keptFrom?: PeerKey
   /** Whether the search is for a restricted cid, which only the providers of restricted shares may see. */
   isPrivate: boolean
@@ -369,7 +369,7 @@ export class Searches {
     }
   }
 
-  /** Adds the offline members whose kept lists the search has read to its coverage. */
+  /** Adds the offline members whose stored catalogs the search has read to its coverage. */
   #withKept(
     { kept, checked: { options } }: Search,
     coverage: SearchDone['coverage']

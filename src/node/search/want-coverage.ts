@@ -1,6 +1,6 @@
 /**
- * Keeps wants (saved searches) up to date with the providers that the catalog cache does not cover, and reports the providers
- * that a want has not been matched against.
+ * Keeps saved searches up to date with the providers that the catalog cache does not cover, and reports the providers
+ * that a saved search has not been matched against.
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { KnownProvider } from '../../catalog/index.ts'

@@ -1,5 +1,5 @@
 /**
- * Downloads the matches of wants (saved searches), a few at a time, and retries failed downloads later.
+ * Downloads the matches of saved searches, a few at a time, and retries failed downloads later.
  */
 
 import type { Clock } from '../../base/ports.ts'
@@ -12,7 +12,7 @@ import { NodeError } from '../api/errors.ts'
  * guess.
  */
 export const MAX_FETCHES = 16
-/** The queue length at which cids that no want lists any more are dropped. */
+/** The queue length at which cids that no saved search lists any more are dropped. */
 const PRUNE_FROM = 2_000
 /** The delay before a failed download is retried, in ms. It is retried sooner if another provider announces the cid. */
 export const RETRY_MS = 60 * 60_000

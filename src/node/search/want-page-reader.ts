@@ -1,5 +1,5 @@
 /**
- * Matches wants (saved searches) against uncached providers without revealing the queries. It reads the catalog pages of uncached
+ * Matches saved searches against uncached providers without revealing the queries. It reads the catalog pages of uncached
  * neighbours, retaining only the page hashes, and has other providers confirm the entries that their announcements hint at.
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
@@ -13,7 +13,7 @@ import type { ProviderQueries } from './provider-queries.ts'
 /** The maximum delay between two reads of one provider, in ms. A large provider announces no more often than this. */
 const MAX_READ_DELAY_MS = 10_000
 /**
- * The maximum number of unconfirmed cids across all providers. Further hints are ignored; the wants report a gap for these
+ * The maximum number of unconfirmed cids across all providers. Further hints are ignored; the saved searches report a gap for these
  * providers anyway.
  */
 const MAX_HINTS = 1_000
@@ -71,7 +71,7 @@ export class WantPageReader {
       if (this.canRead(provider) && !this.hasRead(provider)) this.#reading.request(provider.peer)
   }
 
-  /** Forgets which pages were read, because a new want has not been matched against any of them. */
+  /** Forgets which pages were read, because a new saved search has not been matched against any of them. */
   reset(): void {
     this.#read = new Map()
   }

@@ -1,5 +1,5 @@
 /**
- * Runs searches for the wants (saved searches) that may use the network: once network-wide, and then at each uncached provider
+ * Runs the saved searches that may use the network: once network-wide, and then at each uncached provider
  * that appears or changes.
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
@@ -11,7 +11,7 @@ import type { SavedWant } from './ports.ts'
 import type { Searches } from './searches.ts'
 import { MAX_MATCHES } from './wants.ts'
 
-/** The minimum interval between two requests for one want to one provider, in ms. */
+/** The minimum interval between two requests for one saved search to one provider, in ms. */
 const REQUERY_INTERVAL_MS = 60_000
 const MAX_RUNNING = 4
 
@@ -31,7 +31,7 @@ interface LastQuery {
 
 export class WantSearches {
   readonly #ports: WantSearchesPorts
-  /** The search state by want id. `running` settles when the want's search ends. */
+  /** The state of each saved search, by id. `running` settles when its current run ends. */
   readonly #wants = new Map<string, { asked: Map<PeerKey, LastQuery>; running: Promise<void> | undefined }>()
   readonly #lanes = new KeyedTaskQueue<'all'>(MAX_RUNNING)
   readonly #stopping = new AbortController()
@@ -46,15 +46,15 @@ export class WantSearches {
   }
 
   /**
-   * Returns undefined if the want has been matched against the provider's current files. A provider that is still queued counts
-   * as `busy`.
+   * Returns undefined if the saved search has been matched against the provider's current files. A provider that is still queued
+   * counts as `busy`.
    */
   gapOf({ id }: SavedWant, { peer, seq }: KnownProvider): GapReason | undefined {
     const asked = this.#wants.get(id)?.asked.get(peer)
     return asked?.seq === seq ? asked.gap : 'busy'
   }
 
-  /** Starts the searches that are due. @param wants - all wants that have `network` */
+  /** Starts the searches that are due. @param wants - all saved searches that have `network` */
   update(wants: readonly SavedWant[], uncached: readonly KnownProvider[]): void {
     const now = this.#ports.clock.steadyNow()
     const peers = new Set(uncached.map(({ peer }) => peer))
@@ -73,7 +73,7 @@ export class WantSearches {
     }
   }
 
-  /** Runs the first search for a newly added want. Never rejects. */
+  /** Runs a newly added saved search for the first time. Never rejects. */
   async searchNow(want: SavedWant): Promise<void> {
     await (this.#wants.get(want.id)?.running ?? this.#start(want, undefined, false))
   }
@@ -115,7 +115,7 @@ export class WantSearches {
     })) {
       if (event.type !== 'done') onHit(want, event)
       else {
-        // A full page has as many matches as a want retains, and the want reports that gap itself.
+        // A full page has as many matches as a saved search retains, and the saved search reports that gap itself.
         const gaps = event.hits === MAX_MATCHES ? [] : event.gaps
         // A gap lists only its first few providers, so any unlisted provider may be affected too.
         const gapOf = (peer: PeerKey) =>

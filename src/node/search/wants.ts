@@ -1,6 +1,6 @@
 /**
- * The want list: saved queries that are matched against other nodes' entries as they arrive. A query leaves this node only if its
- * want has `network`.
+ * The saved searches: queries that are matched against other nodes' entries as they arrive. A query leaves this node only if its
+ * saved search has `network`.
  */
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import {
@@ -23,16 +23,16 @@ import type { SavedWant, WantStore } from './ports.ts'
 import { WantFetches } from './want-fetches.ts'
 
 export const MAX_WANTS = 256
-/** The maximum number of matches that a want retains. The oldest is evicted first. */
+/** The maximum number of matches that a saved search retains. The oldest is evicted first. */
 export const MAX_MATCHES = 1_000
 /** The delay after a match before saving, in ms, so that matches are written in batches. */
 const SAVE_MS = 1_000
 
 export interface WantPorts {
   store: WantStore
-  /** Returns the already known matches from other providers. Called when a want is added. */
+  /** Returns the already known matches from other providers. Called when a saved search is added. */
   search(query: ParsedQuery, limit: number): Promise<ProviderEntry[]>
-  /** Returns the providers whose entries a want may not have been matched against. */
+  /** Returns the providers whose entries a saved search may not have been matched against. */
   gapsOf?(want: SavedWant): Gap[]
   self: PeerKey
   clock: Clock
@@ -59,11 +59,11 @@ interface Item {
 export class Wants {
   readonly #ports: WantPorts
   readonly #items = new Map<string, Item>()
-  /** The wants whose queries this version cannot parse. They are preserved for the version that saved them. */
+  /** The saved searches whose queries this version cannot parse. They are preserved for the version that saved them. */
   readonly #unparsed: SavedWant[] = []
   /**
-   * The wants indexed by a word that a match must contain, so that most entries need no comparison. Wants without such a word are
-   * under ''.
+   * The saved searches, indexed by a word that a match must contain, so that most entries need no comparison. Those without such a
+   * word are under ''.
    */
   readonly #byWord = new Map<string, Set<Item>>()
   readonly #fetches: WantFetches
@@ -82,7 +82,7 @@ export class Wants {
     })
   }
 
-  /** Loads the wants, and requeues the matches that were not downloaded in earlier runs. */
+  /** Loads the saved searches, and requeues the matches that were not downloaded in earlier runs. */
   async start(): Promise<void> {
     for (const saved of await this.#ports.store.load()) {
       try {
@@ -119,7 +119,7 @@ export class Wants {
     return [...this.#items.values()].map(({ saved }) => saved)
   }
 
-  /** @throws NodeError `bad-input` for an invalid query; `conflict` for a duplicate or too many wants; `disk` */
+  /** @throws NodeError `bad-input` for an invalid query; `conflict` for a duplicate or too many saved searches; `disk` */
   async add(text: string, options: WantOptions = {}, account?: string): Promise<Want> {
     checkQueryText('text', text)
     const query = this.#parse(text)
@@ -190,12 +190,12 @@ export class Wants {
       for (const item of this.#newlyMatching(provider, entry)) this.#match(item, provider, entry)
   }
 
-  /** Whether `onEntries` would record the entry as a new match of some want. */
+  /** Whether `onEntries` would record the entry as a new match of some saved search. */
   isNewMatch(provider: PeerKey, entry: ListedEntry): boolean {
     return this.#items.size > 0 && this.#newlyMatching(provider, entry).length > 0
   }
 
-  /** Records a file that a want's own search has found. */
+  /** Records a file that a saved search has found by querying the network. */
   onFound(id: string, provider: PeerKey, entry: Omit<ListedEntry, 'modified'>): void {
     const item = this.#items.get(id)
     if (item !== undefined && provider !== this.#ports.self) this.#match(item, provider, entry)
@@ -207,7 +207,7 @@ export class Wants {
     ])
     return candidates.filter(({ known, query, saved }) => {
       if (known.has(pair(provider, entry.cid))) return false
-      // `newer:` is relative to the current time, not to when the want was saved.
+      // `newer:` is relative to the current time, not to when the search was saved.
       return matches(Number.isFinite(query.newerThan) ? this.#parse(saved.text) : query, entry)
     })
   }
@@ -237,7 +237,7 @@ export class Wants {
     this.#fetches.add(match.cid)
   }
 
-  /** Returns the wants that still need a cid to be downloaded. */
+  /** Returns the saved searches that still need a cid to be downloaded. */
   #wanting(cid: string): SavedWant[] {
     return [...this.#items.values()]
       .map(({ saved }) => saved)
@@ -305,7 +305,7 @@ export class Wants {
 }
 
 /**
- * Whether the shared folder that contains a file also matches the want. A folder is announced only after all its files are
+ * Whether the shared folder that contains a file also matches the saved search. A folder is announced only after all its files are
  * hashed, so it is matched by name, assuming the largest size and the latest date.
  */
 function isInWantedFolder({ path }: WantMatch, query: ParsedQuery): boolean {

@@ -1,5 +1,5 @@
 /**
- * One share and its state. Files pass through a pipeline: scan -> hashing -> classification by the private ledger -> index rows.
+ * One share and its state. Files pass through a pipeline: scan -> hashing -> classification by the privacy ledger -> index rows.
  *
  *   scanning ──all hashed──▶ ready ──change──▶ scanning
  *       └────────root missing──┴──▶ paused ──root back──▶ scanning
@@ -158,7 +158,7 @@ export class ShareSync implements ActiveShare {
     if (nodes !== undefined) this.entries.announceFolders()
   }
 
-  /** Classifies a file of the share with the private ledger. */
+  /** Classifies a file of the share with the privacy ledger. */
   classify(path: string, file: FileMetadata, cid: string, since?: number | null): PrivacyVerdict {
     const { saved, published } = this
     const { ledger, destinations } = this.#ports
@@ -202,7 +202,7 @@ export class ShareSync implements ActiveShare {
     ]
   }
 
-  /** Rescans the share if it may have withheld files, so that the ledger classifies them again. */
+  /** Rescans the share if it may have withheld files, so that the privacy ledger classifies them again. */
   reclassifyWithheld(): void {
     if (this.entries.rows.isBusy || this.#files.withheldRowsAt('').some(() => true)) this.onFilesChanged()
   }
@@ -230,7 +230,7 @@ export class ShareSync implements ActiveShare {
   }
 
   view(): Share {
-    // The rows may have been classified as public or private by a private ledger that has since been lost.
+    // The rows may have been classified as public or private by a privacy ledger that has since been lost.
     const ledgerGap = this.#wasIdle ? undefined : this.#ports.ledger.gapFor(this.saved)
     const files = this.#files.view(this.#state(), ledgerGap)
     const { notes } = this.#scan

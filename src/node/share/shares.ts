@@ -163,7 +163,7 @@ export class Shares {
     const unconfirmed = this.#userShares().flatMap((sync): Problem[] => {
       const { id, path, doubt: own } = sync.saved
       const doubt = this.#ledgerGapIn(sync)
-      // The ledger reports its own gap in a separate warning.
+      // The privacy ledger reports its own gap in a separate warning.
       if (!doubt || (!own && (this.#ledger.gap || sync.unconfirmedPaths().length === 0))) return []
       const { reason, message } = withheldError(id, doubt)
       return [{ reason, message: `${path}: ${message}` }]

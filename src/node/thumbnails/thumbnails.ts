@@ -141,7 +141,7 @@ export class Thumbnails {
     return received
   }
 
-  /** Returns a view of this node's shares, a download or a kept list. Only files that exist locally can be opened. */
+  /** Returns a view of this node's shares, a download or a stored member catalog. Only files that exist locally can be opened. */
   #localView(location: string, { signal, publicOnly }: AskOptions): RequesterView {
     const { self, listings, peerFolders, downloaded, holdings } = this.#ports
     return {

@@ -219,7 +219,7 @@ export async function fetchApi(
   name: OperationName,
   { body, signal, headers, ...parts }: AnyCall = {}
 ): Promise<Response> {
-  // Any listing may belong to an offline member, so always allow kept lists.
+  // Any listing may belong to an offline member, so always allow stored member catalogs.
   if (name === 'GET /listing') parts.query = { ...parts.query, offline: true }
   const response = await fetch(absoluteUrl(`/api/v1${operationUrl(name, parts)}`), {
     method: splitOperation(name)[0],

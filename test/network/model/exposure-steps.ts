@@ -101,7 +101,7 @@ export class ExposureSteps {
   }
 
   /**
-   * The receiver loses its private ledger, and confirms its shares right after starting. The confirmation must list every private
+   * The receiver loses its privacy ledger, and confirms its shares right after starting. The confirmation must list every private
    * file that it publishes.
    */
   async confirmEarly(use: (typeof USES)[number]): Promise<void> {

@@ -20,7 +20,7 @@ describe('commands for peers and the node', () => {
     assert.match(lines[1] as string, /^ana~zBHj +neighbour +lan .* to \/ip4\/192\.168\.1\.5\/tcp\/4801$/)
   })
 
-  it('want without a subcommand lists the saved wants', async () => {
+  it('want without a subcommand lists the saved searches', async () => {
     await cli.command('want add summer')
     assert.match((await cli.command('want')).out, /^ID +MATCHES +GET +WORDS\n.* summer\n/)
   })

@@ -7,7 +7,7 @@ import { anEntry, aPeer, CID, PEER } from '../../support/api-samples.ts'
 import { type CliNode, startCliNode } from '../../support/cli-node.ts'
 import type { FakeNode } from '../../support/fake-node.ts'
 
-describe('commands for shares and wants', () => {
+describe('commands for shares and saved searches', () => {
   let cli: CliNode
   let node: FakeNode
   let data: string

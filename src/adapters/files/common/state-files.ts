@@ -1,6 +1,6 @@
 /**
- * Node state stored in small JSON files: the node's values for aggregate queries, its wants, the result rows of its last search,
- * and the sequence number of its last catalog head.
+ * Node state stored in small JSON files: the node's values for aggregate queries, its saved searches, the result rows of its last
+ * search, and the sequence number of its last catalog head.
  */
 
 import { mkdir, readFile, writeFile } from 'node:fs/promises'

@@ -121,7 +121,7 @@ function writeBlock({ fd, path, position, bytes, digest, key }: BlockToWrite): b
   }
 }
 
-/** Places a batch of files. All are written before the first is synced, so that the file system can flush them together. */
+/** Finalizes a batch of files. All are written before the first is synced, so that the file system can flush them together. */
 async function placeAll(files: readonly FileToPlace[]): Promise<BatchResponse> {
   const fault = freeSpaceFaultFor(files)
   if (fault !== undefined) return { results: files.map(() => ({ fault })), unmarked: [] }
@@ -135,7 +135,7 @@ async function placeAll(files: readonly FileToPlace[]): Promise<BatchResponse> {
   const failures = await Promise.all(
     written.map((step, i) => ('fault' in step ? undefined : sync(step.value, files[i]!)))
   )
-  // Place the files concurrently, so that the waits for files that are open elsewhere overlap.
+  // Finalize the files concurrently, so that the waits for files that are open elsewhere overlap.
   const results = await Promise.all(files.map((file, i) => place(file, written[i]!, failures[i])))
   return { results, unmarked }
 }
@@ -179,7 +179,7 @@ function freeSpaceFaultFor(files: readonly FileToPlace[]): NodeFault | undefined
 
 export type StepResult<T> = { value: T } | FaultResponse
 
-/** Converts an error to a fault, so that one failing file does not prevent the others from being placed. */
+/** Converts an error to a fault, so that one failing file does not prevent the others from being finalized. */
 function attempt<T>(file: FileToPlace, work: () => T): StepResult<T> {
   try {
     return { value: work() }

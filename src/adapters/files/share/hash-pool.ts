@@ -28,7 +28,10 @@ const THROTTLE_MS = 500
  * streaming a film takes hours.
  */
 const PAUSE_FACTOR = 9
-/** Batches below this size cause no pause, so that a file that was just saved becomes searchable immediately. */
+/**
+ * While hashing is throttled, a hashing thread pauses only after a batch of at least this size, so that a small file that was just
+ * saved becomes searchable immediately.
+ */
 const MIN_PAUSING_BYTES = 8 * BLOCK_BYTES
 const SMALL_FILE_BYTES = 64 * 1_024
 const STOPPING_ERROR = new Error('the node is stopping')

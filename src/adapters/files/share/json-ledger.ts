@@ -1,5 +1,5 @@
 /**
- * Reads the private ledger (the record of privately received files) of versions up to 0.4.0: `private-files.json`,
+ * Reads the privacy ledger (the record of privately received files) of versions up to 0.4.0: `private-files.json`,
  * `private-paths.json`, their journals and loss markers, and the marker of missing records. Reading does not modify any file.
  */
 import { existsSync, readFileSync, rmSync, statSync } from 'node:fs'
@@ -75,7 +75,7 @@ export class JsonLedger implements LegacyLedger {
   }
 
   /**
-   * Returns the ledger's files in deletion order. A list precedes its journal, because without the journal it would restore
+   * Returns the privacy ledger's files in deletion order. A list precedes its journal, because without the journal it would restore
    * removed records.
    */
   #parts(): string[] {

@@ -1,9 +1,9 @@
 /**
- * Detects a twin: another running process with this node's key.
+ * Detects a duplicate identity: another running process with this node's key.
  *
  * A peer that has several connections from one PeerId sends a notice on each of them. A node then sends a fresh nonce, which the
- * peer forwards on the other connections. A node signs any nonce but its own, so a signature can come only from a twin that is
- * running now.
+ * peer forwards on the other connections. A node signs any nonce but its own, so a signature can come only from another node with
+ * the same identity that is running now.
  */
 
 import { randomBytes } from 'node:crypto'
@@ -36,7 +36,7 @@ export const TWIN_PROOF_ENVELOPE: EnvelopeKind = {
   domain: 'p2pnode-twin',
   payloadType: new TextEncoder().encode('/p2pnode/twin/1')
 }
-/** The interval between rechecks of the connections on which a twin was detected, in ms. */
+/** The interval between rechecks of the connections on which a duplicate identity was detected, in ms. */
 const RECHECK_MS = 3_000
 const REQUEST_RATE = { burst: 20, perSecond: 2 }
 const MAX_LIMITED_PEERS = 512
@@ -45,9 +45,9 @@ export interface TwinWatchOptions {
   host: Libp2p
   protocols: Protocols
   privateKey: PrivateKey
-  /** Called when a twin is detected while none was known. */
+  /** Called when a duplicate identity is detected while none was known. */
   onTwinDetected(): void
-  /** Called when no twin responds any more. */
+  /** Called when no other node with the same identity responds any more. */
   onTwinLost(): void
 }
 
@@ -56,7 +56,7 @@ export class TwinWatch extends HostService<TwinWatchOptions> {
   readonly #rates = new PeerBuckets(REQUEST_RATE, MAX_LIMITED_PEERS)
   /** The nonce of each check in progress. */
   readonly #checks = new Map<Connection, Buffer>()
-  /** Connections on which the last check found a twin. */
+  /** Connections on which the last check found a duplicate identity. */
   readonly #witnesses = new Set<Connection>()
 
   constructor(options: TwinWatchOptions) {
@@ -102,7 +102,7 @@ export class TwinWatch extends HostService<TwinWatchOptions> {
     return (await Promise.all(proofs)).find(proof => proof !== undefined)
   }
 
-  /** Checks for a twin through one connection. Never rejects. */
+  /** Checks for a duplicate identity through one connection. Never rejects. */
   async #check(connection: Connection): Promise<void> {
     if (this.#checks.has(connection)) return
     const nonce = randomBytes(TWIN_NONCE_BYTES)

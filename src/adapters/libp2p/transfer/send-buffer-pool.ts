@@ -74,13 +74,16 @@ export class SendBufferPool {
     this.#free = []
   }
 
-  /** Reclaims the buffers of received blocks. Only the last MAX_STREAM_BYTES of uncancelled blocks can still be unreceived. */
+  /**
+   * Reclaims the buffers of the blocks that the client must have received. Only the last MAX_STREAM_BYTES of uncancelled blocks can
+   * still be on their way to it.
+   */
   #reclaim(): void {
     let at = this.#requested.length
     for (let bytes = 0; this.#lent > 0 && at > 0 && bytes <= MAX_STREAM_BYTES; ) {
       const block = this.#requested[--at] as RequestedBlock
       if (!block.isCancelled) bytes += block.bytes
-      // The block that exceeds the limit has been received, and so have all earlier blocks.
+      // The client has received the block that exceeds the limit, and all earlier blocks.
       if (bytes > MAX_STREAM_BYTES) this.#markReceived(at + 1)
     }
     if (this.#requested.length > MAX_OPEN_BLOCKS) this.#markReceived(this.#requested.length - MAX_OPEN_BLOCKS)

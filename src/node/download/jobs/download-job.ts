@@ -116,11 +116,11 @@ export class DownloadJob implements Job {
   get state(): 'finding' | 'verifying' | 'downloading' {
     const phase = this.#phase
     if (phase.step !== 'fetching') return phase.step
-    // The last source may disconnect while the file is being placed.
+    // The last source may disconnect while the file is being finalized.
     return this.canProgress || phase.swarm.isDone ? 'downloading' : 'finding'
   }
 
-  /** The plan for placing the file; undefined until the run is planned. */
+  /** The plan for finalizing the file; undefined until the run is planned. */
   get placement(): Placement | undefined {
     return this.#placement
   }
@@ -227,7 +227,7 @@ export class DownloadJob implements Job {
   }
 
   /**
-   * Runs until the file is placed.
+   * Runs until the file is finalized.
    *
    * @throws NodeError `no-source`, `bad-content`, `disk`, `conflict`; or the reason of `signal`
    */

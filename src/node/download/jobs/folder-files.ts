@@ -1,5 +1,5 @@
 /**
- * The state of each file of a planned folder: missing, being fetched, placed, skipped or failed.
+ * The state of each file of a planned folder: missing, being fetched, finalized, skipped or failed.
  */
 
 import { posix } from 'node:path'

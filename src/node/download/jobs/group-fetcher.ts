@@ -1,5 +1,5 @@
 /**
- * Fetches and places the one-block files of a folder in groups, as one swarm.
+ * Fetches and finalizes the one-block files of a folder in groups, as one swarm.
  */
 
 import { NodeError } from '../../api/errors.ts'

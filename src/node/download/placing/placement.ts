@@ -1,5 +1,5 @@
 /**
- * Applies one run of a download to the disk and the index: plans it, moves local files, places fetched files, removes old files
+ * Applies one run of a download to the disk and the index: plans it, moves local files, finalizes fetched files, removes old files
  * and records the result.
  *
  * The plan is recorded before any file changes, and a file's cid before the file gets its final name. After a crash, the rows
@@ -71,7 +71,7 @@ export interface VersionChanges extends Pick<IndexChange, 'copy' | 'nodes' | 'cl
 }
 
 interface StepOutcome extends PlanStep {
-  /** The placed file, set once the wanted content is at the row's path. */
+  /** The saved file, set once the wanted content is at the row's path. */
   file?: FolderFile
   /** The origin of the file. Undefined for a file that this run has fetched. */
   origin?: FileOrigin
@@ -200,7 +200,7 @@ export class Placement {
 
   /**
    * Prepares the trash for any file that is replaced. Must be called just before a file gets its final name.
-   * @returns the options for placing the file
+   * @returns the options for finalizing the file
    * @throws NodeError `disk`
    */
   async preparePlacing(
@@ -253,7 +253,7 @@ export class Placement {
     return isLost
   }
 
-  /** Verifies the placed files, and removes the files that the new version no longer has. @throws NodeError `incomplete` or `disk` */
+  /** Verifies the saved files, and removes the files that the new version no longer has. @throws NodeError `incomplete` or `disk` */
   async finish(): Promise<void> {
     const { files, clock, onError } = this.#ports
     const changed: string[] = []
@@ -563,7 +563,7 @@ export class Placement {
   }
 
   /**
-   * Verifies a placed file, because other programs may modify files during a long download.
+   * Verifies a saved file, because other programs may modify files during a long download.
    * @returns whether the file is unchanged
    */
   async #check(

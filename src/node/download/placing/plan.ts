@@ -322,7 +322,7 @@ export class Planner {
       row.savedAs = this.#relative(row, now)
       if (now !== path) return
     }
-    // If no file was placed beside the local file, `placing` must not apply to the local file.
+    // If no file was saved beside the local file, `placing` must not apply to the local file.
     if (!hasCopy) row.placing = null
     row.savedAs = null
   }

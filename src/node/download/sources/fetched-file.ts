@@ -12,7 +12,7 @@ export interface FetchedFile {
   readonly name: string
   /** Returns the verified part of the file, or undefined if nothing can be served yet. */
   servedFile(): ServedFile | undefined
-  /** Returns the file's final path once it has been placed, with its manifest if available. */
+  /** Returns the file's final path once it has been finalized, with its manifest if available. */
   placedFile(): { path: string; manifest?: Manifest } | undefined
   /** Prioritises the blocks from `block` onwards for a reader, until `endReading` is called. */
   setReadPosition(reader: ReaderId, block: number): void

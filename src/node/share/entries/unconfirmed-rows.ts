@@ -1,9 +1,9 @@
 /**
  * Decides whether a share serves its rows before a scan has confirmed them, after a restart or when its disk is remounted.
  *
- * The rows are served if the root, the ignore files and the privacy terms (the ledger revision and share settings under which the
- * rows were classified) are unchanged. Otherwise the whole share waits for the scan. In either case, every read of a file checks
- * its file stamp.
+ * The rows are served if the root, the ignore files and the privacy terms (the privacy ledger revision and share settings under
+ * which the rows were classified) are unchanged. Otherwise the whole share waits for the scan. In either case, every read of a file
+ * checks its file stamp.
  */
 import type { FileIndex, SectionKey } from '../../library/ports.ts'
 import type { ShareScanner } from '../share-ports.ts'

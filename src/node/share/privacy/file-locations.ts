@@ -1,5 +1,5 @@
 /**
- * Tracks private files on disks that renumber their inodes, such as exFAT. The ledger's records identify such a file by a
+ * Tracks private files on disks that renumber their inodes, such as exFAT. The privacy ledger's records identify such a file by a
  * permanent id, and its `FileLocation` maps the current inode number to that id. Locations are refreshed from their paths.
  *
  * No operating system reports a remount reliably, so a sample of files on each disk is checked regularly, and all files are

@@ -1,5 +1,5 @@
 /**
- * Converts between the ledger's paths and the lists in each share that group backups and earlier versions contain.
+ * Converts between the privacy ledger's paths and the lists in each share that group backups and earlier versions contain.
  */
 import { join } from 'node:path'
 import { type DownloadedFileIndex, isFolderRow, savedPathOf } from '../../placed/downloaded-file-index.ts'

@@ -1,5 +1,5 @@
 /**
- * The records and the storage ports of the private ledger.
+ * The records and the storage ports of the privacy ledger.
  */
 
 /** The time at which content was received privately, and the shares that may publish it anyway. */
@@ -42,7 +42,7 @@ export interface PrivatePath extends PrivateArrival {
 export interface FileLocation {
   /** Real path. */
   path: string
-  /** Replaces the inode number in the file's records. Empty until the file has been examined. */
+  /** The file's permanent id, which its records hold instead of an inode number. Empty until the file has been examined. */
   id: string
   /** The file's inode number and creation time at `path`. Empty if the disk has been renumbered since. */
   number: string
@@ -56,7 +56,7 @@ export interface FileLocation {
   name?: string | undefined
 }
 
-/** Why the ledger may lack records: its file was damaged or lost, or it comes from a backup. */
+/** Why the privacy ledger may lack records: its file was damaged or lost, or it comes from a backup. */
 export type LedgerGap = 'damaged' | 'restored'
 
 export interface LedgerRecords {

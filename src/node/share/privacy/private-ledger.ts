@@ -1,6 +1,6 @@
 /**
  * The single authority on whether a file may be published. Downloads and uploads record the files that they receive privately,
- * and shares query the ledger for each file. No record belongs to a share, so it does not matter whether the share or the
+ * and shares query the privacy ledger for each file. No record belongs to a share, so it does not matter whether the share or the
  * download came first.
  */
 

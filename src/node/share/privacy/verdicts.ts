@@ -1,5 +1,5 @@
 /**
- * The ledger's verdicts on a file, and the messages with which a share explains them.
+ * The privacy ledger's verdicts on a file, and the messages with which a share explains them.
  */
 import type { Reason } from '../../../base/reasons.ts'
 import type { ShareError } from '../../api/api.ts'

@@ -154,7 +154,7 @@ describe('DiskPartFile', () => {
     await part.close()
   })
 
-  it('is not placed if a sync failed while blocks were still arriving', async () => {
+  it('is not finalized if a sync failed while blocks were still arriving', async () => {
     await using folder = await temporaryFolder()
     const target = folder.join('a.bin')
     const handle = await open(partPath(target, ID), 'wx+')

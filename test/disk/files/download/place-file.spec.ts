@@ -14,7 +14,7 @@ describe('placeFile on a disk without hard links', () => {
 
   // Linux on FAT; Windows on exFAT, where ERROR_INVALID_FUNCTION becomes EISDIR (libuv, src/win/error.c).
   for (const code of ['EPERM', 'EISDIR'])
-    it(`places a file without overwriting an existing file (${code})`, async () => {
+    it(`finalizes a file without overwriting an existing file (${code})`, async () => {
       await using folder = await temporaryFolder()
       mock.method(fs.promises, 'link', async () => {
         throw Object.assign(new Error(code), { code })

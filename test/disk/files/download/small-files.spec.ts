@@ -51,7 +51,7 @@ describe('small files', () => {
     })
   }
 
-  it('leave no part file when they fail, and the rest of the batch is placed', async () => {
+  it('leave no part file when they fail, and the rest of the batch is finalized', async () => {
     await using folder = await temporaryFolder()
     await folder.write('a.txt', 'old')
     await folder.write('file')
@@ -83,7 +83,7 @@ describe('small files', () => {
   })
 })
 
-/** Places files in a worker, and returns its file system calls, in order, and its responses. */
+/** Finalizes files in a worker, and returns its file system calls, in order, and its responses. */
 async function placeInWorker(files: FileToPlace[]): Promise<{ calls: string[]; results: PlaceResponse[] }> {
   const script = new URL('../../../../src/adapters/files/download/write-worker.ts', import.meta.url)
   const recorder = new URL('small-write-calls.ts', import.meta.url)
@@ -101,10 +101,10 @@ async function placeInWorker(files: FileToPlace[]): Promise<{ calls: string[]; r
   }
 }
 
-describe('files that a worker places', () => {
+describe('files that a worker finalizes', () => {
   const names = ['a', 'failing', 'b']
 
-  it('are all synced before any is placed, and a file that fails to sync is not placed', async () => {
+  it('are all synced before any is finalized, and a file that fails to sync is not finalized', async () => {
     await using folder = await temporaryFolder()
     const { calls, results } = await placeInWorker(
       names.map(name => ({

@@ -115,7 +115,7 @@ describe('the HTTP API', () => {
     assert.deepEqual((await request('GET', '/api/v1/doctor')).json().checks.length, 1)
   })
 
-  it('adds and removes wants, and creates links', async () => {
+  it('adds and removes saved searches, and creates links', async () => {
     const { status, json } = await request('POST', '/api/v1/wants', {
       payload: { text: 'summer', get: true }
     })
