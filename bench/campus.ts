@@ -2,7 +2,7 @@
  * Compares a download with curl's, through tinyproxy and nginx at 50 Mbit/s and 40 ms. Needs root.
  */
 import { join } from 'node:path'
-import { limitLink } from '../src/testnet/namespaces.ts'
+import { limitLinkRate } from '../src/testnet/namespaces.ts'
 import { ADDRESS, HOST, startCampus, whyNoCampus } from '../test/network/campus.ts'
 import { findsAndFetches } from '../test/network/home-nodes.ts'
 import { writeNoise } from '../test/support/noise-file.ts'
@@ -16,7 +16,7 @@ export async function main(): Promise<void> {
   await using resources = new AsyncDisposableStack()
   const { net, folder, cert, server, gateway, onCampus, runOnCampus } = await startCampus(resources)
   await net.internet.delay(0, 40)
-  await limitLink(gateway, 'eth0', 50_000, 50)
+  await limitLinkRate(gateway, 'eth0', 50_000, 50)
   await writeNoise(join(folder, 'film'), FILE_BYTES, 0)
   const ana = await onCampus('ana', { bootstrap: [ADDRESS] })
   for (let run = 0; run < RUNS; run++) {

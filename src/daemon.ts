@@ -18,13 +18,13 @@ import { listenAddresses } from './adapters/libp2p/host/host.ts'
 import { DatabaseFile } from './adapters/sqlite/database-file.ts'
 import { openDataFolder } from './adapters/system/data-folder.ts'
 import { whyNotWritable } from './adapters/system/machine-check.ts'
-import { removeAbandonedScratch } from './adapters/system/scratch-folder.ts'
+import { removeAbandonedScratchFolders } from './adapters/system/scratch-folder.ts'
 import { packageFolder, packageVersion } from './adapters/system/version.ts'
 import { reasonOf } from './base/reasons.ts'
 import { ApiGate, mergeFeatureApis } from './daemon/core/api-gate.ts'
 import { createCore } from './daemon/core/core.ts'
 import { type Feature, type NotifyFeatures, withLoadPhaseOnly } from './daemon/core/feature.ts'
-import { joinAtStart } from './daemon/core/joining.ts'
+import { joinGroupAtStartup } from './daemon/core/joining.ts'
 import { type NodeOptions, parseOptions } from './daemon/core/library-options.ts'
 import { checkAddresses } from './daemon/core/listening.ts'
 import type { LongLivedContext, NodeContext, RunContext } from './daemon/core/node-context.ts'
@@ -33,25 +33,25 @@ import type { DaemonOptions, ParsedOptions, RunningDaemon, RunningNode } from '.
 import { SavedSettings } from './daemon/core/saved-settings.ts'
 import { startArguments } from './daemon/core/start-arguments.ts'
 import { TEMPORARY_NODE_NOTICE } from './daemon/core/temporary-node.ts'
-import { createArrivals } from './daemon/features/arrivals.ts'
+import { createArrivalLogFeature } from './daemon/features/arrivals.ts'
 import { ConfiguredShares } from './daemon/features/configured-shares.ts'
 import {
-  createGuests,
+  createGuestAccessFeature,
+  createNodeSummaryFeature,
   createServedContentFeature,
-  createSettings,
-  createSummary
+  createSettingsFeature
 } from './daemon/features/control.ts'
 import { createDownloads, type FeatureBase } from './daemon/features/downloads.ts'
 import { createFollows } from './daemon/features/follow.ts'
-import { createGroup } from './daemon/features/group.ts'
+import { createGroupFeature } from './daemon/features/group.ts'
 import { createGroupFolders } from './daemon/features/group-folders.ts'
-import { createReceive } from './daemon/features/receive.ts'
+import { createReceiveFeature } from './daemon/features/receive.ts'
 import { createReplicas } from './daemon/features/replicas.ts'
-import { createSend } from './daemon/features/send.ts'
+import { createSavedSearchFeature } from './daemon/features/saved-searches.ts'
+import { createSendFeature } from './daemon/features/send.ts'
 import { serveRestrictedListings } from './daemon/features/serve-restricted.ts'
 import { createShares } from './daemon/features/shares.ts'
-import { createValues } from './daemon/features/values.ts'
-import { createWants } from './daemon/features/wants.ts'
+import { createValueAggregationFeature } from './daemon/features/values.ts'
 import type { NodeApi } from './node/api/api.ts'
 import type { NodeError } from './node/api/errors.ts'
 import { EventLog } from './node/api/event-log.ts'
@@ -87,28 +87,28 @@ async function assemble(
   const downloads = createDownloads(core, shares)
   const base = { ...core, ...shares, ...downloads }
   const { list, ...controls } = featuresOf(base, shares, downloads)
-  features.push(...core.jobs, ...list, createSummary(base, [...core.jobs, ...list]))
+  features.push(...core.jobs, ...list, createNodeSummaryFeature(base, [...core.jobs, ...list]))
   return { ...core, ...controls, features, node: mergeFeatureApis(features) }
 }
 
 /** Creates all features, listed in start order. */
 function allFeatures(base: FeatureBase, shares: Feature, downloads: Feature): Features {
   const { context } = base
-  const group = createGroup(base)
+  const group = createGroupFeature(base)
   const follows = createFollows(base)
   const groupFolders = createGroupFolders(base, follows)
-  const send = createSend(base)
-  const arrivals = createArrivals(context, follows.follows)
-  const { drops, ...receive } = createReceive(base, arrivals.arrivals, groupFolders.api.groupFolders)
-  const wants = createWants(base)
+  const send = createSendFeature(base)
+  const arrivals = createArrivalLogFeature(context, follows.follows)
+  const { drops, ...receive } = createReceiveFeature(base, arrivals.arrivals, groupFolders.api.groupFolders)
+  const wants = createSavedSearchFeature(base)
   const common = [
-    createSettings(base),
-    createValues(base),
+    createSettingsFeature(base),
+    createValueAggregationFeature(base),
     send,
     receive,
     arrivals,
     wants,
-    createGuests(base, { ...wants, ...drops })
+    createGuestAccessFeature(base, { ...wants, ...drops })
   ]
   if (context.options.temporary)
     return {
@@ -159,10 +159,10 @@ export async function runDaemon(options: DaemonOptions): Promise<RunningDaemon> 
     options.logTo ?? pino.destination({ dest: 2, sync: true })
   )
   await using starting = new AsyncDisposableStack()
-  await removeAbandonedScratch().catch(err => log.debug({ err }, 'temporary files'))
+  await removeAbandonedScratchFolders().catch(err => log.debug({ err }, 'temporary files'))
   const tls = options.api.tls && (await readCertificate(options.api.tls))
   const { running, runs, gate, settings } = await startNode({ ...options, log })
-  const { context } = runs.parts
+  const { context } = runs.components
   starting.use(running)
   // An API file left by a killed node would direct commands to this node with the wrong token.
   await removeApiFile(options.data)
@@ -212,11 +212,11 @@ export async function runDaemon(options: DaemonOptions): Promise<RunningDaemon> 
       log.level = logLevel
       const { data, listen } = settings.given
       settings.given = { ...settings.given, ...changed, data, listen }
-      runs.parts.transfer.setRates(settings.options().rates ?? {})
+      runs.components.transfer.setRates(settings.options().rates ?? {})
     },
-    setShares: async paths => await runs.parts.configured?.set(paths),
+    setShares: async paths => await runs.components.configured?.set(paths),
     stop: async () => {
-      if (stopped === undefined) await runs.parts.node.leave({ keep: true })
+      if (stopped === undefined) await runs.components.node.leave({ keep: true })
       await stop()
     }
   }
@@ -244,14 +244,15 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
   await using starting = new AsyncDisposableStack()
   const folder = await openDataFolder(given.data, err => given.log?.debug({ err }, 'format.json'))
   starting.defer(async () => await folder.close())
-  await joinAtStart(folder, given, given.log ?? pino({ level: 'silent' }))
+  await joinGroupAtStartup(folder, given, given.log ?? pino({ level: 'silent' }))
   const settings = await SavedSettings.open(given)
   const clock = nodeClock(given.clock)
   const events = new EventLog(clock)
   const requestStop = (): void => void stop().catch(err => given.log?.error({ err }, 'stopping'))
   const restart: LongLivedContext['restart'] = async between => {
     // Another restart may be in progress, and its host has no addresses yet.
-    if (runs.pendingRestart() === undefined) listenedOn = listenAddresses(runs.parts.network.host).map(String)
+    if (runs.pendingRestart() === undefined)
+      listenedOn = listenAddresses(runs.components.network.host).map(String)
     try {
       await runs.restart(between)
     } finally {
@@ -273,7 +274,7 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
     isStopped: () => stopped !== undefined || failure() !== undefined,
     failure,
     pendingRestart: () => runs.pendingRestart(),
-    isChangingNetwork: () => runs.hasStarted && runs.parts.isChangingNetwork?.() === true,
+    isChangingNetwork: () => runs.hasStarted && runs.components.isChangingNetwork?.() === true,
     closed
   })
   const runs: NodeLifecycle<Parts> = new NodeLifecycle<Parts>(async (closing, signal) => {
@@ -321,7 +322,7 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
     node: gate.node,
     /** The current peer id, which `group.restore` can change. */
     get peerId() {
-      return runs.parts.context.self
+      return runs.components.context.self
     },
     closed,
     failure,

@@ -2,10 +2,15 @@
  * The inputs of the echo engine, which runs aggregate queries, the actions that it returns to its caller, and its drop reasons.
  */
 import type { PeerKey, Random } from '../base/ports.ts'
-import type { AggregateMessage, Contribution, FailedLink, ValueSummary } from '../wire/aggregate-message.ts'
+import type {
+  AggregateMessage,
+  FailedLink,
+  SignedContribution,
+  ValueSummary
+} from '../wire/aggregate-message.ts'
 
 /** @typeParam Peer - PeerKey in the daemon; a number in tests that run many engines */
-export interface EchoContext<Peer> {
+export interface AggregationContext<Peer> {
   self: PeerKey
   /** Returns the key that identifies a neighbour in messages. */
   keyOf(peer: Peer): PeerKey
@@ -50,13 +55,13 @@ export interface AggregateOutcome {
 
 export type AggregateStrikeReason = 'bad-answer' | 'bad-signature' | 'flooding'
 
-export type EchoAction<Peer> =
+export type AggregationAction<Peer> =
   | { kind: 'send'; to: Peer; message: AggregateMessage }
   /**
-   * Asks the caller to verify signatures, each over `bytesToSign(id, statement)`, and then to call `onChecked` with the same `id`
+   * Asks the caller to verify signatures, each over `bytesToSign(id, statement)`, and then to call `onSignaturesChecked` with the same `id`
    * and `from`.
    */
-  | { kind: 'check'; id: string; from: Peer; contributions: readonly Contribution[] }
+  | { kind: 'check'; id: string; from: Peer; contributions: readonly SignedContribution[] }
   | { kind: 'answered'; id: string; outcome: AggregateOutcome }
   /** The peer violated the protocol. The caller counts strikes and closes the link at the third. */
   | { kind: 'strike'; peer: Peer; reason: AggregateStrikeReason }

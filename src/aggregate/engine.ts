@@ -11,12 +11,12 @@ import { Counters } from '../base/counters.ts'
 import { SeenTable } from '../base/seen-table.ts'
 import {
   type AggregateMessage,
-  type AggregateQuestion,
-  aggregateQuestionId,
+  aggregateQueryId,
   bytesToSign,
   type LinkFailure,
   type SubtreeAnswer,
-  type ValueSummary
+  type ValueSummary,
+  type WireAggregateQuery
 } from '../wire/aggregate-message.ts'
 import { MAX_AGGREGATE_HOPS, QUERY_ID_BYTES } from '../wire/limits.ts'
 import type {
@@ -24,21 +24,21 @@ import type {
   AggregateOutcome,
   AggregateQuery,
   AggregateStrikeReason,
-  EchoAction,
-  EchoContext
+  AggregationAction,
+  AggregationContext
 } from './actions.ts'
+import { AnswerAccumulator, type ParsedAnswer } from './answer-accumulator.ts'
 import {
+  DEFAULT_RTT_MS,
   DEPARTED_PEER_TTL_MS,
-  LINK_SLACK_MS,
   MAX_DEPARTED_PEERS,
-  MAX_OPEN_QUERIES,
+  MAX_PENDING_QUERIES,
   MAX_SEEN_QUERIES,
-  SEEN_QUERY_TTL_MS,
-  UNMEASURED_RTT_MS
+  PER_HOP_MARGIN_MS,
+  SEEN_QUERY_TTL_MS
 } from './constants.ts'
 import { FailedLinks } from './failed-links.ts'
-import { type AggregateLinkRates, linkRates } from './link-rates.ts'
-import { type ParsedAnswer, Tally } from './tally.ts'
+import { type LinkRateLimiters, linkRateLimiters } from './link-rate-limiters.ts'
 import { addSummaryLists } from './value-summary.ts'
 
 type DeclinedReason = Extract<AggregateMessage, { type: 'declined' }>['reason']
@@ -63,7 +63,7 @@ interface OpenQuestion<Peer> {
   readonly waiting: Set<Peer>
   /** Answers whose signatures are being checked. */
   readonly checking: Map<Peer, { answer: SubtreeAnswer; reading: ParsedAnswer }>
-  readonly tally: Tally
+  readonly tally: AnswerAccumulator
   readonly failed: FailedLinks
 }
 
@@ -77,19 +77,19 @@ interface SeenQuestion<Peer> {
 }
 
 /** @typeParam Peer - PeerKey in the daemon; a number in tests that run many engines */
-export class EchoEngine<Peer extends string | number> {
+export class AggregationEngine<Peer extends string | number> {
   /** Counts of dropped messages and aggregate queries, by reason. */
   readonly drops = new Counters<AggregateDropReason>()
-  readonly #context: EchoContext<Peer>
-  readonly #neighbours = new Map<Peer, AggregateLinkRates>()
-  readonly #departed: SeenTable<Peer, AggregateLinkRates>
+  readonly #context: AggregationContext<Peer>
+  readonly #neighbours = new Map<Peer, LinkRateLimiters>()
+  readonly #departed: SeenTable<Peer, LinkRateLimiters>
   readonly #open = new Map<string, OpenQuestion<Peer>>()
   /** The recent aggregate queries that this node received or originated. */
   readonly #seen: SeenTable<string, SeenQuestion<Peer>>
   /** The actions that the current call will return. */
-  #actions: EchoAction<Peer>[] = []
+  #actions: AggregationAction<Peer>[] = []
 
-  constructor(context: EchoContext<Peer>, now: number) {
+  constructor(context: AggregationContext<Peer>, now: number) {
     this.#context = context
     this.#departed = new SeenTable({ lifetimeMs: DEPARTED_PEER_TTL_MS, capacity: MAX_DEPARTED_PEERS }, now)
     this.#seen = new SeenTable({ lifetimeMs: SEEN_QUERY_TTL_MS, capacity: MAX_SEEN_QUERIES }, now)
@@ -103,7 +103,7 @@ export class EchoEngine<Peer extends string | number> {
   }
 
   /** Returns the time until the rate limits allow sending an aggregate query to every neighbour, in ms. */
-  waitMs(now: number): number {
+  rateLimitWaitMs(now: number): number {
     let wait = 0
     for (const rates of this.#neighbours.values()) wait = Math.max(wait, rates.sent.waitMs(1, now))
     return wait
@@ -111,11 +111,11 @@ export class EchoEngine<Peer extends string | number> {
 
   addNeighbour(peer: Peer, now: number): void {
     if (!this.#neighbours.has(peer)) {
-      this.#neighbours.set(peer, this.#departed.get(peer) ?? linkRates(now))
+      this.#neighbours.set(peer, this.#departed.get(peer) ?? linkRateLimiters(now))
     }
   }
 
-  removeNeighbour(peer: Peer, now: number): EchoAction<Peer>[] {
+  removeNeighbour(peer: Peer, now: number): AggregationAction<Peer>[] {
     const rates = this.#neighbours.get(peer)
     if (rates === undefined) return []
     this.#neighbours.delete(peer)
@@ -131,7 +131,7 @@ export class EchoEngine<Peer extends string | number> {
   }
 
   /** Records the link to `peer` as failed in every aggregate query that awaits its answer. */
-  onLinkBroken(peer: Peer): EchoAction<Peer>[] {
+  onLinkBroken(peer: Peer): AggregationAction<Peer>[] {
     for (const question of [...this.#open.values()]) {
       const wasPending = question.waiting.delete(peer) || question.checking.delete(peer)
       if (wasPending) this.#fail(question, peer, 'gone')
@@ -141,15 +141,15 @@ export class EchoEngine<Peer extends string | number> {
   }
 
   /** Sends an aggregate query to the whole network. An `answered` action follows when all neighbours have answered, or at the deadline. */
-  query({ names, timeMs }: AggregateQuery, now: number): { id: string; actions: EchoAction<Peer>[] } {
+  query({ names, timeMs }: AggregateQuery, now: number): { id: string; actions: AggregationAction<Peer>[] } {
     const nonce = this.#context.random.bytes(QUERY_ID_BYTES)
-    const id = aggregateQuestionId(nonce, names)
+    const id = aggregateQueryId(nonce, names)
     const init = { id, names, nonce, parent: undefined, hops: 0, endsAt: now + timeMs }
     this.#begin(init, this.#remember(id, now), now)
     return { id, actions: this.#takeActions() }
   }
 
-  onMessage(from: Peer, message: AggregateMessage, now: number): EchoAction<Peer>[] {
+  onMessage(from: Peer, message: AggregateMessage, now: number): AggregationAction<Peer>[] {
     if (!this.#neighbours.has(from)) this.drops.add('not-neighbour')
     else if (message.type === 'question') this.#onQuestion(from, message, now)
     else if (message.type === 'answer') this.#onAnswer(from, message, now)
@@ -158,7 +158,7 @@ export class EchoEngine<Peer extends string | number> {
   }
 
   /** Receives the result of a `check` action. `areValid` is false if at least one signature is invalid. */
-  onSignaturesChecked(id: string, from: Peer, areValid: boolean): EchoAction<Peer>[] {
+  onSignaturesChecked(id: string, from: Peer, areValid: boolean): AggregationAction<Peer>[] {
     const question = this.#open.get(id)
     const checked = question?.checking.get(from)
     if (question === undefined || checked === undefined) {
@@ -173,7 +173,7 @@ export class EchoEngine<Peer extends string | number> {
   }
 
   /** Handles a `send` action whose message the link could not send. */
-  onSendFailed(to: Peer, message: AggregateMessage, now: number): EchoAction<Peer>[] {
+  onSendFailed(to: Peer, message: AggregateMessage, now: number): AggregationAction<Peer>[] {
     this.drops.add('send-failed')
     const question = message.type === 'question' ? this.#open.get(message.id) : undefined
     if (question?.waiting.delete(to)) {
@@ -185,7 +185,7 @@ export class EchoEngine<Peer extends string | number> {
   }
 
   /** Answers the aggregate queries whose deadline has passed. */
-  tick(now: number): EchoAction<Peer>[] {
+  tick(now: number): AggregationAction<Peer>[] {
     for (const question of [...this.#open.values()]) {
       if (now < question.endsAt) continue
       for (const peer of [...question.waiting, ...question.checking.keys()]) {
@@ -198,7 +198,7 @@ export class EchoEngine<Peer extends string | number> {
     return this.#takeActions()
   }
 
-  #onQuestion(from: Peer, question: AggregateQuestion, now: number): void {
+  #onQuestion(from: Peer, question: WireAggregateQuery, now: number): void {
     const { id, names, nonce, hops, timeLeftMs } = question
     const seen = this.#seen.get(id) ?? this.#remember(id, now)
     if (seen.isParticipating) {
@@ -210,7 +210,7 @@ export class EchoEngine<Peer extends string | number> {
       if (!this.#neighbours.get(from)?.received.take(1, now)) {
         this.#reject(from, 'over-rate', now)
         this.#decline(from, id, 'over-rate')
-      } else if (this.#open.size >= MAX_OPEN_QUERIES) {
+      } else if (this.#open.size >= MAX_PENDING_QUERIES) {
         this.drops.add('busy')
         this.#decline(from, id, 'busy')
       } else {
@@ -249,7 +249,7 @@ export class EchoEngine<Peer extends string | number> {
       own: this.#context.summaries(init.names),
       waiting: new Set(),
       checking: new Map(),
-      tally: new Tally(this.#context.self, init.names.length),
+      tally: new AnswerAccumulator(this.#context.self, init.names.length),
       failed: new FailedLinks()
     }
     this.#open.set(question.id, question)
@@ -260,10 +260,10 @@ export class EchoEngine<Peer extends string | number> {
   }
 
   /** Forwards the aggregate query to a neighbour and returns true, or records the link as failed and returns false. */
-  #forwardTo(question: OpenQuestion<Peer>, peer: Peer, rates: AggregateLinkRates, now: number): boolean {
+  #forwardTo(question: OpenQuestion<Peer>, peer: Peer, rates: LinkRateLimiters, now: number): boolean {
     const { id, names, nonce, hops, endsAt } = question
-    const rttMs = this.#context.rttMs(peer) ?? UNMEASURED_RTT_MS
-    const timeLeftMs = Math.floor(endsAt - now - rttMs - LINK_SLACK_MS)
+    const rttMs = this.#context.rttMs(peer) ?? DEFAULT_RTT_MS
+    const timeLeftMs = Math.floor(endsAt - now - rttMs - PER_HOP_MARGIN_MS)
     if (hops >= MAX_AGGREGATE_HOPS) this.#fail(question, peer, 'too-far')
     else if (timeLeftMs < 1) this.#fail(question, peer, 'no-time')
     else if (!rates.sent.take(1, now)) this.#fail(question, peer, 'unsent')
@@ -285,7 +285,7 @@ export class EchoEngine<Peer extends string | number> {
       // No strike: some node has inflated its count, but each answer is plausible on its own.
       this.drops.add('too-many')
       this.#fail(question, from, 'bad')
-    } else if (question.tally.reserve(reading) && reading.signed.length > 0) {
+    } else if (question.tally.reserveSpaceFor(reading) && reading.signed.length > 0) {
       question.checking.set(from, { answer, reading })
       this.#actions.push({ kind: 'check', id: answer.id, from, contributions: answer.contributions })
     } else {
@@ -383,7 +383,7 @@ export class EchoEngine<Peer extends string | number> {
     this.#actions.push({ kind: 'send', to, message })
   }
 
-  #takeActions(): EchoAction<Peer>[] {
+  #takeActions(): AggregationAction<Peer>[] {
     const actions = this.#actions
     this.#actions = []
     return actions

@@ -4,7 +4,7 @@
  */
 import type { PeerKey } from '../base/ports.ts'
 import type { FailedLink } from '../wire/aggregate-message.ts'
-import { MAX_FAILED_LINKS, MAX_REPORT_COUNT } from '../wire/limits.ts'
+import { MAX_FAILED_LINKS, MAX_REPORT_COUNTER_VALUE } from '../wire/limits.ts'
 
 export class FailedLinks {
   readonly #links = new Map<string, FailedLink>()
@@ -18,7 +18,7 @@ export class FailedLinks {
   }
 
   addOmitted(count: number): void {
-    this.#more = Math.min(this.#more + count, MAX_REPORT_COUNT)
+    this.#more = Math.min(this.#more + count, MAX_REPORT_COUNTER_VALUE)
   }
 
   /** Removes a failed link, because its remote node participates via another path. */

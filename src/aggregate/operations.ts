@@ -11,7 +11,7 @@ export type AggregateFunction = (typeof AGGREGATE_FUNCTIONS)[number]
  * Computes the result of an aggregate function. `value` is null for the mean, min or max of no values. `exact` is false if
  * `divideDecimal` rounded it.
  */
-export function resultOf(
+export function computeAggregate(
   operation: AggregateFunction,
   summary: ValueSummary
 ): { value: Decimal | null; exact: boolean } {

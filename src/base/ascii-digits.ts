@@ -4,7 +4,7 @@
 
 const FOREIGN_DIGIT = /(?![0-9])\p{Nd}/gu
 
-export function asciiDigits(text: string): string {
+export function toAsciiDigits(text: string): string {
   return text.replace(FOREIGN_DIGIT, asciiDigit)
 }
 

@@ -46,7 +46,7 @@ export function folderKind(path: string, children: readonly FolderChild[]): Fold
  *
  * @param childrenOf - lists another folder; called only if the consumer needs more candidates
  */
-export async function* coversOf<Item extends FolderChild>(
+export async function* coverArtCandidates<Item extends FolderChild>(
   path: string,
   children: readonly Item[],
   childrenOf: (path: string) => Promise<readonly Item[]>

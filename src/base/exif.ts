@@ -4,7 +4,7 @@
  */
 
 /** Bytes at the start of a file that are searched. The EXIF segment of a JPEG has at most 64 KB, and comes first or second. */
-export const EXIF_BYTES = 128 * 1024
+export const EXIF_SEARCH_BYTES = 128 * 1024
 /** Limit for a thumbnail's width and height, in px. A larger one could take far more memory to decode than its file size suggests. */
 const MAX_THUMBNAIL_SIDE = 1_024
 const MIN_THUMBNAIL_SIDE = 64
@@ -48,7 +48,7 @@ interface Options {
 
 /** @param start - the first bytes of a JPEG or HEIC file */
 export function readExif(start: Uint8Array, options?: Options): Exif | undefined {
-  const bytes = tiffIn(start.subarray(0, EXIF_BYTES))
+  const bytes = tiffIn(start.subarray(0, EXIF_SEARCH_BYTES))
   return bytes && readTiff(bytes, options)
 }
 

@@ -22,7 +22,7 @@ export interface JoinAddresses {
  * @param addresses - multiaddrs, the preferred one first
  * @param isReachable - false if dialling the node's own public addresses has failed
  */
-export function joinAddresses(addresses: readonly string[], isReachable = true): JoinAddresses {
+export function addressesForJoining(addresses: readonly string[], isReachable = true): JoinAddresses {
   const relays = addresses.flatMap(address => /^(.+)\/p2p-circuit\b/.exec(address)?.[1] ?? [])
   const own = addresses.filter(address => !address.includes('/p2p-circuit') && !LOOPBACK.test(address))
   return {
@@ -36,7 +36,7 @@ export function joinAddresses(addresses: readonly string[], isReachable = true):
 }
 
 /** Selects the addresses to embed in a link, few enough for a legible QR code. */
-export function linkAddresses(addresses: readonly string[]): string[] {
+export function addressesForLink(addresses: readonly string[]): string[] {
   const nonLocal = addresses.filter(address => !/^\/(ip4\/127\.|ip6\/(::1|fe80:))/.test(address))
   // Versions up to 0.3.0 need a TCP address, even if it is on loopback.
   const hasTcp = nonLocal.some(address => !WEBSOCKET.test(address))

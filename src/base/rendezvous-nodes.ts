@@ -11,6 +11,6 @@ export function isRendezvousNode(text: string): boolean {
 }
 
 /** Returns a description of the DHT for use in messages. */
-export function dhtName(nodes: readonly string[]): string {
+export function describeDht(nodes: readonly string[]): string {
   return nodes.length === 0 ? 'the public DHT (HyperDHT)' : `the DHT at ${nodes.join(', ')}`
 }

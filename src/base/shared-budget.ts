@@ -1,7 +1,7 @@
 /**
  * A rate limit that all neighbours share. One neighbour can use at most half, so that the other half remains for the rest.
  */
-import { PeerRates } from './peer-buckets.ts'
+import { PeerRateLimiters } from './peer-token-buckets.ts'
 import type { PeerKey } from './ports.ts'
 import { type BucketRate, TokenBucket } from './token-bucket.ts'
 
@@ -13,12 +13,12 @@ export type BudgetVerdict = 'forward' | 'over-budget' | 'over-neighbour-share'
 
 export class SharedBudget<Peer = PeerKey> {
   readonly #all: TokenBucket
-  readonly #neighbours: PeerRates<TokenBucket, Peer>
+  readonly #neighbours: PeerRateLimiters<TokenBucket, Peer>
 
   constructor(rate: BucketRate, now: number) {
     const share = { perSecond: rate.perSecond * NEIGHBOUR_SHARE, burst: rate.burst * NEIGHBOUR_SHARE }
     this.#all = new TokenBucket(rate, now)
-    this.#neighbours = new PeerRates(at => new TokenBucket(share, at), MAX_BUDGETED_NEIGHBOURS)
+    this.#neighbours = new PeerRateLimiters(at => new TokenBucket(share, at), MAX_BUDGETED_NEIGHBOURS)
   }
 
   /** Decides whether a neighbour's message may be forwarded, and charges its cost only if so. */

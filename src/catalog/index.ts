@@ -1,17 +1,15 @@
-export { AllEntries } from './all-entries.ts'
 export { AnnounceBudget } from './announce-budget.ts'
 export { CACHE_LIMITS, type CacheLimits, estimateEntryBytes, PAGE_OVERHEAD_BYTES } from './cache-size.ts'
+export { CombinedEntries } from './combined-entries.ts'
 export { QueryError } from './errors.ts'
-export { KEPT_LIMITS, KeptCatalog, type KeptCatalogInit, type KeptListState } from './kept-catalog.ts'
-export {
-  type HeadVerdict,
-  KnownCatalog,
-  type KnownProvider,
-  markUncachedIfTagged,
-  type PendingPull
-} from './known-catalog.ts'
 export { bestMatches, entryId, matchingEntries, rankEntries } from './matching-entries.ts'
-export { loosePathWords, looseWordsOf, splitIntoTokens } from './name-pieces.ts'
+export {
+  MEMBER_CATALOG_LIMITS,
+  type MemberCatalogState,
+  MemberCatalogs,
+  type MemberCatalogsInit
+} from './member-catalogs.ts'
+export { fuzzyPathTokens, fuzzyTokensOf, splitIntoTokens } from './name-pieces.ts'
 export { folderNameTerms, nameTermsOf } from './name-terms.ts'
 export { fitsPage, OwnCatalog, type PageList, type PublishedHead } from './own-catalog.ts'
 export type {
@@ -22,8 +20,8 @@ export type {
   EntryStore,
   FoundEntries,
   HeadSigner,
-  KeptStore,
-  OwnPages,
+  MemberCatalogStore,
+  OwnCatalogPages,
   PageSet,
   PageSummary,
   ProviderEntry,
@@ -34,11 +32,11 @@ export {
   dependsOnTags,
   entryWords,
   folderMatches,
-  hasWords,
-  looseEntryWords,
+  fuzzyEntryTokens,
   MATCH_ALL_QUERY,
   matches,
   matchesFilters,
+  matchesQueryWords,
   matchingFolderOf,
   type ParsedQuery,
   parseQuery,
@@ -48,9 +46,16 @@ export {
   wordCount
 } from './query-text.ts'
 export { promoteExactFolderMatch, rank } from './ranking.ts'
+export {
+  type HeadVerdict,
+  type KnownProvider,
+  markUncachedIfTagged,
+  type PendingPull,
+  RemoteCatalogs
+} from './remote-catalogs.ts'
 export { type IdRange, stepSearch } from './search-cursor.ts'
-export { HeadOpener } from './signed-head.ts'
+export { HeadVerifier } from './signed-head.ts'
 export { canSuggest, similarEntries, suggestionsFrom } from './suggestions.ts'
-export { foldText, wireWordsOf } from './wire-words.ts'
+export { foldText, protocolTokensOf } from './wire-words.ts'
 export { ENTRIES_PER_FILTER, type WordFilter, wordFilterOf, wordFilterPredicate } from './word-filter.ts'
 export { normaliseCharacters, queryWordsOf, wordsOf } from './words.ts'

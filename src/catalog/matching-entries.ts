@@ -5,7 +5,7 @@ import { folderOf } from '../base/hit-folders.ts'
 import type { PeerKey } from '../base/ports.ts'
 import type { EntryKey } from '../wire/entry.ts'
 import type { TaggedEntry } from '../wire/tags.ts'
-import { bestNameTerms } from './name-terms.ts'
+import { nameTermsByRelevance } from './name-terms.ts'
 import type { EntryStore, FoundEntries, ProviderEntry, SearchRange } from './ports.ts'
 import type { ParsedQuery } from './query-text.ts'
 import { promoteExactFolderMatch, rank } from './ranking.ts'
@@ -66,7 +66,7 @@ export function bestMatches(
     if (all.length > 1) for (const provider of all) add(store.search(narrowed, { ...range, provider, limit }))
   }
   let truncatedQuery: ParsedQuery | undefined
-  for (const marks of bestNameTerms(query)) {
+  for (const marks of nameTermsByRelevance(query)) {
     if (entries.size >= 3 * CANDIDATES) break
     const found = store.search({ ...query, marks }, { ...range, limit: CANDIDATES })
     if (found.cursor !== undefined) truncatedQuery ??= { ...query, marks }

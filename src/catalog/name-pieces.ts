@@ -39,7 +39,7 @@ export function splitExtension(name: string): [stem: string, extension: string] 
  *
  * @param extension - a word that is never split: `3` must not match every MP3
  */
-export function looseWordsOf(text: string, extension = ''): string[] {
+export function fuzzyTokensOf(text: string, extension = ''): string[] {
   if (!MAY_HAVE_PIECES.test(text)) return []
   const lowerExtension = extension.toLowerCase()
   const split = (spaced: string): string[] =>
@@ -49,8 +49,8 @@ export function looseWordsOf(text: string, extension = ''): string[] {
   return caseSplit === plain ? split(plain) : [...split(plain), '', ...split(caseSplit)]
 }
 
-export function loosePathWords(path: string): string[] {
-  return looseWordsOf(...splitExtension(path))
+export function fuzzyPathTokens(path: string): string[] {
+  return fuzzyTokensOf(...splitExtension(path))
 }
 
 /** Returns the tokens by which names and queries are compared. `and` is omitted, because either may write it as a word or a symbol. */

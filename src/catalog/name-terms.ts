@@ -35,7 +35,7 @@ export function nameTermsOf(path: string, tags: Tags = {}): string {
 }
 
 /** Returns sets of name terms to search with, as values for `ParsedQuery.marks`, ordered from the best matches to weaker ones. */
-export function bestNameTerms(query: ParsedQuery): string[][][] {
+export function nameTermsByRelevance(query: ParsedQuery): string[][][] {
   const pieces = plainPieces(query)
   const levels = ['file', 'parent', 'above'] as const
   const inOrder = (level: Level): string[][] => pairsOf(level, pieces).map(mark => [mark])
@@ -57,7 +57,7 @@ export function bestNameTerms(query: ParsedQuery): string[][][] {
 }
 
 /** Returns the index terms that find names equal to the query, ignoring spaces. */
-export function equalNameTerms(query: ParsedQuery): string[][] {
+export function exactNameTerms(query: ParsedQuery): string[][] {
   return [
     (['file', 'title', 'parent', 'above'] as const).map(level => fullNameTerm(level, plainPieces(query)))
   ]

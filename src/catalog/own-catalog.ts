@@ -17,7 +17,7 @@ import {
 import type { ListingState } from '../wire/listing.ts'
 import { decodePage, pagesRoot } from '../wire/page.ts'
 import { MAX_DELTA_PAGES } from './foreign-delta.ts'
-import type { HeadSigner, OwnPages, PageSet } from './ports.ts'
+import type { HeadSigner, OwnCatalogPages, PageSet } from './ports.ts'
 import { signHead } from './signed-head.ts'
 
 /**
@@ -26,7 +26,7 @@ import { signHead } from './signed-head.ts'
  */
 export const MAX_OWN_ENTRIES = 1_010_000
 /** How long the pages of a superseded head can still be pulled, in ms, so that a slow peer can finish. */
-export const RETIRED_PAGE_MS = 60_000
+export const SUPERSEDED_PAGE_TTL_MS = 60_000
 /** The size of an encoded entry without its cid, path and media type: two numbers, field tags and lengths. */
 const ENTRY_FRAME_BYTES = 32
 
@@ -39,7 +39,7 @@ export function fitsPage({ path, mime }: Pick<Entry, 'path' | 'mime'>): boolean 
 export interface OwnCatalogInit {
   self: PeerKey
   nickname: string
-  pages: OwnPages
+  pages: OwnCatalogPages
   seal: HeadSigner
   /** The lifetime of a head, in seconds. */
   ttlS: number
@@ -126,7 +126,7 @@ export class OwnCatalog {
   }
 
   /** Whether the last head lists entries that are no longer public. */
-  get isWithdrawing(): boolean {
+  get hasPendingWithdrawal(): boolean {
     return this.#withdrawal.isWaiting || this.#withdrawal.isSettled
   }
 
@@ -139,13 +139,13 @@ export class OwnCatalog {
    * Whether the pending changes are too large for a delta. Peers would pull pages instead, so it is better to wait until the
    * changes end.
    */
-  get exceedsDelta(): boolean {
+  get exceedsDeltaLimit(): boolean {
     const touched = Math.min(this.#pendingChanges, this.#pages?.length ?? 0)
     return this.#pendingChanges > MAX_DELTA_ENTRIES || touched > MAX_DELTA_PAGES
   }
 
   /** @param isWithdrawal - if true, the pages that this change replaces cannot be pulled after the next head */
-  onChanged(count: number, isWithdrawal = false): void {
+  onEntriesChanged(count: number, isWithdrawal = false): void {
     this.#pendingChanges += count
     this.#withdrawal.isWaiting ||= isWithdrawal
   }
@@ -204,7 +204,7 @@ export class OwnCatalog {
     return { envelope: this.#published.signed.envelope, hashes: this.#published.hashes }
   }
 
-  /** Bytes of a page of the newest head, or of one that was the newest within RETIRED_PAGE_MS. */
+  /** Bytes of a page of the newest head, or of one that was the newest within SUPERSEDED_PAGE_TTL_MS. */
   pageBytes(hash: string): Uint8Array | undefined {
     return this.#servedPages.has(hash) ? this.#init.pages.page(hash) : undefined
   }
@@ -220,7 +220,7 @@ export class OwnCatalog {
     const waiting = this.#pendingChanges
     const isWithdrawal = this.#withdrawal.isWaiting
     this.#withdrawal.isWaiting = false
-    const all = await this.#init.pages.update([...this.#servedPages.keys()]).catch(error => {
+    const all = await this.#init.pages.rebuildPages([...this.#servedPages.keys()]).catch(error => {
       this.#withdrawal.isWaiting ||= isWithdrawal
       throw error
     })
@@ -273,7 +273,7 @@ export class OwnCatalog {
     this.#published = { signed, hashes }
     for (const [hash, until] of this.#servedPages)
       if (until <= now || this.#withdrawal.isSettled) this.#servedPages.delete(hash)
-      else this.#servedPages.set(hash, Math.min(until, now + RETIRED_PAGE_MS))
+      else this.#servedPages.set(hash, Math.min(until, now + SUPERSEDED_PAGE_TTL_MS))
     for (const hash of hashes) this.#servedPages.set(hash, Infinity)
     this.#withdrawal.isSettled = false
   }

@@ -5,7 +5,7 @@
  * the set, not on its history: peers with the same entries have the same page hashes, and a change touches one page, or the few
  * that split or merge. Rules: ../wire/SPEC.md, "Pages".
  */
-import { firstIndex } from '../base/first-index.ts'
+import { binarySearchFirst } from '../base/binary-search-first.ts'
 import type { Entry, EntryKey } from '../wire/entry.ts'
 import { HASH_BYTES, MAX_PAGE_ENTRIES } from '../wire/limits.ts'
 import { comparePageKeys, encodePage, pageHash, pageKey, pagesRoot } from '../wire/page.ts'
@@ -243,7 +243,7 @@ function pageOf(items: readonly Item[], entries: readonly Entry[]): PageRef {
 
 /** Returns the index of the first item whose bit `depth` is 1. `items` must be sorted and share all earlier bits. */
 function splitAt(items: ReadonlyArray<{ key: Uint8Array }>, depth: number): number {
-  return firstIndex(items.length, i => bit((items[i] as { key: Uint8Array }).key, depth) === 1)
+  return binarySearchFirst(items.length, i => bit((items[i] as { key: Uint8Array }).key, depth) === 1)
 }
 
 function bit(key: Uint8Array, index: number): number {

@@ -81,7 +81,7 @@ export interface EntryStore {
 }
 
 /** A store that persists across restarts and can be read by path range. A range includes `from` and excludes `to`. */
-export interface KeptStore extends EntryStore {
+export interface MemberCatalogStore extends EntryStore {
   providers(): PeerKey[]
   /** Returns the files in a range, in path order. */
   filesBetween(provider: PeerKey, from: string, to: string, limit: number): Entry[]
@@ -105,9 +105,9 @@ export interface KeptStore extends EntryStore {
 export type PageSet = ReadonlyArray<{ hash: string; files: number; bytes: number; folders: number }>
 
 /** This node's public entries, in pages. */
-export interface OwnPages {
+export interface OwnCatalogPages {
   /** Builds the pages that have changed. @param keep - hashes of earlier pages that must stay readable */
-  update(keep: string[]): Promise<PageSet>
+  rebuildPages(keep: string[]): Promise<PageSet>
   page(hash: string): Uint8Array | undefined
 }
 

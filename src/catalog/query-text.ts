@@ -1,10 +1,10 @@
 import { MAX_TYPED_QUERY_BYTES } from '../wire/limits.ts'
 import { TAG_FIELDS, type TagField, type TaggedEntry, type Tags, tagTexts } from '../wire/tags.ts'
 import { QueryError } from './errors.ts'
-import { comparisonTokens, loosePathWords, looseWordsOf, splitIntoTokens } from './name-pieces.ts'
+import { comparisonTokens, fuzzyPathTokens, fuzzyTokensOf, splitIntoTokens } from './name-pieces.ts'
 import { addFilter, FILTER_TERM, isFilter } from './query-filters.ts'
-import { wireWordsOf, wordRunsOf } from './wire-words.ts'
-import { joinedWordOf, queryWordsOf, UNSPACED_SCRIPT_CHARS, wordsOf } from './words.ts'
+import { protocolTokensOf, wordRunsOf } from './wire-words.ts'
+import { joinIntoOneWord, queryWordsOf, UNSPACED_SCRIPT_CHARS, wordsOf } from './words.ts'
 
 export interface ParsedQuery {
   /** The query text as typed. */
@@ -158,16 +158,16 @@ export function wordCount(text: string): number {
 
 /** Whether `entry` matches `query`. */
 export function matches(query: ParsedQuery, entry: TaggedEntry): boolean {
-  return matchesFilters(query, entry) && hasWords(query, entry)
+  return matchesFilters(query, entry) && matchesQueryWords(query, entry)
 }
 
 /** Whether `entry` matches the words, phrases and exclusions of `query`, ignoring its filters. */
-export function hasWords(query: ParsedQuery, entry: TaggedEntry): boolean {
-  return matchesWords(query, entryWords(entry), () => looseEntryWords(entry))
+export function matchesQueryWords(query: ParsedQuery, entry: TaggedEntry): boolean {
+  return matchesWords(query, entryWords(entry), () => fuzzyEntryTokens(entry))
 }
 
-export function looseEntryWords({ path, tags }: Pick<TaggedEntry, 'path' | 'tags'>): string[] {
-  return [...loosePathWords(path), ...tagTexts(tags).flatMap(text => ['', ...looseWordsOf(text)])]
+export function fuzzyEntryTokens({ path, tags }: Pick<TaggedEntry, 'path' | 'tags'>): string[] {
+  return [...fuzzyPathTokens(path), ...tagTexts(tags).flatMap(text => ['', ...fuzzyTokensOf(text)])]
 }
 
 /** Returns the words of an entry's path and tags. An empty word between fields prevents a phrase from spanning two. */
@@ -195,7 +195,7 @@ function matchesTags(query: ParsedQuery, tags: Tags = {}): boolean {
     matchesWords(
       value,
       wordsOf(tags[field] ?? ''),
-      isExcluded ? undefined : () => looseWordsOf(tags[field] ?? '')
+      isExcluded ? undefined : () => fuzzyTokensOf(tags[field] ?? '')
     )
   return (
     requiredTags(query)
@@ -232,7 +232,7 @@ export function matchingFolderOf(query: ParsedQuery, path: string): string | und
 
 /** Whether the name or path of a folder has all the words of the query. */
 export function folderMatches(query: ParsedQuery, folder: string): boolean {
-  return query.words.length > 0 && matchesWords(query, wordsOf(folder), () => looseWordsOf(folder))
+  return query.words.length > 0 && matchesWords(query, wordsOf(folder), () => fuzzyTokensOf(folder))
 }
 
 function hasWord({ alike }: ParsedQuery, words: readonly string[], word: string): boolean {
@@ -301,7 +301,7 @@ function addWords(query: ParsedQuery, text: string, excluded: boolean, phrase: b
     return true
   }
   // The protocol tokeniser treats an emoji's variation selector as a word, so it is filtered out.
-  const wireWords = wireWordsOf(text).filter(word => queryWordsOf(word).length > 0)
+  const wireWords = protocolTokensOf(text).filter(word => queryWordsOf(word).length > 0)
   if (isPrefix) wireWords.pop()
   const pieces = comparisonTokens(text)
   if (isPrefix && pieces.length > 0) pieces.push(`${pieces.pop()}*`)
@@ -309,7 +309,7 @@ function addWords(query: ParsedQuery, text: string, excluded: boolean, phrase: b
   query.words.push(...words)
   query.wireWords.push(...wireWords)
   if (phrase && words.length > 1) query.phrases.push(words)
-  const joined = phrase || isPrefix || words.length === 1 ? undefined : joinedWordOf(text)
+  const joined = phrase || isPrefix || words.length === 1 ? undefined : joinIntoOneWord(text)
   if (joined !== undefined) for (const word of words) query.alike.set(word, [joined])
   return true
 }

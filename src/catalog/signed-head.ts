@@ -11,7 +11,7 @@ import type { HeadSigner } from './ports.ts'
 /** Heads cached per provider. Neighbours repeat a provider's latest head and, for a few seconds, the previous one. */
 const LAST_HEADS = 2
 
-export type OpenedHead =
+export type HeadVerification =
   | { kind: 'open'; signed: SignedHead }
   | { kind: 'bad'; reason: 'bad-signature' | 'bad-head' | 'not-the-provider' }
 
@@ -19,7 +19,7 @@ export async function signHead(seal: HeadSigner, head: Head): Promise<SignedHead
   return { head, envelope: await seal.sign(encodeHead(head)) }
 }
 
-export class HeadOpener {
+export class HeadVerifier {
   readonly #seal: HeadSigner
   /** Verified heads, by the hash of their envelope. */
   readonly #verified = new Map<string, Head>()
@@ -36,7 +36,7 @@ export class HeadOpener {
   }
 
   /** Returns the head in the envelope if its provider signed it. Does not validate `seq` or `ttlS`. */
-  async open(envelope: Uint8Array): Promise<OpenedHead> {
+  async verify(envelope: Uint8Array): Promise<HeadVerification> {
     const id = hash('sha256', envelope, 'hex')
     const known = this.#verified.get(id)
     if (known != null) return { kind: 'open', signed: { head: known, envelope } }

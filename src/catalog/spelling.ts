@@ -22,7 +22,7 @@ export function isCorrectable(word: string): boolean {
 }
 
 /** Returns the words that are one edit away from `word`. */
-export function variantsOf(word: string): string[] {
+export function spellingVariantsOf(word: string): string[] {
   const letters = [...word]
   if (!isCorrectable(word) || letters.length > MAX_VARIED_LETTERS) return []
   const alphabet = ALPHABETS.find(each => letters.some(letter => each.includes(letter))) ?? []

@@ -7,11 +7,18 @@ import { MAX_NEAR_MATCHES } from '../wire/limits.ts'
 import type { TaggedEntry } from '../wire/tags.ts'
 import { QueryError } from './errors.ts'
 import { bestMatches } from './matching-entries.ts'
-import { equalNameTerms } from './name-terms.ts'
+import { exactNameTerms } from './name-terms.ts'
 import type { EntryStore, SearchRange } from './ports.ts'
-import { entryWords, hasWords, matches, type ParsedQuery, parseQuery, prefixOf } from './query-text.ts'
+import {
+  entryWords,
+  matches,
+  matchesQueryWords,
+  type ParsedQuery,
+  parseQuery,
+  prefixOf
+} from './query-text.ts'
 import { Scorer } from './ranking.ts'
-import { editDistance, isCorrectable, variantsOf } from './spelling.ts'
+import { editDistance, isCorrectable, spellingVariantsOf } from './spelling.ts'
 import { queryWordsOf } from './words.ts'
 
 const MAX_SUGGESTIONS = 3
@@ -59,12 +66,12 @@ export function similarEntries(
     isTruncated ||= cursor !== undefined
     return { entries: matches.map(({ entry }) => entry), isWhole: cursor === undefined }
   }
-  const found = read({ words: [], marks: equalNameTerms(query) }).entries
+  const found = read({ words: [], marks: exactNameTerms(query) }).entries
   for (const word of query.words) {
     const words = query.words.filter(other => other !== word)
     const rest = words.length > 0 ? read({ words }) : undefined
     found.push(...(rest?.entries ?? []))
-    let variants = rest?.isWhole ? [] : variantsOf(word)
+    let variants = rest?.isWhole ? [] : spellingVariantsOf(word)
     for (let round = 0; round < SPELLING_ROUNDS && variants.length > 0; round++) {
       const { entries, isWhole } = read({ alike: new Map(query.alike).set(word, variants) })
       const seen = new Set(entries.flatMap(entryWords))
@@ -117,7 +124,7 @@ function* correctionsFor(
 ): Generator<[text: string, mistakes: number]> {
   const present = new Set(entryWords(entry))
   const missing = query.words.filter(
-    word => !present.has(word) && !hasWords({ ...query, words: [word], phrases: [] }, entry)
+    word => !present.has(word) && !matchesQueryWords({ ...query, words: [word], phrases: [] }, entry)
   )
   for (const [i, word] of query.words.entries()) {
     const next = query.words[i + 1] ?? ''

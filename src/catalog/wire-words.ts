@@ -37,13 +37,13 @@ const FOLDED: Readonly<Record<string, string>> = {
 const FOLDED_LETTER = new RegExp(`[${Object.keys(FOLDED).join('')}]`, 'gu')
 
 /** Returns the words of `text` in order, including duplicates. */
-export function wireWordsOf(text: string): string[] {
+export function protocolTokensOf(text: string): string[] {
   if (ONLY_ASCII.test(text)) return asciiWords(text)
   return wordRunsOf(text).flatMap(run => (STARTS_CJK.test(run) ? bigramsOf(run) : run))
 }
 
 /**
- * Like `wireWordsOf`, but does not split Chinese, Japanese or Korean runs into bigrams, so the result is what a user would count
+ * Like `protocolTokensOf`, but does not split Chinese, Japanese or Korean runs into bigrams, so the result is what a user would count
  * as words.
  */
 export function wordRunsOf(text: string): string[] {

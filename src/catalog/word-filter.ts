@@ -3,7 +3,7 @@
  */
 
 import type { EntryKey } from '../wire/entry.ts'
-import { loosePathWords, splitIntoTokens } from './name-pieces.ts'
+import { fuzzyPathTokens, splitIntoTokens } from './name-pieces.ts'
 import { type ParsedQuery, prefixOf, requiredTags } from './query-text.ts'
 import { queryWordsOf, wordsOf } from './words.ts'
 
@@ -40,7 +40,7 @@ function prefixKeys(word: string): string[] {
 
 export function wordFilterOf(entries: readonly EntryKey[]): WordFilter {
   const filter = new Uint8Array(FILTER_BITS / 8)
-  const words = [...new Set(entries.flatMap(({ path }) => [...wordsOf(path), ...loosePathWords(path)]))]
+  const words = [...new Set(entries.flatMap(({ path }) => [...wordsOf(path), ...fuzzyPathTokens(path)]))]
   for (const key of [...words, ...words.flatMap(prefixKeys), ...entries.map(({ cid }) => cid)])
     for (const bit of bitsOf(key)) filter[bit >> 3] = (filter[bit >> 3] as number) | (1 << (bit & 7))
   return filter

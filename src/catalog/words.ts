@@ -5,8 +5,8 @@
  * appearance or meaning are unified, and all scripts written without spaces are split into bigrams like Chinese. A name also
  * yields the parts of its words (`summer` in `SummerPlan`) and joined forms (`dont` for `Don't`).
  */
-import { asciiDigits } from '../base/ascii-digits.ts'
-import { asciiWords, bigramsOf, foldText, ONLY_ASCII, wireWordsOf } from './wire-words.ts'
+import { toAsciiDigits } from '../base/ascii-digits.ts'
+import { asciiWords, bigramsOf, foldText, ONLY_ASCII, protocolTokensOf } from './wire-words.ts'
 
 /** Scripts written without spaces. `UNSPACED_SCRIPT_CHARS` adds the kana long-vowel sign and voicing marks, which belong to none of them. */
 const SCRIPTS = ['Han', 'Hiragana', 'Katakana', 'Hangul', 'Thai', 'Lao', 'Khmer', 'Myanmar']
@@ -88,7 +88,7 @@ export function queryWordsOf(text: string): string[] {
 }
 
 /** Returns `text` as one word without punctuation, e.g. `wutang` for `Wu-Tang`. Undefined unless that gives exactly one word. */
-export function joinedWordOf(text: string): string | undefined {
+export function joinIntoOneWord(text: string): string | undefined {
   const words = queryWordsOf(text.replace(/[^\p{L}\p{N}\p{M}]/gu, ''))
   return words.length === 1 ? words[0] : undefined
 }
@@ -107,7 +107,7 @@ export function wordsOf(text: string): string[] {
   const words = tokenise(plain)
   const characters = words.filter(word => STARTS_UNSPACED.test(word)).flatMap(word => [...word])
   const extra = [...partsOf(plain, UNICODE_PATTERNS), ...compoundsOf(plain, UNICODE_PATTERNS), ...characters]
-  return withExtraWords(words, [...extra, ...wireWordsOf(text)])
+  return withExtraWords(words, [...extra, ...protocolTokensOf(text)])
 }
 
 function withExtraWords(words: string[], extra: readonly string[]): string[] {
@@ -142,5 +142,5 @@ export function normaliseCharacters(text: string): string {
     .normalize('NFKC')
     .replace(ARABIC_NON_JOINER, '-')
     .replace(INVISIBLE, '')
-  return asciiDigits(plain).replace(ARABIC_LETTER, letter => ARABIC[letter] as string)
+  return toAsciiDigits(plain).replace(ARABIC_LETTER, letter => ARABIC[letter] as string)
 }

@@ -7,7 +7,7 @@ import { EXIT_CODES } from '../client/exit-codes.ts'
 import { parseYesNo } from '../node/api/typed-values.ts'
 import { defaultDataFolder, parsePathInput } from './input/paths.ts'
 import { settingFromEnvOrConfig } from './input/start-options.ts'
-import { commandFor, shellQuote } from './invocation.ts'
+import { commandLineFor, shellQuote } from './invocation.ts'
 import { Output } from './output.ts'
 import type { ProcessContext } from './process-context.ts'
 
@@ -62,7 +62,7 @@ export function contextOf(proc: ProcessContext, flags: CommonFlags): Context {
   })
   // The suggested command includes `--config`, because the node would listen and share differently without it.
   const start = (): string =>
-    `${commandFor(proc, dataFolder, 'start')}${flags.config === undefined ? '' : ` --config ${shellQuote(flags.config, proc)}`}`
+    `${commandLineFor(proc, dataFolder, 'start')}${flags.config === undefined ? '' : ` --config ${shellQuote(flags.config, proc)}`}`
   const client = () => openClient(dataFolder, signal, proc.terminal, start())
   return { proc, out, dataFolder, signal, client }
 }
@@ -71,7 +71,7 @@ export function contextOf(proc: ProcessContext, flags: CommonFlags): Context {
  * @param onOutput - receives the command's `Output` as soon as the flags are parsed
  * @param onExitCode - receives the exit code
  */
-export function runnerFor(
+export function createActionRunner(
   proc: ProcessContext,
   onOutput: (out: Output) => void,
   onExitCode: (code: number) => void

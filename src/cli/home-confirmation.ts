@@ -6,7 +6,7 @@ import { containsHomeFolder, findPathContainingHome } from '../adapters/system/h
 import { formatBytes } from '../base/format-bytes.ts'
 import type { ApiClient } from '../client/client.ts'
 import { CliError } from '../client/errors.ts'
-import type { ParsedPart } from '../node/api/operations.ts'
+import type { ParsedOperationPart } from '../node/api/operations.ts'
 import type { Context } from './context.ts'
 import { nextLine } from './input/next-line.ts'
 import { shellQuote } from './invocation.ts'
@@ -67,7 +67,10 @@ async function confirm({ proc, out }: Context, question: string, refusal: string
     throw new CliError('interrupted', 'nothing was shared')
 }
 
-async function sizeOf(node: ApiClient, body: ParsedPart<'POST /shares/preview', 'body'>): Promise<string> {
+async function sizeOf(
+  node: ApiClient,
+  body: ParsedOperationPart<'POST /shares/preview', 'body'>
+): Promise<string> {
   const deadline = performance.now() + COUNT_MS
   let files = 0
   let bytes = 0

@@ -4,7 +4,7 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs'
 import { delimiter, isAbsolute, join, relative, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { COMMAND_NAME } from '../base/command-names.ts'
+import { COMMAND_NAME_PATTERN } from '../base/command-names.ts'
 import { isInside } from '../node/share/share-refusals.ts'
 import { defaultDataFolder } from './input/paths.ts'
 import type { ProcessContext } from './process-context.ts'
@@ -12,7 +12,7 @@ import type { ProcessContext } from './process-context.ts'
 /** The path of bin/p2pnode, which is two folders up from both src/cli and dist/program. */
 export const PROGRAM_PATH = fileURLToPath(new URL('../../bin/p2pnode', import.meta.url))
 
-const COMMAND = new RegExp(`p2pnode(?= (?:${COMMAND_NAME}|--help))`, 'g')
+const COMMAND = new RegExp(`p2pnode(?= (?:${COMMAND_NAME_PATTERN}|--help))`, 'g')
 /** Matches the text before a suggested command on its line: an introduction, or another command and a conjunction. */
 const INTRODUCTION = /(?:: |[`(]|^ +|\b(?:run|ejecuta) |(?:: |[`(]|run )p2pnode .*(?:[,;]| or| and| then) )$/
 /** Matches words earlier in the clause which show that a command is meant for another user or machine. */
@@ -29,7 +29,7 @@ export function portableLauncherPath(program = PROGRAM_PATH): string | undefined
 }
 
 /** Returns `p2pnode` if it is in PATH, `npx p2pnode` in a project that has it installed, or else the program's path. */
-export function invocation(shell: ShellContext, program = PROGRAM_PATH): string {
+export function programInvocation(shell: ShellContext, program = PROGRAM_PATH): string {
   const { env, cwd, platform } = shell
   // The Dockerfile sets P2PNODE_IMAGE, and Docker sets HOSTNAME.
   if (env.P2PNODE_IMAGE) return `docker exec ${env.HOSTNAME} bin/p2pnode`
@@ -78,15 +78,15 @@ export function rewriteCommandHints(
     if (isInName || isSender || !INTRODUCTION.test(before) || FOR_OTHER_USER.test(before)) return name
     // A message does not mark where a command ends, so `--data` goes directly after the program name.
     return (
-      invocation(shell) +
+      programInvocation(shell) +
       (dataFolder === undefined || rest.includes(' --data ') ? '' : dataFlag(shell, dataFolder))
     )
   })
 }
 
 /** Returns a command line that targets the node of `dataFolder`. */
-export function commandFor(shell: ShellContext, dataFolder: string, words: string): string {
-  return `${invocation(shell)} ${words}${dataFlag(shell, dataFolder)}`
+export function commandLineFor(shell: ShellContext, dataFolder: string, words: string): string {
+  return `${programInvocation(shell)} ${words}${dataFlag(shell, dataFolder)}`
 }
 
 /** Returns the `--data` flag, or an empty string for the default data folder. */

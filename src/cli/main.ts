@@ -7,7 +7,7 @@ import { forceExitIfDiskHangs } from '../adapters/os/exit.ts'
 import { allowHeapLimits } from '../adapters/os/heap.ts'
 import { CliError, errorReport } from '../client/errors.ts'
 import { EXIT_CODES, exitCodeOf } from '../client/exit-codes.ts'
-import { runnerFor } from './context.ts'
+import { createActionRunner } from './context.ts'
 import { hasJsonFlag, normaliseArgv, restoreTrailingBackslashes } from './input/argv.ts'
 import { Output } from './output.ts'
 import { currentProcessContext, type ProcessContext } from './process-context.ts'
@@ -80,7 +80,7 @@ export async function runCommandLine(
   onOutput: (out: Output) => void = () => undefined
 ): Promise<number> {
   let code: number = EXIT_CODES.done
-  const runner = runnerFor(proc, onOutput, exitCode => {
+  const runner = createActionRunner(proc, onOutput, exitCode => {
     code = exitCode
   })
   try {

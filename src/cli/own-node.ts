@@ -95,7 +95,7 @@ export async function withNode<T>(
       return await work(node)
     } catch (error) {
       if (flags.outside !== true && flags.isInternet !== true && errorReport(error).code === 'no-source')
-        await noteGroupOnlyReach(context, node.client)
+        await noteIfLimitedToGroup(context, node.client)
       if (node.owner !== 'other-command' || !isNodeStoppedError(error)) throw error
       await wait(RETRY_MS, undefined, { signal: context.signal })
     }
@@ -123,7 +123,7 @@ export async function nodeForSend(context: Context, flags: CommandNodeFlags): Pr
 }
 
 /** Returns the DHT addresses specified for this command. They also apply when an already running node does the work. */
-export function rendezvousOf(
+export function rendezvousOptionsOf(
   { dataFolder, proc }: Context,
   flags: CommandNodeFlags
 ): { rendezvous?: string[] } {
@@ -131,7 +131,7 @@ export function rendezvousOf(
   return rendezvous.length === 0 ? {} : { rendezvous }
 }
 
-export async function noteGroupOnlyReach(context: Context, client: ApiClient): Promise<void> {
+export async function noteIfLimitedToGroup(context: Context, client: ApiClient): Promise<void> {
   if (await isInGroup(context, client))
     context.out.note(
       t`this node is in a group and reaches only members; to reach anyone else, add --outside or use a code created with --internet`

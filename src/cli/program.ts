@@ -22,6 +22,7 @@ import { addPeerCommands } from './commands/peers.ts'
 import { addPutCommand } from './commands/put.ts'
 import { addReceiveCommand } from './commands/receive.ts'
 import { addReplicasCommand } from './commands/replicas.ts'
+import { addSavedSearchCommands } from './commands/saved-searches.ts'
 import { addSearchCommands } from './commands/search.ts'
 import { addSendCommand } from './commands/send.ts'
 import { addServiceCommands } from './commands/service.ts'
@@ -32,7 +33,6 @@ import { addTestnetCommand } from './commands/testnet.ts'
 import { addTransferCommands } from './commands/transfers.ts'
 import { addUserCommands } from './commands/users.ts'
 import { addValueCommands } from './commands/values.ts'
-import { addWantCommands } from './commands/wants.ts'
 import { addConsoleCommand } from './console/command.ts'
 import type { ActionRunner } from './context.ts'
 import { addHelpCommand, HELP_TOPICS } from './help.ts'
@@ -75,7 +75,13 @@ export function buildProgram(proc: ProcessContext, run: ActionRunner): Command {
       addPutCommand,
       addReplicasCommand
     ],
-    ['Find and download files:', addSearchCommands, addTransferCommands, addFollowCommands, addWantCommands],
+    [
+      'Find and download files:',
+      addSearchCommands,
+      addTransferCommands,
+      addFollowCommands,
+      addSavedSearchCommands
+    ],
     ['Other nodes:', addPeerCommands, addGroupCommands, addBlockCommands, addLanCommands],
     ['Accounts:', addUserCommands],
     ['Network-wide aggregates:', addValueCommands],

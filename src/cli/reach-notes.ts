@@ -1,7 +1,7 @@
 /**
  * Notes on this node's reachability, printed by the commands that it affects.
  */
-import { joinAddresses } from '../base/join-addresses.ts'
+import { addressesForJoining } from '../base/join-addresses.ts'
 import type { ApiClient } from '../client/client.ts'
 import type { Download, Peer, Status } from '../node/api/api.ts'
 import { t } from './language/language.ts'
@@ -20,7 +20,7 @@ export async function warnIfLanOnly(
   const { reach, group } = await node.request('GET /status')
   // A node of version 0.1.0 does not report its reachability.
   if (addresses.length === 0 || reach === undefined || reach.by === 'rendezvous') return
-  const { elsewhere, lan, loopback } = joinAddresses(addresses)
+  const { elsewhere, lan, loopback } = addressesForJoining(addresses)
   const isLoopbackOnly = loopback !== undefined && lan === undefined && elsewhere === undefined
   const isStuck = isLoopbackOnly || reach.unreachedBootstrap !== undefined || Boolean(group)
   if (reach.by === 'lan' && reach.advice !== null)

@@ -14,7 +14,7 @@ import { escapeForTerminal } from './render/safe-text.ts'
 const LAST_REQUEST_MS = 2_000
 
 /** Returns the response, or undefined if the node is too old for the request, is temporary, or denies the account permission. */
-export async function ifAvailable<T>(response: Promise<T>): Promise<T | undefined> {
+export async function undefinedIfUnavailable<T>(response: Promise<T>): Promise<T | undefined> {
   try {
     return await response
   } catch (error) {
@@ -24,12 +24,12 @@ export async function ifAvailable<T>(response: Promise<T>): Promise<T | undefine
 }
 
 /** Warns about unencrypted replicas, created with `put`, whose content overlaps these shares. Returns whether there are any. */
-export async function warnOfReplicas(
+export async function warnOfUnencryptedReplicas(
   { out }: Context,
   node: ApiClient,
   shares: readonly Share[]
 ): Promise<boolean> {
-  const { replicas = [] } = (await ifAvailable(node.request('GET /replicas'))) ?? {}
+  const { replicas = [] } = (await undefinedIfUnavailable(node.request('GET /replicas'))) ?? {}
   const puts = replicas.filter(
     ({ isOwn, isEncrypted, cid, path }) =>
       isOwn &&

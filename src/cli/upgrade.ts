@@ -9,7 +9,7 @@ import type { ApiClient } from '../client/client.ts'
 import { CliError } from '../client/errors.ts'
 import type { Status } from '../node/api/api.ts'
 import type { Context } from './context.ts'
-import { commandFor } from './invocation.ts'
+import { commandLineFor } from './invocation.ts'
 import { runningNode, spawnNode, stopNode } from './node-process.ts'
 import { escapeForTerminal } from './render/safe-text.ts'
 import { LoginService } from './service/login-service.ts'
@@ -47,7 +47,7 @@ export async function findOlderNode(context: Context): Promise<OlderNode | undef
 export async function warnOfOlderNode(context: Context): Promise<void> {
   const older = context.out.json ? undefined : await findOlderNode(context)
   if (older === undefined) return
-  const command = commandFor(
+  const command = commandLineFor(
     context.proc,
     context.dataFolder,
     `restart --upgrade${older.caveat ? ' --yes' : ''}`
@@ -79,10 +79,10 @@ export async function upgradeNode(context: Context, isConfirmed: boolean): Promi
       'conflict',
       `the running node is version ${version}: ${UNKNOWN_FLAGS}; add --yes to accept this, or stop the node and start it with its original flags`
     )
-  const entry = await service.ownEntry()
+  const entry = await service.entryForDataFolder()
   if (entry !== undefined) await service.install(entry.args)
   const flags = args ?? [`--data=${dataFolder}`, ...(await reportedFlags(node))]
-  const variables = await service.nodeVariables()
+  const variables = await service.nodeEnvVariables()
   await stopNode(node, signal)
   await (isService ? service.start() : spawnNode(context, flags, variables))
 }
@@ -111,7 +111,7 @@ function flagsInStatus({ nickname, downloads, rates }: Status): string[] {
 
 async function launchDetails(context: Context): Promise<{ args: string[] | undefined; isService: boolean }> {
   const service = new LoginService(context)
-  const entry = await service.ownEntry()
+  const entry = await service.entryForDataFolder()
   // On Windows the service is an ordinary background node.
   const isService =
     entry !== undefined && context.proc.platform !== 'win32' && (await service.manager.state()).running

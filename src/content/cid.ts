@@ -80,7 +80,7 @@ export function parseCid(text: string): CidParts {
   } catch (cause) {
     throw new ContentError({ code: 'bad-cid', text, reason: 'expected a cid such as bafkrei…' }, { cause })
   }
-  const parts = readCid(cid)
+  const parts = cidPartsOf(cid)
   if (parts == null) throw bad('expected sha2-256 of a raw leaf (bafkrei…) or of a dag-pb node (bafybei…)')
   return parts
 }
@@ -95,7 +95,7 @@ function parseCanonical(text: string): CidParts | undefined {
 }
 
 /** Returns the parts of a cid, or undefined if its codec or hash function is unsupported. */
-export function readCid(cid: CID): CidParts | undefined {
+export function cidPartsOf(cid: CID): CidParts | undefined {
   const codec = cid.code === raw.code ? 'raw' : cid.code === dagPb.code ? 'dag-pb' : undefined
   if (codec == null || cid.multihash.code !== SHA2_256 || cid.multihash.digest.length !== HASH_BYTES)
     return undefined

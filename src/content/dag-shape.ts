@@ -32,7 +32,7 @@ export function blockLength(file: number | { size: number }, index: number): num
 }
 
 /** Returns the number of inner-node levels above `blocks` leaves; 0 if the only leaf is the root. */
-export function innerLevels(blocks: number): number {
+export function innerLevelCount(blocks: number): number {
   let levels = 0
   for (let nodes = blocks; nodes > 1; nodes = Math.ceil(nodes / MAX_NODE_LINKS)) levels++
   return levels

@@ -8,8 +8,8 @@
 import type * as dagPb from '@ipld/dag-pb'
 import { varint } from 'multiformats'
 import { MAX_DIRECTORY_NODE_BYTES } from '../wire/limits.ts'
-import { type Codec, readCid } from './cid.ts'
-import { decodeDagPb, NodeFlawError, TYPE_DIRECTORY, TYPE_HAMT_SHARD } from './inner-node.ts'
+import { type Codec, cidPartsOf } from './cid.ts'
+import { decodeDagPb, InvalidDagNodeError, TYPE_DIRECTORY, TYPE_HAMT_SHARD } from './inner-node.ts'
 
 /** The cid bytes before the digest: version, codec, and sha2-256 with a length of 32 bytes. */
 const RAW_CID_START = '\x01\x55\x12\x20'
@@ -54,13 +54,13 @@ export function encodeShard(slots: readonly number[], links: readonly DirectoryL
 /**
  * Decodes a node whose hash has already been verified.
  *
- * @throws NodeFlawError if it is not a folder
+ * @throws InvalidDagNodeError if it is not a folder
  */
 export function decodeDirectoryNode(bytes: Uint8Array): DirectoryNode {
   const node = decodeDagPb(bytes)
   const { type, slots } = readUnixfs(node.Data)
   if (type !== TYPE_DIRECTORY && type !== TYPE_HAMT_SHARD) {
-    throw new NodeFlawError('not-a-folder', `it is of UnixFS type ${type}`)
+    throw new InvalidDagNodeError('not-a-folder', `it is of UnixFS type ${type}`)
   }
   const links = node.Links.map(readLink)
   if (type === TYPE_DIRECTORY) return { entries: links, shards: [] }
@@ -69,7 +69,7 @@ export function decodeDirectoryNode(bytes: Uint8Array): DirectoryNode {
   const shards: DirectoryLink[] = []
   for (const link of links) {
     if (!/^[0-9A-F]+$/.test(link.name.slice(0, digits)) || link.name.length < digits)
-      throw new NodeFlawError('not-unixfs', `invalid shard link name ${JSON.stringify(link.name)}`)
+      throw new InvalidDagNodeError('not-unixfs', `invalid shard link name ${JSON.stringify(link.name)}`)
     if (link.name.length === digits) shards.push(link)
     else entries.push({ ...link, name: link.name.slice(digits) })
   }
@@ -138,7 +138,7 @@ function linkLength({ bytes, dagSize }: { bytes: Uint8Array; dagSize: number }):
 }
 
 /** Returns the encoded size of a link in bytes, including its protobuf key and length prefix. */
-export function linkBytes({ name, dagSize }: Pick<DirectoryLink, 'name' | 'dagSize'>): number {
+export function encodedLinkSize({ name, dagSize }: Pick<DirectoryLink, 'name' | 'dagSize'>): number {
   const nameBytes = Buffer.byteLength(name)
   const length =
     2 + CID_BYTES + 1 + varint.encodingLength(nameBytes) + nameBytes + 1 + varint.encodingLength(dagSize)
@@ -154,9 +154,9 @@ function writeVarint(out: Uint8Array, value: number, at: number): number {
 }
 
 function readLink({ Hash, Name = '', Tsize = 0 }: dagPb.PBLink): DirectoryLink {
-  const cid = readCid(Hash)
+  const cid = cidPartsOf(Hash)
   if (cid == null)
-    throw new NodeFlawError(
+    throw new InvalidDagNodeError(
       'not-this-profile',
       `${JSON.stringify(Name)} has the unsupported cid ${Hash.toString()}`
     )
@@ -165,13 +165,13 @@ function readLink({ Hash, Name = '', Tsize = 0 }: dagPb.PBLink): DirectoryLink {
 
 function prefixDigits(slots: number | undefined): number {
   const isPower = slots != null && slots >= MIN_SLOTS && slots <= MAX_SLOTS && (slots & (slots - 1)) === 0
-  if (!isPower) throw new NodeFlawError('not-unixfs', `invalid number of shard slots: ${slots}`)
+  if (!isPower) throw new InvalidDagNodeError('not-unixfs', `invalid number of shard slots: ${slots}`)
   return (slots - 1).toString(16).length
 }
 
 /** Reads the type and fanout from a UnixFS message; other fields are skipped. */
 function readUnixfs(data: Uint8Array | undefined): { type: number | undefined; slots: number | undefined } {
-  if (data == null) throw new NodeFlawError('not-unixfs', 'it has no UnixFS message')
+  if (data == null) throw new InvalidDagNodeError('not-unixfs', 'it has no UnixFS message')
   const found: { type: number | undefined; slots: number | undefined } = { type: undefined, slots: undefined }
   for (let at = 0; at < data.length; ) {
     const key = readVarint(data, at)
@@ -180,7 +180,7 @@ function readUnixfs(data: Uint8Array | undefined): { type: number | undefined; s
     if ((key.value & 7) === 2) at += value.value
     if (key.value === 0x08) found.type = value.value
     if (key.value === 0x30) found.slots = value.value
-    if (at > data.length) throw new NodeFlawError('not-unixfs', 'its UnixFS message is truncated')
+    if (at > data.length) throw new InvalidDagNodeError('not-unixfs', 'its UnixFS message is truncated')
   }
   return found
 }
@@ -194,5 +194,5 @@ function readVarint(data: Uint8Array, from: number): { value: number; next: numb
     value += (byte & 0x7f) * factor
     if (byte < 0x80 && Number.isSafeInteger(value)) return { value, next: at + 1 }
   }
-  throw new NodeFlawError('not-unixfs', 'it contains an invalid varint')
+  throw new InvalidDagNodeError('not-unixfs', 'it contains an invalid varint')
 }

@@ -6,8 +6,8 @@ import { equals } from 'multiformats/bytes'
 import { MAX_DIRECTORY_ENTRIES, MAX_DIRECTORY_NODE_BYTES } from '../wire/limits.ts'
 import { parseCid, sha256 } from './cid.ts'
 import { type DirectoryLink, decodeDirectoryNode } from './directory-node.ts'
-import { ContentError, type NodeFlaw } from './errors.ts'
-import { NodeFlawError } from './inner-node.ts'
+import { ContentError, type InvalidNodeReason } from './errors.ts'
+import { InvalidDagNodeError } from './inner-node.ts'
 
 /** The maximum depth of nested shards. A million names need 3 levels; far deeper trees result from deliberately colliding names. */
 const MAX_SHARD_DEPTH = 16
@@ -37,14 +37,14 @@ export class DirectoryVerifier {
   /**
    * Verifies and adds the next node.
    *
-   * @throws ContentError `bad-node`, with flaw `not-a-folder` if the node matches its hash but is not a folder; see NodeFlaw for
+   * @throws ContentError `bad-node`, with flaw `not-a-folder` if the node matches its hash but is not a folder; see InvalidNodeReason for
    *   which flaws are the sender's fault
    */
   add(bytes: Uint8Array): void {
     try {
       this.#verifyNext(bytes)
     } catch (cause) {
-      if (!(cause instanceof NodeFlawError)) throw cause
+      if (!(cause instanceof InvalidDagNodeError)) throw cause
       const fault = { code: 'bad-node' as const, root: this.#root, flaw: cause.flaw, detail: cause.message }
       throw new ContentError(fault, { cause })
     }
@@ -67,6 +67,6 @@ export class DirectoryVerifier {
   }
 }
 
-function fail(flaw: NodeFlaw, detail: string): never {
-  throw new NodeFlawError(flaw, detail)
+function fail(flaw: InvalidNodeReason, detail: string): never {
+  throw new InvalidDagNodeError(flaw, detail)
 }

@@ -6,7 +6,7 @@
  */
 import { MAX_DIRECTORY_NODE_BYTES } from '../wire/limits.ts'
 import { cidText, sha256 } from './cid.ts'
-import { type DirectoryLink, encodeFlatDirectory, linkBytes } from './directory-node.ts'
+import { type DirectoryLink, encodedLinkSize, encodeFlatDirectory } from './directory-node.ts'
 import { LINKS_PER_YIELD, ShardTree } from './shard-tree.ts'
 
 /** The node size above which a folder is sharded, in bytes. */
@@ -31,7 +31,7 @@ export interface Directory {
 
 export type BuiltDirectory = Omit<Directory, 'nodes'>
 
-/** Decides whether a folder is sharded, given the total `linkBytes` of its files and of its subfolders. */
+/** Decides whether a folder is sharded, given the total `encodedLinkSize` of its files and of its subfolders. */
 export type ShardRule = (fileBytes: number, folderBytes: number) => boolean
 
 /** The IPIP-499 rule: shards a folder if a single node with all names would exceed 256 KiB. */
@@ -93,7 +93,7 @@ export function buildDirectory(entries: readonly DirectoryEntry[], rule = isShar
     entry: name => byName.get(name) as DirectoryEntry
   }
   const bytesOf = (isFolder: boolean): number =>
-    entries.reduce((sum, entry) => sum + (entry.isFolder === isFolder ? linkBytes(entry) : 0), 0)
+    entries.reduce((sum, entry) => sum + (entry.isFolder === isFolder ? encodedLinkSize(entry) : 0), 0)
   const builder = new DirectoryBuilder()
   const built = finish(builder.build(source, rule(bytesOf(false), bytesOf(true))))
   return { ...built, nodes: finish(builder.nodes(source)) }

@@ -7,7 +7,7 @@ import type { Reason } from '../base/reasons.ts'
  * The reason an inner node was rejected. `wrong-hash`, `too-long` and `unexpected` are the sender's fault. With any other flaw
  * the node matches its cid, so no other peer can send a valid one.
  */
-export type NodeFlaw =
+export type InvalidNodeReason =
   | 'wrong-hash'
   | 'too-long'
   | 'unexpected'
@@ -24,7 +24,7 @@ export type ContentFault =
   | { code: 'bad-cid'; text: string; reason: string }
   | { code: 'bad-link'; reason: string }
   | { code: 'missing-key' }
-  | { code: 'bad-node'; root: string; flaw: NodeFlaw; detail: string }
+  | { code: 'bad-node'; root: string; flaw: InvalidNodeReason; detail: string }
   | { code: 'bad-block'; root: string; block: number }
   /** The file has changed since it was hashed: its size or timestamps differ, or another file has replaced it. */
   | { code: 'changed'; name: string }

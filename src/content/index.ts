@@ -14,12 +14,23 @@ export {
   isShardedLegacy,
   type ShardRule
 } from './directory.ts'
-export { type DirectoryLink, decodeDirectoryNode, isDirectoryNode, linkBytes } from './directory-node.ts'
+export {
+  type DirectoryLink,
+  decodeDirectoryNode,
+  encodedLinkSize,
+  isDirectoryNode
+} from './directory-node.ts'
 export { DirectoryVerifier } from './directory-verifier.ts'
 export { ContentError, isSendersFault } from './errors.ts'
 export { fileSizeOf } from './inner-node.ts'
 export { formatLink, type Link, parseLink } from './link.ts'
-export { buildManifest, fileDagSize, innerNodesInSteps, type Manifest, verifyBlock } from './manifest.ts'
+export {
+  buildManifest,
+  encodeInnerNodesIncrementally,
+  fileDagSize,
+  type Manifest,
+  verifyBlock
+} from './manifest.ts'
 export { ManifestVerifier } from './manifest-verifier.ts'
 export { formatPlainLink, parsePastedLink } from './pasted-link.ts'
 export { editShards, rootSlotOf, type ShardStore, shardAt, shardPath } from './stored-shards.ts'

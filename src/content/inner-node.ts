@@ -8,8 +8,8 @@
 import * as dagPb from '@ipld/dag-pb'
 import { writer } from 'protons-runtime'
 import { MAX_NODE_LINKS } from '../wire/limits.ts'
-import { type Codec, readCid, toCid } from './cid.ts'
-import type { NodeFlaw } from './errors.ts'
+import { type Codec, cidPartsOf, toCid } from './cid.ts'
+import type { InvalidNodeReason } from './errors.ts'
 
 /** Values of the UnixFS `Type` field; 1 and 5 are folders. */
 const TYPE_FILE = 2
@@ -35,11 +35,11 @@ export interface NodeLink {
 const FOLDER_END = [0x0a, 0x02, 0x08, 0x01]
 
 /** Thrown for an inner node that does not conform to this profile. */
-export class NodeFlawError extends Error {
-  override readonly name = 'NodeFlawError'
-  readonly flaw: NodeFlaw
+export class InvalidDagNodeError extends Error {
+  override readonly name = 'InvalidDagNodeError'
+  readonly flaw: InvalidNodeReason
 
-  constructor(flaw: NodeFlaw, detail: string, options?: ErrorOptions) {
+  constructor(flaw: InvalidNodeReason, detail: string, options?: ErrorOptions) {
     super(detail, options)
     this.flaw = flaw
   }
@@ -55,35 +55,38 @@ export function encodeInnerNode(links: readonly NodeLink[]): Uint8Array {
 /**
  * Decodes a node whose hash has already been verified.
  *
- * @throws NodeFlawError if it is a folder or otherwise not a file node of this profile
+ * @throws InvalidDagNodeError if it is a folder or otherwise not a file node of this profile
  */
 export function decodeInnerNode(bytes: Uint8Array): NodeLink[] {
   // Detects a folder before decoding its links, of which there may be thousands.
   if (FOLDER_END.every((byte, i) => bytes[bytes.length - FOLDER_END.length + i] === byte))
-    throw new NodeFlawError('a-folder', 'it is a folder')
+    throw new InvalidDagNodeError('a-folder', 'it is a folder')
   const { Data: data, Links: links } = decodeDagPb(bytes)
-  if (data == null) throw new NodeFlawError('not-unixfs', 'it has no UnixFS message')
+  if (data == null) throw new InvalidDagNodeError('not-unixfs', 'it has no UnixFS message')
   const sizes = decodeSizes(data)
   if (links.length !== sizes.length || links.length < 1 || links.length > MAX_NODE_LINKS) {
-    throw new NodeFlawError(
+    throw new InvalidDagNodeError(
       'not-this-profile',
       `it has ${links.length} links and ${sizes.length} block sizes`
     )
   }
   return links.map((link, i) => {
-    const cid = readCid(link.Hash)
+    const cid = cidPartsOf(link.Hash)
     if (cid == null)
-      throw new NodeFlawError('not-this-profile', `link ${i} has the unsupported cid ${link.Hash.toString()}`)
+      throw new InvalidDagNodeError(
+        'not-this-profile',
+        `link ${i} has the unsupported cid ${link.Hash.toString()}`
+      )
     return { codec: cid.codec, digest: cid.digest, size: sizes[i] as number, dagSize: link.Tsize ?? 0 }
   })
 }
 
-/** @throws NodeFlawError */
+/** @throws InvalidDagNodeError */
 export function decodeDagPb(bytes: Uint8Array): dagPb.PBNode {
   try {
     return dagPb.decode(bytes)
   } catch (cause) {
-    throw new NodeFlawError('not-dag-pb', 'it is not a dag-pb node', { cause })
+    throw new InvalidDagNodeError('not-dag-pb', 'it is not a dag-pb node', { cause })
   }
 }
 
@@ -96,19 +99,20 @@ function encodeSizes(sizes: readonly number[]): Uint8Array {
 
 function decodeSizes(data: Uint8Array): number[] {
   const input = { data, at: 0 }
-  if (data[input.at++] !== KEY_TYPE) throw new NodeFlawError('not-unixfs', 'its UnixFS message has no type')
+  if (data[input.at++] !== KEY_TYPE)
+    throw new InvalidDagNodeError('not-unixfs', 'its UnixFS message has no type')
   const type = readVarint(input)
   if (type === TYPE_DIRECTORY || type === TYPE_HAMT_SHARD)
-    throw new NodeFlawError('a-folder', 'it is a folder')
-  if (type !== TYPE_FILE) throw new NodeFlawError('not-a-file', `it is of UnixFS type ${type}`)
+    throw new InvalidDagNodeError('a-folder', 'it is a folder')
+  if (type !== TYPE_FILE) throw new InvalidDagNodeError('not-a-file', `it is of UnixFS type ${type}`)
   if (data[input.at++] !== KEY_FILE_SIZE)
-    throw new NodeFlawError('not-this-profile', 'its UnixFS message has no file size after the type')
+    throw new InvalidDagNodeError('not-this-profile', 'its UnixFS message has no file size after the type')
   const fileSize = readVarint(input)
   const sizes: number[] = []
   let sum = 0
   while (input.at < data.length) {
     if (data[input.at++] !== KEY_BLOCK_SIZE)
-      throw new NodeFlawError(
+      throw new InvalidDagNodeError(
         'not-this-profile',
         'its UnixFS message has an unexpected field after the file size'
       )
@@ -117,7 +121,10 @@ function decodeSizes(data: Uint8Array): number[] {
     sum += size
   }
   if (sum !== fileSize)
-    throw new NodeFlawError('not-this-profile', `block sizes total ${sum} in a file of ${fileSize} bytes`)
+    throw new InvalidDagNodeError(
+      'not-this-profile',
+      `block sizes total ${sum} in a file of ${fileSize} bytes`
+    )
   return sizes
 }
 
@@ -126,19 +133,20 @@ function readVarint(input: { data: Uint8Array; at: number }): number {
   let value = 0
   for (let factor = 1; ; factor *= 0x80) {
     const byte = input.data[input.at++]
-    if (byte == null) throw new NodeFlawError('not-unixfs', 'its UnixFS message is truncated')
+    if (byte == null) throw new InvalidDagNodeError('not-unixfs', 'its UnixFS message is truncated')
     value += (byte & 0x7f) * factor
-    if (!Number.isSafeInteger(value)) throw new NodeFlawError('not-unixfs', 'a varint is too large')
+    if (!Number.isSafeInteger(value)) throw new InvalidDagNodeError('not-unixfs', 'a varint is too large')
     if (byte < 0x80) {
-      if (byte === 0 && factor > 1) throw new NodeFlawError('not-unixfs', 'a varint is not minimally encoded')
+      if (byte === 0 && factor > 1)
+        throw new InvalidDagNodeError('not-unixfs', 'a varint is not minimally encoded')
       return value
     }
     // A long run of 0x80 bytes adds nothing to the value and would pass the check above.
-    if (factor > Number.MAX_SAFE_INTEGER) throw new NodeFlawError('not-unixfs', 'a varint is too long')
+    if (factor > Number.MAX_SAFE_INTEGER) throw new InvalidDagNodeError('not-unixfs', 'a varint is too long')
   }
 }
 
-/** Returns the size in bytes of the file whose root is this node, as committed to by its hash. @throws NodeFlawError */
+/** Returns the size in bytes of the file whose root is this node, as committed to by its hash. @throws InvalidDagNodeError */
 export function fileSizeOf(bytes: Uint8Array): number {
   return decodeInnerNode(bytes).reduce((sum, link) => sum + link.size, 0)
 }

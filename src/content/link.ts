@@ -36,7 +36,7 @@ export function formatLink(link: Link): string {
   const parts: string[] = []
   if (link.name != null) parts.push(`name=${encode(link.name)}`)
   if (link.size != null) parts.push(`size=${link.size}`)
-  parts.push(...folderParameters(link, encode, '%'))
+  parts.push(...formatFolderParameters(link, encode, '%'))
   if (link.restricted) parts.push('restricted=1')
   for (const address of link.addresses) parts.push(`p=${encode(address)}`)
   return `${SCHEME}${link.cid}${parts.length > 0 ? '?' : ''}${parts.join('&')}`
@@ -46,7 +46,7 @@ export function formatLink(link: Link): string {
  * Formats the `path` and `share` parameters. The share id is last and has a fixed length, so that a truncated link cannot refer
  * to another folder.
  */
-export function folderParameters(
+export function formatFolderParameters(
   { folder }: Pick<Link, 'folder'>,
   encoded: (text: string) => string,
   percent: string

@@ -5,10 +5,10 @@
 import { equals } from 'multiformats/bytes'
 import { BLOCK_BYTES, HASH_BYTES, MAX_DIRECTORY_NODE_BYTES, MAX_INNER_NODE_BYTES } from '../wire/limits.ts'
 import { parseCid, sha256 } from './cid.ts'
-import { blockCount, innerLevels, linkSizes, MAX_FILE_BYTES } from './dag-shape.ts'
+import { blockCount, innerLevelCount, linkSizes, MAX_FILE_BYTES } from './dag-shape.ts'
 import { isDirectoryNode } from './directory-node.ts'
-import { ContentError, type NodeFlaw } from './errors.ts'
-import { decodeInnerNode, NodeFlawError, type NodeLink } from './inner-node.ts'
+import { ContentError, type InvalidNodeReason } from './errors.ts'
+import { decodeInnerNode, InvalidDagNodeError, type NodeLink } from './inner-node.ts'
 import { buildManifest, type Manifest } from './manifest.ts'
 
 export class ManifestVerifier {
@@ -46,14 +46,14 @@ export class ManifestVerifier {
   /**
    * Verifies and adds the next node.
    *
-   * @throws ContentError `bad-node`; see NodeFlaw for which flaws are the sender's fault. After such a flaw, the correct node can
+   * @throws ContentError `bad-node`; see InvalidNodeReason for which flaws are the sender's fault. After such a flaw, the correct node can
    *   still be added from another peer
    */
   add(bytes: Uint8Array): void {
     try {
       this.#verifyNext(bytes)
     } catch (cause) {
-      if (!(cause instanceof NodeFlawError)) throw cause
+      if (!(cause instanceof InvalidDagNodeError)) throw cause
       const fault = { code: 'bad-node' as const, root: this.#root, flaw: cause.flaw, detail: cause.message }
       throw new ContentError(fault, { cause })
     }
@@ -93,7 +93,7 @@ export class ManifestVerifier {
   #readRoot(links: NodeLink[]): number {
     const size = links.reduce((sum, link) => sum + link.size, 0)
     if (size > MAX_FILE_BYTES) fail('too-many-blocks', `${size} bytes`)
-    const levels = innerLevels(blockCount(size))
+    const levels = innerLevelCount(blockCount(size))
     if (levels === 0) fail('not-this-profile', `unexpected inner node for a file of ${size} bytes`)
     this.#level = levels
     return size
@@ -151,6 +151,6 @@ class PackedDigests {
   }
 }
 
-function fail(flaw: NodeFlaw, detail: string): never {
-  throw new NodeFlawError(flaw, detail)
+function fail(flaw: InvalidNodeReason, detail: string): never {
+  throw new InvalidDagNodeError(flaw, detail)
 }

@@ -5,7 +5,7 @@
 import { equals } from 'multiformats/bytes'
 import { BLOCK_BYTES, HASH_BYTES, MAX_NODE_LINKS } from '../wire/limits.ts'
 import { type Codec, cidText, parseCid, sha256, sha256OfChunks } from './cid.ts'
-import { blockCount, blockLength, innerLevels, linkSizes, nodesOnLevel } from './dag-shape.ts'
+import { blockCount, blockLength, innerLevelCount, linkSizes, nodesOnLevel } from './dag-shape.ts'
 import { encodeInnerNode, type NodeLink } from './inner-node.ts'
 
 export interface Manifest {
@@ -120,7 +120,7 @@ export function fileDagSize(size: number): number {
   const blocks = blockCount(size)
   let dagSize = (index: number): number => blockLength(size, index)
   let total = size
-  for (let level = 1; level <= innerLevels(blocks); level++) {
+  for (let level = 1; level <= innerLevelCount(blocks); level++) {
     const count = nodesOnLevel(blocks, level)
     const below = dagSize
     // All nodes on a level except the last have the same size.
@@ -173,7 +173,7 @@ function pack(digests: readonly Uint8Array[]): Uint8Array {
 
 /** Encodes all inner nodes, root first. */
 function encodeLevels(digests: Uint8Array, size: number): Uint8Array[] {
-  const steps = innerNodesInSteps(digests, size)
+  const steps = encodeInnerNodesIncrementally(digests, size)
   for (;;) {
     const { done, value } = steps.next()
     if (done) return value
@@ -186,7 +186,10 @@ function encodeLevels(digests: Uint8Array, size: number): Uint8Array[] {
  *
  * @param digests - the sha2-256 of each leaf, packed
  */
-export function* innerNodesInSteps(digests: Uint8Array, size: number): Generator<void, Uint8Array[]> {
+export function* encodeInnerNodesIncrementally(
+  digests: Uint8Array,
+  size: number
+): Generator<void, Uint8Array[]> {
   const blocks = blockCount(size)
   const levels: Uint8Array[][] = []
   let below: LevelBelow = {
@@ -194,7 +197,7 @@ export function* innerNodesInSteps(digests: Uint8Array, size: number): Generator
     digest: index => digests.subarray(index * HASH_BYTES, (index + 1) * HASH_BYTES),
     dagSize: index => blockLength(size, index)
   }
-  for (let level = 1; level <= innerLevels(blocks); level++) {
+  for (let level = 1; level <= innerLevelCount(blocks); level++) {
     // Levels are encoded bottom-up, because a node contains the hashes of its children.
     const { nodes, above } = yield* encodeLevel(size, level, below)
     levels.push(nodes)

@@ -8,7 +8,7 @@
 import { linksIn } from '../typed/link-text.ts'
 import { parseCid } from './cid.ts'
 import { ContentError } from './errors.ts'
-import { folderParameters, isLink, type Link, parseLink } from './link.ts'
+import { formatFolderParameters, isLink, type Link, parseLink } from './link.ts'
 
 /** Matches an address that needs no escaping. Other addresses, e.g. with an HTTP path, are omitted from the link. */
 const PLAIN_ADDRESS = /^\/[\w:/.-]+$/
@@ -19,7 +19,7 @@ export function formatPlainLink({ cid, name, size, restricted, folder, addresses
   const parts = addresses.filter(text => PLAIN_ADDRESS.test(text)).map(text => `p=${text.slice(1)}`)
   // `restricted` goes first so that truncation loses it last: without it, the downloader would query peers outside the audience.
   if (restricted) parts.unshift('restricted=1')
-  parts.push(...folderParameters(folder ? { folder } : {}, encode, ':'))
+  parts.push(...formatFolderParameters(folder ? { folder } : {}, encode, ':'))
   if (size != null) parts.push(`size=${size}`)
   if (name != null) parts.push(`name=${encode(name)}`)
   return [`p2p:${cid}`, ...parts].join('+')

@@ -7,7 +7,7 @@ import { futureRealPath } from './share/share-lookup.ts'
 import type { ShareScanner } from './share/share-ports.ts'
 import { realPathsOverlap } from './share/share-refusals.ts'
 
-export interface TopFolder {
+export interface SharedRoot {
   /** The real path, with symlinks resolved. */
   path: string
   /** The command to suggest if the folder is missing. */
@@ -46,7 +46,7 @@ export class Destinations {
    * Returns the group folders, then the shared folders. No download or upload may recreate them, because the user may have moved
    * them.
    */
-  topFolders(): TopFolder[] {
+  sharedRoots(): SharedRoot[] {
     return [
       ...this.groupFolders.map(({ path, name }) => ({
         path,

@@ -11,7 +11,7 @@ import { withReason } from '../base/reasons.ts'
 import { tryOrUndefined } from '../base/try-or-undefined.ts'
 import { ContentError, parsePastedLink } from '../content/index.ts'
 import { parseTarget } from '../typed/parse-target.ts'
-import { plainName } from '../wire/list-message.ts'
+import { withoutShareIdSuffix } from '../wire/list-message.ts'
 import type { AskOptions, Batch, BatchItem, Download, GetEvent, GetRequest, NodeApi } from './api/api.ts'
 import { badInputError, hasErrorCode, NodeError } from './api/errors.ts'
 import type { ListedRows } from './search/listed-rows.ts'
@@ -163,7 +163,7 @@ function mayCombine({ target, parents, listedBy, listedAt = '', ...options }: Ba
     parents === true &&
     listedBy !== undefined &&
     share !== '' &&
-    plainName(share) === share &&
+    withoutShareIdSuffix(share) === share &&
     Object.values(options).every(value => value === undefined) &&
     cidOf(target) !== undefined
   )

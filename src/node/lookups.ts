@@ -1,7 +1,7 @@
 import type { Clock, PeerKey } from '../base/ports.ts'
 import { setMostRecent } from '../base/set-most-recent.ts'
 import type { ParsedQuery } from '../catalog/index.ts'
-import type { FolderResult, ResultRow, SearchDone } from '../search/index.ts'
+import type { FolderResult, ResultRow, SearchDoneEvent } from '../search/index.ts'
 import type { ListedEntry } from '../wire/entry.ts'
 import type { BrowseOptions, Hit, SearchEvent, SearchOptions, SearchQuery } from './api/api.ts'
 import { MAX_LISTED_ROWS } from './api/limits.ts'
@@ -9,10 +9,10 @@ import type { ProviderFinder } from './download/sources/provider-finder.ts'
 import type { FolderInspector, InspectOptions } from './listings/folder-inspector.ts'
 import { cleanPath } from './listings/listings.ts'
 import type { PeerFolders } from './listings/peer-folders.ts'
-import type { SavedRow } from './node-ports.ts'
+import type { SavedResultRow } from './node-ports.ts'
 import { candidateFolders, folderResults } from './search/folder-results.ts'
 import { hitFolderRows } from './search/folder-rows.ts'
-import { HIDDEN_TERMINAL, type ListedRows } from './search/listed-rows.ts'
+import { HIDDEN_LIST_TERMINAL_ID, type ListedRows } from './search/listed-rows.ts'
 import { foldersForRows, type RowContext, type RowNumbering, resultRows } from './search/result-rows.ts'
 import { withExclusions } from './search/search-request.ts'
 import type { InternalSearchOptions, Searches } from './search/searches.ts'
@@ -31,12 +31,12 @@ export interface LookupsPorts extends Pick<InternalSearchOptions, 'findCopies'> 
   peerFolders: Pick<PeerFolders, 'entries'>
   places: Pick<FolderInspector, 'inspect'>
   /** Returns the path at which this node shares a cid, if any. */
-  ownPath(cid: string, options: SearchOptions): string | undefined
+  sharedPathOf(cid: string, options: SearchOptions): string | undefined
   isConnected(peer: PeerKey): boolean
   clock: Clock
-  offlineMembers(): NonNullable<SearchDone['offlineMembers']>
+  offlineMembers(): NonNullable<SearchDoneEvent['offlineMembers']>
   /** Called with the cids of a result page when the page is complete. */
-  onFound?(cids: ReadonlySet<string>): void
+  onCidsFound?(cids: ReadonlySet<string>): void
   /** Called while a user waits for a search, so that hashing pauses briefly. */
   onUserWaits?(): void
 }
@@ -55,11 +55,11 @@ export class Lookups {
     options: SearchOptions,
     listed: ListedRows = this.#ports.rows
   ): AsyncGenerator<SearchEvent> {
-    const { searches, findCopies, ownPath, offlineMembers, clock } = this.#ports
+    const { searches, findCopies, sharedPathOf, offlineMembers, clock } = this.#ports
     const after = request.after === 'last' ? listed.continuationTokenOf(options.terminal) : request.after
     const from = request.from === undefined ? undefined : this.#ports.targets.resolvePeer(request.from)
-    const accepts = withExclusions(request, options.accepts, cid => ownPath(cid, options) !== undefined)
-    const suggests = options.terminal !== HIDDEN_TERMINAL
+    const accepts = withExclusions(request, options.accepts, cid => sharedPathOf(cid, options) !== undefined)
+    const suggests = options.terminal !== HIDDEN_LIST_TERMINAL_ID
     const events = searches.search({ ...request, after, from }, { ...options, accepts, findCopies, suggests })
     const isDescribed = request.group === true || request.folders === true || request.rows === true
     const query = isDescribed ? searches.queryOf({ ...request, after }) : undefined
@@ -93,7 +93,7 @@ export class Lookups {
           for (const folder of numbered) rows.set(folder.row, { ...folder, isHidden: !shown.has(folder.row) })
           if (event.next !== undefined) searches.skipRows(event.next, numbered.length)
           rows.recordSearch(event)
-          this.#ports.onFound?.(new Set(hits.values().map(({ cid }) => cid)))
+          this.#ports.onCidsFound?.(new Set(hits.values().map(({ cid }) => cid)))
           const offline = offlineMembers().map(each =>
             request.offline ? each : { peerId: each.peerId, nickname: each.nickname }
           )
@@ -139,14 +139,14 @@ export class Lookups {
       earlier: this.#numberings.get(after) ?? { last: 0, folders: new Map() },
       isConnected: this.#ports.isConnected,
       localPathOf: cid =>
-        (paths.has(cid) ? paths : paths.set(cid, this.#ports.ownPath(cid, options))).get(cid)
+        (paths.has(cid) ? paths : paths.set(cid, this.#ports.sharedPathOf(cid, options))).get(cid)
     }
   }
 
   async #rows(
     hits: Hit[],
     view: RowContext,
-    { next }: SearchDone,
+    { next }: SearchDoneEvent,
     options: InspectOptions
   ): Promise<ResultRow[]> {
     const isOwn = (cid: string): boolean => view.localPathOf(cid) !== undefined
@@ -164,7 +164,7 @@ export class Lookups {
   async #folders(
     hits: readonly Hit[],
     query: ParsedQuery,
-    numbered: Array<SavedRow & { row: number }>,
+    numbered: Array<SavedResultRow & { row: number }>,
     options: InspectOptions
   ): Promise<FolderResult[]> {
     const last = hits.at(-1)?.row ?? 0
@@ -201,12 +201,12 @@ function provisionalRows(hits: Hit[], view: RowContext): ResultRow[] {
   return resultRows(hits, folderInfo, view).rows
 }
 
-function savedHit(hit: Hit): SavedRow {
+function savedHit(hit: Hit): SavedResultRow {
   const shown = hit.providers.find(({ confirmed }) => confirmed) ?? hit.providers[0]
   return { ...hit, from: shown?.peerId, path: shown?.path ?? hit.path }
 }
 
-function unreachablePeersIn({ gaps }: SearchDone): Set<string> {
+function unreachablePeersIn({ gaps }: SearchDoneEvent): Set<string> {
   return new Set(
     gaps.flatMap(({ reason, peers }) => (reason === 'unreachable' ? peers.map(({ peerId }) => peerId) : []))
   )

@@ -4,7 +4,7 @@
 
 import { formatBytes } from '../base/format-bytes.ts'
 import { formatLink } from '../content/index.ts'
-import { parseTarget, parseText } from '../typed/parse-target.ts'
+import { parseQueryOrTarget, parseTarget } from '../typed/parse-target.ts'
 import { peerName } from '../typed/peer-name.ts'
 import type { Entry } from '../wire/entry.ts'
 import type { AskOptions, Gap, GuestApi, Hit, ResultRow, SearchQuery } from './api/api.ts'
@@ -12,7 +12,7 @@ import { badInputError, INCOMPLETE_SEARCH_SUFFIX } from './api/errors.ts'
 import { MAX_SEARCH_LIMIT } from './api/limits.ts'
 import type { NamedFile } from './api/search-shapes.ts'
 import { sortConfirmedFirst } from './search/hit-order.ts'
-import { HIDDEN_TERMINAL } from './search/listed-rows.ts'
+import { HIDDEN_LIST_TERMINAL_ID } from './search/listed-rows.ts'
 
 const SEARCH_MS = 10_000
 const FOLDER_SEARCH_MS = 3_000
@@ -54,7 +54,7 @@ export async function findFilesByName(
   let gaps: Gap[] = []
   let request: SearchQuery | undefined = { text, limit: MAX_SEARCH_LIMIT, timeoutMs: SEARCH_MS }
   for (let page = 0; request !== undefined && page < MAX_PAGES; page++)
-    for await (const event of node.search(request, { signal, terminal: HIDDEN_TERMINAL, accepts })) {
+    for await (const event of node.search(request, { signal, terminal: HIDDEN_LIST_TERMINAL_ID, accepts })) {
       if (event.type === 'done') {
         gaps = event.gaps
         request = event.next !== undefined && hasMore(gaps) ? { after: event.next } : undefined
@@ -86,7 +86,7 @@ export async function foldersMatching(
   options: AskOptions
 ): Promise<ResultRow[]> {
   const request = { text: queryFor(name), rows: true, timeoutMs: FOLDER_SEARCH_MS }
-  const events = await Array.fromAsync(search(request, { ...options, terminal: HIDDEN_TERMINAL }))
+  const events = await Array.fromAsync(search(request, { ...options, terminal: HIDDEN_LIST_TERMINAL_ID }))
   return events.at(-1)?.rows?.filter(({ kind, showsMatches }) => kind !== 'file' && !showsMatches) ?? []
 }
 
@@ -103,7 +103,7 @@ function hasMore(gaps: readonly Gap[]): boolean {
  * words are lowercased or dropped.
  */
 function queryFor(name: string): string {
-  const isRefused = (query: string): boolean => ['code', 'fragment'].includes(parseText(query).kind)
+  const isRefused = (query: string): boolean => ['code', 'fragment'].includes(parseQueryOrTarget(query).kind)
   const words = (name.match(/[\p{L}\p{M}\p{N}]+/gu) ?? [])
     .toSorted((a, b) => b.length - a.length)
     .slice(0, MAX_WORDS)

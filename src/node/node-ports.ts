@@ -28,7 +28,7 @@ export interface NeighbourLinks {
 }
 
 /** The fields of a search result row that `get N` needs. */
-export interface SavedRow {
+export interface SavedResultRow {
   /** The cid, or `PEER/PATH` for a subfolder. */
   cid: string
   name: string
@@ -49,7 +49,7 @@ export interface SavedRow {
 }
 
 /** Persists the most recently listed rows across restarts. */
-export type RowStore = StoredList<SavedRow>
+export type ResultRowStore = StoredList<SavedResultRow>
 
 /** Runs diagnostic checks on this machine: disk, folders and limits. */
 export interface MachineCheck {

@@ -4,7 +4,7 @@ import type { CatalogSync } from './announce/catalog-sync.ts'
 import type { DoctorCheck, Share, Stats, Status } from './api/api.ts'
 import type { HostView, MachineCheck, NeighbourLinks } from './node-ports.ts'
 import { networkChecks } from './reach/network-checks.ts'
-import { type ReachStatus, reachView } from './reach/reach-view.ts'
+import { type ReachabilityStatus, reachabilityView } from './reach/reachability-view.ts'
 import { shareTotals } from './share/share-summary.ts'
 import { brieflyCached } from './timing/briefly-cached.ts'
 
@@ -22,7 +22,7 @@ export interface SummaryPorts extends Pick<Status, 'nickname' | 'version' | 'dat
   downloadsFolder: string
   clock: Clock
   host: HostView
-  reach: { status(): ReachStatus }
+  reach: { status(): ReachabilityStatus }
   links: NeighbourLinks
   catalog: Pick<CatalogSync, 'status'>
   machine: MachineCheck
@@ -43,7 +43,7 @@ export class NodeSummary {
     this.#addressStatus = brieflyCached(clock, ADDRESS_CACHE_MS, () => ({
       addresses: host.addresses(),
       reachability: host.isPublic() ? 'public' : 'lan',
-      reach: reachView(reach.status(), nameOf, clock.now())
+      reach: reachabilityView(reach.status(), nameOf, clock.now())
     }))
   }
 

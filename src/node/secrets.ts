@@ -1,9 +1,9 @@
 /**
  * Keeps transfer codes, invitations and the keys of `p2pe:` links out of text that other users or nodes can read.
  */
-import { codeParts, codesIn, nearestWord } from '../typed/code-text.ts'
+import { codeParts, codesIn, nearestCodeWord } from '../typed/code-text.ts'
 import { withoutInvitations } from '../typed/invitation-text.ts'
-import { parseText, resemblesSecret, type Target } from '../typed/parse-target.ts'
+import { parseQueryOrTarget, resemblesSecret, type Target } from '../typed/parse-target.ts'
 import { badInputError } from './api/errors.ts'
 
 /** These patterns also match inside URLs, and never match a quote or backslash, so redacted JSON stays valid. */
@@ -19,7 +19,7 @@ export function withoutSecrets(text: string): string {
       if (codesIn(code).length === 0) return found
       // The next word may be the last word of an Internet code, whichever separator was typed.
       const isCodeWord =
-        /^[-_\u2010-\u2015]/.test(next) || nearestWord(codeParts(next).join('')) !== undefined
+        /^[-_\u2010-\u2015]/.test(next) || nearestCodeWord(codeParts(next).join('')) !== undefined
       return isCodeWord ? REDACTED_TEXT : REDACTED_TEXT + next
     })
 }
@@ -35,7 +35,7 @@ const REFUSALS: Partial<Record<Target['kind'], string>> = {
 
 /** @throws NodeError `bad-input` if the text is an invitation; the message does not repeat the text */
 export function refuseInvitation(field: string, text: string): void {
-  if (parseText(text).kind === 'invitation') refuseSecrets(field, text)
+  if (parseQueryOrTarget(text).kind === 'invitation') refuseSecrets(field, text)
 }
 
 /**
@@ -53,6 +53,6 @@ export function checkQueryText(field: string, text: string): boolean {
  * @throws NodeError `bad-input`, whose message does not repeat the text
  */
 export function refuseSecrets(field: string, text: string): void {
-  const message = REFUSALS[parseText(text).kind]
+  const message = REFUSALS[parseQueryOrTarget(text).kind]
   if (message !== undefined) throw badInputError(field, message, 'misplaced-secret')
 }

@@ -3,7 +3,7 @@
  */
 
 import { isAbsolute } from 'node:path'
-import { linkAddresses } from '../base/join-addresses.ts'
+import { addressesForLink } from '../base/join-addresses.ts'
 import type { PeerKey } from '../base/ports.ts'
 import { reasonOf } from '../base/reasons.ts'
 import { tryOrUndefined } from '../base/try-or-undefined.ts'
@@ -34,8 +34,8 @@ import {
 import type { DownloadTarget, RemotePath } from './download/download-record.ts'
 import type { ProviderFinder } from './download/sources/provider-finder.ts'
 import { FOLDER_MIME } from './library/folder-pages.ts'
-import type { KeptContent } from './listings/kept-content.ts'
 import { cleanPath, type Listings } from './listings/listings.ts'
+import type { MemberCatalogContent } from './listings/member-catalog-content.ts'
 import type { PeerFolders } from './listings/peer-folders.ts'
 import { findFilesByName, foldersMatching, requireSingleFile } from './named-files.ts'
 import type { HostView } from './node-ports.ts'
@@ -58,7 +58,7 @@ interface Nicknames {
 export interface TargetPorts {
   resolveFolder: Listings['resolve']
   /** Returns the content at a path of an offline member, according to its stored member catalog. */
-  keptListContent?(place: RemotePath): Promise<KeptContent | undefined>
+  memberCatalogContent?(place: RemotePath): Promise<MemberCatalogContent | undefined>
   uniqueName?: PeerFolders['uniqueName']
   self: PeerKey
   ownNickname?: string
@@ -113,7 +113,7 @@ export interface ResolvedTarget extends DownloadTarget {
 }
 
 /** @throws NodeError `bad-input` for text that is never a valid target: an invitation, part of a link, or several links */
-export function checkedTarget(text: string): Typed {
+export function parseTargetOrThrow(text: string): Typed {
   if (typeof text !== 'string') throw badInputError('target', 'target must be text, such as a link or a code')
   const target = parseTarget(text)
   if (target.kind === 'invitation' || target.kind === 'fragment') refuseSecrets('target', text)
@@ -157,8 +157,8 @@ export class Targets {
     const { folder, unavailable } = isPath
       ? (found as LocatedEntry)
       : this.#ports.shares.folders.locateFolder(cid)
-    if (folder !== undefined) this.#ports.shares.folders.onLinked(cid, folder)
-    const addresses = isOwn ? linkAddresses(this.#ports.host.addresses()) : []
+    if (folder !== undefined) this.#ports.shares.folders.onLinkCreated(cid, folder)
+    const addresses = isOwn ? addressesForLink(this.#ports.host.addresses()) : []
     const link = {
       cid,
       ...(name === null ? {} : { name }),
@@ -240,7 +240,7 @@ export class Targets {
     text: string,
     options: ResolveOptions
   ): Promise<ResolvedTarget & Pick<FolderByName, 'listed'>> {
-    const typed = checkedTarget(text)
+    const typed = parseTargetOrThrow(text)
     switch (typed.kind) {
       case 'row': {
         const row = await this.#row(typed.text, options)
@@ -311,7 +311,7 @@ export class Targets {
   /** Resolves a target to a peer and a path in that peer's file list. The path is empty if the target names only the peer. */
   async resolvePeerPath(text: string, options: ResolveOptions): Promise<{ peer: PeerKey; path: string }> {
     if (this.#peersNamed(text).length > 0) return { peer: this.resolvePeer(text), path: '' }
-    const typed = checkedTarget(text)
+    const typed = parseTargetOrThrow(text)
     if (typed.kind === 'peer' || (typed.kind === 'words' && this.#peersNamed(typed.peer).length > 0))
       return { peer: this.resolvePeer(typed.peer), path: typed.path.normalize() }
     const row = typed.kind === 'row' ? await this.#row(typed.text, options) : undefined
@@ -343,7 +343,7 @@ export class Targets {
   }
 
   async #resolveLink(text: string): Promise<DownloadTarget> {
-    const link = checkedLink(text, '; you can also use a link or a search result number')
+    const link = parseLinkOrThrow(text, '; you can also use a link or a search result number')
     await this.#remember(link)
     const [from] = link.addresses.flatMap(address => this.#peerAt(address) ?? [])
     return {
@@ -384,7 +384,7 @@ export class Targets {
     peer: PeerKey,
     path: string
   ): Promise<(DownloadTarget & { listed: string }) | undefined> {
-    const { cid, folder } = (await this.#ports.keptListContent?.({ peer, path })) ?? {}
+    const { cid, folder } = (await this.#ports.memberCatalogContent?.({ peer, path })) ?? {}
     if (cid === undefined) return undefined
     this.#ports.finder.addHints(cid, [peer])
     const name = path.slice(path.lastIndexOf('/') + 1)
@@ -474,9 +474,9 @@ export class Targets {
     text: string,
     options: ResolveOptions
   ): Promise<{ cid: string; name: string | null; size: number | null }> {
-    const isLink = checkedTarget(text).kind === 'link'
+    const isLink = parseTargetOrThrow(text).kind === 'link'
     const { cid, name } = isLink
-      ? { cid: checkedLink(text).cid, name: undefined }
+      ? { cid: parseLinkOrThrow(text).cid, name: undefined }
       : await this.resolve(text, { ...options, isKnownOnly: true })
     const entry = this.#ports.store.byCid(cid)[0]?.entry
     return { cid, name: name ?? entry?.name ?? null, size: entry?.size ?? null }
@@ -554,7 +554,7 @@ export class Targets {
 }
 
 /** @throws NodeError `bad-input` */
-export function checkedLink(text: string, advice = ''): Link {
+export function parseLinkOrThrow(text: string, advice = ''): Link {
   try {
     return parsePastedLink(text)
   } catch (cause) {

@@ -7,16 +7,16 @@ import { useEffect, useState } from 'preact/hooks'
 import type { Role, User } from '../node/api/account-shapes.ts'
 import { callApi } from './api/client.ts'
 import { latestResponseSetter } from './api/latest-response.ts'
-import { useAttempt } from './ui/attempt.ts'
-import { words } from './words/words.ts'
+import { useErrorCapture } from './ui/attempt.ts'
+import { uiStrings } from './words/ui-strings.ts'
 
 export function Accounts() {
-  const w = words.value
+  const w = uiStrings.value
   const listed = useSignal<readonly User[]>([])
   const users = listed.value
   const [name, setName] = useState('')
   const [notice, setNotice] = useState('')
-  const [problem, attempt] = useAttempt()
+  const [problem, attempt] = useErrorCapture()
   const refresh = async (): Promise<void> => {
     const set = latestResponseSetter()
     set(listed, (await callApi('GET /users')).users)

@@ -5,17 +5,17 @@
 import { useEffect, useRef, useState } from 'preact/hooks'
 import type { Problem } from '../base/reasons.ts'
 import type { Group } from '../node/api/group-shapes.ts'
-import { isAdmin, isViewer, session } from './api/client.ts'
+import { isAdmin, isViewer, sessionState } from './api/client.ts'
 import { arrivals, groupSubfolders, pendingDecisionCount } from './api/folders.ts'
 import {
   activeTransferCount,
   connectionState,
   peerDisplayName,
   peers,
+  savedSearchMatches,
   shares,
   status,
-  wantMatches,
-  wasStopped
+  wasNodeStopped
 } from './api/live.ts'
 import { FindView } from './find/find.tsx'
 import { SearchField, SearchLink } from './find/search-field.tsx'
@@ -25,17 +25,17 @@ import { DownloadConfirmation } from './list/actions.tsx'
 import { playlistState } from './player/playback.ts'
 import { clear as clearSearch, areResultsShown as showsResults } from './search/search.ts'
 import { Settings } from './settings.tsx'
-import { DropProgress, DropZone } from './shares/drop-zone.tsx'
+import { BrowserUploadProgress, DropZone } from './shares/drop-zone.tsx'
 import { FolderPicker } from './shares/folder-picker.tsx'
 import { pickerMode } from './shares/picking.ts'
 import { SignedOut } from './signed-out.tsx'
 import { Transfers } from './transfers/transfers.tsx'
-import { explainMessage } from './ui/attempt.ts'
+import { explainWarning } from './ui/attempt.ts'
 import { lazy } from './ui/lazy.tsx'
 import { PeerAvatar } from './ui/parts.tsx'
 import { currentRoute, NAVIGATION_ROUTES, pathTo } from './ui/routes.ts'
 import { CurrentToast, showToast } from './ui/toast.tsx'
-import { words } from './words/words.ts'
+import { uiStrings } from './words/ui-strings.ts'
 
 const Player = lazy(async () => (await import('./player/player.tsx')).Player)
 
@@ -43,15 +43,15 @@ const VIEWS = {
   find: FindView,
   transfers: Transfers,
   myShares: lazy(async () => (await import('./shares/shares.tsx')).MyShares),
-  network: lazy(async () => (await import('./network/network.tsx')).Network),
+  network: lazy(async () => (await import('./network/network.tsx')).NetworkPage),
   browse: lazy(async () => (await import('./browse/browse.tsx')).Browse),
   settings: lazy(async () => (await import('./manage/node-settings.tsx')).NodeSettingsView),
   group: lazy(async () => (await import('./group/group.tsx')).GroupView)
 }
 
 export function App() {
-  const w = words.value
-  if (session.value === 'closed') return <SignedOut />
+  const w = uiStrings.value
+  if (sessionState.value === 'closed') return <SignedOut />
   const isRefused =
     currentRoute.value === 'settings' ? !isAdmin.value : currentRoute.value === 'browse' && isViewer.value
   const View = isRefused ? Refused : VIEWS[currentRoute.value]
@@ -63,7 +63,7 @@ export function App() {
       <Notices />
       <Header />
       <div class="toasts" role="status">
-        <DropProgress />
+        <BrowserUploadProgress />
         <CurrentToast />
         <ArrivalNotice />
       </div>
@@ -79,7 +79,7 @@ export function App() {
 }
 
 function Refused() {
-  const w = words.value
+  const w = uiStrings.value
   return (
     <div class="closed">
       <h1>{w.errors.forbidden}</h1>
@@ -98,7 +98,7 @@ function ArrivalNotice() {
     const isNew = latest !== undefined && seenAt.current !== undefined && latest.at > seenAt.current
     seenAt.current = Math.max(seenAt.current ?? 0, latest?.at ?? 0)
     if (isNew && latest.author !== undefined && currentRoute.peek() !== 'find')
-      showToast(`${words.value.home.from(latest.files, peerDisplayName(latest.author))}.`)
+      showToast(`${uiStrings.value.home.from(latest.files, peerDisplayName(latest.author))}.`)
   }, [all])
   return null
 }
@@ -109,7 +109,7 @@ function leaveResults({ ctrlKey, metaKey }: MouseEvent): void {
 }
 
 function Header() {
-  const w = words.value
+  const w = uiStrings.value
   const [isOpen, setOpen] = useState(false)
   const count = peers.value.filter(({ neighbour }) => neighbour).length
   return (
@@ -161,7 +161,7 @@ function Header() {
 }
 
 function NetworkLink({ group }: { group: Group | undefined }) {
-  const w = words.value.group
+  const w = uiStrings.value.group
   const name = group === undefined ? w.open : group.isRemoved ? w.removedFrom(group.name) : group.name
   return (
     <a
@@ -187,7 +187,7 @@ function NetworkLink({ group }: { group: Group | undefined }) {
 
 /** Shows the notices that appear above every view. */
 function Notices() {
-  const w = words.value
+  const w = uiStrings.value
   const [dismissed, setDismissed] = useState<readonly string[]>([])
   const internet = status.value?.group?.isRemoved ? undefined : status.value?.group?.internet
   const sharesWithError = (reason: string) =>
@@ -212,7 +212,7 @@ function Notices() {
     <div class={connectionState.value === 'gone' ? 'notices gone' : 'notices'} role="alert">
       {connectionState.value === 'gone' && (
         <p>
-          <b>{wasStopped.value ? w.stopped : w.gone}</b> {w.goneHelp}
+          <b>{wasNodeStopped.value ? w.stopped : w.gone}</b> {w.goneHelp}
         </p>
       )}
       {internet?.state === 'asking' && isAdmin.value && currentRoute.value !== 'group' && (
@@ -221,7 +221,7 @@ function Notices() {
       {isAdmin.value && <IncomingOfferPrompts />}
       {warnings.map(warning => (
         <p key={warning.message} class={warning.message.startsWith('/') ? 'from-path' : ''}>
-          {explainMessage(warning)}{' '}
+          {explainWarning(warning)}{' '}
           {warning.reason === 'path-missing' && sharesWithError(warning.reason).length > 0 && (
             <a href={pathTo('myShares')}>{w.myShares}</a>
           )}{' '}
@@ -230,23 +230,27 @@ function Notices() {
           </button>
         </p>
       ))}
-      {[...new Map(wantMatches.value.map(each => [each.id, each])).values()].map(({ id, text, match }) => (
-        <p key={id}>
-          <b>
-            <bdi>{w.appeared(match.name)}</bdi>
-          </b>{' '}
-          <SearchLink text={text}>
-            <bdi>{w.showMatches(text)}</bdi>
-          </SearchLink>{' '}
-          <button
-            type="button"
-            class="link"
-            onClick={() => (wantMatches.value = wantMatches.value.filter(each => each.id !== id))}
-          >
-            {w.close}
-          </button>
-        </p>
-      ))}
+      {[...new Map(savedSearchMatches.value.map(each => [each.id, each])).values()].map(
+        ({ id, text, match }) => (
+          <p key={id}>
+            <b>
+              <bdi>{w.appeared(match.name)}</bdi>
+            </b>{' '}
+            <SearchLink text={text}>
+              <bdi>{w.showMatches(text)}</bdi>
+            </SearchLink>{' '}
+            <button
+              type="button"
+              class="link"
+              onClick={() =>
+                (savedSearchMatches.value = savedSearchMatches.value.filter(each => each.id !== id))
+              }
+            >
+              {w.close}
+            </button>
+          </p>
+        )
+      )}
     </div>
   )
 }

@@ -4,16 +4,16 @@
 
 import { Accounts } from './accounts.tsx'
 import { isAdmin, logout, role } from './api/client.ts'
-import { nameOf, status } from './api/live.ts'
-import { useAttempt } from './ui/attempt.ts'
+import { peerNameOf, status } from './api/live.ts'
+import { useErrorCapture } from './ui/attempt.ts'
 import { type ColourScheme, colourScheme } from './ui/colours.ts'
 import { Dialog } from './ui/parts.tsx'
 import { navigate } from './ui/routes.ts'
-import { LANGUAGES, language, setLanguage, words } from './words/words.ts'
+import { LANGUAGES, language, setLanguage, uiStrings } from './words/ui-strings.ts'
 
 export function Settings({ onClose }: { onClose(): void }) {
-  const w = words.value
-  const [problem, attempt] = useAttempt()
+  const w = uiStrings.value
+  const [problem, attempt] = useErrorCapture()
   const { value } = status
   if (value === undefined) return null
   const { by, test } = value.reach
@@ -23,7 +23,7 @@ export function Settings({ onClose }: { onClose(): void }) {
         <bdi>{value.nickname}</bdi>
       </h2>
       <p>
-        {w.reach[by]} {test !== null && w.tested(nameOf(test.peerId), w.f.time(test.at), test.succeeded)}
+        {w.reach[by]} {test !== null && w.tested(peerNameOf(test.peerId), w.f.time(test.at), test.succeeded)}
       </p>
       <p>{w.roles[role.value]}</p>
       <p>

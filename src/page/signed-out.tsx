@@ -3,17 +3,17 @@
  */
 
 import { useState } from 'preact/hooks'
-import { ApiError, isOwnMachine, logIn } from './api/client.ts'
-import { type Explanation, explain } from './ui/attempt.ts'
-import { words } from './words/words.ts'
+import { ApiError, isLocalhost, logIn } from './api/client.ts'
+import { type ErrorText, explainError } from './ui/attempt.ts'
+import { uiStrings } from './words/ui-strings.ts'
 
 export function SignedOut() {
-  const w = words.value
+  const w = uiStrings.value
   return (
     <main class="closed">
       <img src="icon.svg" width="64" height="64" alt="" />
-      <h1>{isOwnMachine ? w.closed : w.closedElsewhere}</h1>
-      {isOwnMachine ? (
+      <h1>{isLocalhost ? w.closed : w.closedElsewhere}</h1>
+      {isLocalhost ? (
         <>
           <p>{w.closedHelp}</p>
           <p class="spoken">p2pnode open</p>
@@ -33,8 +33,8 @@ export function SignedOut() {
 }
 
 function LogIn() {
-  const w = words.value
-  const [problem, setProblem] = useState<Explanation>('')
+  const w = uiStrings.value
+  const [problem, setProblem] = useState<ErrorText>('')
   const submit = async (event: SubmitEvent): Promise<void> => {
     event.preventDefault()
     const form = new FormData(event.target as HTMLFormElement)
@@ -42,7 +42,9 @@ function LogIn() {
       await logIn({ user: String(form.get('user')), password: String(form.get('password')) })
       location.reload()
     } catch (error) {
-      setProblem(error instanceof ApiError && error.code === 'not-authorised' ? w.wrongLogin : explain(error))
+      setProblem(
+        error instanceof ApiError && error.code === 'not-authorised' ? w.wrongLogin : explainError(error)
+      )
     }
   }
   return (
@@ -55,7 +57,7 @@ function LogIn() {
         {w.password}
         <input name="password" type="password" autocomplete="current-password" required />
       </label>
-      {!isOwnMachine && location.protocol === 'http:' && <p>{w.readableLogin}</p>}
+      {!isLocalhost && location.protocol === 'http:' && <p>{w.readableLogin}</p>}
       <button type="submit" class="main">
         {w.logIn}
       </button>

@@ -22,7 +22,7 @@ export class DialBackLimits {
   #dials: { ip: string; at: number }[] = []
 
   /** Checks whether the endpoints may be dialled, and records the dial if so. `unwilling` means that they are never allowed. */
-  take(endpoints: readonly IpEndpoint[], now: number): 'call' | 'over-rate' | 'unwilling' {
+  admitDial(endpoints: readonly IpEndpoint[], now: number): 'call' | 'over-rate' | 'unwilling' {
     const ip = endpoints[0]?.ip
     if (ip === undefined || !endpoints.every(endpoint => endpoint.ip === ip && isDialBackPort(endpoint.port)))
       return 'unwilling'

@@ -16,20 +16,20 @@ const MIN_BACKOFF_MS = 5_000
 const MAX_BACKOFF_MS = 5 * 60_000
 const FAILURES_NEEDED = 2
 
-export interface Observation {
+export interface DialBackObservation {
   by: PeerKey
   at: number
   succeeded: boolean
 }
 
-export interface Tester {
+export interface DialBackPeer {
   peer: PeerKey
   /** The tester's network. Testers in one network fail together, so they count as one. */
   network: string
 }
 
 export class Reachability {
-  #last: Observation | undefined
+  #last: DialBackObservation | undefined
   #failures = 0
   /** The time of the last test request to each network. Entries expire. */
   readonly #requestedAt = new Map<string, number>()
@@ -40,29 +40,30 @@ export class Reachability {
     return this.#last.succeeded ? 'reachable' : this.#failures < FAILURES_NEEDED ? 'doubtful' : 'unreachable'
   }
 
-  get lastObservation(): Observation | undefined {
+  get lastObservation(): DialBackObservation | undefined {
     return this.#last
   }
 
   /** Records that a peer has dialled this address, whether on request or not. */
-  onDialled(by: PeerKey, now: number): void {
+  onInboundDial(by: PeerKey, now: number): void {
     this.#last = { by, at: now, succeeded: true }
     this.#failures = 0
   }
 
   /** Records a failed test. @param requestedAt - when the test began; an inbound connection since then overrides the failure */
-  onFailed(by: PeerKey, requestedAt: number): void {
+  onDialBackFailed(by: PeerKey, requestedAt: number): void {
     if (this.#last?.succeeded && this.#last.at >= requestedAt) return
     this.#last = { by, at: requestedAt, succeeded: false }
     this.#failures++
   }
 
   /** Returns the peer from which to request a dial-back now, if any, and records the request. */
-  nextTester<T extends Tester>(testers: readonly T[], now: number): T | undefined {
+  nextDialBackPeer<T extends DialBackPeer>(testers: readonly T[], now: number): T | undefined {
     if (now - (this.#last?.at ?? Number.NEGATIVE_INFINITY) < this.#intervalMs) return undefined
     for (const [network, at] of this.#requestedAt)
       if (now - at >= PROOF_MS || at > now) this.#requestedAt.delete(network)
-    const requestedAt = ({ network }: Tester): number => this.#requestedAt.get(network) ?? now - PROOF_MS
+    const requestedAt = ({ network }: DialBackPeer): number =>
+      this.#requestedAt.get(network) ?? now - PROOF_MS
     const [tester] = testers.toSorted((a, b) => requestedAt(a) - requestedAt(b))
     if (tester === undefined || now - requestedAt(tester) < SAME_TESTER_MS) return undefined
     this.#requestedAt.set(tester.network, now)

@@ -4,7 +4,7 @@
  * Usage is counted per network (an IPv4 address or an IPv6 /48), because a new PeerId costs nothing. A circuit without quota
  * still gets enough for a search and a few messages.
  */
-import { PeerRates } from '../base/peer-buckets.ts'
+import { PeerRateLimiters } from '../base/peer-token-buckets.ts'
 import { TokenBucket } from '../base/token-bucket.ts'
 
 const DAY_S = 24 * 60 * 60
@@ -35,7 +35,7 @@ export interface CircuitAllowance {
 
 export class RelayQuota {
   readonly #all: TokenBucket
-  readonly #networks: PeerRates<TokenBucket, string>
+  readonly #networks: PeerRateLimiters<TokenBucket, string>
   readonly #totalBytes: number
   readonly #networkBytes: number
 
@@ -48,7 +48,7 @@ export class RelayQuota {
     this.#totalBytes = bytes
     this.#networkBytes = isGroup ? bytes : Math.max(MIN_NETWORK_BYTES, bytes * NETWORK_SHARE)
     const each = daily(this.#networkBytes)
-    this.#networks = new PeerRates(at => new TokenBucket(each, at), MAX_NETWORKS)
+    this.#networks = new PeerRateLimiters(at => new TokenBucket(each, at), MAX_NETWORKS)
   }
 
   /** Returns the allowance for a new circuit between two networks. */

@@ -39,7 +39,7 @@ export interface AuditSample {
   requests: number
 }
 
-export const AUDIT_SAMPLES = {
+export const AUDIT_SAMPLE_SIZES = {
   /** One block that is not empty. */
   spot: { bytes: 1, requests: 256 },
   /** The sample for holders that do not rehash. */
@@ -61,7 +61,7 @@ export function auditIntervalMs(held: readonly RemoteReplica[], checkMs: number)
     const { size, copies } = file.order
     // The author and all other holders audit each replica.
     rehashed += size * copies
-    sent += Math.min(size, holder.isSampledOnly === true ? AUDIT_SAMPLES.wide.bytes : BLOCK_BYTES)
+    sent += Math.min(size, holder.isSampledOnly === true ? AUDIT_SAMPLE_SIZES.wide.bytes : BLOCK_BYTES)
   }
   return (
     checkMs *

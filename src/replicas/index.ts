@@ -1,5 +1,5 @@
 export {
-  AUDIT_SAMPLES,
+  AUDIT_SAMPLE_SIZES,
   type Audit,
   type AuditSample,
   auditIntervalMs,
@@ -8,30 +8,30 @@ export {
   type RemoteReplica,
   replicasDueForRehash
 } from './audit.ts'
+export { HolderStallDetector } from './holder-stall-detector.ts'
 export { REPLICA_DEFAULTS, type ReplicaOptions } from './options.ts'
 export { chooseHolders, type HolderCandidate, inPlacementOrder } from './placement.ts'
 export {
   addHolder,
   applyPollResponse,
+  canServeReplica,
   expiryReasonOf,
   type Holder,
-  isInProgress,
-  isSource,
-  isSurplus,
+  isReplicaPending,
+  isReplicaSurplus,
   isVerified,
-  keyOf,
   type OwnReplica,
   type ReplicatedFile,
   recordMissedPoll,
   remoteReplicaCount,
-  repairPlanOf
+  repairPlanOf,
+  replicaOrderKeyOf
 } from './replicated-file.ts'
-export { StallWatch } from './stall-watch.ts'
 export {
   checkCapacity,
   MAX_REPLICAS_HELD,
   type StorageClaim,
   type StorageQuota,
-  sizeOf
+  totalClaimedBytes
 } from './storage-quota.ts'
-export { type PutVersion, versionsOf, withOrigin } from './versions.ts'
+export { type PutVersion, versionsOf, withPutOrigin } from './versions.ts'

@@ -6,7 +6,7 @@
  *                └──────────────reports that it has no replica──────────────┴──▶ forgotten
  */
 import type { PeerKey } from '../base/ports.ts'
-import type { OrderKey, ReplicaOrder, ReplicaStatusResponse } from '../wire/replica-message.ts'
+import type { ReplicaOrder, ReplicaOrderKey, ReplicaStatusResponse } from '../wire/replica-message.ts'
 import type { Audit, BlockRef } from './audit.ts'
 import type { ReplicaOptions } from './options.ts'
 import { inPlacementOrder } from './placement.ts'
@@ -125,7 +125,7 @@ export function repairPlanOf(
 }
 
 /** Returns the key of a replica order in maps and stores. */
-export function keyOf({ cid, author }: OrderKey): string {
+export function replicaOrderKeyOf({ cid, author }: ReplicaOrderKey): string {
   return `${cid} ${author}`
 }
 
@@ -144,12 +144,12 @@ export function isVerified({ hasAll, awayMs, verdict }: Holder): boolean {
 }
 
 /** Whether a holder is responding and its replica is being fetched or awaits its verdict. */
-export function isInProgress({ awayMs, verdict }: Holder): boolean {
+export function isReplicaPending({ awayMs, verdict }: Holder): boolean {
   return awayMs === 0 && verdict === undefined
 }
 
 /** Whether a holder is responding and may have every byte. */
-export function isSource({ awayMs, verdict, hasAll, bytes }: Holder, { size }: ReplicaOrder): boolean {
+export function canServeReplica({ awayMs, verdict, hasAll, bytes }: Holder, { size }: ReplicaOrder): boolean {
   return awayMs === 0 && verdict !== 'failed' && (hasAll || bytes >= size)
 }
 
@@ -203,7 +203,7 @@ export function expiryReasonOf(
  * Whether this node's replica may be surplus: its lease has expired, and the requested number of other holders report complete
  * replicas. Each of them must prove that before this replica is deleted.
  */
-export function isSurplus({ copy, order, holders }: ReplicatedFile, now: number): boolean {
+export function isReplicaSurplus({ copy, order, holders }: ReplicatedFile, now: number): boolean {
   if (copy === undefined || !copy.hasAll || copy.leaseUntil > now) return false
   return holders.filter(({ hasAll, awayMs }) => hasAll && awayMs === 0).length >= order.copies
 }

@@ -40,16 +40,16 @@ export function checkCapacity(
 ): 'accept' | ReplicaRefusal {
   if (!offer.isKnown && !quota.forAll) return 'unwilling'
   if (claims.length >= MAX_REPLICAS_HELD) return 'too-many'
-  const used = sizeOf(claims)
+  const used = totalClaimedBytes(claims)
   if (used + offer.size > quota.size || offer.size > freeBytes) return 'full'
   if (offer.isKnown) return 'accept'
   const limit = quota.size / UNTRUSTED_QUOTA_DIVISOR
   const ofAuthor = claims.filter(({ author }) => author === offer.author)
   const ofGroup = claims.filter(({ group }) => group !== undefined && group === offer.group)
-  const isOverLimit = Math.max(sizeOf(ofAuthor), sizeOf(ofGroup)) + offer.size > limit
+  const isOverLimit = Math.max(totalClaimedBytes(ofAuthor), totalClaimedBytes(ofGroup)) + offer.size > limit
   return isOverLimit ? 'full' : 'accept'
 }
 
-export function sizeOf(claims: readonly Pick<StorageClaim, 'size'>[]): number {
+export function totalClaimedBytes(claims: readonly Pick<StorageClaim, 'size'>[]): number {
   return claims.reduce((sum, { size }) => sum + size, 0)
 }

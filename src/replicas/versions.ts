@@ -33,7 +33,7 @@ export function versionsOf(
 }
 
 /** Adds or renews an origin (a source path). Returns undefined if the origins would exceed the limits of a replica order. */
-export function withOrigin(origins: readonly PutOrigin[], origin: PutOrigin): PutOrigin[] | undefined {
+export function withPutOrigin(origins: readonly PutOrigin[], origin: PutOrigin): PutOrigin[] | undefined {
   const all = [...origins.filter(({ pathId }) => pathId !== origin.pathId), origin]
   const bytes = all.reduce((sum, { name }) => sum + ORIGIN_BYTES + Buffer.byteLength(name), 0)
   return all.length <= MAX_PUT_ORIGINS && bytes <= MAX_PUT_ORIGINS_BYTES ? all : undefined

@@ -3,7 +3,7 @@
  */
 
 /** The reasons, in the order in which they are reported. */
-export const GAP_REASONS = [
+export const COVERAGE_GAP_REASONS = [
   'more',
   'busy',
   'timeout',
@@ -14,4 +14,4 @@ export const GAP_REASONS = [
   'horizon',
   'withheld'
 ] as const
-export type GapReason = (typeof GAP_REASONS)[number]
+export type GapReason = (typeof COVERAGE_GAP_REASONS)[number]

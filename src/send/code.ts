@@ -5,13 +5,13 @@
 import type { Random } from '../base/ports.ts'
 import type { Reason } from '../base/reasons.ts'
 import { cidText, sha256 } from '../content/index.ts'
-import { codeParts, nearestWord } from '../typed/code-text.ts'
-import { wordsOfNewCodes } from '../typed/code-words.ts'
+import { codeParts, nearestCodeWord } from '../typed/code-text.ts'
+import { codeGenerationWords } from '../typed/code-words.ts'
 
 /** A code consists of a public number and address word, followed by the secret words. */
 const NUMBER_DIGITS = 4
 const SECRET_WORDS = 2
-const WORDS = wordsOfNewCodes()
+const WORDS = codeGenerationWords()
 export const EXAMPLE_CODE = '4821-apricot-fox-violin'
 
 export interface SendCode {
@@ -59,7 +59,7 @@ export function parseSendCode(text: string): SendCode {
 }
 
 /** Returns the DHT topic under which an Internet code is announced, or undefined for a LAN code. It does not reveal `addressCid`. */
-export function topicOf({ address }: Pick<SendCode, 'address'>): Uint8Array | undefined {
+export function dhtTopicOf({ address }: Pick<SendCode, 'address'>): Uint8Array | undefined {
   return address.split('-').length === 3
     ? sha256(Buffer.from(`p2pnode/rendezvous/1 send ${address}`))
     : undefined
@@ -71,7 +71,7 @@ export function addressCid({ address }: Pick<SendCode, 'address'>): string {
 }
 
 function correctWord(typed: string): string {
-  const corrected = nearestWord(typed)
+  const corrected = nearestCodeWord(typed)
   if (corrected !== undefined) return corrected
   throw new CodeError(`"${typed}" is not a valid code word: check the spelling`, 'misspelled-code')
 }

@@ -21,7 +21,7 @@ import {
 } from './cpace.ts'
 
 /** The number of wrong tags that invalidate a code. An attacker can therefore test five of 1,680,000 secrets. */
-export const MAX_WRONG_TAGS = 5
+export const MAX_WRONG_CODE_ATTEMPTS = 5
 /** The rate limit for exchange requests from all peers together. Each takes a few milliseconds of CPU time. */
 const REQUEST_RATE: Readonly<BucketRate> = { perSecond: 2, burst: 20 }
 
@@ -80,7 +80,7 @@ interface Run {
   ours: Uint8Array
 }
 
-export interface GuardOptions {
+export interface ExchangeResponderOptions {
   secret: string
   self: PeerKey
   /** Whether several receivers may use the code, rather than only one. */
@@ -91,15 +91,15 @@ export interface GuardOptions {
 }
 
 /** The sender's side of all key exchanges for one code. */
-export class CodeGuard {
-  readonly #options: GuardOptions
+export class ExchangeResponder {
+  readonly #options: ExchangeResponderOptions
   readonly #rate: TokenBucket
   /** The runs that are waiting for the initiator's tag. Each reserves an attempt. */
   readonly #runs = new Map<PeerKey, Run>()
   readonly #receivers = new Set<PeerKey>()
   #wrongTags = 0
 
-  constructor(options: GuardOptions, now: number) {
+  constructor(options: ExchangeResponderOptions, now: number) {
     this.#options = options
     this.#rate = new TokenBucket(REQUEST_RATE, now)
   }
@@ -109,7 +109,7 @@ export class CodeGuard {
   }
 
   get hasTooManyWrongTags(): boolean {
-    return this.#wrongTags >= MAX_WRONG_TAGS
+    return this.#wrongTags >= MAX_WRONG_CODE_ATTEMPTS
   }
 
   /** Reserves an attempt, and returns the sender's share. @throws CpaceError if the initiator's share is invalid */
@@ -118,7 +118,7 @@ export class CodeGuard {
     if (this.hasTooManyWrongTags || now >= endsAt) return 'over'
     if (!keep && this.#receivers.size > 0 && !this.#receivers.has(initiator)) return 'used'
     const isFull =
-      this.#wrongTags + this.#runs.size >= MAX_WRONG_TAGS ||
+      this.#wrongTags + this.#runs.size >= MAX_WRONG_CODE_ATTEMPTS ||
       (this.#receivers.size >= MAX_RECEIVERS && !this.#receivers.has(initiator))
     if (isFull || this.#runs.has(initiator) || !this.#rate.take(1, now)) return 'busy'
     const scalar = sampleScalar(random)

@@ -5,13 +5,13 @@
 export {
   addressCid,
   CodeError,
+  dhtTopicOf,
   EXAMPLE_CODE,
   formatCode,
   newCode,
   parseSendCode,
-  type SendCode,
-  topicOf
+  type SendCode
 } from './code.ts'
 export { CpaceError } from './cpace.ts'
-export { CodeGuard, ExchangeInitiator, MAX_WRONG_TAGS } from './exchange.ts'
+export { ExchangeInitiator, ExchangeResponder, MAX_WRONG_CODE_ATTEMPTS } from './exchange.ts'
 export { classifyReceipt, type DeliveryVerdict } from './receipt.ts'

@@ -7,15 +7,15 @@ import type { LookupHandlers } from '../search/index.ts'
 import {
   lookupKeys,
   lookupWords,
-  MAX_COUNTED_FREQUENCY,
   MAX_WALK_CANDIDATES,
   RemoteLookup,
-  requestTimeoutMs
+  requestTimeoutMs,
+  WORD_FREQUENCY_CAP
 } from '../search/word-index/index.ts'
 import type { QueryMatches } from './query-matches.ts'
 import type { RequestSimulator } from './request-simulator.ts'
 import { queryServer, type ServerResponse } from './server-query.ts'
-import { wordNumber } from './virtual-names.ts'
+import { wordToId } from './virtual-names.ts'
 
 export interface IndexStageOptions {
   requests: RequestSimulator
@@ -40,21 +40,21 @@ export class IndexStage {
     const { keySpace, contacts } = world.index
     this.#options = options
     const frequency = (word: string): number =>
-      world.wordFrequencyAt(requester, wordNumber(word), MAX_COUNTED_FREQUENCY)
-    const keys = lookupKeys(lookupWords(query, frequency).map(wordNumber), words => {
+      world.wordFrequencyAt(requester, wordToId(word), WORD_FREQUENCY_CAP)
+    const keys = lookupKeys(lookupWords(query, frequency).map(wordToId), words => {
       const key = keySpace.keyOf(words)
       this.#wordsOfKey.set(key, words)
       return key
     })
     const known = [...new Set(keys.flatMap(key => contacts.nearest(requester, key, KNOWN_SERVERS)))]
-    const timeoutMs = (peer: number): number => requestTimeoutMs(requests.link(peer))
+    const timeoutMs = (peer: number): number => requestTimeoutMs(requests.linkTo(peer))
     this.#lookup = new RemoteLookup({
       keys,
       space: keySpace,
       known,
       timeoutMs,
       groupOf: undefined,
-      hasEnough: handlers.hasEnough
+      hasEnoughResults: handlers.hasEnoughResults
     })
   }
 
@@ -76,7 +76,7 @@ export class IndexStage {
     }
     if (!this.#lookup.isDone) return
     this.#hasEnded = true
-    handlers.onDone(this.#lookup.completeHolderCount)
+    handlers.onDone(this.#lookup.completeResponseCount)
   }
 
   #onResponse(peer: number, key: number, { hits, full, closer }: ServerResponse, bytes: number): void {

@@ -3,10 +3,10 @@
  * distinguish a million nodes. Departed nodes are included, because other nodes still remember them.
  */
 import { hash } from 'node:crypto'
-import { firstIndex } from '../base/first-index.ts'
-import type { IndexSpace, KeyWords } from '../search/word-index/index.ts'
+import { binarySearchFirst } from '../base/binary-search-first.ts'
+import type { DistanceMetric, KeyWords } from '../search/word-index/index.ts'
 import { wordKey } from '../search/word-index/index.ts'
-import { wordOf } from './virtual-names.ts'
+import { wordFromId } from './virtual-names.ts'
 
 /**
  * The length of a prefix, which fits in one 32-bit integer. In a network of a million nodes, nearest neighbours share about 20
@@ -14,7 +14,7 @@ import { wordOf } from './virtual-names.ts'
  */
 export const PREFIX_BITS = 32
 
-export class KeySpace implements IndexSpace<number, number> {
+export class KeySpace implements DistanceMetric<number, number> {
   readonly #high: Uint32Array
   readonly #low: Uint32Array
   /** The servers sorted by position and, in `#sorted`, the high halves of their positions in that order. */
@@ -44,7 +44,7 @@ export class KeySpace implements IndexSpace<number, number> {
 
   /** Returns the key number of a word or a pair of words. */
   keyOf(words: readonly number[]): number {
-    const texts: KeyWords = words.map(wordOf)
+    const texts: KeyWords = words.map(wordFromId)
     const name = [...texts].sort().join(' ')
     let key = this.#keyNumbers.get(name)
     if (key === undefined) {
@@ -81,11 +81,11 @@ export class KeySpace implements IndexSpace<number, number> {
   }
 
   #firstFrom(position: number): number {
-    return firstIndex(this.#sorted.length, i => (this.#sorted[i] as number) >= position)
+    return binarySearchFirst(this.#sorted.length, i => (this.#sorted[i] as number) >= position)
   }
 }
 
 /** Returns the number of leading bits that two prefixes share. */
-export function sharedBits(a: number, b: number): number {
+export function commonPrefixBits(a: number, b: number): number {
   return Math.clz32(a ^ b)
 }

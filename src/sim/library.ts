@@ -8,7 +8,7 @@
  * For heavy-tailed libraries only a uniform sample is stored, from which query targets are drawn. The other files that match a
  * query are generated on demand, each with a single copy.
  */
-import { firstIndex } from '../base/first-index.ts'
+import { binarySearchFirst } from '../base/binary-search-first.ts'
 import type { Random } from '../base/ports.ts'
 import { seededRandom } from '../base/random.ts'
 import { boxMuller, hash32 } from './hashed-random.ts'
@@ -213,5 +213,5 @@ function cumulativeSums(count: number, weight: (i: number) => number): Float64Ar
 function drawFrom(upTo: Float64Array, random: Random): number {
   const last = upTo.length - 1
   const point = random.next() * (upTo[last] as number)
-  return firstIndex(last, i => (upTo[i] as number) > point)
+  return binarySearchFirst(last, i => (upTo[i] as number) > point)
 }

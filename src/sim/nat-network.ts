@@ -6,7 +6,7 @@ import type { Random } from '../base/ports.ts'
 import { sample } from '../base/random.ts'
 import { fairEvictions } from '../reach/fair-share.ts'
 import { MAX_PUBLIC_NEIGHBOURS, MAX_RESERVATIONS, RESERVATIONS_PER_CLIENT } from '../reach/limits.ts'
-import { MAX_REFERRALS } from '../wire/limits.ts'
+import { MAX_PEER_REFERRALS } from '../wire/limits.ts'
 import type { Routers } from './routers.ts'
 import { Graph, MIN_DEGREE } from './topology.ts'
 
@@ -72,7 +72,7 @@ export class NatNetwork {
       if (losers !== undefined) evicted.push(...losers)
       else {
         const others = (this.#neighbours[peer] as number[]).filter(other => this.routers.isPublic(other))
-        referred.push(...sample(others, MAX_REFERRALS, this.#random))
+        referred.push(...sample(others, MAX_PEER_REFERRALS, this.#random))
       }
     }
     return evicted

@@ -4,7 +4,7 @@
 import type { NatNetwork } from './nat-network.ts'
 import { type QueryOutcome, QueryRun } from './query-run.ts'
 import { type FetchResult, type NatReport, type PublicNodeLoad, round } from './report.ts'
-import { ROUTER_MIX, SHARED_ADDRESSES } from './routers.ts'
+import { ROUTER_MIX, SHARED_IP_MODEL } from './routers.ts'
 import type { Routes } from './routes.ts'
 import { INDEX_ONLY_STRATEGY } from './strategies.ts'
 import type { World } from './world.ts'
@@ -60,7 +60,7 @@ export function natReport(world: World, nat: NatNetwork): NatReport {
   return {
     share: world.options.nat ?? 0,
     routers: ROUTER_MIX,
-    sharedAddresses: SHARED_ADDRESSES,
+    sharedAddresses: SHARED_IP_MODEL,
     publicNodes: publicNodes.length,
     guests: natNodes.length,
     neighbours: load(node => graph.neighboursOf(node).length),

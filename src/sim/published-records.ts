@@ -3,16 +3,16 @@
  * real publisher.
  */
 import {
+  MAX_ENTRIES_TO_ALLOW_PUBLISHING,
   MAX_ITEMS_PER_KEY,
   MAX_PUBLISHED_ITEMS,
   MAX_PUBLISHED_KEYS,
-  MAX_PUBLISHING_ENTRIES,
   MAX_WORDS_PER_ENTRY,
   rarestFirst
 } from '../search/word-index/index.ts'
 import { uniform } from './hashed-random.ts'
 import { type SimLibrary, WORDS_PER_FILE } from './library.ts'
-import { wordOf } from './virtual-names.ts'
+import { wordFromId } from './virtual-names.ts'
 
 /** Files that a node publishes under each word. */
 type Publications = ReadonlyMap<number, ReadonlySet<number>>
@@ -29,11 +29,11 @@ export class PublishedRecords {
   /** Returns the fraction of its files that a node publishes. */
   publishedFractionOf(node: number): number {
     const size = this.#library.fileCountOf(node)
-    return size > MAX_PUBLISHING_ENTRIES ? 0 : Math.min(1, MAX_PUBLISHED_ITEMS / size)
+    return size > MAX_ENTRIES_TO_ALLOW_PUBLISHING ? 0 : Math.min(1, MAX_PUBLISHED_ITEMS / size)
   }
 
   has(node: number, word: number, file: number): boolean {
-    if (this.#library.fileCountOf(node) > MAX_PUBLISHING_ENTRIES) return false
+    if (this.#library.fileCountOf(node) > MAX_ENTRIES_TO_ALLOW_PUBLISHING) return false
     // For a sampled library, only the probability of publication is known. It is slightly understated, because it assumes that no
     // word occurs in two file names.
     if (this.#library.scale > 1) {
@@ -69,13 +69,13 @@ function publicationsOf(library: SimLibrary, all: Uint32Array): Publications {
   const numbers = new Map<string, number>()
   for (const file of files) {
     for (const word of library.wordsOf(file)) {
-      const text = wordOf(word)
+      const text = wordFromId(word)
       numbers.set(text, word)
       counts.set(text, (counts.get(text) ?? 0) + 1)
     }
   }
   const chosen = Array.from(files, file =>
-    rarestFirst(Array.from(library.wordsOf(file), wordOf), word => counts.get(word) ?? 0)
+    rarestFirst(Array.from(library.wordsOf(file), wordFromId), word => counts.get(word) ?? 0)
   )
   const published = new Map<number, Set<number>>()
   for (let rank = 0; rank < Math.min(WORDS_PER_FILE, MAX_WORDS_PER_ENTRY); rank++) {

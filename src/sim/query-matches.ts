@@ -4,7 +4,7 @@
  */
 import type { EntryStore, ProviderEntry } from '../catalog/index.ts'
 import type { Entry } from '../wire/entry.ts'
-import { wordOf } from './virtual-names.ts'
+import { wordFromId } from './virtual-names.ts'
 import type { World } from './world.ts'
 
 export class QueryMatches {
@@ -73,5 +73,5 @@ export class QueryMatches {
 
 /** Returns the query text for these word numbers. */
 export function queryText(words: readonly number[]): string {
-  return words.map(wordOf).join(' ')
+  return words.map(wordFromId).join(' ')
 }

@@ -43,7 +43,7 @@ export class RequestSimulator {
     return this.#network.now
   }
 
-  link(peer: number): { isWarm: boolean; rttMs: number | null } {
+  linkTo(peer: number): { isWarm: boolean; rttMs: number | null } {
     const isWarm = this.#connected.has(peer)
     return { isWarm, rttMs: isWarm ? 2 * this.world.latencyMs(this.requester, peer) : null }
   }

@@ -8,7 +8,7 @@ export type RouterType = 'none' | 'mapping' | 'punchable' | 'symmetric'
 /** The fraction of each router type among the nodes behind NAT. */
 export const ROUTER_MIX = { mapping: 0.2, punchable: 0.65, symmetric: 0.15 } as const
 /** The fraction of NAT nodes without a port mapping that share a school's or carrier's address, and the mean size of such a group. */
-export const SHARED_ADDRESSES = { share: 0.25, guests: 40 } as const
+export const SHARED_IP_MODEL = { share: 0.25, guests: 40 } as const
 
 export class Routers {
   readonly #nodes: number
@@ -44,7 +44,7 @@ export class Routers {
 
   /** Returns the address under which public nodes count this node against their per-network limits. */
   networkOf(node: number): string {
-    const { share, guests } = SHARED_ADDRESSES
+    const { share, guests } = SHARED_IP_MODEL
     const router = this.routerOf(node)
     if (router === 'none' || router === 'mapping' || uniform(this.#seed, node, 1) >= share)
       return String(node)

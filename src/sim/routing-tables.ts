@@ -2,10 +2,10 @@
  * Computes the steady-state routing table of index servers for each node. A bucket holds all servers in its range if there are
  * few, and otherwise a random 64. A test compares it with the real node's table.
  */
-import { BUCKET_PEERS } from '../search/word-index/index.ts'
+import { PEERS_PER_BUCKET } from '../search/word-index/index.ts'
 import type { Churn } from './churn.ts'
 import { hash32 } from './hashed-random.ts'
-import { type KeySpace, PREFIX_BITS, sharedBits } from './key-space.ts'
+import { commonPrefixBits, type KeySpace, PREFIX_BITS } from './key-space.ts'
 
 export class RoutingTables {
   readonly #keySpace: KeySpace
@@ -21,7 +21,7 @@ export class RoutingTables {
   /** Returns the `count` servers known to `node` that are nearest to a key, nearest first. */
   nearest(node: number, key: number, count: number): number[] {
     const own = this.#keySpace.prefixOf(node)
-    const shared = sharedBits(own, this.#keySpace.keyPrefix(key))
+    const shared = commonPrefixBits(own, this.#keySpace.keyPrefix(key))
     // The nearest servers share at least one more bit with the key than the node does. Next come those that share as many bits,
     // from all deeper buckets, and then, bucket by bucket, those that share fewer.
     const found = this.bucket(node, shared)
@@ -38,9 +38,10 @@ export class RoutingTables {
     const own = this.#keySpace.prefixOf(node)
     const flipped = (own ^ (1 << (PREFIX_BITS - 1 - bits))) >>> 0
     const members = this.#keySpace.serversWithPrefix(flipped, bits + 1)
-    if (members.length <= BUCKET_PEERS) return [...members].filter(peer => this.#churn.remembers(node, peer))
+    if (members.length <= PEERS_PER_BUCKET)
+      return [...members].filter(peer => this.#churn.remembers(node, peer))
     const picked = new Set<number>()
-    for (let i = 0; picked.size < BUCKET_PEERS && i < 4 * BUCKET_PEERS; i++) {
+    for (let i = 0; picked.size < PEERS_PER_BUCKET && i < 4 * PEERS_PER_BUCKET; i++) {
       const peer = members[hash32(this.#seed, node * PREFIX_BITS + bits, i) % members.length] as number
       if (this.#churn.remembers(node, peer)) picked.add(peer)
     }

@@ -1,7 +1,7 @@
 /**
  * Runs a simulation: the same queries with every strategy, in one virtual network. The same options give the same report.
  */
-import { DEFAULT_LIMIT, ENOUGH_RESULTS } from '../search/index.ts'
+import { DEFAULT_LIMIT, TARGET_RESULT_COUNT } from '../search/index.ts'
 import { natReport, simulateFetch } from './nat-report.ts'
 import type { WorldOptions } from './options.ts'
 import { type QueryOutcome, QueryRun } from './query-run.ts'
@@ -134,5 +134,5 @@ function shareOf({ messages, ...others }: QueryCosts, parts: number): QueryCosts
 
 function hasSucceeded(run: QueryRun, { query, rows, targetMs }: QueryOutcome): boolean {
   if (query.target === undefined) return rows.length === 0
-  return targetMs !== null || rows.filter(row => run.isRealFile(row)).length >= ENOUGH_RESULTS
+  return targetMs !== null || rows.filter(row => run.isRealFile(row)).length >= TARGET_RESULT_COUNT
 }

@@ -55,7 +55,7 @@ export class VirtualNames {
 
   /** Returns the entry of a file. @param words - the word numbers of the file's name */
   entryOf(file: number, words: ArrayLike<number>): Entry {
-    return this.#entry(`file ${file}`, Array.from(words, wordOf).join(' '), file)
+    return this.#entry(`file ${file}`, Array.from(words, wordFromId).join(' '), file)
   }
 
   /** Returns a fake entry, as sent by a spammer. */
@@ -77,7 +77,7 @@ export class VirtualNames {
 }
 
 /** Returns the six-letter word with this number. */
-export function wordOf(number: number): string {
+export function wordFromId(number: number): string {
   let rest = number
   let word = ''
   for (let i = 0; i < 3; i++) {
@@ -88,8 +88,8 @@ export function wordOf(number: number): string {
   return word
 }
 
-/** Returns the number of a word: the inverse of `wordOf`. */
-export function wordNumber(word: string): number {
+/** Returns the number of a word: the inverse of `wordFromId`. */
+export function wordToId(word: string): number {
   let number = 0
   for (let i = 2; i >= 0; i--) {
     const syllable =

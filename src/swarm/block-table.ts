@@ -62,14 +62,14 @@ export class BlockTable {
   }
 
   /** Whether the partial sources together have every missing block. */
-  get isAllMissingAvailable(): boolean {
+  get areAllMissingBlocksAvailable(): boolean {
     for (let at = this.#status.indexOf(MISSING); at >= 0; at = this.#status.indexOf(MISSING, at + 1))
       if (!this.#copies?.[at]) return false
     return true
   }
 
   /** Whether any partial source has a block that this node lacks and has not requested. */
-  get isAnyMissingAvailable(): boolean {
+  get isAnyMissingBlockAvailable(): boolean {
     return this.#copies?.some((copies, block) => copies > 0 && this.#status[block] === MISSING) === true
   }
 

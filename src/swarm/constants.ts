@@ -2,12 +2,12 @@
  * Local tuning parameters for transfers. Limits that both peers must agree on are in ../wire/limits.ts.
  */
 
-/** The maximum number of outstanding block requests per source: two streams of MAX_STREAM_BYTES each. */
-export const MAX_SOURCE_WINDOW = 4
+/** The maximum number of outstanding block requests per source: two streams of MAX_STREAM_IN_FLIGHT_BYTES each. */
+export const MAX_REQUEST_WINDOW = 4
 /** The maximum number of outstanding requests per source for pieces smaller than a block: the requests of one stream. */
 export const MAX_SMALL_PIECE_WINDOW = 16
 /** The request window of a source whose rate is unknown: one block in flight and one queued behind it. */
-export const START_WINDOW = 2
+export const INITIAL_REQUEST_WINDOW = 2
 /**
  * How much work to keep queued at a source beyond one round trip, in ms. Covers disk and event-loop stalls on both sides; the
  * value is an estimate.
@@ -23,10 +23,10 @@ export const MAX_UNVERIFIED_BLOCKS = 8
 export const MAX_SOURCES = 32
 
 /** The bounds of the inactivity timeout after which a source's requests are reassigned, in ms. Very slow sources get the maximum. */
-export const MIN_SILENCE_MS = 5_000
-export const MAX_SILENCE_MS = 30_000
+export const MIN_SILENCE_TIMEOUT_MS = 5_000
+export const MAX_SILENCE_TIMEOUT_MS = 30_000
 /** The inactivity timeout allows a source the time to send this many bytes at its measured rate: four socket reads. */
-export const SILENCE_ALLOWANCE_BYTES = 256 * 1024
+export const SILENCE_TIMEOUT_BYTES = 256 * 1024
 /** A gap this long between two ticks is a local stall (sleep, a busy disk), so no source times out because of it, in ms. */
 export const LOCAL_STALL_MS = 2_000
 /**
@@ -44,7 +44,7 @@ export const BUSY_RETRY_MS = 5_000
 export const MAX_BUSY_RETRY_MS = 15_000
 
 /** The delay before blocks that other peers have are requested again from a source that refused with `taken`, in ms. */
-export const TAKEN_BLOCK_RETRY_MS = 500
+export const BLOCK_SENT_ELSEWHERE_RETRY_MS = 500
 /** For this long, a new source is assumed to have many concurrent downloaders, because they are still being discovered, in ms. */
 export const DOWNLOADER_DISCOVERY_MS = 2_000
 /** With many concurrent downloaders, an uploader admits as many blocks of one file as its uplink can send in this time, in ms. */
@@ -52,7 +52,7 @@ export const UPLOAD_BACKLOG_MS = 1_000
 /** A block that takes longer than this to send no longer delays blocks for other peers, in ms. */
 export const SLOW_RECEIVER_MS = 5_000
 /** The time for which an uplink counts as contended after it refused a peer, which is expected to retry by then, in ms. */
-export const CONTENTION_MS = 2_000
+export const UPLINK_CONTENTION_TTL_MS = 2_000
 /** The number of blocks for which an uploader remembers the first receiver. */
 export const MAX_TRACKED_SENT_BLOCKS = 16_384
 
@@ -60,7 +60,7 @@ export const MAX_TRACKED_SENT_BLOCKS = 16_384
  * The number of blocks at a streaming reader's position that are requested before all others, and from a second source if the
  * first is slow.
  */
-export const URGENT_BLOCKS = 2
+export const URGENT_READER_BLOCKS = 2
 /** The number of blocks ahead of each reader whose requests are not cancelled when a reader seeks. */
 export const READ_AHEAD_BLOCKS = 8
 

@@ -3,7 +3,13 @@ export type { BlockAvailability } from './block-table.ts'
 export { SourceError } from './errors.ts'
 export type { BlockSource, ServedFile } from './ports.ts'
 export { RateMeter } from './rate-meter.ts'
-export { type ReaderId, type SourceActivity, Swarm, type SwarmOptions, type WantedBlock } from './swarm.ts'
+export {
+  type PlannedBlockRequest,
+  type ReaderId,
+  type SourceActivity,
+  Swarm,
+  type SwarmOptions
+} from './swarm.ts'
 export { UnsentBlocksFirstPolicy } from './unsent-blocks-first-policy.ts'
 export { UploadBacklog } from './upload-backlog.ts'
 export { type SlotDecision, UploadSlots } from './upload-slots.ts'

@@ -7,13 +7,13 @@ import type { BlockAvailability } from './block-table.ts'
 import {
   DEFAULT_ROUND_TRIP_MS,
   END_GAME_TIMEOUT_MS,
-  MAX_SILENCE_MS,
+  INITIAL_REQUEST_WINDOW,
+  MAX_REQUEST_WINDOW,
+  MAX_SILENCE_TIMEOUT_MS,
   MAX_SMALL_PIECE_WINDOW,
-  MAX_SOURCE_WINDOW,
-  MIN_SILENCE_MS,
-  SILENCE_ALLOWANCE_BYTES,
-  SOURCE_QUEUE_TARGET_MS,
-  START_WINDOW
+  MIN_SILENCE_TIMEOUT_MS,
+  SILENCE_TIMEOUT_BYTES,
+  SOURCE_QUEUE_TARGET_MS
 } from './constants.ts'
 import { RateMeter } from './rate-meter.ts'
 
@@ -69,8 +69,11 @@ export function hasBlock({ have }: SwarmSource, block: number): boolean {
 /** Returns the inactivity timeout after which the source is dropped, in ms. It doubles with each earlier timeout. */
 export function silenceTimeoutMs({ meter, roundTripMs }: SwarmSource, timeouts: number, now: number): number {
   const rate = meter.rate(now)
-  const expectedMs = rate === 0 ? 0 : (SILENCE_ALLOWANCE_BYTES / rate) * 1000
-  return Math.min(MAX_SILENCE_MS, Math.max(MIN_SILENCE_MS * 2 ** timeouts + roundTripMs, expectedMs))
+  const expectedMs = rate === 0 ? 0 : (SILENCE_TIMEOUT_BYTES / rate) * 1000
+  return Math.min(
+    MAX_SILENCE_TIMEOUT_MS,
+    Math.max(MIN_SILENCE_TIMEOUT_MS * 2 ** timeouts + roundTripMs, expectedMs)
+  )
 }
 
 /**
@@ -79,11 +82,11 @@ export function silenceTimeoutMs({ meter, roundTripMs }: SwarmSource, timeouts: 
  */
 export function requestWindowOf({ meter, roundTripMs, blockBytes }: SwarmSource, now: number): number {
   const rate = meter.rate(now)
-  if (rate === 0) return START_WINDOW
+  if (rate === 0) return INITIAL_REQUEST_WINDOW
   const blocks = (rate * (roundTripMs + SOURCE_QUEUE_TARGET_MS)) / 1000 / blockBytes
   const maxWindow = Math.min(
     MAX_SMALL_PIECE_WINDOW,
-    Math.floor((MAX_SOURCE_WINDOW * BLOCK_BYTES) / blockBytes)
+    Math.floor((MAX_REQUEST_WINDOW * BLOCK_BYTES) / blockBytes)
   )
   return Math.min(maxWindow, blocks < 0.1 ? 1 : 1 + Math.ceil(blocks))
 }

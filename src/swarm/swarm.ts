@@ -13,6 +13,7 @@ import type { FileRefusal, PieceRun } from '../wire/file-message.ts'
 import { BLOCK_BYTES } from '../wire/limits.ts'
 import { type BlockAvailability, BlockTable } from './block-table.ts'
 import {
+  BLOCK_SENT_ELSEWHERE_RETRY_MS,
   BUSY_RETRY_MS,
   BUSY_RETRY_PER_POSITION_MS,
   DOWNLOADER_DISCOVERY_MS,
@@ -23,10 +24,9 @@ import {
   MAX_REFUSALS,
   MAX_SOURCES,
   MAX_UNVERIFIED_BLOCKS,
-  MIN_SILENCE_MS,
+  MIN_SILENCE_TIMEOUT_MS,
   READ_AHEAD_BLOCKS,
-  TAKEN_BLOCK_RETRY_MS,
-  URGENT_BLOCKS
+  URGENT_READER_BLOCKS
 } from './constants.ts'
 import {
   etaMs,
@@ -49,7 +49,7 @@ export type SourceActivity =
   | { status: 'busy'; position?: number | undefined }
 
 /** A block that the swarm is about to request. */
-export interface WantedBlock {
+export interface PlannedBlockRequest {
   peer: PeerKey
   block: number
   /** Whether a streaming reader needs the block next. */
@@ -106,8 +106,10 @@ export class Swarm {
   }
 
   /** Whether the sources together have every missing block. */
-  get isAllMissingAvailable(): boolean {
-    return this.#sources.values().some(({ have }) => have === 'all') || this.#table.isAllMissingAvailable
+  get areAllMissingBlocksAvailable(): boolean {
+    return (
+      this.#sources.values().some(({ have }) => have === 'all') || this.#table.areAllMissingBlocksAvailable
+    )
   }
 
   /** Whether the download can progress: no block is missing, a block is in flight, or a source has a missing block. */
@@ -116,7 +118,7 @@ export class Swarm {
     return (
       isUnderway ||
       this.#sources.values().some(({ have }) => have === 'all') ||
-      this.#table.isAnyMissingAvailable
+      this.#table.isAnyMissingBlockAvailable
     )
   }
 
@@ -126,7 +128,7 @@ export class Swarm {
   }
 
   /** Whether every block is done or in flight. */
-  get hasRequestedAll(): boolean {
+  get hasRequestedAllBlocks(): boolean {
     return this.#table.missingCount === 0
   }
 
@@ -137,16 +139,16 @@ export class Swarm {
 
   /** Returns the sources that have an unrequested block, plus the peers in `expected` that are not sources yet. */
   usefulPeers(expected: readonly PeerKey[]): PeerKey[] {
-    if (this.hasRequestedAll) return []
+    if (this.hasRequestedAllBlocks) return []
     const useful = this.#sources.values().filter(({ have }) => this.#table.hasMissingBlockIn(have))
     return [...useful.map(({ peer }) => peer), ...expected.filter(peer => !this.#sources.has(peer))]
   }
 
   /** Returns the sources that a reader is waiting on for one of its next blocks. */
-  awaitedPeers(): PeerKey[] {
+  peersBlockingReaders(): PeerKey[] {
     if (this.#readers.size === 0) return []
     const next = this.#urgentPositions()
-      .flatMap(position => Array.from({ length: URGENT_BLOCKS }, (_, i) => position + i))
+      .flatMap(position => Array.from({ length: URGENT_READER_BLOCKS }, (_, i) => position + i))
       .filter(block => block < this.#table.size)
     const isAwaited = (source: SwarmSource): boolean =>
       next.some(block =>
@@ -317,7 +319,7 @@ export class Swarm {
   tick(
     now: number,
     maxRequests = Number.POSITIVE_INFINITY,
-    admit: (wanted: WantedBlock) => boolean = () => true
+    admit: (wanted: PlannedBlockRequest) => boolean = () => true
   ): SwarmAction[] {
     this.#discountLocalStall(now)
     for (const source of [...this.#sources.values()]) {
@@ -344,7 +346,7 @@ export class Swarm {
 
   #onTaken(source: SwarmSource, blocks: number[], now: number): void {
     for (const block of blocks) {
-      if (this.#table.availabilityOf(block) > 0) source.takenUntil = now + TAKEN_BLOCK_RETRY_MS
+      if (this.#table.availabilityOf(block) > 0) source.takenUntil = now + BLOCK_SENT_ELSEWHERE_RETRY_MS
       this.#table.markInFlightElsewhere(block)
     }
   }
@@ -354,11 +356,11 @@ export class Swarm {
     this.#tickedAt = now
     if (gap < LOCAL_STALL_MS) return
     for (const source of this.#sources.values())
-      source.lastActiveAt = Math.max(source.lastActiveAt, now - MIN_SILENCE_MS / 2)
+      source.lastActiveAt = Math.max(source.lastActiveAt, now - MIN_SILENCE_TIMEOUT_MS / 2)
   }
 
   /** Requests blocks round-robin, one per source, so that a shared limit does not starve the last source. */
-  #request(now: number, maxRequests: number, admit: (wanted: WantedBlock) => boolean): void {
+  #request(now: number, maxRequests: number, admit: (wanted: PlannedBlockRequest) => boolean): void {
     const requests = new Map<PeerKey, number[]>()
     const { inFlight } = this.#table
     const piecesPerBlock = BLOCK_BYTES / (this.#groupBytes ?? BLOCK_BYTES)
@@ -390,11 +392,11 @@ export class Swarm {
     for (const [peer, blocks] of requests) this.#actions.push({ kind: 'request', peer, blocks })
   }
 
-  #wanted(peer: PeerKey, block: number): WantedBlock {
+  #wanted(peer: PeerKey, block: number): PlannedBlockRequest {
     return {
       peer,
       block,
-      isRead: this.#isNeededByReader(block, URGENT_BLOCKS),
+      isRead: this.#isNeededByReader(block, URGENT_READER_BLOCKS),
       isRepeated: !this.#table.isMissing(block)
     }
   }
@@ -415,7 +417,7 @@ export class Swarm {
   }
 
   #pickBest(source: SwarmSource, mayBegin: boolean, now: number): number | undefined {
-    const isUrgent = (block: number): boolean => this.#isNeededByReader(block, URGENT_BLOCKS)
+    const isUrgent = (block: number): boolean => this.#isNeededByReader(block, URGENT_READER_BLOCKS)
     const late = this.#readers.size === 0 ? undefined : this.#pickLate(source, now, isUrgent)
     if (late !== undefined) return late
     if (this.#table.missingCount === 0) return this.#pickLate(source, now, () => true)

@@ -5,7 +5,7 @@
  */
 import type { PeerKey } from '../base/ports.ts'
 import { BLOCK_BYTES } from '../wire/limits.ts'
-import { CONTENTION_MS, SLOW_RECEIVER_MS, UPLOAD_BACKLOG_MS } from './constants.ts'
+import { SLOW_RECEIVER_MS, UPLINK_CONTENTION_TTL_MS, UPLOAD_BACKLOG_MS } from './constants.ts'
 import { RateMeter } from './rate-meter.ts'
 
 interface PendingBlock {
@@ -30,7 +30,7 @@ export class UploadBacklog {
    * while other peers are being refused.
    */
   admits(peer: PeerKey, root: string, now: number): boolean {
-    const isContended = now - this.#refusedAt < CONTENTION_MS
+    const isContended = now - this.#refusedAt < UPLINK_CONTENTION_TTL_MS
     const ahead = [...this.#sending].filter(
       each => each.root === root && now - each.admittedAt < SLOW_RECEIVER_MS
     )

@@ -54,7 +54,7 @@ async function runSteps(net: Testnet, report: StepReporter): Promise<void> {
   const song = randomBytes(SONG_BYTES)
   for (const node of net.nodes) await shareNote(node)
   const last = net.node(nodes - 1)
-  const holders = holdersOf(net.edges, last.index).map(index => net.node(index))
+  const holders = nodesDialledBy(net.edges, last.index).map(index => net.node(index))
   for (const node of holders) await shareSong(node, song)
   const entries = nodes + holders.length
   report(
@@ -97,7 +97,7 @@ async function runSteps(net: Testnet, report: StepReporter): Promise<void> {
  * Returns the nodes that should share the song: those that the downloader dialled. Test nodes dial only along the topology, so
  * the downloader could not fetch from any other node.
  */
-export function holdersOf(edges: readonly Edge[], downloader: number): number[] {
+export function nodesDialledBy(edges: readonly Edge[], downloader: number): number[] {
   return edges
     .flatMap(([listener, dialler]) => (dialler === downloader ? [listener] : []))
     .sort((a, b) => a - b)

@@ -7,7 +7,7 @@ import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
 import { run, spawn } from '../adapters/os/programs.ts'
 import { delayLink } from './delay.ts'
-import { Lan, type LanHost, limitLink, whyNoNamespaces } from './namespaces.ts'
+import { Lan, type LanHost, limitLinkRate, whyNoNamespaces } from './namespaces.ts'
 
 /**
  * The behaviour of a home router, in addition to blocking unsolicited inbound connections:
@@ -153,7 +153,7 @@ export class Internet implements AsyncDisposable {
 
   /** Limits the uplink of a home, at its router. */
   async limit(home: number, kbit: number, queueMs = 300): Promise<void> {
-    await limitLink(this.#hubOf(home), 'wan', kbit, queueMs)
+    await limitLinkRate(this.#hubOf(home), 'wan', kbit, queueMs)
   }
 
   /** Adds `ms` to each round trip over a home's link. Call it at most once per home. */

@@ -53,7 +53,7 @@ function killProcess(pid: number): void {
 }
 
 /** Limits an interface's outbound rate with a token bucket. Needs `tc` (Debian: iproute2). */
-export async function limitLink(
+export async function limitLinkRate(
   namespace: string,
   link: string,
   kbit: number,
@@ -127,7 +127,7 @@ export class Lan implements AsyncDisposable {
 
   /** Limits the upload rate of one host. */
   async limit(host: number, kbit: number, queueMs = 50): Promise<void> {
-    await limitLink(this.hosts[host]?.namespace as string, 'eth0', kbit, queueMs)
+    await limitLinkRate(this.hosts[host]?.namespace as string, 'eth0', kbit, queueMs)
   }
 
   /** Runs `ip` on one host; its interface to the LAN is `eth0`. */

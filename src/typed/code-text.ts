@@ -1,7 +1,7 @@
 /**
  * Finds transfer codes such as `4821-apricot-fox-violin` in text, including dictated and mistyped forms.
  */
-import { asciiDigits } from '../base/ascii-digits.ts'
+import { toAsciiDigits } from '../base/ascii-digits.ts'
 import { CODE_WORDS } from './code-words.ts'
 
 const KNOWN: ReadonlySet<string> = new Set(CODE_WORDS)
@@ -50,7 +50,7 @@ export function codesIn(text: string): string[] {
   const take = (all: string, number: string, first: string, _gap: string, ...others: string[]): string => {
     const typed = [first, ...others.slice(0, 3)]
     const words =
-      candidates++ < MAX_CORRECTED ? typed.map(nearestWord) : typed.filter(word => KNOWN.has(word))
+      candidates++ < MAX_CORRECTED ? typed.map(nearestCodeWord) : typed.filter(word => KNOWN.has(word))
     if (words.length < typed.length || words.includes(undefined)) return all
     internet.push([number, ...words].join('-'))
     return ' '
@@ -58,7 +58,7 @@ export function codesIn(text: string): string[] {
   const letters = separated(folded(text).replace(DASHED_FOUR, take).replace(ONLY_FOUR, take))
   const lan = [...letters.matchAll(COMPLETE_CODE)]
     .filter(([, , ...words], i) => i < MAX_CORRECTED || words.every(word => KNOWN.has(word)))
-    .map(([, number, ...words]) => [number, ...words.map(nearestWord)])
+    .map(([, number, ...words]) => [number, ...words.map(nearestCodeWord)])
     .filter(parts => !parts.includes(undefined))
     .map(parts => parts.join('-'))
   if (internet.length + lan.length > 0) return [...new Set([...internet, ...lan])]
@@ -87,7 +87,7 @@ export function resemblesCode(text: string): boolean {
   const parts = codeParts(text)
   if (parts.length > 5) return false
   const [first = '', second = ''] = parts
-  const known = parts.filter(part => nearestWord(part) !== undefined).length
+  const known = parts.filter(part => nearestCodeWord(part) !== undefined).length
   const isJoined = !/\s/.test(text.trim())
   if (hasNumber(parts) && (parts.length === 4 ? isJoined || known > 0 : isJoined && KNOWN.has(second)))
     return true
@@ -95,7 +95,7 @@ export function resemblesCode(text: string): boolean {
 }
 
 /** Returns the intended code word, or undefined if `typed` is more than one typo away from it. */
-export function nearestWord(typed: string): string | undefined {
+export function nearestCodeWord(typed: string): string | undefined {
   if (KNOWN.has(typed)) return typed
   const near = CODE_WORDS.filter(word => isOneTypo(word, typed))
   // Y and Z are swapped when a German keyboard is used with an English layout, or vice versa.
@@ -136,7 +136,7 @@ function folded(text: string): string {
     .normalize('NFKD')
     .replace(/\p{M}|\p{Cf}/gu, '')
     .toLowerCase()
-  return asciiDigits(letters.replace(/%(?:25)?2d/g, '-')).replace(/yo[^a-z\d]yo/g, 'yoyo')
+  return toAsciiDigits(letters.replace(/%(?:25)?2d/g, '-')).replace(/yo[^a-z\d]yo/g, 'yoyo')
 }
 
 function separated(letters: string): string {

@@ -125,6 +125,6 @@ psychopath revolver savage sedative segregator siamese smelliness suffocate syna
 urologist virus widow wifeless womb wound yiddish zealot`
 
 /** Returns the words used to generate codes. Receivers still accept all of `CODE_WORDS`, which earlier versions use. */
-export function wordsOfNewCodes(): string[] {
+export function codeGenerationWords(): string[] {
   return [...new Set(CODE_WORDS).difference(new Set(AVOIDED.split(/\s/)))]
 }

@@ -40,7 +40,7 @@ export type Target = { text: string } & (
 )
 
 /** Parses the text of a field that also accepts queries. Only `words` and numbers may be sent to peers, or put into a URL. */
-export function parseText(typed: string): Target {
+export function parseQueryOrTarget(typed: string): Target {
   const text = typed.trim()
   if (text === '') return { kind: 'nothing', text }
   if (/^\d{1,6}$/.test(text)) return { kind: 'row', text }
@@ -63,7 +63,7 @@ export function parseText(typed: string): Target {
 
 /** Whether a text only resembles part of a code or key, as some ordinary names do. */
 export function resemblesSecret(typed: string): boolean {
-  const { kind, text } = parseText(typed)
+  const { kind, text } = parseQueryOrTarget(typed)
   if (kind === 'code') return !isCompleteCode(text) && !LINK_PART.test(typed)
   if (kind !== 'fragment' || LINK_PART.test(text)) return false
   return keyMaterialIn(text).every(({ length }) => length !== KEY_CHARS && length < LONGEST_NAME)
@@ -71,7 +71,7 @@ export function resemblesSecret(typed: string): boolean {
 
 /** Parses the text of a field that names something to fetch. Text that only resembles a code is treated as a mistyped code. */
 export function parseTarget(typed: string): Target {
-  const target = parseText(typed)
+  const target = parseQueryOrTarget(typed)
   return target.kind === 'words' && resemblesCode(target.text)
     ? { kind: 'code', text: target.text, isOneOfSeveral: false }
     : target

@@ -20,11 +20,11 @@ import {
   MAX_AGGREGATE_NAMES,
   MAX_AGGREGATE_WAIT_MS,
   MAX_CONTROL_FRAME_BYTES,
-  MAX_COUNTED_NODES,
-  MAX_COUNTED_VALUES,
   MAX_FAILED_LINKS,
   MAX_NODE_VALUES,
-  MAX_SIGNED_NODES,
+  MAX_SIGNED_CONTRIBUTIONS,
+  MAX_SUBTOTAL_NODES,
+  MAX_SUBTOTAL_VALUES,
   MAX_SUM_DIGITS,
   MAX_VALUE_NAME_BYTES,
   MAX_VALUE_SUMMARIES_BYTES,
@@ -42,7 +42,7 @@ export interface ValueSummary {
   max: Decimal | null
 }
 
-export interface AggregateQuestion {
+export interface WireAggregateQuery {
   /** First 16 bytes of sha2-256 over nonce and names, hex. Computed by the receiver, not on the wire. */
   id: string
   /** 16 random bytes chosen by the requester. */
@@ -56,7 +56,7 @@ export interface AggregateQuestion {
 }
 
 /** One node's value summaries for the names in an aggregate query, signed for that query. */
-export interface Contribution {
+export interface SignedContribution {
   peer: PeerKey
   /** The output of `encodeValueSummaries`. */
   statement: Uint8Array
@@ -85,7 +85,7 @@ export interface FailedLink {
 
 export interface SubtreeAnswer {
   id: string
-  contributions: Contribution[]
+  contributions: SignedContribution[]
   subtotal: Subtotal | null
   failed: FailedLink[]
   /** The number of failed links not listed in `failed`. */
@@ -93,7 +93,7 @@ export interface SubtreeAnswer {
 }
 
 export type AggregateMessage =
-  | ({ type: 'question' } & AggregateQuestion)
+  | ({ type: 'question' } & WireAggregateQuery)
   | ({ type: 'answer' } & SubtreeAnswer)
   /** The peer will not answer. `counted`: it has already been counted through another route. */
   | { type: 'declined'; id: string; reason: 'counted' | 'over-rate' | 'busy' }
@@ -113,13 +113,13 @@ const SIGNED_PREFIX = new TextEncoder().encode('/p2pnode/aggregate/1.0.0\n')
 
 const { queryId: id, peer } = form
 const NAME = form.checked(form.text(MAX_VALUE_NAME_BYTES), name => name !== '')
-const QUESTION = form.record<Omit<AggregateQuestion, 'id'>, pb.Question>({
+const QUESTION = form.record<Omit<WireAggregateQuery, 'id'>, pb.Question>({
   nonce: form.fixedBytes(QUERY_ID_BYTES),
   names: form.checked(form.list(NAME, MAX_AGGREGATE_NAMES, 1), all => new Set(all).size === all.length),
   hops: form.integer(0, MAX_AGGREGATE_HOPS - 1),
   timeLeftMs: form.integer(1, MAX_AGGREGATE_WAIT_MS)
 })
-const CONTRIBUTION = form.record<Contribution, pb.Contribution>({
+const CONTRIBUTION = form.record<SignedContribution, pb.Contribution>({
   peer,
   statement: form.bytes(MAX_VALUE_SUMMARIES_BYTES),
   signature: form.fixedBytes(SIGNATURE_BYTES)
@@ -131,13 +131,13 @@ const MESSAGE = form.oneOf<AggregateMessage, pb.AggregateMessage>({
     ...QUESTION,
     fromWire(wire, field) {
       const question = QUESTION.fromWire(wire, field)
-      return { id: aggregateQuestionId(question.nonce, question.names), ...question }
+      return { id: aggregateQueryId(question.nonce, question.names), ...question }
     }
   },
   answer: form.record(
     {
       id,
-      contributions: form.list(CONTRIBUTION, MAX_SIGNED_NODES),
+      contributions: form.list(CONTRIBUTION, MAX_SIGNED_CONTRIBUTIONS),
       subtotal: {
         toWire: subtotal => (subtotal === null ? undefined : subtotalToWire(subtotal)),
         fromWire: wire => (wire == null ? null : subtotalFromWire(wire)),
@@ -159,7 +159,7 @@ export const [encodeAggregateMessage, decodeAggregateMessage] = codecOf(
 )
 
 /** Returns the id of an aggregate query. It hashes the names, so it cannot be reused for other names. */
-export function aggregateQuestionId(nonce: Uint8Array, names: readonly string[]): string {
+export function aggregateQueryId(nonce: Uint8Array, names: readonly string[]): string {
   const hash = createHash('sha256').update(nonce)
   for (const name of names) {
     const bytes = NAME.toWire(name, 'names')
@@ -190,7 +190,7 @@ export function decodeValueSummaries(bytes: Uint8Array): ValueSummary[] {
 }
 
 /** Returns an upper bound on a contribution's size in an answer, in bytes. A PeerId's text is longer than its binary form. */
-export function contributionBytes({ peer, statement }: Contribution): number {
+export function contributionBytes({ peer, statement }: SignedContribution): number {
   return peer.length + statement.length + SIGNATURE_BYTES + 16
 }
 
@@ -227,7 +227,7 @@ function subtotalFromWire(wire: pb.Subtotal): Subtotal {
 }
 
 function checkSubtotal({ nodes, figures }: { nodes: number; figures: readonly unknown[] }): void {
-  checkedInteger(nodes, 'nodes', 1, MAX_COUNTED_NODES)
+  checkedInteger(nodes, 'nodes', 1, MAX_SUBTOTAL_NODES)
   checkCount(figures, 'figures', MAX_AGGREGATE_NAMES)
 }
 
@@ -257,7 +257,7 @@ function summaryFromWire(wire: pb.Figure, maxValues: number): ValueSummary {
 
 /** Checks that the count, sum, minimum and maximum are consistent with one another. */
 function checkSummary({ values, sum, min, max }: ValueSummary, maxValues: number): void {
-  checkedInteger(values, 'values', 0, Math.min(maxValues, MAX_COUNTED_VALUES))
+  checkedInteger(values, 'values', 0, Math.min(maxValues, MAX_SUBTOTAL_VALUES))
   if (values === 0) {
     if (sum.unscaled !== 0n || min !== null || max !== null) throw malformedSummaryError()
     return

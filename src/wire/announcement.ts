@@ -1,4 +1,4 @@
-import { ENTRY, ENTRY_KEY, type Entry, type EntryKey } from './entry.ts'
+import { ENTRY_CODEC, ENTRY_KEY_CODEC, type Entry, type EntryKey } from './entry.ts'
 import { WireError } from './errors.ts'
 import * as form from './form.ts'
 import { codecOf } from './frame.ts'
@@ -19,8 +19,8 @@ const ANNOUNCEMENT = form.record<Announcement, pb.Announcement>(
   {
     head: form.bytes(MAX_ENVELOPE_BYTES),
     baseSeq: form.count,
-    added: form.list(ENTRY, MAX_DELTA_ENTRIES),
-    removed: form.list(ENTRY_KEY, MAX_DELTA_ENTRIES)
+    added: form.list(ENTRY_CODEC, MAX_DELTA_ENTRIES),
+    removed: form.list(ENTRY_KEY_CODEC, MAX_DELTA_ENTRIES)
   },
   checkBase
 )

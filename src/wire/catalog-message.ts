@@ -50,7 +50,7 @@ const NOTICE = form.record<HeadNotice, pb.HeadNotice>({
   envelope,
   hops: form.integer(0, MAX_HEAD_HOPS),
   noPages: form.flag,
-  ageS: form.orEmpty(form.uint32, 0)
+  ageS: form.optionalAsEmpty(form.uint32, 0)
 })
 
 const MESSAGE = form.oneOf<CatalogMessage, pb.CatalogMessage>({
@@ -65,7 +65,7 @@ const MESSAGE = form.oneOf<CatalogMessage, pb.CatalogMessage>({
   'get-pages': form.record({
     provider: form.peer,
     hashes,
-    single: form.orEmpty(form.list(form.peer, MAX_SINGLE_PAGE_PROVIDERS), []),
+    single: form.optionalAsEmpty(form.list(form.peer, MAX_SINGLE_PAGE_PROVIDERS), []),
     kept: form.optionalFlag
   }),
   page: {

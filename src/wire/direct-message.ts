@@ -3,7 +3,7 @@ import { textFromBytes } from './fields.ts'
 import * as form from './form.ts'
 import { codecOf } from './frame.ts'
 import * as pb from './generated/direct.js'
-import { HASH_BYTES, MAX_DIRECT_FRAME_BYTES, MAX_ENDPOINT_ADDRESSES, MAX_ICE_CHARS } from './limits.ts'
+import { HASH_BYTES, MAX_ENDPOINT_ADDRESSES, MAX_ICE_CHARS, MAX_SIGNALLING_FRAME_BYTES } from './limits.ts'
 
 /** The reasons for declining a direct path. Encoded on the wire as the 1-based position in the list. */
 const REASONS = ['unable', 'over-rate', 'unwilling'] as const
@@ -11,7 +11,7 @@ const REASONS = ['unable', 'over-rate', 'unwilling'] as const
 const UFRAG = /^[A-Za-z0-9+/]{4,}$/
 const PASSWORD = /^[A-Za-z0-9+/]{22,}$/
 
-export type DirectRefusal = (typeof REASONS)[number]
+export type DirectConnectionRefusal = (typeof REASONS)[number]
 
 /** The ICE (RFC 8445) and DTLS parameters of one endpoint. */
 export interface IceParameters {
@@ -23,21 +23,21 @@ export interface IceParameters {
   addresses: string[]
 }
 
-export type DirectMessage =
+export type WebRtcSignalMessage =
   | { type: 'offer' | 'answer'; end: IceParameters }
-  | { type: 'declined'; reason: DirectRefusal }
+  | { type: 'declined'; reason: DirectConnectionRefusal }
 
 /** One endpoint of a TCP hole punch. */
-export interface PunchEndpoint {
+export interface HolePunchEndpoint {
   /** This endpoint's public address, as the relay observed it for the port that the endpoint dials from. */
   address: string
   /** Whether this end's router assigns a different port to each connection, in which case this end does not dial. */
   hasRandomPorts: boolean
 }
 
-export type PunchMessage =
-  | { type: 'offer' | 'answer'; end: PunchEndpoint }
-  | { type: 'declined'; reason: DirectRefusal }
+export type HolePunchMessage =
+  | { type: 'offer' | 'answer'; end: HolePunchEndpoint }
+  | { type: 'declined'; reason: DirectConnectionRefusal }
 
 const ICE_TEXT = form.text(MAX_ICE_CHARS)
 const END = form.record<IceParameters, pb.End>({
@@ -46,12 +46,12 @@ const END = form.record<IceParameters, pb.End>({
   fingerprint: form.hex(HASH_BYTES),
   addresses: form.list(form.address, MAX_ENDPOINT_ADDRESSES)
 })
-const PATH: form.Form<{ end: IceParameters }, pb.End> = {
+const PATH: form.FieldCodec<{ end: IceParameters }, pb.End> = {
   ...END,
   toWire: ({ end }, field) => END.toWire(end, field),
   fromWire: (wire, field) => ({ end: END.fromWire(wire, field) })
 }
-const PORT: form.Form<{ end: PunchEndpoint }, pb.PunchEnd> = {
+const PORT: form.FieldCodec<{ end: HolePunchEndpoint }, pb.PunchEnd> = {
   toWire: ({ end }) => ({
     address: form.address.toWire(end.address, 'addresses'),
     randomPorts: end.hasRandomPorts
@@ -60,19 +60,21 @@ const PORT: form.Form<{ end: PunchEndpoint }, pb.PunchEnd> = {
     end: { address: form.address.fromWire(address, 'addresses'), hasRandomPorts: randomPorts }
   })
 }
-const declined = form.record<{ reason: DirectRefusal }, pb.Declined>({ reason: form.enumOf(REASONS) })
-const DIRECT = form.oneOf<DirectMessage, pb.DirectMessage>({ offer: PATH, answer: PATH, declined })
-const PUNCH = form.oneOf<PunchMessage, pb.PunchMessage>({ offer: PORT, answer: PORT, declined })
+const declined = form.record<{ reason: DirectConnectionRefusal }, pb.Declined>({
+  reason: form.enumOf(REASONS)
+})
+const DIRECT = form.oneOf<WebRtcSignalMessage, pb.DirectMessage>({ offer: PATH, answer: PATH, declined })
+const PUNCH = form.oneOf<HolePunchMessage, pb.PunchMessage>({ offer: PORT, answer: PORT, declined })
 
 export const [encodeDirectMessage, decodeDirectMessage] = codecOf(
   pb.DirectMessage,
   DIRECT,
-  MAX_DIRECT_FRAME_BYTES
+  MAX_SIGNALLING_FRAME_BYTES
 )
 export const [encodePunchMessage, decodePunchMessage] = codecOf(
   pb.PunchMessage,
   PUNCH,
-  MAX_DIRECT_FRAME_BYTES
+  MAX_SIGNALLING_FRAME_BYTES
 )
 
 function iceText(bytes: Uint8Array, field: string, pattern: RegExp): string {

@@ -39,13 +39,13 @@ export interface ListedEntry extends Entry {
 export type EntryKey = Pick<Entry, 'cid' | 'path'>
 
 /** A single path segment. */
-export const PATH_SEGMENT_FORM = form.checked(form.text(MAX_PATH_BYTES), name => {
+export const PATH_SEGMENT_CODEC = form.checked(form.text(MAX_PATH_BYTES), name => {
   checkPath(name)
   return !name.includes('/')
 })
-export const MIME = { toWire: mimeToBytes, fromWire: mimeFromBytes }
-export const ENTRY = { toWire: entryToWire, fromWire: entryFromWire }
-export const ENTRY_KEY = { toWire: entryKeyToWire, fromWire: entryKeyFromWire }
+export const MIME_CODEC = { toWire: mimeToBytes, fromWire: mimeFromBytes }
+export const ENTRY_CODEC = { toWire: entryToWire, fromWire: entryFromWire }
+export const ENTRY_KEY_CODEC = { toWire: entryKeyToWire, fromWire: entryKeyFromWire }
 
 /**
  * Checks that peers would accept this entry. Some valid local file names are not accepted.

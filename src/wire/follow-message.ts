@@ -21,7 +21,7 @@ import {
   MAX_SHARE_ID_BYTES,
   MAX_UNREADABLE_PATHS,
   MAX_UPSTREAM_FOLDERS,
-  MAX_VERSION_BYTES,
+  MAX_VERSION_ENVELOPE_BYTES,
   UNREADABLE_PATH_HASH_BYTES
 } from './limits.ts'
 
@@ -35,13 +35,13 @@ export interface FolderId {
   path: string
 }
 
-export interface AuthorFolder extends FolderId {
+export interface FolderIdWithAuthor extends FolderId {
   author: PeerKey
 }
 
 /** The folders that a node follows into the requested folder, i.e. whose files it writes there. */
 export interface UpstreamFolders {
-  folders: AuthorFolder[]
+  folders: FolderIdWithAuthor[]
   isComplete: boolean
 }
 
@@ -53,13 +53,13 @@ export interface FolderByName {
   listed?: string | undefined
 }
 
-export const MAX_HISTORY_POINTS = 32
+export const MAX_RUN_CHECKPOINTS = 32
 export const RUN_ID_BYTES = 8
 export const INBOX_RECEIPT_HASH_BYTES = 8
 export const MAX_RETAINED_CIDS_PER_PAGE = 1_000
 
 /** One run of the author's node (from start to stop), and the sequence number of that run's last change to a share. */
-export interface HistoryPoint {
+export interface RunCheckpoint {
   run: string
   seq: number
 }
@@ -76,7 +76,7 @@ export interface FolderVersion extends FolderId {
    */
   unreadable: string[]
   /** The runs that have changed the share, newest first. Versions up to 0.3.0 send none. */
-  history?: HistoryPoint[] | undefined
+  history?: RunCheckpoint[] | undefined
 }
 
 export interface VersionRequest {
@@ -89,7 +89,7 @@ export interface VersionRequest {
   wait: boolean
   /** The signed envelope of version `after`, so that an author that has lost its sequence counter can continue above that number. */
   held?: Uint8Array | undefined
-  /** The maximum number of `unreadable` hashes that the sender accepts. Default: DEFAULT_UNREADABLE_PATHS. */
+  /** The maximum number of `unreadable` hashes that the sender accepts. Default: DEFAULT_MAX_UNREADABLE_PATHS. */
   maxUnreadable?: number | undefined
   /** Requests the folder's `UpstreamFolders` instead of a version. */
   trace?: boolean | undefined
@@ -127,7 +127,7 @@ const RULES: FrameRules<pb.FollowMessage> = {
   lists: { noNewer: { upstream: MAX_UPSTREAM_FOLDERS }, kept: { cids: MAX_RETAINED_CIDS_PER_PAGE } }
 }
 
-const RUN_MARK = form.record<HistoryPoint, pb.RunMark>({ run: form.hex(RUN_ID_BYTES), seq: form.count })
+const RUN_MARK = form.record<RunCheckpoint, pb.RunMark>({ run: form.hex(RUN_ID_BYTES), seq: form.count })
 const VERSION = form.record<FolderVersion, pb.Version>({
   share: form.checked(form.text(MAX_SHARE_ID_BYTES), id => id !== ''),
   path: form.text(MAX_FOLLOWED_PATH_BYTES),
@@ -136,10 +136,15 @@ const VERSION = form.record<FolderVersion, pb.Version>({
   issuedAt: form.count,
   restricted: form.bool,
   unreadable: form.list(form.hex(UNREADABLE_PATH_HASH_BYTES), MAX_UNREADABLE_PATHS),
-  history: form.orEmpty(form.list(RUN_MARK, MAX_HISTORY_POINTS), [])
+  history: form.optionalAsEmpty(form.list(RUN_MARK, MAX_RUN_CHECKPOINTS), [])
 })
 
-export const [encodeVersion, decodeVersion] = codecOf(pb.Version, VERSION, MAX_VERSION_BYTES, 'version')
+export const [encodeVersion, decodeVersion] = codecOf(
+  pb.Version,
+  VERSION,
+  MAX_VERSION_ENVELOPE_BYTES,
+  'version'
+)
 
 export function encodeFollowMessage(message: FollowMessage): Uint8Array {
   return writeFrame(pb.FollowMessage, toWire(message), RULES)
@@ -150,7 +155,7 @@ export function decodeFollowMessage(bytes: Uint8Array): FollowMessage {
   if (kept != null)
     return { type: 'kept', cids: kept.cids.map(cid => cidFromBytes(cid)), hasMore: kept.hasMore }
   if (newer != null)
-    return { type: 'newer', envelope: nonEmptyBytes(newer.envelope, 'envelope', MAX_VERSION_BYTES) }
+    return { type: 'newer', envelope: nonEmptyBytes(newer.envelope, 'envelope', MAX_VERSION_ENVELOPE_BYTES) }
   if (noNewer != null)
     return {
       type: 'no-newer',
@@ -170,7 +175,7 @@ export function decodeFollowMessage(bytes: Uint8Array): FollowMessage {
           ...(ask.listed.length > 0 && { listed: textFromBytes(ask.listed, 'listed', MAX_PATH_BYTES) })
         }
   const author = peerFromBytes(ask.author, 'author')
-  const held = ask.held.length > 0 && { held: nonEmptyBytes(ask.held, 'held', MAX_VERSION_BYTES) }
+  const held = ask.held.length > 0 && { held: nonEmptyBytes(ask.held, 'held', MAX_VERSION_ENVELOPE_BYTES) }
   const limit = ask.maxUnreadable > 0 && { maxUnreadable: ask.maxUnreadable }
   return {
     type: 'ask',
@@ -189,7 +194,7 @@ export function decodeFollowMessage(bytes: Uint8Array): FollowMessage {
 
 function toWire(message: FollowMessage): Partial<pb.FollowMessage> {
   if (message.type === 'newer')
-    return { newer: { envelope: nonEmptyBytes(message.envelope, 'envelope', MAX_VERSION_BYTES) } }
+    return { newer: { envelope: nonEmptyBytes(message.envelope, 'envelope', MAX_VERSION_ENVELOPE_BYTES) } }
   if (message.type === 'kept')
     return { kept: { cids: message.cids.map(cid => cidToBytes(cid)), hasMore: message.hasMore } }
   const none = new Uint8Array()
@@ -211,7 +216,8 @@ function toWire(message: FollowMessage): Partial<pb.FollowMessage> {
     }
   }
   const { author, folder, after, wait, maxUnreadable = 0, trace = false, kept = 0, keptPage = 0 } = message
-  const held = message.held === undefined ? none : nonEmptyBytes(message.held, 'held', MAX_VERSION_BYTES)
+  const held =
+    message.held === undefined ? none : nonEmptyBytes(message.held, 'held', MAX_VERSION_ENVELOPE_BYTES)
   const named =
     'share' in folder
       ? { ...folderToWire(folder), cid: none, name: none, listed: none }

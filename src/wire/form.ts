@@ -7,7 +7,7 @@ import { cidFromBytes, cidToBytes, peerFromBytes, peerToBytes } from './ids.ts'
 import { MAX_ADDRESS_BYTES, MAX_NICKNAME_BYTES, QUERY_ID_BYTES } from './limits.ts'
 
 /** Converts and checks a value. Both directions throw a WireError that names `field`. */
-export interface Form<Value, Wire> {
+export interface FieldCodec<Value, Wire> {
   toWire: (value: Value, field: string) => Wire
   fromWire: (wire: Wire, field: string) => Value
   /** The maximum length, if the value is a list. The generated decoder enforces it before allocating the items. */
@@ -17,8 +17,8 @@ export interface Form<Value, Wire> {
 }
 
 type Bytes = fields.Bytes
-type AnyForm = Form<unknown, unknown>
-type Fields<Value, Wire> = { [Key in keyof Required<Value>]: Form<Value[Key], Wire[Key & keyof Wire]> }
+type AnyForm = FieldCodec<unknown, unknown>
+type Fields<Value, Wire> = { [Key in keyof Required<Value>]: FieldCodec<Value[Key], Wire[Key & keyof Wire]> }
 type Camel<Name> = Name extends `${infer First}-${infer Rest}` ? `${First}${Capitalize<Camel<Rest>>}` : Name
 export type MessageBody<Message, Type> = Message extends { type: infer Own }
   ? Type extends Own
@@ -26,7 +26,10 @@ export type MessageBody<Message, Type> = Message extends { type: infer Own }
     : never
   : never
 type Variants<Message extends { type: string }, Wire> = {
-  [Type in Message['type']]: Form<MessageBody<Message, Type>, NonNullable<Wire[Camel<Type> & keyof Wire]>>
+  [Type in Message['type']]: FieldCodec<
+    MessageBody<Message, Type>,
+    NonNullable<Wire[Camel<Type> & keyof Wire]>
+  >
 }
 
 /**
@@ -36,7 +39,7 @@ type Variants<Message extends { type: string }, Wire> = {
 export function record<Value, Wire>(
   forms: NoInfer<Fields<Value, Wire>>,
   check?: NoInfer<(value: Value) => void>
-): Form<Value, Wire> {
+): FieldCodec<Value, Wire> {
   const named = Object.entries(forms as Record<string, AnyForm>)
   const convert = <To>(from: unknown, direction: 'toWire' | 'fromWire'): To => {
     const to: Record<string, unknown> = {}
@@ -46,7 +49,7 @@ export function record<Value, Wire>(
     }
     return to as To
   }
-  const form: Form<Value, Wire> = {
+  const form: FieldCodec<Value, Wire> = {
     toWire: value => convert(value, 'toWire'),
     fromWire: wire => convert(wire, 'fromWire'),
     limits: limitsOf(named)
@@ -61,10 +64,12 @@ export function record<Value, Wire>(
 export function oneOf<Message extends { type: string }, Wire>(
   forms: Variants<Message, Wire>,
   unknown?: Message
-): Form<Message, Wire> {
-  const variants = Object.entries(forms as object).map(([type, form]: [string, Form<object, unknown>]) => {
-    return { type, form, name: type.replace(/-(.)/g, (_, letter) => letter.toUpperCase()) }
-  })
+): FieldCodec<Message, Wire> {
+  const variants = Object.entries(forms as object).map(
+    ([type, form]: [string, FieldCodec<object, unknown>]) => {
+      return { type, form, name: type.replace(/-(.)/g, (_, letter) => letter.toUpperCase()) }
+    }
+  )
   return {
     toWire(message, field) {
       for (const { type, name, form } of variants)
@@ -92,7 +97,11 @@ function limitsOf(named: Array<[string, AnyForm]>): object {
   return all
 }
 
-export function list<Value, Wire>(item: Form<Value, Wire>, max: number, min = 0): Form<Value[], Wire[]> {
+export function list<Value, Wire>(
+  item: FieldCodec<Value, Wire>,
+  max: number,
+  min = 0
+): FieldCodec<Value[], Wire[]> {
   const counted = <Item>(items: Item[], field: string): Item[] => {
     fields.checkCount(items, field, max)
     fields.checkedInteger(items.length, field, min, max)
@@ -107,7 +116,7 @@ export function list<Value, Wire>(item: Form<Value, Wire>, max: number, min = 0)
 }
 
 /** Returns the form of a list that is encoded with one byte for each item. */
-export function byteList<Value>(item: Form<Value, number>, max: number) {
+export function byteList<Value>(item: FieldCodec<Value, number>, max: number) {
   const { toWire, fromWire } = list(item, max)
   return {
     toWire: (values: readonly Value[], field: string): Bytes => Uint8Array.from(toWire([...values], field)),
@@ -116,7 +125,9 @@ export function byteList<Value>(item: Form<Value, number>, max: number) {
 }
 
 /** Returns a form that allows undefined, for a nested message or a protobuf `optional` field. */
-export function optional<Value, Wire>(form: Form<Value, Wire>): Form<Value | undefined, Wire | undefined> {
+export function optional<Value, Wire>(
+  form: FieldCodec<Value, Wire>
+): FieldCodec<Value | undefined, Wire | undefined> {
   return {
     ...form,
     toWire: (value, field) => (value === undefined ? undefined : form.toWire(value, field)),
@@ -125,10 +136,10 @@ export function optional<Value, Wire>(form: Form<Value, Wire>): Form<Value | und
 }
 
 /** Returns a form that allows undefined, for a plain protobuf field, which is 0 or empty when the value is absent. */
-export function orEmpty<Value, Wire extends number | { length: number }>(
-  form: Form<Value, Wire>,
+export function optionalAsEmpty<Value, Wire extends number | { length: number }>(
+  form: FieldCodec<Value, Wire>,
   empty: NoInfer<Wire>
-): Form<Value | undefined, Wire> {
+): FieldCodec<Value | undefined, Wire> {
   const isEmpty = (wire: Wire): boolean => (typeof wire === 'number' ? wire : wire.length) === 0
   return {
     ...form,
@@ -139,9 +150,9 @@ export function orEmpty<Value, Wire extends number | { length: number }>(
 
 /** Adds a validation rule to a form. `check` throws, or returns false for a malformed value. */
 export function checked<Value, Wire>(
-  form: Form<Value, Wire>,
+  form: FieldCodec<Value, Wire>,
   check: (value: Value) => unknown
-): Form<Value, Wire> {
+): FieldCodec<Value, Wire> {
   const valid = (value: Value, field: string): Value => {
     if (check(value) === false) throw new WireError({ code: 'malformed', field })
     return value
@@ -160,38 +171,38 @@ export function checked<Value, Wire>(
 /** Returns a form that passes a value through the same function in both directions. */
 export function symmetric<Value, Wire extends Value = Value>(
   pass: (value: Value, field: string) => Wire
-): Form<Value, Wire> {
+): FieldCodec<Value, Wire> {
   return { toWire: pass, fromWire: pass }
 }
 
-export function integer(min: number, max: number): Form<number, number> {
+export function integer(min: number, max: number): FieldCodec<number, number> {
   return symmetric((value, field) => fields.checkedInteger(value, field, min, max))
 }
 
 /** Returns the form of a byte string of 1 to `max` bytes. */
-export function bytes(max: number): Form<Uint8Array, Bytes> {
+export function bytes(max: number): FieldCodec<Uint8Array, Bytes> {
   return symmetric((value, field) => fields.nonEmptyBytes(value, field, max))
 }
 
-export function fixedBytes(length: number): Form<Uint8Array, Bytes> {
+export function fixedBytes(length: number): FieldCodec<Uint8Array, Bytes> {
   return symmetric((value, field) => fields.fixedBytes(value, field, length))
 }
 
-export function text(maxBytes: number): Form<string, Bytes> {
+export function text(maxBytes: number): FieldCodec<string, Bytes> {
   return {
     toWire: (value, field) => fields.textToBytes(value, field, maxBytes),
     fromWire: (wire, field) => fields.textFromBytes(wire, field, maxBytes)
   }
 }
 
-export function hex(length: number): Form<string, Bytes> {
+export function hex(length: number): FieldCodec<string, Bytes> {
   return {
     toWire: (value, field) => fields.hexToBytes(value, field, length),
     fromWire: (wire, field) => fields.bytesToHex(fields.fixedBytes(wire, field, length))
   }
 }
 
-export function enumOf<Word extends string>(words: readonly Word[]): Form<Word, number> {
+export function enumOf<Word extends string>(words: readonly Word[]): FieldCodec<Word, number> {
   return {
     toWire: (value, field) => fields.encodeEnum(words, value, field),
     fromWire: (wire, field) => fields.decodeEnum(words, wire, field)
@@ -201,7 +212,7 @@ export function enumOf<Word extends string>(words: readonly Word[]): Form<Word, 
 /** Returns the form of a peer with its addresses. */
 export function contact(
   maxAddresses: number
-): Form<{ peer: string; addresses: string[] }, { peer: Bytes; addresses: Bytes[] }> {
+): FieldCodec<{ peer: string; addresses: string[] }, { peer: Bytes; addresses: Bytes[] }> {
   return record({ peer, addresses: list(address, maxAddresses) })
 }
 
@@ -216,8 +227,8 @@ export const flag = {
 export const optionalFlag = { toWire: trueOrAbsent, fromWire: trueOrAbsent }
 export const count = symmetric(fields.checkedCount)
 export const uint32 = integer(0, fields.MAX_UINT32)
-export const cid: Form<string, Bytes> = { toWire: cidToBytes, fromWire: cidFromBytes }
-export const peer: Form<string, Bytes> = { toWire: peerToBytes, fromWire: peerFromBytes }
+export const cid: FieldCodec<string, Bytes> = { toWire: cidToBytes, fromWire: cidFromBytes }
+export const peer: FieldCodec<string, Bytes> = { toWire: peerToBytes, fromWire: peerFromBytes }
 export const nickname = text(MAX_NICKNAME_BYTES)
 export const queryId = hex(QUERY_ID_BYTES)
 /** A multiaddr. It is parsed only when it is dialled. */

@@ -5,7 +5,7 @@
 import { type DecodeOptions, MaxLengthError } from 'protons-runtime'
 import { WireError } from './errors.ts'
 import { checkLength } from './fields.ts'
-import type { Form } from './form.ts'
+import type { FieldCodec } from './form.ts'
 
 /** The codec of one message type in `generated/`. */
 export interface GeneratedCodec<T> {
@@ -66,7 +66,7 @@ function findLimit(limits: object, list: string): number | undefined {
 /** Returns the encoder and decoder of a declared message. @param field - the message's name in errors */
 export function codecOf<Value, Wire>(
   generated: GeneratedCodec<NoInfer<Wire>>,
-  form: Form<Value, Wire>,
+  form: FieldCodec<Value, Wire>,
   maxBytes: number,
   field = 'frame'
 ): [encode: (value: Value) => Uint8Array, decode: (bytes: Uint8Array) => Value] {

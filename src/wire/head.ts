@@ -3,7 +3,7 @@ import * as form from './form.ts'
 import { codecOf } from './frame.ts'
 import * as pb from './generated/catalog.js'
 import { HASH_BYTES, MAX_ENVELOPE_BYTES, MAX_HEAD_TTL_S, MAX_PAGES } from './limits.ts'
-import { LISTING_STATE_FORM, type ListingState } from './listing.ts'
+import { LISTING_STATE_CODEC, type ListingState } from './listing.ts'
 
 /** A provider's versioned statement about all its entries. The signature covers its encoding, which is forwarded byte for byte. */
 export interface Head {
@@ -51,7 +51,7 @@ const HEAD = form.record<Head, pb.Head>({
   provider: form.peer,
   nickname: form.nickname,
   pagesRoot: form.fixedBytes(HASH_BYTES),
-  listing: form.orEmpty(LISTING_STATE_FORM, 0),
+  listing: form.optionalAsEmpty(LISTING_STATE_CODEC, 0),
   folders: form.optional(form.count),
   hasTags: form.optionalFlag,
   isKept: form.optionalFlag,

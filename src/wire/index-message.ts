@@ -1,5 +1,5 @@
 import type { PeerKey } from '../base/ports.ts'
-import { ENTRY, ENTRY_KEY, type Entry, type EntryKey, entryToWire } from './entry.ts'
+import { ENTRY_CODEC, ENTRY_KEY_CODEC, type Entry, type EntryKey, entryToWire } from './entry.ts'
 import { WireError } from './errors.ts'
 import * as form from './form.ts'
 import { codecOf } from './frame.ts'
@@ -11,10 +11,10 @@ import {
   MAX_CONTROL_FRAME_BYTES,
   MAX_HIT_PROVIDERS,
   MAX_INDEX_HITS,
-  MAX_KEY_WORDS,
   MAX_QUERY_TEXT_BYTES,
   MAX_RECORD_LIFE_S,
-  MAX_STORE_ENTRIES
+  MAX_STORE_REQUEST_ENTRIES,
+  MAX_WORDS_PER_INDEX_KEY
 } from './limits.ts'
 
 /** A peer, and where it can be reached. */
@@ -78,7 +78,7 @@ export const encodedPartSizes = {
 
 const CONTACT = form.contact(MAX_CONTACT_ADDRESSES)
 const HIT = form.record<IndexHit, pb.IndexHit>({
-  entry: ENTRY,
+  entry: ENTRY_CODEC,
   providers: form.list(form.record({ peer: form.peer, nickname: form.nickname }), MAX_HIT_PROVIDERS, 1)
 })
 /** A word is part of a query, so it has the same length limit. */
@@ -94,16 +94,16 @@ const MESSAGE = form.oneOf<IndexMessage, pb.IndexMessage>({
     providers: form.list(CONTACT, MAX_CONTACTS)
   }),
   store: form.record({
-    words: form.checked(form.list(WORD, MAX_KEY_WORDS, 1), checkWords),
-    entries: form.list(ENTRY, MAX_STORE_ENTRIES),
+    words: form.checked(form.list(WORD, MAX_WORDS_PER_INDEX_KEY, 1), checkWords),
+    entries: form.list(ENTRY_CODEC, MAX_STORE_REQUEST_ENTRIES),
     lifeS: form.integer(1, MAX_RECORD_LIFE_S),
     nickname: form.nickname,
     addresses: form.list(form.address, MAX_CONTACT_ADDRESSES)
   }),
-  stored: form.record({ verdicts: form.byteList(form.enumOf(VERDICTS), MAX_STORE_ENTRIES), closer }),
+  stored: form.record({ verdicts: form.byteList(form.enumOf(VERDICTS), MAX_STORE_REQUEST_ENTRIES), closer }),
   withdraw: form.record({
-    words: form.checked(form.list(WORD, MAX_KEY_WORDS), checkWords),
-    entries: form.list(ENTRY_KEY, MAX_STORE_ENTRIES)
+    words: form.checked(form.list(WORD, MAX_WORDS_PER_INDEX_KEY), checkWords),
+    entries: form.list(ENTRY_KEY_CODEC, MAX_STORE_REQUEST_ENTRIES)
   }),
   'hand-over': form.record({}),
   taken: form.record({ records: form.integer(0, MAX_TAKEN) }),

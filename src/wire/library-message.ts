@@ -2,20 +2,30 @@
  * Messages of `/p2pnode/library/1.0.0`: one request to a provider, and one response.
  */
 
-import { ENTRY } from './entry.ts'
+import { ENTRY_CODEC } from './entry.ts'
 import * as form from './form.ts'
 import { codecOf } from './frame.ts'
 import * as pb from './generated/library.js'
 import {
-  MAX_FOUND_ENTRIES,
   MAX_LIBRARY_FRAME_BYTES,
+  MAX_LIBRARY_RESPONSE_ENTRIES,
   MAX_NEAR_MATCHES,
   MAX_TYPED_QUERY_BYTES
 } from './limits.ts'
-import { type FolderPage, type FolderRequest, LIST_REQUEST_FORM, LIST_RESPONSE_FORM } from './list-message.ts'
-import { CURSOR, LISTING_STATE_FORM, type ListingState } from './listing.ts'
+import {
+  type FolderPage,
+  type FolderRequest,
+  LIST_REQUEST_CODEC,
+  LIST_RESPONSE_CODEC
+} from './list-message.ts'
+import { CURSOR_CODEC, LISTING_STATE_CODEC, type ListingState } from './listing.ts'
 import { type TaggedEntry, withTagFieldLists } from './tags.ts'
-import { GET_THUMBNAIL, THUMBNAIL, type Thumbnail, type ThumbnailRequest } from './thumbnail-message.ts'
+import {
+  THUMBNAIL_CODEC,
+  THUMBNAIL_REQUEST_CODEC,
+  type Thumbnail,
+  type ThumbnailRequest
+} from './thumbnail-message.ts'
 
 export interface FindRequest {
   text: string
@@ -27,7 +37,7 @@ export interface FindRequest {
 }
 
 /** Some of a provider's own matches. A page without entries may have a cursor. */
-export interface FoundPage {
+export interface FindResultPage {
   entries: TaggedEntry[]
   /** Undefined if there are no more matches. */
   cursor?: string | undefined
@@ -40,7 +50,7 @@ export interface FoundPage {
 
 export type LibraryMessage =
   | ({ type: 'find' } & FindRequest)
-  | ({ type: 'found' } & FoundPage)
+  | ({ type: 'found' } & FindResultPage)
   | ({ type: 'list' } & FolderRequest)
   | ({ type: 'listed' } & FolderPage)
   | ({ type: 'get-thumbnail' } & ThumbnailRequest)
@@ -50,31 +60,31 @@ export type LibraryMessage =
 
 const NEAR = withTagFieldLists(
   MAX_NEAR_MATCHES,
-  form.record<{ entries: TaggedEntry[] }, pb.Near>({ entries: form.list(ENTRY, MAX_NEAR_MATCHES) })
+  form.record<{ entries: TaggedEntry[] }, pb.Near>({ entries: form.list(ENTRY_CODEC, MAX_NEAR_MATCHES) })
 )
 
 const MESSAGE = form.oneOf<LibraryMessage, pb.LibraryMessage>(
   {
     find: form.record({
       text: form.text(MAX_TYPED_QUERY_BYTES),
-      cursor: CURSOR,
-      limit: form.integer(1, MAX_FOUND_ENTRIES),
-      suggest: form.orEmpty(form.enumOf(['public', 'visible']), 0)
+      cursor: CURSOR_CODEC,
+      limit: form.integer(1, MAX_LIBRARY_RESPONSE_ENTRIES),
+      suggest: form.optionalAsEmpty(form.enumOf(['public', 'visible']), 0)
     }),
     found: withTagFieldLists(
-      MAX_FOUND_ENTRIES,
-      form.record<FoundPage, pb.Found>({
-        entries: form.list(ENTRY, MAX_FOUND_ENTRIES),
-        cursor: CURSOR,
-        listing: LISTING_STATE_FORM,
+      MAX_LIBRARY_RESPONSE_ENTRIES,
+      form.record<FindResultPage, pb.Found>({
+        entries: form.list(ENTRY_CODEC, MAX_LIBRARY_RESPONSE_ENTRIES),
+        cursor: CURSOR_CODEC,
+        listing: LISTING_STATE_CODEC,
         files: form.count,
         near: form.optional(NEAR)
       })
     ),
-    list: LIST_REQUEST_FORM,
-    listed: LIST_RESPONSE_FORM,
-    'get-thumbnail': GET_THUMBNAIL,
-    thumbnail: THUMBNAIL,
+    list: LIST_REQUEST_CODEC,
+    listed: LIST_RESPONSE_CODEC,
+    'get-thumbnail': THUMBNAIL_REQUEST_CODEC,
+    thumbnail: THUMBNAIL_CODEC,
     busy: form.record({ retryMs: form.uint32 }),
     unsupported: form.record({})
   },

@@ -65,11 +65,11 @@ export const MAX_QUERY_HIT_BYTES = 64 * 1024
 export const MAX_HITS_PER_FRAME = 50
 export const MAX_HIT_PROVIDERS = 8
 /** The maximum number of other peers' addresses in the message that refuses a new neighbour. */
-export const MAX_REFERRALS = 3
+export const MAX_PEER_REFERRALS = 3
 /** The maximum number of forwarded queries that a report lists. They fit into a frame even with two of the longest PeerIds each. */
 export const MAX_REPORTED_VISITS = 400
 /** The maximum of a count in a report, a uint32. Larger counts saturate at this value. */
-export const MAX_REPORT_COUNT = 0xffff_ffff
+export const MAX_REPORT_COUNTER_VALUE = 0xffff_ffff
 /** The maximum time that a node waits for the reports of one query, in ms. */
 export const MAX_QUERY_WAIT_MS = 30_000
 /** The maximum length of a cursor into a provider's matches, in bytes. It is opaque to all but that provider. */
@@ -80,7 +80,7 @@ export const MAX_TAG_BYTES = 128
 export const RECEIPT_DIGEST_BYTES = 16
 
 /** The limits of one library response: its number of entries, and its frame size in bytes. */
-export const MAX_FOUND_ENTRIES = 1_000
+export const MAX_LIBRARY_RESPONSE_ENTRIES = 1_000
 export const MAX_LIBRARY_FRAME_BYTES = 256 * 1024
 
 /** The size of a file's raw leaf, in bytes (IPFS profile unixfs-v1-2025). */
@@ -100,7 +100,7 @@ export const HAVE_WINDOW_BLOCKS = 262_144
 /** The maximum number of outstanding requests on one file stream. */
 export const MAX_REQUESTS_PER_STREAM = 16
 /** The maximum number of bytes requested and not yet received on one file stream. */
-export const MAX_STREAM_BYTES = 2 * BLOCK_BYTES
+export const MAX_STREAM_IN_FLIGHT_BYTES = 2 * BLOCK_BYTES
 export const MAX_BLOCKS_PER_REQUEST = 64
 /** The maximum uncompressed size of the responses in one `packed` message: one block, or 64 small files, with their headers. */
 export const MAX_UNPACKED_BYTES = BLOCK_BYTES + 16 * 1024
@@ -131,14 +131,14 @@ export const MAX_AGGREGATE_HOPS = 64
  */
 export const MAX_AGGREGATE_WAIT_MS = 2 * 60_000
 /** The maximum number of nodes whose signed values are sent individually. With one short value each, they take half a frame. */
-export const MAX_SIGNED_NODES = 256
+export const MAX_SIGNED_CONTRIBUTIONS = 256
 /** The length of an Ed25519 signature. */
 export const SIGNATURE_BYTES = 64
 /** The maximum number of values that one node stores, across all names. */
 export const MAX_NODE_VALUES = 10_000
 /** The maximum number of nodes in a subtotal, and of the values that they can store together. */
-export const MAX_COUNTED_NODES = 1_000_000_000
-export const MAX_COUNTED_VALUES = MAX_COUNTED_NODES * MAX_NODE_VALUES
+export const MAX_SUBTOTAL_NODES = 1_000_000_000
+export const MAX_SUBTOTAL_VALUES = MAX_SUBTOTAL_NODES * MAX_NODE_VALUES
 /**
  * The maximum number of digits in a sum: enough for the maximum number of values, each with 1,000 digits before or after the
  * point.
@@ -152,11 +152,11 @@ export const MAX_FAILED_LINKS = 64
 /** The length of a word index key, in bytes. */
 export const INDEX_KEY_BYTES = 32
 /** The maximum number of words in an index key: a single word, or a pair. */
-export const MAX_KEY_WORDS = 2
+export const MAX_WORDS_PER_INDEX_KEY = 2
 /** The maximum number of hits in one response from an index server. */
 export const MAX_INDEX_HITS = 200
 /** The maximum number of entries stored or withdrawn by one request. */
-export const MAX_STORE_ENTRIES = 64
+export const MAX_STORE_REQUEST_ENTRIES = 64
 /** The maximum number of closer servers in one response. */
 export const MAX_CLOSER_PEERS = 8
 /** The maximum number of addresses per peer in an index response: one LAN address, one public address, and one more. */
@@ -168,7 +168,7 @@ export const MAX_RECORD_LIFE_S = 2 * 60 * 60
 export const MAX_SEND_FRAME_BYTES = 1024
 export const MAX_OFFER_FRAME_BYTES = 16 * 1024
 /** The maximum number of file names that a transfer offer lists. */
-export const MAX_OFFER_NAMES = 10
+export const MAX_OFFER_FILE_NAMES = 10
 /** The lengths of the session id, share and tag of CPace with ristretto255 and SHA-512, in bytes. */
 export const CPACE_SESSION_ID_BYTES = 16
 export const CPACE_SHARE_BYTES = 32
@@ -206,7 +206,7 @@ export const MAX_LEASE_S = 7 * 24 * 60 * 60
 // Direct paths
 /** The maximum number of addresses per endpoint: one IPv4 and one IPv6. */
 export const MAX_ENDPOINT_ADDRESSES = 2
-export const MAX_DIRECT_FRAME_BYTES = 2_048
+export const MAX_SIGNALLING_FRAME_BYTES = 2_048
 /** The maximum length of an ICE username fragment or password (RFC 8839, 5.4). */
 export const MAX_ICE_CHARS = 256
 
@@ -223,7 +223,7 @@ export const MAX_SINGLE_PAGE_PROVIDERS = 64
 
 export const MAX_FOLLOW_FRAME_BYTES = 48 * 1024
 /** The maximum size of a version's envelope, in bytes. Nodes of version 0.2.0 accept only MAX_ENVELOPE_BYTES. */
-export const MAX_VERSION_BYTES = 44 * 1024
+export const MAX_VERSION_ENVELOPE_BYTES = 44 * 1024
 /** The maximum length of a followed subfolder's path inside its share, in bytes. The version must fit into an envelope. */
 export const MAX_FOLLOWED_PATH_BYTES = 1024
 /** The maximum number of upstream folders in the response to a `trace` request. With the longest paths, they still fit in a frame. */
@@ -232,7 +232,7 @@ export const MAX_SHARE_ID_BYTES = 32
 /** The maximum number of paths that a folder version may mark as unavailable. Beyond it, paths are replaced by their parent folders. */
 export const MAX_UNREADABLE_PATHS = 4_096
 /** The limit on unavailable paths for a follower that states none, such as version 0.2.0. */
-export const DEFAULT_UNREADABLE_PATHS = 64
+export const DEFAULT_MAX_UNREADABLE_PATHS = 64
 export const UNREADABLE_PATH_HASH_BYTES = 8
 
 /** The maximum number of files that an inbox's creator acknowledges in one receipt. */

@@ -2,17 +2,22 @@
  * The `list` request of the library protocol, and its response.
  */
 
-import { checkEncodablePath, ENTRY, type Entry, MIME } from './entry.ts'
+import { checkEncodablePath, ENTRY_CODEC, type Entry, MIME_CODEC } from './entry.ts'
 import * as form from './form.ts'
 import type * as pb from './generated/library.js'
-import { MAX_EXTRA_LIST_PATHS, MAX_FOUND_ENTRIES, MAX_PATH_BYTES, MAX_SHARE_ID_BYTES } from './limits.ts'
-import { LISTING_STATE_FORM, type ListingState } from './listing.ts'
-import { AUDIO_FIELDS, type AudioProperties, TAGS, type Tags } from './tags.ts'
+import {
+  MAX_EXTRA_LIST_PATHS,
+  MAX_LIBRARY_RESPONSE_ENTRIES,
+  MAX_PATH_BYTES,
+  MAX_SHARE_ID_BYTES
+} from './limits.ts'
+import { LISTING_STATE_CODEC, type ListingState } from './listing.ts'
+import { AUDIO_FIELD_CODECS, type AudioProperties, TAGS_CODEC, type Tags } from './tags.ts'
 
 export const MAX_FOLDER_ENTRIES = 16
 /** The limits of a response to `newest`. */
 export const MAX_NEWEST_FOLDERS = 20
-export const MAX_NEWEST_RESPONSE_BYTES = 8_192
+export const MAX_NEWEST_FOLDERS_RESPONSE_BYTES = 8_192
 const DEPTHS = ['item', 'children', 'all'] as const
 
 export type ListDepth = (typeof DEPTHS)[number]
@@ -76,43 +81,43 @@ const POSITION = {
   share: form.checked(form.text(MAX_SHARE_ID_BYTES), id => /^[\w-]+$/.test(id))
 }
 
-export const REQUESTED_PATH = form.text(MAX_PATH_BYTES + MAX_SHARE_ID_BYTES + 1)
+export const REQUESTED_PATH_CODEC = form.text(MAX_PATH_BYTES + MAX_SHARE_ID_BYTES + 1)
 
-export const LIST_REQUEST_FORM = form.record<FolderRequest, pb.List>({
-  path: REQUESTED_PATH,
+export const LIST_REQUEST_CODEC = form.record<FolderRequest, pb.List>({
+  path: REQUESTED_PATH_CODEC,
   depth: form.enumOf(DEPTHS),
   after: form.optional(form.record<ListPosition, pb.Position>(POSITION)),
   publicOnly: form.flag,
   newest: form.flag,
-  also: form.orEmpty(form.list(REQUESTED_PATH, MAX_EXTRA_LIST_PATHS), [])
+  also: form.optionalAsEmpty(form.list(REQUESTED_PATH_CODEC, MAX_EXTRA_LIST_PATHS), [])
 })
 
 const ITEM = form.record<FolderPageItem, pb.Item>(
   {
     ...POSITION,
-    cid: form.orEmpty(form.cid, form.NO_BYTES),
+    cid: form.optionalAsEmpty(form.cid, form.NO_BYTES),
     size: form.count,
-    mime: MIME,
+    mime: MIME_CODEC,
     modified: form.count,
     files: form.count,
-    entries: form.list(ENTRY, MAX_FOLDER_ENTRIES),
+    entries: form.list(ENTRY_CODEC, MAX_FOLDER_ENTRIES),
     restricted: form.flag,
     hasNamesake: form.flag,
     keepsName: form.flag,
     isCopy: form.flag,
-    tags: form.optional(TAGS),
-    since: form.orEmpty(form.count, 0),
-    ...AUDIO_FIELDS
+    tags: form.optional(TAGS_CODEC),
+    since: form.optionalAsEmpty(form.count, 0),
+    ...AUDIO_FIELD_CODECS
   },
   item => (isFolder(item) ? item.entries.every(({ path }) => path === item.path) : item.cid !== undefined)
 )
 
-export const LIST_RESPONSE_FORM = form.record<FolderPage, pb.Listed>(
+export const LIST_RESPONSE_CODEC = form.record<FolderPage, pb.Listed>(
   {
-    items: form.list(ITEM, MAX_FOUND_ENTRIES),
+    items: form.list(ITEM, MAX_LIBRARY_RESPONSE_ENTRIES),
     more: form.bool,
-    listing: LISTING_STATE_FORM,
-    now: form.orEmpty(form.count, 0),
+    listing: LISTING_STATE_CODEC,
+    now: form.optionalAsEmpty(form.count, 0),
     isCut: form.flag
   },
   ({ items, more }) => items.length > 0 || !more
@@ -145,6 +150,6 @@ export function needsUniquePath({ hasNamesake, keepsName }: FolderPageItem): boo
 }
 
 /** Returns the name of a shared folder, given its `uniqueName`. */
-export function plainName(name: string): string {
+export function withoutShareIdSuffix(name: string): string {
   return name.replace(/~[\da-f]{8}$/, '')
 }

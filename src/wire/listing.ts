@@ -6,11 +6,11 @@ const LISTINGS = ['whole', 'scanning', 'partial'] as const
 /** Whether every public file has an entry. `scanning`: not yet. `partial`: some exceed a limit of the catalog. */
 export type ListingState = (typeof LISTINGS)[number]
 
-export const LISTING_STATE_FORM: form.Form<ListingState, number> = {
+export const LISTING_STATE_CODEC: form.FieldCodec<ListingState, number> = {
   toWire: listingToWire,
   fromWire: listingFromWire
 }
-export const CURSOR = form.orEmpty(form.text(MAX_CURSOR_BYTES), form.NO_BYTES)
+export const CURSOR_CODEC = form.optionalAsEmpty(form.text(MAX_CURSOR_BYTES), form.NO_BYTES)
 
 export function listingToWire(listing: ListingState = 'whole'): number {
   return LISTINGS.indexOf(listing)

@@ -37,7 +37,7 @@ const MAX_ANNOUNCEMENT_BYTES = 512
 const MAX_FOLDER_NAME_BYTES = 192
 const DHT_KEY_BYTES = 32
 
-export interface InternetOption extends RendezvousPoint {
+export interface GroupInternetSetting extends RendezvousPoint {
   seq: number
   isOn: boolean
 }
@@ -109,7 +109,7 @@ const STATE = form.record<DeviceState, pb.DeviceState>({
 const MESSAGE = form.record<MembersMessage, pb.MembersMessage>({
   states: form.list(STATE, MAX_DEVICE_STATES),
   records: form.list(form.bytes(MAX_RECORD_BYTES), MAX_DEVICE_RECORDS),
-  internet: form.orEmpty(form.bytes(MAX_OPTION_BYTES), form.NO_BYTES),
+  internet: form.optionalAsEmpty(form.bytes(MAX_OPTION_BYTES), form.NO_BYTES),
   wanted: form.list(form.peer, MAX_DEVICE_STATES)
 })
 
@@ -119,7 +119,7 @@ export const [encodeMembersMessage, decodeMembersMessage] = codecOf(
   MAX_MEMBERS_FRAME_BYTES
 )
 
-export function encodeInternetOption({ seq, isOn, ...rendezvous }: InternetOption): Uint8Array {
+export function encodeGroupInternetSetting({ seq, isOn, ...rendezvous }: GroupInternetSetting): Uint8Array {
   return writeFrame(
     pb.InternetOption,
     { seq: checkedCount(seq, 'seq'), on: isOn, ...rendezvousToWire(rendezvous) },
@@ -127,7 +127,7 @@ export function encodeInternetOption({ seq, isOn, ...rendezvous }: InternetOptio
   )
 }
 
-export function decodeInternetOption(bytes: Uint8Array): InternetOption {
+export function decodeGroupInternetSetting(bytes: Uint8Array): GroupInternetSetting {
   const { seq, on, secret, nodes } = parseFrame(pb.InternetOption, bytes, OPTION)
   return { seq: checkedCount(seq, 'seq'), isOn: on, ...rendezvousFromWire(secret, nodes) }
 }

@@ -1,8 +1,8 @@
-import { PATH_SEGMENT_FORM } from './entry.ts'
+import { PATH_SEGMENT_CODEC } from './entry.ts'
 import * as form from './form.ts'
 import { codecOf } from './frame.ts'
 import * as pb from './generated/send.js'
-import { MAX_OFFER_FRAME_BYTES, MAX_OFFER_NAMES } from './limits.ts'
+import { MAX_OFFER_FILE_NAMES, MAX_OFFER_FRAME_BYTES } from './limits.ts'
 import type { SentItem } from './send-message.ts'
 
 export interface OfferProposal extends SentItem {
@@ -31,10 +31,10 @@ const MESSAGE = form.oneOf<OfferMessage, pb.OfferMessage>({
   propose: form.record({
     code: shortText,
     cid: form.cid,
-    name: PATH_SEGMENT_FORM,
+    name: PATH_SEGMENT_CODEC,
     size: form.count,
     files: form.uint32,
-    names: form.list(PATH_SEGMENT_FORM, MAX_OFFER_NAMES)
+    names: form.list(PATH_SEGMENT_CODEC, MAX_OFFER_FILE_NAMES)
   }),
   withdraw: form.record({ code: shortText }),
   reply: form.record({ state: form.enumOf(REPLIES), reason: form.optional(shortText) })

@@ -12,9 +12,9 @@ import {
   MAX_REPLICAS,
   MAX_REVOCATION_BYTES
 } from './limits.ts'
-import type { OrderKey } from './replica-order.ts'
+import type { ReplicaOrderKey } from './replica-order.ts'
 
-export { decodeOrder, encodeOrder, type OrderKey, type ReplicaOrder } from './replica-order.ts'
+export { decodeOrder, encodeOrder, type ReplicaOrder, type ReplicaOrderKey } from './replica-order.ts'
 
 export interface HolderContact {
   peer: PeerKey
@@ -22,7 +22,7 @@ export interface HolderContact {
 }
 
 /** A status request for one replica. */
-export interface ReplicaStatusRequest extends OrderKey {
+export interface ReplicaStatusRequest extends ReplicaOrderKey {
   /** Whether the sender relies on this replica, which renews the lease. */
   renew: boolean
   /** The full list of holders, if it has changed since the receiver was last notified. */
@@ -41,13 +41,13 @@ export interface ReplicaStatusResponse {
   revocation?: Uint8Array
 }
 
-export interface ReplicaDropRequest extends OrderKey {
+export interface ReplicaDropRequest extends ReplicaOrderKey {
   /** Signed by the author, so that any peer can forward it. */
   revocation?: Uint8Array
 }
 
 /** A replica order or a revocation signed by the requester. */
-export interface ListedOrderEnvelope {
+export interface ReplicaOrderEnvelope {
   cid: string
   envelope: Uint8Array
   revoked: boolean
@@ -68,7 +68,7 @@ export type ReplicaMessage =
   /** `after`: the last cid of the previous page. */
   | { type: 'list'; after?: string }
   /** Sorted by cid. An empty page is the last. */
-  | { type: 'listed'; items: ListedOrderEnvelope[] }
+  | { type: 'listed'; items: ReplicaOrderEnvelope[] }
   | { type: 'accepted'; leaseS: number }
   | { type: 'refused'; reason: ReplicaRefusal }
   /** The response to `keep`, in request order. */
@@ -91,7 +91,7 @@ const KEEP = form.record<ReplicaStatusRequest, pb.KeepItem>({
   rehash: form.optionalFlag
 })
 const DROP = form.record<ReplicaDropRequest, pb.DropItem>({ cid, author, revocation })
-const LISTED = form.record<ListedOrderEnvelope, pb.ListedItem>({ cid, envelope, revoked: form.bool })
+const LISTED = form.record<ReplicaOrderEnvelope, pb.ListedItem>({ cid, envelope, revoked: form.bool })
 const KEPT = form.record<ReplicaStatusResponse, pb.KeptItem>({
   state: form.enumOf(STATES),
   bytes: form.count,

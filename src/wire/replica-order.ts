@@ -1,5 +1,5 @@
 import type { PeerKey } from '../base/ports.ts'
-import { PATH_SEGMENT_FORM } from './entry.ts'
+import { PATH_SEGMENT_CODEC } from './entry.ts'
 import * as form from './form.ts'
 import { codecOf } from './frame.ts'
 import * as pb from './generated/replicas.js'
@@ -14,12 +14,12 @@ import {
 } from './limits.ts'
 
 /** Identifies one author's replica order for a file or folder. */
-export interface OrderKey {
+export interface ReplicaOrderKey {
   cid: string
   author: PeerKey
 }
 
-export interface ReplicaOrder extends OrderKey {
+export interface ReplicaOrder extends ReplicaOrderKey {
   name: string
   /** The maximum size of a replica, in bytes. */
   size: number
@@ -27,7 +27,7 @@ export interface ReplicaOrder extends OrderKey {
   copies: number
   /** Randomises placement, so that an attacker cannot pick a PeerId that attracts a given file. */
   salt: Uint8Array
-  /** The time of issue, in ms since the epoch. Increases with each replica order for one `OrderKey`; absent counts as 0. */
+  /** The time of issue, in ms since the epoch. Increases with each replica order for one `ReplicaOrderKey`; absent counts as 0. */
   issuedAt?: number | undefined
   origins?: PutOrigin[] | undefined
 }
@@ -42,7 +42,7 @@ export interface PutOrigin {
 }
 
 /** Revokes all replica orders for its cid and author that were issued up to `issuedAt`. */
-export interface Revocation extends OrderKey {
+export interface ReplicaOrderRevocation extends ReplicaOrderKey {
   issuedAt: number
 }
 
@@ -50,7 +50,7 @@ const { cid, peer: author } = form
 const TIME = form.integer(0, MAX_TIME_MS)
 const ORIGIN = form.record<PutOrigin, pb.Origin>({
   pathId: form.hex(PATH_ID_BYTES),
-  name: PATH_SEGMENT_FORM,
+  name: PATH_SEGMENT_CODEC,
   putAt: TIME
 })
 const ORDER = form.record<ReplicaOrder, pb.Order>({
@@ -59,11 +59,11 @@ const ORDER = form.record<ReplicaOrder, pb.Order>({
   issuedAt: form.optional(TIME),
   cid,
   author,
-  name: PATH_SEGMENT_FORM,
+  name: PATH_SEGMENT_CODEC,
   salt: form.fixedBytes(SALT_BYTES),
-  origins: form.orEmpty(form.list(ORIGIN, MAX_PUT_ORIGINS), [])
+  origins: form.optionalAsEmpty(form.list(ORIGIN, MAX_PUT_ORIGINS), [])
 })
-const REVOCATION = form.record<Revocation, pb.Revocation>({ cid, author, issuedAt: TIME })
+const REVOCATION = form.record<ReplicaOrderRevocation, pb.Revocation>({ cid, author, issuedAt: TIME })
 
 export const [encodeOrder, decodeOrder] = codecOf(pb.Order, ORDER, MAX_ENVELOPE_BYTES, 'order')
 export const [encodeRevocation, decodeRevocation] = codecOf(

@@ -2,7 +2,7 @@
  * Messages of `/p2pnode/restricted/1.0.0`: a provider lists restricted shares to a peer in their audience.
  */
 
-import { ENTRY } from './entry.ts'
+import { ENTRY_CODEC } from './entry.ts'
 import { WireError } from './errors.ts'
 import * as form from './form.ts'
 import { codecOf } from './frame.ts'
@@ -13,7 +13,7 @@ import {
   MAX_RESTRICTED_PAGE_ENTRIES,
   MAX_TYPED_QUERY_BYTES
 } from './limits.ts'
-import { LISTING_STATE_FORM, type ListingState } from './listing.ts'
+import { LISTING_STATE_CODEC, type ListingState } from './listing.ts'
 import { type TaggedEntry, withTagFieldLists } from './tags.ts'
 
 export interface ListRequest {
@@ -32,9 +32,9 @@ export type RestrictedMessage =
 const PAGE = withTagFieldLists(
   MAX_RESTRICTED_PAGE_ENTRIES,
   form.record<form.MessageBody<RestrictedMessage, 'listed'>, pb.Listed>({
-    entries: form.list(ENTRY, MAX_RESTRICTED_PAGE_ENTRIES),
+    entries: form.list(ENTRY_CODEC, MAX_RESTRICTED_PAGE_ENTRIES),
     last: form.bool,
-    listing: form.orEmpty(LISTING_STATE_FORM, 0)
+    listing: form.optionalAsEmpty(LISTING_STATE_CODEC, 0)
   })
 )
 

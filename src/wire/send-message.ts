@@ -1,4 +1,4 @@
-import { PATH_SEGMENT_FORM } from './entry.ts'
+import { PATH_SEGMENT_CODEC } from './entry.ts'
 import { decodeEnum, encodeEnum, textFromBytes, textToBytes } from './fields.ts'
 import * as form from './form.ts'
 import { codecOf } from './frame.ts'
@@ -57,11 +57,11 @@ const MESSAGE = form.oneOf<SendMessage, pb.SendMessage>({
   offer: {
     toWire: (offer, field) => ({
       ...OFFER.toWire(offer, field),
-      path: PATH_SEGMENT_FORM.toWire(offer.name, 'name')
+      path: PATH_SEGMENT_CODEC.toWire(offer.name, 'name')
     }),
     fromWire: (wire, field) => ({
       ...OFFER.fromWire(wire, field),
-      name: PATH_SEGMENT_FORM.fromWire(wire.path, 'name')
+      name: PATH_SEGMENT_CODEC.fromWire(wire.path, 'name')
     })
   },
   refused: {

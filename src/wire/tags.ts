@@ -31,14 +31,14 @@ export interface TaggedEntry extends Entry, AudioProperties {
 /** Separates the track artist, the album artist and the composer in the `artist` tag. */
 export const ARTIST_SEPARATOR = '; '
 
-const TEXT = form.orEmpty(
+const TEXT = form.optionalAsEmpty(
   form.checked(form.text(MAX_TAG_BYTES), text => !text.includes('\0')),
   form.NO_BYTES
 )
-export const TAGS = form.record<Tags, pb.Tags>({ artist: TEXT, album: TEXT, title: TEXT })
-const NUMBER = form.orEmpty(form.uint32, 0)
-export const AUDIO_FIELDS = { duration: NUMBER, bitrate: NUMBER, disc: NUMBER, track: NUMBER }
-const SOUND = form.record<AudioProperties, pb.Sound>(AUDIO_FIELDS)
+export const TAGS_CODEC = form.record<Tags, pb.Tags>({ artist: TEXT, album: TEXT, title: TEXT })
+const NUMBER = form.optionalAsEmpty(form.uint32, 0)
+export const AUDIO_FIELD_CODECS = { duration: NUMBER, bitrate: NUMBER, disc: NUMBER, track: NUMBER }
+const SOUND = form.record<AudioProperties, pb.Sound>(AUDIO_FIELD_CODECS)
 
 /** Returns the values of the tags that are set. */
 export function tagTexts(tags: Tags | undefined): string[] {
@@ -86,14 +86,14 @@ function hasAudioProperties({ duration, bitrate, disc, track }: AudioProperties)
 export function withTagFields<
   Value extends { entry: TaggedEntry },
   Wire extends { tags?: pb.Tags; sound?: pb.Sound }
->(message: form.Form<Value, Wire>): form.Form<Value, Wire> {
+>(message: form.FieldCodec<Value, Wire>): form.FieldCodec<Value, Wire> {
   return {
     ...message,
     toWire(value, field) {
       const { entry } = value
       return {
         ...message.toWire(value, field),
-        ...(entry.tags && { tags: TAGS.toWire(entry.tags, 'tags') }),
+        ...(entry.tags && { tags: TAGS_CODEC.toWire(entry.tags, 'tags') }),
         ...(hasAudioProperties(entry) && { sound: SOUND.toWire(entry, 'sound') })
       }
     },
@@ -101,7 +101,7 @@ export function withTagFields<
       const value = message.fromWire(wire, field)
       if (wire.tags == null && wire.sound == null) return value
       const music = {
-        ...(wire.tags && TAGS.fromWire(wire.tags, 'tags')),
+        ...(wire.tags && TAGS_CODEC.fromWire(wire.tags, 'tags')),
         ...(wire.sound && SOUND.fromWire(wire.sound, 'sound'))
       }
       return { ...value, entry: withTags(value.entry, music) }
@@ -113,8 +113,8 @@ export function withTagFields<
 export function withTagFieldLists<
   Value extends { entries: TaggedEntry[] },
   Wire extends { tags: pb.Tags[]; sounds: pb.Sound[] }
->(max: number, message: form.Form<Value, Wire>): form.Form<Value, Wire> {
-  const [tagList, soundList] = [form.list(TAGS, max), form.list(SOUND, max)]
+>(max: number, message: form.FieldCodec<Value, Wire>): form.FieldCodec<Value, Wire> {
+  const [tagList, soundList] = [form.list(TAGS_CODEC, max), form.list(SOUND, max)]
   return {
     limits: { ...message.limits, tags: max, sounds: max },
     toWire(value, field) {

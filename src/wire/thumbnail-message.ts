@@ -5,7 +5,7 @@
 import { FOLDER_KINDS, type FolderKind } from '../base/covers.ts'
 import * as form from './form.ts'
 import type * as pb from './generated/library.js'
-import { REQUESTED_PATH } from './list-message.ts'
+import { REQUESTED_PATH_CODEC } from './list-message.ts'
 
 /** The maximum length of the longer side in pixels, and the maximum JPEG size in bytes. */
 export const THUMBNAIL_LIMITS = {
@@ -31,18 +31,18 @@ export interface Thumbnail {
   kind?: FolderKind | undefined
 }
 
-export const GET_THUMBNAIL = form.record<ThumbnailRequest, pb.GetThumbnail>(
+export const THUMBNAIL_REQUEST_CODEC = form.record<ThumbnailRequest, pb.GetThumbnail>(
   {
-    cid: form.orEmpty(form.cid, form.NO_BYTES),
-    folder: form.orEmpty(REQUESTED_PATH, form.NO_BYTES),
+    cid: form.optionalAsEmpty(form.cid, form.NO_BYTES),
+    folder: form.optionalAsEmpty(REQUESTED_PATH_CODEC, form.NO_BYTES),
     size: form.enumOf(['small', 'large']),
     publicOnly: form.flag
   },
   ({ cid, folder }) => (cid === undefined) !== (folder === undefined)
 )
 
-export const THUMBNAIL = form.record<Thumbnail, pb.Thumbnail>({
-  jpeg: form.orEmpty(form.bytes(THUMBNAIL_LIMITS.large.bytes), form.NO_BYTES),
+export const THUMBNAIL_CODEC = form.record<Thumbnail, pb.Thumbnail>({
+  jpeg: form.optionalAsEmpty(form.bytes(THUMBNAIL_LIMITS.large.bytes), form.NO_BYTES),
   // Later versions may add kinds.
   kind: {
     toWire: kind => FOLDER_KINDS.indexOf(kind as FolderKind) + 1,

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { SqliteEntryStore } from '../../src/adapters/sqlite/index.ts'
-import { AllEntries } from '../../src/catalog/all-entries.ts'
+import { CombinedEntries } from '../../src/catalog/combined-entries.ts'
 import type { EntryStore, ProviderEntry, SearchRange } from '../../src/catalog/ports.ts'
 import { matches, parseQuery } from '../../src/catalog/query-text.ts'
 import type { Entry } from '../../src/wire/entry.ts'
@@ -375,10 +375,10 @@ export function entryStoreContract(
 }
 
 entryStoreContract('MemoryEntryStore', () => new MemoryEntryStore())
-entryStoreContract('AllEntries', () => {
+entryStoreContract('CombinedEntries', () => {
   const [own, others] = [new MemoryEntryStore(), new MemoryEntryStore()]
   const storeOf = (provider: string): EntryStore => (provider === 'ana' ? own : others)
-  const all = new AllEntries({ self: 'ana', own, others })
+  const all = new CombinedEntries({ self: 'ana', own, others })
   return {
     putPage: (provider, ...page) => storeOf(provider).putPage(provider, ...page),
     dropPage: (provider, hash) => storeOf(provider).dropPage(provider, hash),

@@ -53,7 +53,7 @@ describe('A node assembled from features', () => {
     const { running, runs } = await startNode(optionsOf('ana'))
     await using _running = running
     const unsupplied = METHODS.filter(
-      ({ name }) => !runs.parts.features.some(({ api }) => methodOf(api, name))
+      ({ name }) => !runs.components.features.some(({ api }) => methodOf(api, name))
     )
     assert.deepEqual(unsupplied, [])
   })

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
 import { ENTRIES_PER_FILTER, parseQuery } from '../../src/catalog/index.ts'
-import type { DownloadedFilesPorts } from '../../src/node/listings/downloaded-files.ts'
-import { DISK_TIMEOUT_MS, LocalCopySearch } from '../../src/node/listings/local-copy-search.ts'
 import {
   type DownloadedFileRow,
   type LocalCopy,
   newRow
-} from '../../src/node/placed/downloaded-file-index.ts'
+} from '../../src/node/downloaded-files/downloaded-file-index.ts'
+import type { DownloadedFilesPorts } from '../../src/node/listings/downloaded-files.ts'
+import { DISK_TIMEOUT_MS, LocalCopySearch } from '../../src/node/listings/local-copy-search.ts'
 import { ManualClock } from '../support/manual-clock.ts'
 import { cidOf, ShareFixture } from './share-fixture.ts'
 

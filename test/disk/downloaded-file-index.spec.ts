@@ -4,14 +4,14 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { SqliteDownloadedFileIndex } from '../../src/adapters/sqlite/index.ts'
 import type { DownloadRecord } from '../../src/node/download/download-record.ts'
-import { changesOf, MAX_FOLLOWED_FILES } from '../../src/node/download/jobs/folder-changes.ts'
+import { MAX_FOLLOWED_FILES, versionChangesOf } from '../../src/node/download/jobs/folder-changes.ts'
 import type { FetchListing } from '../../src/node/download/jobs/folder-listing.ts'
 import {
   type DownloadedFileRow,
   type LocalCopy,
   newRow
-} from '../../src/node/placed/downloaded-file-index.ts'
-import { SLICE_ROWS, writeInSlices } from '../../src/node/placed/write-in-slices.ts'
+} from '../../src/node/downloaded-files/downloaded-file-index.ts'
+import { SLICE_ROWS, writeInSlices } from '../../src/node/downloaded-files/write-in-slices.ts'
 
 const rowsOf = (count: number, prefix = ''): DownloadedFileRow[] =>
   Array.from({ length: count }, (_, i) => ({
@@ -79,7 +79,7 @@ describe('The index of downloaded files', () => {
       const empty = { allFolders: [], folders: [], removed: [], unmatched: [], stored: [] }
       const listing = { ...empty, files, hasBase: true, isDifference: true } as unknown as FetchListing
       const copy = { ...placed.localCopy('a'), follow: follow ? {} : undefined } as LocalCopy
-      changesOf({ name: 'Photos' } as DownloadRecord, copy, listing, placed)
+      versionChangesOf({ name: 'Photos' } as DownloadRecord, copy, listing, placed)
     }
     assert.doesNotThrow(adding(1, true))
     assert.throws(adding(2, true), {

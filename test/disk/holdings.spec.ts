@@ -9,15 +9,23 @@ import {
   ManifestVerifier,
   sha256
 } from '../../src/content/index.ts'
-import { Holdings, type HoldOptions } from '../../src/node/holdings/holdings.ts'
+import {
+  type LocalContentOptions,
+  LocalContentRegistry
+} from '../../src/node/local-content/local-content-registry.ts'
 import type { FileMetadata } from '../../src/node/share/share-ports.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 import { perTest } from '../support/per-test.ts'
 import { requires } from '../support/platform.ts'
 import { currentMetadata, temporaryFolder } from './files/temporary.ts'
 
-function hold(files: Holdings, cid: string, file: FileMetadata, audience: HoldOptions['audience'] = 'all') {
-  return files.hold({ files: [{ cid, file }] }, { audience })
+function hold(
+  files: LocalContentRegistry,
+  cid: string,
+  file: FileMetadata,
+  audience: LocalContentOptions['audience'] = 'all'
+) {
+  return files.register({ files: [{ cid, file }] }, { audience })
 }
 
 function manifestOf(bytes: Uint8Array): Manifest {
@@ -32,12 +40,12 @@ function manifestOf(bytes: Uint8Array): Manifest {
 const MEDIUM = Buffer.alloc(64 * 1024 + 1, 2)
 const BIG = Buffer.concat([Buffer.alloc(2 * BLOCK_BYTES, 1), Buffer.from('tail')])
 
-describe('Holdings', () => {
+describe('LocalContentRegistry', () => {
   const test = perTest()
   const holdings = (digests?: Uint8Array) => {
     const reader = new DiskReader(() => digests)
     test.use({ [Symbol.asyncDispose]: () => reader.stop() })
-    return new Holdings('me', reader)
+    return new LocalContentRegistry('me', reader)
   }
 
   it('keeps the audiences of two holdings of one path apart', async () => {
@@ -83,7 +91,7 @@ describe('Holdings', () => {
     const file = await currentMetadata(await folder.write('a', 'x'))
     const files = holdings()
     hold(files, cid, file, () => true)
-    files.hold({ files: [{ cid, file, traits: { private: true } }] }, { audience: () => true })
+    files.register({ files: [{ cid, file, traits: { private: true } }] }, { audience: () => true })
     assert.equal((await files.find(cid, 'ann'))?.private, true)
   })
 

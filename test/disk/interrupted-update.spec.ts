@@ -3,12 +3,12 @@ import fs from 'node:fs'
 import { join } from 'node:path'
 import { partPath } from '../../src/adapters/files/download/part-file.ts'
 import type { DownloadRecord } from '../../src/node/download/download-record.ts'
-import { EarlierFiles } from '../../src/node/download/placing/earlier-files.ts'
-import { unindexedFiles } from '../../src/node/download/placing/local-changes.ts'
-import { manifestOf } from '../../src/node/download/placing/on-disk.ts'
-import { Placement } from '../../src/node/download/placing/placement.ts'
-import { Planner } from '../../src/node/download/placing/plan.ts'
-import { newRow } from '../../src/node/placed/downloaded-file-index.ts'
+import { unindexedFiles } from '../../src/node/download/saving/local-changes.ts'
+import { LocalCopyUpdater } from '../../src/node/download/saving/local-copy-updater.ts'
+import { manifestOf } from '../../src/node/download/saving/on-disk.ts'
+import { UpdatePlanner } from '../../src/node/download/saving/plan.ts'
+import { PreviouslyDownloadedFiles } from '../../src/node/download/saving/previously-downloaded-files.ts'
+import { newRow } from '../../src/node/downloaded-files/downloaded-file-index.ts'
 import { systemClock } from '../../src/node/timing/system-clock.ts'
 import { cidOf, ShareFixture } from './share-fixture.ts'
 
@@ -35,14 +35,14 @@ describe('An update that follows a killed update', () => {
   function nextRun() {
     const record = { id: 'run', copy: 'copy', target: root, update: { isConfirmed: true } } as DownloadRecord
     const base = { files: net.files, placed: net.placed, holdings: net.served, clock: systemClock }
-    const earlier = new EarlierFiles(record, { ...base, replaceable: new Set() }, signal)
+    const earlier = new PreviouslyDownloadedFiles(record, { ...base, replaceable: new Set() }, signal)
     const row = { ...net.placed.row('copy', 'a')!, wanted: content('v3') }
     return { record, copy: net.placed.localCopy('copy')!, ports: { ...base, earlier }, row }
   }
 
   async function assertWritesTo(name: string): Promise<void> {
     const { record, copy, ports, row } = nextRun()
-    const placement = new Placement(record, copy, ports, signal)
+    const placement = new LocalCopyUpdater(record, copy, ports, signal)
     await placement.begin({ rows: [row] })
     assert.equal(placement.missingFiles()[0]?.target, join(root, name))
   }
@@ -50,13 +50,13 @@ describe('An update that follows a killed update', () => {
   it('replaces the conflict copy that was created beside a concurrently saved file', async () => {
     leaveKilledUpdate({ a: 'v1' })
     const { record, copy, ports, row } = nextRun()
-    const killed = new Placement(record, copy, ports, signal)
+    const killed = new LocalCopyUpdater(record, copy, ports, signal)
     await killed.begin({ rows: [{ ...row, wanted: content('v2') }] })
     const [target, path] = [join(root, 'a'), join(root, 'a (2)')]
-    killed.markPlacing([target])
+    killed.markFinalizing([target])
     fs.writeFileSync(target, 'edited')
     fs.writeFileSync(path, 'v2')
-    killed.onPlaced(target, { path, manifest: manifestOf(content('v2')), outcome: 'written' })
+    killed.onFinalized(target, { path, manifest: manifestOf(content('v2')), outcome: 'written' })
     await assertWritesTo('a (2)')
   })
 
@@ -65,7 +65,7 @@ describe('An update that follows a killed update', () => {
       leaveKilledUpdate({ a: 'v2' })
       net.placed.write('copy', { copy: { origin } })
       const { record, copy, ports, row } = nextRun()
-      const placement = new Placement({ ...record, finish: 'hold' }, copy, ports, signal)
+      const placement = new LocalCopyUpdater({ ...record, finish: 'hold' }, copy, ports, signal)
       await placement.begin({
         rows: [
           { ...row, written: null, wanted: null },
@@ -86,7 +86,7 @@ describe('An update that follows a killed update', () => {
   it('recognises a conflict copy that has taken over the original name', async () => {
     leaveKilledUpdate({ 'a (2)': 'v2' }, 'a (2)')
     const { record, copy, ports, row } = nextRun()
-    const killedAfterPlanning = new Planner(
+    const killedAfterPlanning = new UpdatePlanner(
       record,
       copy,
       { ...ports, prepareTrash: () => assert.fail() },

@@ -9,15 +9,15 @@ import { open, readdir, readFile, rename, rm, truncate, writeFile } from 'node:f
 import { join } from 'node:path'
 import { LevelDatastore } from 'datastore-level'
 import { Key } from 'interface-datastore'
-import type { SqliteLedgerStore } from '../../src/adapters/sqlite/index.ts'
+import type { SqlitePrivacyLedgerStore } from '../../src/adapters/sqlite/index.ts'
 import { openDataFolder } from '../../src/adapters/system/data-folder.ts'
-import { ledgerStoreIn } from '../../src/daemon/features/ledger-store.ts'
+import { createPrivacyLedgerStore } from '../../src/daemon/features/privacy-ledger-store.ts'
 import type { PrivateFile } from '../../src/node/share/privacy/ports.ts'
 import { SmallDisk, smallDiskSkipReason } from '../network/torture-disk.ts'
 import { writeTree } from '../support/file-tree.ts'
 import { type TemporaryFolder, temporaryFolder } from './files/temporary.ts'
 
-const STORE = import.meta.resolve('../../src/daemon/features/ledger-store.ts')
+const STORE = import.meta.resolve('../../src/daemon/features/privacy-ledger-store.ts')
 const FOLDER = import.meta.resolve('../../src/adapters/system/data-folder.ts')
 const KEY = new Key('/peers/ann')
 
@@ -41,7 +41,7 @@ const JSON_LEDGER = {
 describe('The database of the privacy ledger', () => {
   let folder: TemporaryFolder
   let data: string
-  let store: SqliteLedgerStore
+  let store: SqlitePrivacyLedgerStore
   let setAsidePaths: string[]
   const cids = (): unknown[] => store.records().files.map(({ cid }) => cid)
   const jsonFiles = async (): Promise<string[]> =>
@@ -49,7 +49,7 @@ describe('The database of the privacy ledger', () => {
   async function reopen(meanwhile?: () => Promise<unknown>): Promise<void> {
     await store.close()
     await meanwhile?.()
-    store = ledgerStoreIn(data, path => setAsidePaths.push(path))
+    store = createPrivacyLedgerStore(data, path => setAsidePaths.push(path))
     await store.open()
   }
   function assertImported(): void {
@@ -60,7 +60,7 @@ describe('The database of the privacy ledger', () => {
     folder = await temporaryFolder()
     data = folder.join('data')
     setAsidePaths = []
-    store = ledgerStoreIn(data, () => {})
+    store = createPrivacyLedgerStore(data, () => {})
   })
   afterEach(async () => {
     await store.close()
@@ -161,7 +161,7 @@ describe('The database of the privacy ledger', () => {
 
   it('imports the records of the node for transfers outside the group while that node is writing', async () => {
     const program = `
-      const store = (await import('${STORE}')).ledgerStoreIn(process.argv[1], () => {})
+      const store = (await import('${STORE}')).createPrivacyLedgerStore(process.argv[1], () => {})
       await store.open()
       for (let i = 0; i < 50; i++) {
         store.putFile({ inode: '1', born: '1', cid: String(i), at: 1 })
@@ -193,7 +193,7 @@ describe('The database of the privacy ledger', () => {
       import fs from 'node:fs'
       import { syncBuiltinESMExports } from 'node:module'
       import { DatabaseSync } from 'node:sqlite'
-      const [{ openDataFolder }, { ledgerStoreIn }] = [await import('${FOLDER}'), await import('${STORE}')]
+      const [{ openDataFolder }, { createPrivacyLedgerStore }] = [await import('${FOLDER}'), await import('${STORE}')]
       let left = Number(process.argv[2])
       const steps = [[fs, 'rmSync'], [fs, 'writeFileSync'], [fs.promises, 'rename'], [DatabaseSync.prototype, 'exec']]
       for (const [object, name] of steps) {
@@ -206,7 +206,7 @@ describe('The database of the privacy ledger', () => {
       }
       syncBuiltinESMExports()
       await openDataFolder(process.argv[1])
-      await ledgerStoreIn(process.argv[1], () => {}).open()`
+      await createPrivacyLedgerStore(process.argv[1], () => {}).open()`
     for (let step = 0, status: number | null = null; status !== 0; step++) {
       await store.close()
       data = folder.join(`data-${step}`)

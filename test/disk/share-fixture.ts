@@ -20,26 +20,26 @@ import {
 import {
   SqliteDownloadedFileIndex,
   SqliteFileIndex,
-  SqlitePublishedStore
+  SqlitePublishedPathStore
 } from '../../src/adapters/sqlite/index.ts'
 import { seededRandom } from '../../src/base/random.ts'
 import { MATCH_ALL_QUERY } from '../../src/catalog/index.ts'
 import type { Manifest } from '../../src/content/index.ts'
 import { cidText, sha256 } from '../../src/content/index.ts'
-import { ledgerStoreIn } from '../../src/daemon/features/ledger-store.ts'
+import { createPrivacyLedgerStore } from '../../src/daemon/features/privacy-ledger-store.ts'
 import type { NodeEvent, Share } from '../../src/node/api/api.ts'
 import { Destinations } from '../../src/node/destinations.ts'
-import { writtenContentOf } from '../../src/node/download/placing/on-disk.ts'
-import { Holdings } from '../../src/node/holdings/holdings.ts'
-import type { Viewer } from '../../src/node/holdings/ports.ts'
+import { writtenContentOf } from '../../src/node/download/saving/on-disk.ts'
+import { newRow } from '../../src/node/downloaded-files/downloaded-file-index.ts'
 import { Library } from '../../src/node/library/library.ts'
 import { PublicLibrary } from '../../src/node/library/public-library.ts'
+import { LocalContentRegistry } from '../../src/node/local-content/local-content-registry.ts'
+import type { Viewer } from '../../src/node/local-content/ports.ts'
 import { allows } from '../../src/node/peers/access.ts'
-import { newRow } from '../../src/node/placed/downloaded-file-index.ts'
 import { CopyMonitors } from '../../src/node/reshare/copy-monitor.ts'
 import { Reshares } from '../../src/node/reshare/reshares.ts'
-import type { PlacedFile } from '../../src/node/share/hashing/cache-hashes.ts'
-import { PrivateLedger } from '../../src/node/share/privacy/private-ledger.ts'
+import type { FinalizedFile } from '../../src/node/share/hashing/cache-hashes.ts'
+import { PrivacyLedger } from '../../src/node/share/privacy/privacy-ledger.ts'
 import { ShareList } from '../../src/node/share/share-list.ts'
 import type { SharePorts } from '../../src/node/share/share-ports.ts'
 import { pathInside } from '../../src/node/share/share-refusals.ts'
@@ -63,12 +63,12 @@ export class ShareFixture implements AsyncDisposable {
   readonly destinations = new Destinations(new Scanner())
   readonly #list: ShareList
   readonly files = diskPartFiles()
-  readonly ledger: PrivateLedger
+  readonly ledger: PrivacyLedger
   readonly index: SqliteFileIndex
   readonly library: Library
   readonly blocked = new Set<string>()
   readonly #reader = new DiskReader(file => this.index.digests(file))
-  readonly served: Holdings
+  readonly served: LocalContentRegistry
   readonly pool = new HashPool({ threads: 2 })
   /** Files that were announced and not withdrawn, by path. */
   readonly announced = new Map<string, Entry>()
@@ -94,7 +94,7 @@ export class ShareFixture implements AsyncDisposable {
     const index = new SqliteFileIndex(folder.join('data/files.db'), { now, onError, onCorrupt: () => {} })
     this.index = index
     this.library = new Library({ self: 'me', index, isBlocked: cid => this.blocked.has(cid), onError })
-    this.served = new Holdings('me', this.#reader, this.library)
+    this.served = new LocalContentRegistry('me', this.#reader, this.library)
     const onChanged = (): void => this.#onChanged()
     this.#public = new PublicLibrary({
       self: 'me',
@@ -117,7 +117,7 @@ export class ShareFixture implements AsyncDisposable {
       },
       watcher: new Watcher(),
       store: new JsonShareStore(folder.join('data/shares.json')),
-      published: new SqlitePublishedStore(folder.join('data/published.db')),
+      published: new SqlitePublishedPathStore(folder.join('data/published.db')),
       holdings: this.served,
       folders: new JsonFolderStore(folder.join('data/folders')),
       clock: completeClock({
@@ -132,15 +132,15 @@ export class ShareFixture implements AsyncDisposable {
       mimeOf: mimeType,
       allows: (to, peer) =>
         allows(to, { peer, isBlocked: false, lan: peer === 'lan-peer' ? 'trusted' : undefined }),
-      useLan: async () => {},
+      markLanInUse: async () => {},
       emit: event => this.#onEvent(event),
       ...options.ports
     }
-    this.ledger = new PrivateLedger({
+    this.ledger = new PrivacyLedger({
       ...ports,
       cache: index,
       downloadsFolder: folder.join('home/downloads'),
-      store: ledgerStoreIn(folder.join('data'), () => {}),
+      store: createPrivacyLedgerStore(folder.join('data'), () => {}),
       onError: error => ports.onError?.(error)
     })
     this.destinations.follows.has = path => path.endsWith('followed')
@@ -161,7 +161,7 @@ export class ShareFixture implements AsyncDisposable {
    */
   async downloaded(
     path: string,
-    content: Manifest | PlacedFile[],
+    content: Manifest | FinalizedFile[],
     { target = path, copy: id = randomUUID() }: { target?: string; copy?: string } = {}
   ): Promise<void> {
     const isFolder = Array.isArray(content)

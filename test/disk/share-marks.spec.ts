@@ -4,7 +4,7 @@ import { appendFileSync } from 'node:fs'
 import { mkdir, readdir, rename, rm, stat, symlink, truncate, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { HashPool, Scanner } from '../../src/adapters/files/index.ts'
-import { SqlitePublishedStore } from '../../src/adapters/sqlite/index.ts'
+import { SqlitePublishedPathStore } from '../../src/adapters/sqlite/index.ts'
 import { NodeError } from '../../src/node/api/errors.ts'
 import type { FileHasher } from '../../src/node/share/share-ports.ts'
 import { completeClock, systemClock } from '../../src/node/timing/system-clock.ts'
@@ -285,7 +285,7 @@ describe('A share with unavailable published paths', () => {
 
   it('stores a change to one published path without rewriting the other paths', async () => {
     const file = net.folder.join('other/published.db')
-    const store = new SqlitePublishedStore(file)
+    const store = new SqlitePublishedPathStore(file)
     const bytes = async (): Promise<number> => {
       const names = await readdir(dirname(file))
       const sizes = await Promise.all(names.map(async name => (await stat(join(dirname(file), name))).size))

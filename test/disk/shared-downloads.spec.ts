@@ -4,7 +4,7 @@ import { Scanner } from '../../src/adapters/files/index.ts'
 import { SqliteFileIndex } from '../../src/adapters/sqlite/index.ts'
 import type { GroupFolder } from '../../src/node/api/group-folder-shapes.ts'
 import { GroupFolderFiles } from '../../src/node/listings/group-folder-files.ts'
-import { cacheHashes, type PlacedFile } from '../../src/node/share/hashing/cache-hashes.ts'
+import { cacheHashes, type FinalizedFile } from '../../src/node/share/hashing/cache-hashes.ts'
 import type { SavedShare } from '../../src/node/share/share-ports.ts'
 import { problemsOf } from '../../src/node/share/share-summary.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
@@ -185,7 +185,7 @@ describe('Resharing a finished download', () => {
         manifest: zeroManifest(5)
       }))
     )
-    const [{ placed }] = files as [PlacedFile]
+    const [{ placed }] = files as [FinalizedFile]
     await net.downloaded(net.folder.join('f'), files)
     await net.scan()
     await unlink(placed)

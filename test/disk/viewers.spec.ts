@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { Scanner } from '../../src/adapters/files/index.ts'
 import { parseQuery } from '../../src/catalog/index.ts'
-import type { Viewer } from '../../src/node/holdings/ports.ts'
+import type { Viewer } from '../../src/node/local-content/ports.ts'
 import type { ScanOptions } from '../../src/node/share/share-ports.ts'
 import { zeroManifest } from '../unit/content/files.ts'
 import { cidOf, ShareFixture } from './share-fixture.ts'

@@ -1,11 +1,16 @@
 import assert from 'node:assert/strict'
 import { setImmediate } from 'node:timers/promises'
-import { JsonWantStore } from '../../src/adapters/files/index.ts'
+import { JsonSavedSearchStore } from '../../src/adapters/files/index.ts'
 import { seededRandom } from '../../src/base/random.ts'
 import type { NodeEvent } from '../../src/node/api/api.ts'
-import type { SavedWant, WantStore } from '../../src/node/search/ports.ts'
-import { MAX_FETCHES, RETRY_MS } from '../../src/node/search/want-fetches.ts'
-import { MAX_MATCHES, MAX_WANTS, type WantPorts, Wants } from '../../src/node/search/wants.ts'
+import type { SavedSearchRecord, SavedSearchStore } from '../../src/node/search/ports.ts'
+import { FETCH_RETRY_MS, MAX_FETCHES } from '../../src/node/search/saved-search-fetches.ts'
+import {
+  MAX_MATCHES,
+  MAX_SAVED_SEARCHES,
+  SavedSearches,
+  type SavedSearchPorts
+} from '../../src/node/search/saved-searches.ts'
 import { completeClock } from '../../src/node/timing/system-clock.ts'
 import type { Entry } from '../../src/wire/entry.ts'
 import { anEntry } from '../support/api-samples.ts'
@@ -16,22 +21,22 @@ function entry(path: string, cid = `cid of ${path}`, given: Partial<Entry> = {})
   return anEntry({ cid, path, name: path.split('/').at(-1)!, ...given })
 }
 
-class MemoryWantStore implements WantStore {
-  saved: SavedWant[] = []
+class MemoryWantStore implements SavedSearchStore {
+  saved: SavedSearchRecord[] = []
   async load() {
     return structuredClone(this.saved)
   }
-  async save(wants: readonly SavedWant[]) {
+  async save(wants: readonly SavedSearchRecord[]) {
     this.saved = structuredClone([...wants])
   }
 }
 
-async function start(store: WantStore = new MemoryWantStore(), given: Partial<WantPorts> = {}) {
+async function start(store: SavedSearchStore = new MemoryWantStore(), given: Partial<SavedSearchPorts> = {}) {
   const catalogue = new MemoryEntryStore()
   const events: NodeEvent[] = []
   const fetched: string[] = []
   const clock = { time: 1_000_000_000_000 }
-  const wants = new Wants({
+  const wants = new SavedSearches({
     store,
     search: async (query, limit) => catalogue.search(query, { limit }).matches,
     self: 'me',
@@ -181,7 +186,7 @@ describe('Saved searches', () => {
     {
       name: 'after an hour',
       next: it => {
-        it.clock.time += RETRY_MS
+        it.clock.time += FETCH_RETRY_MS
         it.wants.onEntries('ann', [entry('word 2', 'd')])
       },
       times: 2
@@ -231,7 +236,7 @@ describe('Saved searches', () => {
     wants.onEntries('ann', [entry('summer', 'c')])
     await setImmediate()
     await wants.remove(id)
-    clock.time += RETRY_MS
+    clock.time += FETCH_RETRY_MS
     wants.onEntries('ann', [entry('winter', 'd')])
     assert.deepEqual(tried, ['c', 'd'])
     await wants.stop()
@@ -270,7 +275,7 @@ describe('Saved searches', () => {
     const [want] = wants.list()
     assert.deepEqual([want!.count, want!.matches[0]!.name], [MAX_MATCHES, 'word 10'])
     assert.deepEqual(want!.gaps, [{ reason: 'more', count: 0, peers: [] }])
-    for (let i = 1; i < MAX_WANTS; i++) await wants.add(`query${i}`)
+    for (let i = 1; i < MAX_SAVED_SEARCHES; i++) await wants.add(`query${i}`)
     await assert.rejects(wants.add('one more'), /256 saved searches/)
     await wants.stop()
   })
@@ -290,7 +295,7 @@ describe('Saved searches', () => {
     const store = new MemoryWantStore()
     const { wants: first } = await start(store)
     await first.add('summer')
-    store.saved.push({ ...(store.saved[0] as SavedWant), id: 'later', text: 'mood:happy size:>much' })
+    store.saved.push({ ...(store.saved[0] as SavedSearchRecord), id: 'later', text: 'mood:happy size:>much' })
     const errors: unknown[] = []
     const given = { random: seededRandom(4), onError: (error: unknown) => errors.push(error) }
     const { wants } = await start(store, given)
@@ -305,13 +310,13 @@ describe('Saved searches', () => {
 
   it('persist in a file across a restart, and start empty if the file is corrupt', async () => {
     await using folder = await temporaryFolder()
-    const { wants } = await start(new JsonWantStore(folder.join('wants.json')))
+    const { wants } = await start(new JsonSavedSearchStore(folder.join('wants.json')))
     await wants.add('summer', { get: true })
     wants.onEntries('ann', [entry('summer')])
     await wants.stop()
-    const again = await start(new JsonWantStore(folder.join('wants.json')))
+    const again = await start(new JsonSavedSearchStore(folder.join('wants.json')))
     assert.deepEqual(again.wants.list(), wants.list())
     await folder.write('wants.json', '{')
-    assert.deepEqual((await start(new JsonWantStore(folder.join('wants.json')))).wants.list(), [])
+    assert.deepEqual((await start(new JsonSavedSearchStore(folder.join('wants.json')))).wants.list(), [])
   })
 })

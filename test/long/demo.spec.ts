@@ -3,7 +3,7 @@ import { mkdtemp, readdir, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { seededRandom } from '../../src/base/random.ts'
-import { DEMO_NETWORK, holdersOf } from '../../src/testnet/demo.ts'
+import { DEMO_NETWORK, nodesDialledBy } from '../../src/testnet/demo.ts'
 import { ProgramRun } from '../../src/testnet/index.ts'
 import { perTest } from '../support/per-test.ts'
 import { requires } from '../support/platform.ts'
@@ -35,7 +35,7 @@ describe('p2pnode demo', () => {
     for (let nodes = 2; nodes <= 64; nodes++) {
       const getter = nodes - 1
       const edges = DEMO_NETWORK.topology(nodes, seededRandom(DEMO_NETWORK.seed))
-      const holders = holdersOf(edges, getter)
+      const holders = nodesDialledBy(edges, getter)
       assert.equal(new Set(holders).size, Math.min(2, getter), `${nodes} nodes`)
       for (const holder of holders) {
         assert.ok(holder < getter)

@@ -8,7 +8,7 @@ import { mkdir, mkdtemp, readdir, readFile, realpath, rm } from 'node:fs/promise
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
-import { en, type Words } from '../../src/page/words/en.ts'
+import { en, type UiStrings } from '../../src/page/words/en.ts'
 import { es } from '../../src/page/words/es.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { ifDht, useDht } from '../network/internet-nodes.ts'
@@ -24,7 +24,7 @@ interface Person {
   name: string
   home: string
   page: Page
-  w: Words
+  w: UiStrings
 }
 
 const press = (page: Page, name: string) => button(page, name).last().press('Enter')
@@ -43,7 +43,7 @@ describe(`a family album${chromium === undefined ? ' [skipped: no chromium in PA
     const faults: string[] = []
 
     /** Imitates the launcher: starts a node that has no name yet, and opens its web UI. */
-    const install = async (name: string, w: Words): Promise<Person> => {
+    const install = async (name: string, w: UiStrings): Promise<Person> => {
       const home = join(root, name)
       await mkdir(home)
       const flags = { downloads: join(home, 'downloads'), listen: [], rendezvous: [dht.address] }

@@ -11,7 +11,10 @@ import { tcp } from '@libp2p/tcp'
 import { yamux } from '@libp2p/yamux'
 import { multiaddr } from '@multiformats/multiaddr'
 import { createLibp2p } from 'libp2p'
-import { ConnectionGuard, MAX_GUARDED_CONNECTIONS } from '../../src/adapters/libp2p/host/connection-guard.ts'
+import {
+  CONNECTION_EVICTION_THRESHOLD,
+  ConnectionGuard
+} from '../../src/adapters/libp2p/host/connection-guard.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { encodeFileMessage } from '../../src/wire/file-message.ts'
 import { CATALOG, FILE, SEARCH, Siege } from '../network/siege.ts'
@@ -120,7 +123,7 @@ describe('a node under connection attacks', () => {
       await eventually(() => newcomer.connect(siege.node.address))
       await siege.link(newcomer)
       await siege.assertUnharmed()
-      assert.ok(((await siege.counts('connections')).idle ?? 0) >= 320 - MAX_GUARDED_CONNECTIONS)
+      assert.ok(((await siege.counts('connections')).idle ?? 0) >= 320 - CONNECTION_EVICTION_THRESHOLD)
     } finally {
       await Promise.all(crowd.map(host => host.stop()))
     }

@@ -8,7 +8,7 @@ import { multiaddr } from '@multiformats/multiaddr'
 import { createLibp2p } from 'libp2p'
 import type { Host } from '../../src/adapters/libp2p/host/host.ts'
 import { lanTcp } from '../../src/adapters/libp2p/host/lan-tcp.ts'
-import { OwnAddresses } from '../../src/adapters/libp2p/host/own-addresses.ts'
+import { OwnAddressMonitor } from '../../src/adapters/libp2p/host/own-address-monitor.ts'
 import { StaleConnectionPruner } from '../../src/adapters/libp2p/host/stale-connection-pruner.ts'
 import { directTls } from '../../src/adapters/tls/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
@@ -46,7 +46,7 @@ describe('a node whose machine moves from Wi-Fi to a cable', () => {
     let own = new Set(['127.0.0.1', '::1'])
     const moved = Promise.withResolvers<void>()
     const options = { host: ann, onAddressAdded: moved.resolve, onError: moved.reject, current: () => own }
-    const addresses = new OwnAddresses(options)
+    const addresses = new OwnAddressMonitor(options)
     test.use({ [Symbol.asyncDispose]: async () => addresses.stop() })
     await addresses.start()
     own = new Set(['192.0.2.7', '::1'])

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict'
 import { IDLE_TIMEOUT_MS, MAX_QUEUED_MESSAGES } from '../../src/adapters/libp2p/values/aggregate-link.ts'
 import { AGGREGATE_PROTOCOL, Libp2pAggregateLinks } from '../../src/adapters/libp2p/values/aggregate-links.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { type AggregateMessage, aggregateQuestionId } from '../../src/wire/aggregate-message.ts'
+import { type AggregateMessage, aggregateQueryId } from '../../src/wire/aggregate-message.ts'
 import { ManualClock } from '../support/manual-clock.ts'
 import { openProtocols } from '../support/open-protocols.ts'
 import { connect, link, type SearchNode, startSearchNode } from './search-hosts.ts'
@@ -14,7 +14,7 @@ import { connect, link, type SearchNode, startSearchNode } from './search-hosts.
 const nonce = new Uint8Array(16)
 const QUESTION: AggregateMessage = {
   type: 'question',
-  id: aggregateQuestionId(nonce, ['a']),
+  id: aggregateQueryId(nonce, ['a']),
   nonce,
   names: ['a'],
   hops: 0,
@@ -50,7 +50,7 @@ class Pair implements AsyncDisposable {
     for (const [i, links] of pair.links.entries()) {
       await links.start()
       links.onMessage((_peer, message) => pair.received[i]?.push(message))
-      links.onBroken(() => pair.broken++)
+      links.onLinkBroken(() => pair.broken++)
     }
     await connect(pair.node(0), pair.node(1))
     await link(pair.node(0), pair.node(1))

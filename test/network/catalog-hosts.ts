@@ -72,7 +72,7 @@ export async function startCatalogNode(
   const exchange = new CatalogExchange({
     host,
     neighbours: () => host.getPeers().map(String),
-    hasLibrary: () => true,
+    servesLibraryProtocol: () => true,
     protocols: openProtocols(host, (_peer, reason) => strikes.push(reason))
   })
   const sync = new CatalogSync({

@@ -238,7 +238,7 @@ describe('the libp2p host', () => {
       const policy = new DialPolicy({ dial: false })
       const ann = await startHost(resources, [TCP], { policy })
       const bob = await startHost(resources, [TCP], { policy })
-      for (const address of bob.getMultiaddrs()) policy.allowExplicit(address)
+      for (const address of bob.getMultiaddrs()) policy.allowUserSpecified(address)
       const connection = await ann.dial(bob.getMultiaddrs())
       connection.remoteAddr = multiaddr(responder)
       const peer = peerIdFromPrivateKey(await generateKeyPair('Ed25519'))

@@ -8,15 +8,15 @@ import type { AggregateAnswer } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import {
   type AggregateMessage,
-  type AggregateQuestion,
-  aggregateQuestionId,
+  aggregateQueryId,
   bytesToSign,
-  type Contribution,
   decodeAggregateMessage,
   encodeAggregateMessage,
   encodeValueSummaries,
+  type SignedContribution,
   type SubtreeAnswer,
-  type ValueSummary
+  type ValueSummary,
+  type WireAggregateQuery
 } from '../../src/wire/aggregate-message.ts'
 import * as pb from '../../src/wire/generated/aggregate.js'
 import { frameOf, garbage, type HostileHost, type RawStream } from '../support/hostile-host.ts'
@@ -35,7 +35,7 @@ async function contribution(
   id: string,
   text: string,
   peer = host.peerId
-): Promise<Contribution> {
+): Promise<SignedContribution> {
   const statement = encodeValueSummaries([summaryOf(text)])
   const signature = await host.privateKey.sign(bytesToSign(id, statement))
   return { peer, statement, signature }
@@ -51,7 +51,7 @@ function aQuestion(): Uint8Array {
   const nonce = new Uint8Array(16)
   new DataView(nonce.buffer).setUint32(0, ++nonces)
   const names = ['value']
-  const id = aggregateQuestionId(nonce, names)
+  const id = aggregateQueryId(nonce, names)
   return encodeAggregateMessage({ type: 'question', id, nonce, names, hops: 0, timeLeftMs: 5_000 })
 }
 
@@ -63,7 +63,7 @@ async function message(stream: RawStream): Promise<AggregateMessage | undefined>
 /** Makes the host handle every aggregate query with the given callback. */
 async function serveAggregates(
   host: HostileHost,
-  lie: (question: AggregateQuestion, stream: RawStream) => Promise<void>
+  lie: (question: WireAggregateQuery, stream: RawStream) => Promise<void>
 ): Promise<void> {
   await host.serve(AGGREGATE_PROTOCOL, async stream => {
     for (
@@ -102,7 +102,7 @@ describe('an aggregate query among hostile peers', () => {
   const attacks: Array<{
     name: string
     strike: string
-    lie: (host: HostileHost, question: AggregateQuestion, stream: RawStream) => Promise<unknown> | unknown
+    lie: (host: HostileHost, question: WireAggregateQuery, stream: RawStream) => Promise<unknown> | unknown
   }> = [
     {
       name: 'a value with an invalid signature',

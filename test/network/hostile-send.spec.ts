@@ -9,9 +9,9 @@ import { parseCid } from '../../src/content/index.ts'
 import type { RunningNode } from '../../src/daemon.ts'
 import {
   addressCid,
-  CodeGuard,
   ExchangeInitiator,
-  MAX_WRONG_TAGS,
+  ExchangeResponder,
+  MAX_WRONG_CODE_ATTEMPTS,
   parseSendCode
 } from '../../src/send/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
@@ -67,7 +67,7 @@ describe('a transfer code among hostile peers', function () {
     await using mallory = await HostileHost.start()
     let tags = 0
     await mallory.serve(SEND, async stream => {
-      const guard = new CodeGuard(
+      const guard = new ExchangeResponder(
         { secret: 'fox-fox', self: mallory.peerId, keep: true, endsAt: Number.MAX_VALUE, random },
         0
       )
@@ -97,7 +97,7 @@ describe('a transfer code among hostile peers', function () {
     const bob = await nodes.start('bob', [ann], TCP)
     const { code } = await send(ann, [await nodes.write('letter.txt', 'dear bob')])
     const initiators = await Promise.all(
-      Array.from({ length: MAX_WRONG_TAGS }, async () => {
+      Array.from({ length: MAX_WRONG_CODE_ATTEMPTS }, async () => {
         const host = hosts.use(await HostileHost.start())
         return { host, connection: await host.connect(ann.node.status().addresses[0] as string) }
       })

@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path'
 import { generateKeyPair } from '@libp2p/crypto/keys'
 import { noise } from '@libp2p/noise'
 import { GroupAdmission } from '../../src/adapters/libp2p/group/admission.ts'
-import { createBareHost } from '../../src/adapters/libp2p/host/host.ts'
+import { createDialOnlyHost } from '../../src/adapters/libp2p/host/host.ts'
 import { Rendezvous } from '../../src/adapters/libp2p/rendezvous/rendezvous.ts'
 import type { RunningNode } from '../../src/daemon.ts'
 import { groupTopic } from '../../src/node/group/internet-option.ts'
@@ -84,7 +84,7 @@ describe(`a group with the Internet option${ifDht}`, () => {
     const ping = async (link: string | undefined): Promise<void> => {
       const privateKey = await generateKeyPair('Ed25519')
       const admission = link && new GroupAdmission(await membershipOf(privateKey, link))
-      const host = await createBareHost({
+      const host = await createDialOnlyHost({
         privateKey,
         encrypter: admission ? admission.wrap(noise()) : noise()
       })

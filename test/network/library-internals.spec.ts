@@ -108,7 +108,7 @@ describe('private members of the libp2p packages', () => {
     }
   })
 
-  it('own-addresses, stale-connection-pruner, channel-connection, plain-socket: the socket of a connection', () => {
+  it('own-address-monitor, stale-connection-pruner, data-channel-connection, plain-socket: the socket of a connection', () => {
     const socket = member(connection, 'maConn.socket')
     assert.ok(socket instanceof Socket)
     assert.equal(socket.listenerCount('data'), 1)

@@ -7,8 +7,11 @@ import { noise } from '@libp2p/noise'
 import { tcp } from '@libp2p/tcp'
 import { yamux } from '@libp2p/yamux'
 import { createLibp2p } from 'libp2p'
-import type { PunchComponents } from '../../src/adapters/libp2p/reach/direct/observed-port.ts'
-import { PUNCH_PROTOCOL, TcpPunches } from '../../src/adapters/libp2p/reach/direct/tcp-punches.ts'
+import type { HolePunchComponents } from '../../src/adapters/libp2p/reach/direct/observed-port.ts'
+import {
+  TCP_HOLE_PUNCH_PROTOCOL,
+  TcpHolePuncher
+} from '../../src/adapters/libp2p/reach/direct/tcp-hole-puncher.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { openProtocols } from '../support/open-protocols.ts'
 
@@ -33,13 +36,13 @@ it('applies the dial-back rules to TCP hole-punch offers', async () => {
       transports: [tcp()],
       connectionEncrypters: [noise()],
       streamMuxers: [yamux()],
-      services: { own: (parts: PunchComponents) => ({ parts }) }
+      services: { own: (parts: HolePunchComponents) => ({ parts }) }
     })
     resources.defer(async () => await host.stop())
     return host
   }
   const [ann, bob] = [await startHost(), await startHost()]
-  const punches = new TcpPunches({
+  const punches = new TcpHolePuncher({
     host: bob,
     components: bob.services.own.parts,
     policy: { isBlocked: address => String(address) === BLOCKED },
@@ -52,7 +55,7 @@ it('applies the dial-back rules to TCP hole-punch offers', async () => {
   const { signal } = new AbortController()
   const offer = async (address: string, hasRandomPorts = false): Promise<string> => {
     const message = { type: 'offer', end: { address, hasRandomPorts } } as const
-    const response = await openProtocols(ann).request(connection, PUNCH_PROTOCOL, message, signal)
+    const response = await openProtocols(ann).request(connection, TCP_HOLE_PUNCH_PROTOCOL, message, signal)
     return response.type === 'declined' ? response.reason : response.type
   }
   assert.equal(await offer(PUBLIC), 'unwilling', 'on a direct connection')

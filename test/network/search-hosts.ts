@@ -9,7 +9,7 @@ import { tcp } from '@libp2p/tcp'
 import { tls } from '@libp2p/tls'
 import { yamux } from '@libp2p/yamux'
 import { createLibp2p } from 'libp2p'
-import { receiptSigner } from '../../src/adapters/libp2p/announce/statement-seal.ts'
+import { receiptSigner } from '../../src/adapters/libp2p/announce/statement-signer.ts'
 import { LibraryStreams } from '../../src/adapters/libp2p/search/library-streams.ts'
 import { Libp2pSearchLinks, type SearchLinksOptions } from '../../src/adapters/libp2p/search/search-links.ts'
 import { seededRandom } from '../../src/base/random.ts'
@@ -60,15 +60,15 @@ export async function startSearchNode(
   const sent: SearchMessage[] = []
   const protocols = openProtocols(host, (peer, reason) => links.strike(peer, reason))
   const library = new LibraryStreams({ host, protocols, connect: undefined })
-  const ownSummary = () => ({ files: store.count(id), listing: 'whole' as const })
+  const ownCatalogSummary = () => ({ files: store.count(id), listing: 'whole' as const })
   const searches = new Searches({
     self: id,
     nickname,
     nicknameOf: peer => links.nickname(peer),
     store,
     catalog: {
-      ownSummary,
-      census: () => ({ own: ownSummary(), providers: [], isJoining: false, hasHorizon: false }),
+      ownCatalogSummary,
+      census: () => ({ own: ownCatalogSummary(), providers: [], isJoining: false, hasHorizon: false }),
       readPages: () => Promise.reject(new Error('these hosts exchange no catalogs'))
     },
     library,

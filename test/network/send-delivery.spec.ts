@@ -9,7 +9,7 @@ import { chmod, mkdir, readdir, readFile, rm, stat, symlink, utimes, writeFile }
 import { dirname, join, sep } from 'node:path'
 import type { RunningNode } from '../../src/daemon.ts'
 import type { Download, GetRequest } from '../../src/node/api/api.ts'
-import { IDLE_MS } from '../../src/node/send/send-session.ts'
+import { SEND_IDLE_TIMEOUT_MS } from '../../src/node/send/send-session.ts'
 import { awaitDownload } from '../../src/testnet/test-node.ts'
 import { requires } from '../support/platform.ts'
 import { getSent, receiverOf, SendNodes, type Sent, send } from './send-nodes.ts'
@@ -134,7 +134,7 @@ describe('the delivery of a send', () => {
       await get(sent, { output: theirs, onExists: 'skip' })
       await receiverOf(sent, ({ problem, isThere }) => problem && !isThere)
     }
-    skippedMs += IDLE_MS
+    skippedMs += SEND_IDLE_TIMEOUT_MS
     for (const { ended } of sends) await assert.rejects(ended, /not delivered completely/)
   })
 

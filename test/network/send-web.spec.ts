@@ -7,7 +7,7 @@ import { randomBytes } from 'node:crypto'
 import { chmod, mkdir, utimes, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { RunningNode } from '../../src/daemon.ts'
-import { IDLE_MS } from '../../src/node/send/send-session.ts'
+import { SEND_IDLE_TIMEOUT_MS } from '../../src/node/send/send-session.ts'
 import { requires } from '../support/platform.ts'
 import { zipEntries } from '../support/zip-entries.ts'
 import { receiverOf, SendNodes, type Sent, send } from './send-nodes.ts'
@@ -41,10 +41,10 @@ describe('a send to a browser', () => {
       for (let i = 0; i < 3; i++) {
         assert.equal((await request(sent)).body.toString(), content)
         await receiverOf(sent, ({ hasAll, isThere }) => hasAll && !isThere)
-        skippedMs += IDLE_MS / 2
+        skippedMs += SEND_IDLE_TIMEOUT_MS / 2
       }
       using _ = setInterval(() => {
-        skippedMs += IDLE_MS
+        skippedMs += SEND_IDLE_TIMEOUT_MS
       }, 50)
       assert.equal((await sent.ended).receivers[0]?.isBrowser, true)
       await assert.rejects(request(sent))

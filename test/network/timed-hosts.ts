@@ -12,7 +12,7 @@ import { memory } from '@libp2p/memory'
 import { noise } from '@libp2p/noise'
 import { yamux } from '@libp2p/yamux'
 import { createLibp2p } from 'libp2p'
-import { receiptSigner } from '../../src/adapters/libp2p/announce/statement-seal.ts'
+import { receiptSigner } from '../../src/adapters/libp2p/announce/statement-signer.ts'
 import { Libp2pSearchLinks } from '../../src/adapters/libp2p/search/search-links.ts'
 import { encodeFrame } from '../../src/adapters/libp2p/streams.ts'
 import type { Random } from '../../src/base/ports.ts'
@@ -21,7 +21,7 @@ import type { SearchEvent, SearchRequest } from '../../src/node/api/api.ts'
 import type { LibraryServer } from '../../src/node/search/ports.ts'
 import { Searches } from '../../src/node/search/searches.ts'
 import { systemClock } from '../../src/node/timing/system-clock.ts'
-import type { FindResponse, ProviderCensus } from '../../src/search/index.ts'
+import type { FindResponse, ProvidersToSearch } from '../../src/search/index.ts'
 import { EventHeap } from '../../src/sim/event-heap.ts'
 import { nicknameOf } from '../../src/sim/world.ts'
 import { encodeLibraryMessage, type FindRequest } from '../../src/wire/library-message.ts'
@@ -57,7 +57,7 @@ export interface TimedNetOptions {
   latencyMs: (from: number, to: number) => number
   /** Whether a node has a cid. */
   has: (node: number, cid: string) => boolean
-  censusOf: (node: number) => ProviderCensus
+  censusOf: (node: number) => ProvidersToSearch
   /** Returns the random source that `node` uses during one search by `requester`. */
   randomOf: (node: number, requester: number) => Random
 }
@@ -174,7 +174,7 @@ export class TimedNet implements AsyncDisposable {
       nicknameOf: peer => nicknameOf(this.#numberOf(peer)),
       store,
       catalog: {
-        ownSummary: () => ({ files: store.count(id), listing: 'whole' }),
+        ownCatalogSummary: () => ({ files: store.count(id), listing: 'whole' }),
         census: () => censusOf(index),
         readPages: () => Promise.reject(new Error('nobody runs a released version'))
       },

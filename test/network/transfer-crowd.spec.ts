@@ -33,7 +33,7 @@ describe('A downloader in a swarm', () => {
     )
     await getter.host.dial(other.host.getMultiaddrs())
     const fetching = fetched(getter, root)
-    await eventually(() => getter.downloads.follow(root, other.peer) !== undefined)
+    await eventually(() => getter.downloads.pieceLogFor(root, other.peer) !== undefined)
     const done = await fetching
     assert.ok((await readFile(done.path)).equals(FILE.bytes))
     assert.equal(done.sources.find(({ peerId }) => peerId === unknown.peer)?.bytes, FILE.bytes.length)

@@ -6,7 +6,7 @@ import { peerIdFromString } from '@libp2p/peer-id'
 import { multiaddr } from '@multiformats/multiaddr'
 import { parsePastedLink } from '../../src/content/index.ts'
 import type { Download, GetEvent } from '../../src/node/api/api.ts'
-import { DownloadLimit } from '../../src/node/download/sources/download-limit.ts'
+import { DownloadRateLimiter } from '../../src/node/download/sources/download-rate-limiter.ts'
 import { systemClock } from '../../src/node/timing/system-clock.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { decodeFileMessage } from '../../src/wire/file-message.ts'
@@ -78,7 +78,7 @@ describe('the rate of a transfer', () => {
   it('is limited across all downloads', async () => {
     const files = [content(3 * MIB, 1), content(3 * MIB, 2)]
     await using seed = await startSeed(files.map(file => served(file)))
-    await using ann = await startGetter([seed], { limit: new DownloadLimit(4 * MIB, clock) })
+    await using ann = await startGetter([seed], { limit: new DownloadRateLimiter(4 * MIB, clock) })
     const took = await Promise.all(files.map(({ manifest }) => get(ann, manifest.root)))
     for (const [i, { path }] of took.entries())
       assert.ok((await readFile(path)).equals(files[i]!.bytes), `file ${i}`)

@@ -7,7 +7,11 @@ import { plaintext } from '@libp2p/plaintext'
 import { yamux } from '@libp2p/yamux'
 import { createLibp2p } from 'libp2p'
 import { EnvelopeSigner } from '../../src/adapters/libp2p/announce/envelope.ts'
-import { TWIN_PROOF_ENVELOPE, TWIN_PROTOCOL, TwinWatch } from '../../src/adapters/libp2p/group/twin-watch.ts'
+import {
+  DUPLICATE_IDENTITY_PROOF_ENVELOPE,
+  DUPLICATE_IDENTITY_PROTOCOL,
+  DuplicateIdentityDetector
+} from '../../src/adapters/libp2p/group/duplicate-identity-detector.ts'
 import { Protocols } from '../../src/adapters/libp2p/protocols.ts'
 import { eventually } from '../../src/testnet/index.ts'
 
@@ -29,19 +33,19 @@ describe('the proof that another node has the same identity', () => {
     await using own = await hostWith(privateKey)
     await using peer = await hostWith(otherKey)
     let found = 0
-    const watch = new TwinWatch({
+    const watch = new DuplicateIdentityDetector({
       ...own,
       privateKey,
-      onTwinDetected: () => found++,
-      onTwinLost: () => undefined
+      onDuplicateDetected: () => found++,
+      onDuplicateGone: () => undefined
     })
     await watch.start()
     const connection = await peer.host.dial(own.host.getMultiaddrs())
-    const send = (message: Parameters<typeof TWIN_PROTOCOL.encode>[0]) =>
-      peer.protocols.request(connection, TWIN_PROTOCOL, message, AbortSignal.timeout(30_000))
+    const send = (message: Parameters<typeof DUPLICATE_IDENTITY_PROTOCOL.encode>[0]) =>
+      peer.protocols.request(connection, DUPLICATE_IDENTITY_PROTOCOL, message, AbortSignal.timeout(30_000))
     const signedBy = (key: PrivateKey) => async (nonce: Uint8Array) => ({
       type: 'answer' as const,
-      proof: await new EnvelopeSigner(key, TWIN_PROOF_ENVELOPE).sign(nonce)
+      proof: await new EnvelopeSigner(key, DUPLICATE_IDENTITY_PROOF_ENVELOPE).sign(nonce)
     })
     const responses = [
       (nonce: Uint8Array) => send({ type: 'prove', nonce }),
@@ -51,13 +55,13 @@ describe('the proof that another node has the same identity', () => {
     ]
     // Checks on one connection do not overlap, so each check sees the outcome of the earlier ones.
     const foundBefore: number[] = []
-    await peer.protocols.serve(TWIN_PROTOCOL, async message => {
+    await peer.protocols.serve(DUPLICATE_IDENTITY_PROTOCOL, async message => {
       foundBefore.push(found)
       return message.type === 'ask' ? await responses.shift()?.(message.nonce) : undefined
     })
     await eventually(async () => {
       if (responses.length > 0) await send({ type: 'notice' })
-      return watch.hasTwin
+      return watch.hasDuplicate
     })
     await watch.stop()
     assert.deepEqual(foundBefore.slice(0, 4), [0, 0, 0, 0])

@@ -27,13 +27,13 @@ async function assertKept(
   const disk = diskPartFiles()
   await using _disk = { [Symbol.asyncDispose]: disk.stop }
   let paths: string[] = []
-  const place: PartFiles['place'] = async files => {
+  const finalizeSmallFiles: PartFiles['finalizeSmallFiles'] = async files => {
     const afterwards = paths.map(beforePlacing)
-    const placed = await disk.place(files)
+    const placed = await disk.finalizeSmallFiles(files)
     for (const call of afterwards) call?.()
     return placed
   }
-  await using getter = await startGetter([seed], { files: { ...disk, place } })
+  await using getter = await startGetter([seed], { files: { ...disk, finalizeSmallFiles } })
   const update = async (files: typeof old): Promise<Download> => {
     const request = {
       target: { cid: folderOf(files).cid, name: 'notes', from: seed.peer },

@@ -16,9 +16,9 @@ import { createLibp2p } from 'libp2p'
 import { ADMISSION_PREFIX, GroupAdmission } from '../../src/adapters/libp2p/group/admission.ts'
 import type { RelayServiceComponents } from '../../src/adapters/libp2p/host/host.ts'
 import { Protocols } from '../../src/adapters/libp2p/protocols.ts'
-import { DirectPaths } from '../../src/adapters/libp2p/reach/direct/direct-paths.ts'
 import { LocalIceAgent } from '../../src/adapters/libp2p/reach/direct/local-ice-agent.ts'
 import { StunServer } from '../../src/adapters/libp2p/reach/direct/stun.ts'
+import { WebRtcHolePuncher } from '../../src/adapters/libp2p/reach/direct/webrtc-hole-puncher.ts'
 import { eventually, Testnet } from '../../src/testnet/index.ts'
 import { type Encrypter, GROUP_PROTOCOLS, membershipOf } from './group-tickets.ts'
 
@@ -135,7 +135,7 @@ async function overWebRtc(isRemoved: boolean): Promise<object> {
     return channel
   }
   const components = host.services.own.parts
-  const paths = new DirectPaths({ host, components, clock, dial: true, protocols })
+  const paths = new WebRtcHolePuncher({ host, components, clock, dial: true, protocols })
   const streams = await streamsOn(paths.open(await host.dial(circuit, { signal }), signal))
   await removal
   return { isReached, streams }

@@ -27,7 +27,7 @@ export type Encrypter = EncrypterFactory<any>
 export async function membershipOf(key: PrivateKey, invitation: string): Promise<Membership> {
   const { group: id, name, ...credentials } = await statements.readLink(invitation)
   const self = peerIdFromPrivateKey(key).toString()
-  const ticket = await statements.ticket(id, credentials, self)
+  const ticket = await statements.issueTicket(id, credentials, self)
   const state: GroupState = { id, name, ticket, addresses: [], removals: [], devices: [] }
   return await Membership.open(state, { self, statements, save: async () => {}, onError: () => {} })
 }

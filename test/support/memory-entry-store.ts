@@ -7,7 +7,7 @@
 
 import { randomBytes } from 'node:crypto'
 import type { PeerKey } from '../../src/base/ports.ts'
-import { loosePathWords, splitIntoTokens } from '../../src/catalog/name-pieces.ts'
+import { fuzzyPathTokens, splitIntoTokens } from '../../src/catalog/name-pieces.ts'
 import { nameTermsOf } from '../../src/catalog/name-terms.ts'
 import type {
   EntryStore,
@@ -210,7 +210,7 @@ export class MemoryEntryStore implements EntryStore {
 }
 
 function termsOf({ path }: Entry): Set<string> {
-  return new Set([...wordsOf(path), ...loosePathWords(path), ...nameTermsOf(path).split(' ')])
+  return new Set([...wordsOf(path), ...fuzzyPathTokens(path), ...nameTermsOf(path).split(' ')])
 }
 
 function append(index: Map<string, Posting>, key: string, id: number): void {

@@ -1,12 +1,12 @@
 /**
  * The pages of a provider in memory, built as a peer builds them from a delta.
  */
-import type { OwnPages, PageSet } from '../../src/catalog/index.ts'
+import type { OwnCatalogPages, PageSet } from '../../src/catalog/index.ts'
 import { keyedChanges, PageTree } from '../../src/catalog/page-tree.ts'
 import type { Entry, EntryKey } from '../../src/wire/entry.ts'
 import { encodePage } from '../../src/wire/page.ts'
 
-export class MemoryPages implements OwnPages {
+export class MemoryPages implements OwnCatalogPages {
   onChanged: (count: number) => void = () => {}
   readonly #tree = new PageTree()
   #bytes = new Map<string, Uint8Array>()
@@ -28,7 +28,7 @@ export class MemoryPages implements OwnPages {
     return this.entries().filter(isFolder).length
   }
 
-  async update(keep: string[]): Promise<PageSet> {
+  async rebuildPages(keep: string[]): Promise<PageSet> {
     const before = this.#bytes
     this.#bytes = new Map([...before].filter(([hash]) => keep.includes(hash)))
     return this.#tree.pages.map(({ hash, count, bytes, entries }) => {

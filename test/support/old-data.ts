@@ -7,7 +7,7 @@ import { basename, dirname, join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
-import { markOriginal } from '../../src/adapters/files/common/copy-detection.ts'
+import { markDataFolderAsOriginal } from '../../src/adapters/files/common/copy-detection.ts'
 
 /** Matches the expiry timestamps of sessions and replicas. */
 const EXPIRING = /(?<="(?:endsAt|authorHeardAt|leaseUntil)": ?)\d+/g
@@ -32,7 +32,7 @@ export async function unpackFixture(
       using placed = new DatabaseSync(path)
       placed.prepare('update copies set json = replace(json, ?, ?)').run(origin, folder)
     }
-    if (name.endsWith(join('witnesses', 'original'))) markOriginal(dirname(dirname(path)))
+    if (name.endsWith(join('witnesses', 'original'))) markDataFolderAsOriginal(dirname(dirname(path)))
     if (!name.endsWith('.json')) continue
     const ageMs = Math.round(Date.now() - (await stat(path)).mtimeMs)
     const text = (await readFile(path, 'utf8'))

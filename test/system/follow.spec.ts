@@ -426,7 +426,7 @@ describe('A followed folder', function () {
   it('does not make the author read all shards of a large folder for one change', async () => {
     const nameOf = (i: number) => `${i}`.padEnd(150, 'x')
     await follow(Object.fromEntries(Array.from({ length: 1_400 }, (_, i) => [nameOf(i), `${i}`])))
-    const nodes = mock.method(IndexReader.prototype, 'nodes')
+    const nodes = mock.method(IndexReader.prototype, 'directoryNodes')
     try {
       await writeTree(original, { [nameOf(7)]: 'changed' })
       await eventually(

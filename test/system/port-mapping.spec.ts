@@ -9,9 +9,9 @@ import { createServer, type RequestListener } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { promisify } from 'node:util'
 import type { Gateway } from '../../src/adapters/libp2p/reach/router/gateway.ts'
-import { MappingKeeper } from '../../src/adapters/libp2p/reach/router/mapping-keeper.ts'
-import { findNatPmp } from '../../src/adapters/libp2p/reach/router/nat-pmp.ts'
-import { findUpnp } from '../../src/adapters/libp2p/reach/router/upnp.ts'
+import { findNatPmpRouter } from '../../src/adapters/libp2p/reach/router/nat-pmp.ts'
+import { PortMappingRenewer } from '../../src/adapters/libp2p/reach/router/port-mapping-renewer.ts'
+import { findUpnpRouter } from '../../src/adapters/libp2p/reach/router/upnp.ts'
 import { Internet, type LanHost, whyNoMapping } from '../../src/testnet/index.ts'
 
 const run = promisify(execFile)
@@ -26,9 +26,9 @@ const source = (name: string): string =>
 
 /** Returns a script that maps its listening port, prints the mapping, and releases it after the first connection. */
 const mappingScript = (way: string): string => `
-  const { ${way} } = await import(${source(way === 'findUpnp' ? 'upnp' : 'nat-pmp')})
-  const { MappingKeeper } = await import(${source('mapping-keeper')})
-  const keeper = new MappingKeeper(console.error, [${way}])
+  const { ${way} } = await import(${source(way === 'findUpnpRouter' ? 'upnp' : 'nat-pmp')})
+  const { PortMappingRenewer } = await import(${source('port-mapping-renewer')})
+  const keeper = new PortMappingRenewer(console.error, [${way}])
   const server = (await import('node:net')).createServer(async caller => {
     caller.end('hello')
     await keeper.release()
@@ -55,7 +55,7 @@ describe(`a router that maps ports${whyNot === undefined ? '' : ` (skipped: ${wh
     if (whyNot !== undefined) this.skip()
   })
 
-  for (const way of ['findNatPmp', 'findUpnp']) {
+  for (const way of ['findNatPmpRouter', 'findUpnpRouter']) {
     it(`forwards a port and releases it again, using ${way}`, async () => {
       await using internet = await Internet.create({ homes: ['mapping'], servers: 1 })
       const [home, server] = [internet.homes[0], internet.servers[0]] as [LanHost, LanHost]
@@ -133,7 +133,7 @@ describe(`a hostile device that poses as a router${process.platform === 'linux' 
         response.end()
       })
       await serveSsdp(stack, ROUTER, await serve(stack, ROUTER, answer(other)))
-      await assert.rejects(findUpnp(HOME, AbortSignal.timeout(30_000), ignore))
+      await assert.rejects(findUpnpRouter(HOME, AbortSignal.timeout(30_000), ignore))
       assert.deepEqual(requested, [])
     })
   }
@@ -147,7 +147,10 @@ describe(`a hostile device that poses as a router${process.platform === 'linux' 
     })
     await serveSsdp(stack, ROUTER, other)
     await serveSsdp(stack, OTHER, other)
-    await assert.rejects(findUpnp(HOME, AbortSignal.timeout(30_000), ignore), /TimeoutError|timed out after/)
+    await assert.rejects(
+      findUpnpRouter(HOME, AbortSignal.timeout(30_000), ignore),
+      /TimeoutError|timed out after/
+    )
     assert.deepEqual(requested, [])
   })
 
@@ -158,7 +161,7 @@ describe(`a hostile device that poses as a router${process.platform === 'linux' 
     socket.bind(5351, ROUTER)
     await once(socket, 'listening')
     stack.defer(() => void socket.close())
-    await assert.rejects(findNatPmp(HOME, AbortSignal.timeout(30_000)), /timed out after/)
+    await assert.rejects(findNatPmpRouter(HOME, AbortSignal.timeout(30_000)), /timed out after/)
   })
 })
 
@@ -214,7 +217,7 @@ describe(`port mapping${process.platform === 'linux' ? '' : ' (skipped: needs 12
   const BOTH = ['TCP 4801', 'UDP 4801']
   let stack: AsyncDisposableStack
   let router: MockRouter
-  let keeper: MappingKeeper
+  let keeper: PortMappingRenewer
   const refresh = (minute: number): Promise<void> =>
     keeper.refresh(HOME, minute * MINUTE, AbortSignal.timeout(30_000))
   const heldPorts = (): string[] => [`TCP ${keeper.held?.port}`, `UDP ${keeper.held?.port}`]
@@ -225,7 +228,7 @@ describe(`port mapping${process.platform === 'linux' ? '' : ' (skipped: needs 12
   beforeEach(async () => {
     stack = new AsyncDisposableStack()
     router = new MockRouter()
-    keeper = new MappingKeeper(ignore, [findUpnp])
+    keeper = new PortMappingRenewer(ignore, [findUpnpRouter])
     await serveSsdp(stack, ROUTER, await serve(stack, ROUTER, router.onRequest))
   })
   afterEach(() => stack.disposeAsync())
@@ -318,7 +321,7 @@ describe(`port mapping${process.platform === 'linux' ? '' : ' (skipped: needs 12
     })
     await once(socket.bind(5351, ROUTER), 'listening')
     stack.defer(() => void socket.close())
-    keeper = new MappingKeeper(ignore)
+    keeper = new PortMappingRenewer(ignore)
     await refresh(0)
     assert.equal(keeper.dueAt, MINUTE)
     await refresh(1)

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { diskPartFiles, partPath } from '../../src/adapters/files/index.ts'
 import type { Download } from '../../src/node/api/api.ts'
 import { NodeError } from '../../src/node/api/errors.ts'
-import type { PlaceResult, SmallFile } from '../../src/node/download/download-ports.ts'
+import type { FinalizeResult, SmallFile } from '../../src/node/download/download-ports.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { MAX_BLOCKS_PER_REQUEST } from '../../src/wire/limits.ts'
 import {
@@ -27,11 +27,11 @@ describe('a folder download on disk', () => {
     ])
     const disk = diskPartFiles()
     let calls = 0
-    const place: typeof disk.place = async files => {
+    const place: typeof disk.finalizeSmallFiles = async files => {
       if (++calls === 2) return files.map(() => new NodeError({ code: 'disk', message: 'the disk is full' }))
-      return await disk.place(files)
+      return await disk.finalizeSmallFiles(files)
     }
-    await using downloader = await startGetter([seed], { files: { ...disk, place } })
+    await using downloader = await startGetter([seed], { files: { ...disk, finalizeSmallFiles: place } })
     const getting = fetched(downloader, folder.cid).catch(error => error)
     const isPaused = () => downloader.downloads.list()[0]?.state === 'paused'
     await eventually(isPaused, { what: 'it waits for the disk' })
@@ -54,17 +54,19 @@ describe('a folder download on disk', () => {
     ])
     const disk = diskPartFiles()
     let [tries, isFull] = [0, true]
-    const placeOne = async (file: SmallFile): Promise<PlaceResult | NodeError> => {
+    const placeOne = async (file: SmallFile): Promise<FinalizeResult | NodeError> => {
       const isRefused = isFull && /[/\\]40\.bin$/.test(file.target)
       if (isRefused) return new NodeError({ code: 'disk', message: 'full' })
-      return (await disk.place([file]))[0] as PlaceResult
+      return (await disk.finalizeSmallFiles([file]))[0] as FinalizeResult
     }
-    const place: typeof disk.place = files => Promise.all(files.map(placeOne))
+    const place: typeof disk.finalizeSmallFiles = files => Promise.all(files.map(placeOne))
     const openFolder: typeof disk.openFolder = async path => {
       tries++
       return await disk.openFolder(path)
     }
-    await using downloader = await startGetter([seed], { files: { ...disk, place, openFolder } })
+    await using downloader = await startGetter([seed], {
+      files: { ...disk, finalizeSmallFiles: place, openFolder }
+    })
     const getting = fetched(downloader, folder.cid)
     await skipPauses(downloader, () => tries >= 4)
     isFull = false

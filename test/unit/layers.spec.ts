@@ -314,7 +314,7 @@ describe('the layers', () => {
 
   it('let adapters rename only with the retries that Windows needs', () => {
     const direct = using(/(?<![.#])\brename(Sync)?\(/).filter(path => path.startsWith('adapters/'))
-    const retrying = using(/\bretryWhileOpen\(/)
+    const retrying = using(/\bretryWhileFileInUse\(/)
     assert.deepEqual(
       direct.filter(path => !retrying.includes(path)),
       []
@@ -328,7 +328,7 @@ describe('the layers', () => {
       using(realTime)
         .filter(path => path.startsWith('node/'))
         .sort(),
-      ['node/timing/system-clock.ts', 'node/timing/work-time.ts']
+      ['node/timing/system-clock.ts', 'node/timing/real-time.ts']
     )
   })
 

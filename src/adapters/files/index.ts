@@ -11,22 +11,22 @@ export { readRange } from './common/read-range.ts'
 export { JsonReplicaStore, JsonTombstoneStore } from './common/replica-store.ts'
 export {
   JsonAccountStore,
-  JsonRowStore,
+  JsonSavedSearchStore,
+  JsonSearchRowStore,
   JsonValueStore,
-  JsonWantStore,
   SeqFile
 } from './common/state-files.ts'
-export { addedFileWriter } from './download/added-file.ts'
-export { addedFolders } from './download/added-folders.ts'
 export { DiskDownloadStore } from './download/download-store.ts'
+export { diskIncomingFolders } from './download/incoming-folders.ts'
 export { MountedDisks } from './download/mounted-disks.ts'
-export { deletePart, openPartFile, partPath } from './download/part-file.ts'
+export { deletePartFile, openPartFile, partPath } from './download/part-file.ts'
 export { diskPartFiles } from './download/part-files.ts'
 export { DiskReceivedFiles } from './download/received-files.ts'
 export { DiskReplicaFolders } from './download/replica-folders.ts'
+export { uploadedFileWriter } from './download/uploaded-file.ts'
 export { DiskReader } from './share/disk-reader.ts'
 export { HashPool } from './share/hash-pool.ts'
-export { JsonLedger } from './share/json-ledger.ts'
+export { JsonPrivacyLedger } from './share/json-privacy-ledger.ts'
 export { mimeType } from './share/mime-type.ts'
 export { isOnNetworkDisk } from './share/network-disk.ts'
 export { Scanner } from './share/scanner.ts'

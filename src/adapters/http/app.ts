@@ -18,25 +18,32 @@ import { MAX_BODY_BYTES, MAX_PARAM_LENGTH } from '../../node/api/limits.ts'
 import type { LoginApi } from '../../node/api/setting-shapes.ts'
 import { inSubnets } from '../../node/peers/subnet.ts'
 import { type Account, Accounts } from './accounts/accounts.ts'
-import { guestView } from './accounts/guest-view.ts'
+import { guestApiFor } from './accounts/guest-view.ts'
 import { checkRole, minimumRole } from './accounts/rights.ts'
 import { accountKey, userHandlers } from './accounts/user-routes.ts'
 import { addBodyTimeout } from './body-timeout.ts'
 import { HEARTBEAT_MS } from './constants.ts'
 import { rejectUnparsableRequest, sendError } from './error-responses.ts'
 import { HttpError } from './errors.ts'
-import { checkHostAndOrigin, contentTicket, pageAddress, type Site, sessionOf, ticketKey } from './guard.ts'
-import { limitNesting } from './json-nesting.ts'
-import { addAliases } from './lessons/aliases.ts'
+import {
+  checkHostAndOrigin,
+  contentTicket,
+  findKeyForTicket,
+  type ServerNames,
+  sessionOf,
+  webUiUrl
+} from './guard.ts'
+import { limitJsonDepth } from './json-nesting.ts'
+import { addAliasRoutes } from './lessons/aliases.ts'
 import { isLoopback } from './loopback.ts'
 import { METRICS_TYPE, metricsText } from './monitoring/metrics.ts'
-import { type Api, addOperations } from './operations.ts'
+import { type Api, addOperationRoutes } from './operations.ts'
 import { fileHandlers } from './page/file-routes.ts'
 import { OpenRequests } from './page/open-requests.ts'
-import { addPageRoutes, PAGE_PATHS } from './page/page-files.ts'
+import { addWebUiRoutes, WEB_UI_PATHS } from './page/page-files.ts'
 import { type RequestAuth, sessionHandlers } from './page/session-routes.ts'
 import { type SavedSession, Sessions } from './page/sessions.ts'
-import { Responses } from './responses.ts'
+import { StreamedResponses } from './responses.ts'
 import { withOptionalBodies } from './route-docs.ts'
 import { RouteMethods } from './route-methods.ts'
 import { nodeHandlers } from './routes.ts'
@@ -76,7 +83,7 @@ const DESCRIPTION =
   'Local control of a node. When an event stream fails, it ends with `failed` and `error` events that carry the same data, ' +
   'because EventSource also uses `error` for connection errors. Event ids in `/events` are consecutive; a gap means that events ' +
   'were missed or are hidden from the account, or the node was restarted.'
-const OPEN_PATHS = new Set(['/healthz', '/readyz', LOGIN_ROUTE, `${API_PATH}${LOGIN_ROUTE}`, ...PAGE_PATHS])
+const OPEN_PATHS = new Set(['/healthz', '/readyz', LOGIN_ROUTE, `${API_PATH}${LOGIN_ROUTE}`, ...WEB_UI_PATHS])
 /** Routes that may end the caller's own session, and must still respond. */
 const ENDS_SESSIONS = /\/logout$|\/users\/:name/
 /** Running requests are checked for expired sessions at this interval, ms. */
@@ -87,7 +94,7 @@ export function buildApi(options: ApiOptions): Api {
   const { node, token, host, origin, tls, heartbeatMs = HEARTBEAT_MS, onError } = options
   const sessions = options.sessions ?? new Sessions({ load: async () => [], save: async () => undefined })
   const accounts = options.accounts ?? new Accounts({ load: async () => [], save: async () => undefined })
-  const site: Site = { host, origin, hasCertificateFor: name => tls?.isValidFor(name) ?? false }
+  const site: ServerNames = { host, origin, hasCertificateFor: name => tls?.isValidFor(name) ?? false }
   const closing = new AbortController()
   const isProxy = inSubnets(['127.0.0.0/8', '::1/128', ...(options.trustedProxies ?? [])])
   const app = fastify({
@@ -103,12 +110,12 @@ export function buildApi(options: ApiOptions): Api {
     trustProxy: ip => isIP(ip) !== 0 && isProxy(ip),
     ...(tls === undefined ? {} : { https: { cert: tls.cert, key: tls.key } })
   }).withTypeProvider<ZodTypeProvider>()
-  const responses = new Responses(closing.signal, heartbeatMs)
+  const responses = new StreamedResponses(closing.signal, heartbeatMs)
   const running = new OpenRequests(sessions, responses)
   /** Returns the caller's session, or undefined for the node's token. A ticket has the rights of the caller that requested it. */
   const callerOf = (request: FastifyRequest): SavedSession | undefined => {
     const takesTicket = request.routeOptions.url === `${API_PATH}${CONTENT_ROUTE}`
-    const key = takesTicket ? ticketKey(request, [token, ...sessions.hashes]) : undefined
+    const key = takesTicket ? findKeyForTicket(request, [token, ...sessions.hashes]) : undefined
     const hash = key === token ? undefined : (key ?? sessionOf(request, token, sessions))
     return hash === undefined ? undefined : sessions.get(hash)
   }
@@ -118,7 +125,7 @@ export function buildApi(options: ApiOptions): Api {
     return name === undefined ? undefined : accountKey({ name, createdAt: accounts.find(name)?.createdAt })
   }
   const nodeFor = (request: FastifyRequest): NodeApi =>
-    roleOf(request) === 'admin' ? node : guestView(node, accountOf(request) ?? '')
+    roleOf(request) === 'admin' ? node : guestApiFor(node, accountOf(request) ?? '')
   /**
    * Returns the role of a metrics client. Accepts Basic authentication, because Prometheus can store a name and password but
    * cannot log in.
@@ -131,7 +138,7 @@ export function buildApi(options: ApiOptions): Api {
   }
   const methods = new RouteMethods()
   app.addHook('onRoute', route => methods.add(route))
-  limitNesting(app)
+  limitJsonDepth(app)
   app.setValidatorCompiler(validatorCompiler)
   // Skip response validation: the node's results are already typed, and parsing a list of 100,000 entries again would block the
   // event loop.
@@ -222,7 +229,7 @@ export function buildApi(options: ApiOptions): Api {
     accountOf,
     contentPath,
     sessionOf: request => sessionOf(request, token, sessions),
-    pageAddress: ({ socket }) => pageAddress(site, tls, socket.localPort as number),
+    webUiUrl: ({ socket }) => webUiUrl(site, tls, socket.localPort as number),
     loginWithPassword: async (request, { user, password }) => {
       const account = await accounts.login(user, password, request.ip)
       return await sessions.create({
@@ -232,10 +239,10 @@ export function buildApi(options: ApiOptions): Api {
       })
     }
   }
-  app.register(async scope => addAliases(scope as Api, node, responses, callers))
+  app.register(async scope => addAliasRoutes(scope as Api, node, responses, callers))
   app.register(
     async scope =>
-      addOperations(
+      addOperationRoutes(
         scope as Api,
         { responses, nodeFor },
         {
@@ -243,7 +250,7 @@ export function buildApi(options: ApiOptions): Api {
           ...fileHandlers(node, responses, callers, err => app.log.debug({ err }, 'an upload was paused')),
           ...sessionHandlers(callers),
           ...userHandlers(accounts, { sharedBy: account => node.drops.sharedBy(account) }, name =>
-            sessions.endAllOf(name)
+            sessions.endAllForAccount(name)
           ),
           'GET /service': async () => (await options.login?.state()) ?? { available: false, on: false },
           'PUT /service': ({ body }) => {
@@ -257,7 +264,7 @@ export function buildApi(options: ApiOptions): Api {
       ),
     { prefix: API_PATH }
   )
-  addPageRoutes(app)
+  addWebUiRoutes(app)
   return app
 }
 

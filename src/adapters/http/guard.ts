@@ -29,7 +29,7 @@ export function sameToken(a: string, b: string): boolean {
 }
 
 /** The host names under which this server is reached, besides the loopback names. */
-export interface Site {
+export interface ServerNames {
   /** The name or address that the server is configured to listen on. */
   host?: string | undefined
   /** The URL at which browsers reach this server, without a trailing slash. A proxy strips its path, if it has one. */
@@ -42,7 +42,7 @@ export interface Site {
  * Returns the URL at which a browser shows this server's page without a warning.
  * @param port - the port on which the server listens
  */
-export function pageAddress({ host, origin }: Site, tls: Certificate | undefined, port: number): string {
+export function webUiUrl({ host, origin }: ServerNames, tls: Certificate | undefined, port: number): string {
   if (origin !== undefined) return origin
   // A server that listens on all addresses is reachable on loopback.
   const own = host === undefined || host === '0.0.0.0' || host === '::' ? '127.0.0.1' : host
@@ -55,7 +55,7 @@ export function pageAddress({ host, origin }: Site, tls: Certificate | undefined
  *
  * @throws HttpError `forbidden`
  */
-export function checkHostAndOrigin(request: FastifyRequest, site: Site = {}): void {
+export function checkHostAndOrigin(request: FastifyRequest, site: ServerNames = {}): void {
   const host = request.headers.host ?? ''
   if (!isOurHost(host, request, site)) {
     throw new HttpError(
@@ -81,7 +81,10 @@ export function contentTicket(key: string, target: string): string {
 }
 
 /** Returns the key for which the request's content ticket is valid, if any. */
-export function ticketKey({ params, query }: FastifyRequest, keys: readonly string[]): string | undefined {
+export function findKeyForTicket(
+  { params, query }: FastifyRequest,
+  keys: readonly string[]
+): string | undefined {
   const { cid } = params as { cid?: unknown }
   const { ticket } = query as { ticket?: unknown }
   if (typeof cid !== 'string' || typeof ticket !== 'string') return undefined
@@ -115,7 +118,7 @@ export function sessionOf(
  * from the listening one. A bound address is accepted with the socket's port; unlike a name, an address cannot be rebound by an
  * attacker. Another name is accepted if the certificate covers it, or the owner has configured it as a proxy's origin.
  */
-function isOurHost(host: string, request: FastifyRequest, site: Site): boolean {
+function isOurHost(host: string, request: FastifyRequest, site: ServerNames): boolean {
   const parsed = /^(\[[0-9a-f:.]+\]|[^:[\]/@]+)(?::(\d{1,5}))?$/i.exec(host)
   if (parsed == null) return false
   const name = (parsed[1] as string).toLowerCase().replace(/^\[|\]$/g, '')

@@ -6,7 +6,7 @@ import type { Api } from './operations.ts'
 
 const MAX_DEPTH = 32
 
-export function limitNesting(app: Api): void {
+export function limitJsonDepth(app: Api): void {
   const parse = app.getDefaultJsonParser('error', 'error')
   app.addContentTypeParser('application/json', { parseAs: 'string' }, (request, body: string, done) => {
     if (!isTooDeep(body)) return parse(request, body, done)

@@ -21,12 +21,12 @@ import {
   type OperationName,
   type OperationOutput,
   type OperationsWith,
-  type ParsedPart
+  type ParsedOperationPart
 } from '../../node/api/operations.ts'
 import { rejectRestrictedAudience } from './publishing.ts'
-import type { Responses } from './responses.ts'
+import type { StreamedResponses } from './responses.ts'
 import { routeSchema } from './route-docs.ts'
-import { terminalOf } from './terminal.ts'
+import { terminalIdOf } from './terminal.ts'
 
 export type Api = FastifyInstance<
   RawServerDefault,
@@ -43,7 +43,7 @@ type Handled = Exclude<OperationName, OperationsWith<'call'>>
 type Handler = (request: FastifyRequest, reply: FastifyReply, node: NodeApi) => unknown
 
 interface RouteContext {
-  responses: Responses
+  responses: StreamedResponses
   nodeFor(request: FastifyRequest): NodeApi
 }
 
@@ -51,9 +51,9 @@ interface RouteContext {
 export type Handlers = {
   [Name in Handled]: (
     request: FastifyRequest<{
-      Params: ParsedPart<Name, 'params'>
-      Querystring: ParsedPart<Name, 'query'>
-      Body: ParsedPart<Name, 'body'>
+      Params: ParsedOperationPart<Name, 'params'>
+      Querystring: ParsedOperationPart<Name, 'query'>
+      Body: ParsedOperationPart<Name, 'body'>
     }>,
     reply: FastifyReply,
     node: NodeApi
@@ -65,7 +65,7 @@ export function defineHandlers<Name extends Handled>(subset: Pick<Handlers, Name
   return subset
 }
 
-export function addOperations(app: Api, context: RouteContext, all: Handlers): void {
+export function addOperationRoutes(app: Api, context: RouteContext, all: Handlers): void {
   const names = Object.keys(OPERATIONS) as OperationName[]
   const isUpload = (name: OperationName): boolean => 'isUpload' in OPERATIONS[name]
   for (const name of names) if (!isUpload(name)) addOperation(app, name, context, all)
@@ -102,12 +102,12 @@ function addOperation(
 function plainHandler(
   [, name, ...sources]: MethodCall,
   { events, list }: Operation,
-  responses: Responses
+  responses: StreamedResponses
 ): Handler {
   return async (request, reply, node) => {
     const argument = (source: ArgumentSource, signal?: AbortSignal): unknown => {
       if (source === 'options')
-        return { signal: signal ?? responses.signal(reply), terminal: terminalOf(request) }
+        return { signal: signal ?? responses.abortSignalFor(reply), terminal: terminalIdOf(request) }
       const [part = '', field] = source.split('.')
       const fields = Reflect.get(request, part) ?? {}
       return field === undefined ? fields : fields[field]

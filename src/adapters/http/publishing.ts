@@ -8,7 +8,7 @@ import { badInputError } from '../../node/api/errors.ts'
 import { isInside } from '../../node/share/share-refusals.ts'
 import { realpath } from '../os/user-fs.ts'
 
-export async function containsHome(path: string): Promise<boolean> {
+export async function containsUserHomeFolder(path: string): Promise<boolean> {
   // A path that cannot be resolved is reported by the call that uses it.
   const real = (each: string): Promise<string> => realpath(each).catch(() => each)
   return isInside(await real(path), await real(homedir()))
@@ -22,7 +22,7 @@ export async function checkHomeFolderConfirmed({
   path: string
   yes?: boolean | undefined
 }): Promise<void> {
-  if (yes !== true && (await containsHome(path)))
+  if (yes !== true && (await containsUserHomeFolder(path)))
     throw badInputError('path', `${path} contains your entire home folder; to share it, set "yes" to true`)
 }
 

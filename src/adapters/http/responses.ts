@@ -9,16 +9,16 @@ import type { Entry } from '../../wire/entry.ts'
 import { HttpError } from './errors.ts'
 import { eventStream, listStream, prefetchFirst, type ServerSentEvent } from './sse.ts'
 
-export type SearchDone = Extract<SearchEvent, { type: 'done' }>
+export type SearchDoneEvent = Extract<SearchEvent, { type: 'done' }>
 
 export interface SearchResult {
   hits: Hit[]
   updated?: Hit[]
-  done: SearchDone
+  done: SearchDoneEvent
 }
 
 /** Sends streamed responses, and stops each when the server closes, the client disconnects or its source ends. */
-export class Responses {
+export class StreamedResponses {
   /** Aborts when the server closes. */
   readonly closing: AbortSignal
   readonly #heartbeatMs: number
@@ -30,7 +30,7 @@ export class Responses {
   }
 
   /** Returns a signal that aborts when the response is closed or the server closes. */
-  signal(reply: FastifyReply): AbortSignal {
+  abortSignalFor(reply: FastifyReply): AbortSignal {
     const controller = this.#controllers.get(reply) ?? new AbortController()
     this.#controllers.set(reply, controller)
     reply.raw.once('close', () => controller.abort())
@@ -67,7 +67,7 @@ export class Responses {
     reply: FastifyReply,
     call: (signal: AbortSignal) => AsyncIterable<{ type: string }>
   ): Promise<FastifyReply> {
-    const signal = this.signal(reply)
+    const signal = this.abortSignalFor(reply)
     return this.sendEvents(reply, signal, asEvents(call(signal)))
   }
 
@@ -84,7 +84,7 @@ export class Responses {
 }
 
 /** Whether the client accepts an event stream. The same URL responds with events or with one object, depending on that. */
-export function wantsEvents(request: FastifyRequest): boolean {
+export function acceptsEventStream(request: FastifyRequest): boolean {
   return (request.headers.accept ?? '').includes('text/event-stream')
 }
 

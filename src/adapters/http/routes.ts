@@ -14,19 +14,19 @@ import { defineHandlers } from './operations.ts'
 import type { RequestAuth } from './page/session-routes.ts'
 import { checkHomeFolderConfirmed } from './publishing.ts'
 import {
+  acceptsEventStream,
   asAsyncIterable,
   asEntryEvents,
   collectSearch,
-  type Responses,
+  type StreamedResponses,
   startDownload,
-  wantsEvents,
   withEventIds
 } from './responses.ts'
-import { terminalOf } from './terminal.ts'
-import { Archives } from './web-send/archives.ts'
+import { terminalIdOf } from './terminal.ts'
+import { ZipSelections } from './web-send/zip-selections.ts'
 
-export function nodeHandlers(responses: Responses, { contentPath, roleOf }: RequestAuth) {
-  const archives = new Archives()
+export function nodeHandlers(responses: StreamedResponses, { contentPath, roleOf }: RequestAuth) {
+  const archives = new ZipSelections()
   const changeAll = async (
     node: NodeApi,
     change: 'pause' | 'resume',
@@ -39,7 +39,7 @@ export function nodeHandlers(responses: Responses, { contentPath, roleOf }: Requ
   }
   return defineHandlers({
     'GET /events': (request, reply, node) => {
-      const signal = responses.signal(reply)
+      const signal = responses.abortSignalFor(reply)
       // A reconnecting EventSource repeats its original URL, so the header takes precedence.
       const sinceId = lastEventId(request) ?? request.query.since
       return responses.sendEvents(reply, signal, withEventIds(node.events({ signal, sinceId })))
@@ -59,62 +59,65 @@ export function nodeHandlers(responses: Responses, { contentPath, roleOf }: Requ
       responses.stream(reply, signal => node.previewShare(path, { ...options, signal })),
     'GET /entries': (request, reply, node) => {
       const entries = asAsyncIterable(node.entries())
-      if (wantsEvents(request))
-        return responses.sendEvents(reply, responses.signal(reply), asEntryEvents(entries))
+      if (acceptsEventStream(request))
+        return responses.sendEvents(reply, responses.abortSignalFor(reply), asEntryEvents(entries))
       return responses.sendList(reply, 'entries', entries)
     },
 
     'GET /search': (request, reply, node) => {
       const search = (signal: AbortSignal) =>
-        node.search(request.query, { signal, terminal: terminalOf(request) })
-      return wantsEvents(request)
+        node.search(request.query, { signal, terminal: terminalIdOf(request) })
+      return acceptsEventStream(request)
         ? responses.stream(reply, search)
-        : collectSearch(search(responses.signal(reply)))
+        : collectSearch(search(responses.abortSignalFor(reply)))
     },
     'GET /lookup': async (request, reply, node) => {
-      const { files, gaps } = await findFilesByName(node, request.query.name, responses.signal(reply))
+      const { files, gaps } = await findFilesByName(node, request.query.name, responses.abortSignalFor(reply))
       return { files, gaps }
     },
     'GET /browse/:peer': (request, reply, node) => {
-      const signal = responses.signal(reply)
+      const signal = responses.abortSignalFor(reply)
       const summary = {}
       const entries = node.browse(request.params.peer, {
         ...request.query,
         summary,
         signal,
-        terminal: terminalOf(request)
+        terminal: terminalIdOf(request)
       })
-      if (wantsEvents(request)) return responses.sendEvents(reply, signal, asEntryEvents(entries, summary))
+      if (acceptsEventStream(request))
+        return responses.sendEvents(reply, signal, asEntryEvents(entries, summary))
       return responses.sendList(reply, 'entries', entries, summary)
     },
     'GET /thumbnail': async (request, reply, node) =>
-      sendThumbnail(reply, await node.thumbnail(request.query, { signal: responses.signal(reply) })),
+      sendThumbnail(reply, await node.thumbnail(request.query, { signal: responses.abortSignalFor(reply) })),
     'POST /archives': async (request, reply, node) => {
       // Validate the selection now, because a browser can show an error here, but not once it has navigated to the archive.
-      await node.selectFiles(request.body, { signal: responses.signal(reply) })
+      await node.selectFiles(request.body, { signal: responses.abortSignalFor(reply) })
       return { path: contentPath(request, archives.add(request.body)) }
     },
 
     'POST /downloads': (request, reply, node) => {
       authorizeDownload(roleOf(request), request.body)
-      const get = (signal: AbortSignal) => node.get(request.body, { signal, terminal: terminalOf(request) })
-      return wantsEvents(request) ? responses.stream(reply, get) : startDownload(get(responses.closing))
+      const get = (signal: AbortSignal) => node.get(request.body, { signal, terminal: terminalIdOf(request) })
+      return acceptsEventStream(request)
+        ? responses.stream(reply, get)
+        : startDownload(get(responses.closing))
     },
     'POST /downloads/batch': (request, _reply, node) => {
       for (const item of request.body.items) authorizeDownload(roleOf(request), item)
-      return node.getBatch(request.body.items, { signal: responses.closing, terminal: terminalOf(request) })
+      return node.getBatch(request.body.items, { signal: responses.closing, terminal: terminalIdOf(request) })
     },
     'POST /downloads/pause': (_request, _reply, node) =>
       changeAll(node, 'pause', ['queued', 'finding', 'downloading', 'verifying']),
     'POST /downloads/resume': (_request, _reply, node) => changeAll(node, 'resume', ['paused']),
 
     'GET /content/:cid': async (request, reply, node) => {
-      const signal = responses.signal(reply)
+      const signal = responses.abortSignalFor(reply)
       const { ticket: _, pdf, ...options } = request.query
       const wanted = { target: request.params.cid, ...options }
       const content =
         (await archives.open(wanted.target, node, signal)) ??
-        (await node.openContent(wanted, { signal, terminal: terminalOf(request) }))
+        (await node.openContent(wanted, { signal, terminal: terminalIdOf(request) }))
       // The signal aborts at the end of every response, even one that is never sent.
       signal.addEventListener('abort', () => content.close(), { once: true })
       if (signal.aborted) content.close()
@@ -125,7 +128,7 @@ export function nodeHandlers(responses: Responses, { contentPath, roleOf }: Requ
       // Reading a file that was sent with a code would notify its sender that it has arrived.
       if (parseTarget(wanted.target).kind !== 'link')
         throw badInputError('cid', 'only a cid or a p2p: link can be prefetched')
-      const content = await node.openContent(wanted, { signal: responses.signal(reply) })
+      const content = await node.openContent(wanted, { signal: responses.abortSignalFor(reply) })
       try {
         let size = 0
         for await (const bytes of content.read()) size += bytes.length
@@ -139,7 +142,7 @@ export function nodeHandlers(responses: Responses, { contentPath, roleOf }: Requ
         throw badInputError('cid', 'receipt can be confirmed only for a file sent with a code')
       const content = await node.openContent(
         { target: request.params.cid, ...request.query },
-        { signal: responses.signal(reply) }
+        { signal: responses.abortSignalFor(reply) }
       )
       try {
         if (isSentContent(content)) await content.confirm()

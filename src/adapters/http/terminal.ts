@@ -7,7 +7,7 @@ export const TERMINAL_HEADER = 'p2pnode-terminal'
 const MAX_TERMINAL_LENGTH = 64
 
 /** Returns the request's terminal id. Undefined if the header is absent; empty if the client has no terminal. */
-export function terminalOf({ headers }: { headers: IncomingHttpHeaders }): string | undefined {
+export function terminalIdOf({ headers }: { headers: IncomingHttpHeaders }): string | undefined {
   const given = headers[TERMINAL_HEADER]
   return typeof given === 'string' ? given.slice(0, MAX_TERMINAL_LENGTH) : undefined
 }

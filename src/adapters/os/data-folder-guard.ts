@@ -23,17 +23,17 @@ export class DataFolderGuard implements Disposable {
     this.#essentials = essentials
     this.#inode = statSync(path, { bigint: true }).ino
     guards.add(this)
-    this.isLost()
+    this.isFolderLost()
   }
 
   /** @throws the guard's error if the path is inside a lost data folder */
   static checkWritable(path: string): void {
     const inside = resolve(path) + sep
     for (const folder of guards)
-      if (inside.startsWith(folder.#path + sep) && folder.isLost()) throw folder.#error
+      if (inside.startsWith(folder.#path + sep) && folder.isFolderLost()) throw folder.#error
   }
 
-  isLost(): boolean {
+  isFolderLost(): boolean {
     this.#isLost ||= this.#detectLoss()
     return this.#isLost
   }

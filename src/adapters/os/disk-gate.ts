@@ -46,7 +46,7 @@ export class DiskGate {
     return this.#outage !== undefined
   }
 
-  get error(): Error {
+  get hungDiskError(): Error {
     const message = `the disk at ${this.mount} is not responding`
     return Object.assign(new Error(message), { code: 'ETIMEDOUT', reason: REASON })
   }
@@ -77,7 +77,7 @@ export class DiskGate {
   }
 
   #unlessHung<T>(work: () => Promise<T>): Promise<T> {
-    if (this.isHung) return Promise.reject(this.error)
+    if (this.isHung) return Promise.reject(this.hungDiskError)
     busy.add(this)
     this.#timer ??= setInterval(() => this.#tick(), TICK_MS).unref()
     const { promise, resolve, reject } = Promise.withResolvers<T>()
@@ -161,7 +161,7 @@ export class DiskGate {
     // it.
     if (this.#running > 0) this.#outage = Promise.withResolvers()
     this.#waiting.clear()
-    for (const reject of this.#callers) reject(this.error)
+    for (const reject of this.#callers) reject(this.hungDiskError)
   }
 }
 

@@ -98,7 +98,7 @@ export function mountOf(real: string): string {
 
 export function hungDiskErrors(): Error[] {
   const mounted = new Set(networkMounts()?.map(({ gate }) => gate) ?? gates.values())
-  return [...mounted].flatMap(gate => (gate.isHung ? gate.error : []))
+  return [...mounted].flatMap(gate => (gate.isHung ? gate.hungDiskError : []))
 }
 
 /** Resolves the symlinks of a folder one component at a time, because `realpath` would access a disk before its gate is known. */

@@ -25,7 +25,7 @@ import {
   isTransientDiskError,
   quarantineDatabase
 } from './database.ts'
-import { FileStamp } from './file-stamp.ts'
+import { ExternalChangeDetector } from './external-change-detector.ts'
 
 const BUSY_MS = 2_000
 /** Interval between attempts to return to the disk. */
@@ -75,7 +75,7 @@ export class DatabaseFile implements Disposable {
   #isShared = false
   #problem: Error | undefined
   #retryAt = 0
-  #stamp: FileStamp | undefined
+  #stamp: ExternalChangeDetector | undefined
   /** The last seen `data_version` or `application_id`. It reveals overwritten shared memory, which the file's metadata does not. */
   #version: unknown
   #writers = 0
@@ -132,12 +132,12 @@ export class DatabaseFile implements Disposable {
   }
 
   /** A cached statement whose rows are arrays, which takes half the time. */
-  arrayStatement(text: string): StatementSync {
+  arrayRowStatement(text: string): StatementSync {
     return this.#prepared(text, true)
   }
 
   /** Calls `run`. If the database turns out to be damaged, moves it aside and repeats `run` on a new database. */
-  use<Result>(run: () => Result): Result {
+  runWithRecovery<Result>(run: () => Result): Result {
     this.verify()
     try {
       return run()
@@ -151,13 +151,13 @@ export class DatabaseFile implements Disposable {
   /** Like `use`, but in one transaction. */
   write(run: () => void): void {
     using _writing = this.guardWrite()
-    this.use(() => inTransaction(this.connection, run))
+    this.runWithRecovery(() => inTransaction(this.connection, run))
   }
 
   /** Opens the database, recovering if necessary. */
   open(): void {
     try {
-      this.use(() => this.connection)
+      this.runWithRecovery(() => this.connection)
     } catch (error) {
       this.recover(error)
     }
@@ -279,7 +279,7 @@ export class DatabaseFile implements Disposable {
    * @returns false if the files were set aside
    */
   #checkForExternalChanges(hasWritten: boolean): boolean {
-    let change: ReturnType<FileStamp['detectChange']>
+    let change: ReturnType<ExternalChangeDetector['detectChange']>
     try {
       change = this.#stamp?.detectChange(
         file => this.#isUnsure || (hasWritten && (file !== 0 || this.#mayHaveCheckpointed()))
@@ -373,7 +373,7 @@ export class DatabaseFile implements Disposable {
     this.#isShared = isShared && !isInMemoryPath(path)
     if (!isInMemoryPath(this.path)) opened.add(this)
     if (isInMemoryPath(path)) return connection
-    this.#stamp = new FileStamp(path, this.#options.isWrittenUnannounced === true)
+    this.#stamp = new ExternalChangeDetector(path, this.#options.isWrittenUnannounced === true)
     this.#version = this.#readVersion()
     return connection
   }

@@ -5,7 +5,6 @@
 import type { DatabaseSync, SQLInputValue, SQLOutputValue } from 'node:sqlite'
 import { cidText, sha256 } from '../../content/index.ts'
 import { conflictError, NodeError, stoppingError } from '../../node/api/errors.ts'
-import type { FolderNodes } from '../../node/holdings/ports.ts'
 import {
   type DownloadedFileIndex,
   type DownloadedFileRow,
@@ -17,7 +16,8 @@ import {
   type RowRange,
   type RowState,
   savedPathOf
-} from '../../node/placed/downloaded-file-index.ts'
+} from '../../node/downloaded-files/downloaded-file-index.ts'
+import type { FolderNodes } from '../../node/local-content/ports.ts'
 import { batchPerTick } from '../os/batch-per-tick.ts'
 import { inTransaction, isCorruptionError, isDiskFull } from './database.ts'
 import { DatabaseFile } from './database-file.ts'
@@ -250,7 +250,7 @@ export class SqliteDownloadedFileIndex implements DownloadedFileIndex {
     if (open === undefined || number === undefined) return []
     return this.#guarded(() => {
       open.blocks ??= new RowRanges(this.#file.connection)
-      return open.blocks.blocksOf(number)
+      return open.blocks.rangesOf(number)
     })
   }
 
@@ -313,7 +313,7 @@ export class SqliteDownloadedFileIndex implements DownloadedFileIndex {
 
   #opened(): OpenState {
     if (this.#isClosed) throw stoppingError()
-    if (this.#open === undefined) this.#guarded(() => this.#file.use(() => this.#file.connection))
+    if (this.#open === undefined) this.#guarded(() => this.#file.runWithRecovery(() => this.#file.connection))
     return this.#open as OpenState
   }
 

@@ -14,10 +14,10 @@ import {
   type CachedFolder,
   type FoundEntries,
   folderNameTerms,
-  hasWords,
-  type KeptStore,
   MATCH_ALL_QUERY,
+  type MemberCatalogStore,
   matchesFilters,
+  matchesQueryWords,
   type PageSummary,
   type ParsedQuery,
   type ProviderEntry,
@@ -34,7 +34,7 @@ import { rowsByCid, searchCandidates } from './candidates.ts'
 import { deleteDatabase, isBusy, isTransientDiskError } from './database.ts'
 import type { DatabaseFile } from './database-file.ts'
 import { entryDatabase } from './entry-database.ts'
-import { decodeRowIds, Maintenance } from './maintenance.ts'
+import { DatabaseMaintenance, decodeRowIds } from './maintenance.ts'
 import { MaintenanceSchedule } from './maintenance-thread.ts'
 import { PageIndex, readPages } from './page-index.ts'
 import { PageWriter } from './page-writer.ts'
@@ -63,12 +63,12 @@ type Change =
   | { kind: 'put'; provider: PeerKey; hash: string; entries: readonly Entry[] }
   | { kind: 'drop'; provider: PeerKey; hash: string }
 
-export class SqliteEntryStore implements KeptStore {
+export class SqliteEntryStore implements MemberCatalogStore {
   readonly #file: DatabaseFile
   readonly #isKept: boolean
   readonly #schedule: MaintenanceSchedule | undefined
   /** Inline maintenance for an in-memory copy, which no other thread can open. */
-  #maintenance: Maintenance | undefined
+  #maintenance: DatabaseMaintenance | undefined
   #database!: DatabaseSync
   #sql!: PreparedStatements
   #pages = new PageIndex()
@@ -192,7 +192,7 @@ export class SqliteEntryStore implements KeptStore {
         const page = this.#pages.byId(row[1])
         if (page === undefined || only?.includes(page.provider) === false) continue
         const entry = entryOf(row)
-        if (!matchesFilters(query, entry) || (needsWords && !hasWords(query, entry))) continue
+        if (!matchesFilters(query, entry) || (needsWords && !matchesQueryWords(query, entry))) continue
         if (matches.length === limit) return row[0] + 1
         matches.push({ provider: page.provider, entry })
       }
@@ -224,7 +224,11 @@ export class SqliteEntryStore implements KeptStore {
     return this.#between(-this.#numberOf(provider), from, to, -1)
   }
 
-  totalsBetween(provider: PeerKey, from: string, to: string): ReturnType<KeptStore['totalsBetween']> {
+  totalsBetween(
+    provider: PeerKey,
+    from: string,
+    to: string
+  ): ReturnType<MemberCatalogStore['totalsBetween']> {
     const totals = this.#read(sql => sql.totalsBetween.get(this.#numberOf(provider), from, to))
     return { files: 0, size: 0, modified: 0, ...totals }
   }
@@ -271,8 +275,9 @@ export class SqliteEntryStore implements KeptStore {
 
   #maintain(): void {
     if (this.#file.fallbackError === undefined) this.#schedule?.recordWrite(this.#droppedEntries)
-    else this.#maintenance ??= new Maintenance(this.#database, page => this.#droppedCounts.delete(page))
-    while (this.#maintenance?.sweep() || this.#maintenance?.merge());
+    else
+      this.#maintenance ??= new DatabaseMaintenance(this.#database, page => this.#droppedCounts.delete(page))
+    while (this.#maintenance?.purgeDroppedPages() || this.#maintenance?.mergeFtsIndex());
   }
 
   #change(change: Change): void {

@@ -5,5 +5,5 @@
 export { SqliteDownloadedFileIndex } from './downloaded-file-index.ts'
 export { SqliteEntryStore, type SqliteEntryStoreOptions } from './entry-store.ts'
 export { SqliteFileIndex } from './files/file-index.ts'
-export { SqliteLedgerStore } from './ledger-store.ts'
-export { SqlitePublishedStore } from './published-store.ts'
+export { SqlitePrivacyLedgerStore } from './privacy-ledger-store.ts'
+export { SqlitePublishedPathStore } from './published-path-store.ts'

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { parentPort } from 'node:worker_threads'
 import { isBusy, isTransientDiskError } from './database.ts'
 import { entryDatabase, type OpenOptions } from './entry-database.ts'
-import { Maintenance } from './maintenance.ts'
+import { DatabaseMaintenance } from './maintenance.ts'
 
 export type MaintenanceRequest =
   /** `maintain` reports that a database has pending work. */
@@ -26,7 +26,7 @@ const SLICES_PER_CHECKPOINT = 100
 
 interface OpenDatabase {
   path: string
-  maintenance: Maintenance
+  maintenance: DatabaseMaintenance
   slices: number
   close(): void
 }
@@ -62,7 +62,9 @@ function openForWork(path: string, opening: OpenOptions): OpenDatabase | undefin
   try {
     const database = entryDatabase(path, opening)
     if (!database.exists) return undefined
-    const maintenance = new Maintenance(database.connection, page => send({ kind: 'swept', path, page }))
+    const maintenance = new DatabaseMaintenance(database.connection, page =>
+      send({ kind: 'swept', path, page })
+    )
     const opened = { path, maintenance, slices: 0, close: () => database.close() }
     open.set(path, opened)
     return opened
@@ -106,7 +108,7 @@ async function work(): Promise<void> {
 
 /** Runs one slice of maintenance. Returns false when no work is left. */
 function runSlice(database: OpenDatabase): boolean {
-  const more = database.maintenance.sweep() || database.maintenance.merge()
+  const more = database.maintenance.purgeDroppedPages() || database.maintenance.mergeFtsIndex()
   if (!more || ++database.slices % SLICES_PER_CHECKPOINT === 0) database.maintenance.checkpoint()
   return more
 }

@@ -10,7 +10,7 @@ const SLICE_ENTRIES = 64
 /** Pages of 4 KiB that one merge writes. */
 const SLICE_MERGE_PAGES = 32
 
-export class Maintenance {
+export class DatabaseMaintenance {
   readonly #database: DatabaseSync
   readonly #nextDropped: StatementSync
   readonly #deleteEntry: StatementSync
@@ -34,7 +34,7 @@ export class Maintenance {
   }
 
   /** Deletes one slice of the entries of dropped pages. Returns false if no dropped page is left. */
-  sweep(): boolean {
+  purgeDroppedPages(): boolean {
     this.#sweeping ??= this.#next()
     const sweeping = this.#sweeping
     if (sweeping === undefined) return false
@@ -55,7 +55,7 @@ export class Maintenance {
   }
 
   /** Merges part of the full-text index. Returns false when nothing is left to merge. */
-  merge(): boolean {
+  mergeFtsIndex(): boolean {
     const before = this.#changes.get()?.n as number
     this.#merge.run(SLICE_MERGE_PAGES)
     return (this.#changes.get()?.n as number) - before >= 2

@@ -30,9 +30,9 @@ export class SqliteRestrictedCidStore implements RestrictedCidStore {
     const file = this.#file
     if (!file.exists) return undefined
     if (this.#isClosed) throw stoppingError()
-    const row = file.use(() => file.sql('select name, peers from restricted where cid = +?').get(cid)) as
-      | { name: string | null; peers: string }
-      | undefined
+    const row = file.runWithRecovery(() =>
+      file.sql('select name, peers from restricted where cid = +?').get(cid)
+    ) as { name: string | null; peers: string } | undefined
     return row && { cid, name: row.name ?? undefined, peers: row.peers.match(/\S+/g) ?? [] }
   }
 

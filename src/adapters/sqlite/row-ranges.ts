@@ -3,11 +3,11 @@
  */
 import type { DatabaseSync } from 'node:sqlite'
 import { ENTRIES_PER_FILTER } from '../../catalog/index.ts'
-import type { RowRange } from '../../node/placed/downloaded-file-index.ts'
+import type { RowRange } from '../../node/downloaded-files/downloaded-file-index.ts'
 
 export class RowRanges {
   readonly #database: DatabaseSync
-  /** The blocks by local copy number, then by first rowid. Covers only local copies that were passed to `blocksOf`. */
+  /** The blocks by local copy number, then by first rowid. Covers only local copies that were passed to `rangesOf`. */
   readonly #blocks = new Map<number, Map<number, RowRange>>()
 
   constructor(database: DatabaseSync) {
@@ -22,7 +22,7 @@ export class RowRanges {
       )
   }
 
-  blocksOf(copy: number): Iterable<RowRange> {
+  rangesOf(copy: number): Iterable<RowRange> {
     if (!this.#blocks.has(copy)) {
       const sql = `select distinct rowid - rowid % ${ENTRIES_PER_FILTER} as first from files where copy = ?`
       const rows = this.#database.prepare(sql).all(copy)

@@ -3,7 +3,7 @@
  */
 
 import {
-  loosePathWords,
+  fuzzyPathTokens,
   nameTermsOf,
   type ParsedQuery,
   prefixOf,
@@ -21,7 +21,7 @@ const LOOSE = '_'
 
 /** Returns the terms that the index stores for an entry. The caller adds the words of the tags. */
 export function entryIndexTerms({ path, mime }: Pick<Entry, 'path' | 'mime'>, tags?: Tags): string {
-  return [...termsOf(wordsOf(path), loosePathWords(path)), ...mimeWords(mime), nameTermsOf(path, tags)].join(
+  return [...termsOf(wordsOf(path), fuzzyPathTokens(path)), ...mimeWords(mime), nameTermsOf(path, tags)].join(
     ' '
   )
 }
@@ -44,7 +44,7 @@ export function buildFtsQuery(
   prefixes?: ReadonlyMap<string, string[]>
 ): string | undefined {
   const terms = query.words.flatMap(word => wordFtsQuery(query, word, '', prefixes) ?? [])
-  for (const marks of query.marks ?? []) terms.push(anyOf(marks.map(quoted)))
+  for (const marks of query.marks ?? []) terms.push(ftsAnyOf(marks.map(quoted)))
   addChoice(
     terms,
     // A file extension is indexed as one or more words of the path.
@@ -54,7 +54,7 @@ export function buildFtsQuery(
     terms,
     [...new Set(query.mimes)].map(mime => [`@${mime}`])
   )
-  if (providers !== undefined) terms.push(anyOf(providers.map(providerTerm).map(quoted)))
+  if (providers !== undefined) terms.push(ftsAnyOf(providers.map(providerTerm).map(quoted)))
   if (terms.length === 0) return undefined
   const excluded = query.excluded
     .filter(words => words.length === 1)
@@ -78,15 +78,15 @@ export function wordFtsQuery(
 ): string | undefined {
   if (prefixOf(word) !== undefined) {
     const completions = prefixes === undefined ? [scope + word] : (prefixes.get(scope + word) ?? [])
-    return completions.length === 0 ? undefined : anyOf(completions.map(quoted))
+    return completions.length === 0 ? undefined : ftsAnyOf(completions.map(quoted))
   }
   const pieces = splitIntoTokens(word)
-  const loosely = pieces.map(piece => anyOf([scope + piece, scope + LOOSE + piece].map(quoted)))
+  const loosely = pieces.map(piece => ftsAnyOf([scope + piece, scope + LOOSE + piece].map(quoted)))
   const spellings = [...(pieces[0] === word ? [] : [word]), ...(alike.get(word) ?? [])]
-  return anyOf([...spellings.map(each => quoted(scope + each)), `(${loosely.join(' AND ')})`])
+  return ftsAnyOf([...spellings.map(each => quoted(scope + each)), `(${loosely.join(' AND ')})`])
 }
 
-export function anyOf(terms: readonly string[]): string {
+export function ftsAnyOf(terms: readonly string[]): string {
   return `(${terms.join(' OR ')})`
 }
 

@@ -16,7 +16,7 @@ import { quarantineFile, syncFolder, TEMPORARY_SUFFIX } from '../os/atomic-write
 import { DataFolderGuard } from '../os/data-folder-guard.ts'
 import { renameFile } from '../os/rename.ts'
 import { DOWNGRADE_BARRIER_TEXT } from '../os/spare-block.ts'
-import { checkFormat, storeFormat } from './data-format.ts'
+import { checkFormatVersion, writeFormatVersion } from './data-format.ts'
 import { PeerStore } from './peer-store.ts'
 import { lockStore, StoreInUseError } from './store-guard.ts'
 
@@ -55,7 +55,7 @@ export interface DataFolder {
  *   cannot be used
  */
 export async function openDataFolder(path: string, onError?: (error: unknown) => void): Promise<DataFolder> {
-  const hasFormat = await checkFormat(path)
+  const hasFormat = await checkFormatVersion(path)
   try {
     await mkdir(path, { recursive: true, mode: 0o700 })
   } catch (cause) {
@@ -66,7 +66,7 @@ export async function openDataFolder(path: string, onError?: (error: unknown) =>
     throw error instanceof NodeError ? error : await toOpenError(path, error)
   })
   const store = await openOrRecreate(path, dataPath(path, 'peers'))
-  if (!hasFormat) await storeFormat(path).catch(error => onError?.(error))
+  if (!hasFormat) await writeFormatVersion(path).catch(error => onError?.(error))
   const folderGuard = new DataFolderGuard(
     path,
     [dataPath(path, 'format.json'), dataPath(path, 'key')],
@@ -76,7 +76,7 @@ export async function openDataFolder(path: string, onError?: (error: unknown) =>
     path,
     ...(damage && { damage }),
     ...store.contents,
-    folderLostError: () => (folderGuard.isLost() ? folderLostError(path) : undefined),
+    folderLostError: () => (folderGuard.isFolderLost() ? folderLostError(path) : undefined),
     close: () => store.close().finally(() => folderGuard[Symbol.dispose]())
   }
 }

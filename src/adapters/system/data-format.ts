@@ -9,19 +9,19 @@ import { writeAtomically } from '../os/atomic-write.ts'
 import { packageVersion } from './version.ts'
 
 /** The current format number. Increment it when an earlier version would misread the folder: docs/reference/data-folder.md. */
-export const DATA_FORMAT = 5
+export const DATA_FORMAT_VERSION = 5
 
 /**
  * @returns whether the current number is stored. Releases up to 0.2.0 stored none.
  * @throws NodeError `conflictError` for a newer format; `disk` if the number cannot be read
  */
-export async function checkFormat(folder: string): Promise<boolean> {
+export async function checkFormatVersion(folder: string): Promise<boolean> {
   const text = await readFormat(folder)
   const format = Number(/"format"\s*:\s*(\d+)/.exec(text)?.[1] ?? 0)
-  if (format <= DATA_FORMAT) return format === DATA_FORMAT
+  if (format <= DATA_FORMAT_VERSION) return format === DATA_FORMAT_VERSION
   const message =
     `the data folder ${folder} was written by a newer p2pnode: it has format ${format}, and version ${packageVersion()} ` +
-    `supports formats up to ${DATA_FORMAT}; upgrade p2pnode, or choose another folder with --data`
+    `supports formats up to ${DATA_FORMAT_VERSION}; upgrade p2pnode, or choose another folder with --data`
   throw conflictError(message)
 }
 
@@ -30,17 +30,17 @@ export async function checkFormat(folder: string): Promise<boolean> {
  *
  * @param hasLedger - records that `private.db` exists, so that its later absence is detected as data loss
  */
-export function storeFormat(folder: string, hasLedger?: true): Promise<void> {
-  const text = `${JSON.stringify({ format: DATA_FORMAT, hasLedger })}\n`
+export function writeFormatVersion(folder: string, hasLedger?: true): Promise<void> {
+  const text = `${JSON.stringify({ format: DATA_FORMAT_VERSION, hasLedger })}\n`
   return writeAtomically(dataPath(folder, 'format.json'), text, { durable: true })
 }
 
 /**
- * Whether `format.json` records a privacy ledger. Unlike a `LossMarker`, this flag survives a backup of only the JSON files.
+ * Whether `format.json` records a privacy ledger. Unlike a `DataLossMarker`, this flag survives a backup of only the JSON files.
  *
  * @throws NodeError `disk`
  */
-export async function hadLedger(folder: string): Promise<boolean> {
+export async function hadPrivacyLedger(folder: string): Promise<boolean> {
   return (await readFormat(folder)).includes('"hasLedger"')
 }
 

@@ -13,7 +13,7 @@ import { access, constants, mkdir, stat, statfs } from '../os/user-fs.ts'
 /** Threshold for the low disk space warning, in bytes. */
 const LOW_SPACE_BYTES = 1024 * 1024 * 1024
 
-export function machineCheck(
+export function localDoctorChecks(
   folders: { data: string; downloads: string },
   checkMounted?: (path: string) => Promise<void>
 ): MachineCheck {

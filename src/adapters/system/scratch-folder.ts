@@ -28,7 +28,7 @@ export async function scratchFolder(parent: string = tmpdir()): Promise<ScratchF
     stdio: ['pipe', 'ignore', 'ignore'],
     windowsHide: true
   })
-  // If the helper cannot start, e.g. without a shell, `removeAbandonedScratch` cleans up after a crash.
+  // If the helper cannot start, e.g. without a shell, `removeAbandonedScratchFolders` cleans up after a crash.
   cleaner.on('error', () => undefined).unref()
   return {
     path,
@@ -38,7 +38,7 @@ export async function scratchFolder(parent: string = tmpdir()): Promise<ScratchF
 }
 
 /** Deletes this user's scratch folders whose process died together with its helper, as in a power cut. */
-export async function removeAbandonedScratch(parent: string = tmpdir()): Promise<void> {
+export async function removeAbandonedScratchFolders(parent: string = tmpdir()): Promise<void> {
   const ours = new RegExp(`^${prefix()}(\\d+)-\\w{6}$`)
   for (const name of await readdir(parent)) {
     const pid = ours.exec(name)?.[1]

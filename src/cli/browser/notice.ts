@@ -17,7 +17,7 @@ const STYLE =
   'body{font:1.1rem/1.5 system-ui;max-width:40rem;margin:4rem auto;padding:0 1rem;color-scheme:light dark}' +
   'p{white-space:pre-wrap;overflow-wrap:anywhere}button{font:inherit;padding:.5rem 1rem;margin-right:1rem}'
 
-export interface Notice {
+export interface BrowserNotice {
   title: string
   text: string
   /** Labels of buttons. */
@@ -29,9 +29,9 @@ export interface Notice {
  *
  * @returns the index of the choice; undefined without an answer
  */
-export async function showNotice(
+export async function showBrowserNotice(
   { proc, signal }: Pick<Context, 'proc' | 'signal'>,
-  { title, text, choices = [] }: Notice
+  { title, text, choices = [] }: BrowserNotice
 ): Promise<number | undefined> {
   const path = `/${crypto.randomUUID()}`
   const { promise, resolve } = Promise.withResolvers<number | undefined>()
@@ -70,7 +70,7 @@ export async function withFailureNotice(context: Context, work: () => Promise<nu
     return await work()
   } catch (error) {
     const text = withoutInvitations(errorReport(error).message)
-    if (!context.signal.aborted) await showNotice(context, { title: 'p2pnode could not start', text })
+    if (!context.signal.aborted) await showBrowserNotice(context, { title: 'p2pnode could not start', text })
     throw error
   }
 }

@@ -7,9 +7,9 @@ import { startArguments, startEnvVariables } from '../../daemon/core/start-argum
 import type { DaemonOptions } from '../../daemon.ts'
 import type { Context } from '../context.ts'
 import { logPath, spawnNode } from '../node-process.ts'
-import { readyText, type StartupInfo } from '../render/ready-text.ts'
 import { escapeForTerminal } from '../render/safe-text.ts'
-import { ifAvailable } from '../still-public.ts'
+import { type StartupInfo, startupBanner } from '../render/startup-banner.ts'
+import { undefinedIfUnavailable } from '../still-public.ts'
 import { printLanNotices } from './lan.ts'
 
 /** Starts a node in a process of its own, and waits until it is ready. */
@@ -23,7 +23,7 @@ export async function startInBackground(context: Context, options: DaemonOptions
   const withSaved = { ...options, ...(await SavedSettings.open(options)).options() }
   const warnings = await fetchStartupWarnings(context)
   out.result({ type: 'ready', ...ready, log: path, ...(warnings.length > 0 && { warnings }) }, () =>
-    readyText({ ready, shares, group, log: path }, withSaved, proc)
+    startupBanner({ ready, shares, group, log: path }, withSaved, proc)
   )
   for (const warning of warnings) out.warn(escapeForTerminal(warning))
   await printLanNotices(context, startedAt)
@@ -43,6 +43,6 @@ export async function fetchStartupInfo({ client, dataFolder }: Context): Promise
 export async function fetchStartupWarnings({ client }: Context): Promise<string[]> {
   const node = await client()
   const { warnings } = await node.request('GET /status')
-  const lan = await ifAvailable(node.request('GET /lan'))
+  const lan = await undefinedIfUnavailable(node.request('GET /lan'))
   return warnings.filter(warning => lan?.warnings.includes(warning) !== true)
 }

@@ -10,8 +10,8 @@ import type { BrowseSummary } from '../../node/api/listing-shapes.ts'
 import { subfolderRows } from '../../node/search/folder-rows.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
 import type { Context } from '../context.ts'
-import { offlineMemberText, usesKeptLists } from '../kept-lists.ts'
 import { t } from '../language/language.ts'
+import { offlineMemberText, usesMemberCatalogs } from '../member-catalogs.ts'
 import type { OutputStream } from '../process-context.ts'
 import { escapeForTerminal, jsonLine, shortenMiddle } from '../render/safe-text.ts'
 import { pad } from '../render/table.ts'
@@ -32,12 +32,12 @@ export async function browse(
   flags: { offline?: boolean } = {}
 ): Promise<typeof EXIT_CODES.done> {
   const { client, out, proc } = context
-  const { parseText } = await import('../../typed/parse-target.ts')
-  const { kind, text } = parseText(typed)
+  const { parseQueryOrTarget } = await import('../../typed/parse-target.ts')
+  const { kind, text } = parseQueryOrTarget(typed)
   const peer = kind === 'link' ? text : typed
   const query = {
     ...(proc.stdout.isTTY && !out.json && { collapseAbove: MAX_SHOWN_FILES }),
-    ...((await usesKeptLists(context, 'GET /browse/:peer', flags.offline)) && { offline: true })
+    ...((await usesMemberCatalogs(context, 'GET /browse/:peer', flags.offline)) && { offline: true })
   }
   const printer = (out.json ? jsonPrinter : rowPrinter)(proc.stdout)
   for await (const event of (await client()).events('GET /browse/:peer', { params: { peer }, query })) {

@@ -6,11 +6,11 @@ import type { ApiClient } from '../../client/client.ts'
 import { CliError } from '../../client/errors.ts'
 import { EXIT_CODES } from '../../client/exit-codes.ts'
 import { MAX_SOURCE_WAIT_MS } from '../../node/api/limits.ts'
-import type { ParsedPart } from '../../node/api/operations.ts'
+import type { ParsedOperationPart } from '../../node/api/operations.ts'
 import type { Context } from '../context.ts'
 import { parseDurationMs } from '../input/values.ts'
 import { t } from '../language/language.ts'
-import { type CommandNodeFlags, rendezvousOf, withNode } from '../own-node.ts'
+import { type CommandNodeFlags, rendezvousOptionsOf, withNode } from '../own-node.ts'
 import type { OutputStream } from '../process-context.ts'
 
 /** How long a sender may be silent before the user is notified, in ms. */
@@ -33,7 +33,7 @@ export async function cat(
   proc.outlivesOutput = true
   const noteSilence = (): NodeJS.Timeout =>
     setTimeout(() => out.note(t`waiting for the sender`), SENDER_IDLE_NOTICE_MS)
-  const dht = flags.isInternet ? rendezvousOf(context, flags) : {}
+  const dht = flags.isInternet ? rendezvousOptionsOf(context, flags) : {}
   let at = 0
   await withNode(context, flags, async ({ client: node }) => {
     let silence = noteSilence()
@@ -57,7 +57,7 @@ export async function cat(
 async function* bytesOf(
   node: ApiClient,
   target: string,
-  query: ParsedPart<'GET /content/:cid', 'query'>,
+  query: ParsedOperationPart<'GET /content/:cid', 'query'>,
   start: number
 ): AsyncGenerator<Uint8Array> {
   const isSecret = query.confirm === false

@@ -3,11 +3,16 @@
  */
 
 import type { Command } from 'commander'
-import { checkFormat } from '../../adapters/system/data-format.ts'
+import { checkFormatVersion } from '../../adapters/system/data-format.ts'
 import { nodeTooOldError } from '../../client/older-node.ts'
 import { type DaemonOptions, nicknameOf, settingsOf } from '../../daemon/core/options.ts'
 import type { SavedSettings } from '../../daemon/core/saved-settings.ts'
-import { hostPort, type NamedSetting, SETTING_ROWS, type SettingKey } from '../../daemon/core/settings.ts'
+import {
+  formatHostPort,
+  type NamedSetting,
+  SETTING_ROWS,
+  type SettingKey
+} from '../../daemon/core/settings.ts'
 import type { SettingValue, SettingView } from '../../node/api/api.ts'
 import type { ActionRunner, Context } from '../context.ts'
 import { defaultDataFolder, parsePathInput } from '../input/paths.ts'
@@ -29,7 +34,7 @@ const EFFECTS: Partial<Record<SettingKey, (options: DaemonOptions) => unknown>> 
   pledgeFor: ({ pledge }) => pledge && (pledge.forAll ? 'all' : ['lan', ...pledge.peers]),
   replicaTimes: ({ replicaTimes = {} }) => Object.entries(replicaTimes).map(pair => pair.join('=')),
   name: ({ name }) => nicknameOf(name),
-  api: ({ api }) => hostPort(api)
+  api: ({ api }) => formatHostPort(api)
 }
 
 export function addConfigCommand(program: Command, run: ActionRunner): void {
@@ -83,7 +88,7 @@ async function setOffline(
 
 async function openSaved(options: DaemonOptions): Promise<SavedSettings> {
   const { SavedSettings } = await import('../../daemon/core/saved-settings.ts')
-  await checkFormat(options.data)
+  await checkFormatVersion(options.data)
   return await SavedSettings.open(options)
 }
 

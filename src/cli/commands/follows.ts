@@ -8,7 +8,7 @@ import { formatBytes } from '../../base/format-bytes.ts'
 import { shellSafeName } from '../../base/shell-safe-name.ts'
 import type { Follow } from '../../node/api/api.ts'
 import { badInputError } from '../../node/api/errors.ts'
-import { MAX_LISTED_DIFFERENCES } from '../../node/api/limits.ts'
+import { MAX_LISTED_FOLLOW_DIFFERENCES } from '../../node/api/limits.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import type { ActionRunner, Context } from '../context.ts'
 import { parseOutputPath, parsePathInput } from '../input/paths.ts'
@@ -152,7 +152,7 @@ export function followDetails(follow: Follow): string[] {
   const { edited = [], waiting = [], unavailable = [], extra = [], kept = [] } = follow
   const capped = (lines: string[], unlisted = 0): string[] => {
     const more = lines.length + unlisted - MAX_SHOWN_PATHS
-    const isCapped = unlisted === 0 && lines.length >= MAX_LISTED_DIFFERENCES
+    const isCapped = unlisted === 0 && lines.length >= MAX_LISTED_FOLLOW_DIFFERENCES
     return more > 0
       ? [...lines.slice(0, MAX_SHOWN_PATHS), `and ${isCapped ? 'at least ' : ''}${more} more`]
       : lines

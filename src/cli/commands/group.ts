@@ -3,7 +3,7 @@
  */
 
 import type { Command } from 'commander'
-import { dhtName } from '../../base/rendezvous-nodes.ts'
+import { describeDht } from '../../base/rendezvous-nodes.ts'
 import { CliError } from '../../client/errors.ts'
 import type { Log } from '../../daemon/core/options.ts'
 import type { Group, GroupMember, Share } from '../../node/api/api.ts'
@@ -13,10 +13,10 @@ import { peerName } from '../../typed/peer-name.ts'
 import type { ActionRunner, Context } from '../context.ts'
 import { parsePathInput } from '../input/paths.ts'
 import { collectRepeatedFlag } from '../input/values.ts'
-import { commandFor, shellQuote } from '../invocation.ts'
+import { commandLineFor, shellQuote } from '../invocation.ts'
 import { t } from '../language/language.ts'
 import { runningNode } from '../node-process.ts'
-import { rendezvousOf } from '../own-node.ts'
+import { rendezvousOptionsOf } from '../own-node.ts'
 import { networkName } from '../render/network-name.ts'
 import { presenceText } from '../render/presence.ts'
 import { qrCode } from '../render/qr-code.ts'
@@ -128,7 +128,7 @@ async function create(
   const { force, internet } = flags
   if (!internet && flags.rendezvous !== undefined)
     throw new CliError('usage', '--rendezvous requires --internet', { field: 'rendezvous' })
-  const body = { name, force, ...(internet && { internet, ...rendezvousOf(context, flags) }) }
+  const body = { name, force, ...(internet && { internet, ...rendezvousOptionsOf(context, flags) }) }
   const node = await context.client()
   const group = await awaitNetworkChange(context, node.request('POST /group', { body }))
   context.out.result(
@@ -148,7 +148,7 @@ async function internet(context: Context, typed: string, flags: DhtFlags): Promi
   const { client, out } = context
   const on = parseYesNo('internet', typed || '?') === true
   const group = await (await client()).request('PUT /group/internet', {
-    body: { on, ...rendezvousOf(context, flags) }
+    body: { on, ...rendezvousOptionsOf(context, flags) }
   })
   out.result(group, () => `${internetText(group)}\n`)
   if (group.isFounder && on)
@@ -168,7 +168,7 @@ async function internet(context: Context, typed: string, flags: DhtFlags): Promi
 function internetText({ internet }: Group): string {
   if (internet === undefined)
     return t`the Internet option is off: members connect over a LAN or through a member with a public address`
-  const dht = escapeForTerminal(dhtName(internet.rendezvous))
+  const dht = escapeForTerminal(describeDht(internet.rendezvous))
   return internet.state === 'on'
     ? t`members find each other from anywhere through ${dht}, which sees IP addresses but no names or files`
     : t`the group uses ${dht}, but this node does not; to let this node use it: p2pnode group internet on`
@@ -187,7 +187,9 @@ async function invite({ client, out, proc }: Context, label: string): Promise<vo
   )
   out.note(t`ask them to run: p2pnode group join LINK`)
   if (invitation.rendezvous !== undefined)
-    out.note(t`the link works from anywhere, through ${escapeForTerminal(dhtName(invitation.rendezvous))}`)
+    out.note(
+      t`the link works from anywhere, through ${escapeForTerminal(describeDht(invitation.rendezvous))}`
+    )
   const word = escapeForTerminal(shellQuote(invitation.label, proc))
   if (invitation.isLocalOnly)
     out.warn(
@@ -202,7 +204,7 @@ async function join(context: Context, words: string[], { force }: SwitchFlags): 
   const { shares, values, rendezvous } = await node.request('POST /group/preview', { body: { link } })
   if (rendezvous !== undefined)
     out.note(
-      t`members find each other from anywhere through ${escapeForTerminal(dhtName(rendezvous))}, which sees IP addresses but no names or files`
+      t`members find each other from anywhere through ${escapeForTerminal(describeDht(rendezvous))}, which sees IP addresses but no names or files`
     )
   noteShares(context, shares)
   if (values.length > 0)
@@ -414,7 +416,7 @@ async function restore(context: Context, typed: string, flags: RestoreFlags): Pr
     t`followers keep files that are newer than the backup, but followers running version 0.3.0 or older move them to the trash`
   )
   out.note(t`stop the node on the old machine: two nodes must not use the same identity`)
-  if (node === undefined) out.note(t`start this node with: ${commandFor(proc, dataFolder, 'start')}`)
+  if (node === undefined) out.note(t`start this node with: ${commandLineFor(proc, dataFolder, 'start')}`)
   else await notePaused(context)
 }
 

@@ -5,7 +5,7 @@ import type { Command } from 'commander'
 import { CliError } from '../../client/errors.ts'
 import type { Lan } from '../../node/api/api.ts'
 import type { ActionRunner, Context } from '../context.ts'
-import { ifAvailable } from '../still-public.ts'
+import { undefinedIfUnavailable } from '../still-public.ts'
 
 export function addLanCommands(program: Command, run: ActionRunner): void {
   const lan = program.command('lan').description('manage which local networks this node trusts')
@@ -28,7 +28,8 @@ export function addLanCommands(program: Command, run: ActionRunner): void {
 
 /** Prints the networks trusted since `startedAt` and the node's LAN warnings, for commands that depend on the LAN. */
 export async function printLanNotices({ client, out }: Context, startedAt: number): Promise<void> {
-  const { networks = [], warnings = [] } = (await ifAvailable((await client()).request('GET /lan'))) ?? {}
+  const { networks = [], warnings = [] } =
+    (await undefinedIfUnavailable((await client()).request('GET /lan'))) ?? {}
   for (const { subnet, since = 0 } of networks)
     if (since >= startedAt)
       out.note(`the network ${subnet} is now trusted; to undo this: p2pnode lan forget ${subnet}`)

@@ -12,7 +12,7 @@ import type { ProcessContext } from '../process-context.ts'
 import { warnIfLanOnly } from '../reach-notes.ts'
 import { qrCode } from '../render/qr-code.ts'
 import { escapeForTerminal } from '../render/safe-text.ts'
-import { ifAvailable } from '../still-public.ts'
+import { undefinedIfUnavailable } from '../still-public.ts'
 import { resolveSharePath } from './shares.ts'
 
 /** The maximum number of paths listed when several files have the same name. */
@@ -38,7 +38,7 @@ async function link({ client, out, proc }: Context, typed: string) {
     out.warn(
       t`this link omits files that are currently unavailable, so downloading it with --update would delete them from an existing copy; followers keep them. See: p2pnode shares`
     )
-  const { blocks = [] } = (await ifAvailable(node.request('GET /blocks'))) ?? {}
+  const { blocks = [] } = (await undefinedIfUnavailable(node.request('GET /blocks'))) ?? {}
   if (blocks.some(block => block.target === view.cid))
     out.warn(
       `this content is blocked, so this node does not serve it; to unblock it: p2pnode unblock ${view.cid}`
@@ -52,8 +52,8 @@ async function link({ client, out, proc }: Context, typed: string) {
 
 /** Refuses a code, key or invitation without echoing it, unless a shared file or folder has that name. */
 async function refuseUnsharedSecret(node: ApiClient, target: string, proc: ProcessContext): Promise<void> {
-  const { parseText } = await import('../../typed/parse-target.ts')
-  if (!['code', 'encrypted', 'invitation', 'fragment'].includes(parseText(target).kind)) return
+  const { parseQueryOrTarget } = await import('../../typed/parse-target.ts')
+  if (!['code', 'encrypted', 'invitation', 'fragment'].includes(parseQueryOrTarget(target).kind)) return
   const localPath = await resolveSharePath(node, target, proc)
   const { shares } = await node.request('GET /shares')
   if (shares.some(({ path }) => localPath === path || localPath.startsWith(path + sep))) return

@@ -15,7 +15,7 @@ import { networkName } from '../render/network-name.ts'
 import { escapeForTerminal } from '../render/safe-text.ts'
 import { formatPairs, table } from '../render/table.ts'
 import { formatCount, formatDuration, ratesText } from '../render/units.ts'
-import { ifAvailable } from '../still-public.ts'
+import { undefinedIfUnavailable } from '../still-public.ts'
 import { findOlderNode, upgradeNode, warnOfOlderNode } from '../upgrade.ts'
 
 export function addNodeCommands(program: Command, run: ActionRunner): void {
@@ -138,7 +138,7 @@ async function doctor({ client, out }: Context) {
 async function restart(context: Context, flags: { upgrade?: boolean; yes?: boolean }) {
   const { client, out } = context
   const node = await client()
-  const served = await ifAvailable(node.request('GET /served'))
+  const served = await undefinedIfUnavailable(node.request('GET /served'))
   const needsNewProcess =
     flags.upgrade === true ||
     !(await node.supports('POST /restart')) ||

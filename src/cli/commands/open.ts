@@ -11,12 +11,12 @@ import { errorReport } from '../../client/errors.ts'
 import { EXIT_CODES } from '../../client/exit-codes.ts'
 import { startArguments, startEnvVariables } from '../../daemon/core/start-arguments.ts'
 import { dataPath } from '../../node/stored-state.ts'
-import { showNotice, withFailureNotice } from '../browser/notice.ts'
+import { showBrowserNotice, withFailureNotice } from '../browser/notice.ts'
 import { showInBrowser } from '../browser/opener.ts'
 import { SOCKET_TABLE, serveSameUserRedirect } from '../browser/same-user-redirect.ts'
 import type { ActionRunner, Context } from '../context.ts'
 import { daemonOptions } from '../input/start-options.ts'
-import { commandFor } from '../invocation.ts'
+import { commandLineFor } from '../invocation.ts'
 import { escapeMarkup } from '../markup.ts'
 import { runningNode, spawnNode } from '../node-process.ts'
 import type { ProcessContext } from '../process-context.ts'
@@ -80,7 +80,7 @@ async function startNode(context: Context, flags: OpenFlags): Promise<void> {
   const { out, dataFolder, proc, signal } = context
   out.note('starting a node in the background')
   const service = new LoginService(context)
-  const entry = await service.ownEntry()
+  const entry = await service.entryForDataFolder()
   const options = daemonOptions({}, dataFolder, proc)
   const args = entry?.args ?? startArguments(options)
   const variables = startEnvVariables(options)
@@ -92,13 +92,13 @@ async function startNode(context: Context, flags: OpenFlags): Promise<void> {
     )
   // Retries, because another process may be starting the node (a second double click, or login) or stopping it (Ctrl-C).
   for (let attempt = 1; (await runningNode(context)) === undefined; attempt++)
-    await spawnNode(context, args, { ...(await service.nodeVariables()), ...variables }).catch(error => {
+    await spawnNode(context, args, { ...(await service.nodeEnvVariables()), ...variables }).catch(error => {
       const isTaken = /another node.* uses the data folder/.test(errorReport(error).message)
       if (!isTaken || attempt === MAX_STARTS) throw error
       return delay(RETRY_MS, undefined, { signal })
     })
   out.note(
-    `the node runs until you stop it in the web interface, or with: ${commandFor(proc, dataFolder, 'stop')}`
+    `the node runs until you stop it in the web interface, or with: ${commandLineFor(proc, dataFolder, 'stop')}`
   )
 }
 
@@ -110,7 +110,7 @@ async function offerUpgrade(context: Context): Promise<void> {
     'after a restart, downloads resume, but files being sent need a new code',
     older.caveat
   ]
-  const choice = await showNotice(context, {
+  const choice = await showBrowserNotice(context, {
     title: 'Restart p2pnode?',
     text: sentences.flatMap(text => (text ? `${text[0]?.toUpperCase()}${text.slice(1)}.` : [])).join('\n\n'),
     choices: ['Restart now', 'Not now']

@@ -15,7 +15,7 @@ import { addCommandNodeOptions, type CommandNode, type CommandNodeFlags, withNod
 import { commandProgress } from '../render/progress.ts'
 import { escapeForTerminal } from '../render/safe-text.ts'
 import { formatPercent } from '../render/units.ts'
-import { showAddress } from './send.ts'
+import { printUrlWithQrCode } from './send.ts'
 
 /** Flags that apply only to transfer codes. They are accepted so that `send` and `receive` can be given the same flags. */
 const CODE_FLAGS = ['outside', 'rendezvous']
@@ -43,8 +43,8 @@ export function addReceiveCommand(program: Command, run: ActionRunner): void {
 }
 
 async function receive(context: Context, dir: string | undefined, flags: CommandNodeFlags) {
-  const { parseText } = await import('../../typed/parse-target.ts')
-  if (['code', 'link', 'encrypted', 'invitation'].includes(parseText(dir ?? '').kind))
+  const { parseQueryOrTarget } = await import('../../typed/parse-target.ts')
+  if (['code', 'link', 'encrypted', 'invitation'].includes(parseQueryOrTarget(dir ?? '').kind))
     throw new CliError(
       'usage',
       'the receive command takes a folder; to download files with a code or a link, use: p2pnode get',
@@ -114,7 +114,7 @@ async function showReady(
   shares: readonly Share[]
 ) {
   const isShared = shares.some(({ path, includeReceived }) => includeReceived && isInside(path, folder))
-  await showAddress(context, url)
+  await printUrlWithQrCode(context, url)
   if (isLoopback(new URL(url).hostname))
     context.out.warn(t`this node is not listening on a LAN address, so only this machine can open the page`)
   context.out.note(

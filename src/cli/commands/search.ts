@@ -17,16 +17,16 @@ import type { ActionRunner, Context } from '../context.ts'
 import { queryText } from '../input/argv.ts'
 import { parsePathInput } from '../input/paths.ts'
 import { parseDurationMs, parseInteger } from '../input/values.ts'
-import { usesKeptLists } from '../kept-lists.ts'
 import { t } from '../language/language.ts'
+import { usesMemberCatalogs } from '../member-catalogs.ts'
 import type { OutputStream } from '../process-context.ts'
-import { coverageLine } from '../render/coverage.ts'
+import { searchCoverageLine } from '../render/coverage.ts'
+import { DelayedStatusLine } from '../render/delayed-status-line.ts'
 import { floodSvg } from '../render/flood-svg.ts'
 import { escapeForTerminal } from '../render/safe-text.ts'
 import { pipedResultLines, terminalLines } from '../render/search-results.ts'
-import { stageNotes, stageTable } from '../render/stages.ts'
+import { searchStageNotes, searchStageTable } from '../render/search-stages.ts'
 import { formatCount, formatDuration } from '../render/units.ts'
-import { WaitingLine } from '../render/waiting-line.ts'
 
 export interface SearchFlags {
   more?: boolean
@@ -113,7 +113,7 @@ export function searchRequest(text: string, flags: SearchFlags): SearchQuery {
 async function search(context: Context, words: string[], flags: SearchFlags) {
   const { client, out, proc } = context
   const text = queryText(words)
-  const offline = await usesKeptLists(context, 'GET /search', flags.offline)
+  const offline = await usesMemberCatalogs(context, 'GET /search', flags.offline)
   const request = searchRequest(text, { ...flags, offline })
   const svg = flags.svg === undefined ? undefined : parsePathInput('--svg', flags.svg, proc)
   const events = (await client()).events('GET /search', {
@@ -126,8 +126,8 @@ async function search(context: Context, words: string[], flags: SearchFlags) {
     if (event.type === 'hit') for (const { peerId, nickname } of event.providers) found.set(peerId, nickname)
     if (event.type !== 'done') continue
     if (flags.explain === true && !out.json) {
-      const notes = stageNotes(event.stages)
-      proc.stdout.write(`\n${stageTable(event.stages)}${notes === '' ? '' : `\n${notes}`}`)
+      const notes = searchStageNotes(event.stages)
+      proc.stdout.write(`\n${searchStageTable(event.stages)}${notes === '' ? '' : `\n${notes}`}`)
     }
     if (!out.json) await explainEnd(context, request, event)
     if (svg !== undefined) {
@@ -171,7 +171,7 @@ async function explainEnd(context: Context, request: SearchQuery, done: SearchDo
       t`--ttl limits only the flood; announced files are found at any distance. To limit results by hops, add --strategy flood`
     )
   // A node of an earlier version reports no coverage.
-  if ('coverage' in done) out.note(coverageLine(similar ?? done, request))
+  if ('coverage' in done) out.note(searchCoverageLine(similar ?? done, request))
 }
 
 /** Runs a prefix search and lists its matches on stderr, so that scripts reading stdout still see no result. */
@@ -221,7 +221,7 @@ async function* printHits(
 ): AsyncGenerator<SearchEvent> {
   const hits = new Map<number, Hit>()
   let rows: ResultRow[] | undefined
-  using waiting = new WaitingLine(screen)
+  using waiting = new DelayedStatusLine(screen)
   const print = ({ folders = [], gaps = [], offlineMembers = [] }: Partial<SearchDone> = {}): void => {
     const results = { hits: [...hits.values()], folders }
     const offlinePeers = [

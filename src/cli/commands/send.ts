@@ -9,9 +9,9 @@ import { join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import type { Command } from 'commander'
 import { renameFile } from '../../adapters/os/rename.ts'
-import { removeAbandonedScratch, scratchFolder } from '../../adapters/system/scratch-folder.ts'
+import { removeAbandonedScratchFolders, scratchFolder } from '../../adapters/system/scratch-folder.ts'
 import { formatBytes } from '../../base/format-bytes.ts'
-import { dhtName } from '../../base/rendezvous-nodes.ts'
+import { describeDht } from '../../base/rendezvous-nodes.ts'
 import { CliError } from '../../client/errors.ts'
 import { EXIT_CODES } from '../../client/exit-codes.ts'
 import type { SendEvent, SendProgress } from '../../node/api/api.ts'
@@ -26,8 +26,8 @@ import {
   addCommandNodeOptions,
   type CommandNodeFlags,
   nodeForSend,
-  noteGroupOnlyReach,
-  rendezvousOf
+  noteIfLimitedToGroup,
+  rendezvousOptionsOf
 } from '../own-node.ts'
 import { bootstrapWarning } from '../reach-notes.ts'
 import { commandProgress, type DescribedItem, hashProgressText } from '../render/progress.ts'
@@ -86,7 +86,7 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
     throw new CliError('usage', 'sending to a group member cannot be combined with --outside', {
       field: 'outside'
     })
-  const internetOptions = internet && { internet, ...rendezvousOf(context, flags) }
+  const internetOptions = internet && { internet, ...rendezvousOptionsOf(context, flags) }
   await using node = await nodeForSend(context, internet ? { ...flags, outside: false } : flags)
   using progress = await commandProgress<DescribedItem>({ out, proc }, ({ text }) => text)
   const notes = new SendNotes(note => {
@@ -133,12 +133,12 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
           noteBootstrap(context, event.command, flags)
           if (event.isLocalOnly)
             out.note(t`this code works only on this network; to send to another network, add --internet`)
-          await noteGroupOnlyReach(context, node.client)
+          await noteIfLimitedToGroup(context, node.client)
         }
         continue
       }
       if (event.type === 'web') {
-        await showAddress(context, event.url)
+        await printUrlWithQrCode(context, event.url)
         continue
       }
       notes.report(event)
@@ -176,7 +176,7 @@ function noteBootstrap({ out, proc }: Context, command: string, { bootstrap }: S
 
 function noteDht({ out }: Context, nodes: readonly string[]): void {
   out.note(
-    t`this code works from anywhere: the receiver finds you through ${escapeForTerminal(dhtName(nodes))}, which sees IP addresses but no files`
+    t`this code works from anywhere: the receiver finds you through ${escapeForTerminal(describeDht(nodes))}, which sees IP addresses but no files`
   )
 }
 
@@ -194,7 +194,7 @@ function showSkippedAndRenamed(
   if (!out.json && lines.length > 0) proc.stderr.write(out.rewriteCommandHints(`${lines.join('\n')}\n`))
 }
 
-export async function showAddress({ out, proc }: Context, url: string): Promise<void> {
+export async function printUrlWithQrCode({ out, proc }: Context, url: string): Promise<void> {
   if (out.json) return
   proc.stdout.write(`${escapeForTerminal(url)}\n`)
   const code = proc.stdout.isTTY === true && !out.quiet ? await qrCode([url], proc.stdout) : undefined
@@ -298,7 +298,7 @@ class SendNotes {
 async function pipedFile({ out, proc, signal }: Context): Promise<{ path: string } & AsyncDisposable> {
   const { stdin } = proc
   if (stdin.isTTY === true) throw new CliError('usage', 'specify a file or folder to send', { field: 'path' })
-  await removeAbandonedScratch().catch((error: Error) => out.note(error.message))
+  await removeAbandonedScratchFolders().catch((error: Error) => out.note(error.message))
   const { path: folder, [Symbol.asyncDispose]: dispose } = await scratchFolder()
   try {
     const path = join(folder, 'piped')

@@ -8,10 +8,10 @@ import { startArguments } from '../../daemon/core/start-arguments.ts'
 import { withFailureNotice } from '../browser/notice.ts'
 import type { ActionRunner, Context } from '../context.ts'
 import { addStartOptions, daemonOptions, type StartFlags } from '../input/start-options.ts'
-import { commandFor } from '../invocation.ts'
+import { commandLineFor } from '../invocation.ts'
 import { runningNode } from '../node-process.ts'
-import { readyText } from '../render/ready-text.ts'
 import { escapeForTerminal } from '../render/safe-text.ts'
+import { startupBanner } from '../render/startup-banner.ts'
 import { formatPairs } from '../render/table.ts'
 import { warnOfSecrets } from '../secret-warning.ts'
 import { LoginService } from '../service/login-service.ts'
@@ -56,11 +56,11 @@ async function install(context: Context, flags: StartFlags): Promise<void> {
   const service = new LoginService(context)
   const { manager } = service
   const { running } = await manager.state()
-  const isOwn = running && (await service.ownEntry()) !== undefined
+  const isOwn = running && (await service.entryForDataFolder()) !== undefined
   const isLeftRunning = !isOwn && (await runningNode(context)) !== undefined
   if (running) await manager.stop()
   await service.installAndEnable(startArguments(options))
-  const undo = `to remove the service: ${commandFor(proc, dataFolder, 'service uninstall')}`
+  const undo = `to remove the service: ${commandLineFor(proc, dataFolder, 'service uninstall')}`
   if (!isLeftRunning)
     await service.start().catch(cause => {
       throw cause instanceof CliError
@@ -71,7 +71,7 @@ async function install(context: Context, flags: StartFlags): Promise<void> {
   out.result({ ...node.ready, unit: manager.location }, () =>
     isLeftRunning
       ? 'the service is installed; the running node is unchanged, and the service starts at your next login\n'
-      : readyText({ ...node, log: manager.logLocation(dataFolder) }, options, proc)
+      : startupBanner({ ...node, log: manager.logLocation(dataFolder) }, options, proc)
   )
   await warnOfSecrets(context, options.shares)
   for (const warning of await fetchStartupWarnings(context)) out.warn(escapeForTerminal(warning))

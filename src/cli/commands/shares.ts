@@ -20,25 +20,30 @@ import { PEER_ID } from '../../node/api/typed-values.ts'
 import {
   ALSO_PUBLIC_REMARK,
   DOWNLOADS_UNSHARED_REMARK,
-  MOVED_INTO_SHARE
+  MOVED_INTO_SHARE_MESSAGE
 } from '../../node/share/share-summary.ts'
 import { peerName, peersNamed } from '../../typed/peer-name.ts'
 import { changeAudience } from '../audience-change.ts'
 import type { ActionRunner, Context } from '../context.ts'
+import { printExcludedPathCount } from '../excluded-path-count.ts'
 import { confirmHomeShare, containsHomeFolder } from '../home-confirmation.ts'
 import { nextLine } from '../input/next-line.ts'
 import { parsePathInput } from '../input/paths.ts'
 import { collectRepeatedFlag } from '../input/values.ts'
 import { expandWildcards } from '../input/wildcards.ts'
 import { formatInteger, t } from '../language/language.ts'
-import { noteExcludedCount } from '../left-out-count.ts'
 import type { OutputStream, ProcessContext } from '../process-context.ts'
 import { hashProgressText } from '../render/progress.ts'
 import { escapeForTerminal } from '../render/safe-text.ts'
 import { table } from '../render/table.ts'
 import { formatCount } from '../render/units.ts'
 import { warnIfSecret } from '../secret-warning.ts'
-import { ifAvailable, warnIfWithdrawalPending, warnOfReplicas, warnStillShared } from '../still-public.ts'
+import {
+  undefinedIfUnavailable,
+  warnIfWithdrawalPending,
+  warnOfUnencryptedReplicas,
+  warnStillShared
+} from '../still-public.ts'
 import { printLanNotices } from './lan.ts'
 
 /** The polling interval during a scan, in ms. */
@@ -224,10 +229,10 @@ async function share(context: Context, paths: string[], flags: ShareFlags) {
     if (shared.some(({ state }) => state === 'scanning'))
       out.note(t`the files are being listed and hashed; see: p2pnode shares`)
     context.signal.throwIfAborted()
-    await noteExcludedCount(context, node, shared, flags.wait === true)
+    await printExcludedPathCount(context, node, shared, flags.wait === true)
     await warnOfMoved(context, node, shared)
     if (shared.length > 0 && to !== undefined && to !== 'all') {
-      const hasReplicas = await warnOfReplicas(context, node, shared)
+      const hasReplicas = await warnOfUnencryptedReplicas(context, node, shared)
       const audienceLabel =
         to === 'lan' ? t('peers on trusted LANs') : escapeForTerminal(peerNames(to, known).join(', '))
       if (!hasReplicas && !shared.some(({ remarks = [] }) => remarks.includes(ALSO_PUBLIC_REMARK)))
@@ -294,7 +299,7 @@ async function move(
 
 /** Warns if a new share looks like a moved one, because followers stay bound to the old share. */
 async function warnOfMoved({ out }: Context, node: ApiClient, added: readonly Share[]): Promise<void> {
-  const { shares = [] } = (await ifAvailable(node.request('GET /shares'))) ?? {}
+  const { shares = [] } = (await undefinedIfUnavailable(node.request('GET /shares'))) ?? {}
   for (const { id, path, state } of shares)
     if (state === 'paused' && added.some(each => each.id !== id && basename(each.path) === basename(path)))
       out.warn(
@@ -391,12 +396,12 @@ async function unshare(context: Context, targets: string[]) {
       out.warn(
         t`the config file still lists ${escapeForTerminal(share.path)}, so that path will be public again at the next start`
       )
-    const { shares = [] } = (await ifAvailable(node.request('GET /shares'))) ?? {}
+    const { shares = [] } = (await undefinedIfUnavailable(node.request('GET /shares'))) ?? {}
     for (const other of shares.filter(each => each.name === target || basename(each.path) === target))
       out.warn(
         t`${escapeForTerminal(other.path)} is also called ${escapeForTerminal(target)}, and is still shared; to stop sharing it: p2pnode unshare ${other.id}`
       )
-    await warnOfReplicas(context, node, [share])
+    await warnOfUnencryptedReplicas(context, node, [share])
   })
 }
 
@@ -485,7 +490,7 @@ function confirmedText({ published, deleted }: Confirmed): string {
  * node, or an account without permission.
  */
 async function alsoServed(node: ApiClient): Promise<Partial<Served>> {
-  const served = (await ifAvailable(node.request('GET /served'))) ?? {}
+  const served = (await undefinedIfUnavailable(node.request('GET /served'))) ?? {}
   return Object.fromEntries(Object.entries<unknown[]>(served).filter(([, list]) => list.length > 0))
 }
 
@@ -621,7 +626,7 @@ function shareTable(shares: readonly Share[], screen: OutputStream, known: Nickn
   for (const { id, name, errors, reshared, remarks = [] } of shares)
     if (
       !reshared &&
-      !remarks.includes(MOVED_INTO_SHARE) &&
+      !remarks.includes(MOVED_INTO_SHARE_MESSAGE) &&
       errors.some(({ path, reason }) => path === '' && reason === 'path-missing')
     )
       notes.push(

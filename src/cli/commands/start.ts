@@ -15,10 +15,10 @@ import { boundedLog } from '../bounded-log.ts'
 import type { ActionRunner, Context } from '../context.ts'
 import { parseHostAddress } from '../input/host-address.ts'
 import { addStartOptions, daemonOptions, type StartFlags } from '../input/start-options.ts'
-import { commandFor } from '../invocation.ts'
+import { commandLineFor } from '../invocation.ts'
 import { eventLine } from '../render/event-line.ts'
-import { newAddressJoinHint, readyText } from '../render/ready-text.ts'
 import { escapeForTerminal } from '../render/safe-text.ts'
+import { newAddressJoinHint, startupBanner } from '../render/startup-banner.ts'
 import { warnOfSecrets } from '../secret-warning.ts'
 import { LoginService } from '../service/login-service.ts'
 import { warnOfOlderNode } from '../upgrade.ts'
@@ -74,7 +74,7 @@ async function start(context: Context, flags: RunFlags) {
     if (errorReport(error).code !== 'conflict' || flags.logFile !== undefined) throw error
     await warnOfOlderNode(context)
     if (typed.length === 0 || (await readApiFile(dataFolder)) === undefined) throw error
-    const connect = commandFor(proc, dataFolder, `connect ${typed[0]}`)
+    const connect = commandLineFor(proc, dataFolder, `connect ${typed[0]}`)
     throw new CliError(
       'conflict',
       `${errorReport(error).message}; to connect the running node instead: ${connect}`
@@ -121,7 +121,7 @@ export async function runNode(
       : (await import('../config-reload.ts')).watchConfig(configFile, context, flags, daemon)
 
   out.result({ type: 'ready', ...daemon.ready }, () =>
-    readyText(
+    startupBanner(
       { ready: daemon.ready, shares: daemon.node.shares(), group: daemon.node.group.current() },
       { ...options, ...daemon.options },
       proc

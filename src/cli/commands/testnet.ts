@@ -11,7 +11,7 @@ import type { ProcessNode } from '../../testnet/process-node.ts'
 import { complete, line, ring, star } from '../../testnet/topology.ts'
 import type { ActionRunner, Context } from '../context.ts'
 import { parseInteger } from '../input/values.ts'
-import { commandFor } from '../invocation.ts'
+import { commandLineFor } from '../invocation.ts'
 import { table } from '../render/table.ts'
 
 const TOPOLOGIES = { ring, line, star, complete }
@@ -94,8 +94,8 @@ async function readyText({ proc }: Context, nodes: readonly ListedNode[]): Promi
   ])
   return `${rows}
 In another terminal:
-  ${commandFor(proc, first.data, 'share FILE')}
-  ${commandFor(proc, last.data, 'search WORD')}
+  ${commandLineFor(proc, first.data, 'share FILE')}
+  ${commandLineFor(proc, last.data, 'search WORD')}
   curl -H "authorization: Bearer ${token}" ${first.api}/api/v1/peers
 
 Each node has its own token, in api.json in its data folder.

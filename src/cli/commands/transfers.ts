@@ -24,11 +24,11 @@ import {
   addCommandNodeOptions,
   type CommandNode,
   type CommandNodeFlags,
-  rendezvousOf,
+  rendezvousOptionsOf,
   withNode
 } from '../own-node.ts'
 import { noteRelayedDownload } from '../reach-notes.ts'
-import { gapCauseText } from '../render/coverage.ts'
+import { coverageGapText } from '../render/coverage.ts'
 import { downloadTable, SHORT_ID_LENGTH, savedName } from '../render/download-table.ts'
 import { finishedDownloadNotes } from '../render/finished-download-notes.ts'
 import { commandProgress, pipedStateText, progressText } from '../render/progress.ts'
@@ -169,7 +169,7 @@ async function get(context: Context, words: string[], flags: GetFlags): Promise<
   }
   const body = {
     ...buildGetRequest(target, flags, context.proc),
-    ...(flags.isInternet && rendezvousOf(context, flags))
+    ...(flags.isInternet && rendezvousOptionsOf(context, flags))
   }
   // A code or restricted link is given to one person, who may not be running a node.
   if (isSent || RESTRICTED_LINK.test(target))
@@ -281,7 +281,7 @@ async function download(
       out.event(event)
       if (event.gaps !== undefined && running === undefined)
         out.warn(
-          t`the search was incomplete, so other files may have this name: ${event.gaps.map(gapCauseText).join('; ')}`
+          t`the search was incomplete, so other files may have this name: ${event.gaps.map(coverageGapText).join('; ')}`
         )
       if (event.type === 'progress') {
         if (event.waiting !== undefined && running?.waiting === undefined) {

@@ -9,7 +9,7 @@ import { EXIT_CODES } from '../../client/exit-codes.ts'
 import type { AggregateAnswer, AggregateOperation, NamedValue } from '../../node/api/api.ts'
 import { MAX_AGGREGATE_WAIT_MS } from '../../wire/limits.ts'
 import type { ActionRunner, Context } from '../context.ts'
-import { numbersIn } from '../input/number-file.ts'
+import { readNumberFile } from '../input/number-file.ts'
 import { parsePathInput } from '../input/paths.ts'
 import { collectRepeatedFlag, parseDurationMs } from '../input/values.ts'
 import { t } from '../language/language.ts'
@@ -92,7 +92,7 @@ async function add(
   const values =
     file === undefined
       ? given
-      : (await Promise.all(file.map(path => numbersIn(parsePathInput('--file', path, proc))))).flat()
+      : (await Promise.all(file.map(path => readNumberFile(parsePathInput('--file', path, proc))))).flat()
   const body = { values, ...(name === undefined ? {} : { name }) }
   const added = await (await client()).request('POST /values', { body })
   out.result(added, () => valueTable(added))

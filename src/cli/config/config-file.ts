@@ -11,7 +11,7 @@ import { parseYesNo } from '../../node/api/typed-values.ts'
 import { defaultDataFolder, defaultDownloadsFolder, parsePathInput } from '../input/paths.ts'
 import { envVariableOf } from '../input/start-options.ts'
 import type { ProcessContext, Setting } from '../process-context.ts'
-import { expandedValuesOf, pathsOf, type ValueContext } from './config-values.ts'
+import { type ConfigValueContext, expandedValuesOf, pathsOf } from './config-values.ts'
 import { canonicalName, HOST_PORT_SETTINGS, isForThisNode, joinHostPort } from './course-names.ts'
 import { type ConfigEntry, configError, type LineLabeler } from './entries.ts'
 import { iniEntries } from './ini-entries.ts'
@@ -80,7 +80,7 @@ function isYaml(path: string, text: string): boolean {
 
 function interpretEntry(
   entry: ConfigEntry,
-  valueContext: ValueContext,
+  valueContext: ConfigValueContext,
   labelLine: LineLabeler
 ): [name: string, values: string[]] {
   const { field } = valueContext

@@ -11,7 +11,7 @@ import { type ConfigEntry, type ConfigValue, configError } from './entries.ts'
 const VARIABLE = /\$\{(\w+)(?::-([^{}]*))?\}|\$env:(\w+)|\$([A-Z_][A-Z0-9_]*)\b|%([A-Z_][A-Z0-9_]*)%/g
 const NONE = /^(?:null|nil|none)$/i
 
-export interface ValueContext {
+export interface ConfigValueContext {
   /** The file, line and setting name, for error messages. */
   field: string
   env: ProcessContext['env']
@@ -19,7 +19,7 @@ export interface ValueContext {
   pathContext: PathContext
 }
 
-export function expandedValuesOf({ values }: ConfigEntry, context: ValueContext): string[] {
+export function expandedValuesOf({ values }: ConfigEntry, context: ConfigValueContext): string[] {
   return values.flatMap(value => {
     const text = isUnset(value) ? '' : expandVariables(value, context)
     return text === '' ? [] : text
@@ -30,7 +30,11 @@ export function expandedValuesOf({ values }: ConfigEntry, context: ValueContext)
  * Resolves an entry's values to absolute paths. An existing file with exactly the written name overrides any other
  * interpretation.
  */
-export function pathsOf({ values, isList }: ConfigEntry, context: ValueContext, maySplit: boolean): string[] {
+export function pathsOf(
+  { values, isList }: ConfigEntry,
+  context: ConfigValueContext,
+  maySplit: boolean
+): string[] {
   const { field, pathContext } = context
   const exists = (path: string): boolean =>
     path.trim() !== '' && existsSync(parsePathInput(field, path, pathContext))
@@ -56,7 +60,7 @@ function isUnset({ text, quote }: ConfigValue): boolean {
   return quote === undefined && NONE.test(text)
 }
 
-function expandVariables({ text, quote }: ConfigValue, { field, env }: ValueContext): string {
+function expandVariables({ text, quote }: ConfigValue, { field, env }: ConfigValueContext): string {
   if (quote === "'") return text
   return text.replace(VARIABLE, (all, braced, fallback, powerShell, bare, windows) => {
     const value = env[braced ?? powerShell ?? bare ?? windows] || fallback

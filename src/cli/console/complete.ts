@@ -18,7 +18,7 @@ export interface CompletionSources {
   /** The row numbers of the last search. */
   rows: readonly number[]
   /** Returns the names of the values that can be aggregated. Called only when a name is being completed. */
-  names(): Promise<readonly string[]>
+  valueNames(): Promise<readonly string[]>
 }
 
 /**
@@ -59,7 +59,7 @@ async function completeArgument(
     case 'row':
       return [sources.rows.map(String).filter(row => row.startsWith(rest)), rest]
     case 'names':
-      return [usableCandidates(await sources.names()).filter(name => name.startsWith(last)), last]
+      return [usableCandidates(await sources.valueNames()).filter(name => name.startsWith(last)), last]
     default:
       return [[], last]
   }

@@ -6,7 +6,7 @@ import { untilAborted } from '../../base/abort.ts'
 import { errorReport } from '../../client/errors.ts'
 import { EXIT_CODES } from '../../client/exit-codes.ts'
 import type { Status } from '../../node/api/api.ts'
-import { BUILT_IN_NAMES } from '../../node/values/values.ts'
+import { BUILT_IN_VALUE_NAMES } from '../../node/values/named-values.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import type { Context } from '../context.ts'
 import type { StartFlags } from '../input/start-options.ts'
@@ -171,9 +171,9 @@ function completionSources({ context, rows }: Session) {
   return {
     pathContext: context.proc,
     rows,
-    names: async () => {
+    valueNames: async () => {
       const { values } = await (await context.client()).request('GET /values')
-      return [...BUILT_IN_NAMES, ...values.map(({ name }) => name)]
+      return [...BUILT_IN_VALUE_NAMES, ...values.map(({ name }) => name)]
     }
   }
 }

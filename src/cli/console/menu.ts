@@ -2,7 +2,7 @@
  * The console's menu and line parser. A line starts with a menu number, a menu word in either language, a CLI command, or a
  * prefix of a menu word in the user's language.
  */
-import { parseText } from '../../typed/parse-target.ts'
+import { parseQueryOrTarget } from '../../typed/parse-target.ts'
 import type { Language } from '../language/language.ts'
 import { pad } from '../render/table.ts'
 
@@ -143,7 +143,7 @@ export function parseLine(line: string, language: Language, shell: readonly stri
 
 /** Recognises a code, link or invitation that was pasted without a command. */
 function parsePasted(line: string): ParsedLine | undefined {
-  const { kind } = parseText(line)
+  const { kind } = parseQueryOrTarget(line)
   if (kind === 'invitation') return { kind: 'shell', args: ['group', 'join', '--', line] }
   return ['code', 'link', 'encrypted'].includes(kind)
     ? { kind: 'command', command: 'get', rest: line }

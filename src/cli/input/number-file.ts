@@ -5,7 +5,7 @@
 import { readText } from '../../adapters/files/common/text-file.ts'
 import { parseDecimal } from '../../base/decimal.ts'
 import { CliError } from '../../client/errors.ts'
-import { MAX_VALUES_BYTES } from '../../node/api/limits.ts'
+import { MAX_VALUES_BODY_BYTES } from '../../node/api/limits.ts'
 
 type Form = [pattern: RegExp, reason: string]
 
@@ -33,8 +33,8 @@ const TRAILING_MINUS: Form = [
 ]
 
 /** @throws CliError that names the invalid line */
-export async function numbersIn(path: string): Promise<string[]> {
-  const text = await readText(path, MAX_VALUES_BYTES).catch(cause => {
+export async function readNumberFile(path: string): Promise<string[]> {
+  const text = await readText(path, MAX_VALUES_BODY_BYTES).catch(cause => {
     throw new CliError('bad-input', `${path} cannot be read: ${(cause as Error).message}`, {
       field: 'file',
       cause

@@ -73,7 +73,10 @@ export function commandPathsOf(command: CommandInfo, path = ''): Array<[place: s
 }
 
 /** Returns every command below `command` once, under its primary name. */
-export function commandsOf(command: CommandInfo, path = ''): Array<[place: string, word: CommandInfo]> {
+export function descendantCommandsOf(
+  command: CommandInfo,
+  path = ''
+): Array<[place: string, word: CommandInfo]> {
   return commandPathsOf(command, path)
     .slice(1)
     .filter(([inner, { names }]) => inner.endsWith(` ${names[0]}`))

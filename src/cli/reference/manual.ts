@@ -2,7 +2,7 @@
  * The manual page, p2pnode(1), in roff.
  */
 import { EXIT_CODES } from '../../client/exit-codes.ts'
-import { type CommandInfo, commandsOf, descriptionAsSentence, type Flag } from './command-tree.ts'
+import { type CommandInfo, descendantCommandsOf, descriptionAsSentence, type Flag } from './command-tree.ts'
 
 const MEANINGS: Readonly<Record<keyof typeof EXIT_CODES, string>> = {
   done: 'success',
@@ -24,7 +24,7 @@ export const EXIT_MEANINGS: ReadonlyArray<[code: number, meaning: string]> = Obj
 
 /** @param date - the date of this version, e.g. 2026-01-31 */
 export function manualPage(program: CommandInfo, version: string, date: string): string {
-  const commands = commandsOf(program).flatMap(([path, command]) => [
+  const commands = descendantCommandsOf(program).flatMap(([path, command]) => [
     `.SS ${bold(`p2pnode${path}`)} ${escapeRoff(command.usage)}`,
     aliases(command),
     escapeRoff(descriptionAsSentence(command)),

@@ -3,7 +3,7 @@
  */
 import { type NamedSetting, SETTING_ROWS } from '../../daemon/core/settings.ts'
 import { ENV_VARIABLES_HELP, envVariableOf, flagOf } from '../input/start-options.ts'
-import { type CommandInfo, commandsOf, descriptionAsSentence, type Flag } from './command-tree.ts'
+import { type CommandInfo, descendantCommandsOf, descriptionAsSentence, type Flag } from './command-tree.ts'
 import { EXIT_MEANINGS } from './manual.ts'
 
 const NOTICE =
@@ -51,7 +51,7 @@ function commandsPage(program: CommandInfo): string {
 /** Renders the section for a command and its subcommands. */
 function section(command: CommandInfo, described: Described): string[] {
   const [name = ''] = command.names
-  const inner = commandsOf(command, name).filter(([, { names }]) => names[0] !== 'help')
+  const inner = descendantCommandsOf(command, name).filter(([, { names }]) => names[0] !== 'help')
   const blocks = [[name, command] as const, ...inner].flatMap(([path, subcommand]) => [
     synopsis(path, subcommand),
     ...details(path, subcommand, described)

@@ -2,8 +2,8 @@
  * Describes a search's coverage, its gaps, and how the user can close them.
  */
 import type { Gap, GapReason, SearchEvent, SearchQuery } from '../../node/api/api.ts'
-import { offlineMemberText } from '../kept-lists.ts'
 import { formatInteger, t } from '../language/language.ts'
+import { offlineMemberText } from '../member-catalogs.ts'
 import { escapeForTerminal } from './safe-text.ts'
 import { formatCount } from './units.ts'
 
@@ -12,7 +12,7 @@ type SearchDone = Extract<SearchEvent, { type: 'done' }>
 const NAMED_PEERS = 3
 
 /** Summarises a search's coverage in one line. */
-export function coverageLine(done: SearchDone, request: SearchQuery): string {
+export function searchCoverageLine(done: SearchDone, request: SearchQuery): string {
   const unreached = new Set(
     done.gaps.flatMap(({ reason, peers }) =>
       reason === 'unreachable' ? peers.map(({ peerId }) => peerId) : []
@@ -39,7 +39,7 @@ function searchedText(done: SearchDone, request: SearchQuery): string {
       ? t`no known node shares any public files`
       : t`${escapeForTerminal(request.from)} shares no public files`
   }
-  const clauses = gaps.map(gap => `${gapCauseText(gap)}: ${remedyOf(gap.reason, done, request)}`)
+  const clauses = gaps.map(gap => `${coverageGapText(gap)}: ${remedyOf(gap.reason, done, request)}`)
   // A provider that has further matches counts as not searched, so the file counts would be misleading here.
   if (gaps.some(({ reason }) => reason === 'more')) return clauses.join('; ')
   const searched =
@@ -52,14 +52,14 @@ function searchedText(done: SearchDone, request: SearchQuery): string {
 }
 
 /** Explains why a saved search may be missing matches. */
-export function wantGapLine(gap: Gap): string {
+export function savedSearchGapLine(gap: Gap): string {
   if (gap.reason === 'more') return t`only the latest 1,000 matches are kept: add a word or a filter`
   if (gap.reason === 'busy') return t`still checking the files shared by ${namesOf(gap)}`
-  if (gap.reason !== 'withheld') return gapCauseText(gap)
+  if (gap.reason !== 'withheld') return coverageGapText(gap)
   return t`the files or tags shared by ${namesOf(gap)} are not cached on this node; to search them, add this search again with --network`
 }
 
-export function gapCauseText(gap: Gap): string {
+export function coverageGapText(gap: Gap): string {
   const names = namesOf(gap)
   const causes: Record<GapReason, string> = {
     more: t`there may be more matches`,

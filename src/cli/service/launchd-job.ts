@@ -4,7 +4,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { run } from '../../adapters/os/programs.ts'
 import { CliError } from '../../client/errors.ts'
-import { commandFor } from '../invocation.ts'
+import { commandLineFor } from '../invocation.ts'
 import type { ServiceContext, ServiceState } from './manager.ts'
 
 /** launchctl's exit codes when there is no such job (113), or no desktop session (112, 125). */
@@ -44,7 +44,7 @@ export class LaunchdJob {
   async load(plist: string): Promise<void> {
     await this.unload()
     if ((await this.#launchctl('bootstrap', this.#domain, plist)) !== undefined) return
-    const instead = commandFor(this.#context.proc, this.#context.dataFolder, 'start --background')
+    const instead = commandLineFor(this.#context.proc, this.#context.dataFolder, 'start --background')
     throw new CliError(
       'unexpected',
       `the service starts only when you log in to this Mac's desktop\nto run a node now: ${instead}`

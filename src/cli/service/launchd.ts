@@ -12,7 +12,7 @@ import { logPath } from '../node-process.ts'
 import { BUNDLE_IDS } from './app-bundle.ts'
 import { LaunchdJob, POLL_MS } from './launchd-job.ts'
 import { ignoreMissingFile, type ServiceContext, type ServiceManager } from './manager.ts'
-import { type EnvVariables, networkVariables } from './network-variables.ts'
+import { type EnvVariables, networkEnvVariables } from './network-variables.ts'
 import { plistDictionary, plistStrings, plistText } from './plist.ts'
 import { stableNodePath } from './stable-paths.ts'
 
@@ -38,7 +38,7 @@ export function launchd(context: ServiceContext): ServiceManager {
       const installed = (await read()) !== undefined
       return { installed, enabled: installed && !(await job.isDisabled()), ...(await job.state()) }
     },
-    variables: async () =>
+    envVariables: async () =>
       plistDictionary(
         (await readFile(location, 'utf8').catch(ignoreMissingFile)) ?? '',
         'EnvironmentVariables'
@@ -68,7 +68,7 @@ export async function startSessionAgent(
   await using temporary = await mkdtempDisposable(join(tmpdir(), 'p2pnode-agent-'))
   const plist = join(temporary.path, `${label}.plist`)
   // An application opened from Finder has none of the terminal's environment variables.
-  const variables = { ...(await launchd(context).variables()), ...networkVariables(context.proc) }
+  const variables = { ...(await launchd(context).envVariables()), ...networkEnvVariables(context.proc) }
   await writeAgent(plist, label, context, args, variables)
   if (!(await job.state()).running) await job.load(plist)
   while (!(await isReady()) && !(await job.state()).hasExited) await delay(POLL_MS, undefined, { signal })

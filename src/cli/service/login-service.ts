@@ -14,7 +14,7 @@ import { escapeForTerminal } from '../render/safe-text.ts'
 import { launchd } from './launchd.ts'
 import { dataFolderOf, type LoginEntry, type ServiceManager } from './manager.ts'
 import { removeMenuEntry, writeMenuEntry } from './menu-entry.ts'
-import { type EnvVariables, networkVariables } from './network-variables.ts'
+import { type EnvVariables, networkEnvVariables } from './network-variables.ts'
 import { windowsRunKeyManager } from './run-key.ts'
 import { checkStableProgramPath } from './stable-paths.ts'
 import { systemd } from './systemd.ts'
@@ -34,7 +34,7 @@ export class LoginService {
   }
 
   /** Returns the login entry if it belongs to this data folder. */
-  async ownEntry(): Promise<LoginEntry | undefined> {
+  async entryForDataFolder(): Promise<LoginEntry | undefined> {
     const entry = this.#context.proc.home === '' ? undefined : await this.manager.read()
     return entry !== undefined && dataFolderOf(entry) === this.#context.dataFolder ? entry : undefined
   }
@@ -43,9 +43,9 @@ export class LoginService {
    * Returns the environment variables for a node started without the service manager. The terminal's values override the stored
    * ones.
    */
-  async nodeVariables(): Promise<EnvVariables> {
-    const stored = (await this.ownEntry()) && (await this.manager.variables())
-    return { ...stored, ...networkVariables(this.#context.proc) }
+  async nodeEnvVariables(): Promise<EnvVariables> {
+    const stored = (await this.entryForDataFolder()) && (await this.manager.envVariables())
+    return { ...stored, ...networkEnvVariables(this.#context.proc) }
   }
 
   /**
@@ -56,7 +56,7 @@ export class LoginService {
    */
   async install(args: readonly string[], variables?: EnvVariables): Promise<void> {
     checkStableProgramPath()
-    await this.manager.write(args, variables ?? (await this.manager.variables()))
+    await this.manager.write(args, variables ?? (await this.manager.envVariables()))
     await writeMenuEntry(this.#context).catch((error: Error) =>
       this.#context.out.warn(
         `could not add p2pnode to the applications menu: ${escapeForTerminal(error.message)}`
@@ -65,7 +65,7 @@ export class LoginService {
   }
 
   async installAndEnable(args: readonly string[]): Promise<void> {
-    await this.install(args, networkVariables(this.#context.proc))
+    await this.install(args, networkEnvVariables(this.#context.proc))
     await this.manager.enable()
   }
 
@@ -89,7 +89,7 @@ export class LoginService {
 
   /** Points the entry to this program if the program that it references has moved or is older. */
   async repair(): Promise<void> {
-    const entry = await this.ownEntry()
+    const entry = await this.entryForDataFolder()
     if (entry === undefined) return
     const { program, node, args } = entry
     const isStale =
@@ -105,7 +105,7 @@ export class LoginService {
     const state = async (): Promise<LoginState> => {
       try {
         const { enabled } = await this.manager.state()
-        return { available: true, on: enabled && (await this.ownEntry()) !== undefined }
+        return { available: true, on: enabled && (await this.entryForDataFolder()) !== undefined }
       } catch (error) {
         if (error instanceof CliError && error.code === 'no-systemd') return { available: false, on: false }
         throw error

@@ -41,7 +41,7 @@ export interface ServiceManager {
   /** Reads the login entry. This only reads a file, so it is cheap enough to call on every start. */
   read(): Promise<LoginEntry | undefined>
   /** Returns the environment variables that `write` stored. */
-  variables(): Promise<EnvVariables>
+  envVariables(): Promise<EnvVariables>
   /** @throws CliError `no-systemd` */
   state(): Promise<ServiceState>
   /** Points the entry to this program. Does not start the node or enable a disabled entry. */

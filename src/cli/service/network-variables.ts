@@ -10,7 +10,7 @@ const PROXIES = ['HTTPS_PROXY', 'https_proxy', 'ALL_PROXY', 'all_proxy', 'NO_PRO
 const CERTIFICATES = ['NODE_EXTRA_CA_CERTS', 'SSL_CERT_FILE', 'SSL_CERT_DIR']
 
 /** Collects the variables. Paths are made absolute, because a service has a different working directory. */
-export function networkVariables(proc: Pick<ProcessContext, 'env' | 'cwd'>): EnvVariables {
+export function networkEnvVariables(proc: Pick<ProcessContext, 'env' | 'cwd'>): EnvVariables {
   const { env } = proc
   const variables: EnvVariables = {}
   for (const name of PROXIES) if (env[name]) variables[name] = env[name]

@@ -80,7 +80,7 @@ export function windowsRunKeyManager({ proc, dataFolder, signal }: ServiceContex
     logLocation: logPath,
     logHint: data => `see its log: ${logPath(data)}`,
     read,
-    variables: async () => (await read())?.variables ?? {},
+    envVariables: async () => (await read())?.variables ?? {},
     async state() {
       const installed = (await read()) !== undefined
       const enabled = installed && (await query(KEY)) !== undefined && !isDisabled(await query(APPROVAL_KEY))

@@ -8,10 +8,10 @@ import { HEAP_FLAG, MALLOC_ENV, run } from '../../adapters/os/programs.ts'
 import { CliError } from '../../client/errors.ts'
 import { EXIT_CODES } from '../../client/exit-codes.ts'
 import {
-  commandFor,
-  invocation,
+  commandLineFor,
   PROGRAM_PATH,
   portableLauncherPath,
+  programInvocation,
   shellPathFolders
 } from '../invocation.ts'
 import type { ProcessContext } from '../process-context.ts'
@@ -50,7 +50,7 @@ export function systemd(context: ServiceContext): ServiceManager {
         hasFailed: Result !== 'success'
       }
     },
-    variables: async () =>
+    envVariables: async () =>
       parseVariables((await readFile(variablesFile, 'utf8').catch(ignoreMissingFile)) ?? ''),
     async write(args, variables) {
       await mkdir(dirname(location), { recursive: true })
@@ -84,7 +84,7 @@ async function systemctl({ proc, dataFolder, signal }: ServiceContext, ...args: 
     if (code !== 'ENOENT' && !/Failed to connect to|not been booted with systemd/.test(reason))
       throw new CliError('unexpected', `systemctl ${args.join(' ')}: ${reason}`, { cause })
     const detail = code === 'ENOENT' ? 'systemctl is not installed' : reason
-    const instead = commandFor(proc, dataFolder, 'start --background')
+    const instead = commandLineFor(proc, dataFolder, 'start --background')
     const advice = `systemd user services are not available: ${detail}\nto run a node without a terminal: ${instead}`
     throw new CliError('no-systemd', advice, { cause })
   }
@@ -119,7 +119,7 @@ function parseVariables(text: string): EnvVariables {
  */
 export function unitText(proc: ProcessContext, args: readonly string[], node = process.execPath): string {
   const program =
-    portableLauncherPath() === undefined && invocation(proc) === 'p2pnode' ? 'p2pnode' : PROGRAM_PATH
+    portableLauncherPath() === undefined && programInvocation(proc) === 'p2pnode' ? 'p2pnode' : PROGRAM_PATH
   const path = [dirname(node), ...shellPathFolders(proc.env)].join(':')
   // Escapes `$`, which starts a variable in a command line.
   const command = [program, 'start', ...args].map(word => quoted(word).replaceAll('$', '$$$$'))

@@ -15,17 +15,17 @@ import { dataPath } from '../../node/stored-state.ts'
 import type { Service } from './feature.ts'
 import type { HostContext } from './node-context.ts'
 
-export interface AccessParts {
+export interface AccessControl {
   access: AccessPolicy
   watch: AccessEnforcer
   services: Service[]
 }
 
 /** @param network - its `host` is a function because the host needs the policy and is therefore built later */
-export function createAccess(
+export function createAccessControl(
   { options, clock, log, group }: HostContext,
   network: Pick<AccessPorts, 'runsP2pnode' | 'now'> & { host(): Host; warn(message: string): void }
-): AccessParts {
+): AccessControl {
   const { host, runsP2pnode, now } = network
   const networks = new LocalNetworks({
     connections: () => host().getConnections(),

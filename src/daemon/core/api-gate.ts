@@ -7,7 +7,7 @@ import { abortable } from '../../base/abort.ts'
 import type { GuestApi, NodeApi } from '../../node/api/api.ts'
 import { hasErrorCode, NodeError, stoppingError } from '../../node/api/errors.ts'
 import { type ApiMethod, buildApi, type MethodImplementation, methodOf } from '../../node/api/methods.ts'
-import type { GateRule } from '../../node/api/operations.ts'
+import type { ApiGateRule } from '../../node/api/operations.ts'
 import { GuestNode } from '../../node/guests/guest-node.ts'
 import { temporaryNodeError } from './temporary-node.ts'
 
@@ -58,7 +58,7 @@ export class ApiGate {
     return (...args) => this.#invoke(rule, () => call(args), signalIn(args))
   }
 
-  #invoke(rule: GateRule, call: () => unknown, signal: AbortSignal | undefined): unknown {
+  #invoke(rule: ApiGateRule, call: () => unknown, signal: AbortSignal | undefined): unknown {
     if (rule === 'read') return call()
     if (rule.startsWith('stream')) return this.#stream(rule, call, signal)
     if (rule.startsWith('wait')) return this.#whenRunning(rule, call, signal)
@@ -69,7 +69,7 @@ export class ApiGate {
 
   /** A stream starts its work when it is first read, so the gate is checked at that point. */
   async *#stream(
-    rule: GateRule,
+    rule: ApiGateRule,
     call: () => unknown,
     signal: AbortSignal | undefined
   ): AsyncGenerator<unknown> {
@@ -92,7 +92,11 @@ export class ApiGate {
     }
   }
 
-  async #whenRunning<T>(rule: GateRule, call: () => T, signal: AbortSignal | undefined): Promise<Awaited<T>> {
+  async #whenRunning<T>(
+    rule: ApiGateRule,
+    call: () => T,
+    signal: AbortSignal | undefined
+  ): Promise<Awaited<T>> {
     for (;;) {
       // Checked again after each wait, because a network switch may have been waiting for the same restart.
       this.#checkAllowed(rule)
@@ -107,7 +111,7 @@ export class ApiGate {
     }
   }
 
-  #checkAllowed(rule: GateRule): void {
+  #checkAllowed(rule: ApiGateRule): void {
     if (this.#state.isStopped()) throw this.#interruptionError()
     if (!rule.endsWith('reveals') || !this.#state.isChangingNetwork()) return
     const message = 'the node is switching networks; try again in a few seconds'

@@ -2,7 +2,7 @@
  * Wires the file index, the library that reads it, and the catalog that is synchronised with the neighbours.
  */
 
-import { KeptHeadsFile } from '../../adapters/files/common/roster-file.ts'
+import { MemberHeadsFile } from '../../adapters/files/common/roster-file.ts'
 import { isOnNetworkDisk, SeqFile } from '../../adapters/files/index.ts'
 import { GossipAnnounceTopic } from '../../adapters/libp2p/announce/announce-topic.ts'
 import { CatalogExchange } from '../../adapters/libp2p/announce/catalog-exchange.ts'
@@ -11,10 +11,10 @@ import { ipOf } from '../../adapters/libp2p/host/addresses.ts'
 import { limitHeapGrowth } from '../../adapters/os/heap.ts'
 import { SqliteEntryStore, SqliteFileIndex } from '../../adapters/sqlite/index.ts'
 import { reasonOf, type Warning } from '../../base/reasons.ts'
-import { AllEntries } from '../../catalog/index.ts'
+import { CombinedEntries } from '../../catalog/index.ts'
 import { CatalogSync, type CatalogSyncInit } from '../../node/announce/catalog-sync.ts'
-import { KeptLibrary } from '../../node/library/kept-library.ts'
 import { Library } from '../../node/library/library.ts'
+import { OfflineMemberLibrary } from '../../node/library/offline-member-library.ts'
 import { PublicLibrary } from '../../node/library/public-library.ts'
 import { AccessRequests } from '../../node/peers/access-requests.ts'
 import { authorOf } from '../../node/replicas/replica-name.ts'
@@ -25,25 +25,25 @@ import type { NodeContext } from './node-context.ts'
 const UNSAVED = 'the catalog cannot be saved, and is kept in memory'
 const PEERS_UNSAVED = 'the addresses of peers cannot be saved, and are kept in memory until the node stops'
 
-export interface CatalogParts extends Feature {
+export interface CatalogFeature extends Feature {
   index: SqliteFileIndex
   library: Library
   /** The cache of other providers' entries, without this node's own. */
   others: SqliteEntryStore
-  store: AllEntries
+  store: CombinedEntries
   sync: CatalogSync
   /**
    * The member catalogs (the stored file lists of group members); undefined outside a group. Its `store` also includes the entries
    * of offline members.
    */
-  kept: { library: KeptLibrary; store: AllEntries } | undefined
+  kept: { library: OfflineMemberLibrary; store: CombinedEntries } | undefined
 }
 
 export async function openCatalog(
   context: NodeContext,
   network: Network,
   browseRestricted: CatalogSyncInit['browseRestricted']
-): Promise<CatalogParts> {
+): Promise<CatalogFeature> {
   const { self, nickname, privateKey, dataPath, events, clock, log, closing } = context
   const { host, links, access, protocols } = network
   const isBlocked = (id: string): boolean => access.isBlocked(id)
@@ -80,7 +80,7 @@ export async function openCatalog(
     onProblem: onSaveError
   })
   closing.defer(async () => await others.close())
-  const store = new AllEntries({ self, own, others, isBlocked })
+  const store = new CombinedEntries({ self, own, others, isBlocked })
   const { members } = network
   const keptStore =
     members &&
@@ -91,7 +91,7 @@ export async function openCatalog(
   const exchange = new CatalogExchange({
     host,
     neighbours: network.neighbours,
-    hasLibrary: peer => links.infoOf(peer)?.hasLibrary === true,
+    servesLibraryProtocol: peer => links.infoOf(peer)?.hasLibrary === true,
     protocols
   })
   const catalog: CatalogSync = new CatalogSync({
@@ -108,13 +108,13 @@ export async function openCatalog(
     limits: cachedEntries === undefined ? {} : { maxEntries: cachedEntries },
     kept: keptStore && {
       store: keptStore,
-      heads: new KeptHeadsFile(dataPath('kept-heads.json'), context),
+      heads: new MemberHeadsFile(dataPath('kept-heads.json'), context),
       isMember: peer =>
         context.group?.isMember(peer) === true &&
         members?.records.recordOf(peer) !== undefined &&
         !isBlocked(peer) &&
         !context.group.state.hidden?.includes(peer),
-      onChange: provider => context.notify(on => on.onKeptListChanged?.(provider)),
+      onChange: provider => context.notify(on => on.onMemberCatalogChanged?.(provider)),
       limitHeapGrowth
     },
     lastSeq: temporary ? 0 : await seqFile.load(),
@@ -128,14 +128,14 @@ export async function openCatalog(
     onHints: (provider, entries) => context.notify(on => on.onUnsignedEntries?.(provider, entries)),
     listingState: () => own.listing(),
     taggedShares: () => own.taggedShares(),
-    isCheckingOldEntries: () => own.isUndecided(),
+    isCheckingOldEntries: () => own.hasUndecidedShares(),
     browseRestricted,
     onError: err => log.debug({ err }, 'catalog')
   })
   const kept =
     keptStore &&
     catalog.kept &&
-    new KeptLibrary({
+    new OfflineMemberLibrary({
       catalog: catalog.kept.catalog,
       store: keptStore,
       isOffline: peer => members?.isOffline(peer) === true,
@@ -158,7 +158,7 @@ export async function openCatalog(
     others,
     store,
     sync: catalog,
-    kept: kept && { library: kept, store: new AllEntries({ self, own, others, kept, isBlocked }) },
+    kept: kept && { library: kept, store: new CombinedEntries({ self, own, others, kept, isBlocked }) },
     api: {
       access: requests,
       entries: () => own.entries().filter(entry => authorOf(entry) === undefined)
@@ -169,10 +169,10 @@ export async function openCatalog(
         if (event.type === 'neighbour:left') catalog.onNeighbourLeft(event.peerId)
         if (event.type === 'group:changed') catalog.kept?.sweep()
       },
-      onMembershipChanged: change => change === 'removals' && catalog.onBlocksChanged([]),
+      onMembershipChanged: change => change === 'removals' && catalog.onBlocklistChanged([]),
       onAccessChanged(block) {
         if (block?.kind === 'cid') own.onBlocklistChanged()
-        if (block) catalog.onBlocksChanged(block.kind === 'peer' ? [block.target] : (block.peers ?? []))
+        if (block) catalog.onBlocklistChanged(block.kind === 'peer' ? [block.target] : (block.peers ?? []))
       }
     },
     services: { protocols: [exchange], work: [catalog] },

@@ -11,11 +11,11 @@ export interface ContentSource {
   /** Returns the hit for a query about content that is in no catalog. */
   respond?(text: string): WireHit | undefined
   /** Partially downloaded content, of which only some blocks exist locally. */
-  partial?: Pick<Downloads, 'find' | 'follow' | 'sourcesOf'>
+  partial?: Pick<Downloads, 'find' | 'pieceLogFor' | 'sourcesOf'>
 }
 
 export class ContentSources extends Set<ContentSource> {
-  all<Value>(select: (source: ContentSource) => Value | Value[] | undefined): Value[] {
+  collect<Value>(select: (source: ContentSource) => Value | Value[] | undefined): Value[] {
     return [...this].flatMap(source => select(source) ?? [])
   }
 }

@@ -8,17 +8,17 @@ import pino from 'pino'
 import type { Random } from '../../base/ports.ts'
 import type { Reason } from '../../base/reasons.ts'
 import { dataPath, type StateName } from '../../node/stored-state.ts'
-import { type CatalogParts, openCatalog } from './catalog.ts'
+import { type CatalogFeature, openCatalog } from './catalog.ts'
 import { ContentSources } from './content-sources.ts'
 import type { Feature } from './feature.ts'
 import { openIdentity } from './identity.ts'
-import { createMembers } from './members.ts'
+import { createMembersFeature } from './members.ts'
 import { createNetwork, type Network } from './network.ts'
 import type { LongLivedContext, NodeContext, RunContext } from './node-context.ts'
 import { type Log, nicknameOf } from './options.ts'
 import { createRestrictedSharesFeature, type RestrictedSharesFeature } from './restricted.ts'
 import { createSearch, type SearchFeature } from './search.ts'
-import { createTransfer, type TransferFeature } from './transfer.ts'
+import { createTransferFeature, type TransferFeature } from './transfer.ts'
 
 const systemRandom: Random = {
   next: () => Math.random(),
@@ -29,7 +29,7 @@ export interface Core {
   context: NodeContext
   contentSources: ContentSources
   network: Network
-  catalog: CatalogParts
+  catalog: CatalogFeature
   restricted: RestrictedSharesFeature
   search: SearchFeature
   transfer: TransferFeature
@@ -49,7 +49,7 @@ export async function createCore(longLived: LongLivedContext, run: RunContext): 
   // Search
   const search = createSearch(context, network, catalog, restricted, contentSources)
   // File transfer
-  const transfer = createTransfer({ context, network, catalog, search, contentSources })
+  const transfer = createTransferFeature({ context, network, catalog, search, contentSources })
   const jobs = [network, ...(network.members ? [network.members] : []), restricted, search, catalog, transfer]
   return { context, contentSources, network, catalog, restricted, search, transfer, jobs }
 }
@@ -96,7 +96,7 @@ async function openNetwork(
     warn,
     onCorrupt
   }
-  network.members = context.group && createMembers(context, network, context.group)
+  network.members = context.group && createMembersFeature(context, network, context.group)
   events.listen(event => run.notify(on => on.onEvent?.(event)), run.signal)
   network.access.onChange(block => run.notify(on => on.onAccessChanged?.(block)))
   context.group?.onChange(change => run.notify(on => on.onMembershipChanged?.(change)))

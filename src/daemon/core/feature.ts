@@ -41,7 +41,7 @@ interface FeatureHooks {
   /** Called when entries of another provider are received. */
   onEntriesReceived(provider: PeerKey, entries: readonly Entry[]): void
   /** Called when a stored member catalog changes. */
-  onKeptListChanged(provider: PeerKey): void
+  onMemberCatalogChanged(provider: PeerKey): void
   /** Called with unsigned entries of a provider whose catalog is not cached. */
   onUnsignedEntries(provider: PeerKey, entries: readonly Entry[]): void
   /** Called when a peer reports that it has restricted shares for this node. */

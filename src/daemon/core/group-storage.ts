@@ -12,7 +12,7 @@ import * as z from 'zod'
 import { GroupFile, type SavedGroup } from '../../adapters/files/common/group-file.ts'
 import { JsonFile, type StateFileOptions } from '../../adapters/files/common/state-files.ts'
 import { ensureFolderDurably, syncFolder } from '../../adapters/files/common/sync-folder.ts'
-import { DiskDownloadStore, JsonShareStore, JsonWantStore } from '../../adapters/files/index.ts'
+import { DiskDownloadStore, JsonSavedSearchStore, JsonShareStore } from '../../adapters/files/index.ts'
 import { JsonConfiguredShareStore } from '../../adapters/files/share/configured-share-store.ts'
 import { isGroupIdentity, setIdentityNetwork } from '../../adapters/libp2p/host/identity.ts'
 import { freeBytes } from '../../adapters/os/free-space.ts'
@@ -99,7 +99,7 @@ export class GroupStorage {
    * @param configured - the `shares` option
    * @throws NodeError `disk` if the folder belongs to a group whose file is missing or damaged
    */
-  async completeSwitch(
+  async completeGroupSwitch(
     data: DataFolder,
     configured: readonly string[],
     log: Log
@@ -184,7 +184,7 @@ export class GroupStorage {
   }
 
   async #forgetMatches(files: StateFileOptions): Promise<void> {
-    const wants = new JsonWantStore(this.#pathOf('wants.json'), files)
+    const wants = new JsonSavedSearchStore(this.#pathOf('wants.json'), files)
     const saved = await wants.load()
     if (saved.length > 0) await wants.save(saved.map(want => ({ ...want, matches: [] })))
   }

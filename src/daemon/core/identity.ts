@@ -19,14 +19,14 @@ export async function openIdentity(
   log: Log
 ): Promise<{ privateKey: PrivateKey; group: Membership | undefined }> {
   const folder = new GroupStorage(data.path)
-  const saved = await folder.completeSwitch(data, configuredShares, log)
+  const saved = await folder.completeGroupSwitch(data, configuredShares, log)
   const privateKey = await loadIdentity(dataPath(data.path, 'key'))
   if (saved === undefined) return { privateKey, group: undefined }
   const self = peerIdFromPrivateKey(privateKey).toString()
   const damaged = (error: Error): never => {
     throw folder.file.unusableError(`is damaged: ${error.message}`)
   }
-  const holder = (await groupStatements.holderOf(saved.ticket, saved.id).catch(damaged)) ?? self
+  const holder = (await groupStatements.ticketOwnerOf(saved.ticket, saved.id).catch(damaged)) ?? self
   if (holder !== self && saved.founder === undefined) throw folder.file.missingIdentityError()
   const open = async (): Promise<Membership> => {
     for (const address of saved.addresses) checkMemberAddress(address)

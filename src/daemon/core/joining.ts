@@ -23,7 +23,7 @@ const MAX_FILE_BYTES = 64 * 1024
 const statements = new GroupStatements(GROUP_SIGNER)
 
 /** Joins the group of the configured invitation. Does nothing for a member, unless its invitation was revoked. @throws NodeError */
-export async function joinAtStart(data: DataFolder, options: ParsedOptions, log: Log): Promise<void> {
+export async function joinGroupAtStartup(data: DataFolder, options: ParsedOptions, log: Log): Promise<void> {
   const { join, joinFile, mainData } = options
   const folder = new GroupStorage(data.path)
   // The invitation is a secret, so a member may have deleted the file.
@@ -47,7 +47,7 @@ export async function joinAtStart(data: DataFolder, options: ParsedOptions, log:
     ...earlier,
     id,
     name,
-    ticket: await statements.ticket(id, link, self),
+    ticket: await statements.issueTicket(id, link, self),
     addresses: link.addresses.filter(each => isMemberAddress(each) && !each.endsWith(self)),
     internet: stateAfterInvitation(link.rendezvous, earlier?.internet, group !== undefined)
   })

@@ -10,7 +10,7 @@ import {
   nicknameOf,
   optionsOf,
   type ParsedOptions,
-  type ProgramOptions,
+  type ProgrammaticOptions,
   settingsOf
 } from './options.ts'
 import { type NamedSetting, type Settings, settingsFrom } from './settings.ts'
@@ -18,7 +18,7 @@ import { type NamedSetting, type Settings, settingsFrom } from './settings.ts'
 /** The settings that the library accepts unchanged. An embedded node has no HTTP API, and logs to `log`. */
 type LibraryKey = Exclude<keyof Settings, `api${string}` | 'logLevel' | 'pledge' | 'downloads' | 'name'>
 
-export type NodeOptions = ProgramOptions & {
+export type NodeOptions = ProgrammaticOptions & {
   [Key in LibraryKey]?: Readonly<Settings[Key]> | string | undefined
 } & {
   /** The folder for downloads that specify no destination. */
@@ -43,7 +43,7 @@ export function parseOptions(options: NodeOptions): ParsedOptions {
   const settings = settingsFrom(row => parseSetting(row, given[row.key] ?? grouped[row.key]))
   const { api: _api, logLevel: _level, ...fromSettings } = optionsOf(settings)
   return {
-    ...(rest as ProgramOptions),
+    ...(rest as ProgrammaticOptions),
     ...fromSettings,
     name: name === undefined ? undefined : nicknameOf(name),
     data: absolute('data', options.data),

@@ -13,14 +13,14 @@ import { abortable } from '../../base/abort.ts'
 import { preferredAddresses } from '../../base/join-addresses.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import { type Problem, problemOf } from '../../base/reasons.ts'
-import { dhtName } from '../../base/rendezvous-nodes.ts'
+import { describeDht } from '../../base/rendezvous-nodes.ts'
 import type { NodeEvent } from '../../node/api/api.ts'
 import { formatPathList, RANDOM_PORTS_MESSAGE } from '../../node/api/errors.ts'
 import { deriveKey, groupTopic } from '../../node/group/internet-option.ts'
 import type { Membership, MembershipChange } from '../../node/group/membership.ts'
 import { Roster } from '../../node/group/roster.ts'
 import { RosterSync } from '../../node/group/roster-sync.ts'
-import type { InternetStatus } from '../../node/reach/reach-view.ts'
+import type { InternetStatus } from '../../node/reach/reachability-view.ts'
 import { KeyedTaskQueue } from '../../node/timing/keyed-task-queue.ts'
 import { timeLimit } from '../../node/timing/time-limit.ts'
 import {
@@ -73,11 +73,11 @@ export interface MembersFeature extends Feature {
  * Returns the group's DHT bootstrap nodes plus those of the `rendezvous` setting, in case the group's nodes have changed their
  * addresses.
  */
-export function dhtNodes(ofGroup: readonly string[], { rendezvous = [] }: ParsedOptions): string[] {
+export function dhtBootstrapNodes(ofGroup: readonly string[], { rendezvous = [] }: ParsedOptions): string[] {
   return [...new Set([...ofGroup, ...rendezvous])]
 }
 
-export function createMembers(
+export function createMembersFeature(
   context: NodeContext,
   network: Network,
   membership: Membership
@@ -152,7 +152,8 @@ export function createMembers(
   const syncDht = (): Promise<void> =>
     queue.run('all', async () => {
       const { internet } = membership.view()
-      const nodes = isRunning && internet?.state === 'on' ? dhtNodes(internet.rendezvous, options) : undefined
+      const nodes =
+        isRunning && internet?.state === 'on' ? dhtBootstrapNodes(internet.rendezvous, options) : undefined
       if (nodes?.join() === inUse?.nodes.join()) return
       using limit = timeLimit(clock, FLUSH_MS)
       if (isRunning && inUse) await abortable(sync.flush(), limit.signal).catch(err => onDebug(err, 'roster'))
@@ -196,7 +197,7 @@ export function createMembers(
       return [
         {
           reason: 'internet-consent',
-          message: `the founder of ${name} has turned on the Internet option: members find each other through ${dhtName(internet.rendezvous)}, whose nodes would learn your IP address; to allow this, run: p2pnode group internet on; to decline, run: p2pnode group internet off`
+          message: `the founder of ${name} has turned on the Internet option: members find each other through ${describeDht(internet.rendezvous)}, whose nodes would learn your IP address; to allow this, run: p2pnode group internet on; to decline, run: p2pnode group internet off`
         }
       ]
     const problem = inUse?.failure ?? inUse?.rendezvous?.problem
@@ -205,7 +206,7 @@ export function createMembers(
     if (internet?.rendezvous.length === 0 && inUse?.nodes.length && links.neighbours().length === 0)
       return [
         {
-          message: `the group uses the public DHT, but the rendezvous setting makes this node use ${dhtName(inUse.nodes)}; if no member is found there, remove that setting and restart`
+          message: `the group uses the public DHT, but the rendezvous setting makes this node use ${describeDht(inUse.nodes)}; if no member is found there, remove that setting and restart`
         }
       ]
     const names = (inUse?.rendezvous?.unreachableMembers() ?? []).map(

@@ -7,7 +7,7 @@ import type { Datastore } from 'interface-datastore'
 import { CATALOG_PROTOCOL } from '../../adapters/libp2p/announce/catalog-exchange.ts'
 import { FOLLOW_PROTOCOL } from '../../adapters/libp2p/follow/follow-streams.ts'
 import { GroupAdmission } from '../../adapters/libp2p/group/admission.ts'
-import { RemovalExchange } from '../../adapters/libp2p/group/removal-exchange.ts'
+import { MemberRemovalExchange } from '../../adapters/libp2p/group/member-removal-exchange.ts'
 import { parseAddress } from '../../adapters/libp2p/host/addresses.ts'
 import { ConnectionGuard } from '../../adapters/libp2p/host/connection-guard.ts'
 import { ConnectionMonitor } from '../../adapters/libp2p/host/connection-monitor.ts'
@@ -16,7 +16,7 @@ import { DialPolicy, trailingPeerId } from '../../adapters/libp2p/host/dial-poli
 import { createHost, type Host, listenAddresses } from '../../adapters/libp2p/host/host.ts'
 import { Libp2pHostView } from '../../adapters/libp2p/host/host-view.ts'
 import { LanDiscovery, mdnsServiceName } from '../../adapters/libp2p/host/lan-discovery.ts'
-import { OwnAddresses } from '../../adapters/libp2p/host/own-addresses.ts'
+import { OwnAddressMonitor } from '../../adapters/libp2p/host/own-address-monitor.ts'
 import { StaleConnectionPruner } from '../../adapters/libp2p/host/stale-connection-pruner.ts'
 import { TrafficMeter } from '../../adapters/libp2p/host/traffic-meter.ts'
 import { Protocols } from '../../adapters/libp2p/protocols.ts'
@@ -33,10 +33,10 @@ import type { PeerKey } from '../../base/ports.ts'
 import type { AccessPolicy } from '../../node/peers/access.ts'
 import { MAX_NEIGHBOURS } from '../../node/peers/link-rules.ts'
 import { ConnectionSupervisor } from '../../node/peers/supervisor.ts'
-import type { ReachStatus } from '../../node/reach/reach-view.ts'
+import type { ReachabilityStatus } from '../../node/reach/reachability-view.ts'
 import { DEFAULT_RELAY_BYTES, MAX_PUBLIC_NEIGHBOURS } from '../../reach/limits.ts'
-import type { SearchStrike } from '../../search/index.ts'
-import { createAccess } from './access.ts'
+import type { SearchStrikeReason } from '../../search/index.ts'
+import { createAccessControl } from './access.ts'
 import type { Feature } from './feature.ts'
 import { defaultListenAddresses, listenWarnings, startHost } from './listening.ts'
 import type { MembersFeature } from './members.ts'
@@ -47,7 +47,7 @@ export interface Network extends Feature {
   members?: MembersFeature | undefined
   /** Maps each libp2p host that was created for an Internet code to the code's sender, which is reachable only through that host. */
   routes: Map<Pick<Host, 'dialProtocol'>, PeerKey>
-  reach: { status(): ReachStatus }
+  reach: { status(): ReachabilityStatus }
   host: Host
   /** Dials peers over the best available route. */
   dialer: PeerDialer
@@ -62,7 +62,7 @@ export interface Network extends Feature {
   view: Libp2pHostView
   supervisor: ConnectionSupervisor
   /** Records a protocol violation. Three strikes ban the peer for ten minutes. */
-  strike(peer: PeerKey, reason: SearchStrike): void
+  strike(peer: PeerKey, reason: SearchStrikeReason): void
   /** Ends every exchange with peers and refuses new ones. Connections stay open for the goodbye message. */
   stopExchanges(): Promise<unknown>
   /** Returns the current neighbours or, after `stopExchanges`, the neighbours at the time of that call. */
@@ -77,7 +77,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
   const traffic = new TrafficMeter()
   // An injected clock also replaces the monotonic clock.
   const now = (): number => options.clock?.now() ?? performance.now()
-  const accessParts = createAccess(context, {
+  const accessParts = createAccessControl(context, {
     host: () => host,
     runsP2pnode: peer => contacts.runsP2pnode(peer),
     now,
@@ -171,7 +171,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     bootstrap: options.bootstrap ?? [],
     onDebug: (err, label) => log.debug({ err }, label)
   })
-  const ownAddresses = new OwnAddresses({
+  const ownAddresses = new OwnAddressMonitor({
     host,
     onAddressAdded: () => {
       supervisor.resetBackoffs()
@@ -255,7 +255,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     services: {
       protocols: [
         group,
-        group && admission && new RemovalExchange({ host, protocols, membership: group, admission }),
+        group && admission && new MemberRemovalExchange({ host, protocols, membership: group, admission }),
         ...accessParts.services,
         contacts,
         guard,

@@ -32,7 +32,7 @@ export class NodeLifecycle<Parts extends { features: readonly Feature[] }> {
   }
 
   /** The components of the most recently started run. */
-  get parts(): Parts {
+  get components(): Parts {
     if (this.#parts === undefined) throw new Error('the node has not started')
     return this.#parts
   }

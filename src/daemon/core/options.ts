@@ -18,7 +18,7 @@ import type { SettingKey, Settings } from './settings.ts'
 export type Log = Pick<pino.Logger, 'debug' | 'info' | 'warn' | 'error'>
 
 /** The settings that appear unchanged in a node's options, i.e. all except those that the options rename or group. */
-export type PlainSettings = Omit<
+export type PassThroughSettings = Omit<
   Settings,
   'share' | 'pledge' | 'pledgeFor' | 'api' | `api${string}` | `${string}Rate` | 'logLevel'
 >
@@ -33,7 +33,7 @@ export interface GroupedOptions {
 }
 
 /** Options that are not settings and can only be set programmatically. */
-export interface ProgramOptions {
+export interface ProgrammaticOptions {
   /** The folder for the identity and databases; created if needed. Only one node can use it at a time. */
   data: string
   /** The user's real data folder, if `data` is temporary. Like `data`, it is never included in a send. */
@@ -57,7 +57,10 @@ export interface ProgramOptions {
 }
 
 /** Parsed options, as the features of a node read them. */
-export interface ParsedOptions extends ProgramOptions, Partial<PlainSettings>, Partial<GroupedOptions> {
+export interface ParsedOptions
+  extends ProgrammaticOptions,
+    Partial<PassThroughSettings>,
+    Partial<GroupedOptions> {
   downloads: string
   /** Whether this is a temporary node that exists for a single Internet code. */
   isInternetSender?: boolean
@@ -75,7 +78,7 @@ export interface RunningNode extends AsyncDisposable {
   stop(): Promise<void>
 }
 
-export interface DaemonOptions extends ProgramOptions, PlainSettings, GroupedOptions {
+export interface DaemonOptions extends ProgrammaticOptions, PassThroughSettings, GroupedOptions {
   downloads: string
   api: {
     host: string
@@ -132,7 +135,9 @@ export function secondNodeListenAddresses(
 const DEFAULT_API = { host: '127.0.0.1', port: 4800 }
 
 /** @throws NodeError `bad-input` if a setting requires another that is missing */
-export function optionsOf(settings: Settings): Omit<DaemonOptions, 'data' | 'downloads'> & PlainSettings {
+export function optionsOf(
+  settings: Settings
+): Omit<DaemonOptions, 'data' | 'downloads'> & PassThroughSettings {
   const { share, pledge, pledgeFor, api, apiCert: cert, apiKey: key, apiOrigin: origin, ...rest } = settings
   const { uploadRate: upload, peerUploadRate: peerUpload, downloadRate: download, ...plain } = rest
   if (pledge === undefined && pledgeFor.length > 0) throw missingSettingError('pledge-for', 'pledge')

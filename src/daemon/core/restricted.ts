@@ -7,7 +7,7 @@ import { RestrictedStreams } from '../../adapters/libp2p/restricted/restricted-s
 import { SqliteRestrictedCidStore } from '../../adapters/sqlite/restricted-cid-store.ts'
 import { RestrictedCids } from '../../node/restricted/restricted-cids.ts'
 import { RestrictedListings } from '../../node/restricted/restricted-listings.ts'
-import type { CatalogParts } from './catalog.ts'
+import type { CatalogFeature } from './catalog.ts'
 import type { Feature } from './feature.ts'
 import type { Network } from './network.ts'
 import type { NodeContext } from './node-context.ts'
@@ -21,13 +21,13 @@ export interface RestrictedSharesFeature extends Feature {
 export function createRestrictedSharesFeature(
   context: NodeContext,
   { host, protocols, access }: Network,
-  catalog: CatalogParts
+  catalog: CatalogFeature
 ): RestrictedSharesFeature {
   const { dataPath, log } = context
   const streams = new RestrictedStreams({
     host,
     protocols,
-    onNotice: peer => context.notify(on => on.onRestrictedNotice?.(peer))
+    onRestrictedNotice: peer => context.notify(on => on.onRestrictedNotice?.(peer))
   })
   const cids = new RestrictedCids({
     store: new SqliteRestrictedCidStore(dataPath('restricted.db'), context.onCorrupt),

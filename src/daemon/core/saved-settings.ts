@@ -33,7 +33,7 @@ function settingsFileIn(data: string, options: StateFileOptions): JsonFile<z.inf
 }
 
 /** Returns the saved name of a stopped node, first saving `fallback` if no name is saved. */
-export async function savedNameIn(data: string, fallback?: string): Promise<string | undefined> {
+export async function loadOrSaveNodeName(data: string, fallback?: string): Promise<string | undefined> {
   let isDamaged = false
   const file = settingsFileIn(data, {
     onCorrupt: () => {
@@ -146,7 +146,7 @@ export class SavedSettings {
     try {
       for (const row of ROWS) if (row.name in this.#texts) parseSetting(row, this.#texts[row.name] ?? '')
     } catch (error) {
-      this.#file.setAside(error)
+      this.#file.quarantine(error)
     }
     if (this.#warnings.length === 0) return
     this.#texts = AFTER_DAMAGE

@@ -2,8 +2,8 @@
  * Wires search: the stages, the word index, and the DHT provider records.
  */
 
-import { JsonRowStore } from '../../adapters/files/index.ts'
-import { receiptSigner } from '../../adapters/libp2p/announce/statement-seal.ts'
+import { JsonSearchRowStore } from '../../adapters/files/index.ts'
+import { receiptSigner } from '../../adapters/libp2p/announce/statement-signer.ts'
 import { LibraryStreams } from '../../adapters/libp2p/search/library-streams.ts'
 import { FileClient } from '../../adapters/libp2p/transfer/file-client.ts'
 import { DhtRecords, locateInDht } from '../../adapters/libp2p/word-index/dht-records.ts'
@@ -15,7 +15,7 @@ import { ListedRows } from '../../node/search/listed-rows.ts'
 import { Searches } from '../../node/search/searches.ts'
 import { ProviderRecords } from '../../node/word-index/provider-records.ts'
 import { WordIndex } from '../../node/word-index/word-index.ts'
-import type { CatalogParts } from './catalog.ts'
+import type { CatalogFeature } from './catalog.ts'
 import type { ContentSources } from './content-sources.ts'
 import type { Feature } from './feature.ts'
 import type { Network } from './network.ts'
@@ -39,7 +39,7 @@ export interface SearchFeature extends Feature {
 export function createSearch(
   context: NodeContext,
   network: Network,
-  { store, sync: catalog, library: own, kept }: CatalogParts,
+  { store, sync: catalog, library: own, kept }: CatalogFeature,
   { listings: restricted }: RestrictedSharesFeature,
   contentSources: ContentSources
 ): SearchFeature {
@@ -135,7 +135,7 @@ export function createSearch(
     isBlocked: id => network.access.isBlocked(id),
     responseBudget,
     restricted,
-    sent: text => contentSources.all(source => source.respond?.(text))[0],
+    sent: text => contentSources.collect(source => source.respond?.(text))[0],
     clock,
     random,
     emit: event => events.emit(event),
@@ -148,7 +148,7 @@ export function createSearch(
     new ProviderRecords({
       routing: dht,
       sharedCids: () =>
-        contentSources.all(source => source.openRoots?.()).filter(cid => !network.access.isBlocked(cid)),
+        contentSources.collect(source => source.openRoots?.()).filter(cid => !network.access.isBlocked(cid)),
       // With dialling disabled, no records are published, but those left by an earlier run are still withdrawn.
       isNeeded: () => dial && index.needsProviderRecords,
       clock,
@@ -164,7 +164,7 @@ export function createSearch(
     restricted,
     routing: dial ? dht : undefined
   })
-  const rowStore = new JsonRowStore(context.dataPath('last-search.json'), context)
+  const rowStore = new JsonSearchRowStore(context.dataPath('last-search.json'), context)
   const rows = new ListedRows(rowStore, err =>
     log.warn({ err }, 'the results of the last search could not be saved')
   )

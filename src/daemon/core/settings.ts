@@ -185,7 +185,7 @@ export const SETTINGS = {
     help: 'where the HTTP API listens',
     defaultText: '127.0.0.1:4800, or a free port near it',
     parse: parseHostPort,
-    format: hostPort,
+    format: formatHostPort,
     default: undefined
   },
   apiCert: { ...PATH, argument: '<file>', help: 'TLS certificate of the API (PEM)' },
@@ -263,7 +263,7 @@ export function settingsFrom(read: (row: NamedSetting) => unknown): Settings {
 }
 
 /** Formats a host and port as `--api` accepts them. */
-export function hostPort({ host, port }: { host: string; port: number }): string {
+export function formatHostPort({ host, port }: { host: string; port: number }): string {
   return `${host.includes(':') ? `[${host}]` : host}:${port}`
 }
 

@@ -4,9 +4,9 @@ import { hungDiskErrors } from '../../adapters/os/disks.ts'
 import { folderOf } from '../../base/hit-folders.ts'
 import { problemOf } from '../../base/reasons.ts'
 import type { TransferRates } from '../../node/api/api.ts'
-import { DownloadLimit } from '../../node/download/sources/download-limit.ts'
-import { BlockDigests } from '../../node/holdings/block-digests.ts'
-import { Holdings } from '../../node/holdings/holdings.ts'
+import { DownloadRateLimiter } from '../../node/download/sources/download-rate-limiter.ts'
+import { BlockDigests } from '../../node/local-content/block-digests.ts'
+import { LocalContentRegistry } from '../../node/local-content/local-content-registry.ts'
 import { knownSources } from '../../node/upload/known-sources.ts'
 import { Uploads } from '../../node/upload/uploads.ts'
 import type { ContentSource } from './content-sources.ts'
@@ -16,16 +16,16 @@ import type { Feature } from './feature.ts'
 const NO_LIMITS: TransferRates = { upload: null, peerUpload: null, download: null }
 
 export interface TransferFeature extends Feature {
-  holdings: Holdings
+  holdings: LocalContentRegistry
   reader: DiskReader
   hashPool: HashPool
   uploads: Uploads
   rates: TransferRates
-  limit: DownloadLimit
+  limit: DownloadRateLimiter
   setRates(rates: Partial<TransferRates>): void
 }
 
-export function createTransfer({
+export function createTransferFeature({
   context,
   network,
   catalog,
@@ -47,9 +47,9 @@ export function createTransfer({
     file => digests.forFile(file),
     digest => index.locate(digest)
   )
-  const holdings = new Holdings(self, reader, library, () => server.recheckAccess())
+  const holdings = new LocalContentRegistry(self, reader, library, () => server.recheckAccess())
   const rates = { ...NO_LIMITS, ...options.rates }
-  const limit = new DownloadLimit(rates.download, clock)
+  const limit = new DownloadRateLimiter(rates.download, clock)
   const uploads = new Uploads({
     clock,
     bytesPerSecond: rates.upload ?? undefined,
@@ -62,10 +62,10 @@ export function createTransfer({
     },
     onBegan: upload => events.emit({ type: 'upload:began', ...upload })
   })
-  const partial = (): ContentSource['partial'] => contentSources.all(source => source.partial)[0]
+  const partial = (): ContentSource['partial'] => contentSources.collect(source => source.partial)[0]
   const downloads: NonNullable<ContentSource['partial']> = {
     find: async (root, requester) => await partial()?.find(root, requester),
-    follow: (root, follower) => partial()?.follow(root, follower),
+    pieceLogFor: (root, follower) => partial()?.pieceLogFor(root, follower),
     sourcesOf: root => partial()?.sourcesOf(root) ?? []
   }
   const server: FileServer = new FileServer({

@@ -5,16 +5,16 @@ import * as z from 'zod'
 import { JsonFile } from '../../adapters/files/common/state-files.ts'
 import type { FollowsApi } from '../../node/api/api.ts'
 import { arrivalSchema } from '../../node/api/arrival-shapes.ts'
-import { Arrivals } from '../../node/arrivals.ts'
+import { ArrivalLog } from '../../node/arrival-log.ts'
 import type { Feature } from '../core/feature.ts'
 import type { NodeContext } from '../core/node-context.ts'
 
-export function createArrivals(
+export function createArrivalLogFeature(
   { clock, events, log, dataPath }: NodeContext,
   follows: Pick<FollowsApi, 'list'>
-): Feature & { arrivals: Arrivals } {
+): Feature & { arrivals: ArrivalLog } {
   const onError = (err: unknown): void => log.debug({ err }, 'arrivals')
-  const arrivals = new Arrivals({
+  const arrivals = new ArrivalLog({
     store: new JsonFile(
       dataPath('arrivals.json'),
       { schema: z.array(arrivalSchema), empty: [] },

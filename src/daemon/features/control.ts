@@ -1,8 +1,8 @@
-import { machineCheck } from '../../adapters/system/machine-check.ts'
+import { localDoctorChecks } from '../../adapters/system/machine-check.ts'
 import { packageVersion } from '../../adapters/system/version.ts'
 import type { ActiveSends } from '../../node/active-sends.ts'
 import type { GuestApi, NodeApi, ReplicasApi } from '../../node/api/api.ts'
-import { apiOf } from '../../node/api/methods.ts'
+import { pickApiMethods } from '../../node/api/methods.ts'
 import type { SettingsApi, SettingView } from '../../node/api/setting-shapes.ts'
 import { GuestNode } from '../../node/guests/guest-node.ts'
 import type { GuestPorts } from '../../node/guests/guest-ports.ts'
@@ -12,7 +12,7 @@ import type { Feature } from '../core/feature.ts'
 import type { FeatureBase } from './downloads.ts'
 
 /** @param features - all other features, whose statistics and warnings the summary reports */
-export function createSummary(
+export function createNodeSummaryFeature(
   { context, network, catalog, search, transfer, targets, disks }: FeatureBase,
   features: readonly Feature[]
 ): Feature {
@@ -28,7 +28,7 @@ export function createSummary(
       host: network.view,
       catalog: catalog.sync,
       rates: transfer.rates,
-      machine: machineCheck({ data, downloads: options.downloads }, path => disks.checkMounted(path)),
+      machine: localDoctorChecks({ data, downloads: options.downloads }, path => disks.checkMounted(path)),
       reporters: features,
       shares: () => node().shares(),
       group: () => groups?.current() ?? null
@@ -40,10 +40,13 @@ export function createSummary(
     await Promise.all([catalog.sync.leave(keep), search.index.leave()])
     context.requestStop()
   }
-  return { api: { ...apiOf(summary), events: options => events.follow(options), leave }, services: {} }
+  return {
+    api: { ...pickApiMethods(summary), events: options => events.follow(options), leave },
+    services: {}
+  }
 }
 
-export function createSettings({ context, transfer }: FeatureBase): Feature {
+export function createSettingsFeature({ context, transfer }: FeatureBase): Feature {
   const { settings: saved, options, log, node, signal } = context
   const settings: SettingsApi = {
     list: () => saved.list(options),
@@ -62,7 +65,10 @@ export function createSettings({ context, transfer }: FeatureBase): Feature {
   return { api: { settings }, services: {}, warnings: () => saved.warnings() }
 }
 
-export function createGuests(base: FeatureBase, more: Pick<GuestPorts, 'wants' | 'guestItems'>): Feature {
+export function createGuestAccessFeature(
+  base: FeatureBase,
+  more: Pick<GuestPorts, 'wants' | 'guestItems'>
+): Feature {
   const { self, node, options } = base.context
   const ports = {
     ...base,

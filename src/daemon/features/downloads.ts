@@ -3,15 +3,15 @@
  */
 
 import { join } from 'node:path'
-import { addedFolders, DiskDownloadStore, mimeType } from '../../adapters/files/index.ts'
+import { DiskDownloadStore, diskIncomingFolders, mimeType } from '../../adapters/files/index.ts'
 import type { PeerKey } from '../../base/ports.ts'
-import { apiOf } from '../../node/api/methods.ts'
+import { pickApiMethods } from '../../node/api/methods.ts'
 import type { OfflineMember } from '../../node/api/search-shapes.ts'
 import { Downloads } from '../../node/download/downloads.ts'
 import { DownloadBatch } from '../../node/download-batch.ts'
-import { FetchRequests } from '../../node/fetch-requests.ts'
+import { GetRequestHandler } from '../../node/get-request-handler.ts'
 import { FolderInspector } from '../../node/listings/folder-inspector.ts'
-import { keptContentAt } from '../../node/listings/kept-content.ts'
+import { memberCatalogContentAt } from '../../node/listings/member-catalog-content.ts'
 import { Lookups } from '../../node/lookups.ts'
 import { PeerRequests } from '../../node/peer-requests.ts'
 import { Previews } from '../../node/previews.ts'
@@ -27,7 +27,7 @@ import { createThumbnails } from './thumbnails.ts'
 
 export interface DownloadFeature extends Feature {
   downloads: Downloads
-  fetching: FetchRequests
+  fetching: GetRequestHandler
   targets: Targets
 }
 
@@ -69,7 +69,8 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
     nicknameOf: peer => targets.nickname(peer),
     remotePaths: {
       resolve: (remotePath, signal) => targets.resolveRemotePath(remotePath, signal),
-      keptFolder: async remotePath => (await keptContentAt(catalog.kept?.library, remotePath))?.folder,
+      keptFolder: async remotePath =>
+        (await memberCatalogContentAt(catalog.kept?.library, remotePath))?.folder,
       async *filesAt({ peer, path, pinned = path }, signal) {
         const depth = path.split('/').length
         for await (const entry of peerFolders.entries(peer, pinned, { signal, offline: pinned === path }))
@@ -88,7 +89,7 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
     downloads,
     peers: { clock, client, finder, limit, isBlocked, onError },
     folder: dataPath('previews'),
-    remove: addedFolders(disks).remove,
+    remove: diskIncomingFolders(disks).remove,
     mimeOf: mimeType,
     onError
   })
@@ -115,15 +116,17 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
       own: holdings,
       peerOf,
       // A node without neighbours cannot know which members are offline.
-      keptListContent: async remotePath =>
-        network.neighbours().length > 0 ? await keptContentAt(catalog.kept?.library, remotePath) : undefined,
+      memberCatalogContent: async remotePath =>
+        network.neighbours().length > 0
+          ? await memberCatalogContentAt(catalog.kept?.library, remotePath)
+          : undefined,
       uniqueName: (...share) => peerFolders.uniqueName(...share),
       resolveFolder: (...folder) => listings.resolve(...folder)
     },
     search.rows
   )
   const offlineMember = (peer: PeerKey): OfflineMember => {
-    const [lastSeenAt, list] = [network.members?.lastSeenAt(peer), catalog.kept?.library.stateOf(peer)]
+    const [lastSeenAt, list] = [network.members?.lastSeenAt(peer), catalog.kept?.library.catalogStateOf(peer)]
     return {
       peerId: peer,
       nickname: targets.nickname(peer) ?? '',
@@ -136,7 +139,7 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
   const thumbnails = createThumbnails(core, { listings, downloaded, peerFolders })
   const requestPorts = { targets, peerFolders, onUserWaits: () => transfer.hashPool.throttle() }
   const folders = { data: context.dataFolder, downloadsFolder: options.downloads }
-  const fetching = new FetchRequests({
+  const fetching = new GetRequestHandler({
     ...requestPorts,
     ...folders,
     self,
@@ -162,9 +165,9 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
     places,
     clock,
     isConnected: peer => search.library.isConnected(peer),
-    onFound: cids => downloads.checkForMissingFiles(cids),
+    onCidsFound: cids => downloads.checkForMissingFiles(cids),
     findCopies: downloaded.matchingEntries,
-    ownPath: (cid, { publicOnly }) =>
+    sharedPathOf: (cid, { publicOnly }) =>
       catalog.library.entriesWithCid(publicOnly ? 'account' : 'owner', cid)[0]?.path,
     offlineMembers: () =>
       (network.members?.devices() ?? []).flatMap(({ peer, isOnline }) =>
@@ -178,8 +181,8 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
     fetching,
     targets,
     api: {
-      ...apiOf(downloads, 'list', 'get', 'served'),
-      ...apiOf(fetching),
+      ...pickApiMethods(downloads, 'list', 'get', 'served'),
+      ...pickApiMethods(fetching),
       getBatch(items, options) {
         const node = {
           rows: search.rows,
@@ -189,9 +192,9 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
         return new DownloadBatch(node, batchPorts(core), options).queue(items)
       },
       watchDownload: (id, { timeoutMs }, { signal }) => downloads.watch(id, signal, timeoutMs),
-      ...apiOf(targets),
-      ...apiOf(lookups),
-      ...apiOf(new PeerRequests({ ...network, host: view, catalog: catalog.sync, targets, peerOf })),
+      ...pickApiMethods(targets),
+      ...pickApiMethods(lookups),
+      ...pickApiMethods(new PeerRequests({ ...network, host: view, catalog: catalog.sync, targets, peerOf })),
       ...listed.api,
       ...thumbnails.api
     },

@@ -2,23 +2,27 @@
  * Wires both sides of following: publishing versions of this node's folders, and following the folders of other nodes.
  */
 
-import { HistoryFile, JsonFollowStore, RecoveryFile } from '../../adapters/files/common/follow-files.ts'
+import {
+  JsonFollowStore,
+  ShareRecoveryFile,
+  VersionHistoryFile
+} from '../../adapters/files/common/follow-files.ts'
 import { SeqFile } from '../../adapters/files/index.ts'
 import { EnvelopeSigner, FOLDER_VERSION_ENVELOPE } from '../../adapters/libp2p/announce/envelope.ts'
 import { FollowStreams } from '../../adapters/libp2p/follow/follow-streams.ts'
 import type { Block, NodeEvent } from '../../node/api/api.ts'
+import { FolderVersionServer } from '../../node/follow/folder-version-server.ts'
 import { Follows } from '../../node/follow/follows.ts'
 import { LoopDetector } from '../../node/follow/loop-detector.ts'
-import { OwnHistory } from '../../node/follow/own-history.ts'
-import { OwnVersions } from '../../node/follow/own-versions.ts'
-import { Recoveries } from '../../node/follow/recoveries.ts'
+import { ShareHistoryLog } from '../../node/follow/share-history-log.ts'
+import { ShareRecoveries } from '../../node/follow/share-recoveries.ts'
 import { ChangeSignal } from '../../node/timing/change-signal.ts'
 import type { Feature } from '../core/feature.ts'
 import type { FeatureBase } from './downloads.ts'
 
 export function createFollows(
   base: FeatureBase
-): Feature & { follows: Follows; recoveries: Recoveries; links: FollowStreams } {
+): Feature & { follows: Follows; recoveries: ShareRecoveries; links: FollowStreams } {
   const { context, network, shares, downloads, targets } = base
   const { finder } = base.search
   const { self, options, privateKey, dataPath, events, clock, random, log } = context
@@ -26,19 +30,19 @@ export function createFollows(
   const seal = new EnvelopeSigner(privateKey, FOLDER_VERSION_ENVELOPE)
   const peerChanges = new ChangeSignal()
   const neighbours = (): string[] => network.links.neighbours().map(({ peer }) => peer)
-  const versions: OwnVersions = new OwnVersions({
+  const versions: FolderVersionServer = new FolderVersionServer({
     self,
     shares: shares.folders,
     seal,
     seqStore: new SeqFile(dataPath('version-seq.json'), context),
-    history: new OwnHistory({
+    history: new ShareHistoryLog({
       random,
-      store: new HistoryFile(context.dataFolder, context),
+      store: new VersionHistoryFile(context.dataFolder, context),
       pathOf: id => shares.historyKey(id),
       isShared: id => shares.hasId(id)
     }),
     forwardableVersion: request => follows.forwardableVersion(request),
-    onRequested: folder => loops.onRequested(folder, folder.root),
+    onRequested: folder => loops.onFolderRequested(folder, folder.root),
     withholdsVersions: share => recoveries.delaysVersions(share),
     awaitsGroupFolderRejoin: share => recoveries.forgottenShares.has(share),
     safeName: base.files.safeName,
@@ -51,11 +55,11 @@ export function createFollows(
     onRequest: (request, requester, signal) => {
       if (request.trace && 'share' in request.folder) return loops.respond(request.folder, requester)
       if (request.author === requester) return follows.respondToAuthor(request, signal)
-      recoveries.onRequested(request, requester)
+      recoveries.onVersionRequested(request, requester)
       return versions.respond(request, requester, signal)
     }
   })
-  const recoveries: Recoveries = new Recoveries({
+  const recoveries: ShareRecoveries = new ShareRecoveries({
     clock,
     self,
     shares,
@@ -66,7 +70,7 @@ export function createFollows(
     neighbours,
     files: base.files,
     destinations: base.destinations,
-    store: new RecoveryFile(dataPath('recoveries.json'), context),
+    store: new ShareRecoveryFile(dataPath('recoveries.json'), context),
     onError: err => log.debug({ err }, 'recovery')
   })
   const loops: LoopDetector = new LoopDetector({
@@ -99,7 +103,7 @@ export function createFollows(
     network: context.group?.view().id,
     neighbours,
     nicknameOf: peer => targets.nickname(peer),
-    exclusionOf: peer =>
+    exclusionReasonOf: peer =>
       network.access.isBlocked(peer) ? 'blocked' : context.group?.isRemoved(peer) ? 'removed' : undefined,
     peerChanges,
     clock,
@@ -119,8 +123,8 @@ export function createFollows(
   }
   const onEvent = (event: NodeEvent): void => {
     const { type } = event
-    if (type === 'share:updated') recoveries.onShare(event.share)
-    if (type === 'share:removed') recoveries.onShare(event)
+    if (type === 'share:updated') recoveries.onShareChanged(event.share)
+    if (type === 'share:removed') recoveries.onShareChanged(event)
     if (type.startsWith('share:')) versions.changes.notify()
     if (type === 'peer:connected' || type === 'neighbour:joined') peerChanges.notify()
   }

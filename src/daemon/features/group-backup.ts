@@ -16,7 +16,11 @@ import {
   readBackup,
   writeBackup
 } from '../../adapters/files/common/backup-file.ts'
-import { HistoryFile, JsonFollowStore, NO_HISTORY } from '../../adapters/files/common/follow-files.ts'
+import {
+  EMPTY_VERSION_HISTORY,
+  JsonFollowStore,
+  VersionHistoryFile
+} from '../../adapters/files/common/follow-files.ts'
 import type { SavedGroup } from '../../adapters/files/common/group-file.ts'
 import { GroupFolderFile } from '../../adapters/files/common/group-folder-file.ts'
 import { ensureFolderDurably } from '../../adapters/files/common/sync-folder.ts'
@@ -24,17 +28,17 @@ import {
   BlocklistFile,
   isOnNetworkDisk,
   JsonReplicaStore,
+  JsonSavedSearchStore,
   JsonShareStore,
-  JsonWantStore,
   PutKeyFiles,
   Scanner,
   SeqFile
 } from '../../adapters/files/index.ts'
 import { GROUP_SIGNER } from '../../adapters/libp2p/group/group-signer.ts'
-import { hasZone } from '../../adapters/libp2p/host/addresses.ts'
+import { hasIpv6Zone } from '../../adapters/libp2p/host/addresses.ts'
 import { isGroupIdentity, loadIdentity } from '../../adapters/libp2p/host/identity.ts'
 import { writeAtomically } from '../../adapters/os/atomic-write.ts'
-import { type SqliteLedgerStore, SqlitePublishedStore } from '../../adapters/sqlite/index.ts'
+import { type SqlitePrivacyLedgerStore, SqlitePublishedPathStore } from '../../adapters/sqlite/index.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import { badInputError, conflictError, formatPathList, NodeError } from '../../node/api/errors.ts'
 import type { GroupBackup, RestoredGroup, RestoreOptions } from '../../node/api/group-shapes.ts'
@@ -47,13 +51,13 @@ import { subfolderOf } from '../../node/group-folders/folder-directory.ts'
 import type { SavedGroupFolder } from '../../node/group-folders/folder-ports.ts'
 import { privatePathsOfShare, withPrivatePaths } from '../../node/share/privacy/legacy-records.ts'
 import { futureRealPath } from '../../node/share/share-lookup.ts'
-import type { PublishedStore, SavedShare } from '../../node/share/share-ports.ts'
+import type { PublishedPathStore, SavedShare } from '../../node/share/share-ports.ts'
 import { isInside, realPathsOverlap } from '../../node/share/share-refusals.ts'
 import { dataPath, type StateName } from '../../node/stored-state.ts'
 import { GroupStorage } from '../core/group-storage.ts'
 import type { Log } from '../core/options.ts'
-import { savedNameIn } from '../core/saved-settings.ts'
-import { ledgerStoreIn } from './ledger-store.ts'
+import { loadOrSaveNodeName } from '../core/saved-settings.ts'
+import { createPrivacyLedgerStore } from './privacy-ledger-store.ts'
 
 /**
  * The maximum number of members whose addresses are backed up. A restored node must dial members, because they know only its
@@ -93,7 +97,7 @@ export class GroupBackups {
     group: Membership,
     peers: PeerStore,
     replace: boolean,
-    live?: { published: PublishedStore; ledgerStore: SqliteLedgerStore; name?: string | undefined }
+    live?: { published: PublishedPathStore; ledgerStore: SqlitePrivacyLedgerStore; name?: string | undefined }
   ): Promise<GroupBackup> {
     const { id } = group.state
     const savedShares = await this.#shareStore().load()
@@ -121,7 +125,7 @@ export class GroupBackups {
         each => each.isJoined && each.group === group.view().id
       ),
       follows: await this.#follows(id, savedShares),
-      name: live?.name ?? (await savedNameIn(this.#data)),
+      name: live?.name ?? (await loadOrSaveNodeName(this.#data)),
       // Accounts are not part of a backup.
       wants: (await this.#wantFile().load()).filter(({ account }) => account === undefined),
       putKeys: await this.#putKeys()
@@ -140,7 +144,7 @@ export class GroupBackups {
   }
 
   /** Validates a restore without changing anything. @throws NodeError */
-  async plan(path: string, options: RestoreOptions): Promise<RestorePlan> {
+  async planRestore(path: string, options: RestoreOptions): Promise<RestorePlan> {
     const backup = await readBackup(path)
     const { self, group } = await this.#open(backup).catch(err => {
       this.#log.debug({ err }, 'backup')
@@ -175,7 +179,7 @@ export class GroupBackups {
         if (!hasNewerState) ledger.setGap('restored')
       })
       await this.#addRecords(backup)
-      await new HistoryFile(this.#data).save(NO_HISTORY)
+      await new VersionHistoryFile(this.#data).save(EMPTY_VERSION_HISTORY)
       if (!hasNewerState) this.#limitToPublished(backup, shares, existing)
       const state = await this.#merged(
         group,
@@ -434,7 +438,7 @@ export class GroupBackups {
   }
 
   async #addNameAndSearches({ name, wants = [] }: Backup): Promise<void> {
-    await savedNameIn(this.#data, name)
+    await loadOrSaveNodeName(this.#data, name)
     const file = this.#wantFile()
     const local = await file.load()
     const added = wants.filter(
@@ -443,8 +447,8 @@ export class GroupBackups {
     if (added.length > 0) await file.save([...local, ...added])
   }
 
-  #wantFile(): JsonWantStore {
-    return new JsonWantStore(this.#pathOf('wants.json'), this.#files)
+  #wantFile(): JsonSavedSearchStore {
+    return new JsonSavedSearchStore(this.#pathOf('wants.json'), this.#files)
   }
 
   #followFile(): JsonFollowStore {
@@ -485,16 +489,16 @@ export class GroupBackups {
   }
 
   /** Runs `use` on the opened privacy ledger. The node must be stopped. Changes are durable when the promise resolves. */
-  async #withLedger<Result>(use: (store: SqliteLedgerStore) => Result): Promise<Result> {
-    const store = ledgerStoreIn(this.#data, this.#files.onCorrupt)
+  async #withLedger<Result>(use: (store: SqlitePrivacyLedgerStore) => Result): Promise<Result> {
+    const store = createPrivacyLedgerStore(this.#data, this.#files.onCorrupt)
     await using opened = new AsyncDisposableStack()
     opened.defer(() => store.close())
     await store.open()
     return use(store)
   }
 
-  #published(): SqlitePublishedStore {
-    return new SqlitePublishedStore(this.#pathOf('published.db'), {
+  #published(): SqlitePublishedPathStore {
+    return new SqlitePublishedPathStore(this.#pathOf('published.db'), {
       ...this.#files,
       onNetwork: isOnNetworkDisk(this.#data)
     })
@@ -523,7 +527,7 @@ async function memberAddresses(group: Membership, self: PeerKey, peers: PeerStor
   )) {
     const id = peerIdFromString(peer)
     if (members.length >= MAX_DIALED_MEMBERS || !(await peers.has(id))) continue
-    const usable = (await peers.get(id)).addresses.filter(({ multiaddr }) => !hasZone(multiaddr))
+    const usable = (await peers.get(id)).addresses.filter(({ multiaddr }) => !hasIpv6Zone(multiaddr))
     members.push(
       usable
         .slice(0, MAX_ADDRESSES_PER_MEMBER)

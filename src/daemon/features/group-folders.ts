@@ -10,7 +10,7 @@ import { envelopeKindOf, GROUP_SIGNER } from '../../adapters/libp2p/group/group-
 import type { NodeEvent } from '../../node/api/api.ts'
 import { Roster } from '../../node/group/roster.ts'
 import { GroupFolders } from '../../node/group-folders/group-folders.ts'
-import { InboxReceipts } from '../../node/group-folders/hand-ins.ts'
+import { InboxReceipts } from '../../node/group-folders/submissions.ts'
 import type { Feature } from '../core/feature.ts'
 import type { FeatureBase } from './downloads.ts'
 import type { createFollows } from './follow.ts'
@@ -36,7 +36,7 @@ export function createGroupFolders(
     shares: base.shares,
     follows,
     recoveries,
-    recreate: async path => {
+    createDirectory: async path => {
       await mkdir(path, { recursive: true }).catch(error => Promise.reject(diskError(error, 'write', path)))
     },
     files: base.files,
@@ -46,7 +46,7 @@ export function createGroupFolders(
     dataFolder: context.dataFolder,
     random,
     onChange: () => {
-      members?.publishFolders(folders.pointers())
+      members?.publishFolders(folders.folderPointers())
       events.emit({ type: 'group-folders:changed' })
     },
     onError
@@ -63,13 +63,13 @@ export function createGroupFolders(
   links.onReceipt = (from, share, stored) => folders.onReceipt(from, share, stored)
   const onEvent = (event: NodeEvent): void => {
     if (event.type === 'group:changed' || event.type === 'share:removed') folders.scheduleSync()
-    if (event.type === 'follow:updated') receipts.onUpdated(event.follow)
+    if (event.type === 'follow:updated') receipts.onFollowUpdated(event.follow)
     if (event.type === 'group-folders:changed') receipts.withdrawStaleReceipts().catch(onError)
     if (event.type === 'peer:connected') receipts.withdrawStaleReceipts(event.peerId).catch(onError)
   }
   const load = async (): Promise<void> => {
     await folders.load()
-    members?.publishFolders(folders.pointers())
+    members?.publishFolders(folders.folderPointers())
   }
   return {
     api: { groupFolders: folders },

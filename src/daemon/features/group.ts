@@ -5,9 +5,9 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import { peerIdFromString } from '@libp2p/peer-id'
 import { createLibp2p } from 'libp2p'
-import { TwinWatch } from '../../adapters/libp2p/group/twin-watch.ts'
+import { DuplicateIdentityDetector } from '../../adapters/libp2p/group/duplicate-identity-detector.ts'
 import {
-  hasZone,
+  hasIpv6Zone,
   ipOf,
   isCircuit,
   isHolePunched,
@@ -31,7 +31,7 @@ import { GroupTrash } from '../../node/group-folders/group-trash.ts'
 import type { Feature } from '../core/feature.ts'
 import { GroupStorage } from '../core/group-storage.ts'
 import { groupStatements, isMemberAddress, openIdentity } from '../core/identity.ts'
-import { dhtNodes } from '../core/members.ts'
+import { dhtBootstrapNodes } from '../core/members.ts'
 import { type Network, peerOf } from '../core/network.ts'
 import type { Log } from '../core/options.ts'
 import type { FeatureBase } from './downloads.ts'
@@ -84,16 +84,16 @@ export async function restoreDataFolder(
   try {
     const folder = new GroupStorage(dataFolder)
     // Complete a pending leave first, because completing it later would undo the restore.
-    if (folder.isLeaving()) await folder.completeSwitch(data, [], log)
-    const restored = await (await new GroupBackups(dataFolder, log).plan(path, options)).apply()
-    await folder.completeSwitch(data, [], log)
+    if (folder.isLeaving()) await folder.completeGroupSwitch(data, [], log)
+    const restored = await (await new GroupBackups(dataFolder, log).planRestore(path, options)).apply()
+    await folder.completeGroupSwitch(data, [], log)
     return restored
   } finally {
     await data.close()
   }
 }
 
-export function createGroup(base: FeatureBase): Feature & { isChanging(): boolean } {
+export function createGroupFeature(base: FeatureBase): Feature & { isChanging(): boolean } {
   const { context, network, catalog, published, ledgerStore, targets } = base
   const { members } = network
   const { self, nickname, group: membership, privateKey, options, events, log } = context
@@ -126,12 +126,12 @@ export function createGroup(base: FeatureBase): Feature & { isChanging(): boolea
   }
   const twin = twinWarning(context.dataPath('key'), membership)
   const { host, protocols } = network
-  const twins = new TwinWatch({
+  const twins = new DuplicateIdentityDetector({
     host,
     protocols,
     privateKey,
-    onTwinDetected: () => log.warn(twin.message),
-    onTwinLost: () => catalog.sync.announceAgain()
+    onDuplicateDetected: () => log.warn(twin.message),
+    onDuplicateGone: () => catalog.sync.announceAgain()
   })
   const backups = new GroupBackups(context.dataFolder, log)
   if (membership !== undefined)
@@ -160,24 +160,24 @@ export function createGroup(base: FeatureBase): Feature & { isChanging(): boolea
       }),
     rendezvousNodes: () => settings.options().rendezvous ?? [],
     checkDht: async nodes => {
-      await using dht = new DhtNode({ nodes: dhtNodes(nodes, settings.options()), onDebug: onError })
+      await using dht = new DhtNode({ nodes: dhtBootstrapNodes(nodes, settings.options()), onDebug: onError })
       await dht.checkReachable(stopped.signal)
     },
     flushInternetOption: async () => await members?.syncDht(),
     clock: context.clock,
     archivedState: group => folder.archivedState(group, log),
-    probe: (trial, addresses, usesDht) => {
+    probeMembership: (trial, addresses, usesDht) => {
       const direct = addresses
         .map(parseAddress)
         .filter(each => !isCircuit(each) && !network.policy.isBlocked(each))
       const internet = usesDht ? trial.internetState : undefined
       const dht = internet && {
-        nodes: dhtNodes(internet.nodes, settings.options()),
+        nodes: dhtBootstrapNodes(internet.nodes, settings.options()),
         topic: groupTopic(internet)
       }
       return probeGroup({ privateKey, membership: trial, addresses: direct, dht, onFailure: onError })
     },
-    checkSpace: () => folder.checkSpace(log),
+    checkDiskSpace: () => folder.checkSpace(log),
     switchNetwork: async (decide, onSaved) => {
       const isReceived = await withdraw().catch(onError)
       await restart(async () => {
@@ -194,13 +194,13 @@ export function createGroup(base: FeatureBase): Feature & { isChanging(): boolea
         name: settings.options().name
       }),
     planRestore: async (path, restoring) => {
-      await backups.plan(path, restoring)
+      await backups.planRestore(path, restoring)
       return async () => {
         let restored: RestoredGroup | undefined
         await withdraw().catch(onError)
         // The restore is planned again, because the node may have changed its stored state before it stopped.
         await restart(async () => {
-          restored = await (await backups.plan(path, restoring)).apply()
+          restored = await (await backups.planRestore(path, restoring)).apply()
           await settings.reload()
         })
         events.emit({ type: 'group:changed', group: node().group.current() })
@@ -224,12 +224,12 @@ export function createGroup(base: FeatureBase): Feature & { isChanging(): boolea
     onError
   })
   const switching = (): Problem[] =>
-    requests.activity === undefined
+    requests.switchDescription === undefined
       ? []
       : [
           {
             reason: 'switching-networks',
-            message: `the node is ${requests.activity}; this takes a few seconds`
+            message: `the node is ${requests.switchDescription}; this takes a few seconds`
           }
         ]
   return {
@@ -239,9 +239,9 @@ export function createGroup(base: FeatureBase): Feature & { isChanging(): boolea
     warnings: () => [
       ...switching(),
       ...removal().map(message => ({ message, reason: 'removed-from-group' as const })),
-      ...(twins.hasTwin ? [twin] : [])
+      ...(twins.hasDuplicate ? [twin] : [])
     ],
-    isChanging: () => requests.isChanging
+    isChanging: () => requests.isSwitchingNetwork
   }
 }
 
@@ -278,7 +278,7 @@ async function invitationAddresses({ host, view, contacts }: Network): Promise<s
   const own = view
     .addresses()
     .map(parseAddress)
-    .filter(address => !hasZone(address))
+    .filter(address => !hasIpv6Zone(address))
   const nonLoopback = own.filter(address => scopeOf(address) !== 'loopback')
   return [
     ...members.flat(),

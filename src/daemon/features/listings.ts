@@ -6,7 +6,7 @@ import { mimeType, readRange, Scanner } from '../../adapters/files/index.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import type { NodeEvent } from '../../node/api/api.ts'
 import { NodeError, RANDOM_PORTS_MESSAGE, stoppingError } from '../../node/api/errors.ts'
-import { apiOf } from '../../node/api/methods.ts'
+import { pickApiMethods } from '../../node/api/methods.ts'
 import type { OfflineMember } from '../../node/api/search-shapes.ts'
 import { DownloadedFiles } from '../../node/listings/downloaded-files.ts'
 import { GroupFolderFiles } from '../../node/listings/group-folder-files.ts'
@@ -74,22 +74,22 @@ export function createListings(
   const peerFolders = new PeerFolders({
     clock,
     self,
-    ownPage: request => catalog.library.list(request.publicOnly ? 'account' : 'owner', request),
-    keptListOf: peer => {
+    localFolderPage: request => catalog.library.list(request.publicOnly ? 'account' : 'owner', request),
+    memberCatalogOf: peer => {
       const { library } = catalog.kept ?? {}
-      const state = library?.stateOf(peer)
+      const state = library?.catalogStateOf(peer)
       if (library === undefined || state === undefined || state === 'no-room') return undefined
       return { owner: base.offlineMember(peer), page: request => library.list(peer, request) }
     },
     connect: ensureConnected,
     request: (...request) => library.request(...request),
-    completeList: (peer, options) => catalog.sync.browse(peer, options),
+    allEntries: (peer, options) => catalog.sync.browse(peer, options),
     restrictedCids: base.restricted.listings.cids,
     isBlocked: cid => access.isBlocked(cid),
     nameOf,
     onError: err => base.context.log.debug({ err }, 'cannot look up the name of a share')
   })
-  const heldCids = (cids: readonly string[], isGuest: boolean): Set<string> => {
+  const localCids = (cids: readonly string[], isGuest: boolean): Set<string> => {
     base.downloads.checkForMissingFiles(new Set(cids))
     return new Set(
       cids.filter(cid => catalog.library.find(isGuest ? 'account' : 'owner', cid).some(() => true))
@@ -101,13 +101,13 @@ export function createListings(
         .peers()
         .map(({ peerId }) => peerId),
     folders: peerFolders,
-    heldCids,
+    localCids,
     clock,
     stopped: stopping.signal,
     onError: err => log.debug({ err }, 'a peer has not listed its new folders')
   })
   const listings = new Listings({
-    heldCids,
+    localCids,
     self,
     peerNamed: text => targets.resolvePeer(text),
     folders: peerFolders,
@@ -130,11 +130,11 @@ export function createListings(
     },
     peerFolders,
     api: {
-      ...apiOf(listings),
-      ...apiOf(newFolders),
+      ...pickApiMethods(listings),
+      ...pickApiMethods(newFolders),
       selectFiles: (selection, options) => listings.select(selection, options)
     },
-    on: { onKeptListChanged: peer => listings.invalidate(peer) },
+    on: { onMemberCatalogChanged: peer => listings.invalidate(peer) },
     services: {
       work: [
         listings,

@@ -4,26 +4,26 @@
 
 import { join } from 'node:path'
 import {
-  addedFileWriter,
-  addedFolders,
   DiskReceivedFiles,
+  diskIncomingFolders,
   JsonGuestItemStore,
-  Scanner
+  Scanner,
+  uploadedFileWriter
 } from '../../adapters/files/index.ts'
 import { inboxListener } from '../../adapters/http/index.ts'
 import type { GroupFoldersApi } from '../../node/api/group-folder-shapes.ts'
-import type { Arrivals } from '../../node/arrivals.ts'
+import type { ArrivalLog } from '../../node/arrival-log.ts'
 import { GuestItems } from '../../node/guests/guest-items.ts'
-import { BrowserDrops } from '../../node/receive/drops.ts'
+import { BrowserUploads } from '../../node/receive/browser-uploads.ts'
 import { IncomingFiles } from '../../node/receive/incoming-files.ts'
 import { WebInboxes } from '../../node/receive/web-inboxes.ts'
 import type { Feature } from '../core/feature.ts'
 import type { FeatureBase } from './downloads.ts'
 import { lanAddress } from './send.ts'
 
-export function createReceive(
+export function createReceiveFeature(
   { context, network: { view }, disks, ledger, shares, transfer: { holdings } }: FeatureBase,
-  arrivals: Arrivals,
+  arrivals: ArrivalLog,
   groupFolders: GroupFoldersApi | undefined
 ): Feature & { drops: Feature & { incoming: IncomingFiles; guestItems: GuestItems } } {
   const { self, dataFolder, nickname, clock, random, log, options, dataPath, onCorrupt } = context
@@ -31,22 +31,22 @@ export function createReceive(
   const ports = {
     downloads: options.downloads,
     files: new DiskReceivedFiles(dataPath('receiving.json'), { self, disks, onCorrupt, onError }),
-    folders: addedFolders(disks),
+    folders: diskIncomingFolders(disks),
     scanner: new Scanner(),
     shares,
     groupFolders: async () => (await groupFolders?.list()) ?? [],
     clock,
     onError
   }
-  const incoming = new IncomingFiles({ ...ports, ledger, writer: addedFileWriter(self, disks) })
+  const incoming = new IncomingFiles({ ...ports, ledger, writer: uploadedFileWriter(self, disks) })
   const staging = join(options.downloads, `.p2pnode-drops-${self.slice(-8)}`)
   const guestItems = new GuestItems(new JsonGuestItemStore(dataPath('account-items.json'), { onCorrupt }))
-  const drops = new BrowserDrops({ ...ports, incoming, staging, holdings, guestItems, random })
+  const drops = new BrowserUploads({ ...ports, incoming, staging, holdings, guestItems, random })
   const listener = inboxListener(() => lanAddress(view.addresses()))
   const groupName = (): string | undefined => context.group?.view().name
   const receives = new WebInboxes({ ...ports, incoming, nickname, dataFolder, listener, groupName })
   return {
-    api: { receive: (request, options) => arrivals.watch(receives.receive(request, options)) },
+    api: { receive: (request, options) => arrivals.recordUploads(receives.receive(request, options)) },
     services: { work: [receives] },
     drops: {
       incoming,

@@ -114,7 +114,8 @@ export function createReplicas(base: FeatureBase, added: IncomingFiles): Feature
   for (const peer of options.pledge?.peers ?? []) access.named.add(peer)
   const serve = async (): Promise<void> => {
     await replicas.serve()
-    if (options.pledge !== undefined || replicas.files.active().length > 0) await access.lan.markUsed()
+    if (options.pledge !== undefined || replicas.files.activeFiles().length > 0)
+      await access.lan.markLanInUse()
   }
   return {
     api: { replicas: requests },

@@ -6,27 +6,32 @@ import { rm } from 'node:fs/promises'
 import { basename } from 'node:path'
 import { mimeType, Scanner } from '../../adapters/files/index.ts'
 import { webSendServer } from '../../adapters/http/index.ts'
-import { interfaceAddresses, ipOf, isLan, parseAddress } from '../../adapters/libp2p/host/addresses.ts'
+import {
+  interfaceAddresses,
+  ipOf,
+  isLanInterface,
+  parseAddress
+} from '../../adapters/libp2p/host/addresses.ts'
 import { SendStreams } from '../../adapters/libp2p/send/send-streams.ts'
 import { scratchFolder } from '../../adapters/system/scratch-folder.ts'
 import { ActiveSends } from '../../node/active-sends.ts'
-import { isLocalOnly, unconnectedBootstrapAddresses } from '../../node/reach/reach-view.ts'
+import { isLocalOnly, unconnectedBootstrapAddresses } from '../../node/reach/reachability-view.ts'
 import { CodeReceiver } from '../../node/send/code-receiver.ts'
 import { Sends } from '../../node/send/sends.ts'
-import { checkedTarget } from '../../node/targets.ts'
+import { parseTargetOrThrow } from '../../node/targets.ts'
 import { ChangeSignal } from '../../node/timing/change-signal.ts'
 import type { Feature } from '../core/feature.ts'
 import { createIncomingOffers, outgoingOfferPorts } from './device-offers.ts'
 import type { FeatureBase } from './downloads.ts'
-import { InternetCodes } from './internet-codes.ts'
+import { InternetSendCodes } from './internet-send-codes.ts'
 import { TemporaryNodeSends } from './temporary-node-sends.ts'
 
-export function createSend(base: FeatureBase): Feature & { open: ActiveSends } {
+export function createSendFeature(base: FeatureBase): Feature & { open: ActiveSends } {
   const { context, network, search, transfer, downloads, fetching, contentSources } = base
   const { finder } = search
   const { hashPool, holdings } = transfer
   const { view, dialer, contacts, links, protocols } = network
-  const internet = new InternetCodes(context, network, () => context.settings.options().rendezvous ?? [])
+  const internet = new InternetSendCodes(context, network, () => context.settings.options().rendezvous ?? [])
   const outside = new TemporaryNodeSends(context, network)
   const { self, dataFolder, nickname, clock, random, log, options, dataPath } = context
   const onError = (err: unknown): void => log.debug({ err }, 'send')
@@ -68,7 +73,7 @@ export function createSend(base: FeatureBase): Feature & { open: ActiveSends } {
     onError,
     connectedPeerCount: () => contacts.list().length,
     unreachedBootstrapAddresses: () => unconnectedBootstrapAddresses(view.status()),
-    obstacle() {
+    connectionProblem() {
       const { obstacle } = network.reach.status()
       if (obstacle === undefined) return undefined
       const check = contacts.list().length === 0 ? '' : '; otherwise check the code'
@@ -93,14 +98,14 @@ export function createSend(base: FeatureBase): Feature & { open: ActiveSends } {
         return open.track(events, basename(request.paths[0] ?? ''), signal)
       },
       get(request, options) {
-        fetching.check(request)
-        const { kind, text } = checkedTarget(request.target)
+        fetching.validate(request)
+        const { kind, text } = parseTargetOrThrow(request.target)
         return kind === 'code'
           ? receiving.get({ ...request, target: text }, options)
           : fetching.get(request, options)
       },
       openContent(request, options) {
-        const { kind, text } = checkedTarget(request.target)
+        const { kind, text } = parseTargetOrThrow(request.target)
         return kind === 'code'
           ? receiving.open({ ...request, target: text }, options.signal)
           : fetching.openContent(request, options)
@@ -123,6 +128,8 @@ export function createSend(base: FeatureBase): Feature & { open: ActiveSends } {
 /** Returns the node's first IPv4 address on a LAN, or the loopback address if it has none. */
 export function lanAddress(addresses: readonly string[]): string {
   const listening = addresses.map(parseAddress).map(ipOf)
-  const own = interfaceAddresses().filter(one => one.family === 'IPv4' && !one.internal && isLan(one))
+  const own = interfaceAddresses().filter(
+    one => one.family === 'IPv4' && !one.internal && isLanInterface(one)
+  )
   return listening.find(ip => own.some(({ address }) => address === ip)) ?? '127.0.0.1'
 }

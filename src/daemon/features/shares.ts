@@ -14,15 +14,15 @@ import { diskGateOfRealPath } from '../../adapters/os/disks.ts'
 import { deleteDatabase } from '../../adapters/sqlite/database.ts'
 import {
   SqliteDownloadedFileIndex,
-  type SqliteLedgerStore,
-  SqlitePublishedStore
+  type SqlitePrivacyLedgerStore,
+  SqlitePublishedPathStore
 } from '../../adapters/sqlite/index.ts'
 import type { Share } from '../../node/api/api.ts'
-import { apiOf } from '../../node/api/methods.ts'
+import { pickApiMethods } from '../../node/api/methods.ts'
 import { Destinations } from '../../node/destinations.ts'
 import { CopyMonitors } from '../../node/reshare/copy-monitor.ts'
 import { Reshares } from '../../node/reshare/reshares.ts'
-import { PrivateLedger } from '../../node/share/privacy/private-ledger.ts'
+import { PrivacyLedger } from '../../node/share/privacy/privacy-ledger.ts'
 import { ShareList } from '../../node/share/share-list.ts'
 import type { SharePorts } from '../../node/share/share-ports.ts'
 import { containsRealPath } from '../../node/share/share-refusals.ts'
@@ -30,7 +30,7 @@ import { problemsOf, shareTotals, withheldWarnings } from '../../node/share/shar
 import { Shares } from '../../node/share/shares.ts'
 import type { Core } from '../core/core.ts'
 import type { Feature } from '../core/feature.ts'
-import { ledgerStoreIn } from './ledger-store.ts'
+import { createPrivacyLedgerStore } from './privacy-ledger-store.ts'
 
 export interface ShareFeature extends Feature {
   shares: Shares
@@ -39,9 +39,9 @@ export interface ShareFeature extends Feature {
   destinations: Destinations
   disks: MountedDisks
   files: ReturnType<typeof diskPartFiles>
-  ledger: PrivateLedger
-  ledgerStore: SqliteLedgerStore
-  published: SqlitePublishedStore
+  ledger: PrivacyLedger
+  ledgerStore: SqlitePrivacyLedgerStore
+  published: SqlitePublishedPathStore
   placed: SqliteDownloadedFileIndex
   folders: JsonFolderStore
 }
@@ -65,18 +65,18 @@ export function createShares({
   const disks = new MountedDisks(dataPath('disks.json'), {
     onCorrupt,
     onError,
-    topFolders: () => destinations.topFolders()
+    topFolders: () => destinations.sharedRoots()
   })
   const files = diskPartFiles(disks, onError, transfer.reader)
   const folders = new JsonFolderStore(dataPath('folders'))
   const placed = new SqliteDownloadedFileIndex(dataPath('placed.db'), onCorrupt)
-  const published = new SqlitePublishedStore(dataPath('published.db'), {
+  const published = new SqlitePublishedPathStore(dataPath('published.db'), {
     onNetwork: isOnNetworkDisk(dataFolder),
     onCorrupt,
     onError: err => log.debug({ err }, 'index of published content')
   })
-  const ledgerStore = ledgerStoreIn(dataFolder, onCorrupt)
-  const ledger = new PrivateLedger({
+  const ledgerStore = createPrivacyLedgerStore(dataFolder, onCorrupt)
+  const ledger = new PrivacyLedger({
     store: ledgerStore,
     scanner,
     cache: index,
@@ -108,7 +108,7 @@ export function createShares({
     mimeOf: mimeType,
     allows: (audience, peer) => access.allows(audience, peer),
     nicknameOf: peer => network.links.nickname(peer) ?? catalog.sync.nickname(peer),
-    useLan: () => access.lan.markUsed(),
+    markLanInUse: () => access.lan.markLanInUse(),
     destinations,
     emit: event => {
       events.emit(event)
@@ -157,7 +157,7 @@ export function createShares({
     placed,
     folders,
     api: {
-      ...apiOf(shares, 'list'),
+      ...pickApiMethods(shares, 'list'),
       shares: () => shares.list(),
       unshare: target => shares.unshare(target).then(share => afterWithdrawal(share, share.to === 'all')),
       async setAudience(target, to) {

@@ -4,7 +4,7 @@
 
 import { DiskThumbnailCache, mimeType, ThumbnailProcess } from '../../adapters/files/index.ts'
 import { stoppingError } from '../../node/api/errors.ts'
-import { apiOf } from '../../node/api/methods.ts'
+import { pickApiMethods } from '../../node/api/methods.ts'
 import { ThumbnailMaker } from '../../node/thumbnails/thumbnail-maker.ts'
 import { ThumbnailQueue } from '../../node/thumbnails/thumbnail-queue.ts'
 import { type ThumbnailPorts, Thumbnails } from '../../node/thumbnails/thumbnails.ts'
@@ -46,5 +46,5 @@ export function createThumbnails(
       decoder.stop()
     }
   }
-  return { api: apiOf(thumbnails), services: { work: [service] } }
+  return { api: pickApiMethods(thumbnails), services: { work: [service] } }
 }

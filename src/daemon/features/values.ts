@@ -3,17 +3,17 @@
  */
 
 import { JsonValueStore } from '../../adapters/files/index.ts'
-import { Ed25519Signer } from '../../adapters/libp2p/announce/statement-seal.ts'
+import { Ed25519Signer } from '../../adapters/libp2p/announce/statement-signer.ts'
 import { Libp2pAggregateLinks } from '../../adapters/libp2p/values/aggregate-links.ts'
 import { refuseSecrets } from '../../node/secrets.ts'
 import { Aggregates, builtInSummary } from '../../node/values/aggregates.ts'
-import { Values } from '../../node/values/values.ts'
+import { NamedValues } from '../../node/values/named-values.ts'
 import type { Feature } from '../core/feature.ts'
 import type { FeatureBase } from './downloads.ts'
 
-export function createValues({ context, network, shares }: FeatureBase): Feature {
+export function createValueAggregationFeature({ context, network, shares }: FeatureBase): Feature {
   const { self, options, privateKey, dataPath, clock, random, log, onCorrupt } = context
-  const values = new Values({
+  const values = new NamedValues({
     store: new JsonValueStore(dataPath('values.json'), { onCorrupt }),
     onChanged: () => aggregates.invalidateCache()
   })

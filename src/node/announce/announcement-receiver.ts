@@ -4,14 +4,14 @@
 
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import { Counters } from '../../base/counters.ts'
-import { PeerBuckets } from '../../base/peer-buckets.ts'
+import { PeerTokenBuckets } from '../../base/peer-token-buckets.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { tryOrUndefined } from '../../base/try-or-undefined.ts'
 import {
   AnnounceBudget,
-  type HeadOpener,
   type HeadVerdict,
-  type KnownCatalog,
+  type HeadVerifier,
+  type RemoteCatalogs,
   type TopicVerdict
 } from '../../catalog/index.ts'
 import { decodeAnnouncement } from '../../wire/announcement.ts'
@@ -39,8 +39,8 @@ const MAX_SENDERS = 512
 const CHECKS_PER_TICK = 20
 
 export interface AnnouncementReceiverInit {
-  known: KnownCatalog
-  opener: HeadOpener
+  known: RemoteCatalogs
+  opener: HeadVerifier
   clock: Clock
   isBlocked?: ((provider: PeerKey) => boolean) | undefined
   /**
@@ -58,9 +58,9 @@ export interface AnnouncementReceiverInit {
 export class AnnouncementReceiver {
   readonly #init: AnnouncementReceiverInit
   readonly #budget: AnnounceBudget
-  readonly #headRates = new PeerBuckets(HEAD_RATE, MAX_SENDERS)
-  readonly #announcementRates = new PeerBuckets(ANNOUNCEMENT_RATE, MAX_SENDERS)
-  readonly #changeRates = new PeerBuckets(CHANGE_RATE, MAX_SENDERS)
+  readonly #headRates = new PeerTokenBuckets(HEAD_RATE, MAX_SENDERS)
+  readonly #announcementRates = new PeerTokenBuckets(ANNOUNCEMENT_RATE, MAX_SENDERS)
+  readonly #changeRates = new PeerTokenBuckets(CHANGE_RATE, MAX_SENDERS)
   /** Counts, by reason, the heads and announcements that were dropped before reaching the catalog, forwarded or not forwarded. */
   readonly counts = new Counters()
 
@@ -81,7 +81,7 @@ export class AnnouncementReceiver {
         }
         if (++checks % CHECKS_PER_TICK === 0) await yieldToOthers()
       }
-      const opened = await opener.open(envelope)
+      const opened = await opener.verify(envelope)
       if (opened.kind === 'bad') {
         this.counts.add(`head-${opened.reason}`)
         return
@@ -102,7 +102,7 @@ export class AnnouncementReceiver {
     if (bytes.length > MAX_ANNOUNCEMENT_BYTES) return this.#count('announcement-too-long', 'reject')
     const announcement = tryOrUndefined(WireError, () => decodeAnnouncement(bytes))
     if (announcement == null) return this.#count('announcement-malformed', 'reject')
-    const opened = await opener.open(announcement.head)
+    const opened = await opener.verify(announcement.head)
     if (opened.kind === 'bad') return this.#count(`announcement-${opened.reason}`, 'reject')
     if (this.#init.isBlocked?.(opened.signed.head.provider))
       return this.#count('announcement-blocked', 'ignore')
@@ -120,7 +120,7 @@ export class AnnouncementReceiver {
     const forward = this.#budget.take(from, bytes.length, clock.now())
     if (verdict.kind !== 'refused') {
       const isForwarded = forward === 'forward'
-      if (isForwarded) known.onForwarded(verdict.provider)
+      if (isForwarded) known.onAnnouncementForwarded(verdict.provider)
       onVerdict(verdict, isForwarded)
       if (!verdict.complete && announcement.added.length > 0)
         this.#init.onHints?.(verdict.provider, announcement.added)

@@ -2,7 +2,7 @@
  * Reads a peer's complete file list directly from that peer, and verifies it against the peer's signed head.
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
-import type { CatalogLinks, HeadOpener } from '../../catalog/index.ts'
+import type { CatalogLinks, HeadVerifier } from '../../catalog/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { Head } from '../../wire/head.ts'
 import { comparePageKeys, decodePage, pageHash, pageKey, pagesRoot } from '../../wire/page.ts'
@@ -20,7 +20,7 @@ const SORT_BATCH_SIZE = 100_000
 
 export interface BrowseInit {
   links: CatalogLinks
-  opener: HeadOpener
+  opener: HeadVerifier
   clock: Clock
 }
 
@@ -107,7 +107,7 @@ async function verifyPageList(
   list: { envelope: Uint8Array; hashes: string[] },
   { opener }: BrowseInit
 ): Promise<Head> {
-  const opened = await opener.open(list.envelope)
+  const opened = await opener.verify(list.envelope)
   if (opened.kind === 'bad' || opened.signed.head.provider !== peer) {
     throw badContentError(`${peer} sent a file list without a valid signature`)
   }

@@ -3,9 +3,9 @@
  */
 
 import { Counters } from '../../base/counters.ts'
-import { PeerBuckets } from '../../base/peer-buckets.ts'
+import { PeerTokenBuckets } from '../../base/peer-token-buckets.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
-import type { KeptCatalog, KnownCatalog, OwnCatalog, PageList } from '../../catalog/index.ts'
+import type { MemberCatalogs, OwnCatalog, PageList, RemoteCatalogs } from '../../catalog/index.ts'
 import type { CatalogMessage } from '../../wire/catalog-message.ts'
 import { HASH_BYTES } from '../../wire/limits.ts'
 import { sleep } from '../timing/timers.ts'
@@ -21,17 +21,17 @@ const MAX_PULLERS = 512
 export interface CatalogResponderInit {
   self: PeerKey
   own: OwnCatalog
-  known: KnownCatalog
+  known: RemoteCatalogs
   /** The stored member catalogs; undefined outside a group. */
-  kept?: KeptCatalog | undefined
+  kept?: MemberCatalogs | undefined
   clock: Clock
 }
 
-type OtherCatalogs = Pick<KnownCatalog, 'pageList' | 'pageBytes'> | undefined
+type OtherCatalogs = Pick<RemoteCatalogs, 'pageList' | 'pageBytes'> | undefined
 
 export class CatalogResponder {
   readonly #init: CatalogResponderInit
-  readonly #buckets = new PeerBuckets(PULL_RATE, MAX_PULLERS)
+  readonly #buckets = new PeerTokenBuckets(PULL_RATE, MAX_PULLERS)
   readonly counts = new Counters<'page-lists' | 'pages' | 'page-bytes' | 'unknown' | 'unexpected'>()
 
   constructor(init: CatalogResponderInit) {

@@ -11,7 +11,7 @@ import { audioFields, hitSchema, offlineMemberSchema } from './search-shapes.ts'
 /** The maximum number of items in one response. */
 const MAX_LISTING_LIMIT = 200
 
-export const offlineField = z
+export const includeOfflineField = z
   .stringbool()
   .optional()
   .meta({ description: 'also use the kept file lists of offline group members', examples: ['true'] })
@@ -64,7 +64,7 @@ export const listingQuerySchema = folderSchema.extend({
       description: 'list all pictures and videos in the folder, including its subfolders',
       examples: ['true']
     }),
-  offline: offlineField,
+  offline: includeOfflineField,
   offset: z.coerce
     .number()
     .int()
@@ -123,7 +123,7 @@ const offlineOwner = offlineMemberSchema
   .meta({ description: 'present if the peer is offline and the listing comes from its kept list' })
 
 export const browseQuerySchema = z.object({
-  offline: offlineField,
+  offline: includeOfflineField,
   collapseAbove: z.coerce
     .number()
     .int()

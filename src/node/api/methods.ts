@@ -4,20 +4,20 @@
  */
 import type { NodeApi } from './api.ts'
 import {
+  type ApiGateRule,
   type EventOf,
-  type GateRule,
   OPERATIONS,
   type Operation,
   type OperationName,
   type OperationOutput,
   type OperationsWith,
-  type ParsedPart
+  type ParsedOperationPart
 } from './operations.ts'
 
 export interface ApiMethod {
   /** The method's name, such as `share` or `group.create`. */
   name: string
-  rule: GateRule
+  rule: ApiGateRule
   route?: OperationName
 }
 
@@ -62,7 +62,7 @@ export function methodOf(api: object, name: string): MethodImplementation | unde
  * Returns the methods of a service whose names appear in `NodeApi`.
  * @param excluded - methods that only coincidentally have such a name
  */
-export function apiOf<Service extends object, Other extends keyof Service = never>(
+export function pickApiMethods<Service extends object, Other extends keyof Service = never>(
   service: Service,
   ...excluded: Other[]
 ): Pick<Service, Exclude<keyof Service & keyof NodeApi, Other>> {
@@ -79,7 +79,7 @@ type At<Value, Path> = Path extends `${infer Key}.${infer Rest}`
     ? Value[Path]
     : unknown
 type Request<Name extends OperationName> = {
-  [Part in 'params' | 'query' | 'body']: NonNullable<ParsedPart<Name, Part>>
+  [Part in 'params' | 'query' | 'body']: NonNullable<ParsedOperationPart<Name, Part>>
 } & { options: { signal: AbortSignal } }
 type Argument<Name extends OperationName, Sources extends unknown[]> = {
   [I in keyof Sources]: At<Request<Name>, Sources[I]>

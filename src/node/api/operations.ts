@@ -12,7 +12,12 @@ import * as files from './file-shapes.ts'
 import { followParamsSchema, followSchema, resolveConflictBodySchema } from './follow-shapes.ts'
 import * as folders from './group-folder-shapes.ts'
 import * as group from './group-shapes.ts'
-import { MAX_BATCH_BODY_BYTES, MAX_PARAM_LENGTH, MAX_SEND_BODY_BYTES, MAX_VALUES_BYTES } from './limits.ts'
+import {
+  MAX_BATCH_BODY_BYTES,
+  MAX_PARAM_LENGTH,
+  MAX_SEND_BODY_BYTES,
+  MAX_VALUES_BODY_BYTES
+} from './limits.ts'
 import {
   browseQuerySchema,
   browseSummarySchema,
@@ -45,12 +50,12 @@ import * as shapes from './shapes.ts'
  * - `reveals`: discloses a name, a cid or content to peers, or adds to what they can see. It is refused during a network switch,
  *   because timing alone would decide which network receives the information
  */
-export type GateRule = 'read' | `${'now' | 'wait' | 'stream'}${'' | ', reveals'}`
+export type ApiGateRule = 'read' | `${'now' | 'wait' | 'stream'}${'' | ', reveals'}`
 
 /** The source of an argument: a part of the request, one field of a part, or the caller's signal and terminal. */
 export type ArgumentSource = 'options' | `${'params' | 'query' | 'body'}${'' | `.${string}`}`
 
-export type MethodCall = readonly [rule: GateRule, method: string, ...sources: ArgumentSource[]]
+export type MethodCall = readonly [rule: ApiGateRule, method: string, ...sources: ArgumentSource[]]
 
 export interface Operation {
   summary: string
@@ -295,7 +300,7 @@ export const OPERATIONS = {
     handled: ['wait, reveals', 'selectFiles'],
     role: 'user',
     body: selectionSchema,
-    maxBodyBytes: MAX_VALUES_BYTES,
+    maxBodyBytes: MAX_VALUES_BODY_BYTES,
     output: requests.contentPathSchema
   },
   'GET /news': {
@@ -518,7 +523,7 @@ export const OPERATIONS = {
     call: ['wait, reveals', 'addValues', 'body.name', 'body.values'],
     role: 'user',
     body: requests.addValuesBodySchema,
-    maxBodyBytes: MAX_VALUES_BYTES,
+    maxBodyBytes: MAX_VALUES_BODY_BYTES,
     status: 201,
     ...valueList
   },
@@ -872,14 +877,14 @@ export type OperationsWith<P extends Part | 'isUpload' | 'call' | 'handled'> = {
 }[OperationName]
 
 /** The type of a part of an operation after validation; `never` if the operation has no such part. */
-export type ParsedPart<Name extends OperationName, P extends Part> = Name extends unknown
+export type ParsedOperationPart<Name extends OperationName, P extends Part> = Name extends unknown
   ? Table[Name] extends Record<P, infer Schema>
     ? z.output<Schema>
     : never
   : never
 
-export type OperationOutput<Name extends OperationName> = ParsedPart<Name, 'output'>
-export type EventOf<Name extends OperationName> = ParsedPart<Name, 'events'>
+export type OperationOutput<Name extends OperationName> = ParsedOperationPart<Name, 'output'>
+export type EventOf<Name extends OperationName> = ParsedOperationPart<Name, 'events'>
 
 /** One field of a call: absent if the operation has no such part, and optional if an empty object is valid. */
 type Field<Key extends string, Value> = [Value] extends [never]
@@ -889,8 +894,11 @@ type Field<Key extends string, Value> = [Value] extends [never]
     : { [K in Key]: Value }
 
 /** The input that a client passes to an operation. */
-export type OperationInput<Name extends OperationName> = Field<'params', ParsedPart<Name, 'params'>> &
-  Field<'query', ParsedPart<Name, 'query'>> &
+export type OperationInput<Name extends OperationName> = Field<
+  'params',
+  ParsedOperationPart<Name, 'params'>
+> &
+  Field<'query', ParsedOperationPart<Name, 'query'>> &
   Field<'body', Table[Name] extends { body: infer Schema } ? z.input<Schema> : never>
 
 /** The arguments after an operation's name. `Call` may be omitted if it has no required fields. */

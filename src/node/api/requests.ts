@@ -15,16 +15,16 @@ import {
 } from '../../wire/limits.ts'
 import { rendezvousNodesField as rendezvous } from './group-shapes.ts'
 import {
-  MAX_AUDIENCE,
+  MAX_AUDIENCE_PEERS,
   MAX_BODY_BYTES,
+  MAX_FILE_PATTERNS,
   MAX_PARAM_LENGTH,
-  MAX_PATTERNS,
   MAX_SEARCH_LIMIT,
   MAX_SEARCH_MS,
   MAX_SENT_PATHS,
   MAX_SOURCE_WAIT_MS
 } from './limits.ts'
-import { offlineField } from './listing-shapes.ts'
+import { includeOfflineField } from './listing-shapes.ts'
 import { validationIssue } from './reason-shapes.ts'
 import { aggregateOperationSchema } from './shapes.ts'
 
@@ -130,7 +130,7 @@ export const searchQuerySchema = z
         description: 'hits in the same folder count once towards `limit`; implies `folders`',
         examples: ['true']
       }),
-    offline: offlineField,
+    offline: includeOfflineField,
     without: z
       .string()
       .max(MAX_PARAM_LENGTH)
@@ -211,7 +211,7 @@ export const getBodySchema = z.object({
   only: z
     .array(z.string().min(1).max(MAX_PATH_BYTES))
     .min(1)
-    .max(MAX_PATTERNS)
+    .max(MAX_FILE_PATTERNS)
     .optional()
     .meta({
       description: 'download only the files in a folder that match these patterns',
@@ -314,7 +314,7 @@ export const shareBodySchema = z.object({
     examples: ['/home/ana/music']
   }),
   to: z
-    .union([z.enum(['all', 'lan']), z.array(peerName).min(1).max(MAX_AUDIENCE)])
+    .union([z.enum(['all', 'lan']), z.array(peerName).min(1).max(MAX_AUDIENCE_PEERS)])
     .optional()
     .meta({ description: 'who can find and download the shared files', examples: ['all'] }),
   secrets: z

@@ -3,7 +3,7 @@
  * keep the schemas and the types in sync.
  */
 import * as z from 'zod'
-import { GAP_REASONS } from '../../search/gap-reasons.ts'
+import { COVERAGE_GAP_REASONS } from '../../search/gap-reasons.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
 import type { FolderResult, Gap, Hit, Provider, ResultRow, SearchEvent, StageReport } from './api.ts'
 
@@ -133,7 +133,7 @@ const stageReportSchema = z
 
 export const gapSchema = z
   .object({
-    reason: z.enum(GAP_REASONS),
+    reason: z.enum(COVERAGE_GAP_REASONS),
     count: z.number().meta({
       description: 'number of known providers affected; 0 if only unknown providers may be affected'
     }),

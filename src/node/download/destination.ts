@@ -10,7 +10,7 @@ import type { DownloadsOptions, PartFiles, TargetStats } from './download-ports.
 import type { Destination, DownloadRecord, DownloadRequest } from './download-record.ts'
 import { localNames } from './downloaded-directories.ts'
 import { nativePath } from './native-path.ts'
-import { TRASH_FOLDER } from './placing/trash-rules.ts'
+import { TRASH_FOLDER } from './saving/trash-rules.ts'
 
 type Ports = Pick<DownloadsOptions, 'folder' | 'files' | 'destinations' | 'dataFolder'>
 
@@ -49,7 +49,10 @@ export async function destinationInTree(
 }
 
 /** Returns the names of the folders between a target's share and the target. The names are untrusted. */
-export function parentsOf({ target, listedAt }: Pick<DownloadRequest, 'target' | 'listedAt'>): string[] {
+export function parentFolderNamesOf({
+  target,
+  listedAt
+}: Pick<DownloadRequest, 'target' | 'listedAt'>): string[] {
   const linked = target.folder && `share/${target.folder.path}`
   const path = target.place?.path ?? listedAt ?? linked ?? target.listedAt ?? ''
   return path.split('/').filter(Boolean).slice(1, -1)
@@ -62,7 +65,7 @@ export function parentsOf({ target, listedAt }: Pick<DownloadRequest, 'target' |
 function localParents(request: DownloadRequest, tree: string, records: readonly DownloadRecord[]): string[] {
   const { from, place, listedAt } = request.target
   const path = place?.path ?? request.listedAt ?? listedAt ?? ''
-  const parents = parentsOf(request)
+  const parents = parentFolderNamesOf(request)
   const outer = records.findLast(each => {
     if (
       each.cid === '' ||

@@ -31,7 +31,7 @@ import {
   updateOptionsOf
 } from './download-record.ts'
 import { DownloadRun, type FinishedRun } from './download-run.ts'
-import type { DiscoveredFields, JobPorts } from './job-ports.ts'
+import type { DiscoveredRecordFields, JobPorts } from './job-ports.ts'
 import { DownloadJob } from './jobs/download-job.ts'
 import { FolderJob } from './jobs/folder-job.ts'
 import type { Job } from './jobs/job.ts'
@@ -165,12 +165,12 @@ export class DownloadItem {
     return this.#run?.job
   }
 
-  get wait(): Readonly<DownloadWait> | undefined {
+  get waitStatus(): Readonly<DownloadWait> | undefined {
     return 'wait' in this.#state ? this.#state.wait : undefined
   }
 
   /** Resolves when the download is done or has failed. */
-  get ended(): Promise<void> {
+  get whenEnded(): Promise<void> {
     return this.#ended.promise
   }
 
@@ -184,7 +184,7 @@ export class DownloadItem {
   }
 
   get verifiedBitmap(): Uint8Array | undefined {
-    return this.job?.flags ?? this.#flags
+    return this.job?.verifiedBitmap ?? this.#flags
   }
 
   get bytesDone(): number {
@@ -203,7 +203,9 @@ export class DownloadItem {
   get problem(): Problem | undefined {
     // Older versions clear the error of a record and keep its reason.
     const { error, reason } = this.#record
-    return this.wait?.problem ?? (error === null ? undefined : { message: error, reason: asReason(reason) })
+    return (
+      this.waitStatus?.problem ?? (error === null ? undefined : { message: error, reason: asReason(reason) })
+    )
   }
 
   /** The reason why the owner of the remote path no longer serves it. */
@@ -244,7 +246,7 @@ export class DownloadItem {
   }
 
   /** Whether the owner of the remote path has yet to report its cid. */
-  get isUnresolved(): boolean {
+  get isCidUnresolved(): boolean {
     return this.#record.cid === ''
   }
 
@@ -253,16 +255,16 @@ export class DownloadItem {
   }
 
   get isWaitingForDisk(): boolean {
-    return this.#state.status === 'disk-fault' || this.wait?.reason === 'disk'
+    return this.#state.status === 'disk-fault' || this.waitStatus?.reason === 'disk'
   }
 
-  get hasSearched(): boolean {
+  get hasSearchedForSources(): boolean {
     return this.#startedAt > -Infinity
   }
 
   /** Whether the scheduler must consider this download. */
   get isScheduled(): boolean {
-    return this.#run !== undefined || (this.#state.status === 'waiting' && !this.isUnresolved)
+    return this.#run !== undefined || (this.#state.status === 'waiting' && !this.isCidUnresolved)
   }
 
   get kind(): DownloadKind {
@@ -340,7 +342,7 @@ export class DownloadItem {
     const hasChanged =
       this.#record.isCleared === true || (this.#state.status === 'done' && this.#state.lack === 'missing')
     this.#record.isCleared = undefined
-    this.setMissingState(undefined)
+    this.setMissingFilesState(undefined)
     return hasChanged
   }
 
@@ -385,7 +387,7 @@ export class DownloadItem {
     const record = this.#record
     const place = { ...record.place, ...target.place } as RemotePath
     Object.assign(record, {
-      ...(!this.isUnresolved && { changed: true }),
+      ...(!this.isCidUnresolved && { changed: true }),
       cid: target.cid,
       place,
       places: [{ peer: place.peer, path: place.path }],
@@ -406,7 +408,7 @@ export class DownloadItem {
    */
   adoptDestination(destination: Destination): void {
     const record = this.#record
-    if (this.isUnresolved) Object.assign(record, destination)
+    if (this.isCidUnresolved) Object.assign(record, destination)
     else if (destination.target === record.target && destination.apart)
       record.apart = { ...destination.apart, ...record.apart }
   }
@@ -421,7 +423,7 @@ export class DownloadItem {
     if (this.#record.finish === 'hold') this.#record.finish = 'keep-private'
     this.#restriction.abort()
     this.#candidates.setFiles([])
-    this.#candidates.lookUpFiles(() => [])
+    this.#candidates.lookUpFileHolders(() => [])
     return true
   }
 
@@ -447,7 +449,7 @@ export class DownloadItem {
     this.changes.notify()
     if (this.#isActive) return
     this.#disk = undefined
-    this.#candidates.forgetMisses()
+    this.#candidates.resetUnavailable()
     this.#setState({ status: 'waiting' })
   }
 
@@ -483,7 +485,7 @@ export class DownloadItem {
    *
    * @returns whether the state changed
    */
-  setMissingState(lack: MissingState): boolean {
+  setMissingFilesState(lack: MissingState): boolean {
     if (this.#state.status !== 'done' || this.#state.lack === lack) return false
     this.#setState({ ...this.#state, lack })
     return true
@@ -534,7 +536,7 @@ export class DownloadItem {
       cid,
       name: record.name,
       servedFile: () => job()?.servedFile(),
-      placedFile: () => (record.state === 'done' ? { path: record.path ?? record.target } : undefined),
+      finalizedFile: () => (record.state === 'done' ? { path: record.path ?? record.target } : undefined),
       setReadPosition: (reader, block) => {
         this.#readers.set(reader, block)
         job()?.setReadPosition(reader, block)
@@ -556,7 +558,7 @@ export class DownloadItem {
   updateCandidates(providers?: readonly PeerKey[]): void {
     const { finder, holdings, self } = this.#ports
     if (providers !== undefined) this.#candidates.update(this.#record, providers)
-    this.#candidates.lookUpFiles(cid => [
+    this.#candidates.lookUpFileHolders(cid => [
       ...(finder.announcedProviders?.(cid) ?? []),
       ...(holdings.isPublic?.(cid) ? [self] : [])
     ])
@@ -574,7 +576,7 @@ export class DownloadItem {
     const expected = this.#candidates.usablePeers(connectionOf)
     if (run.setExpectedPeers(expected, now)) void this.interrupt('a source has connected')
     else if (run.isStalled(now)) {
-      this.#candidates.onMissed(expected, connectionOf, { wasSilent: !run.isRefused })
+      this.#candidates.markUnavailable(expected, connectionOf, { wasSilent: !run.isRefused })
       run.setExpectedPeers([], now)
     }
     return recovered
@@ -664,7 +666,7 @@ export class DownloadItem {
       // The sources that the run no longer uses have nothing more for it, so a free slot at one of them must not restart it.
       if (reason === 'source-busy' && status === 'running' && action === 'wait') {
         const used = [...(earlier?.slots ?? []), this.#ports.self]
-        this.#candidates.onMissed(
+        this.#candidates.markUnavailable(
           used.filter(peer => !sources.includes(peer)),
           connectionOf
         )
@@ -674,7 +676,7 @@ export class DownloadItem {
       const peers = hasSource
         ? sources
         : this.#candidates.peers.filter(peer => connectionOf(peer) === undefined)
-      const since = this.wait?.reason === reason ? this.wait.since : now
+      const since = this.waitStatus?.reason === reason ? this.waitStatus.since : now
       const wait = { reason, peers, since, line: `${reason} ${kind} ${account} ${group}`, problem }
       this.#setState({ status: action === 'wait' ? 'waiting' : 'searching', wait })
       if (action === 'wait') void this.#run?.halt('it has to wait')
@@ -692,7 +694,7 @@ export class DownloadItem {
 
   /** Restarts the download because the content at its remote path has changed, which invalidates earlier source misses. */
   async restart(): Promise<void> {
-    this.#candidates.forgetMisses()
+    this.#candidates.resetUnavailable()
     await this.interrupt('its content has changed')
   }
 
@@ -726,7 +728,7 @@ export class DownloadItem {
     return finished
   }
 
-  updateRecord(fields: DiscoveredFields): void {
+  updateRecord(fields: DiscoveredRecordFields): void {
     const { isFolder, update, bytesDone } = this.#record
     Object.assign(this.#record, fields)
     // The directory of the earlier run was moved or deleted.
@@ -746,11 +748,11 @@ export class DownloadItem {
     if (record.update === undefined && this.claimsDisk) record.size ??= bytes
     this.#listedBytes = bytes
     this.#updateSizeEstimate()
-    if (files !== undefined) this.expectFiles(files)
+    if (files !== undefined) this.addCandidatesForFiles(files)
   }
 
   /** Makes every peer that has some of these cids a source candidate. */
-  expectFiles(files: readonly string[]): void {
+  addCandidatesForFiles(files: readonly string[]): void {
     if (this.restrictedSignal.aborted || this.#record.sourcePolicy !== undefined) return
     this.#candidates.setFiles(files)
     this.updateCandidates()
@@ -809,7 +811,7 @@ export class DownloadItem {
   }
 
   #setState(state: RunState): void {
-    const [{ status }, before, previousWait] = [state, this.#state.status, this.wait]
+    const [{ status }, before, previousWait] = [state, this.#state.status, this.waitStatus]
     this.#state = state
     this.#record.state =
       status === 'paused' || status === 'failed' || status === 'done' ? status : 'unfinished'
@@ -818,8 +820,8 @@ export class DownloadItem {
     if (status === 'done') this.#candidates = new SourceCandidates()
     const isSame =
       status === before &&
-      previousWait?.line === this.wait?.line &&
-      `${previousWait?.peers}` === `${this.wait?.peers}`
+      previousWait?.line === this.waitStatus?.line &&
+      `${previousWait?.peers}` === `${this.waitStatus?.peers}`
     if (!isSame || this.#record.state !== 'unfinished') this.changes.notify()
   }
 }

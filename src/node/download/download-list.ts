@@ -8,8 +8,8 @@ import { DownloadItem } from './download-item.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import { type DownloadRecord, isOutdatedBy } from './download-record.ts'
 import { DownloadView } from './download-view.ts'
-import { dropUnusedCopies } from './placing/local-copies.ts'
-import { migrateRecord } from './placing/migration.ts'
+import { dropUnusedCopies } from './saving/local-copies.ts'
+import { migrateRecord } from './saving/migration.ts'
 
 /** The maximum number of finished downloads retained. The oldest are removed first. */
 const MAX_FINISHED = 1_000
@@ -76,7 +76,7 @@ export class DownloadList {
   }
 
   /** Returns the downloads in queue order. */
-  inOrder(): readonly DownloadItem[] {
+  inQueueOrder(): readonly DownloadItem[] {
     this.#ordered ??= [...this.items()].sort(
       ({ record: a }, { record: b }) => (a.position ?? 0) - (b.position ?? 0)
     )
@@ -85,7 +85,7 @@ export class DownloadList {
 
   /** @param among - if given, `item` moves only ahead of the unfinished downloads whose ids it accepts */
   moveToFront(item: DownloadItem, among?: (id: string) => boolean): void {
-    const first = this.inOrder().find(
+    const first = this.inQueueOrder().find(
       ({ record: { id, state } }) => !among || (state === 'unfinished' && among(id))
     )
     const { position = 0 } = (first ?? item).record
@@ -123,7 +123,7 @@ export class DownloadList {
   }
 
   /** Returns the downloads in the user's list, including cleared ones, whose destination is `target`. */
-  itemsAt(target: string): DownloadItem[] {
+  itemsByDestination(target: string): DownloadItem[] {
     return [...this.items()].filter(item => item.record.target === target && item.isInUserList)
   }
 

@@ -15,16 +15,16 @@ import type {
 import type { NodeEvent, OnExists, RenamedFile, UpdateReport } from '../api/api.ts'
 import type { NodeError } from '../api/errors.ts'
 import type { Destinations } from '../destinations.ts'
-import type { Holdings } from '../holdings/holdings.ts'
-import type { FolderNodes } from '../holdings/ports.ts'
-import type { DownloadedFileIndex, LocalCopy } from '../placed/downloaded-file-index.ts'
+import type { DownloadedFileIndex, LocalCopy } from '../downloaded-files/downloaded-file-index.ts'
+import type { LocalContentRegistry } from '../local-content/local-content-registry.ts'
+import type { FolderNodes } from '../local-content/ports.ts'
 import type { FolderTree } from '../share/entries/folder-tree.ts'
-import type { PlacedFile } from '../share/hashing/cache-hashes.ts'
-import type { PrivateLedger } from '../share/privacy/private-ledger.ts'
+import type { FinalizedFile } from '../share/hashing/cache-hashes.ts'
+import type { PrivacyLedger } from '../share/privacy/privacy-ledger.ts'
 import type { FolderFile } from '../share/share-ports.ts'
 import type { DownloadRecord, DownloadTarget, RemotePath } from './download-record.ts'
-import type { Requester } from './scheduling/request-gate.ts'
-import type { DownloadLimit, RequestBudget } from './sources/download-limit.ts'
+import type { RequestGateHandle } from './scheduling/request-gate.ts'
+import type { DownloadRateLimiter, RequestBudget } from './sources/download-rate-limiter.ts'
 
 export type RefusedResponse = { kind: 'refused'; reason: FileRefusal; position?: number | undefined }
 export type BlockResponse =
@@ -101,7 +101,11 @@ export interface BlockSession {
    * @param expected - their total size in bytes according to an unverified listing; this much of the stream's capacity is
    *   reserved
    */
-  leaves(roots: readonly string[], expected: number, options: PieceOptions): Promise<BlockResponse[]>
+  singleBlockFiles(
+    roots: readonly string[],
+    expected: number,
+    options: PieceOptions
+  ): Promise<BlockResponse[]>
   /** Watches which pieces of `root` the peer has. Rejects only if the peer violates the protocol, or if `signal` aborts. */
   watch(root: string, options: WatchOptions): Promise<WatchResponse>
   /** Notifies the source that these blocks were invalid, within a fixed timeout. Also works after `close`. */
@@ -148,7 +152,7 @@ export interface ProviderLookup {
 }
 
 /** A file's final path. `placed` is false if an existing file was kept, in which case the downloaded file is discarded. */
-export interface PlaceResult {
+export interface FinalizeResult {
   path: string
   placed: boolean
   /** For an update, the file stamp (see `TargetStats.stamp`) at the time the file was finalized. */
@@ -156,12 +160,12 @@ export interface PlaceResult {
 }
 
 /** The state of a file when it was examined. The file is replaced, moved or removed only if it still matches. */
-export interface ExpectedFile extends Pick<TargetStats, 'stamp' | 'size'> {
+export interface ExpectedFileState extends Pick<TargetStats, 'stamp' | 'size'> {
   /** The concatenated digests of the file's blocks. */
   digests?: Uint8Array | undefined
 }
 
-export interface ReplacedFile extends ExpectedFile {
+export interface ReplacedFile extends ExpectedFileState {
   /** The file's path in the trash, from `Trash.prepare`. */
   trashed: string
 }
@@ -170,10 +174,10 @@ export interface ReplacedFile extends ExpectedFile {
  * How to handle an existing file. An update replaces only the file in `replaces`; if any other file has the name, the new file is
  * saved under another name.
  */
-export type PlacePolicy = OnExists | { replaces: ReplacedFile | undefined }
+export type OverwritePolicy = OnExists | { replaces: ReplacedFile | undefined }
 
 export interface MoveOptions {
-  expected?: ExpectedFile | undefined
+  expected?: ExpectedFileState | undefined
   replaces?: ReplacedFile | undefined
 }
 
@@ -190,7 +194,7 @@ export interface PartFile {
    *
    * @throws NodeError `conflict` with policy `fail`, when the name is taken
    */
-  finish(size: number, onExists: PlacePolicy, traits?: FileAttributes): Promise<PlaceResult>
+  finish(size: number, onExists: OverwritePolicy, traits?: FileAttributes): Promise<FinalizeResult>
   /** Safe to call twice. */
   close(): Promise<void>
 }
@@ -200,7 +204,7 @@ export interface SmallFile {
   /** The download's id. */
   id: string
   target: string
-  onExists: PlacePolicy
+  onExists: OverwritePolicy
   bytes: Uint8Array
   traits?: FileAttributes | undefined
 }
@@ -283,7 +287,7 @@ export interface PartFiles {
    *
    * @returns for each file, its final path or an error: `disk` (including lack of space) or `conflict`
    */
-  place(files: readonly SmallFile[]): Promise<Array<PlaceResult | NodeError>>
+  finalizeSmallFiles(files: readonly SmallFile[]): Promise<Array<FinalizeResult | NodeError>>
   /** Deletes a download's part file, which must not be open. Does nothing if the file is missing. */
   remove(options: { id: string; target: string }): Promise<void>
   /** Deletes all part files that a folder download has inside `folder`. */
@@ -304,9 +308,9 @@ export interface PartFiles {
    * @returns undefined if the file was not moved, because it or the file that it replaces was edited
    * @throws NodeError `conflict` if `to` exists and is not to be replaced
    */
-  move(from: string, to: string, options?: MoveOptions): Promise<PlaceResult | undefined>
+  move(from: string, to: string, options?: MoveOptions): Promise<FinalizeResult | undefined>
   /** @returns false if the file was edited and is therefore kept */
-  unlink(path: string, expected: ExpectedFile): Promise<boolean>
+  unlink(path: string, expected: ExpectedFileState): Promise<boolean>
   /** Does nothing if the folder is missing or not empty. */
   removeEmptyFolder(path: string): Promise<void>
   trash: Trash
@@ -333,7 +337,7 @@ export interface PartFiles {
   readBlock(path: string, block: number, into?: Uint8Array): Promise<Uint8Array>
 }
 
-export interface DownloadedFile extends Pick<PlaceResult, 'path' | 'stamp'> {
+export interface DownloadedFile extends Pick<FinalizeResult, 'path' | 'stamp'> {
   manifest: Manifest
   /** `found`: the destination already had the same content. `skipped`: it has a different file, which was kept. */
   outcome: 'written' | 'found' | 'skipped'
@@ -425,7 +429,7 @@ export interface SourcePorts extends TransferPorts {
    */
   restrictedSignal: AbortSignal
   /** Connects a swarm of the download to the request gate. */
-  requester(wake: () => void): Requester
+  requester(wake: () => void): RequestGateHandle
   /** Called when the user-visible state of the download has changed. */
   onChange(): void
 }
@@ -439,7 +443,7 @@ export interface ResharedDownload {
   tree?: string | undefined
   copy: LocalCopy
   /** The files that are new or changed. */
-  files: readonly PlacedFile[]
+  files: readonly FinalizedFile[]
   /** Absolute paths that no longer hold a file of this version. */
   withdrawn: string[]
   isUpdate: boolean
@@ -449,7 +453,8 @@ export interface DownloadsOptions extends TransferPorts {
   /** Whether a stored download resumes at startup, instead of waiting until it is requested again. By default, all resume. */
   resumesAtStartup?(record: Readonly<DownloadRecord>): boolean
   /** Finds local content, which is copied instead of fetched. */
-  holdings: Pick<Holdings, 'find' | 'findPublic'> & Partial<Pick<Holdings, 'publicBlock' | 'isPublic'>>
+  holdings: Pick<LocalContentRegistry, 'find' | 'findPublic'> &
+    Partial<Pick<LocalContentRegistry, 'publicBlock' | 'isPublic'>>
   destinations: Destinations
   /**
    * Lookups of remote paths. `resolve` and `filesAt` query the path's owner.
@@ -473,10 +478,10 @@ export interface DownloadsOptions extends TransferPorts {
   }
   /** Whether a file is a private download, or a copy of one. */
   isPrivate?(path: string, cid: string): Promise<boolean>
-  ledger?: Pick<PrivateLedger, 'beginDownload' | 'finishDownload'>
+  ledger?: Pick<PrivacyLedger, 'beginDownload' | 'finishDownload'>
   /** Whether to serve the user's downloads while they run. Default: true. */
   reshare?: boolean
-  limit?: DownloadLimit | undefined
+  limit?: DownloadRateLimiter | undefined
   /** The default destination folder. */
   folder: string
   /** The node's data folder. Downloads also pause while its disk is full. */

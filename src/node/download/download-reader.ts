@@ -165,7 +165,7 @@ export class DownloadReader implements BlockReader {
   }
 
   async #manifestOf(file: FetchedFile): Promise<Manifest | undefined> {
-    const placed = file.placedFile()
+    const placed = file.finalizedFile()
     if (placed?.manifest !== undefined) return placed.manifest
     if (placed !== undefined) return await finishedManifest(this.#item, placed.path, this.#ports)
     const served = file.servedFile()
@@ -173,7 +173,7 @@ export class DownloadReader implements BlockReader {
   }
 
   async #blockOf(file: FetchedFile, block: number): Promise<Uint8Array | undefined> {
-    const placed = file.placedFile()
+    const placed = file.finalizedFile()
     if (placed !== undefined) return await this.#ports.files.readBlock(placed.path, block)
     const served = file.servedFile()
     // The part file may just have been renamed; the next attempt then reads from the final path.
@@ -193,8 +193,8 @@ async function finishedManifest(
   throw new NodeError({ code: 'conflict', message: `${path} has changed since it was downloaded` })
 }
 
-function isQueued({ wait }: DownloadItem): boolean {
-  return wait !== undefined && wait.reason !== 'no-source'
+function isQueued({ waitStatus }: DownloadItem): boolean {
+  return waitStatus !== undefined && waitStatus.reason !== 'no-source'
 }
 
 /** Whether the download has pending requests, is waiting in a source's upload queue, or is being verified. */

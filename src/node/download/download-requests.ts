@@ -3,7 +3,7 @@
  */
 
 import { resolve } from 'node:path'
-import { plainName } from '../../wire/list-message.ts'
+import { withoutShareIdSuffix } from '../../wire/list-message.ts'
 import { notAFileError } from '../api/errors.ts'
 import { isInside } from '../share/share-refusals.ts'
 import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
@@ -26,8 +26,8 @@ import {
 import type { DownloadRunner } from './download-runner.ts'
 import { earlierVersions } from './earlier-versions.ts'
 import { chooseDestination } from './owners.ts'
-import { isUnchanged } from './placing/local-changes.ts'
 import type { RemotePathResolver } from './remote-path-resolver.ts'
+import { isUnchanged } from './saving/local-changes.ts'
 import { assertNotBlocked } from './sources/usable-content.ts'
 
 export interface RequestOutcome {
@@ -124,13 +124,13 @@ export class DownloadRequests {
     const names = this.#list
       .records()
       .flatMap(record => (identity && record.identity === identity ? record.name : []))
-    const earlier = names.findLast(each => plainName(each) === plainName(name))
+    const earlier = names.findLast(each => withoutShareIdSuffix(each) === withoutShareIdSuffix(name))
     return earlier === undefined || names.includes(name) ? target : { ...target, name: earlier }
   }
 
   async #joinOrCreate(request: DownloadRequest, destination: Destination): Promise<RequestOutcome> {
     if (request.copy !== undefined)
-      for (const item of this.#list.itemsAt(destination.target)) await item.switchVersion(request)
+      for (const item of this.#list.itemsByDestination(destination.target)) await item.switchVersion(request)
     const { cid, place } = request.target
     const isEarlierVersion = ({ record, hasReaders }: DownloadItem): boolean =>
       isSameRemotePath(record.place, place) && !hasReaders && record.state !== 'done' && !record.update
@@ -216,7 +216,7 @@ export class DownloadRequests {
     // Once a follow has ended, the user may update its folder.
     if (request.copy === undefined && placed.localCopy(copy)?.follow !== undefined)
       placed.write(copy, { copy: { follow: undefined } })
-    const isPaused = this.#list.itemsAt(record.target).some(other => other.staysPausedFor(request))
+    const isPaused = this.#list.itemsByDestination(record.target).some(other => other.staysPausedFor(request))
     const update: DownloadRecord = {
       ...record,
       copy,
@@ -233,7 +233,7 @@ export class DownloadRequests {
    * saved.
    */
   async #supersede({ target, replaces }: DownloadRecord): Promise<void> {
-    for (const item of this.#list.itemsAt(target))
+    for (const item of this.#list.itemsByDestination(target))
       if (item.record.state !== 'done' && replaces?.includes(localCopyIdOf(item.record)) !== false)
         await this.#runner.cancel(item)
   }
@@ -245,7 +245,7 @@ export class DownloadRequests {
   ): Promise<DownloadRecord[] | undefined> {
     if (request.copy !== undefined) return undefined
     const records = this.#list
-      .itemsAt(target)
+      .itemsByDestination(target)
       .flatMap(({ record }) => (record.finish === 'decrypt' ? [] : record))
     return await earlierVersions(request, records, this.#options)
   }
@@ -253,7 +253,7 @@ export class DownloadRequests {
   /** Saves a download before it is acknowledged, so that it resumes after a crash. */
   async #persist(item: DownloadItem): Promise<void> {
     const { record } = item
-    const known = item.isUnresolved
+    const known = item.isCidUnresolved
       ? [(record.place as RemotePath).peer]
       : await this.#options.finder.knownProviders(record.cid)
     item.addPeers(known)

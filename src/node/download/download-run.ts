@@ -12,9 +12,9 @@ import type { JobPorts } from './job-ports.ts'
 import { DownloadJob } from './jobs/download-job.ts'
 import { FolderJob } from './jobs/folder-job.ts'
 import type { Job } from './jobs/job.ts'
-import { RootJob } from './jobs/root-job.ts'
+import { RootNodeJob } from './jobs/root-node-job.ts'
 import { checkpointsOf } from './jobs/verified-blocks.ts'
-import type { Placement } from './placing/placement.ts'
+import type { LocalCopyUpdater } from './saving/local-copy-updater.ts'
 import { SourcePool } from './sources/source-pool.ts'
 import { hasEnded, isRefusal } from './sources/source-state.ts'
 
@@ -25,7 +25,7 @@ const REFUSED_STALL_MS = 500
 
 export interface FinishedRun {
   result: DownloadResult
-  placement: Placement
+  placement: LocalCopyUpdater
   /** The content was already at the destination, so nothing had to be saved. */
   wasThere: boolean
 }
@@ -148,7 +148,7 @@ export class DownloadRun {
         for (const [reader, block] of options.readers) job.setReadPosition(reader, block)
       const result = await job.run(this.haltSignal)
       const wasThere = isFirstRun && record.update === undefined && isAllFound(result)
-      return { result, placement: job.placement as Placement, wasThere }
+      return { result, placement: job.copyUpdater as LocalCopyUpdater, wasThere }
     } finally {
       await pool.close()
       options.onJobEnded()
@@ -164,7 +164,7 @@ export class DownloadRun {
   ): Promise<DownloadJob | FolderJob> {
     const { cid, size, isFolder, owner, finish } = record
     const isKnown = isFolder || size !== null || parseCid(cid).codec === 'raw'
-    const first = isKnown ? undefined : new RootJob(record, pool)
+    const first = isKnown ? undefined : new RootNodeJob(record, pool)
     this.#job = first
     const root = await first?.run(ports, this.haltSignal)
     if (root?.isFolder) {

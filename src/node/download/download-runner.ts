@@ -17,8 +17,8 @@ import { DownloadScheduling } from './download-scheduling.ts'
 import { finishDownload } from './finish-download.ts'
 import { filesSavedSoFar } from './finished-result.ts'
 import { createLocalJobPorts, type JobPorts } from './job-ports.ts'
-import { SINGLE_FILE_SOURCE } from './placing/local-copies.ts'
 import type { RemotePathResolver } from './remote-path-resolver.ts'
+import { SINGLE_FILE_SOURCE } from './saving/local-copies.ts'
 import { assertNotBlocked, localContentFor, publicOnlyClient } from './sources/usable-content.ts'
 
 /** Queue polling interval, ms. */
@@ -51,15 +51,15 @@ export class DownloadRunner {
     this.stopped = stopped
     this.folderProblem = await this.#mountProblem(this.#options.folder)
     this.scheduling.start(stopped)
-    this.every(POLL_MS, () => this.scheduling.poll())
-    this.every(POLL_MS, () => this.scheduling.measureDisks())
-    this.every(POLL_MS, () => this.#retryMounts())
-    this.every(POLL_MS, async () => {
+    this.runPeriodically(POLL_MS, () => this.scheduling.poll())
+    this.runPeriodically(POLL_MS, () => this.scheduling.measureDisks())
+    this.runPeriodically(POLL_MS, () => this.#retryMounts())
+    this.runPeriodically(POLL_MS, async () => {
       if (await this.#resolver.poll(stopped)) await this.scheduling.scheduleSoon()
     })
-    this.every(DISK_CHECK_MS, () => this.#retryDisks())
+    this.runPeriodically(DISK_CHECK_MS, () => this.#retryDisks())
     // Reports throttled progress, and state changes that depend on the queue.
-    this.every(POLL_MS, async () => {
+    this.runPeriodically(POLL_MS, async () => {
       for (const item of this.#list.items()) this.#reportProgress(item)
     })
   }
@@ -78,7 +78,7 @@ export class DownloadRunner {
     this.#working.add(tracked)
   }
 
-  every(ms: number, work: () => Promise<void>): void {
+  runPeriodically(ms: number, work: () => Promise<void>): void {
     if (this.stopped.aborted) return
     const cancelTimer = this.#options.clock.timers.every(ms, () => this.track(work()))
     this.stopped.addEventListener('abort', cancelTimer)
@@ -136,7 +136,7 @@ export class DownloadRunner {
     this.scheduling.reduceDiskClaim(item)
     // A run that only prefetched the listing has no state worth saving.
     const wasListing =
-      item.wait?.reason === 'source-busy' && record.bytesDone === before && record.path === null
+      item.waitStatus?.reason === 'source-busy' && record.bytesDone === before && record.path === null
     if (!wasListing) await this.#list.save(item)
     item.onRunEnded()
     void this.scheduling.scheduleSoon()
@@ -148,7 +148,7 @@ export class DownloadRunner {
     if (!mayGroup(item)) return
     await this.scheduling.scheduleSoon()
     await this.#arrivals.join(
-      this.#list.inOrder().some(other => other.state.status === 'running' && mayGroup(other))
+      this.#list.inQueueOrder().some(other => other.state.status === 'running' && mayGroup(other))
     )
   }
 
@@ -170,7 +170,7 @@ export class DownloadRunner {
     const { place, cid, size, names, only } = item.record
     const found = place?.isFolder ? await this.#options.remotePaths?.keptFolder?.(place) : undefined
     const kept = found?.tree.cid === cid ? found : undefined
-    if (kept !== undefined) item.expectFiles(kept.files)
+    if (kept !== undefined) item.addCandidatesForFiles(kept.files)
     if (kept !== undefined && size === null && !names && !only)
       item.updateRecord({ isFolder: true, size: kept.size })
     return {

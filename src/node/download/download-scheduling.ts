@@ -59,21 +59,21 @@ export class DownloadScheduling {
 
   start(stopped: AbortSignal): void {
     this.#stopped = stopped
-    this.#decide(this.#list.inOrder())
+    this.#decide(this.#list.inQueueOrder())
   }
 
   /** Reschedules immediately. Considers only the front of the queue, so that a long queue is cheap to advance. */
   scheduleNow(): void {
-    this.#decideFront(this.#list.inOrder())
+    this.#decideFront(this.#list.inQueueOrder())
   }
 
   /** Reschedules after a request. A new download is last in the queue, so the cached front of the queue can be reused. */
   onRequested(item: DownloadItem): void {
-    const isNew = this.#list.inOrder().at(-1) === item
+    const isNew = this.#list.inQueueOrder().at(-1) === item
     this.#decideFront(
       isNew
         ? [...this.#front.filter(each => each !== item && this.#list.has(each)), item]
-        : this.#list.inOrder()
+        : this.#list.inQueueOrder()
     )
   }
 
@@ -90,13 +90,13 @@ export class DownloadScheduling {
   async poll(): Promise<void> {
     this.#gate.prune()
     await this.#lookUpSources()
-    this.#decide(this.#list.inOrder())
+    this.#decide(this.#list.inQueueOrder())
   }
 
   /** Measures the disks on which downloads have claimed space. */
   async measureDisks(): Promise<void> {
     const claiming = this.#list
-      .inOrder()
+      .inQueueOrder()
       .filter(({ isScheduled, diskId }) => isScheduled && diskId !== undefined)
     await Promise.all(
       Array.from(
@@ -104,7 +104,7 @@ export class DownloadScheduling {
         async ([id, items]) => {
           // A remounted disk may have a different id.
           if (((await this.#measure(items[0] as DownloadItem)) ?? id) === id) return
-          for (const item of items) if (item.wait?.reason === 'disk') item.requeue()
+          for (const item of items) if (item.waitStatus?.reason === 'disk') item.requeue()
         }
       )
     )
@@ -156,10 +156,10 @@ export class DownloadScheduling {
     const counts = new Map<string, number>()
     this.#decide(
       items.filter(item => {
-        const { wait } = item
-        if (wait === undefined || item.run !== undefined) return true
-        const ahead = counts.get(wait.line) ?? 0
-        if (ahead < MAX_PREFETCHED_LISTINGS) counts.set(wait.line, ahead + 1)
+        const { waitStatus } = item
+        if (waitStatus === undefined || item.run !== undefined) return true
+        const ahead = counts.get(waitStatus.line) ?? 0
+        if (ahead < MAX_PREFETCHED_LISTINGS) counts.set(waitStatus.line, ahead + 1)
         return ahead < MAX_PREFETCHED_LISTINGS || item.hasReaders
       })
     )
@@ -187,7 +187,7 @@ export class DownloadScheduling {
         (snapshot.status === 'searching' || decision.turns.some(peer => !snapshot.turns.includes(peer)))
       const problem =
         'reason' in decision && decision.reason === 'disk'
-          ? (item.wait?.problem ?? this.#lackOfSpace(item, snapshot, downloads))
+          ? (item.waitStatus?.problem ?? this.#lackOfSpace(item, snapshot, downloads))
           : undefined
       const run = item.applyDecision(decision, snapshot, {
         connectionOf,
@@ -222,8 +222,8 @@ export class DownloadScheduling {
       const withRunning = now - this.#runningLookedUpAt >= RUNNING_LOOKUP_MS
       if (withRunning) this.#runningLookedUpAt = now
       this.#toLookUp = this.#list
-        .inOrder()
-        .filter(item => item.isScheduled && (item.wait !== undefined || item.candidates.files.size > 0))
+        .inQueueOrder()
+        .filter(item => item.isScheduled && (item.waitStatus !== undefined || item.candidates.files.size > 0))
         .filter(item => item.state.status !== 'running' || (withRunning && lacksSources(item)))
         .reverse()
     }

@@ -100,12 +100,12 @@ export class DownloadView {
   }
 
   #state(): Download['state'] {
-    const { record, state, wait, run, isWaitingForDisk, isUnresolved } = this.#item
+    const { record, state, waitStatus, run, isWaitingForDisk, isCidUnresolved } = this.#item
     if (record.state !== 'unfinished') return record.state
     if (isWaitingForDisk) return 'paused'
-    if (isUnresolved) return 'finding'
-    if (wait !== undefined && wait.reason !== 'no-source') return 'queued'
-    if (run === undefined || state.status === 'waiting') return wait ? 'finding' : 'queued'
+    if (isCidUnresolved) return 'finding'
+    if (waitStatus !== undefined && waitStatus.reason !== 'no-source') return 'queued'
+    if (run === undefined || state.status === 'waiting') return waitStatus ? 'finding' : 'queued'
     return (run?.job ?? run?.servingJob)?.state ?? 'finding'
   }
 
@@ -114,12 +114,12 @@ export class DownloadView {
     state: Download['state'],
     sources: readonly DownloadSource[]
   ): Pick<Download, 'waitReason' | 'waitingFor'> {
-    const { wait, isWaitingForDisk, isUnresolved, record, state: runState } = this.#item
+    const { waitStatus, isWaitingForDisk, isCidUnresolved, record, state: runState } = this.#item
     if (isWaitingForDisk) return { waitReason: 'disk' }
     if ('isBehindReader' in runState && runState.isBehindReader) return { waitReason: 'playback' }
-    const { reason, peers = [] } = isUnresolved
+    const { reason, peers = [] } = isCidUnresolved
       ? { reason: 'no-source' as const, peers: [record.place?.peer ?? ''] }
-      : (wait ?? {})
+      : (waitStatus ?? {})
     if (reason === undefined || (state !== 'queued' && state !== 'finding')) return {}
     const refusing = sources.flatMap(each => (isRefusal(stateOf(each)) || isBanned(each) ? each.peerId : []))
     const waitingFor = peers

@@ -6,7 +6,7 @@ import { basename, dirname, join, sep } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
 import { reasonOf } from '../../base/reasons.ts'
 import { MAX_DIRECTORY_ENTRIES } from '../../wire/limits.ts'
-import { isFolderRow } from '../placed/downloaded-file-index.ts'
+import { isFolderRow } from '../downloaded-files/downloaded-file-index.ts'
 import { containsRealPath, pathInside } from '../share/share-refusals.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { DownloadsOptions } from './download-ports.ts'
@@ -223,7 +223,7 @@ export function localNames(source: readonly string[], apart: ReadonlyMap<string,
 }
 
 /** Returns the name of the entry in `directory` that is, or contains, a downloaded directory. */
-export function entryName(directory: string, { target }: DownloadedDirectory): string {
+export function childNameContaining(directory: string, { target }: DownloadedDirectory): string {
   return target.slice(join(directory, sep).length).split(sep)[0] as string
 }
 

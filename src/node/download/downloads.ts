@@ -10,7 +10,7 @@ import type { BlockSource, ServedFile } from '../../swarm/index.ts'
 import type { Download, GetEvent } from '../api/api.ts'
 import { hasErrorCode, NodeError, stoppingError } from '../api/errors.ts'
 import type { ResumeOptions } from '../api/requests.ts'
-import type { LocalCopy } from '../placed/downloaded-file-index.ts'
+import type { LocalCopy } from '../downloaded-files/downloaded-file-index.ts'
 import { hasUnsharedPart } from '../share/unshared-parts.ts'
 import type { ReadOptions } from './content-reader.ts'
 import type { DownloadItem } from './download-item.ts'
@@ -29,9 +29,9 @@ import { IdleReaderTimeout } from './idle-reader-timeout.ts'
 import { DownloadJob } from './jobs/download-job.ts'
 import { FolderJob } from './jobs/folder-job.ts'
 import { followConflictError } from './owners.ts'
-import { recordOrigin } from './placing/local-copies.ts'
 import { RemotePathResolver } from './remote-path-resolver.ts'
-import { servePlacedFile } from './sources/fetched-file.ts'
+import { recordOrigin } from './saving/local-copies.ts'
+import { serveFinalizedFile } from './sources/fetched-file.ts'
 import type { PieceLog, PieceLogSource } from './sources/piece-log.ts'
 import { assertNotBlocked } from './sources/usable-content.ts'
 import { waitForDownload } from './wait-for-download.ts'
@@ -71,7 +71,7 @@ export class Downloads implements BlockSource, PieceLogSource {
     await this.#runner.start(stopping.signal)
     this.#runner.track(this.#removeStrays(stopping.signal))
     this.#runner.track(this.#pruneTrash())
-    this.#runner.every(PRUNE_TRASH_MS, () => this.#pruneTrash())
+    this.#runner.runPeriodically(PRUNE_TRASH_MS, () => this.#pruneTrash())
   }
 
   /** Stops all runs and saves their progress. */
@@ -152,8 +152,8 @@ export class Downloads implements BlockSource, PieceLogSource {
   }
 
   /** Returns the records of the downloads in the user's list whose destination is `target`. */
-  recordsAt(target: string): Array<Readonly<DownloadRecord>> {
-    return this.#list.itemsAt(target).map(({ record }) => record)
+  recordsByDestination(target: string): Array<Readonly<DownloadRecord>> {
+    return this.#list.itemsByDestination(target).map(({ record }) => record)
   }
 
   async cancelUnfinished(target: string, { exceptPaused = false } = {}): Promise<void> {
@@ -233,7 +233,7 @@ export class Downloads implements BlockSource, PieceLogSource {
   }
 
   /** Returns the downloads whose sender may still expect a receipt. */
-  recordsWithCode(): Array<Readonly<DownloadRecord>> {
+  recordsWithSendCode(): Array<Readonly<DownloadRecord>> {
     return this.#list.records().filter(({ code }) => code !== undefined)
   }
 
@@ -254,7 +254,7 @@ export class Downloads implements BlockSource, PieceLogSource {
   /** Returns the downloads as the user sees them: in queue order, and without the cleared ones. */
   downloads(): Download[] {
     return this.#list
-      .inOrder()
+      .inQueueOrder()
       .flatMap(item => (item.isInUserList && !item.record.isCleared ? this.#render(item) : []))
   }
 
@@ -266,7 +266,7 @@ export class Downloads implements BlockSource, PieceLogSource {
    */
   async clearDownloads(among?: (id: string) => boolean): Promise<Download[]> {
     const done = this.#list
-      .inOrder()
+      .inQueueOrder()
       .filter(({ isInUserList, record }) => isInUserList && record.state === 'done' && !record.isCleared)
       .filter(({ record }) => among?.(record.id) ?? true)
     for (const item of done) if (this.#list.has(item)) await this.#list.clear(item)
@@ -281,7 +281,7 @@ export class Downloads implements BlockSource, PieceLogSource {
       const isMissing = (await files.lstat(path ?? target)) === undefined
       const isChecked = !isMissing && isFolder && placed.totals(copy).files <= MAX_RECHECKED_FILES
       const isIncomplete = isChecked && !(await this.#requests.isIntact(item.record))
-      if (item.setMissingState(isMissing ? 'missing' : isIncomplete ? 'incomplete' : undefined))
+      if (item.setMissingFilesState(isMissing ? 'missing' : isIncomplete ? 'incomplete' : undefined))
         this.#list.emitIfChanged(item)
     }
     for (const item of this.#list.items())
@@ -360,13 +360,13 @@ export class Downloads implements BlockSource, PieceLogSource {
     return undefined
   }
 
-  follow(root: string, follower: PeerKey): PieceLog | undefined {
+  pieceLogFor(root: string, follower: PeerKey): PieceLog | undefined {
     for (const item of this.#servable()) {
       const { job, record } = item
       const log =
         job instanceof FolderJob
-          ? job.follow(root, follower)
-          : job instanceof DownloadJob && record.cid === root && job.follow(follower)
+          ? job.pieceLogFor(root, follower)
+          : job instanceof DownloadJob && record.cid === root && job.pieceLogFor(follower)
       if (log) return log
     }
     return undefined
@@ -450,11 +450,11 @@ function servedContentOf(
   if (job instanceof FolderJob) {
     const file = job.file(cid)
     const served = file?.servedFile() ?? job.servedFolder(cid)
-    return served && { served, path: file?.placedFile()?.path }
+    return served && { served, path: file?.finalizedFile()?.path }
   }
   if (record.cid !== cid) return undefined
-  const [file] = job?.placement?.files() ?? []
+  const [file] = job?.copyUpdater?.files() ?? []
   // A file that already existed at the destination may be private.
-  const served = file && !file.wasThere ? servePlacedFile(record.name, file, files) : job?.servedFile()
+  const served = file && !file.wasThere ? serveFinalizedFile(record.name, file, files) : job?.servedFile()
   return served && { served, path: file?.placed }
 }

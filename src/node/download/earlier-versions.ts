@@ -5,7 +5,7 @@
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { isInternetCode } from '../../typed/code-text.ts'
 import { formatPathList, NodeError } from '../api/errors.ts'
-import { type DownloadedFileIndex, isFolderRow } from '../placed/downloaded-file-index.ts'
+import { type DownloadedFileIndex, isFolderRow } from '../downloaded-files/downloaded-file-index.ts'
 import { sleep } from '../timing/timers.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import {
@@ -15,7 +15,7 @@ import {
   folderIdentityOf,
   localCopyIdOf
 } from './download-record.ts'
-import { cameFrom, downloadReplacedAt } from './owners.ts'
+import { cameFrom, findDownloadToReplace } from './owners.ts'
 
 /** The delays before listing the author's files again, in ms, because a link can be newer than the author's list. */
 const RELIST_DELAYS_MS = [250, 750, 2_000]
@@ -79,7 +79,7 @@ export async function earlierVersions(
   const [same, unknown] = [withVerdict('same'), withVerdict('unknown')]
   const lastOf = (some: DownloadRecord[]): DownloadRecord[] => {
     const history = records.filter(record => some.some(each => localCopyIdOf(each) === localCopyIdOf(record)))
-    const last = history[0] && downloadReplacedAt(history[0], history)
+    const last = history[0] && findDownloadToReplace(history[0], history)
     return some.filter(each => last !== undefined && localCopyIdOf(each) === localCopyIdOf(last))
   }
   if (same.length > 0 || unknown.length === 0)

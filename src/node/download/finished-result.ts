@@ -4,11 +4,15 @@
 
 import { basename, join } from 'node:path'
 import type { RenamedFile } from '../api/api.ts'
-import { type DownloadedFileIndex, type LocalCopy, savedPathOf } from '../placed/downloaded-file-index.ts'
+import {
+  type DownloadedFileIndex,
+  type LocalCopy,
+  savedPathOf
+} from '../downloaded-files/downloaded-file-index.ts'
 import type { DownloadResult, PartFiles, ResharedDownload } from './download-ports.ts'
 import type { DownloadRecord } from './download-record.ts'
 import { unescapeSourcePath } from './jobs/folder-listing.ts'
-import type { Placement } from './placing/placement.ts'
+import type { LocalCopyUpdater } from './saving/local-copy-updater.ts'
 
 /** Returns the record fields that describe a result, including the files that were renamed or skipped. */
 export function resultFieldsOf(
@@ -87,7 +91,7 @@ export function renamedFilesIn(
 export function resharedDownloadOf(
   record: DownloadRecord,
   { path }: DownloadResult,
-  placement: Placement
+  placement: LocalCopyUpdater
 ): ResharedDownload {
   return {
     path,

@@ -3,17 +3,20 @@
  */
 
 import type { PeerKey } from '../../base/ports.ts'
-import type { LocalCopy } from '../placed/downloaded-file-index.ts'
+import type { LocalCopy } from '../downloaded-files/downloaded-file-index.ts'
 import type { DownloadsOptions, SourcePorts } from './download-ports.ts'
 import type { DownloadRecord } from './download-record.ts'
 import { isReceivedPrivately } from './download-record.ts'
-import { changesOf } from './jobs/folder-changes.ts'
+import { versionChangesOf } from './jobs/folder-changes.ts'
 import type { FetchListing } from './jobs/folder-listing.ts'
 import type { ListingCache } from './jobs/listing-cache.ts'
-import { EarlierFiles, type EarlierFilesPorts } from './placing/earlier-files.ts'
-import { checkFiles, createPathNormalizer } from './placing/local-changes.ts'
-import { openCopy, planSingleFile } from './placing/local-copies.ts'
-import { Placement } from './placing/placement.ts'
+import { checkFiles, createPathNormalizer } from './saving/local-changes.ts'
+import { openCopy, planSingleFile } from './saving/local-copies.ts'
+import { LocalCopyUpdater } from './saving/local-copy-updater.ts'
+import {
+  PreviouslyDownloadedFiles,
+  type PreviouslyDownloadedFilesPorts
+} from './saving/previously-downloaded-files.ts'
 import type { SourceCandidates } from './sources/source-candidates.ts'
 import type { LocalContent } from './sources/usable-content.ts'
 
@@ -24,7 +27,7 @@ interface PlannedFolder {
 }
 
 /** The record fields that a run discovers. */
-export type DiscoveredFields = Partial<
+export type DiscoveredRecordFields = Partial<
   Pick<
     DownloadRecord,
     'size' | 'bytesDone' | 'isFolder' | 'path' | 'madeFolder' | 'copy' | 'filtered' | 'unmatched'
@@ -47,7 +50,7 @@ export interface DownloadAdmission {
 }
 
 export interface JobPorts extends SourcePorts, DownloadAdmission {
-  progress: { updateRecord(fields: DiscoveredFields): void }
+  progress: { updateRecord(fields: DiscoveredRecordFields): void }
   candidates: Pick<SourceCandidates, 'holders' | 'mayHave'>
   /** Returns the connected peers that may have some of the content. */
   expectedPeers(): readonly PeerKey[]
@@ -55,28 +58,30 @@ export interface JobPorts extends SourcePorts, DownloadAdmission {
   /** The listing cached by an earlier run. */
   listed: ListingCache
   /** Finds a block of local public content by its sha2-256. The bytes are not verified. */
-  publicBlock?(digest: Uint8Array): Promise<Uint8Array | undefined>
-  earlier: EarlierFiles
+  findPublicBlock?(digest: Uint8Array): Promise<Uint8Array | undefined>
+  earlier: PreviouslyDownloadedFiles
   /**
    * Plans this run.
    *
    * @param of - the size of a single file, or a folder's path and listing
    */
-  plan(of: { size: number | null } | PlannedFolder): Promise<Placement>
+  plan(of: { size: number | null } | PlannedFolder): Promise<LocalCopyUpdater>
 }
 
 export async function createLocalJobPorts(
   record: DownloadRecord,
   local: LocalContent,
-  options: DownloadsOptions & Pick<EarlierFilesPorts, 'replaceable'> & Pick<JobPorts, 'progress'>,
+  options: DownloadsOptions &
+    Pick<PreviouslyDownloadedFilesPorts, 'replaceable'> &
+    Pick<JobPorts, 'progress'>,
   signal: AbortSignal
-): Promise<Pick<JobPorts, 'earlier' | 'findLocal' | 'plan' | 'publicBlock'>> {
+): Promise<Pick<JobPorts, 'earlier' | 'findLocal' | 'plan' | 'findPublicBlock'>> {
   const { placed, holdings } = options
   const copy = placed.localCopy(record.copy ?? record.id)
   // A download's files are not watched between updates, so they are checked for changes now.
   if (record.update !== undefined && copy?.isFolder && copy.follow === undefined)
     await checkFiles(copy, [''], options, signal)
-  const earlier = new EarlierFiles(record, options, signal)
+  const earlier = new PreviouslyDownloadedFiles(record, options, signal)
   const { key } = record
   const manifestOf: typeof options.files.manifestOf = (path, size, limit) =>
     options.files.manifestOf(path, size, limit, key)
@@ -86,15 +91,15 @@ export async function createLocalJobPorts(
     options.progress.updateRecord({ copy: opened.id })
     return opened
   }
-  const planFolder = async ({ path, isNew, listing }: PlannedFolder): Promise<Placement> => {
+  const planFolder = async ({ path, isNew, listing }: PlannedFolder): Promise<LocalCopyUpdater> => {
     const opened = open(path, isNew)
     if (opened.follow?.isAdopting && !isNew) {
       const spell = await createPathNormalizer(path, options)
       for (const entry of [...listing.files, ...listing.allFolders, ...listing.folders])
         entry.path = spell(entry.path)
     }
-    const placement = new Placement(record, opened, ports, signal)
-    await placement.begin(changesOf(record, opened, listing, placed), isNew)
+    const placement = new LocalCopyUpdater(record, opened, ports, signal)
+    await placement.begin(versionChangesOf(record, opened, listing, placed), isNew)
     if (isReceivedPrivately(record))
       await options.ledger?.beginDownload(
         record,
@@ -106,6 +111,6 @@ export async function createLocalJobPorts(
     earlier,
     findLocal: async cid => (await local.find(cid)) ?? (await earlier.file(cid)),
     plan: of => ('listing' in of ? planFolder(of) : planSingleFile(record, open(), of.size, ports, signal)),
-    publicBlock: async digest => await holdings.publicBlock?.(digest)
+    findPublicBlock: async digest => await holdings.publicBlock?.(digest)
   }
 }

@@ -73,7 +73,7 @@ export function* numberedPaths(path: string, files: Pick<Ports['files'], 'number
 }
 
 /** Returns the download that an update replaces: the last finished one, or else an interrupted one. */
-export function downloadReplacedAt(
+export function findDownloadToReplace(
   { target }: Destination,
   records: readonly DownloadRecord[]
 ): DownloadRecord | undefined {

@@ -6,7 +6,7 @@ import type { PeerKey } from '../../base/ports.ts'
 import { problemOf } from '../../base/reasons.ts'
 import { hasErrorCode } from '../api/errors.ts'
 import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
-import { parentsOf } from './destination.ts'
+import { parentFolderNamesOf } from './destination.ts'
 import type { DownloadItem } from './download-item.ts'
 import type { DownloadList } from './download-list.ts'
 import type { DownloadsOptions } from './download-ports.ts'
@@ -34,7 +34,7 @@ export class RemotePathResolver {
 
   runExclusive<T>(request: DownloadRequest, work: () => Promise<T>): Promise<T> {
     const { name, cid } = request.target
-    const [top = name ?? cid] = request.parents ? parentsOf(request) : []
+    const [top = name ?? cid] = request.parents ? parentFolderNamesOf(request) : []
     return this.#names.run(this.#options.files.safeName(top).toLowerCase(), work)
   }
 
@@ -67,7 +67,7 @@ export class RemotePathResolver {
     const waiting = this.#list
       .items()
       .filter(item =>
-        item.isUnresolved
+        item.isCidUnresolved
           ? item.state.status === 'waiting'
           : item.job?.state === 'finding' && now - item.job.lastProgressAt >= FRESH_MS && this.#isDue(item)
       )
@@ -93,7 +93,7 @@ export class RemotePathResolver {
     const { record } = item
     const target = await this.#query(item, signal)
     if (target === undefined || !this.#list.has(item) || target.cid === record.cid) return
-    await (item.isUnresolved ? this.#adopt(item, target) : this.restart(item))
+    await (item.isCidUnresolved ? this.#adopt(item, target) : this.restart(item))
   }
 
   /** Queries the owner. Returns undefined if the owner does not have the path or does not respond. Never rejects. */
@@ -107,7 +107,7 @@ export class RemotePathResolver {
       onError?.(error)
       if (signal.aborted || hasErrorCode(error, 'unreachable') || hasErrorCode(error, 'no-source'))
         return undefined
-      if (item.isUnresolved) item.fail(error)
+      if (item.isCidUnresolved) item.fail(error)
       // Another peer may still have the known version.
       else item.setRemoteProblem(problemOf(error))
       await this.#list.save(item)
@@ -124,7 +124,7 @@ export class RemotePathResolver {
     if (target.restricted) item.markRestricted()
     if (target.cid === record.cid) return
     const known = await finder.knownProviders(target.cid)
-    if (!item.isUnresolved && !record.isFolder) {
+    if (!item.isCidUnresolved && !record.isFolder) {
       await files.remove(record)
       await store.removeData(record.id, ['have', 'hashes'])
     }
@@ -134,7 +134,7 @@ export class RemotePathResolver {
       names: record.names
     }
     await this.runExclusive(request, async () => {
-      if (record.place?.isDefault && (item.isUnresolved || target.place?.isFolder))
+      if (record.place?.isDefault && (item.isCidUnresolved || target.place?.isFolder))
         item.adoptDestination(await chooseDestination(request, this.#list.records(), this.#options))
       item.adoptVersion(target, known)
     })

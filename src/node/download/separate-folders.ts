@@ -5,7 +5,7 @@
 
 import { basename, dirname, join } from 'node:path'
 import { albumOf } from '../../base/hit-folders.ts'
-import { plainName } from '../../wire/list-message.ts'
+import { withoutShareIdSuffix } from '../../wire/list-message.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import {
   type Destination,
@@ -16,10 +16,10 @@ import {
   type RemotePath
 } from './download-record.ts'
 import {
+  childNameContaining,
   DownloadedDirectories,
   type DownloadedDirectory,
   type DownloadedDirectoryPorts,
-  entryName,
   type FolderContents,
   type SourceFolder,
   subdirectoriesOf,
@@ -65,7 +65,7 @@ export async function chooseSeparateFolder(
   const near = await occupants.withPathPrefix(named.target)
   const contents = async () => place && (await occupants.list(place))
   const wanted: SourceFolder = { cid, place, identity: folderIdentityOf(request.target), contents }
-  const separation = new Separation(request.update === true, ports)
+  const separation = new FolderCollisionResolver(request.update === true, ports)
   const chosen = await separation.choose(wanted, {
     plain: named.target,
     occupants: byPlainName(dirname(named.target), near).get(named.name.toLowerCase()) ?? new Map(),
@@ -77,7 +77,7 @@ export async function chooseSeparateFolder(
   return { ...named, target: chosen.target, ...(apart.length > 0 && { apart: Object.fromEntries(apart) }) }
 }
 
-class Separation {
+class FolderCollisionResolver {
   readonly #isUpdate: boolean
   readonly #ports: FolderSeparationPorts
 
@@ -111,7 +111,7 @@ class Separation {
     const label = context.label ?? this.#labelOf(place, await this.#inspect(plain, context))
     const labelled = join(
       dirname(plain),
-      this.#ports.files.safeName(`${basename(plain)} (${plainName(label)})`)
+      this.#ports.files.safeName(`${basename(plain)} (${withoutShareIdSuffix(label)})`)
     )
     for (let number = 1; ; number++) {
       const choice = await this.#ifUsable(
@@ -236,7 +236,7 @@ function byPlainName(
 ): Map<string, CollisionContext['occupants']> {
   const groups = new Map<string, CollisionContext['occupants']>()
   const sorted = all.toSorted((a, b) => a.order - b.order)
-  for (const [name, occupants] of Map.groupBy(sorted, other => entryName(directory, other)))
+  for (const [name, occupants] of Map.groupBy(sorted, other => childNameContaining(directory, other)))
     for (const { index } of name.matchAll(/ \(|$/g)) {
       const plain = name.slice(0, index).toLowerCase()
       groups.set(plain, (groups.get(plain) ?? new Map()).set(join(directory, name), occupants))

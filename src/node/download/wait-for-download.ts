@@ -34,7 +34,7 @@ export async function* waitForDownload(
         item.job?.pool.awaitsNetworkPath === true && clock.steadyNow() - since >= UNDIALABLE_TIMEOUT_MS
       const waiting = isWaiting ? `${item.job?.problem.message}; retrying until the timeout` : undefined
       yield { type: 'progress', ...view.render(), ...(waiting !== undefined && { waiting }) }
-      await Promise.race([item.ended, sleep(clock, view.progressIntervalMs)])
+      await Promise.race([item.whenEnded, sleep(clock, view.progressIntervalMs)])
     } else if (timeoutMs === undefined || (stalledSince(item) === Infinity && item.run === undefined))
       await item.changes.waitForChange(seen, signal)
     else {
@@ -74,10 +74,18 @@ export function diskErrorOf({ problem }: DownloadItem): NodeError {
  * Returns the time since which a download has been stalled, or Infinity. Time in the queue does not count, nor does waiting for
  * the first search unless the known sources are offline.
  */
-function stalledSince({ isUnresolved, job, state, wait, hasSearched }: DownloadItem): number {
-  if (isUnresolved) return -Infinity
+function stalledSince({
+  isCidUnresolved,
+  job,
+  state,
+  waitStatus,
+  hasSearchedForSources
+}: DownloadItem): number {
+  if (isCidUnresolved) return -Infinity
   if (state.status === 'searching' || state.status === 'running') return job?.lastProgressAt ?? Infinity
-  return wait?.reason === 'no-source' && (hasSearched || wait.peers.length > 0) ? wait.since : Infinity
+  return waitStatus?.reason === 'no-source' && (hasSearchedForSources || waitStatus.peers.length > 0)
+    ? waitStatus.since
+    : Infinity
 }
 
 /**
@@ -89,7 +97,7 @@ function stallError(item: DownloadItem, view: DownloadView, hasTimedOut: boolean
   if (item.isWaitingForDisk)
     return record.bytesDone === 0 && !('isAway' in state && state.isAway) ? diskErrorOf(item) : undefined
   if (!hasTimedOut) return undefined
-  if (item.isUnresolved) {
+  if (item.isCidUnresolved) {
     const message = `${view.render().waitingFor?.[0]?.nickname || record.place?.peer} cannot be reached`
     return new NodeError({ code: 'unreachable', reason: 'peer-unreachable', message })
   }

@@ -8,10 +8,10 @@ import { setImmediate as yieldTurn } from 'node:timers/promises'
 import type { DownloadsOptions } from '../download/download-ports.ts'
 import { folderIdentityOf } from '../download/download-record.ts'
 import type { Downloads } from '../download/downloads.ts'
-import { downloadReplacedAt } from '../download/owners.ts'
-import { entriesIn } from '../download/placing/local-changes.ts'
-import { inspectPath, isIntact } from '../download/placing/on-disk.ts'
-import { inheritedUnsharedState } from '../download/placing/unshared.ts'
+import { findDownloadToReplace } from '../download/owners.ts'
+import { entriesIn } from '../download/saving/local-changes.ts'
+import { inspectPath, isIntact } from '../download/saving/on-disk.ts'
+import { inheritedUnsharedState } from '../download/saving/unshared.ts'
 import {
   type DownloadedFileRow,
   isFolderRow,
@@ -20,7 +20,7 @@ import {
   newRow,
   savedPathOf,
   UNKNOWN_SHARE
-} from '../placed/downloaded-file-index.ts'
+} from '../downloaded-files/downloaded-file-index.ts'
 import { FolderTree } from '../share/entries/folder-tree.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
 import type { SavedFollow } from './ports.ts'
@@ -32,7 +32,7 @@ const CONCURRENT_FILES = 32
 
 export interface ClaimPorts
   extends Pick<DownloadsOptions, 'files' | 'placed' | 'clock' | 'reshares' | 'onError'> {
-  downloads: Pick<Downloads, 'recordsAt'>
+  downloads: Pick<Downloads, 'recordsByDestination'>
 }
 
 /** @returns the local copy that now belongs to the follow @throws NodeError `disk`, or the reason of `signal` */
@@ -202,8 +202,8 @@ async function equalRows(
 }
 
 function legacyCopy({ name, path }: SavedFollow, { downloads, placed }: ClaimPorts): LocalCopy | undefined {
-  const updates = downloads.recordsAt(path).filter(({ update }) => update !== undefined)
-  return placed.localCopy(downloadReplacedAt({ name, target: path }, updates)?.copy ?? '')
+  const updates = downloads.recordsByDestination(path).filter(({ update }) => update !== undefined)
+  return placed.localCopy(findDownloadToReplace({ name, target: path }, updates)?.copy ?? '')
 }
 
 /** Yields rows for the state that a legacy version stored outside the file list of its last finished update. */
@@ -216,7 +216,7 @@ function* unlistedRows(
     const inside = relative(root, path).replaceAll(sep, '/')
     if (savedAs === null && !placed.row(id, inside)) yield { ...newRow(inside, inside), state: 'orphan' }
   }
-  for (const { copy, state, update } of downloads.recordsAt(root))
+  for (const { copy, state, update } of downloads.recordsByDestination(root))
     if (copy !== undefined && copy !== id && state !== 'done' && update !== undefined)
       for (const row of placed.rows(copy))
         yield { ...(placed.row(id, row.source) ?? row), placing: row.placing, state: 'pending' }

@@ -6,12 +6,12 @@ import { dirname, isAbsolute, join, relative, sep } from 'node:path'
 import { abortable } from '../../base/abort.ts'
 import type { Follow } from '../api/api.ts'
 import { badInputError, conflictError, NodeError } from '../api/errors.ts'
-import { MAX_LISTED_DIFFERENCES } from '../api/limits.ts'
+import { MAX_LISTED_FOLLOW_DIFFERENCES } from '../api/limits.ts'
 import type { Destinations } from '../destinations.ts'
 import type { ReplacedFile } from '../download/download-ports.ts'
 import type { Downloads } from '../download/downloads.ts'
 import { renamedFilesIn } from '../download/finished-result.ts'
-import { unindexedFiles } from '../download/placing/local-changes.ts'
+import { unindexedFiles } from '../download/saving/local-changes.ts'
 import {
   AWAITING_CONFIRMATION,
   type DownloadedFileRow,
@@ -21,7 +21,7 @@ import {
   type RowState,
   savedPathOf,
   UNKNOWN_SHARE
-} from '../placed/downloaded-file-index.ts'
+} from '../downloaded-files/downloaded-file-index.ts'
 import type { CopyMonitor, CopyMonitors, CopyObserver } from '../reshare/copy-monitor.ts'
 import { isInside } from '../share/share-refusals.ts'
 import { type ClaimPorts, claimCopy, findRenamedPath } from './claim-copy.ts'
@@ -38,7 +38,7 @@ export interface CopyPorts extends ClaimPorts, BackupPorts {
   monitors: CopyMonitors
   holdings: RetainedVersionsPorts['holdings']
   destinations: Destinations
-  downloads: Pick<Downloads, 'recordsAt' | 'cancelUnfinished'>
+  downloads: Pick<Downloads, 'recordsByDestination' | 'cancelUnfinished'>
   /** Saves the follow, and resolves once it is durable. */
   save(): Promise<void>
 }
@@ -126,7 +126,7 @@ export class FollowedCopy implements CopyObserver {
    * @param isDeclined - whether the user has declined the update's deletions
    * @returns the id of the local copy
    */
-  async prepare(version: SignedVersion, isDeclined: boolean, signal: AbortSignal): Promise<string> {
+  async prepareForUpdate(version: SignedVersion, isDeclined: boolean, signal: AbortSignal): Promise<string> {
     const { placed } = this.#ports
     await this.#relocate(signal)
     let copy = this.#copy()
@@ -153,14 +153,14 @@ export class FollowedCopy implements CopyObserver {
     this.#needsRun = false
     this.#markAbandonedCopies(copy)
     this.#conflictCopies = placed
-      .rowsWithState(copy.id, ['conflict', 'pending', 'waiting'], MAX_LISTED_DIFFERENCES)
+      .rowsWithState(copy.id, ['conflict', 'pending', 'waiting'], MAX_LISTED_FOLLOW_DIFFERENCES)
       .flatMap(({ savedAs }) => savedAs ?? [])
     await this.#joinMonitor()
     return copy.id
   }
 
   /** Checks the locally changed files, and periodically all files. Must not be called during an update. */
-  async check(signal: AbortSignal): Promise<void> {
+  async checkLocalChanges(signal: AbortSignal): Promise<void> {
     const { files, placed } = this.#ports
     const copy = this.#copy()
     if (copy === undefined) return
@@ -172,19 +172,19 @@ export class FollowedCopy implements CopyObserver {
     await abortable(monitor.check(startedAt >= this.checkAt && !this.#changed.has('') ? [''] : []), signal)
     this.#markAbandonedCopies(copy)
     const isFull = this.#changed.has('')
-    const paths = isFull || this.#changed.size > MAX_LISTED_DIFFERENCES ? [''] : [...this.#changed]
+    const paths = isFull || this.#changed.size > MAX_LISTED_FOLLOW_DIFFERENCES ? [''] : [...this.#changed]
     this.#changed = new Set()
     if (paths.length === 0) return
     const isAffected = (path: string): boolean =>
       paths.some(at => at === '' || path === at || path.startsWith(`${at}/`))
-    const skipped = placed.rowsWithState(copy.id, ['skipped'], MAX_LISTED_DIFFERENCES)
+    const skipped = placed.rowsWithState(copy.id, ['skipped'], MAX_LISTED_FOLLOW_DIFFERENCES)
     if (!exists || ((!isFull || !this.isChecked) && skipped.some(({ path }) => isAffected(path))))
       this.#needsRun = true
     for (const path of this.#extra) if (isAffected(path)) this.#extra.delete(path)
     for (const inside of exists ? paths : [])
       for await (const path of unindexedFiles(copy, inside, this.#ports)) {
         signal.throwIfAborted()
-        if (this.#extra.size >= MAX_LISTED_DIFFERENCES) break
+        if (this.#extra.size >= MAX_LISTED_FOLLOW_DIFFERENCES) break
         this.#extra.add(path)
       }
     if (isFull) {
@@ -202,7 +202,7 @@ export class FollowedCopy implements CopyObserver {
     const copy = this.#copy()
     if (copy === undefined) return
     const rows = (...states: RowState[]): DownloadedFileRow[] =>
-      placed.rowsWithState(copy.id, states, MAX_LISTED_DIFFERENCES).filter(row => !isFolderRow(row))
+      placed.rowsWithState(copy.id, states, MAX_LISTED_FOLLOW_DIFFERENCES).filter(row => !isFolderRow(row))
     const pathOf = ({ path }: Pick<DownloadedFileRow, 'path'>): string => join(copy.root, path)
     const conflicts = rows('conflict', 'orphan')
     for (const path of this.#extra)
@@ -217,24 +217,27 @@ export class FollowedCopy implements CopyObserver {
         savedAs: row.savedAs && join(copy.root, row.savedAs)
       })),
       skipped: rows('skipped').map(pathOf),
-      renamed: renamedFilesIn(copy, placed, MAX_LISTED_DIFFERENCES).map(({ name, path }) => ({ name, path }))
+      renamed: renamedFilesIn(copy, placed, MAX_LISTED_FOLLOW_DIFFERENCES).map(({ name, path }) => ({
+        name,
+        path
+      }))
     })
     // In a group folder, `extra` is presented to the user as their own files.
     const kept = this.#saved.groupFolder === undefined ? rows('kept').filter(row => !isLostByAuthor(row)) : []
     const rescued = (this.#saved.forgotten ? placed.rowsWithState(copy.id, ['kept']) : rows('kept')).filter(
       isLostByAuthor
     )
-    this.moreKept = Math.max(0, rescued.length - MAX_LISTED_DIFFERENCES)
+    this.moreKept = Math.max(0, rescued.length - MAX_LISTED_FOLLOW_DIFFERENCES)
     const waiting = placed
       .rowsWithState(copy.id, ['waiting'])
       .filter(row => row.note !== AWAITING_CONFIRMATION && !isFolderRow(row))
     this.differences = {
       edited: rows('edited').map(pathOf),
-      waiting: waiting.slice(0, MAX_LISTED_DIFFERENCES).map(row => ({
+      waiting: waiting.slice(0, MAX_LISTED_FOLLOW_DIFFERENCES).map(row => ({
         path: pathOf(row),
         ...JSON.parse(row.note ?? '{"message":""}')
       })),
-      kept: rescued.slice(0, MAX_LISTED_DIFFERENCES).map(pathOf),
+      kept: rescued.slice(0, MAX_LISTED_FOLLOW_DIFFERENCES).map(pathOf),
       unavailable: rows('unavailable').map(pathOf),
       extra: [...[...this.#extra].sort().map(path => ({ path })), ...kept].map(pathOf)
     }
@@ -246,7 +249,7 @@ export class FollowedCopy implements CopyObserver {
    * @param named - the absolute or relative path of either file of the conflict. The folder's own path selects the files that the
    *   author has lost in a restore
    */
-  async resolve(named: string, keep: 'mine' | 'theirs'): Promise<void> {
+  async resolveConflict(named: string, keep: 'mine' | 'theirs'): Promise<void> {
     const { files, placed } = this.#ports
     const copy = this.#copy()
     const inside = (isAbsolute(named) ? relative(this.#saved.path, named) : named)
@@ -318,7 +321,7 @@ export class FollowedCopy implements CopyObserver {
   }
 
   async close(): Promise<void> {
-    if (this.#monitor !== undefined) await this.#ports.monitors.leave(this.#monitor, this)
+    if (this.#monitor !== undefined) await this.#ports.monitors.removeObserver(this.#monitor, this)
     this.#monitor = undefined
     this.versions.close()
     this.checkAt = 0
@@ -334,7 +337,7 @@ export class FollowedCopy implements CopyObserver {
     return true
   }
 
-  onChecked(paths: ReadonlySet<string>): void {
+  onPathsChecked(paths: ReadonlySet<string>): void {
     for (const path of paths) this.#changed.add(path)
   }
 
@@ -357,7 +360,7 @@ export class FollowedCopy implements CopyObserver {
   async #joinMonitor(): Promise<CopyMonitor> {
     const real = await this.#ports.destinations.realPath(this.#saved.path)
     if (this.#monitor?.real !== real) await this.close()
-    this.#monitor ??= this.#ports.monitors.join(real, this)
+    this.#monitor ??= this.#ports.monitors.addObserver(real, this)
     return this.#monitor
   }
 }

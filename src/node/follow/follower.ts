@@ -8,7 +8,7 @@ import { reasonOf, withReason } from '../../base/reasons.ts'
 import type { Download, Follow } from '../api/api.ts'
 import { isTemporaryDiskError, NodeError } from '../api/errors.ts'
 import type { Downloads } from '../download/downloads.ts'
-import { NeedsConfirmationError } from '../download/placing/deletion-guard.ts'
+import { NeedsConfirmationError } from '../download/saving/deletion-guard.ts'
 import type { ProviderFinder } from '../download/sources/provider-finder.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
 import { timeLimit } from '../timing/time-limit.ts'
@@ -33,7 +33,13 @@ const MAX_PEERS = 8
 export interface FollowerPorts extends WatchPorts, Pick<LoopGuardPorts, 'loops'>, Omit<CopyPorts, 'onError'> {
   downloads: Pick<
     Downloads,
-    'add' | 'watch' | 'isStalled' | 'isSafeToInterrupt' | 'stalledMs' | 'recordsAt' | 'cancelUnfinished'
+    | 'add'
+    | 'watch'
+    | 'isStalled'
+    | 'isSafeToInterrupt'
+    | 'stalledMs'
+    | 'recordsByDestination'
+    | 'cancelUnfinished'
   >
   finder: Pick<ProviderFinder, 'addHints' | 'knownProviders'>
   nicknameOf(peer: PeerKey): string | undefined
@@ -113,7 +119,7 @@ export class Follower {
 
   /** Called when the author may have been blocked, removed or readmitted. */
   onAccessChanged(): void {
-    if (this.watch.authorExclusion !== undefined) this.#outdated?.abort()
+    if (this.watch.authorExclusionReason !== undefined) this.#outdated?.abort()
     this.#changes.notify()
   }
 
@@ -134,7 +140,7 @@ export class Follower {
       state: this.#state(),
       asOf,
       obstacle:
-        this.watch.authorExclusion ?? this.watch.obstacle ?? (this.#lacksFiles() ? 'unreadable' : null),
+        this.watch.authorExclusionReason ?? this.watch.obstacle ?? (this.#lacksFiles() ? 'unreadable' : null),
       error: download?.error ?? this.#error(),
       ...withReason(download?.error == null ? reasonOf(this.#problem()) : download.reason),
       pending:
@@ -169,7 +175,7 @@ export class Follower {
   }
 
   #isSuspended(): boolean {
-    return this.watch.authorExclusion !== undefined || this.saved.loop !== undefined
+    return this.watch.authorExclusionReason !== undefined || this.saved.loop !== undefined
   }
 
   #pendingConfirmation(): NeedsConfirmationError | undefined {
@@ -208,7 +214,7 @@ export class Follower {
       const mayRetry = this.#ports.clock.timers.uptime() >= retryAt && !onlyNeedsConfirmation
       const answer = this.#answer
       try {
-        if (latest !== undefined && this.watch.authorExclusion === undefined)
+        if (latest !== undefined && this.watch.authorExclusionReason === undefined)
           await this.#loopGuard.check(latest, signal)
         if (this.#isSuspended()) {
           this.#failure = undefined
@@ -266,7 +272,8 @@ export class Follower {
     this.copy.versions.onVersion(version)
     saved.mark = historyPointOf(version)
     // Apply a new version before checking, because checking all files takes longer than most updates.
-    if (this.copy.isUpToDate(version) || saved.applied === version.root) await this.copy.check(signal)
+    if (this.copy.isUpToDate(version) || saved.applied === version.root)
+      await this.copy.checkLocalChanges(signal)
     if (!this.copy.isUpToDate(version) || this.#hasUnfinishedUpdate()) {
       this.#currentVersion = undefined
       if (!(await this.#update(version, signal))) return
@@ -274,7 +281,7 @@ export class Follower {
       if (saved.applied === undefined && this.copy.isUpToDate(version)) {
         saved.applied = version.root
         if (!(await this.#checkUnlessOutdated(version, signal))) return
-      } else await this.copy.check(signal)
+      } else await this.copy.checkLocalChanges(signal)
     }
     this.#failure = undefined
     this.#earlierConfirmation = undefined
@@ -308,7 +315,7 @@ export class Follower {
     const outdated = new AbortController()
     const poll = (): void => void (this.watch.latest?.root !== root && outdated.abort())
     using _poll = disposableTimer(this.#ports.clock.timers.every(STALL_CHECK_MS, poll))
-    await this.copy.check(AbortSignal.any([signal, outdated.signal])).catch(error => {
+    await this.copy.checkLocalChanges(AbortSignal.any([signal, outdated.signal])).catch(error => {
       if (error !== outdated.signal.reason) throw error
     })
     return !outdated.signal.aborted
@@ -320,7 +327,7 @@ export class Follower {
    */
   #hasUnfinishedUpdate(): boolean {
     return this.#ports.downloads
-      .recordsAt(this.saved.path)
+      .recordsByDestination(this.saved.path)
       .some(({ update, state }) => update !== undefined && (state === 'unfinished' || state === 'paused'))
   }
 
@@ -329,12 +336,12 @@ export class Follower {
     const { root, restricted, signer, share, path } = version
     const { downloads, finder, save } = this.#ports
     const { saved } = this
-    if (this.watch.authorExclusion !== undefined) return false
+    if (this.watch.authorExclusionReason !== undefined) return false
     const outdated = new AbortController()
     this.#outdated = outdated
     if (this.#answer !== undefined) this.#answer.root ??= root
     const choice = this.#answer?.root === root ? this.#answer.choice : undefined
-    const copy = await this.copy.prepare(version, choice === 'decline', signal)
+    const copy = await this.copy.prepareForUpdate(version, choice === 'decline', signal)
     saved.isNew = undefined
     // Save first, so that an older version is not applied over this one after a crash.
     await save()

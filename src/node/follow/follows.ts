@@ -13,9 +13,9 @@ import type { ResolveConflictRequest } from '../api/follow-shapes.ts'
 import { destinationOf } from '../download/destination.ts'
 import { type DownloadRecord, type DownloadTarget, folderIdentityOf } from '../download/download-record.ts'
 import { cameFrom, numberedPaths } from '../download/owners.ts'
-import type { Holdings } from '../holdings/holdings.ts'
+import type { LocalContentRegistry } from '../local-content/local-content-registry.ts'
 import { isInside } from '../share/share-refusals.ts'
-import { checkedTarget, type Targets } from '../targets.ts'
+import { parseTargetOrThrow, type Targets } from '../targets.ts'
 import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import { findMovedCopy } from './claim-copy.ts'
 import { Follower, type FollowerPorts } from './follower.ts'
@@ -31,7 +31,7 @@ export interface FollowsPorts extends Omit<FollowerPorts, 'save' | 'onUpdated'> 
   self: PeerKey
   store: FollowStore
   targets: Pick<Targets, 'resolve' | 'entriesOf'>
-  holdings: Pick<Holdings, 'isPublic' | 'hold'>
+  holdings: Pick<LocalContentRegistry, 'isPublic' | 'register'>
   downloadsFolder: string
   dataFolder: string
   /** The id of this node's group. Follows of another network are retained, but send no requests. */
@@ -112,7 +112,7 @@ export class Follows implements FollowsApi {
       if (
         folder === undefined ||
         saved.network !== this.#ports.network ||
-        watch.authorExclusion !== undefined
+        watch.authorExclusionReason !== undefined
       )
         return []
       const from = { author: saved.author, share: folder.share, path: folder.path }
@@ -131,7 +131,7 @@ export class Follows implements FollowsApi {
       if (
         latest === undefined ||
         latest.restricted ||
-        watch.authorExclusion !== undefined ||
+        watch.authorExclusionReason !== undefined ||
         obstacle === 'not-shared' ||
         obstacle === 'other-network'
       )
@@ -150,15 +150,17 @@ export class Follows implements FollowsApi {
     signal: AbortSignal
   ): Promise<VersionResponse | RetainedCidsPage> {
     const { author, folder } = request
-    const follower = this.#followers.values().find(({ watch: { latest, authorExclusion, obstacle } }) => {
-      const isActive = authorExclusion === undefined && obstacle !== 'other-network'
-      return isActive && latest?.signer === author && 'share' in folder && isSameFolder(folder, latest)
-    })
+    const follower = this.#followers
+      .values()
+      .find(({ watch: { latest, authorExclusionReason, obstacle } }) => {
+        const isActive = authorExclusionReason === undefined && obstacle !== 'other-network'
+        return isActive && latest?.signer === author && 'share' in folder && isSameFolder(folder, latest)
+      })
     return (await follower?.copy.versions.respond(request, signal)) ?? { type: 'no-newer', reason: 'unknown' }
   }
 
   async add(request: FollowRequest, options: Partial<AskOptions> = {}): Promise<Follow> {
-    if (['code', 'encrypted'].includes(checkedTarget(request.target).kind))
+    if (['code', 'encrypted'].includes(parseTargetOrThrow(request.target).kind))
       throw badInputError(
         'target',
         'a code or an encrypted link never changes; only a shared folder can be followed'
@@ -186,7 +188,7 @@ export class Follows implements FollowsApi {
   }
 
   /** Adds the follow of a group member's subfolder. @throws the same errors as `add` */
-  async addMember({ share, ...member }: MemberFollow): Promise<Follow> {
+  async addMemberFollow({ share, ...member }: MemberFollow): Promise<Follow> {
     const saved = { ...this.#defaults(), ...member, cid: '', folder: { share, path: '' } }
     return await this.#changes.run('all', () => this.#add(saved))
   }
@@ -229,7 +231,7 @@ export class Follows implements FollowsApi {
     })
   }
 
-  async removeMember(id: string): Promise<Follow> {
+  async removeMemberFollow(id: string): Promise<Follow> {
     return await this.#changes.run('all', () => this.#remove(this.#find(id)))
   }
 
@@ -278,7 +280,7 @@ export class Follows implements FollowsApi {
       })
     if (another !== undefined)
       throw badInputError('path', `several followed folders have a conflict in ${path}; use its full path`)
-    await this.#changes.run('all', () => follower.copy.resolve(path, keep))
+    await this.#changes.run('all', () => follower.copy.resolveConflict(path, keep))
     return follower.view()
   }
 
@@ -348,7 +350,7 @@ export class Follows implements FollowsApi {
       const former = await findMovedCopy(path, folder, this.#ports)
       if (former !== undefined && former.identity !== folder.identity && former.cid !== target.cid)
         return true
-      const records = downloads.recordsAt(path)
+      const records = downloads.recordsByDestination(path)
       return (path !== named && records.length === 0) || records.some(record => isUnrelated(record, target))
     }
     const names = numberedPaths(named, files)
@@ -364,7 +366,7 @@ export class Follows implements FollowsApi {
     if ((await files.lstat(inside)) !== undefined) return false
     return (
       basename(output) === basename(inside) ||
-      downloads.recordsAt(output).some(({ name, isFolder }) => isFolder && name === folder.name) ||
+      downloads.recordsByDestination(output).some(({ name, isFolder }) => isFolder && name === folder.name) ||
       (await findMovedCopy(output, folder, this.#ports)) !== undefined
     )
   }

@@ -5,13 +5,13 @@
 import { join, relative, sep } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
-import type { AuthorFolder, FolderId, VersionResponse } from '../../wire/follow-message.ts'
+import type { FolderId, FolderIdWithAuthor, VersionResponse } from '../../wire/follow-message.ts'
 import { MAX_FOLLOWED_PATH_BYTES, MAX_UPSTREAM_FOLDERS } from '../../wire/limits.ts'
 import { NodeError } from '../api/errors.ts'
 import { isInside } from '../share/share-refusals.ts'
 import type { Shares } from '../share/shares.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import { LONG_POLL_MS } from './own-versions.ts'
+import { LONG_POLL_MS } from './folder-version-server.ts'
 import type { WatchPorts } from './version-watch.ts'
 
 const REQUEST_TIMEOUT_MS = 3_000
@@ -26,7 +26,7 @@ const MAX_SERVED_ROOTS = 16
 
 /** A follow, as a source of the files at a local path. */
 export interface FollowSource {
-  from: AuthorFolder
+  from: FolderIdWithAuthor
   into: string
   isRestricted: boolean
 }
@@ -77,7 +77,7 @@ export class LoopDetector {
     const seen = new Set<string>()
     const found = new Set<LoopTrace>()
     /** @param part - the part of the local copy whose sources are being traced */
-    const visit = async (folder: AuthorFolder, part: string, returns: number): Promise<void> => {
+    const visit = async (folder: FolderIdWithAuthor, part: string, returns: number): Promise<void> => {
       const own = folder.author === self ? this.#pathOf(folder) : undefined
       if (own !== undefined && overlap(own, part)) {
         if (isInside(own, part) || returns === MAX_RETURNS) return void found.add('loop')
@@ -99,7 +99,7 @@ export class LoopDetector {
   }
 
   /** Records that a follower has requested a folder of this node. */
-  onRequested({ share, path }: FolderId, root: string | undefined): void {
+  onFolderRequested({ share, path }: FolderId, root: string | undefined): void {
     const key = `${share}/${path}`
     const roots = this.#served.get(key)?.roots ?? new Map<string, true>()
     if (root !== undefined) setMostRecent(roots, root, true, MAX_SERVED_ROOTS)
@@ -122,7 +122,7 @@ export class LoopDetector {
   }
 
   async #requestUpstream(
-    { author, ...folder }: AuthorFolder,
+    { author, ...folder }: FolderIdWithAuthor,
     signal: AbortSignal
   ): ReturnType<LoopDetectorPorts['links']['request']> {
     const { self, links } = this.#ports
@@ -162,7 +162,7 @@ function overlap(a: string, b: string): boolean {
 }
 
 /** Returns the part of a followed folder that is written to `local`, given that its local copy is at `into`. */
-function narrowed(from: AuthorFolder, into: string, local: string): AuthorFolder {
+function narrowed(from: FolderIdWithAuthor, into: string, local: string): FolderIdWithAuthor {
   const below = isInside(into, local) ? relative(into, local).split(sep) : []
   const path = [from.path, ...below].filter(Boolean).join('/')
   return Buffer.byteLength(path) > MAX_FOLLOWED_PATH_BYTES ? from : { ...from, path }

@@ -3,9 +3,9 @@
  * detected by an echo: content that this node created reappears in the author's version.
  */
 import type { Clock } from '../../base/ports.ts'
-import { type DownloadedFileIndex, isFolderRow } from '../placed/downloaded-file-index.ts'
+import { type DownloadedFileIndex, isFolderRow } from '../downloaded-files/downloaded-file-index.ts'
+import { LONG_POLL_MS } from './folder-version-server.ts'
 import { FOLLOWER_POLL_MS, type LoopDetector, type LoopTrace } from './loop-detector.ts'
-import { LONG_POLL_MS } from './own-versions.ts'
 import type { SavedFollow } from './ports.ts'
 import type { SignedVersion } from './version-rules.ts'
 

@@ -5,8 +5,8 @@
 import type { PeerKey } from '../../base/ports.ts'
 import type {
   FolderId,
-  HistoryPoint,
   RetainedCidsPage,
+  RunCheckpoint,
   VersionRequest,
   VersionResponse
 } from '../../wire/follow-message.ts'
@@ -48,7 +48,7 @@ export interface SavedFollow
   /** The root cid of the version that was last applied completely. */
   applied?: string | undefined
   /** The history point of the newest version from which files may have been written. */
-  mark?: HistoryPoint | undefined
+  mark?: RunCheckpoint | undefined
   /** Set if the author has lost a version that this node has. Until an update completes, no file is removed or replaced. */
   isDiverged?: true | undefined
   /** The version that was in the index when the last update began. */

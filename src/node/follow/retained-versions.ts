@@ -9,11 +9,8 @@ import {
   type VersionRequest,
   type VersionResponse
 } from '../../wire/follow-message.ts'
-import { writtenFileMetadata } from '../download/placing/local-changes.ts'
-import { type DiskPorts, inspectPath, isIntact } from '../download/placing/on-disk.ts'
-import type { Holdings } from '../holdings/holdings.ts'
-import type { FolderStore, LocalFile } from '../holdings/ports.ts'
-import { verifyFolder } from '../holdings/verified-folder.ts'
+import { writtenFileMetadata } from '../download/saving/local-changes.ts'
+import { type DiskPorts, inspectPath, isIntact } from '../download/saving/on-disk.ts'
 import {
   type DownloadedFileIndex,
   type DownloadedFileRow,
@@ -21,7 +18,10 @@ import {
   isLostByAuthor,
   type LocalCopy,
   savedPathOf
-} from '../placed/downloaded-file-index.ts'
+} from '../downloaded-files/downloaded-file-index.ts'
+import type { LocalContentRegistry } from '../local-content/local-content-registry.ts'
+import type { FolderStore, LocalFile } from '../local-content/ports.ts'
+import { verifyFolder } from '../local-content/verified-folder.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
 import type { SavedFollow, SavedVersion } from './ports.ts'
 import type { SignedVersion } from './version-rules.ts'
@@ -33,7 +33,7 @@ const CONCURRENT_FILES = 32
 export interface RetainedVersionsPorts extends DiskPorts {
   placed: DownloadedFileIndex
   folders: FolderStore
-  holdings: Pick<Holdings, 'hold'>
+  holdings: Pick<LocalContentRegistry, 'register'>
   onError?: ((error: unknown) => void) | undefined
 }
 
@@ -128,7 +128,7 @@ export class RetainedVersions {
         if (file) files.push({ cid: file.written.cid, file })
       }
     )
-    const held = holdings.hold(
+    const held = holdings.register(
       { files, folders: tree.folders },
       { audience: peer => peer === this.#saved.author }
     )

@@ -3,9 +3,14 @@
  */
 import { join, relative, sep } from 'node:path'
 import type { DownloadsOptions } from '../download/download-ports.ts'
-import type { FolderStore } from '../holdings/ports.ts'
-import { verifyFolder } from '../holdings/verified-folder.ts'
-import { type DownloadedFileRow, type LocalCopy, newRow, pathKey } from '../placed/downloaded-file-index.ts'
+import {
+  type DownloadedFileRow,
+  type LocalCopy,
+  newRow,
+  pathKey
+} from '../downloaded-files/downloaded-file-index.ts'
+import type { FolderStore } from '../local-content/ports.ts'
+import { verifyFolder } from '../local-content/verified-folder.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
 import type { SavedFollow } from './ports.ts'
 

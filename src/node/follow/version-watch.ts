@@ -11,7 +11,7 @@ import type { ChangeSignal } from '../timing/change-signal.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { sleep } from '../timing/timers.ts'
-import { LONG_POLL_MS } from './own-versions.ts'
+import { LONG_POLL_MS } from './folder-version-server.ts'
 import type { SavedFollow, VersionClient } from './ports.ts'
 import { type SignedVersion, validateVersion } from './version-rules.ts'
 
@@ -37,7 +37,7 @@ export interface WatchPorts {
   seal: Pick<HeadSigner, 'open'>
   neighbours(): PeerKey[]
   /** Returns the reason, if any, why versions signed by this peer must not be applied, even if another peer forwards them. */
-  exclusionOf(peer: PeerKey): 'blocked' | 'removed' | undefined
+  exclusionReasonOf(peer: PeerKey): 'blocked' | 'removed' | undefined
   /** Notified for each new connection or neighbour, and when an exclusion may have changed. */
   peerChanges: ChangeSignal
   /** Called when a peer has sent a version with an invalid signature, or for another folder. */
@@ -66,8 +66,8 @@ export class VersionWatch {
     this.#ports = ports
   }
 
-  get authorExclusion(): ReturnType<WatchPorts['exclusionOf']> {
-    return this.#ports.exclusionOf(this.#saved.author)
+  get authorExclusionReason(): ReturnType<WatchPorts['exclusionReasonOf']> {
+    return this.#ports.exclusionReasonOf(this.#saved.author)
   }
 
   /** Reports to the author how many of its lost files this node has. */
@@ -89,7 +89,7 @@ export class VersionWatch {
     let isCurrent = false
     for (let failures = 0; !signal.aborted; ) {
       const seen = peerChanges.count
-      if (this.authorExclusion !== undefined) {
+      if (this.authorExclusionReason !== undefined) {
         isCurrent = false
         onChange()
         await peerChanges.waitForChange(seen, signal)

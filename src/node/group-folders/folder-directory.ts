@@ -36,7 +36,7 @@ function markerOf(folder: Pick<SavedGroupFolder, 'id' | 'path'>): string {
   return join(folder.path, marker)
 }
 
-export class FolderDirectories {
+export class GroupFolderDirectories {
   readonly #ports: GroupFolderPorts
 
   constructor(ports: GroupFolderPorts) {
@@ -229,7 +229,7 @@ export class FolderDirectories {
       .slice(0, MAX_STRAYS)
   }
 
-  async move(strays: readonly string[], into: string): Promise<MovedStrayFiles> {
+  async moveStrayFiles(strays: readonly string[], into: string): Promise<MovedStrayFiles> {
     const { files } = this.#ports
     const moved: MovedStrayFiles['moved'] = []
     for (const from of strays) {

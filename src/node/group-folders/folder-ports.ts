@@ -6,7 +6,7 @@ import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import type { Destinations } from '../destinations.ts'
 import type { PartFiles } from '../download/download-ports.ts'
 import type { Follows } from '../follow/follows.ts'
-import type { Recoveries } from '../follow/recoveries.ts'
+import type { ShareRecoveries } from '../follow/share-recoveries.ts'
 import type { GroupSigner } from '../group/group-ports.ts'
 import type { Membership } from '../group/membership.ts'
 import type { Roster } from '../group/roster.ts'
@@ -49,15 +49,15 @@ export interface GroupFolderPorts {
   /** The storage of the group folders. `save` is durable. */
   store: { load(): Promise<SavedGroupFolder[]>; save(folders: readonly SavedGroupFolder[]): Promise<void> }
   shares: Pick<Shares, 'share' | 'unshare' | 'setPath' | 'hasId' | 'list' | 'content'>
-  recoveries: Pick<Recoveries, 'requestRecovery' | 'forgottenShares'>
+  recoveries: Pick<ShareRecoveries, 'requestRecovery' | 'forgottenShares'>
   /**
    * Creates a directory. Unlike `files`, it also creates a missing root directory.
    *
    * @throws NodeError `disk`
    */
-  recreate(path: string): Promise<void>
+  createDirectory(path: string): Promise<void>
   destinations: Destinations
-  follows: Pick<Follows, 'addMember' | 'removeMember' | 'memberFollows' | 'list'>
+  follows: Pick<Follows, 'addMemberFollow' | 'removeMemberFollow' | 'memberFollows' | 'list'>
   files: Pick<
     PartFiles,
     | 'stat'

@@ -22,10 +22,10 @@ import {
 import { DelayedTask } from '../timing/delayed-task.ts'
 import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import { FolderAnnouncements, type KnownFolder } from './folder-announcements.ts'
-import { FolderDirectories, subfolderOf } from './folder-directory.ts'
+import { GroupFolderDirectories, subfolderOf } from './folder-directory.ts'
 import type { GroupFolderPorts, SavedGroupFolder } from './folder-ports.ts'
 import { type AnnouncedGroupFolder, findFolderByIdOrName, nameKey, shortFolderId } from './folder-rules.ts'
-import { type HandInShare, handInsOf } from './hand-ins.ts'
+import { type SubmissionShare, submissionsOf } from './submissions.ts'
 
 const BATCH_MS = 50
 const RETRY_MS = 10_000
@@ -35,7 +35,7 @@ type Member = GroupFolder['members'][number]
 export class GroupFolders implements GroupFoldersApi {
   readonly #ports: GroupFolderPorts
   readonly #announcements: FolderAnnouncements
-  readonly #directories: FolderDirectories
+  readonly #directories: GroupFolderDirectories
   readonly #queue = new KeyedTaskQueue<'all'>(1)
   readonly #syncing: DelayedTask
   /** The stored folders of all groups. */
@@ -48,7 +48,7 @@ export class GroupFolders implements GroupFoldersApi {
   constructor(ports: GroupFolderPorts) {
     this.#ports = ports
     this.#announcements = new FolderAnnouncements(ports.seals, ports.onError)
-    this.#directories = new FolderDirectories(ports)
+    this.#directories = new GroupFolderDirectories(ports)
     this.#syncing = new DelayedTask(
       ports.clock,
       () => this.#queue.run('all', () => this.#sync()),
@@ -84,7 +84,7 @@ export class GroupFolders implements GroupFoldersApi {
   }
 
   /** Returns the folder pointers for this device's record. */
-  pointers(): FolderPointer[] {
+  folderPointers(): FolderPointer[] {
     const group = this.#ports.membership?.view().id
     const forgotten = this.#saved.filter(each => each.group === group && each.forgottenShare !== undefined)
     return [...this.#joined(), ...forgotten]
@@ -111,7 +111,7 @@ export class GroupFolders implements GroupFoldersApi {
   }
 
   /** Returns the members' shares in the inboxes that this device created but lost in a restore. */
-  async sharesOfLostInboxes(): Promise<HandInShare[]> {
+  async sharesOfLostInboxes(): Promise<SubmissionShare[]> {
     const inboxes = this.#saved.filter(
       ({ isInbox, creator, forgottenShare }) =>
         isInbox && creator === this.#ports.self && forgottenShare !== undefined
@@ -190,7 +190,7 @@ export class GroupFolders implements GroupFoldersApi {
           )
         chosen.add(path)
       }
-      const moved = await this.#directories.move([...chosen], own.path)
+      const moved = await this.#directories.moveStrayFiles([...chosen], own.path)
       this.#ports.onChange()
       return moved
     })
@@ -222,7 +222,7 @@ export class GroupFolders implements GroupFoldersApi {
   }
 
   async #join(announced: AnnouncedGroupFolder, { output, yes }: GroupFolderLocation): Promise<GroupFolder> {
-    const { self, nickname, shares, files, recoveries, recreate } = this.#ports
+    const { self, nickname, shares, files, recoveries, createDirectory } = this.#ports
     const { id, isInbox, creator } = announced
     const saved = this.#saved.find(each => each.id === id)
     const forgottenShare = saved?.forgottenShare
@@ -244,12 +244,12 @@ export class GroupFolders implements GroupFoldersApi {
       })
     const own = subfolderOf(folder, self)
     if (own === undefined) {
-      await recreate(folder.path)
+      await createDirectory(folder.path)
       await this.#store(folder)
     } else if (folder.share !== undefined && shares.hasId(folder.share)) {
       const isMoved = folder.path !== before?.path
       const isLost = isMoved ? !(await this.#directories.hasFiles(own)) : !(await files.stat(own))
-      if (isLost) await recreate(own)
+      if (isLost) await createDirectory(own)
       else if (isMoved && yes !== true && !(await this.#directories.hasMarker(folder)))
         await this.#refuseFiles(folder, own)
       if (isMoved) await shares.setPath(folder.share, own)
@@ -284,7 +284,7 @@ export class GroupFolders implements GroupFoldersApi {
     const to = folder.isInbox ? [folder.creator] : 'all'
     let share: string | undefined
     try {
-      if (options.id !== undefined) await this.#ports.recreate(own)
+      if (options.id !== undefined) await this.#ports.createDirectory(own)
       await files.openFolder(own)
       // With `includeReceived`, this returns a share that the subfolder already has, if the audience is the same.
       share = (
@@ -355,7 +355,7 @@ export class GroupFolders implements GroupFoldersApi {
         this.#stateOf(follow.author, share) !== 'joined' ||
         (share !== undefined && share !== follow.share)
       if (saved?.isJoined === false || (this.#joined().some(each => each === saved) && isOutdated))
-        await follows.removeMember(follow.id).catch(onError)
+        await follows.removeMemberFollow(follow.id).catch(onError)
       // After the folder has moved, the reshare of the old path would be listed as missing.
       if (saved?.isJoined && dirname(follow.path) !== saved.path)
         for (const { id, path, reshared } of shares.list())
@@ -415,7 +415,7 @@ export class GroupFolders implements GroupFoldersApi {
     }
     const path = subfolderOf(folder, peer) as string
     const name = `${folder.name} (${basename(path)})`
-    await this.#ports.follows.addMember({
+    await this.#ports.follows.addMemberFollow({
       groupFolder: id,
       author: peer,
       share,
@@ -486,7 +486,7 @@ export class GroupFolders implements GroupFoldersApi {
       isJoined: saved !== undefined,
       path: saved?.path ?? null,
       own: own === undefined ? null : { path: own, share, ...(kept && { kept }) },
-      ...(isInbox && saved && own && { handIns: await handInsOf(saved, own, this.#ports) }),
+      ...(isInbox && saved && own && { handIns: await submissionsOf(saved, own, this.#ports) }),
       members,
       strays: saved && own !== undefined ? await this.#directories.strayPaths(saved, extra) : [],
       ...(problem && { problem })

@@ -6,9 +6,9 @@ import type { Clock } from '../../base/ports.ts'
 import { badInputError, conflictError, notFoundError } from '../api/errors.ts'
 import type { GroupFolder } from '../api/group-folder-shapes.ts'
 import type { GroupTrashApi, TrashPaths } from '../api/group-shapes.ts'
-import type { ExpectedFile, PartFiles } from '../download/download-ports.ts'
+import type { ExpectedFileState, PartFiles } from '../download/download-ports.ts'
 import { numberedPaths } from '../download/owners.ts'
-import { TRASH_FOLDER } from '../download/placing/trash-rules.ts'
+import { TRASH_FOLDER } from '../download/saving/trash-rules.ts'
 import { pathInside } from '../share/share-refusals.ts'
 import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import { timeLimit } from '../timing/time-limit.ts'
@@ -26,7 +26,7 @@ export interface GroupTrashPorts {
   onError(error: unknown): void
 }
 
-type OwnFile = ExpectedFile & { path: string }
+type OwnFile = ExpectedFileState & { path: string }
 
 export class GroupTrash implements GroupTrashApi {
   readonly #ports: GroupTrashPorts

@@ -81,9 +81,9 @@ export interface GroupRequestPorts {
   /** Returns the state that the data folder has archived from an earlier membership of this group. */
   archivedState(group: PeerKey): Promise<GroupState | undefined>
   /** Presents the ticket at these addresses, from a host that serves no content. Returns true if a member accepted it. */
-  probe(membership: Membership, addresses: string[], usesDht: boolean): Promise<boolean>
+  probeMembership(membership: Membership, addresses: string[], usesDht: boolean): Promise<boolean>
   /** @throws NodeError `disk` if there is too little free space to restart the node after a network switch */
-  checkSpace(): Promise<void>
+  checkDiskSpace(): Promise<void>
   /**
    * Withdraws from the current network immediately, and restarts the node in a group or in the open network.
    *
@@ -112,13 +112,13 @@ export class GroupRequests implements GroupApi {
   }
 
   /** Whether a create, join, leave or restore has been requested and has not finished. */
-  get isChanging(): boolean {
+  get isSwitchingNetwork(): boolean {
     return this.#pendingChanges > 0
   }
 
   /** The network switch in progress, such as `joining the group family`. */
-  get activity(): string | undefined {
-    return this.isChanging ? this.#activity : undefined
+  get switchDescription(): string | undefined {
+    return this.isSwitchingNetwork ? this.#activity : undefined
   }
 
   current(): Group | null {
@@ -137,7 +137,7 @@ export class GroupRequests implements GroupApi {
       // Members recognise the founder by an invitation that has the id of the group. It never becomes a link.
       const own = await statements.invite(secret, secret)
       const founder = { secret, invitations: [{ id: own.id, label: FOUNDER_LABEL }] }
-      const ticket = await statements.ticket(id, own, self)
+      const ticket = await statements.issueTicket(id, own, self)
       const internet =
         options.internet === true ? await this.#signInternet(secret, true, options.rendezvous) : undefined
       if (internet !== undefined) await this.#ports.checkDht(internet.nodes)
@@ -242,7 +242,7 @@ export class GroupRequests implements GroupApi {
       if (membership === undefined) await this.#refuseStranding(options)
       const earlier = membership?.state ?? (await this.#ports.archivedState(id))
       const addresses = link.addresses.filter(each => this.#ports.isAddress(each) && !each.endsWith(self))
-      const ticket = await statements.ticket(id, link, self)
+      const ticket = await statements.issueTicket(id, link, self)
       const internet = stateAfterInvitation(link.rendezvous, earlier?.internet, membership !== undefined)
       const state = { removals: [], devices: [], ...earlier, id, name, ticket, addresses, internet }
       const trial = await Membership.open(state, { self, statements, save: async () => {}, onError })
@@ -255,7 +255,11 @@ export class GroupRequests implements GroupApi {
       let isAdmitted = false
       // A member may take seconds to respond, and the node does not serve the old network meanwhile.
       await this.#switchTo(name, `joining the group ${name}`, async () => {
-        isAdmitted = await this.#ports.probe(trial, addresses, link.rendezvous !== undefined && !dhtFailure)
+        isAdmitted = await this.#ports.probeMembership(
+          trial,
+          addresses,
+          link.rendezvous !== undefined && !dhtFailure
+        )
         refuseRevoked()
         if (dhtFailure && !isAdmitted && options.force !== true)
           throw new NodeError({
@@ -309,7 +313,7 @@ export class GroupRequests implements GroupApi {
     )
     return members.map(member => {
       if (!member.isRemoved) return member
-      const confirmers = membership.confirmersOf(member.id)
+      const confirmers = membership.peersConfirmingRemoval(member.id)
       const confirmed = others.filter(({ devices }) => devices.some(({ peerId }) => confirmers.has(peerId)))
       return { ...member, confirmations: { confirmed: confirmed.length, members: others.length } }
     })
@@ -390,7 +394,7 @@ export class GroupRequests implements GroupApi {
     using limit = timeLimit(this.#ports.clock, CONFIRMATION_MS)
     while (!limit.signal.aborted) {
       const seen = membership.confirmations.count
-      const confirmers = membership.confirmersOf(removed)
+      const confirmers = membership.peersConfirmingRemoval(removed)
       const isAwaited = ({ peer }: { peer: PeerKey }): boolean =>
         !confirmers.has(peer) && membership.isMember(peer) && membership.isConnected(peer)
       if (!membership.state.devices.some(isAwaited)) return
@@ -409,7 +413,7 @@ export class GroupRequests implements GroupApi {
     return this.#change(async () => {
       refuseInvitation('path', path)
       const restore = await this.#ports.planRestore(path, options)
-      await this.#ports.checkSpace()
+      await this.#ports.checkDiskSpace()
       this.#activity = 'restoring a backup'
       return await restore()
     })
@@ -459,7 +463,7 @@ export class GroupRequests implements GroupApi {
       name === undefined ? 'the open network' : `the group ${name}`
     let outcome = `the node is still in ${network(this.current()?.name)}`
     try {
-      await this.#ports.checkSpace()
+      await this.#ports.checkDiskSpace()
       this.#activity = activity
       return await this.#ports.switchNetwork(decide, () => {
         outcome = `the change is saved, and the node will start in ${network(next)}`

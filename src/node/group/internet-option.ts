@@ -3,9 +3,9 @@
  */
 import { hkdfSync } from 'node:crypto'
 import type { RendezvousPoint } from '../../wire/group-message.ts'
-import type { InternetOption } from '../../wire/members-message.ts'
+import type { GroupInternetSetting } from '../../wire/members-message.ts'
 
-export interface InternetState extends InternetOption {
+export interface InternetState extends GroupInternetSetting {
   /** The option as signed by the group. Absent while the option is known only from an invitation. */
   statement?: Uint8Array | undefined
   /** The user's answer to the consent prompt. It applies only to the DHT that it was given for. */
@@ -20,7 +20,7 @@ export function internetConsent(state: InternetState | undefined): 'on' | 'askin
 }
 
 /** Whether `option` replaces `known`. A founder restored from a backup may reuse a sequence number, in which case `off` wins. */
-export function supersedes(option: InternetOption, known: InternetOption | undefined): boolean {
+export function supersedes(option: GroupInternetSetting, known: GroupInternetSetting | undefined): boolean {
   return (
     known === undefined || option.seq > known.seq || (option.seq === known.seq && known.isOn && !option.isOn)
   )

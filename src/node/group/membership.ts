@@ -102,7 +102,7 @@ export class Membership {
   }
 
   /** A hash of the revoked invitations. Equal on nodes that know the same removals. */
-  get digest(): string {
+  get removalsDigest(): string {
     return this.#digest
   }
 
@@ -124,7 +124,7 @@ export class Membership {
   }
 
   /** Records the removal digest that a device has reported. */
-  recordDigest(peer: PeerKey, digest: string): void {
+  recordRemovalsDigest(peer: PeerKey, digest: string): void {
     const size = this.#removalCounts.get(digest) ?? 0
     if (!this.#devices.has(peer) || size <= (this.#confirmed.get(peer) ?? 0)) return
     this.#confirmed.set(peer, size)
@@ -132,7 +132,7 @@ export class Membership {
   }
 
   /** Returns the devices that have confirmed the removal of an invitation. */
-  confirmersOf(invitation: PeerKey): Set<PeerKey> {
+  peersConfirmingRemoval(invitation: PeerKey): Set<PeerKey> {
     const index = [...this.#removed].indexOf(invitation)
     return new Set([...this.#confirmed].flatMap(([peer, size]) => (index >= 0 && size > index ? peer : [])))
   }

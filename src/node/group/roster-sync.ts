@@ -130,7 +130,7 @@ export class RosterSync {
     const received: Array<PeerKey | undefined> = []
     for (const envelope of records) received.push(await this.#onRecord(from, envelope))
     // A record that was just refused would otherwise be requested forever.
-    const wanted = roster.onStates(from, states, clock.now()).filter(peer => !received.includes(peer))
+    const wanted = roster.onDeviceStates(from, states, clock.now()).filter(peer => !received.includes(peer))
     const ownSeq = roster.recordOf(self)?.seq ?? 0
     if (!this.#isLatest && states.some(({ peer, seq }) => peer === self && seq > 0 && seq <= ownSeq)) {
       this.#isLatest = true

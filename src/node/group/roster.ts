@@ -70,11 +70,11 @@ export class Roster {
     return this.#entries.get(peer)?.record
   }
 
-  keyOf(peer: PeerKey): string | undefined {
+  dhtKeyOf(peer: PeerKey): string | undefined {
     return this.recordOf(peer)?.dhtKey
   }
 
-  peerWithKey(key: string): PeerKey | undefined {
+  peerWithDhtKey(key: string): PeerKey | undefined {
     return this.#entries.values().find(({ record }) => record?.dhtKey === key)?.peer
   }
 
@@ -100,7 +100,7 @@ export class Roster {
   }
 
   /** @returns the devices whose records this node lacks, or has in an older version */
-  onStates(from: PeerKey, states: readonly DeviceState[], now: number): PeerKey[] {
+  onDeviceStates(from: PeerKey, states: readonly DeviceState[], now: number): PeerKey[] {
     const reported = this.#neighbour(from).hops
     for (const { peer, hops, seenS } of states) {
       if (hops === 0 || hops > MAX_HOPS) reported.delete(peer)

@@ -3,7 +3,7 @@
  */
 
 import type { PeerKey } from '../../base/ports.ts'
-import { parseText } from '../../typed/parse-target.ts'
+import { parseQueryOrTarget } from '../../typed/parse-target.ts'
 import {
   INVITATION_SCHEME,
   type InvitationLink,
@@ -12,9 +12,9 @@ import {
 } from '../../wire/group-message.ts'
 import { peerFromBytes, peerToBytes } from '../../wire/ids.ts'
 import {
-  decodeInternetOption,
-  encodeInternetOption,
-  type InternetOption
+  decodeGroupInternetSetting,
+  encodeGroupInternetSetting,
+  type GroupInternetSetting
 } from '../../wire/members-message.ts'
 import { badInputError, NodeError } from '../api/errors.ts'
 import type { GroupSigner, GroupState } from './group-ports.ts'
@@ -46,7 +46,7 @@ export class GroupStatements {
    * @throws NodeError `bad-input`, whose message does not include the link
    */
   async readLink(input: string): Promise<InvitationLink & { group: PeerKey }> {
-    const { kind, text } = parseText(input)
+    const { kind, text } = parseQueryOrTarget(input)
     if (kind !== 'invitation')
       throw badInputError(
         'link',
@@ -73,7 +73,7 @@ export class GroupStatements {
     return { ...link, group: opened.signer }
   }
 
-  async ticket(group: PeerKey, { invitation, secret }: Credentials, peer: PeerKey): Promise<Ticket> {
+  async issueTicket(group: PeerKey, { invitation, secret }: Credentials, peer: PeerKey): Promise<Ticket> {
     return { invitation, membership: await this.seals.sign('membership', secret, concatIds([group, peer])) }
   }
 
@@ -87,7 +87,7 @@ export class GroupStatements {
   }
 
   /** Returns the peer for which a ticket is valid. */
-  async holderOf(ticket: Ticket, group: PeerKey): Promise<PeerKey | undefined> {
+  async ticketOwnerOf(ticket: Ticket, group: PeerKey): Promise<PeerKey | undefined> {
     const opened = await this.seals.open('membership', ticket.membership)
     if (opened?.payload.length !== 2 * ID_BYTES) return undefined
     const peer = peerFromBytes(opened.payload.subarray(ID_BYTES))
@@ -103,15 +103,15 @@ export class GroupStatements {
     const own = await this.invite(secret)
     const label = `founder-${self.slice(-4)}`
     const founder = { secret, invitations: [...invitations, { id: own.id, label }] }
-    return { ...state, ticket: await this.ticket(state.id, own, self), founder }
+    return { ...state, ticket: await this.issueTicket(state.id, own, self), founder }
   }
 
   signRemovalList(groupSecret: Uint8Array, ids: Iterable<PeerKey>): Promise<Uint8Array> {
     return this.seals.sign('removals', groupSecret, concatIds([...ids].sort()))
   }
 
-  signInternetOption(groupSecret: Uint8Array, option: InternetOption): Promise<Uint8Array> {
-    return this.seals.sign('internet', groupSecret, encodeInternetOption(option))
+  signInternetOption(groupSecret: Uint8Array, option: GroupInternetSetting): Promise<Uint8Array> {
+    return this.seals.sign('internet', groupSecret, encodeGroupInternetSetting(option))
   }
 
   /**
@@ -119,9 +119,9 @@ export class GroupStatements {
    *
    * @throws WireError
    */
-  async readInternetOption(statement: Uint8Array, group: PeerKey): Promise<InternetOption | undefined> {
+  async readInternetOption(statement: Uint8Array, group: PeerKey): Promise<GroupInternetSetting | undefined> {
     const opened = await this.seals.open('internet', statement)
-    return opened?.signer === group ? decodeInternetOption(opened.payload) : undefined
+    return opened?.signer === group ? decodeGroupInternetSetting(opened.payload) : undefined
   }
 
   /** Returns the invitations that a removal list revokes. Undefined unless the group has signed the list. */

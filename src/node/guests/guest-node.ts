@@ -39,14 +39,14 @@ import type {
 } from '../api/api.ts'
 import { badInputError, forbiddenError, type NodeError, notFoundError } from '../api/errors.ts'
 import type { ReadRequest, ResumeOptions } from '../api/requests.ts'
-import { parentsOf } from '../download/destination.ts'
+import { parentFolderNamesOf } from '../download/destination.ts'
 import type { DownloadRequest } from '../download/download-record.ts'
 import { type BatchNodeApi, DownloadBatch } from '../download-batch.ts'
 import { parseLocalTarget } from '../listings/downloaded-files.ts'
 import { ListedRows } from '../search/listed-rows.ts'
 import { linkToCidQuery } from '../search/search-request.ts'
 import { isInside } from '../share/share-refusals.ts'
-import { checkedTarget, type ResolvedTarget, type ResolveOptions } from '../targets.ts'
+import { parseTargetOrThrow, type ResolvedTarget, type ResolveOptions } from '../targets.ts'
 import type { GuestItem } from './guest-items.ts'
 import { GuestPolicy, withoutPrivateNames } from './guest-policy.ts'
 import type { GuestPorts } from './guest-ports.ts'
@@ -101,7 +101,7 @@ export class GuestNode implements GuestApi {
   async link(target: string): Promise<LinkView> {
     if (isAbsolute(target) && !this.shares().some(({ path }) => isInside(path, target))) throw unavailable()
     const link = await this.#node.link(
-      isAbsolute(target) || checkedTarget(target).kind === 'link'
+      isAbsolute(target) || parseTargetOrThrow(target).kind === 'link'
         ? target
         : (await this.#resolve(target, { isKnownOnly: true })).target
     )
@@ -187,7 +187,7 @@ export class GuestNode implements GuestApi {
     const { place, name, gaps } = resolved ?? {}
     const target = place ? remoteFolderPath(place.peer, place.pinned ?? place.path) : link
     const listedAt = request.listedAt ?? resolved?.listedAt
-    const parents = request.parents && resolved ? parentsOf({ target: resolved, listedAt }) : []
+    const parents = request.parents && resolved ? parentFolderNamesOf({ target: resolved, listedAt }) : []
     const output = await this.#outputFor(name, parents)
     // A request by path may join a download of another version.
     const earlier = new Set(this.#ports.downloads.list(place ? undefined : resolved?.cid).map(({ id }) => id))
@@ -225,7 +225,7 @@ export class GuestNode implements GuestApi {
           content.close()
           throw error
         })
-    if (checkedTarget(target).kind === 'code') return content
+    if (parseTargetOrThrow(target).kind === 'code') return content
     if (await this.#policy.mayRead(content.cid))
       return { ...content, read: range => this.#whileAllowed(content, range) }
     content.close()
@@ -302,7 +302,7 @@ export class GuestNode implements GuestApi {
     const addresses = from === undefined ? [] : [`/p2p/${from}`]
     // Convert to a link, because the node would resolve a row number or a name against the owner's lists.
     const target =
-      checkedTarget(given).kind === 'link'
+      parseTargetOrThrow(given).kind === 'link'
         ? given
         : formatLink({ cid, name, ...(restricted && { restricted }), addresses })
     if (await this.#policy.isHidden(cid)) throw unavailable()
@@ -353,7 +353,7 @@ function refuseRendezvous({ rendezvous }: { rendezvous?: string[] | undefined })
 }
 
 function isSecret(target: string): boolean {
-  return ['code', 'encrypted'].includes(checkedTarget(target).kind)
+  return ['code', 'encrypted'].includes(parseTargetOrThrow(target).kind)
 }
 
 function withPublicMatches(want: Want): Want {

@@ -5,7 +5,7 @@
 
 import { albumOf } from '../../base/hit-folders.ts'
 import type { Entry } from '../../wire/entry.ts'
-import { MAX_FOUND_ENTRIES, MAX_LIBRARY_FRAME_BYTES } from '../../wire/limits.ts'
+import { MAX_LIBRARY_FRAME_BYTES, MAX_LIBRARY_RESPONSE_ENTRIES } from '../../wire/limits.ts'
 import {
   comparePositions,
   type FolderPage,
@@ -15,7 +15,7 @@ import {
   type ListDepth,
   MAX_FOLDER_ENTRIES,
   MAX_NEWEST_FOLDERS,
-  MAX_NEWEST_RESPONSE_BYTES,
+  MAX_NEWEST_FOLDERS_RESPONSE_BYTES,
   uniqueName
 } from '../../wire/list-message.ts'
 import type { ListingState } from '../../wire/listing.ts'
@@ -114,7 +114,8 @@ export function folderPage(
   for (const item of merged(lists)) {
     const last = items.at(-1) ?? after
     if ((last && comparePositions(item, last) <= 0) || (item.cid && isBlocked(item.cid))) continue
-    if (items.length === MAX_FOUND_ENTRIES || bytes >= PAGE_BYTES) return { items, more: true, listing }
+    if (items.length === MAX_LIBRARY_RESPONSE_ENTRIES || bytes >= PAGE_BYTES)
+      return { items, more: true, listing }
     items.push({ ...item, entries: item.entries.filter(({ cid }) => !isBlocked(cid)) })
     bytes += itemBytes(item)
   }
@@ -131,7 +132,7 @@ export function limitNewestFolders(items: IteratorObject<FolderPageItem>): Folde
   let bytes = 0
   return [...items.take(MAX_NEWEST_FOLDERS)].filter(item => {
     bytes += itemBytes(item)
-    return bytes <= MAX_NEWEST_RESPONSE_BYTES
+    return bytes <= MAX_NEWEST_FOLDERS_RESPONSE_BYTES
   })
 }
 

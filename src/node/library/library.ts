@@ -19,17 +19,17 @@ import type { Entry, ListedEntry } from '../../wire/entry.ts'
 import type { FolderPage, FolderRequest } from '../../wire/list-message.ts'
 import type { ListingState } from '../../wire/listing.ts'
 import { type TaggedEntry, withTags } from '../../wire/tags.ts'
-import type { Holding } from '../holdings/holdings.ts'
-import type { FileMetadata, LocalFile, Viewer } from '../holdings/ports.ts'
+import type { LocalContentItem } from '../local-content/local-content-registry.ts'
+import type { FileMetadata, LocalFile, Viewer } from '../local-content/ports.ts'
 import { FOLDER_MIME, folderPage, NO_CONTENT } from './folder-pages.ts'
 import type { FileIndex, FolderMatch } from './ports.ts'
 import {
   type Collection,
   collectionOf,
   entriesSection,
-  filterFor,
   type Visibility,
-  type VisibilityFilter
+  type VisibilityFilter,
+  visibilityFilterFor
 } from './viewers.ts'
 
 const STEP_MATCHES = 200
@@ -116,7 +116,7 @@ export class Library {
    * @param isUnannounced - return only the restricted ones
    */
   collections(viewer: Viewer, isUnannounced = false): Collection[] {
-    const filter = filterFor(viewer, 'name')
+    const filter = visibilityFilterFor(viewer, 'name')
     return [...this.#collections.values()].filter(collection =>
       isIncluded(filter(collection, false), isUnannounced)
     )
@@ -130,7 +130,7 @@ export class Library {
 
   /** Whether the rows of a section belong in the catalog. */
   isAnnounced(section: string): boolean {
-    return this.#visibilityOf(filterFor('public', 'name'), section) !== undefined
+    return this.#visibilityOf(visibilityFilterFor('public', 'name'), section) !== undefined
   }
 
   /** Runs one step of a search: visits a bounded number of index rows, and returns the matches among them. */
@@ -140,7 +140,7 @@ export class Library {
     { limit, cursor, usesTags = false, isUnannounced = false }: LibraryRange
   ): FoundEntries {
     const { self, index, isBlocked, onError } = this.#ports
-    const filter = filterFor(viewer, 'name')
+    const filter = visibilityFilterFor(viewer, 'name')
     const found: ProviderEntry[] = []
     try {
       const next = index.search({
@@ -207,7 +207,7 @@ export class Library {
 
   /** Lists a folder. This node's own users also see blocked files, so that they can find and remove them. */
   list(viewer: Viewer, request: FolderRequest): FolderPage {
-    const filter = filterFor(viewer, 'name')
+    const filter = visibilityFilterFor(viewer, 'name')
     const shares = this.collections(viewer).flatMap(collection =>
       collection.listedShares(viewer).map(share => ({
         ...share,
@@ -222,9 +222,9 @@ export class Library {
   }
 
   /** Yields the files and folders with a cid, without checking that they exist on disk. */
-  *find(viewer: Viewer, cid: string): Generator<Holding> {
+  *find(viewer: Viewer, cid: string): Generator<LocalContentItem> {
     const { index, onError } = this.#ports
-    const filter = filterFor(viewer, 'cid')
+    const filter = visibilityFilterFor(viewer, 'cid')
     try {
       for (const { section, file } of index.rowsWithCid(cid)) {
         const options = this.#visibilityOf(filter, section)?.collection.holdOptions
@@ -242,7 +242,7 @@ export class Library {
 
   /** Whether a file that is served has this real path and this cid. */
   hasCidAt(cid: string, absolute: string): boolean {
-    const filter = filterFor('owner', 'cid')
+    const filter = visibilityFilterFor('owner', 'cid')
     return this.#ports.index
       .rowsAt(absolute)
       .some(row => row.cid === cid && row.withheld === undefined && this.#visibilityOf(filter, row.section))
@@ -251,7 +251,7 @@ export class Library {
   /** Returns some entries with this cid, at least one from each share that has it. */
   entriesWithCid(viewer: Viewer, cid: string): Entry[] {
     const { index, isBlocked } = this.#ports
-    const filter = filterFor(viewer, 'name')
+    const filter = visibilityFilterFor(viewer, 'name')
     const rows = isBlocked(cid) ? [] : [...index.rowsWithCid(cid)]
     return rows.flatMap(row => (this.#visibilityOf(filter, row.section) ? row.entry : []))
   }
@@ -259,7 +259,7 @@ export class Library {
   /** Builds an entry for a folder inside a share. Its size is the total size of its blocks, and its date is unknown. */
   subfolder(viewer: Viewer, cid: string): Entry | undefined {
     const { index, isBlocked } = this.#ports
-    const filter = filterFor(viewer, 'cid')
+    const filter = visibilityFilterFor(viewer, 'cid')
     for (const { section, path: inside, dagSize } of isBlocked(cid) ? [] : index.foldersWithCid(cid)) {
       if (inside === '' || this.#visibilityOf(filter, section) === undefined) continue
       const path = `${index.section(section)?.name}/${inside}`
@@ -281,7 +281,7 @@ export class Library {
   #served(folder: FolderMatch, cid: string): ServedFile {
     const name = lastPartOf(folder.path)
     const read = async (slots?: readonly number[]): Promise<Uint8Array[]> => {
-      const nodes = await this.#ports.index.nodes(folder, cid, slots)
+      const nodes = await this.#ports.index.directoryNodes(folder, cid, slots)
       if (nodes === undefined) throw new ContentError({ code: 'changed', name })
       return nodes
     }

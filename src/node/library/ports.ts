@@ -7,7 +7,7 @@
 import type { PageSet, ParsedQuery } from '../../catalog/index.ts'
 import type { Entry, EntryKey } from '../../wire/entry.ts'
 import type { MusicMetadata } from '../../wire/tags.ts'
-import type { BlockLocation, FileMetadata } from '../holdings/ports.ts'
+import type { BlockLocation, FileMetadata } from '../local-content/ports.ts'
 
 export interface SectionKey {
   id: string
@@ -17,7 +17,7 @@ export interface SectionKey {
   root: string
 }
 
-export interface Section extends SectionKey {
+export interface IndexSection extends SectionKey {
   /** The number and total size of the rows that are not withheld. */
   files: number
   bytes: number
@@ -67,7 +67,7 @@ export interface FileRow {
   /** The file's metadata. Undefined for an entry from `changeEntries`. */
   readonly file: FileMetadata | undefined
   /** Whether the row matches exactly this version of the file. */
-  describes(file: FileMetadata): boolean
+  matchesFile(file: FileMetadata): boolean
 }
 
 export interface FolderRow {
@@ -143,8 +143,8 @@ export interface PageBuildRequest {
 
 /** Reads are synchronous, and may throw. Writes are applied in call order, and are visible when they resolve. */
 export interface FileIndex extends HashCache {
-  section(id: string): Section | undefined
-  sections(): Iterable<Section>
+  section(id: string): IndexSection | undefined
+  sections(): Iterable<IndexSection>
   row(section: string, path: string): FileRow | undefined
   /** Like `row`, but optimised for a caller that looks up most files of a folder. */
   rowInScan(section: string, path: string): FileRow | undefined
@@ -191,7 +191,11 @@ export interface FileIndex extends HashCache {
    *
    * @param slots - selects only the shard that these slots lead to, if it exists
    */
-  nodes(folder: FolderMatch, cid: string, slots?: readonly number[]): Promise<Uint8Array[] | undefined>
+  directoryNodes(
+    folder: FolderMatch,
+    cid: string,
+    slots?: readonly number[]
+  ): Promise<Uint8Array[] | undefined>
 
   /** @returns the id of the first added row; the other added rows have consecutive ids */
   write(section: SectionKey, added: readonly NewRow[], removed: readonly string[]): Promise<number>

@@ -5,7 +5,7 @@
 import type { PeerKey } from '../../base/ports.ts'
 import type {
   FoundEntries,
-  OwnPages,
+  OwnCatalogPages,
   PageSet,
   ParsedQuery,
   ProviderEntry,
@@ -31,7 +31,7 @@ export interface PublicLibraryPorts {
   onChanged(count: number, isWithdrawal: boolean): void
 }
 
-export class PublicLibrary implements OwnPages {
+export class PublicLibrary implements OwnCatalogPages {
   readonly #ports: PublicLibraryPorts
   /** The announced sections, each with its number of rows. */
   #sections = new Map<string, number>()
@@ -79,7 +79,7 @@ export class PublicLibrary implements OwnPages {
   }
 
   /** Whether any share has yet to decide whether to serve its rows from an earlier run. */
-  isUndecided(): boolean {
+  hasUndecidedShares(): boolean {
     return this.#ports.library.collections('public').some(({ isUndecided }) => isUndecided)
   }
 
@@ -89,7 +89,7 @@ export class PublicLibrary implements OwnPages {
   }
 
   /** Rebuilds the catalog pages. Repeats the build if content was withdrawn meanwhile, so that the result never includes it. */
-  async update(keep: string[]): Promise<PageSet> {
+  async rebuildPages(keep: string[]): Promise<PageSet> {
     const { index, blockedCids } = this.#ports
     for (;;) {
       this.#refresh()

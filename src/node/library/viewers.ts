@@ -1,16 +1,16 @@
 /**
- * The visibility of rows in the file index. Every read of the library passes through `filterFor`. Pure.
+ * The visibility of rows in the file index. Every read of the library passes through `visibilityFilterFor`. Pure.
  */
 import type { ListingState } from '../../wire/listing.ts'
-import { type HoldOptions, mayRead } from '../holdings/holdings.ts'
-import type { Viewer } from '../holdings/ports.ts'
+import { type LocalContentOptions, mayRead } from '../local-content/local-content-registry.ts'
+import type { Viewer } from '../local-content/ports.ts'
 import type { ListedShare } from './folder-pages.ts'
 
 /** A share, a reshare or the set of replicas, as the library sees it. Its properties are read for every request. */
 export interface Collection {
   /** The id of the section that holds its files. `entriesSection` returns the section of its other entries. */
   readonly id: string
-  readonly holdOptions: HoldOptions
+  readonly holdOptions: LocalContentOptions
   /** False while the collection's rows from an earlier run are unconfirmed, or its disk has been missing for too long. */
   readonly isShown: boolean
   /** Whether the collection has yet to decide whether to show its rows from an earlier run. */
@@ -48,7 +48,7 @@ export function collectionOf(section: string): [collection: string, isFile: bool
  *
  * @param by - `name` for a search or a listing
  */
-export function filterFor(viewer: Viewer, by: 'name' | 'cid'): VisibilityFilter {
+export function visibilityFilterFor(viewer: Viewer, by: 'name' | 'cid'): VisibilityFilter {
   const isLocal = viewer === 'owner' || viewer === 'account'
   const reader = viewer === 'account' && by === 'name' ? 'public' : viewer
   return ({ holdOptions, isUnlisted }, isFile) => {

@@ -4,21 +4,21 @@
 
 import { basename, join } from 'node:path'
 import type { Clock } from '../../base/ports.ts'
-import { parseText } from '../../typed/parse-target.ts'
+import { parseQueryOrTarget } from '../../typed/parse-target.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
 import { BLOCK_BYTES } from '../../wire/limits.ts'
 import type { Content } from '../api/api.ts'
 import { NodeError } from '../api/errors.ts'
 import type { PartFiles } from '../download/download-ports.ts'
 import type { Downloads } from '../download/downloads.ts'
-import { inspectPath, isIntact } from '../download/placing/on-disk.ts'
-import { originOf } from '../download/placing/origins.ts'
+import { inspectPath, isIntact } from '../download/saving/on-disk.ts'
+import { originOf } from '../download/saving/origins.ts'
 import {
   type DownloadedFileIndex,
   type DownloadedFileRow,
   isFolderRow,
   savedPathOf
-} from '../placed/downloaded-file-index.ts'
+} from '../downloaded-files/downloaded-file-index.ts'
 import type { Reshares } from '../reshare/reshares.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
 
@@ -53,7 +53,7 @@ export function formatLocalTarget({ id, isGroupFolder }: LocalTarget, path: stri
 }
 
 export function parseLocalTarget(text: string): LocalTarget | undefined {
-  const target = parseText(text)
+  const target = parseQueryOrTarget(text)
   return target.kind === 'download' ? target : undefined
 }
 

@@ -5,7 +5,7 @@
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { type CachedFolder, type EntryStore, MATCH_ALL_QUERY } from '../../catalog/index.ts'
-import type { ProviderCensus } from '../../search/index.ts'
+import type { ProvidersToSearch } from '../../search/index.ts'
 import { type FolderPageItem, isFolder, needsUniquePath, uniquePath } from '../../wire/list-message.ts'
 import type { AskOptions } from '../api/api.ts'
 import { FOLDER_MIME } from '../library/folder-pages.ts'
@@ -34,7 +34,7 @@ const READ_BATCH = 50
 
 export interface FolderInspectorPorts {
   cache: Pick<EntryStore, 'search'> & { folder(provider: PeerKey, path: string): CachedFolder | undefined }
-  census(): Pick<ProviderCensus, 'providers'>
+  census(): Pick<ProvidersToSearch, 'providers'>
   restrictedProviders(): PeerKey[]
   isConnected(peer: PeerKey): boolean
   peerFolders: Pick<PeerFolders, 'pages' | 'items'> & Partial<Pick<PeerFolders, 'offlineOwner'>>

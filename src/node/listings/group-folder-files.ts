@@ -3,8 +3,8 @@
  */
 
 import { basename, join } from 'node:path'
+import { mayHaveCaptureDate, readCaptureDate } from '../../base/capture-date.ts'
 import { isHiddenName } from '../../base/hidden-name.ts'
-import { mayHaveRecordedDate, recordedDate } from '../../base/recorded-date.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
 import { cidText, sha256 } from '../../content/index.ts'
 import { BLOCK_BYTES } from '../../wire/limits.ts'
@@ -12,9 +12,13 @@ import type { Content } from '../api/api.ts'
 import { NodeError } from '../api/errors.ts'
 import type { GroupFolder } from '../api/group-folder-shapes.ts'
 import type { ListingItem } from '../api/listing-shapes.ts'
-import { writtenFileMetadata } from '../download/placing/local-changes.ts'
+import { writtenFileMetadata } from '../download/saving/local-changes.ts'
+import {
+  type DownloadedFileIndex,
+  isFolderRow,
+  savedPathOf
+} from '../downloaded-files/downloaded-file-index.ts'
 import { FOLDER_MIME } from '../library/folder-pages.ts'
-import { type DownloadedFileIndex, isFolderRow, savedPathOf } from '../placed/downloaded-file-index.ts'
 import type { FileMetadata, FoundFile, ShareScanner } from '../share/share-ports.ts'
 import { isInside } from '../share/share-refusals.ts'
 import type { SharedContent } from '../share/shared-content.ts'
@@ -74,7 +78,7 @@ export class GroupFolderFiles {
       await forEachLimit(files, CONCURRENT_READS, async ({ path, file, content }) => {
         const name = path.slice(path.lastIndexOf('/') + 1)
         const mime = this.#ports.mimeOf(name)
-        const taken = mayHaveRecordedDate(mime) ? await this.#dateOf(file) : null
+        const taken = mayHaveCaptureDate(mime) ? await this.#dateOf(file) : null
         const modified = taken ?? Number(file.mtimeNs / 1_000_000n)
         entries.push({
           cid: versionOf(file),
@@ -195,7 +199,7 @@ export class GroupFolderFiles {
     let date = this.#dates.get(key)
     try {
       if (date === undefined)
-        date = (await recordedDate((at, length) => read(file.absolute, at, length), file.size)) ?? null
+        date = (await readCaptureDate((at, length) => read(file.absolute, at, length), file.size)) ?? null
     } catch (error) {
       onError(error)
       return null

@@ -42,11 +42,11 @@ export interface ListingPorts {
   self: PeerKey
   /** @throws NodeError `not-found` */
   peerNamed(text: string): PeerKey
-  folders: Pick<PeerFolders, 'pages' | 'completeList'> & Partial<Pick<PeerFolders, 'offlineOwner'>>
+  folders: Pick<PeerFolders, 'pages' | 'allEntries'> & Partial<Pick<PeerFolders, 'offlineOwner'>>
   /** Whether the peer serves a cid. Null if the peer does not respond. */
   peerServesCid(peer: PeerKey, cid: string, signal: AbortSignal): Promise<boolean | null>
   /** Returns the subset of `cids` whose content this node has. */
-  heldCids(cids: readonly string[], isGuest: boolean): ReadonlySet<string>
+  localCids(cids: readonly string[], isGuest: boolean): ReadonlySet<string>
   clock: Clock
   /** @throws NodeError `not-found` */
   downloadEntries(id: string, uneditedOnly: boolean): Promise<ListedEntry[]>
@@ -84,13 +84,13 @@ export class Listings {
   async list(request: ListingRequest, given: AskOptions): Promise<Listing> {
     const options = { ...given, offline: request.offline }
     const { offset = 0, limit = DEFAULT_LIMIT } = request
-    const source = this.sourceOf(request.place)
+    const source = this.resolveSource(request.place)
     const path = pathIn(source, request.path)
     const reading = await this.#read(source, path, request.album ? 'all' : 'children', options)
     const folder = folderIn(reading, path)
     const items = folder.items(request)
     const page = items.slice(offset, offset + limit).map(item => itemOf(source, item))
-    const own = this.#ports.heldCids(
+    const own = this.#ports.localCids(
       page.flatMap(({ cid }) => cid ?? []),
       options.publicOnly === true
     )
@@ -116,7 +116,7 @@ export class Listings {
    * @throws the same errors as `list`
    */
   async select(selection: Selection, options: AskOptions): Promise<SelectedFile[]> {
-    const source = this.sourceOf(selection.place)
+    const source = this.resolveSource(selection.place)
     const path = pathIn(source, selection.path)
     const folder = folderIn(await this.#read(source, path, 'children', options), path)
     const files = new Map<string, ListedEntry>()
@@ -149,7 +149,7 @@ export class Listings {
     given: Partial<AskOptions> & { isFollow: boolean; isQueued?: boolean | undefined }
   ): Promise<ListedTarget> {
     const { signal = this.#stopped.signal, publicOnly, isFollow } = given
-    const [source, path] = [this.sourceOf(peer), cleanPath(input)]
+    const [source, path] = [this.resolveSource(peer), cleanPath(input)]
     const giveUpAt = this.#ports.clock.steadyNow() + SETTLE_MS
     for (let attempts = 0; ; attempts++) {
       if (attempts > 0) {
@@ -212,7 +212,7 @@ export class Listings {
    *
    * @throws NodeError `not-found`
    */
-  sourceOf(text: string): string {
+  resolveSource(text: string): string {
     if (text === OWN_SOURCE || text === this.#ports.self) return OWN_SOURCE
     return parseLocalTarget(text) !== undefined || isPeerId(text) ? text : this.#ports.peerNamed(text)
   }
@@ -240,7 +240,7 @@ export class Listings {
     } catch (error) {
       if (!(error instanceof ListUnsupportedError)) throw error
       return await this.#cached(sourceKey, options, signal =>
-        readCompleteTree(folders.completeList(peer, { signal, publicOnly }))
+        readCompleteTree(folders.allEntries(peer, { signal, publicOnly }))
       )
     }
   }

@@ -19,7 +19,7 @@ import {
   type LocalCopy,
   type RowRange,
   savedPathOf
-} from '../placed/downloaded-file-index.ts'
+} from '../downloaded-files/downloaded-file-index.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { DownloadedFilesPorts } from './downloaded-files.ts'
 

@@ -28,7 +28,7 @@ const MAX_FUTURE_DATES = 2_000
 /** The number of files read from each folder, for detecting duplicates. */
 const MAX_FILES = 200
 
-export interface NewFoldersPorts extends Pick<ListingPorts, 'heldCids'> {
+export interface NewFoldersPorts extends Pick<ListingPorts, 'localCids'> {
   connectedPeers(): PeerKey[]
   folders: Pick<PeerFolders, 'newestFolders' | 'pages'>
   clock: Clock
@@ -70,7 +70,7 @@ export class NewFolders {
   }
 
   async news({ signal, publicOnly = false }: AskOptions): Promise<News> {
-    const { connectedPeers, clock, heldCids, onError } = this.#ports
+    const { connectedPeers, clock, localCids, onError } = this.#ports
     const responses = publicOnly ? this.#forAccounts : this.#forOwner
     const peers = new Set(connectedPeers())
     for (const peer of responses.keys()) if (!peers.has(peer)) responses.delete(peer)
@@ -90,7 +90,7 @@ export class NewFolders {
     const cids = found.flatMap(({ cid, content = [] }) =>
       [cid ?? [], ...content.map(file => file.cid)].flat()
     )
-    const own = heldCids([...new Set(cids)], publicOnly)
+    const own = localCids([...new Set(cids)], publicOnly)
     const copies = found.map(({ content = [], ...folder }, index) => ({
       ...folderCopy({ ...folder, nickname: '', isOwn: false, isReachable: true }, content),
       ...{ index, since: folder.since, hasAudio: content.some(isAudio) }

@@ -49,14 +49,16 @@ const END = { path: '\uffff', share: 'z' }
 export interface PeerFoldersPorts {
   clock: Clock
   self: PeerKey
-  ownPage(request: FolderRequest): FolderPage
+  localFolderPage(request: FolderRequest): FolderPage
   /** Returns a peer's member catalog. Undefined unless the peer is an offline member of the group and this node stores its catalog. */
-  keptListOf?(peer: PeerKey): { owner: OfflineMember; page(request: FolderRequest): FolderPage } | undefined
+  memberCatalogOf?(
+    peer: PeerKey
+  ): { owner: OfflineMember; page(request: FolderRequest): FolderPage } | undefined
   /** Dials the peer if necessary, and keeps that connection open. @throws NodeError `unreachable` */
   connect(peer: PeerKey, signal: AbortSignal): Promise<AsyncDisposable | undefined>
   request(peer: PeerKey, request: LibraryMessage, signal: AbortSignal): Promise<LibraryMessage>
   /** Reads the complete file list of a connected peer from its catalog. */
-  completeList(peer: PeerKey, options: AskOptions): AsyncIterable<ListedEntry>
+  allEntries(peer: PeerKey, options: AskOptions): AsyncIterable<ListedEntry>
   restrictedCids: Pick<RestrictedCids, 'add'>
   isBlocked(cid: string): boolean
   nameOf(peer: PeerKey): string
@@ -75,13 +77,13 @@ export class PeerFolders {
 
   /** Returns the offline member if a request with these options is served from its stored member catalog, and otherwise undefined. */
   offlineOwner(peer: PeerKey, options: AskOptions): OfflineMember | undefined {
-    return options.offline ? this.#ports.keptListOf?.(peer)?.owner : undefined
+    return options.offline ? this.#ports.memberCatalogOf?.(peer)?.owner : undefined
   }
 
   /** Returns a function that reads the peer's pages locally, or undefined if the network is needed. */
-  #localPages(peer: PeerKey, { offline }: AskOptions): PeerFoldersPorts['ownPage'] | undefined {
-    const { self, ownPage, keptListOf } = this.#ports
-    return peer === self ? ownPage : offline ? keptListOf?.(peer)?.page : undefined
+  #localPages(peer: PeerKey, { offline }: AskOptions): PeerFoldersPorts['localFolderPage'] | undefined {
+    const { self, localFolderPage, memberCatalogOf } = this.#ports
+    return peer === self ? localFolderPage : offline ? memberCatalogOf?.(peer)?.page : undefined
   }
 
   /**
@@ -189,9 +191,9 @@ export class PeerFolders {
     return response.type === 'thumbnail' ? { jpeg: response.jpeg, kind: response.kind } : undefined
   }
 
-  async *completeList(peer: PeerKey, options: AskOptions): AsyncGenerator<ListedEntry> {
+  async *allEntries(peer: PeerKey, options: AskOptions): AsyncGenerator<ListedEntry> {
     await using _connection = await this.#ports.connect(peer, options.signal)
-    yield* this.#ports.completeList(peer, options)
+    yield* this.#ports.allEntries(peer, options)
   }
 
   /**
@@ -219,7 +221,7 @@ export class PeerFolders {
       }
     } catch (error) {
       if (!(error instanceof ListUnsupportedError)) throw error
-      return yield* sortByPath(entriesBelow(path, this.completeList(peer, options)))
+      return yield* sortByPath(entriesBelow(path, this.allEntries(peer, options)))
     }
     if (!isFound) throw pathMissingError(path, summary.incomplete)
   }

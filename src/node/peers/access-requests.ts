@@ -4,7 +4,7 @@
 
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { ContentError, parsePastedLink } from '../../content/index.ts'
-import { parseText } from '../../typed/parse-target.ts'
+import { parseQueryOrTarget } from '../../typed/parse-target.ts'
 import { distinctNames, peerName, peersNamed } from '../../typed/peer-name.ts'
 import { WireError } from '../../wire/errors.ts'
 import { peerToBytes } from '../../wire/ids.ts'
@@ -99,7 +99,7 @@ function resolve(input: string, known: readonly Named[]): Named | undefined {
   const id = text.replace(/^\/(.*\/)?p2p\//, '')
   if (parsed(() => peerToBytes(id)))
     return known.find(({ target }) => target === id) ?? { kind: 'peer', target: id }
-  const cid = parsed(() => parsePastedLink(parseText(text).text.replace(/^p2pe:/i, 'p2p:')).cid)
+  const cid = parsed(() => parsePastedLink(parseQueryOrTarget(text).text.replace(/^p2pe:/i, 'p2p:')).cid)
   if (cid !== undefined) return { kind: 'cid', target: cid }
   const peers = known.flatMap(named =>
     named.kind === 'peer' ? { named, peerId: named.target, nickname: named.name } : []

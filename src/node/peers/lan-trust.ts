@@ -127,7 +127,7 @@ export class LanTrust {
    * Records that a feature depends on the LAN. The first call for a data folder trusts the current private networks. Never
    * rejects.
    */
-  async markUsed(): Promise<void> {
+  async markLanInUse(): Promise<void> {
     if (this.#isUsed && this.#saved.isDecided) return
     this.#isUsed = true
     await this.#change(present => {

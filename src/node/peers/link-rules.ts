@@ -16,7 +16,7 @@ export interface LinkRequestState {
 }
 
 /** Returns the reason for refusing a peer as a neighbour, or undefined if it can be accepted. */
-export function refusalOf(state: LinkRequestState): 'blocked' | 'full' | undefined {
+export function linkRefusalReason(state: LinkRequestState): 'blocked' | 'full' | undefined {
   if (state.isStruckOut) return 'blocked'
   return !state.isNeighbour && state.neighbours >= state.maxNeighbours ? 'full' : undefined
 }

@@ -3,7 +3,7 @@
  * query for a common word scans 100,000 entries, and an untrusted peer can send hundreds per second.
  */
 
-import { PeerBuckets } from '../../base/peer-buckets.ts'
+import { PeerTokenBuckets } from '../../base/peer-token-buckets.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import { TokenBucket } from '../../base/token-bucket.ts'
 
@@ -25,8 +25,8 @@ export type ResponseKind = 'query' | 'request'
 export class ResponseCpuBudget {
   readonly #all: TokenBucket
   readonly #peers = {
-    query: new PeerBuckets(NEIGHBOUR_RESPONSE_CPU_RATE, MAX_NEIGHBOURS),
-    request: new PeerBuckets(REQUESTER_RESPONSE_CPU_RATE, MAX_NEIGHBOURS)
+    query: new PeerTokenBuckets(NEIGHBOUR_RESPONSE_CPU_RATE, MAX_NEIGHBOURS),
+    request: new PeerTokenBuckets(REQUESTER_RESPONSE_CPU_RATE, MAX_NEIGHBOURS)
   }
 
   constructor(now: number) {

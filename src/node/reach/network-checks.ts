@@ -8,8 +8,8 @@ import {
   firewallAdvice,
   LISTEN_ADVICE,
   mayBeFirewalled,
-  type ReachStatus
-} from './reach-view.ts'
+  type ReachabilityStatus
+} from './reachability-view.ts'
 
 const ONLINE = 'not needed now, because this node is connected to other peers. Before the next start, '
 
@@ -25,7 +25,7 @@ const NO_NEIGHBOUR_ADVICE = {
 
 export function networkChecks(
   { addresses, neighbours, reach, warningDetails }: Status,
-  reachStatus: ReachStatus
+  reachStatus: ReachabilityStatus
 ): DoctorCheck[] {
   const unreached = bootstrapAdvice(reachStatus)
   const firewall = mayBeFirewalled(reachStatus)

@@ -8,7 +8,7 @@ import type { AddedFile, FileToAdd } from '../api/api.ts'
 import { badInputError, conflictError, NodeError, notFoundError, stoppingError } from '../api/errors.ts'
 import type { GroupFolderUpload } from '../api/file-shapes.ts'
 import type { GroupFolder } from '../api/group-folder-shapes.ts'
-import type { PrivateLedger } from '../share/privacy/private-ledger.ts'
+import type { PrivacyLedger } from '../share/privacy/privacy-ledger.ts'
 import { futureRealPath } from '../share/share-lookup.ts'
 import type { ShareScanner } from '../share/share-ports.ts'
 import type { Shares } from '../share/shares.ts'
@@ -41,7 +41,7 @@ export interface IncomingFolders {
   /** Creates a folder that other users cannot read and no share includes. @returns its real path */
   createPrivate(path: string): Promise<string>
   /** Creates a folder if necessary, and excludes its content from every share of it or of a folder above. */
-  exclude(path: string): Promise<void>
+  excludeFromShares(path: string): Promise<void>
   /** Moves a file or folder into `folder`, numbering its name if that exists or is reserved. @returns its real path */
   move(from: string, folder: string, reserved: ReadonlySet<string>): Promise<string>
   /** Deletes a file or folder that may not exist. */
@@ -55,7 +55,7 @@ export interface IncomingPorts {
   folders: Pick<IncomingFolders, 'createEmpty'>
   files: ReceivedFiles
   scanner: Pick<ShareScanner, 'inspect'>
-  ledger: Pick<PrivateLedger, 'markPrivate' | 'finishDownload'>
+  ledger: Pick<PrivacyLedger, 'markPrivate' | 'finishDownload'>
   groupFolders(): Promise<GroupFolder[]>
   clock: Clock
   onError(error: unknown): void
@@ -119,14 +119,14 @@ export class IncomingFiles {
   async savePrivate({
     modified,
     ...file
-  }: Omit<ReceivedFile, 'beforePlacing'>): ReturnType<ReceivedFiles['write']> {
+  }: Omit<ReceivedFile, 'beforeFinalize'>): ReturnType<ReceivedFiles['write']> {
     const { files, shares, ledger, clock, onError } = this.#ports
     let content = ''
     const saved = await files.write({
       ...file,
       signal: this.#withStopSignal(file.signal),
       modified: modified !== undefined && modified < clock.now() ? modified : undefined,
-      beforePlacing: async (part, cid) => {
+      beforeFinalize: async (part, cid) => {
         content = cid
         await ledger.markPrivate(part, cid)
         // A share of a single file serves whatever is at its path, even after the file was deleted.

@@ -61,7 +61,7 @@ export interface ReceivedFile extends Omit<FileToAdd, 'path'> {
   modified: number | undefined
   signal: AbortSignal
   /** Called with the complete part file, before it gets its final name. @returns the paths that the file must not be given */
-  beforePlacing(part: string, cid: string): Promise<readonly string[]>
+  beforeFinalize(part: string, cid: string): Promise<readonly string[]>
 }
 
 export interface ReceivedFiles {

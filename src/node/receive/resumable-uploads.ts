@@ -95,7 +95,7 @@ export class ResumableUploads<Saved> {
   }
 
   /** Returns the paused uploads, oldest first. */
-  paused(): UploadStream[] {
+  pausedUploads(): UploadStream[] {
     return [...this.#unfinished.values()].flatMap(({ bytes }) => (bytes.pausedAt === undefined ? [] : bytes))
   }
 
@@ -105,7 +105,7 @@ export class ResumableUploads<Saved> {
 
   abandonOverdue(deadlineOf: (pausedAt: number) => number): void {
     const now = this.#ports.clock.now()
-    for (const [age, bytes] of this.paused().reverse().entries())
+    for (const [age, bytes] of this.pausedUploads().reverse().entries())
       if (now >= deadlineOf(bytes.pausedAt ?? now) || age >= MAX_PAUSED_UPLOADS) bytes.abandon()
   }
 

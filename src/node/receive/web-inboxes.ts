@@ -208,7 +208,7 @@ class Inbox {
 
   async #save(file: UploadedFile, bytes: UploadBytes): Promise<SavedUpload> {
     this.#signal.throwIfAborted()
-    if (this.#saving.size - this.#uploads.paused().length >= MAX_CONCURRENT_UPLOADS)
+    if (this.#saving.size - this.#uploads.pausedUploads().length >= MAX_CONCURRENT_UPLOADS)
       throw new NodeError({
         code: 'busy',
         message: `${MAX_CONCURRENT_UPLOADS} uploads are in progress, which is the limit; try again when one has finished`

@@ -21,7 +21,7 @@ import { MAX_PATH_DEPTH } from '../../wire/limits.ts'
 import type { BlockClient, BlockSession, RefusedResponse } from '../download/download-ports.ts'
 import { localSession } from '../download/sources/local-session.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import type { ErrorReporter, Proof, Proofs } from './ports.ts'
+import type { ErrorReporter, PossessionProof, PossessionProofs } from './ports.ts'
 
 /** Enough for a block at 2 KiB/s. The session times out much sooner if the peer sends nothing. */
 const REQUEST_TIMEOUT_MS = 10 * 60_000
@@ -37,7 +37,7 @@ export interface BlockProofsPorts extends Pick<ErrorReporter, 'onDebug'> {
   random: Random
 }
 
-export class BlockProofs implements Proofs {
+export class BlockProofs implements PossessionProofs {
   readonly #ports: BlockProofsPorts
 
   constructor(ports: BlockProofsPorts) {
@@ -47,8 +47,8 @@ export class BlockProofs implements Proofs {
   async request(
     peer: PeerKey,
     cid: string,
-    { sample, first, signal }: Parameters<Proofs['request']>[2]
-  ): Promise<Proof> {
+    { sample, first, signal }: Parameters<PossessionProofs['request']>[2]
+  ): Promise<PossessionProof> {
     const { client, self, clock, random, onDebug } = this.#ports
     let session: Session | undefined
     let walk: ProofWalk | undefined

@@ -8,7 +8,7 @@ import { createCtrCipher, KEY_BYTES } from '../../encryption/index.ts'
 import { BLOCK_BYTES } from '../../wire/limits.ts'
 import { badInputError, conflictError } from '../api/errors.ts'
 import type { PartFiles } from '../download/download-ports.ts'
-import { stampOf } from '../holdings/stamp.ts'
+import { fileStampOf } from '../local-content/file-stamp.ts'
 import type { IncomingFiles } from '../receive/incoming-files.ts'
 import type { FileMetadata, ShareScanner } from '../share/share-ports.ts'
 
@@ -90,7 +90,7 @@ export class EncryptedCopies {
     for (let block = 0; block * BLOCK_BYTES < size; block++) {
       const bytes = await files.readBlock(absolute, block)
       const current = await scanner.metadata(absolute)
-      if (current === undefined || stampOf(current) !== stampOf(file))
+      if (current === undefined || fileStampOf(current) !== fileStampOf(file))
         throw conflictError(`${absolute} changed while it was being encrypted; try again`)
       yield cipher(bytes)
     }

@@ -4,14 +4,14 @@
 import { basename } from 'node:path'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { EntryStore } from '../../catalog/index.ts'
-import { AUDIT_SAMPLES, MAX_REPLICAS_HELD, type ReplicatedFile } from '../../replicas/index.ts'
+import { AUDIT_SAMPLE_SIZES, MAX_REPLICAS_HELD, type ReplicatedFile } from '../../replicas/index.ts'
 import type { LeftOut, Share } from '../api/api.ts'
 import { conflictError, NodeError } from '../api/errors.ts'
 import type { Shares } from '../share/shares.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
 import { isEncryptedName } from './encrypted-copies.ts'
 import type { OriginalFile, OriginalFiles } from './original-files.ts'
-import type { Proofs } from './ports.ts'
+import type { PossessionProofs } from './ports.ts'
 import type { ReplicaService } from './replica-service.ts'
 
 const CONCURRENT_PATHS = 16
@@ -23,7 +23,7 @@ export interface HandOverPorts {
   self: PeerKey
   replicas: ReplicaService
   originals: OriginalFiles
-  proofs: Proofs
+  proofs: PossessionProofs
   shares: Pick<Shares, 'list'>
   store: Pick<EntryStore, 'byCid'>
 }
@@ -55,7 +55,7 @@ export class HandOverPlan {
   /** Returns this node's own puts, and the replicas that it holds that are or were complete. */
   files(): ReplicatedFile[] {
     return this.#ports.replicas.files
-      .active()
+      .activeFiles()
       .filter(({ copy }) => copy === undefined || copy.hasAll || copy.isRepair === true)
   }
 
@@ -96,7 +96,7 @@ export class HandOverPlan {
   }
 
   /** Requests replicas of a shared folder's files individually, because no holder accepts the entire folder. */
-  async split(folder: ReplicatedFile, deadline: AbortSignal): Promise<void> {
+  async splitIntoFiles(folder: ReplicatedFile, deadline: AbortSignal): Promise<void> {
     const { replicas, originals } = this.#ports
     const paths = this.#contents.get(folder.order.cid) ?? []
     this.#contents.delete(folder.order.cid)
@@ -117,8 +117,8 @@ export class HandOverPlan {
           throw conflictError('it changed during the hand-over')
         if (
           provider !== undefined &&
-          (await proofs.request(provider, cid, { sample: AUDIT_SAMPLES.spot, signal: deadline })).verdict !==
-            'passed'
+          (await proofs.request(provider, cid, { sample: AUDIT_SAMPLE_SIZES.spot, signal: deadline }))
+            .verdict !== 'passed'
         )
           throw conflictError('the other node that had it no longer serves it')
       })
@@ -148,7 +148,7 @@ export class HandOverPlan {
   }
 
   async #cover(original: Pick<OriginalFile, 'cid' | 'path'>, signal: AbortSignal): Promise<void> {
-    const { files, leftOut } = await this.#ports.originals.coverage(original, signal)
+    const { files, leftOut } = await this.#ports.originals.compareWithDisk(original, signal)
     this.#contents.set(original.cid, files)
     for (const { path, reason } of leftOut) this.excluded.set(path, reason)
   }
@@ -163,7 +163,7 @@ export class HandOverPlan {
     const { store, proofs, self } = this.#ports
     const providers = new Set(store.byCid(cid).flatMap(({ provider }) => (provider === self ? [] : provider)))
     for (const peer of providers.values().take(MAX_PROVIDERS))
-      if ((await proofs.request(peer, cid, { sample: AUDIT_SAMPLES.all, signal })).verdict === 'passed')
+      if ((await proofs.request(peer, cid, { sample: AUDIT_SAMPLE_SIZES.all, signal })).verdict === 'passed')
         return peer
     return undefined
   }

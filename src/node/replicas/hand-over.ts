@@ -30,7 +30,7 @@ export async function* handOver(
   using grace = timeLimit(clock, Math.min(withinMs + GRACE_MS, FOREVER_MS), signal)
   // Planning gets half of the time limit, so that one slow share cannot use up the time for all other shares.
   using planning = timeLimit(clock, Math.min(withinMs / 2, FOREVER_MS), signal)
-  await replicas.ready(signal)
+  await replicas.whenReady(signal)
   const plan = new HandOverPlan(ports)
   await (allShares ? plan.addShares(planning.signal) : plan.skipShares(signal))
   const progress = new HandOverProgress(plan, clock)
@@ -52,8 +52,9 @@ export async function* handOver(
           ...(awaited && { reason: replicas.maintainer.underReplicationReason(awaited) })
         }
       }
-      if (allShares && (await replicas.hasCandidates()))
-        for (const file of files) if (remoteReplicaCount(file) === 0) await plan.split(file, limit.signal)
+      if (allShares && (await replicas.hasHolderCandidates()))
+        for (const file of files)
+          if (remoteReplicaCount(file) === 0) await plan.splitIntoFiles(file, limit.signal)
     }
   } catch (error) {
     if (signal.aborted || !limit.signal.aborted) throw error

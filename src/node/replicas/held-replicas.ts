@@ -4,18 +4,18 @@
 
 import type { PeerKey } from '../../base/ports.ts'
 import {
-  AUDIT_SAMPLES,
+  AUDIT_SAMPLE_SIZES,
   addHolder,
   checkCapacity,
   expiryReasonOf,
-  isSurplus,
+  isReplicaSurplus,
   isVerified,
   MAX_REPLICAS_HELD,
   type OwnReplica,
   type ReplicatedFile,
   replicasDueForRehash,
   type StorageQuota,
-  sizeOf
+  totalClaimedBytes
 } from '../../replicas/index.ts'
 import type {
   HolderContact,
@@ -25,7 +25,7 @@ import type {
   ReplicaStatusRequest,
   ReplicaStatusResponse
 } from '../../wire/replica-message.ts'
-import type { OrderKey, ReplicaOrder } from '../../wire/replica-order.ts'
+import type { ReplicaOrder, ReplicaOrderKey } from '../../wire/replica-order.ts'
 import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import type {} from './ports.ts'
 import type { ReplicaContext } from './replica-context.ts'
@@ -65,14 +65,14 @@ export class HeldReplicas {
   }
 
   get usedBytes(): number {
-    return sizeOf(this.#ports.files.heldReplicas().map(({ order }) => order))
+    return totalClaimedBytes(this.#ports.files.heldReplicas().map(({ order }) => order))
   }
 
   /** Serves the replicas on disk, including any that are missing from a damaged replica list. */
   async start(): Promise<void> {
     const { files, disk, signers, self, signal } = this.#ports
     for (const envelope of await disk.start(files.heldReplicas(), signal)) {
-      const order = await signers.order.open(envelope)
+      const order = await signers.order.verify(envelope)
       if (order !== undefined && order.author !== self && files.get(order) === undefined)
         this.#add({ order, envelope }, { isRepair: true })
     }
@@ -110,7 +110,7 @@ export class HeldReplicas {
     holders: readonly HolderContact[]
   ): Promise<ReplicaMessage> {
     const { signers, self, options, isExcluded } = this.#ports
-    const order = await signers.order.open(envelope)
+    const order = await signers.order.verify(envelope)
     const reason =
       order === undefined || order.author === self || isExcluded(order.author)
         ? 'unwilling'
@@ -119,7 +119,7 @@ export class HeldReplicas {
     return { type: 'accepted', leaseS: Math.max(1, Math.floor(options.leaseMs / 1000)) }
   }
 
-  async onKeepRequest(from: PeerKey, item: ReplicaStatusRequest): Promise<ReplicaStatusResponse> {
+  async onStatusRequest(from: PeerKey, item: ReplicaStatusRequest): Promise<ReplicaStatusResponse> {
     const file = this.#replicaOf(item)
     const isTrusted = file !== undefined && isAuthorOrHolder(file, from)
     if (isTrusted) {
@@ -142,7 +142,7 @@ export class HeldReplicas {
     }
   }
 
-  async onDrop(from: PeerKey, items: readonly ReplicaDropRequest[]): Promise<void> {
+  async onDropRequest(from: PeerKey, items: readonly ReplicaDropRequest[]): Promise<void> {
     for (const item of items) {
       const file = this.#replicaOf(item)
       if (file === undefined) continue
@@ -184,7 +184,7 @@ export class HeldReplicas {
     })
   }
 
-  #replicaOf(key: OrderKey): FileWithReplica | undefined {
+  #replicaOf(key: ReplicaOrderKey): FileWithReplica | undefined {
     const file = this.#ports.files.get(key)
     return file?.copy === undefined || this.#removals.isBusy(file) ? undefined : (file as FileWithReplica)
   }
@@ -216,7 +216,7 @@ export class HeldReplicas {
       return known.copy === undefined
         ? 'dropped'
         : await this.#acceptAgain(known as FileWithReplica, from, signed)
-    const trust = links.classify(from)
+    const trust = links.proximityOf(from)
     const isKnown = trust.isNear || named.has(order.author)
     const group = isKnown ? undefined : trust.group
     const refusal = this.#checkOffer(order, { isKnown, group }, freeBytes)
@@ -245,7 +245,7 @@ export class HeldReplicas {
     const { issuedAt = 0, size, name } = signed.order
     // The size and name must not change: the size was counted against the pledge, and the name is used on disk.
     if (issuedAt > (file.order.issuedAt ?? 0) && size === file.order.size && name === file.order.name)
-      files.setOrder(signed, clock.now())
+      files.setReplicaOrder(signed, clock.now())
     if (isAuthorOrHolder(file, from)) {
       if (file.copy.hasAll) this.#jobs.rehash(file)
       else this.#resume(file)
@@ -287,7 +287,7 @@ export class HeldReplicas {
       stillMs: 0,
       ...fields
     }
-    return Object.assign(files.setOrder(signed, now), { copy })
+    return Object.assign(files.setReplicaOrder(signed, now), { copy })
   }
 
   #renew(file: FileWithReplica, from: PeerKey, isNeeded: boolean): void {
@@ -327,12 +327,12 @@ export class HeldReplicas {
     let freed = 0
     for (const file of files.heldReplicas()) {
       if (freed >= bytes) return
-      if (!isSurplus(file, clock.now())) continue
+      if (!isReplicaSurplus(file, clock.now())) continue
       const { order, holders } = file
       const results = await Promise.all(
         holders
           .filter(isVerified)
-          .map(({ peer }) => proofs.request(peer, order.cid, { sample: AUDIT_SAMPLES.wide, signal }))
+          .map(({ peer }) => proofs.request(peer, order.cid, { sample: AUDIT_SAMPLE_SIZES.wide, signal }))
       )
       if (results.filter(({ verdict }) => verdict === 'passed').length < order.copies) continue
       freed += order.size

@@ -5,8 +5,8 @@ import type { PeerKey } from '../../base/ports.ts'
 import {
   applyPollResponse,
   auditIntervalMs,
+  canServeReplica,
   type Holder,
-  isSource,
   type RemoteReplica,
   type ReplicatedFile,
   recordMissedPoll
@@ -18,7 +18,7 @@ import type {
   ReplicaStatusResponse
 } from '../../wire/replica-message.ts'
 import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
-import type { Auditor } from './auditor.ts'
+import type { ReplicaAuditor } from './replica-auditor.ts'
 import type { ReplicaContext } from './replica-context.ts'
 import type { ReplicaPlacer } from './replica-placer.ts'
 import type { Tombstones } from './tombstones.ts'
@@ -32,7 +32,7 @@ const MAX_CONTACTS = 32
 
 export interface HolderPollsPorts extends ReplicaContext {
   placer: ReplicaPlacer
-  auditor: Auditor
+  auditor: ReplicaAuditor
   tombstones: Tombstones
   /** Whether holders can fetch a file from this node. */
   isServed(file: ReplicatedFile): Promise<boolean>
@@ -55,7 +55,7 @@ export class HolderPolls {
   /** Starts the polls that are due. @returns whether more will be due shortly */
   tick(): boolean {
     const { files, uptime, onError } = this.#ports
-    const all = files.active().flatMap(file => file.holders.map(holder => ({ file, holder })))
+    const all = files.activeFiles().flatMap(file => file.holders.map(holder => ({ file, holder })))
     for (const [peer, until] of this.#pausedUntil) if (until <= uptime()) this.#pausedUntil.delete(peer)
     for (const [peer, held] of Map.groupBy(all, ({ holder }) => holder.peer))
       if (!this.#rounds.isBusy(peer)) this.#rounds.run(peer, () => this.#round(peer, held)).catch(onError)
@@ -65,7 +65,7 @@ export class HolderPolls {
   /** Stops counting the replicas on excluded peers. Those holders stay listed, and count again once they respond. */
   markExcludedHoldersUnresponsive(): void {
     const { files, isExcluded } = this.#ports
-    for (const file of files.active())
+    for (const file of files.activeFiles())
       for (const holder of file.holders) if (isExcluded(holder.peer)) this.#onNoResponse({ file, holder })
   }
 
@@ -180,7 +180,7 @@ export class HolderPolls {
     if (isGone || polledAt === undefined) placer.requestReplicas(file)
     if (isGone || awayMs > 0 || verdict !== holder.verdict) files.markChanged(file)
     else if (bytes !== holder.bytes || hasAll !== holder.hasAll) files.reportProgress(file)
-    else if (polledAt === undefined) files.notify(file)
+    else if (polledAt === undefined) files.wakeWaiters(file)
   }
 
   #onNoResponse({ file, holder }: RemoteReplica): void {
@@ -196,12 +196,13 @@ export class HolderPolls {
     const periods = (ms: number): number => Math.ceil(ms / options.repairAfterMs)
     if (untilReplacedMs > 0 || periods(awayMs) !== periods(holder.awayMs) || !file.holders.includes(holder))
       files.markChanged(file)
-    else files.notify(file)
+    else files.wakeWaiters(file)
   }
 
   async #checkSource(file: ReplicatedFile): Promise<void> {
     const { files, isServed } = this.#ports
-    const hasNoSource = !file.holders.some(holder => isSource(holder, file.order)) && !(await isServed(file))
+    const hasNoSource =
+      !file.holders.some(holder => canServeReplica(holder, file.order)) && !(await isServed(file))
     if (hasNoSource === (file.hasNoSource ?? false)) return
     file.hasNoSource = hasNoSource
     files.reportProgress(file)

@@ -10,8 +10,8 @@ import type { BlockSource } from '../../swarm/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { LeftOut } from '../api/api.ts'
 import { badInputError, conflictError, hasErrorCode, NodeError, notFoundError } from '../api/errors.ts'
-import type { PrivateLedger } from '../share/privacy/private-ledger.ts'
-import { RECEIVED_PRIVATELY } from '../share/privacy/verdicts.ts'
+import type { PrivacyLedger } from '../share/privacy/privacy-ledger.ts'
+import { RECEIVED_PRIVATELY_MESSAGE } from '../share/privacy/verdicts.ts'
 import type { ShareScanner } from '../share/share-ports.ts'
 import { isInside } from '../share/share-refusals.ts'
 import type { Shares } from '../share/shares.ts'
@@ -31,7 +31,7 @@ export interface OriginalFilesPorts {
   self: PeerKey
   own: BlockSource
   shares: Pick<Shares, 'share' | 'locateAfterScan' | 'locate' | 'list' | 'shareContaining'>
-  ledger: Pick<PrivateLedger, 'isPrivate'>
+  ledger: Pick<PrivacyLedger, 'isPrivate'>
   scanner: Pick<ShareScanner, 'inspect' | 'preview' | 'metadata'>
   /** Lists a folder, or returns undefined if it cannot be read. Symlinks do not count as folders. */
   readFolder(path: string): Promise<Array<{ name: string; isFolder: boolean }> | undefined>
@@ -91,7 +91,9 @@ export class OriginalFiles {
   async warnings({ path }: OriginalFile, isEncrypted: boolean): Promise<string[]> {
     const { shares, ledger } = this.#ports
     if (!isEncrypted)
-      return (await ledger.isPrivate(path)) ? [`${path}: ${RECEIVED_PRIVATELY}, and is now public`] : []
+      return (await ledger.isPrivate(path))
+        ? [`${path}: ${RECEIVED_PRIVATELY_MESSAGE}, and is now public`]
+        : []
     const share = await shares.shareContaining(path)
     return share === undefined
       ? []
@@ -152,7 +154,7 @@ export class OriginalFiles {
   }
 
   /** Compares the cid's directory nodes with the disk, so that every omitted path is reported, whatever excluded it. */
-  async coverage(
+  async compareWithDisk(
     { cid, path }: Pick<OriginalFile, 'cid' | 'path'>,
     signal: AbortSignal
   ): Promise<PutCoverage> {

@@ -14,12 +14,12 @@ export interface ReplicaLinks {
   /** Sends one request, dialling if necessary. Rejects if no response arrives. */
   request(peer: PeerKey, message: ReplicaMessage, signal: AbortSignal): Promise<ReplicaMessage>
   /** Returns the connected peers that store replicas for other nodes. */
-  candidates(): Promise<HolderCandidate[]>
+  holderCandidates(): Promise<HolderCandidate[]>
   /** Reports each new connection to a peer that stores replicas. */
   onCandidate(listener: (peer: PeerKey) => void): Disposable
   isConnected(peer: PeerKey): boolean
   /** Returns whether a connected peer is trusted to store files on this node (`isNear`), and its subnet (`group`). */
-  classify(peer: PeerKey): { isNear: boolean; group: string | undefined }
+  proximityOf(peer: PeerKey): { isNear: boolean; group: string | undefined }
   /** Returns the addresses at which `requester` can dial a peer. */
   contactOf(peer: PeerKey, requester: PeerKey): Promise<HolderContact>
   /** Records another holder's addresses, as reported by the peer `from`. */
@@ -32,7 +32,7 @@ export interface ReplicaServer {
 }
 
 /** Signs this node's replica orders or revocations, and verifies those of other nodes. */
-export interface OrderSigner {
+export interface ReplicaOrderSigner {
   sign(payload: Uint8Array): Promise<Uint8Array>
   /** Returns undefined if the envelope is malformed or its signature is invalid. */
   open(envelope: Uint8Array): Promise<{ signer: PeerKey; payload: Uint8Array } | undefined>
@@ -57,9 +57,9 @@ export interface ErrorReporter {
 }
 
 /** The result of a proof of possession. `unsure` means that the peer is busy or unreachable. */
-export type Proof = { verdict: 'passed' | 'unsure' } | { verdict: 'failed'; at: BlockRef }
+export type PossessionProof = { verdict: 'passed' | 'unsure' } | { verdict: 'failed'; at: BlockRef }
 
-export interface Proofs {
+export interface PossessionProofs {
   /**
    * Reads random blocks of a file or folder from a peer, which may be this node, and verifies them against `cid`.
    *
@@ -69,5 +69,5 @@ export interface Proofs {
     peer: PeerKey,
     cid: string,
     options: { sample: AuditSample; first?: BlockRef | undefined; signal: AbortSignal }
-  ): Promise<Proof>
+  ): Promise<PossessionProof>
 }

@@ -9,7 +9,7 @@ import { blockedContentError, conflictError } from '../api/errors.ts'
 import type { AccessPolicy } from '../peers/access.ts'
 import type { EncryptedCopies } from './encrypted-copies.ts'
 import type { OriginalFiles } from './original-files.ts'
-import { checkReplicaCount } from './own-orders.ts'
+import { checkReplicaCount } from './own-replica-orders.ts'
 import type { ReplicaService } from './replica-service.ts'
 
 export const DEFAULT_REPLICAS = 3
@@ -36,8 +36,8 @@ export async function* put(
   checkReplicaCount(copies)
   const original = await originals.share(encrypt ? await encrypted.make(given, signal) : given, signal)
   if (access.isBlocked(original.cid)) throw blockedContentError(original.name)
-  await access.lan.markUsed()
-  const { leftOut } = await originals.coverage(original, signal)
+  await access.lan.markLanInUse()
+  const { leftOut } = await originals.compareWithDisk(original, signal)
   const path = encrypt ? await originals.realPath(given) : original.path
   const isNew = orders.get(original.cid) === undefined
   const file = await orders.issue({ ...original, path, copies })

@@ -3,8 +3,8 @@
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { ReplicaOptions } from '../../replicas/index.ts'
-import type { ReplicaOrder, Revocation } from '../../wire/replica-order.ts'
-import type { ErrorReporter, Proofs, ReplicaLinks } from './ports.ts'
+import type { ReplicaOrder, ReplicaOrderRevocation } from '../../wire/replica-order.ts'
+import type { ErrorReporter, PossessionProofs, ReplicaLinks } from './ports.ts'
 import type { ReplicaClient } from './replica-client.ts'
 import type { ReplicatedFiles } from './replicated-files.ts'
 import type { Signer } from './signer.ts'
@@ -14,8 +14,8 @@ export interface ReplicaContext extends ErrorReporter {
   files: ReplicatedFiles
   links: ReplicaLinks
   client: ReplicaClient
-  proofs: Proofs
-  signers: { order: Signer<ReplicaOrder>; revocation: Signer<Revocation> }
+  proofs: PossessionProofs
+  signers: { order: Signer<ReplicaOrder>; revocation: Signer<ReplicaOrderRevocation> }
   options: ReplicaOptions
   /**
    * Whether a peer is blocked or was removed from the group. Its replicas then do not count, and its signed statements are

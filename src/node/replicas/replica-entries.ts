@@ -3,12 +3,12 @@
  */
 
 import type { Entry, EntryKey } from '../../wire/entry.ts'
-import type { OrderKey, ReplicaOrder } from '../../wire/replica-message.ts'
-import type { HoldOptions } from '../holdings/holdings.ts'
-import type { Viewer } from '../holdings/ports.ts'
+import type { ReplicaOrder, ReplicaOrderKey } from '../../wire/replica-message.ts'
 import { FOLDER_MIME, type ListedShare } from '../library/folder-pages.ts'
 import type { FileIndex } from '../library/ports.ts'
 import { type Collection, entriesSection } from '../library/viewers.ts'
+import type { LocalContentOptions } from '../local-content/local-content-registry.ts'
+import type { Viewer } from '../local-content/ports.ts'
 import { FolderTree } from '../share/entries/folder-tree.ts'
 import { isAnnounceable } from '../share/entries/share-entries.ts'
 import { announcedPath } from './replica-name.ts'
@@ -20,7 +20,7 @@ const SECTION = entriesSection(REPLICAS_COLLECTION_ID)
 /** The collection of held replicas. The index stores only their entries, because `ReplicaStorage` serves their files. */
 export class ReplicaEntries implements Collection {
   readonly id = REPLICAS_COLLECTION_ID
-  readonly holdOptions: HoldOptions = { audience: 'all' }
+  readonly holdOptions: LocalContentOptions = { audience: 'all' }
   readonly isShown = true
   readonly listing = 'whole'
   readonly #index: FileIndex
@@ -90,7 +90,7 @@ export class ReplicaEntries implements Collection {
     await this.#replace(order, entries.filter(isAnnounceable))
   }
 
-  async delete(key: OrderKey): Promise<void> {
+  async delete(key: ReplicaOrderKey): Promise<void> {
     await this.#replace(key, [])
   }
 
@@ -109,7 +109,7 @@ export class ReplicaEntries implements Collection {
       await this.#index.changeEntries(SECTION, added, removed).catch(this.#onError)
   }
 
-  async #replace(key: OrderKey, entries: Entry[]): Promise<void> {
+  async #replace(key: ReplicaOrderKey, entries: Entry[]): Promise<void> {
     this.#listed = undefined
     const before = this.#byReplica.get(replicaId(key)) ?? []
     if (entries.length > 0) this.#byReplica.set(replicaId(key), entries)

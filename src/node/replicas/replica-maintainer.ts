@@ -4,16 +4,16 @@
 import type { PeerKey } from '../../base/ports.ts'
 import {
   type Holder,
-  isInProgress,
+  HolderStallDetector,
+  isReplicaPending,
   isVerified,
   type ReplicatedFile,
-  remoteReplicaCount,
-  StallWatch
+  remoteReplicaCount
 } from '../../replicas/index.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { sleep } from '../timing/timers.ts'
-import { Auditor } from './auditor.ts'
 import { HolderPolls, type HolderPollsPorts } from './holder-polls.ts'
+import { ReplicaAuditor } from './replica-auditor.ts'
 import { type PlacementTrigger, ReplicaPlacer } from './replica-placer.ts'
 
 /** The maximum interval between progress reports, in ms, so that the user sees the reason for a wait. */
@@ -26,14 +26,14 @@ export type ReplicaMaintainerPorts = Omit<HolderPollsPorts, 'placer' | 'auditor'
 export class ReplicaMaintainer {
   readonly #ports: ReplicaMaintainerPorts
   readonly #placer: ReplicaPlacer
-  readonly #auditor: Auditor
+  readonly #auditor: ReplicaAuditor
   readonly #polls: HolderPolls
-  readonly #stalls = new StallWatch()
+  readonly #stalls = new HolderStallDetector()
 
   constructor(ports: ReplicaMaintainerPorts) {
     this.#ports = ports
     this.#placer = new ReplicaPlacer(ports)
-    this.#auditor = new Auditor({ ...ports, placer: this.#placer })
+    this.#auditor = new ReplicaAuditor({ ...ports, placer: this.#placer })
     this.#polls = new HolderPolls({ ...ports, placer: this.#placer, auditor: this.#auditor })
   }
 
@@ -49,10 +49,10 @@ export class ReplicaMaintainer {
   /** Gives up on stalled transfers, and retries files that have too few replicas. */
   retryUnderReplicated(): void {
     const { files, uptime, options } = this.#ports
-    const stalled = new Set(this.#stalls.stalledHolders(files.active(), uptime(), options))
-    for (const file of files.active())
+    const stalled = new Set(this.#stalls.stalledHolders(files.activeFiles(), uptime(), options))
+    for (const file of files.activeFiles())
       for (const holder of file.holders) {
-        if (!stalled.has(holder.peer) || holder.hasAll || !isInProgress(holder)) continue
+        if (!stalled.has(holder.peer) || holder.hasAll || !isReplicaPending(holder)) continue
         if (file.hasNoSource !== true) this.#placer.avoid(holder.peer, options.repairAfterMs)
         this.#auditor.recordVerdict({ file, holder }, 'failed')
       }
@@ -61,7 +61,7 @@ export class ReplicaMaintainer {
 
   /** Called when peers that store replicas have connected. */
   onConnected(peers: ReadonlySet<PeerKey>): void {
-    for (const { holders } of this.#ports.files.active())
+    for (const { holders } of this.#ports.files.activeFiles())
       for (const holder of holders) if (peers.has(holder.peer)) holder.polledAt = undefined
     this.#placer.retryAll()
   }
@@ -72,7 +72,7 @@ export class ReplicaMaintainer {
 
   /** Returns a human-readable reason why a file has too few verified replicas. */
   underReplicationReason(file: ReplicatedFile): string {
-    const inProgress = file.holders.filter(isInProgress)
+    const inProgress = file.holders.filter(isReplicaPending)
     if (file.holders.some(({ polledAt }) => polledAt === undefined)) return 'waiting for holders to respond'
     if (inProgress.some(({ bytes }) => bytes < file.order.size)) return 'holders are fetching it'
     if (inProgress.length > 0) return 'verifying the copies'
@@ -94,7 +94,7 @@ export class ReplicaMaintainer {
     return (
       unpolled.length > 0 ||
       this.#placer.isFindingHolders(file) ||
-      (file.hasNoSource !== true && file.holders.some(isInProgress))
+      (file.hasNoSource !== true && file.holders.some(isReplicaPending))
     )
   }
 

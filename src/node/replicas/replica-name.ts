@@ -5,11 +5,11 @@
  */
 import type { PeerKey } from '../../base/ports.ts'
 import type { EntryKey } from '../../wire/entry.ts'
-import type { OrderKey, ReplicaOrder } from '../../wire/replica-message.ts'
+import type { ReplicaOrder, ReplicaOrderKey } from '../../wire/replica-message.ts'
 
 const ANNOUNCED = /^replica of ([1-9A-HJ-NP-Za-km-z]{40,})\//
 
-export function nameOnDisk({ author }: Pick<OrderKey, 'author'>, name: string): string {
+export function nameOnDisk({ author }: Pick<ReplicaOrderKey, 'author'>, name: string): string {
   return `${author} ${name}`
 }
 

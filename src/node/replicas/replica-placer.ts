@@ -89,7 +89,7 @@ export class ReplicaPlacer {
     this.#refusedSizes.clear()
     for (const file of this.#gaveUp.keys()) if (!this.#isUrgent(file)) this.#gaveUp.delete(file)
     for (const [peer, until] of this.#avoided) if (until <= uptime()) this.#avoided.delete(peer)
-    for (const file of files.active()) this.requestReplicas(file)
+    for (const file of files.activeFiles()) this.requestReplicas(file)
   }
 
   avoid(peer: PeerKey, forMs: number): void {
@@ -120,12 +120,14 @@ export class ReplicaPlacer {
       }
     } finally {
       this.#queued.delete(file)
-      this.#ports.files.notify(file)
+      this.#ports.files.wakeWaiters(file)
     }
   }
 
   async #findHolders(file: ReplicatedFile): Promise<void> {
-    const candidates = (await this.#ports.links.candidates()).filter(each => this.#isEligible(file, each))
+    const candidates = (await this.#ports.links.holderCandidates()).filter(each =>
+      this.#isEligible(file, each)
+    )
     const taken = new Set(
       file.holders.flatMap(({ group, verdict }) => (verdict === 'failed' ? [] : (group ?? [])))
     )

@@ -5,7 +5,7 @@
 import { formatPlainLink, parsePastedLink } from '../../content/index.ts'
 import { formatEncryptedLink } from '../../encryption/index.ts'
 import type { ReplicatedFile } from '../../replicas/index.ts'
-import { parseText } from '../../typed/parse-target.ts'
+import { parseQueryOrTarget } from '../../typed/parse-target.ts'
 import type {
   HandOverEvent,
   HandOverRequest,
@@ -57,7 +57,7 @@ export class ReplicaRequests implements ReplicasApi {
   }
 
   drop(target: string): Promise<Replica[]> {
-    const { kind, text } = parseText(target)
+    const { kind, text } = parseQueryOrTarget(target)
     const isLink = kind === 'link' || kind === 'encrypted'
     return this.#ports.replicas.drop(isLink ? /baf[a-z2-7]+|$/.exec(text)?.[0] || target : target)
   }
@@ -66,7 +66,7 @@ export class ReplicaRequests implements ReplicasApi {
     request: HandOverRequest,
     { signal }: { signal: AbortSignal }
   ): AsyncIterable<HandOverEvent> {
-    if (request.allShares === true) await this.#ports.access.lan.markUsed()
+    if (request.allShares === true) await this.#ports.access.lan.markLanInUse()
     yield* handOver(this.#ports, request, this.#untilStop(signal))
   }
 

@@ -3,7 +3,7 @@
  */
 
 import { abortable } from '../../base/abort.ts'
-import { PeerBuckets } from '../../base/peer-buckets.ts'
+import { PeerTokenBuckets } from '../../base/peer-token-buckets.ts'
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import type { Problem } from '../../base/reasons.ts'
 import {
@@ -22,22 +22,22 @@ import { notFoundError, stoppingError } from '../api/errors.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { sleep } from '../timing/timers.ts'
 import { HeldReplicas } from './held-replicas.ts'
-import { OrderLists } from './order-lists.ts'
-import { OwnOrders } from './own-orders.ts'
+import { OwnReplicaOrders } from './own-replica-orders.ts'
 import type {
   ErrorReporter,
   ListStore,
-  OrderSigner,
-  Proofs,
+  PossessionProofs,
   ReplicaLinks,
+  ReplicaOrderSigner,
   ReplicaServer,
   ReplicatedFileStore
 } from './ports.ts'
 import { ReplicaClient } from './replica-client.ts'
 import type { ReplicaContext } from './replica-context.ts'
 import { ReplicaMaintainer } from './replica-maintainer.ts'
+import { ReplicaOrderLists } from './replica-order-lists.ts'
 import type { ReplicaFiles } from './replica-storage.ts'
-import { isLost, LOST_REASON, type ViewPorts, viewOf } from './replica-view.ts'
+import { FILE_LOST_REASON, isLost, type ReplicaViewPorts, replicaViewOf } from './replica-view.ts'
 import { ReplicatedFiles } from './replicated-files.ts'
 import { createSigner } from './signer.ts'
 import { type Tombstone, Tombstones } from './tombstones.ts'
@@ -54,11 +54,11 @@ const MAX_LIMITED_PEERS = 1_024
 export interface ReplicaServicePorts extends ErrorReporter {
   self: PeerKey
   links: ReplicaLinks
-  seals: { order: OrderSigner; revocation: OrderSigner }
+  seals: { order: ReplicaOrderSigner; revocation: ReplicaOrderSigner }
   store: ReplicatedFileStore
   tombstoneStore: ListStore<Tombstone>
   disk: ReplicaFiles
-  proofs: Proofs
+  proofs: PossessionProofs
   /** The content that this node serves. */
   own: BlockSource
   /** Undefined if this node pledges no storage. */
@@ -77,15 +77,15 @@ export interface ReplicaServicePorts extends ErrorReporter {
 
 export class ReplicaService implements ReplicaServer {
   readonly files: ReplicatedFiles
-  readonly orders: OwnOrders
-  readonly lists: OrderLists
+  readonly orders: OwnReplicaOrders
+  readonly lists: ReplicaOrderLists
   readonly maintainer: ReplicaMaintainer
   readonly #ports: ReplicaServicePorts
   readonly #context: ReplicaContext
-  readonly #viewPorts: ViewPorts
+  readonly #viewPorts: ReplicaViewPorts
   readonly #tombstones: Tombstones
   readonly #held: HeldReplicas
-  readonly #rates = new PeerBuckets(REQUEST_RATE, MAX_LIMITED_PEERS)
+  readonly #rates = new PeerTokenBuckets(REQUEST_RATE, MAX_LIMITED_PEERS)
   readonly #stopping = new AbortController()
   readonly #ready = Promise.withResolvers<void>()
   /** The potential holders discovered since the last tick. */
@@ -118,9 +118,9 @@ export class ReplicaService implements ReplicaServer {
       isBlocked: ports.isBlocked,
       named: new Set(pledge?.peers)
     })
-    this.lists = new OrderLists({ ...context, tombstones })
+    this.lists = new ReplicaOrderLists({ ...context, tombstones })
     this.files = context.files
-    this.orders = new OwnOrders({ ...context, tombstones, random, pathIdOf })
+    this.orders = new OwnReplicaOrders({ ...context, tombstones, random, pathIdOf })
     this.maintainer = new ReplicaMaintainer({ ...context, tombstones, isServed })
     this.#viewPorts = { files: this.files, maintainer: this.maintainer, isServed, nicknameOf }
   }
@@ -155,7 +155,7 @@ export class ReplicaService implements ReplicaServer {
   }
 
   /** Resolves when the replicas on disk have been loaded. */
-  async ready(signal: AbortSignal): Promise<void> {
+  async whenReady(signal: AbortSignal): Promise<void> {
     await abortable(this.#ready.promise, signal)
   }
 
@@ -166,25 +166,25 @@ export class ReplicaService implements ReplicaServer {
   }
 
   /** Whether any connected peer stores replicas for other nodes. */
-  async hasCandidates(): Promise<boolean> {
-    return (await this.#ports.links.candidates()).length > 0
+  async hasHolderCandidates(): Promise<boolean> {
+    return (await this.#ports.links.holderCandidates()).length > 0
   }
 
   async respond(from: PeerKey, request: ReplicaMessage): Promise<ReplicaMessage | undefined> {
     const now = this.#ports.clock.now()
     if (!this.#rates.forPeer(from, now).take(1, now)) return { type: 'refused', reason: 'busy' }
-    await this.ready(this.stopSignal)
+    await this.whenReady(this.stopSignal)
     switch (request.type) {
       case 'offer':
         if (this.#handOvers > 0) return { type: 'refused', reason: 'unwilling' }
         return await this.#held.onOffer(from, request.order, request.holders)
       case 'keep': {
         const items: ReplicaStatusResponse[] = []
-        for (const item of request.items) items.push(await this.#held.onKeepRequest(from, item))
+        for (const item of request.items) items.push(await this.#held.onStatusRequest(from, item))
         return { type: 'kept', items }
       }
       case 'drop':
-        await this.#held.onDrop(from, request.items)
+        await this.#held.onDropRequest(from, request.items)
         return { type: 'kept', items: request.items.map(() => ({ state: 'gone', bytes: 0 })) }
       case 'list':
         return { type: 'listed', items: this.lists.page(from, request.after) }
@@ -208,17 +208,17 @@ export class ReplicaService implements ReplicaServer {
   warnings(): Problem[] {
     return this.#lost
       .filter(file => this.files.isActive(file) && remoteReplicaCount(file) === 0)
-      .map(({ order }) => ({ reason: 'copies-lost', message: `${order.name} is lost: ${LOST_REASON}` }))
+      .map(({ order }) => ({ reason: 'copies-lost', message: `${order.name} is lost: ${FILE_LOST_REASON}` }))
   }
 
   view(file: ReplicatedFile): Promise<Replica> {
-    return viewOf(file, this.#viewPorts)
+    return replicaViewOf(file, this.#viewPorts)
   }
 
   async list(cid?: string): Promise<ReplicaList> {
     const { pledge } = this.#ports
     const replicas: Replica[] = []
-    for (const file of this.files.active())
+    for (const file of this.files.activeFiles())
       if (cid === undefined || file.order.cid === cid) replicas.push(await this.view(file))
     const capacity = pledge && { size: pledge.size, used: this.#held.usedBytes, forAll: pledge.forAll }
     return { replicas, pledge: capacity ?? null }
@@ -231,9 +231,9 @@ export class ReplicaService implements ReplicaServer {
    * @throws NodeError `not-found`
    */
   async drop(target: string): Promise<Replica[]> {
-    await this.ready(this.stopSignal)
+    await this.whenReady(this.stopSignal)
     const dropped = this.files
-      .active()
+      .activeFiles()
       .filter(
         ({ order, copy }) =>
           order.cid === target || (copy !== undefined && (target === 'all' || order.author === target))
@@ -273,7 +273,7 @@ export class ReplicaService implements ReplicaServer {
       every(idleMs, uptime, elapsedMs => this.#held.tick(Math.min(elapsedMs, options.pollMs))),
       every(options.pollMs, uptime, () => this.#review()),
       every(options.checkMs, uptime, async () => {
-        for (const { peer } of await links.candidates()) this.lists.readInBackground(peer)
+        for (const { peer } of await links.holderCandidates()) this.lists.readInBackground(peer)
       })
     ]
     while (!signal.aborted) {
@@ -292,7 +292,7 @@ export class ReplicaService implements ReplicaServer {
   async #open(): Promise<void> {
     await this.#held.start()
     // The node may have crashed between storing a revocation and applying it.
-    for (const file of this.files.active())
+    for (const file of this.files.activeFiles())
       if (this.#tombstones.isRevoked(file.order)) await this.#held.remove(file)
     await this.#serveIfHolder()
   }
@@ -311,7 +311,7 @@ export class ReplicaService implements ReplicaServer {
     this.#tombstones.deliver()
     this.maintainer.retryUnderReplicated()
     const lost: ReplicatedFile[] = []
-    for (const file of this.files.active())
+    for (const file of this.files.activeFiles())
       if (file.holders.length > 0 && (await isLost(file, this.#viewPorts))) lost.push(file)
     this.#lost = lost
   }

@@ -4,13 +4,13 @@
 
 import type { PeerKey } from '../../base/ports.ts'
 import type { ReplicatedFile } from '../../replicas/index.ts'
-import type { OrderKey, ReplicaOrder } from '../../wire/replica-message.ts'
+import type { ReplicaOrder, ReplicaOrderKey } from '../../wire/replica-message.ts'
 import { badContentError, NodeError } from '../api/errors.ts'
 import type { DownloadResult } from '../download/download-ports.ts'
 import type { Downloads } from '../download/downloads.ts'
-import type { Holdings } from '../holdings/holdings.ts'
+import type { LocalContentRegistry } from '../local-content/local-content-registry.ts'
 import { cacheHashes } from '../share/hashing/cache-hashes.ts'
-import { isSameState } from '../share/share-files.ts'
+import { isSameFileVersion } from '../share/share-files.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
 import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import type {} from './ports.ts'
@@ -40,7 +40,7 @@ export interface ReplicaStoragePorts extends StoredReplicaPorts {
   /** See `ReplicaOptions`. */
   reserveMs: number
   downloads: Pick<Downloads, 'add' | 'watch' | 'resultOf' | 'cancelReplicas'>
-  holdings: Pick<Holdings, 'hold'>
+  holdings: Pick<LocalContentRegistry, 'register'>
   entries: ReplicaEntries
 }
 
@@ -73,14 +73,14 @@ export class ReplicaStorage {
     signal: AbortSignal
   ): Promise<Uint8Array[]> {
     const { disk, entries, onError } = this.#ports
-    const stored = await disk.orders()
+    const stored = await disk.loadReplicaOrders()
     await forEachLimit(known, CONCURRENT_READS, async ({ order, envelope }) => {
       const isSaved = Buffer.compare(stored.get(replicaId(order)) ?? new Uint8Array(), envelope) === 0
       stored.delete(replicaId(order))
       await this.#lanes
         .run(replicaId(order), async () => {
           await this.#load(order, { signal })
-          if (!isSaved) await disk.saveOrder(order, envelope)
+          if (!isSaved) await disk.saveReplicaOrder(order, envelope)
         })
         .catch(error => {
           signal.throwIfAborted()
@@ -96,18 +96,18 @@ export class ReplicaStorage {
   }
 
   /** Whether a replica is complete, judging by the sizes and timestamps of its files. */
-  async has(key: OrderKey): Promise<boolean> {
+  async has(key: ReplicaOrderKey): Promise<boolean> {
     const replica = this.#replicas.get(replicaId(key))
     let isComplete = replica?.isComplete === true
     await forEachLimit(replica?.files ?? [], CONCURRENT_READS, async ({ file }) => {
       const current = isComplete ? await this.#ports.scanner.metadata(file.absolute) : undefined
-      isComplete &&= current !== undefined && isSameState(file, current)
+      isComplete &&= current !== undefined && isSameFileVersion(file, current)
     })
     return isComplete
   }
 
   /** Rehashes every byte, and stops serving damaged files. @returns whether the replica is complete */
-  async verify(key: OrderKey, signal: AbortSignal): Promise<boolean> {
+  async verify(key: ReplicaOrderKey, signal: AbortSignal): Promise<boolean> {
     return await this.#lanes.run(replicaId(key), async () => {
       const replica = this.#replicas.get(replicaId(key))
       return replica !== undefined && (await this.#load(replica.order, { signal, rehash: true }))
@@ -125,7 +125,7 @@ export class ReplicaStorage {
     const patienceMs = Math.min(PREFERRED_SOURCE_TIMEOUT_MS, PREFERRED_SOURCE_MAX_FRACTION * reserveMs)
     const id = await this.#lanes.run(replicaId(order), async () => {
       signal.throwIfAborted()
-      await disk.saveOrder(order, envelope)
+      await disk.saveReplicaOrder(order, envelope)
       if (await this.#load(order, { signal })) return void (await this.#cancelDownload(order))
       return await downloads.add({
         target: { cid: order.cid, name: nameOnDisk(order, order.name) },
@@ -147,7 +147,7 @@ export class ReplicaStorage {
   }
 
   /** Deletes a replica, including any partial download. */
-  async remove(key: OrderKey): Promise<void> {
+  async remove(key: ReplicaOrderKey): Promise<void> {
     const { disk, folders, entries } = this.#ports
     const id = replicaId(key)
     await this.#lanes.run(replicaId(key), async () => {
@@ -188,13 +188,13 @@ export class ReplicaStorage {
     this.#replicas.set(replicaId(order), {
       ...replica,
       order,
-      held: holdings.hold(replica, { audience: 'all' })
+      held: holdings.register(replica, { audience: 'all' })
     })
     await entries.set(order, replica)
     return replica.isComplete
   }
 
-  async #cancelDownload(key: OrderKey): Promise<void> {
+  async #cancelDownload(key: ReplicaOrderKey): Promise<void> {
     await this.#ports.downloads.cancelReplicas(key.cid, this.#ports.disk.pathOf(key))
   }
 }

@@ -3,9 +3,9 @@
  */
 import type { PeerKey } from '../../base/ports.ts'
 import {
+  canServeReplica,
   type Holder,
-  isInProgress,
-  isSource,
+  isReplicaPending,
   isVerified,
   type PutVersion,
   type ReplicatedFile,
@@ -15,23 +15,23 @@ import type { Replica } from '../api/api.ts'
 import type { ReplicaMaintainer } from './replica-maintainer.ts'
 import type { ReplicatedFiles } from './replicated-files.ts'
 
-export const LOST_REASON = 'this node no longer shares it, and no reachable holder has an intact copy'
+export const FILE_LOST_REASON = 'this node no longer shares it, and no reachable holder has an intact copy'
 
-export interface ViewPorts {
+export interface ReplicaViewPorts {
   files: ReplicatedFiles
   maintainer: Pick<ReplicaMaintainer, 'underReplicationReason' | 'mayReplicaCountChange'>
   isServed(file: ReplicatedFile): Promise<boolean>
   nicknameOf(peer: PeerKey): string | undefined
 }
 
-export async function viewOf(file: ReplicatedFile, ports: ViewPorts): Promise<Replica> {
+export async function replicaViewOf(file: ReplicatedFile, ports: ReplicaViewPorts): Promise<Replica> {
   const { files, maintainer, nicknameOf } = ports
   const isFileLost = await isLost(file, ports)
   const { order, copy, holders } = file
   const { cid, size, author } = order
   const copies = remoteReplicaCount(file) + Number(copy?.hasAll === true)
   const isCopying =
-    copy?.hasAll === false || holders.some(isInProgress) || maintainer.mayReplicaCountChange(file)
+    copy?.hasAll === false || holders.some(isReplicaPending) || maintainer.mayReplicaCountChange(file)
   const shortState = isFileLost ? 'lost' : isCopying ? 'copying' : 'short'
   const state = copies >= order.copies ? 'safe' : shortState
   const versions = files.versionsOf(file)
@@ -61,7 +61,7 @@ export async function viewOf(file: ReplicatedFile, ports: ViewPorts): Promise<Re
     isOld,
     ...(state !== 'safe' &&
       copy?.hasAll !== false && {
-        reason: isFileLost ? LOST_REASON : maintainer.underReplicationReason(file)
+        reason: isFileLost ? FILE_LOST_REASON : maintainer.underReplicationReason(file)
       })
   }
 }
@@ -69,8 +69,9 @@ export async function viewOf(file: ReplicatedFile, ports: ViewPorts): Promise<Re
 /** Whether a file that this node put is neither served locally nor intact at any reachable holder. */
 export async function isLost(
   file: ReplicatedFile,
-  { isServed }: Pick<ViewPorts, 'isServed'>
+  { isServed }: Pick<ReplicaViewPorts, 'isServed'>
 ): Promise<boolean> {
-  const mayHaveIt = (holder: Holder): boolean => holder.polledAt === undefined || isSource(holder, file.order)
+  const mayHaveIt = (holder: Holder): boolean =>
+    holder.polledAt === undefined || canServeReplica(holder, file.order)
   return file.copy === undefined && !file.holders.some(mayHaveIt) && !(await isServed(file))
 }

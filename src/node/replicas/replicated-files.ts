@@ -4,13 +4,13 @@
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import {
-  keyOf,
   type OwnReplica,
   type PutVersion,
   type ReplicatedFile,
+  replicaOrderKeyOf,
   versionsOf
 } from '../../replicas/index.ts'
-import type { OrderKey } from '../../wire/replica-order.ts'
+import type { ReplicaOrderKey } from '../../wire/replica-order.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
 import { DelayedTask } from '../timing/delayed-task.ts'
 import type { ErrorReporter, ReplicatedFileStore } from './ports.ts'
@@ -66,8 +66,8 @@ export class ReplicatedFiles {
     await this.#ports.store.compact()
   }
 
-  get(key: OrderKey): ReplicatedFile | undefined {
-    return this.#files.get(keyOf(key))
+  get(key: ReplicaOrderKey): ReplicatedFile | undefined {
+    return this.#files.get(replicaOrderKeyOf(key))
   }
 
   /** Whether a file is still one of this node's puts or held replicas. */
@@ -75,7 +75,7 @@ export class ReplicatedFiles {
     return this.get(file.order) === file && !this.#isRefused(file)
   }
 
-  active(): ReplicatedFile[] {
+  activeFiles(): ReplicatedFile[] {
     return [...this.#files.values()].filter(file => !this.#isRefused(file))
   }
 
@@ -99,7 +99,10 @@ export class ReplicatedFiles {
   }
 
   /** Adds a file, or replaces the replica order of a known file. */
-  setOrder({ order, envelope }: Pick<ReplicatedFile, 'order' | 'envelope'>, now: number): ReplicatedFile {
+  setReplicaOrder(
+    { order, envelope }: Pick<ReplicatedFile, 'order' | 'envelope'>,
+    now: number
+  ): ReplicatedFile {
     const file = this.get(order) ?? { order, envelope, holders: [], authorAwayMs: 0, authorHeardAt: now }
     this.#forgetVersions(file)
     this.#add(Object.assign(file, { order, envelope }))
@@ -109,7 +112,7 @@ export class ReplicatedFiles {
 
   delete(file: ReplicatedFile): void {
     if (this.get(file.order) !== file) return
-    this.#files.delete(keyOf(file.order))
+    this.#files.delete(replicaOrderKeyOf(file.order))
     this.#forgetVersions(file)
     file.holders = []
     this.markChanged(file)
@@ -117,7 +120,7 @@ export class ReplicatedFiles {
 
   /** Reports a change, and stores it soon. */
   markChanged(file: ReplicatedFile): void {
-    this.#unsaved.add(keyOf(file.order))
+    this.#unsaved.add(replicaOrderKeyOf(file.order))
     this.#saving.scheduleWithin(SAVE_MS)
     this.reportProgress(file)
   }
@@ -126,11 +129,11 @@ export class ReplicatedFiles {
   reportProgress(file: ReplicatedFile): void {
     this.#unreported.add(file.order.cid)
     this.#reporting.scheduleWithin(REPORT_MS)
-    this.notify(file)
+    this.wakeWaiters(file)
   }
 
   /** Wakes the tasks that are waiting on a file, without emitting an event. */
-  notify(file: ReplicatedFile): void {
+  wakeWaiters(file: ReplicatedFile): void {
     this.#signals.get(file)?.notify()
     this.changes.notify()
   }
@@ -177,7 +180,7 @@ export class ReplicatedFiles {
 
   #add(file: ReplicatedFile): void {
     const { cid, author, origins = [] } = file.order
-    this.#files.set(keyOf(file.order), file)
+    this.#files.set(replicaOrderKeyOf(file.order), file)
     for (const { pathId, putAt } of origins) {
       const path = `${author} ${pathId}`
       this.#versions.set(path, (this.#versions.get(path) ?? new Map()).set(cid, putAt))

@@ -64,7 +64,7 @@ export async function* restore(
 /** Returns the items to restore in a stable order, so that a second run chooses the same names. */
 async function itemsOf({ replicas, encrypted, self }: RestorePorts): Promise<Item[]> {
   const items: Item[] = []
-  for (const file of replicas.files.active()) {
+  for (const file of replicas.files.activeFiles()) {
     if (file.order.author !== self) continue
     const secret = await encrypted.keyOf(file.order.name)
     for (const version of replicas.files.versionsOf(file))

@@ -1,23 +1,23 @@
 /**
  * Signs and verifies one kind of statement by an author.
  */
-import type { OrderKey } from '../../wire/replica-order.ts'
-import type { ErrorReporter, OrderSigner } from './ports.ts'
+import type { ReplicaOrderKey } from '../../wire/replica-order.ts'
+import type { ErrorReporter, ReplicaOrderSigner } from './ports.ts'
 
 export interface Signer<Statement> {
   sign(statement: Statement): Promise<Uint8Array>
   /** Returns undefined if the envelope is malformed or not signed by the statement's author. */
-  open(envelope: Uint8Array): Promise<Statement | undefined>
+  verify(envelope: Uint8Array): Promise<Statement | undefined>
 }
 
-export function createSigner<Statement extends OrderKey>(
-  seal: OrderSigner,
+export function createSigner<Statement extends ReplicaOrderKey>(
+  seal: ReplicaOrderSigner,
   codec: { encode(statement: Statement): Uint8Array; decode(payload: Uint8Array): Statement },
   onDebug: ErrorReporter['onDebug']
 ): Signer<Statement> {
   return {
     sign: statement => seal.sign(codec.encode(statement)),
-    async open(envelope) {
+    async verify(envelope) {
       const opened = await seal.open(envelope)
       try {
         const statement = opened && codec.decode(opened.payload)

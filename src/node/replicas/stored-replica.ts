@@ -4,10 +4,10 @@
  */
 import { buildManifest, ContentError } from '../../content/index.ts'
 import type { ServedFile } from '../../swarm/index.ts'
-import type { OrderKey, ReplicaOrder } from '../../wire/replica-message.ts'
+import type { ReplicaOrder, ReplicaOrderKey } from '../../wire/replica-message.ts'
 import { NodeError } from '../api/errors.ts'
-import type { FolderStore, LocalFile } from '../holdings/ports.ts'
-import { type VerifiedFolder, verifyFolder } from '../holdings/verified-folder.ts'
+import type { FolderStore, LocalFile } from '../local-content/ports.ts'
+import { type VerifiedFolder, verifyFolder } from '../local-content/verified-folder.ts'
 import { FolderTree } from '../share/entries/folder-tree.ts'
 import type { FileHasher, HashCache, HashedFile, ShareScanner } from '../share/share-ports.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
@@ -18,14 +18,14 @@ const CONCURRENT_HASHES = 16
 /** The folders that contain replicas, and the signed replica order of each. All methods may throw NodeError `disk`. */
 export interface ReplicaFolders {
   /** Returns the folder that contains one replica and nothing else. */
-  pathOf(key: OrderKey): string
+  pathOf(key: ReplicaOrderKey): string
   /** Lists a replica's finished files. `path` is relative to the replica, and empty if the replica is a single file. */
-  files(key: OrderKey): Promise<Array<{ path: string; absolute: string }>>
+  files(key: ReplicaOrderKey): Promise<Array<{ path: string; absolute: string }>>
   /** Saves a signed replica order durably. */
-  saveOrder(key: OrderKey, envelope: Uint8Array): Promise<void>
+  saveReplicaOrder(key: ReplicaOrderKey, envelope: Uint8Array): Promise<void>
   /** Returns the saved envelopes, unverified, by `replicaId`. */
-  orders(): Promise<Map<string, Uint8Array>>
-  remove(key: OrderKey): Promise<void>
+  loadReplicaOrders(): Promise<Map<string, Uint8Array>>
+  remove(key: ReplicaOrderKey): Promise<void>
   freeBytes(): Promise<number>
 }
 
@@ -54,7 +54,7 @@ export interface ReplicaReadOptions {
 }
 
 /** Returns a replica's id, which is valid as a file name. */
-export function replicaId({ cid, author }: OrderKey): string {
+export function replicaId({ cid, author }: ReplicaOrderKey): string {
   return `${cid}.${author}`
 }
 

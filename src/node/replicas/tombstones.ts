@@ -3,14 +3,14 @@
  * holder that was offline can neither keep a dropped file nor bring it back.
  */
 import type { PeerKey } from '../../base/ports.ts'
-import { keyOf, MAX_REPLICAS_HELD, type ReplicatedFile } from '../../replicas/index.ts'
+import { MAX_REPLICAS_HELD, type ReplicatedFile, replicaOrderKeyOf } from '../../replicas/index.ts'
 import { MAX_REPLICA_REQUEST_ITEMS } from '../../wire/limits.ts'
-import type { OrderKey, ReplicaOrder, Revocation } from '../../wire/replica-order.ts'
+import type { ReplicaOrder, ReplicaOrderKey, ReplicaOrderRevocation } from '../../wire/replica-order.ts'
 import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import type { ListStore } from './ports.ts'
 import type { ReplicaContext } from './replica-context.ts'
 
-export interface Tombstone extends Revocation {
+export interface Tombstone extends ReplicaOrderRevocation {
   envelope: Uint8Array
   /** The holders that have not acknowledged the revocation. */
   pending: PeerKey[]
@@ -41,8 +41,8 @@ export class Tombstones {
     await this.#deliveries.whenIdle()
   }
 
-  get(key: OrderKey): Tombstone | undefined {
-    return this.#tombstones.get(keyOf(key))
+  get(key: ReplicaOrderKey): Tombstone | undefined {
+    return this.#tombstones.get(replicaOrderKeyOf(key))
   }
 
   all(): Tombstone[] {
@@ -66,14 +66,14 @@ export class Tombstones {
   /** Applies a revocation that any peer sent, if it concerns this node. */
   async receive(envelope: Uint8Array): Promise<void> {
     const { signers, files, self, isExcluded } = this.#ports
-    const revocation = await signers.revocation.open(envelope)
+    const revocation = await signers.revocation.verify(envelope)
     if (revocation === undefined) return
     if (revocation.author === self || (files.get(revocation) !== undefined && !isExcluded(revocation.author)))
       await this.#apply(revocation, envelope)
   }
 
   /** Sends a file's revocation, if there is one, to a peer that turns out to hold a replica. */
-  async sendRevocation(key: OrderKey, peer: PeerKey): Promise<void> {
+  async sendRevocation(key: ReplicaOrderKey, peer: PeerKey): Promise<void> {
     const tombstone = this.get(key)
     if (tombstone === undefined || tombstone.pending.includes(peer)) return
     tombstone.pending.push(peer)
@@ -83,7 +83,7 @@ export class Tombstones {
 
   /** Removes a file's tombstone if the file has been put again since. */
   async removeSuperseded(order: ReplicaOrder): Promise<void> {
-    const key = keyOf(order)
+    const key = replicaOrderKeyOf(order)
     if (this.isRevoked(order) || !this.#tombstones.delete(key)) return
     this.#foreign.delete(key)
     await this.#ports.store.update([], [key])
@@ -103,7 +103,7 @@ export class Tombstones {
     )
   }
 
-  async #apply(revocation: Revocation, envelope: Uint8Array): Promise<void> {
+  async #apply(revocation: ReplicaOrderRevocation, envelope: Uint8Array): Promise<void> {
     const { files, store, remove } = this.#ports
     const file = files.get(revocation)
     const known = this.get(revocation)
@@ -116,8 +116,8 @@ export class Tombstones {
 
   /** Adds a tombstone to memory. @returns the keys that were evicted */
   #remember(tombstone: Tombstone): string[] {
-    this.#tombstones.set(keyOf(tombstone), tombstone)
-    if (tombstone.author !== this.#ports.self) this.#foreign.add(keyOf(tombstone))
+    this.#tombstones.set(replicaOrderKeyOf(tombstone), tombstone)
+    if (tombstone.author !== this.#ports.self) this.#foreign.add(replicaOrderKeyOf(tombstone))
     const [oldest] = this.#foreign
     if (oldest === undefined || this.#foreign.size <= MAX_REPLICAS_HELD) return []
     this.#foreign.delete(oldest)

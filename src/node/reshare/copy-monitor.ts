@@ -5,14 +5,14 @@
 import { setImmediate as yieldTurn } from 'node:timers/promises'
 import { stoppingError } from '../api/errors.ts'
 import type { Destinations } from '../destinations.ts'
-import { type CheckedFile, type CheckPorts, checkFiles } from '../download/placing/local-changes.ts'
-import type { LocalCopy } from '../placed/downloaded-file-index.ts'
-import { ShareWatching } from '../share/scan/share-watching.ts'
+import { type CheckedFile, checkFiles, type FileCheckPorts } from '../download/saving/local-changes.ts'
+import type { LocalCopy } from '../downloaded-files/downloaded-file-index.ts'
+import { ShareChangeDetector } from '../share/scan/share-change-detector.ts'
 import { isUnderAny } from '../share/share-files.ts'
 import type { ShareScanner, ShareWatcher } from '../share/share-ports.ts'
 import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 
-export interface MonitorPorts extends CheckPorts {
+export interface MonitorPorts extends FileCheckPorts {
   scanner: Pick<ShareScanner, 'inspect'>
   watcher: ShareWatcher
   destinations: Destinations
@@ -32,7 +32,7 @@ export interface CopyObserver {
   beginCheck(root: InspectResult): Promise<boolean>
   onFilesChecked?(copy: LocalCopy, files: CheckedFile[]): Promise<void>
   /** Called after a check. @param paths - relative to the root; the empty path means everything */
-  onChecked(paths: ReadonlySet<string>): Promise<void> | void
+  onPathsChecked(paths: ReadonlySet<string>): Promise<void> | void
   /** Called when a background check has finished or failed. */
   onBackgroundCheck?(): void
 }
@@ -45,7 +45,7 @@ export class CopyMonitors {
     this.#ports = ports
   }
 
-  join(real: string, observer: CopyObserver): CopyMonitor {
+  addObserver(real: string, observer: CopyObserver): CopyMonitor {
     const { isTree = false } = observer
     const monitor =
       (isTree ? undefined : this.#byPath.get(real)) ?? new CopyMonitor(real, this.#ports, isTree)
@@ -54,7 +54,7 @@ export class CopyMonitors {
     return monitor
   }
 
-  async leave(monitor: CopyMonitor, observer: CopyObserver): Promise<void> {
+  async removeObserver(monitor: CopyMonitor, observer: CopyObserver): Promise<void> {
     if (!monitor.observers.delete(observer) || monitor.observers.size > 0) return
     if (!observer.isTree) this.#byPath.delete(monitor.real)
     await monitor.close()
@@ -64,7 +64,7 @@ export class CopyMonitors {
 export class CopyMonitor {
   readonly real: string
   readonly observers = new Set<CopyObserver>()
-  readonly watching: ShareWatching
+  readonly watching: ShareChangeDetector
   readonly #ports: MonitorPorts
   readonly #lanes = new KeyedTaskQueue<'all'>(1)
   readonly #closed = new AbortController()
@@ -80,7 +80,7 @@ export class CopyMonitor {
     this.real = real
     this.#isTree = isTree
     this.#ports = ports
-    this.watching = new ShareWatching(ports.watcher, paths => this.onFilesChanged(paths))
+    this.watching = new ShareChangeDetector(ports.watcher, paths => this.onFilesChanged(paths))
   }
 
   /** Checks paths in the background. The check is deferred during an update, because each replaced file would appear edited. */
@@ -156,7 +156,7 @@ export class CopyMonitor {
     const begunAt = this.#ports.clock.timers.uptime()
     const root = await this.#ports.scanner.inspect(this.real)
     const inode = typeof root === 'string' ? undefined : root.inode
-    if (inode === undefined || inode !== this.#inode || (paths.has('') && !this.watching.isComplete)) {
+    if (inode === undefined || inode !== this.#inode || (paths.has('') && !this.watching.isFullyWatched)) {
       await (inode === undefined ? this.watching.close() : this.watching.switchTo(this.real, this.#isTree))
       paths.add('')
     }
@@ -174,7 +174,7 @@ export class CopyMonitor {
       if (this.#isTree) await this.watching.include(copy.share?.branch?.split('/', 1)[0] ?? '')
       await checkFiles(copy, inside, this.#ports, signal, { onFilesChecked, trusted })
     }
-    for (const observer of ready) await observer.onChecked(paths)
+    for (const observer of ready) await observer.onPathsChecked(paths)
     if (paths.has('')) this.watching.onFullScan(begunAt, this.#ports.clock.timers.uptime())
   }
 }

@@ -3,7 +3,7 @@
  */
 import { basename, dirname, join } from 'node:path'
 import type { PartFiles } from '../download/download-ports.ts'
-import { type DownloadedFileRow, type LocalCopy, newRow } from '../placed/downloaded-file-index.ts'
+import { type DownloadedFileRow, type LocalCopy, newRow } from '../downloaded-files/downloaded-file-index.ts'
 import type { SavedShare, SharePorts } from '../share/share-ports.ts'
 
 export interface MigrationPorts extends Pick<SharePorts, 'scanner' | 'index' | 'placed' | 'onCacheError'> {
@@ -11,7 +11,7 @@ export interface MigrationPorts extends Pick<SharePorts, 'scanner' | 'index' | '
 }
 
 /** @throws NodeError `disk` */
-export function migrate(share: SavedShare, ports: MigrationPorts): void {
+export function migrateReshare(share: SavedShare, ports: MigrationPorts): void {
   const { placed, index: cache } = ports
   const { only, cids } = share
   if (cids?.length === 0) return

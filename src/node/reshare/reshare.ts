@@ -7,11 +7,16 @@ import { dirname, join } from 'node:path'
 import { problemOf } from '../../base/reasons.ts'
 import type { ListingState } from '../../wire/listing.ts'
 import type { Share, ShareError } from '../api/api.ts'
-import type { CheckedFile } from '../download/placing/local-changes.ts'
-import { isPrivateCopy, isPublicFile, type LocalCopy, savedPathOf } from '../placed/downloaded-file-index.ts'
+import type { CheckedFile } from '../download/saving/local-changes.ts'
+import {
+  isPrivateCopy,
+  isPublicFile,
+  type LocalCopy,
+  savedPathOf
+} from '../downloaded-files/downloaded-file-index.ts'
 import type { ActiveShare, FinishedDownload } from '../share/active-share.ts'
 import type { FolderEntry } from '../share/entries/fetched-folders.ts'
-import { RowMerge } from '../share/entries/row-merge.ts'
+import { RowReconciler } from '../share/entries/row-reconciler.ts'
 import { type EntriesPorts, type OriginalFolders, ShareEntries } from '../share/entries/share-entries.ts'
 import { missingRootError, type RootPorts, ShareRoot } from '../share/scan/share-root.ts'
 import { isUnderAny, ShareFiles } from '../share/share-files.ts'
@@ -37,8 +42,8 @@ type Ports = ResharePorts &
   EntriesPorts &
   RootPorts & { updates: ShareUpdates; isStarted(): boolean; onEnded(): void }
 
-interface Check {
-  merge: RowMerge
+interface ReshareCheck {
+  merge: RowReconciler
   isIgnored(path: string): Promise<boolean>
   errors: ShareError[]
 }
@@ -54,7 +59,7 @@ export class Reshare implements ActiveShare, CopyObserver {
   readonly #closed = new AbortController()
   /** The finished downloads whose folders the next check must serve under their original cids. */
   readonly #arrivals: FinishedDownload[] = []
-  #check: Check | undefined
+  #check: ReshareCheck | undefined
   #isChecked = false
   #isFailing = false
   #storedFolders: Disposable | undefined
@@ -77,7 +82,7 @@ export class Reshare implements ActiveShare, CopyObserver {
       },
       ports
     )
-    this.#monitor = ports.monitors.join(this.real, this)
+    this.#monitor = ports.monitors.addObserver(this.real, this)
   }
 
   get isFolder(): boolean {
@@ -112,7 +117,7 @@ export class Reshare implements ActiveShare, CopyObserver {
   view(): Share {
     const state =
       this.#isPaused || !this.#ports.isStarted() ? 'paused' : this.#isChecked ? 'ready' : 'scanning'
-    return this.entries.describe({
+    return this.entries.withRootCidFields({
       ...this.#files.view(state),
       ...this.#monitor.watching.notes,
       reshared: true
@@ -125,7 +130,7 @@ export class Reshare implements ActiveShare, CopyObserver {
     if (this.entries.oldRows.isUndecided) this.#checkOldRows().catch(this.#ports.onError)
   }
 
-  reset(): void {
+  rebuildRows(): void {
     this.entries.onIndexLost()
     this.#isChecked = false
     queueMicrotask(() => this.onFilesChanged())
@@ -175,7 +180,7 @@ export class Reshare implements ActiveShare, CopyObserver {
     await placed.sync()
     for (const rows of this.entries.rowsBelow(inside.normalize()))
       for (const row of rows) this.entries.removeRow(row)
-    await this.entries.rows.flushed()
+    await this.entries.rows.whenFlushed()
     if (this.#ports.isStarted()) await this.#monitor.check([inside])
     return true
   }
@@ -200,7 +205,7 @@ export class Reshare implements ActiveShare, CopyObserver {
   async close(): Promise<void> {
     this.#closed.abort()
     this.#storedFolders?.[Symbol.dispose]()
-    await this.#ports.monitors.leave(this.#monitor, this)
+    await this.#ports.monitors.removeObserver(this.#monitor, this)
     await this.entries.close()
   }
 
@@ -242,7 +247,7 @@ export class Reshare implements ActiveShare, CopyObserver {
       await this.#root.onFound(root, true)
     }
     this.#check = {
-      merge: new RowMerge(this.#files, this.entries),
+      merge: new RowReconciler(this.#files, this.entries),
       isIgnored: scanner.ignoreMatcher(this.real),
       errors: []
     }
@@ -268,15 +273,15 @@ export class Reshare implements ActiveShare, CopyObserver {
     await this.entries.rows.waitForCapacity()
   }
 
-  async onChecked(checked: ReadonlySet<string>): Promise<void> {
+  async onPathsChecked(checked: ReadonlySet<string>): Promise<void> {
     const { folder, rows } = this.entries
     const check = this.#check
     const { signal } = this.#closed
     // If the disk was unmounted in the meantime, missing files do not prove deletions.
     if (check === undefined || (await this.#root.hasChanged()) || signal.aborted) return
     const paths = new Set(checked.values().map(path => path.normalize()))
-    await check.merge.end(paths, signal)
-    await rows.flushed()
+    await check.merge.removeUnseen(paths, signal)
+    await rows.whenFlushed()
     if (signal.aborted) return
     if (paths.has('')) await this.entries.onScanned(new Map())
     this.#check = undefined
@@ -322,7 +327,7 @@ export class Reshare implements ActiveShare, CopyObserver {
     path: string,
     absolute: string,
     { row, file, isEdited, error }: CheckedFile,
-    { merge, errors }: Check
+    { merge, errors }: ReshareCheck
   ): void {
     const served = this.entries.rowInScan(path)
     const wasEdited = row.origin === 'changed'
@@ -333,7 +338,7 @@ export class Reshare implements ActiveShare, CopyObserver {
       errors.push({ path, message: CHANGED })
       const isNewlyEdited = served ? served.cid === row.written?.cid : !wasEdited && row.state === null
       if (isNewlyEdited) this.#ports.emit({ type: 'share:withheld', id: this.saved.id, path: absolute })
-    } else if (file !== undefined && served?.describes(file)) merge.markRowSeen(served)
+    } else if (file !== undefined && served?.matchesFile(file)) merge.markRowSeen(served)
     else if (file !== undefined) {
       const known = { path, file, merge, since: this.entries.newRowTimestamp }
       if (served !== undefined) this.entries.markRowOutdated(served)
@@ -390,7 +395,7 @@ export class Reshare implements ActiveShare, CopyObserver {
         )
         .flatMap(({ id }) => storedFolders(id, placed))
       using _before = this.#storedFolders
-      this.#storedFolders = holdings.hold({ folders: this.#files.size > 0 ? folders : [] }, holdOptions)
+      this.#storedFolders = holdings.register({ folders: this.#files.size > 0 ? folders : [] }, holdOptions)
     })
     await this.entries.waitUntilAnnounced()
   }
@@ -457,8 +462,8 @@ export class Reshare implements ActiveShare, CopyObserver {
     this.#root.onMissing()
     this.#files.clearErrors()
     this.#files.addError(missingRootError(cause))
-    this.entries.oldRows.onRootMissing(this.#root.isGraceOver)
-    if (this.#root.isGraceOver) {
+    this.entries.oldRows.onRootMissing(this.#root.isMissingPastGrace)
+    if (this.#root.isMissingPastGrace) {
       this.entries.fetched.release()
       this.#storedFolders?.[Symbol.dispose]()
     }

@@ -14,14 +14,14 @@ import {
   type LocalCopy,
   savedPathOf,
   UNKNOWN_SHARE
-} from '../placed/downloaded-file-index.ts'
+} from '../downloaded-files/downloaded-file-index.ts'
 import type { ActiveShare, FinishedDownload } from '../share/active-share.ts'
 import { cacheHashes } from '../share/hashing/cache-hashes.ts'
 import type { ShareList } from '../share/share-list.ts'
 import type { RootMetadata, SavedShare } from '../share/share-ports.ts'
 import { containsRealPath, pathInside } from '../share/share-refusals.ts'
 import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
-import { migrate } from './migration.ts'
+import { migrateReshare } from './migration.ts'
 import { Reshare, type ResharePorts } from './reshare.ts'
 
 /** The name that peers see instead of the directory name of a tree of downloads. */
@@ -41,7 +41,7 @@ export class Reshares {
 
   /** @throws NodeError `disk` */
   load(): void {
-    for (const saved of this.#list.dormant('download')) migrate(saved, this.#ports)
+    for (const saved of this.#list.inactiveShares('download')) migrateReshare(saved, this.#ports)
     if (this.#isEnabled) this.#list.activate('download', this.#open)
   }
 
@@ -94,7 +94,7 @@ export class Reshares {
     )
     await cacheHashes(cached, { scanner, cache: this.#ports.index })
     const top = tree === undefined ? 'missing' : await scanner.inspect(tree)
-    const share = this.#list.containing(real).find(({ saved }) => saved.kind === 'share')
+    const share = this.#list.sharesContaining(real).find(({ saved }) => saved.kind === 'share')
     const link = async ({ saved: { id, isTree }, real: top }: ActiveShare): Promise<boolean> => {
       const next = {
         id,
@@ -152,7 +152,7 @@ export class Reshares {
   }
 
   #resharesContaining(real: string): Reshare[] {
-    return this.#list.containing(real).filter(share => share instanceof Reshare)
+    return this.#list.sharesContaining(real).filter(share => share instanceof Reshare)
   }
 
   #hasFile(reshare: Reshare, real: string): boolean {

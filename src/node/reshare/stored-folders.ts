@@ -5,9 +5,9 @@
 import { posix } from 'node:path'
 import { ContentError } from '../../content/index.ts'
 import type { ServedFile } from '../../swarm/index.ts'
-import { servedFolder } from '../holdings/verified-folder.ts'
+import type { DownloadedFileIndex, LocalCopy } from '../downloaded-files/downloaded-file-index.ts'
 import type { ListedContent } from '../library/folder-pages.ts'
-import type { DownloadedFileIndex, LocalCopy } from '../placed/downloaded-file-index.ts'
+import { servedFolder } from '../local-content/verified-folder.ts'
 import type { FolderEntry } from '../share/entries/fetched-folders.ts'
 import type { AnnouncedFolder } from '../share/entries/share-entries.ts'
 

@@ -67,6 +67,6 @@ export class AudienceNotices {
     }
     if (state === 'scanning' && String(this.#audiences.get(id)) === String(to)) return
     this.#audiences.set(id, to)
-    for (const peer of connectedPeers()) if (access.allows(to, peer)) this.#updates.request(peer)
+    for (const peer of connectedPeers()) if (access.allows(to, peer)) this.#updates.schedule(peer)
   }
 }

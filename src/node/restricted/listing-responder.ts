@@ -3,7 +3,7 @@
  */
 
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
-import { PeerBuckets } from '../../base/peer-buckets.ts'
+import { PeerTokenBuckets } from '../../base/peer-token-buckets.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { BucketRate } from '../../base/token-bucket.ts'
 import { MATCH_ALL_QUERY, parseQuery } from '../../catalog/index.ts'
@@ -11,8 +11,8 @@ import type { Entry } from '../../wire/entry.ts'
 import type { ListRequest } from '../../wire/restricted-message.ts'
 import type { Library } from '../library/library.ts'
 import type { ResponseCpuBudget } from '../peers/response-cpu-budget.ts'
+import { realTimeMs } from '../timing/real-time.ts'
 import { sleep } from '../timing/timers.ts'
-import { workTime } from '../timing/work-time.ts'
 
 /** The request rate limit per peer. The burst covers the maximum number of concurrent searches of one node. */
 const REQUEST_RATE: BucketRate = { perSecond: 10, burst: 64 }
@@ -28,7 +28,7 @@ export interface ListingResponderPorts {
 
 export class ListingResponder {
   readonly #ports: ListingResponderPorts
-  readonly #rates = new PeerBuckets(REQUEST_RATE, MAX_PEERS)
+  readonly #rates = new PeerTokenBuckets(REQUEST_RATE, MAX_PEERS)
 
   constructor(ports: ListingResponderPorts) {
     this.#ports = ports
@@ -48,7 +48,7 @@ export class ListingResponder {
       usesTags: tags,
       isUnannounced: true
     })
-    for (let left = limit, slice = workTime(); left > 0; ) {
+    for (let left = limit, slice = realTimeMs(); left > 0; ) {
       // A full listing is not charged to the CPU budget, because it is produced only as fast as the peer reads it.
       while (query && !budget.hasBudget(peer, now(), 'request'))
         await sleep(clock, budget.waitMs(peer, now()), { signal })
@@ -57,9 +57,9 @@ export class ListingResponder {
       const entries = value.slice(0, left)
       left -= entries.length
       yield* entries
-      if (workTime() - slice < SLICE_MS) continue
+      if (realTimeMs() - slice < SLICE_MS) continue
       await yieldToOthers(undefined, { signal })
-      slice = workTime()
+      slice = realTimeMs()
     }
   }
 }

@@ -33,7 +33,7 @@ export class PeerTasks {
     this.#onError = onError
   }
 
-  request(peer: PeerKey): void {
+  schedule(peer: PeerKey): void {
     if (this.#stopping.signal.aborted) return
     this.#due.add(peer)
     if (!this.#running.has(peer)) this.#running.set(peer, this.#run(peer))

@@ -7,9 +7,9 @@ import type { PeerKey } from '../../base/ports.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { Hit } from '../api/api.ts'
 import { MAX_LISTED_ROWS } from '../api/limits.ts'
-import type { SavedRow } from '../node-ports.ts'
+import type { SavedResultRow } from '../node-ports.ts'
 
-export interface NumberedFolder extends SavedRow {
+export interface NumberedFolder extends SavedResultRow {
   row: number
   path: string
   peerId: PeerKey

@@ -10,30 +10,30 @@ import { isFolder } from '../../wire/list-message.ts'
 import type { BrowseOptions, FileResult, ResultRow } from '../api/api.ts'
 import { badInputError, NodeError } from '../api/errors.ts'
 import { MAX_LISTED_ROWS } from '../api/limits.ts'
-import type { RowStore, SavedRow } from '../node-ports.ts'
+import type { ResultRowStore, SavedResultRow } from '../node-ports.ts'
 import { subfolderRows } from './folder-rows.ts'
 
 /** The maximum number of terminals whose rows are remembered. The terminal with the oldest list is evicted first. */
 const MAX_TERMINALS = 64
 
 /** A pseudo-terminal for a list that is not displayed and replaces no other list. No HTTP header can contain this value. */
-export const HIDDEN_TERMINAL = '\0'
+export const HIDDEN_LIST_TERMINAL_ID = '\0'
 
 export class ListedRows {
-  readonly #store: RowStore
+  readonly #store: ResultRowStore
   readonly #onError: (error: unknown) => void
-  readonly #byTerminal = new Map<string, SavedRow[]>()
+  readonly #byTerminal = new Map<string, SavedResultRow[]>()
   /** The last search of each terminal. The key '' holds the most recent search overall. */
   readonly #searches = new Map<
     string,
-    { rows: SavedRow[]; next?: string | undefined; isOver: boolean; hasGaps: boolean }
+    { rows: SavedResultRow[]; next?: string | undefined; isOver: boolean; hasGaps: boolean }
   >()
   /** The most recent list. It is loaded from disk on first use. */
-  #last: SavedRow[] | undefined
+  #last: SavedResultRow[] | undefined
   #saving: Promise<void> = Promise.resolve()
 
   /** @param onError - called if the rows could not be saved; they still work until the node stops */
-  constructor(store: RowStore, onError: (error: unknown) => void) {
+  constructor(store: ResultRowStore, onError: (error: unknown) => void) {
     this.#store = store
     this.#onError = onError
   }
@@ -49,7 +49,7 @@ export class ListedRows {
     terminal = '',
     after?: string
   ): {
-    set(row: number, item: SavedRow): void
+    set(row: number, item: SavedResultRow): void
     /** Replaces all rows after `last`. */
     replace(last: number, results: readonly ResultRow[]): void
     /** Records that the list belongs to a search, which is still running or has finished with `end`. */
@@ -61,9 +61,9 @@ export class ListedRows {
     let isShown = false
     const set = (
       row: number,
-      { cid, name, size, restricted, from, path, isHidden, isHeading, copies }: SavedRow
+      { cid, name, size, restricted, from, path, isHidden, isHeading, copies }: SavedResultRow
     ): void => {
-      if (row > MAX_LISTED_ROWS || terminal === HIDDEN_TERMINAL) return
+      if (row > MAX_LISTED_ROWS || terminal === HIDDEN_LIST_TERMINAL_ID) return
       if (!isShown) this.#show(rows, terminal)
       isShown = true
       rows[row - 1] = {
@@ -89,7 +89,7 @@ export class ListedRows {
     }
     const recordSearch = (end?: { next?: string | undefined; truncated?: boolean }): void => {
       // Do not record the start of a later page, so that the page can be requested again if it is interrupted.
-      if (terminal === HIDDEN_TERMINAL || (end === undefined && after !== undefined)) return
+      if (terminal === HIDDEN_LIST_TERMINAL_ID || (end === undefined && after !== undefined)) return
       const search = { rows, next: end?.next, isOver: end !== undefined, hasGaps: end?.truncated === true }
       for (const key of [terminal, '']) setMostRecent(this.#searches, key, search, MAX_TERMINALS)
     }
@@ -149,7 +149,7 @@ export class ListedRows {
   }
 
   /** @throws NodeError `bad-input` when there is no such row */
-  async get(number: number, terminal = ''): Promise<SavedRow> {
+  async get(number: number, terminal = ''): Promise<SavedResultRow> {
     const rows = await this.#rowsOf(terminal)
     const row = rows?.[number - 1]
     if (row !== undefined) return row
@@ -166,7 +166,7 @@ export class ListedRows {
    * Whether the list has a row with the same name and peer but other content. `PEER/PATH` rows are ignored, because they may be
    * the same folder.
    */
-  async hasDuplicateName({ cid, name, from }: SavedRow, terminal = ''): Promise<boolean> {
+  async hasDuplicateName({ cid, name, from }: SavedResultRow, terminal = ''): Promise<boolean> {
     const rows = (await this.#rowsOf(terminal)) ?? []
     return rows.some(
       other => other?.name === name && other.from === from && other.cid !== cid && !other.cid.includes('/')
@@ -188,7 +188,7 @@ export class ListedRows {
       if (row?.isHeading && requests.has(number + 1)) replaced.set(number, number + 1)
       return row === undefined || replaced.has(number) || (ifShown && row.isHidden) ? [] : { ...row, number }
     })
-    const targetOf = ({ cid, from = '', path = '' }: SavedRow): string =>
+    const targetOf = ({ cid, from = '', path = '' }: SavedResultRow): string =>
       cid.includes('/') ? cid : remoteFolderPath(from, path)
     const byTarget = Map.groupBy(rows.filter(Boolean), targetOf)
     // Several shares may have the same path.
@@ -207,7 +207,7 @@ export class ListedRows {
    * Saves a list in the background, so that a search does not wait for a disk that is busy with a download. A list that is
    * replaced before the write starts is skipped, and a list with missing rows is saved as empty.
    */
-  #saveSoon(rows: SavedRow[]): void {
+  #saveSoon(rows: SavedResultRow[]): void {
     this.#saving = this.#saving
       .then(() =>
         rows === this.#last ? this.#store.save(rows.findIndex(row => !row) < 0 ? rows : []) : undefined
@@ -215,13 +215,13 @@ export class ListedRows {
       .catch(this.#onError)
   }
 
-  #show(rows: SavedRow[], terminal: string): void {
+  #show(rows: SavedResultRow[], terminal: string): void {
     this.#last = rows
     if (terminal !== '') setMostRecent(this.#byTerminal, terminal, rows, MAX_TERMINALS)
   }
 
   /** Returns a terminal's rows, or undefined if only other terminals have rows. */
-  async #rowsOf(terminal: string): Promise<SavedRow[] | undefined> {
+  async #rowsOf(terminal: string): Promise<SavedResultRow[] | undefined> {
     const own = this.#byTerminal.get(terminal)
     if (own !== undefined) return own
     this.#last ??= await this.#store.load()
@@ -230,13 +230,13 @@ export class ListedRows {
   }
 }
 
-function savedRow({ target, name, size = 0, restricted, holders }: FileResult): SavedRow {
+function savedRow({ target, name, size = 0, restricted, holders }: FileResult): SavedResultRow {
   const [first, ...others] = holders
   const copies = others.flatMap(({ peerId, path, denied }) => (denied ? [] : remoteFolderPath(peerId, path)))
   return { cid: target, name, size, restricted, from: first?.peerId, path: first?.path, copies }
 }
 
-function missingRowMessage(number: number, rows: readonly SavedRow[] | undefined): string {
+function missingRowMessage(number: number, rows: readonly SavedResultRow[] | undefined): string {
   if (rows === undefined) return 'this terminal has no search results yet: run a search first, or use a cid'
   if (rows.length === 0) return `there is no row ${number}: search first, or use a cid`
   if (rows.length === MAX_LISTED_ROWS)

@@ -7,7 +7,7 @@ import type {
   FindResponse,
   NeighbourInfo,
   NeighbourView,
-  SearchStrike
+  SearchStrikeReason
 } from '../../search/index.ts'
 import type { FindRequest, LibraryMessage } from '../../wire/library-message.ts'
 import type { SearchMessage } from '../../wire/search-message.ts'
@@ -19,7 +19,7 @@ export interface SearchLinks {
   infoOf(peer: PeerKey): NeighbourInfo | undefined
   /** Returns false if the connection is closed or its send queue is full. */
   send(peer: PeerKey, message: SearchMessage): boolean
-  strike(peer: PeerKey, reason: SearchStrike): void
+  strike(peer: PeerKey, reason: SearchStrikeReason): void
   onMessage(handler: (peer: PeerKey, message: SearchMessage) => void): void
   onJoin(handler: (peer: PeerKey) => void): void
   onLeave(handler: (peer: PeerKey) => void): void
@@ -56,14 +56,14 @@ export interface ProviderCheck {
 }
 
 /** A saved search in the form that is stored across restarts. */
-export interface SavedWant extends Omit<Want, 'count' | 'gaps'> {
+export interface SavedSearchRecord extends Omit<Want, 'count' | 'gaps'> {
   /** Cids that were fetched, or that the user cancelled, so that each is fetched once. */
   fetched: string[]
   /** Set if an account without administrator rights saved it. */
   account?: string | undefined
 }
 
-export interface WantStore {
-  load(): Promise<SavedWant[]>
-  save(wants: readonly SavedWant[]): Promise<void>
+export interface SavedSearchStore {
+  load(): Promise<SavedSearchRecord[]>
+  save(wants: readonly SavedSearchRecord[]): Promise<void>
 }

@@ -13,8 +13,8 @@ import {
 import type { Entry } from '../../wire/entry.ts'
 import type { FindRequest } from '../../wire/library-message.ts'
 import type { CatalogSync } from '../announce/catalog-sync.ts'
+import { realTimeMs } from '../timing/real-time.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import { workTime } from '../timing/work-time.ts'
 import type { LibraryLinks, SearchLinks } from './ports.ts'
 
 /** The timeout of a background request, in ms. */
@@ -100,7 +100,7 @@ export class ProviderQueries {
     const { catalog, clock, onError } = this.#ports
     const query = parseQuery(text, clock.now())
     const enough = new AbortController()
-    const endsAt = workTime() + READ_SLICE_MS
+    const endsAt = realTimeMs() + READ_SLICE_MS
     const page = {
       kind: 'found' as const,
       entries: [] as Entry[],
@@ -115,7 +115,7 @@ export class ProviderQueries {
         page.entries.push(...entries.filter(entry => matches(query, entry)))
         page.bytes += estimateEntryBytes(entries)
         page.cursor = hash
-        if (page.entries.length >= limit || workTime() >= endsAt) enough.abort()
+        if (page.entries.length >= limit || realTimeMs() >= endsAt) enough.abort()
       }
     }
     try {

@@ -11,7 +11,7 @@ import {
   wireQueryText
 } from '../../search/index.ts'
 import type { WordFrequency } from '../../search/word-index/index.ts'
-import { parseText } from '../../typed/parse-target.ts'
+import { parseQueryOrTarget } from '../../typed/parse-target.ts'
 import type { Entry } from '../../wire/entry.ts'
 import { MAX_QUERY_HOPS, MAX_TYPED_QUERY_BYTES } from '../../wire/limits.ts'
 import type { SearchQuery } from '../api/api.ts'
@@ -21,7 +21,7 @@ import { checkQueryText } from '../secrets.ts'
 
 const STRATEGIES = ['auto', 'flood', 'index'] as const
 
-export interface CheckedSearch {
+export interface ValidatedSearch {
   query: ParsedQuery
   /** Whether the search text was a link to a restricted share. */
   isRestrictedLink: boolean
@@ -32,7 +32,7 @@ export interface CheckedSearch {
  * @param request - its `from` is a PeerId
  * @throws NodeError `bad-input` that names the field, its value and a valid example
  */
-export function checkSearch(request: SearchQuery, now: number, frequency: WordFrequency): CheckedSearch {
+export function validateSearch(request: SearchQuery, now: number, frequency: WordFrequency): ValidatedSearch {
   const { strategy = 'auto', text, from, trace } = request
   if (!STRATEGIES.includes(strategy)) {
     throw badInputError('strategy', `strategy must be one of ${STRATEGIES.join(', ')}; got "${strategy}"`)
@@ -41,10 +41,10 @@ export function checkSearch(request: SearchQuery, now: number, frequency: WordFr
     throw badInputError('from', 'searching a single peer requires the "auto" strategy')
   if (typeof text !== 'string')
     throw badInputError('text', 'the search text must contain words to search for, such as: holiday ext:jpg')
-  const { query, isDoubtful } = checkText(text, now)
+  const { query, isDoubtful } = parseSearchText(text, now)
   return {
     query,
-    isRestrictedLink: /[+?&]restricted=1/.test(parseText(text).text),
+    isRestrictedLink: /[+?&]restricted=1/.test(parseQueryOrTarget(text).text),
     options: {
       isByCid: query.cids.length > 0,
       isWithheld: isDoubtful && request.network !== true,
@@ -62,10 +62,14 @@ export function checkSearch(request: SearchQuery, now: number, frequency: WordFr
 
 /**
  * Validates a request for the next page of a search. Only the page size, grouping and time limit may differ.
- * @throws as `checkSearch`
+ * @throws as `validateSearch`
  */
-export function checkContinuation(request: SearchQuery, earlier: CheckedSearch, now: number): CheckedSearch {
-  if (request.text !== undefined && checkText(request.text, now).query.text !== earlier.query.text)
+export function validateContinuation(
+  request: SearchQuery,
+  earlier: ValidatedSearch,
+  now: number
+): ValidatedSearch {
+  if (request.text !== undefined && parseSearchText(request.text, now).query.text !== earlier.query.text)
     throw badInputError(
       'text',
       'the words differ from those of the search being continued; omit them, or start a new search'
@@ -113,7 +117,7 @@ function checkPage({ limit, timeoutMs, all, group, rows }: SearchQuery, defaults
  * @throws NodeError `bad-input` for a malformed link
  */
 export function linkToCidQuery(typed: string): string {
-  const { kind, text } = parseText(typed)
+  const { kind, text } = parseQueryOrTarget(typed)
   try {
     return kind === 'link' || kind === 'words' ? `cid:${parsePastedLink(text).cid}` : typed
   } catch (error) {
@@ -123,7 +127,7 @@ export function linkToCidQuery(typed: string): string {
   }
 }
 
-export function checkText(text: string, now: number): { query: ParsedQuery; isDoubtful: boolean } {
+export function parseSearchText(text: string, now: number): { query: ParsedQuery; isDoubtful: boolean } {
   if (!text.isWellFormed())
     throw badInputError('text', 'the search text must be valid Unicode, but contains an unpaired surrogate')
   const words = linkToCidQuery(text)

@@ -3,14 +3,14 @@
  */
 
 import type { Counters } from '../../base/counters.ts'
-import { PeerRates } from '../../base/peer-buckets.ts'
+import { PeerRateLimiters } from '../../base/peer-token-buckets.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { type BucketRate, TokenBucket } from '../../base/token-bucket.ts'
 import { estimateEntryBytes } from '../../catalog/index.ts'
 import {
   BUSY_RETRY_MS,
   type LocalResponder,
-  type ReceiptQuery,
+  type QueryWithReceiptRequest,
   type StoreSearch
 } from '../../search/index.ts'
 import type { FindRequest, LibraryMessage } from '../../wire/library-message.ts'
@@ -39,7 +39,7 @@ export interface SearchResponderPorts extends Pick<SuggestionPorts, 'near'> {
 
 export class SearchResponder {
   readonly #ports: SearchResponderPorts
-  readonly #rates = new PeerRates(
+  readonly #rates = new PeerRateLimiters(
     now => ({ requests: new TokenBucket(REQUEST_RATE, now), bytes: new TokenBucket(BYTE_RATE, now) }),
     MAX_REQUESTERS
   )
@@ -69,7 +69,10 @@ export class SearchResponder {
     return hits ?? []
   }
 
-  respondWithReceipt(query: ReceiptQuery, from: PeerKey): ReturnType<LocalResponder['respondToFlood']> {
+  respondWithReceipt(
+    query: QueryWithReceiptRequest,
+    from: PeerKey
+  ): ReturnType<LocalResponder['respondToFlood']> {
     const { self, own, sent, budget, counts, clock } = this.#ports
     const hit = query.only === undefined ? sent?.(query.text) : undefined
     if (hit !== undefined) return { hits: [hit] }

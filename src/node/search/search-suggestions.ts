@@ -11,11 +11,11 @@ import {
 } from '../../catalog/index.ts'
 import type { SearchProgress } from '../../search/index.ts'
 import type { TaggedEntry } from '../../wire/tags.ts'
-import type { Viewer } from '../holdings/ports.ts'
+import type { Viewer } from '../local-content/ports.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { sleep } from '../timing/timers.ts'
 import type { LibraryLinks } from './ports.ts'
-import type { CheckedSearch } from './search-request.ts'
+import type { ValidatedSearch } from './search-request.ts'
 
 /** The maximum number of providers to query. Those with restricted shares come first, then those with the most files. */
 const MAX_PROVIDERS = 32
@@ -33,7 +33,7 @@ export interface SuggestionPorts {
 }
 
 export interface EmptySearch {
-  checked: CheckedSearch
+  checked: ValidatedSearch
   progress: SearchProgress
   publicOnly?: boolean | undefined
   accepts?: ((entry: TaggedEntry) => boolean) | undefined

@@ -15,10 +15,10 @@ import {
   LocalResponder,
   mergeStageReports,
   type PreparedQuery,
-  type ProviderCensus,
+  type ProvidersToSearch,
   Reputation,
   type SearchAction,
-  type SearchDone,
+  type SearchDoneEvent,
   SearchEngine,
   type SearchIndex,
   type SearchPorts,
@@ -31,21 +31,26 @@ import { encodeSearchMessage, type SearchMessage, type WireHit } from '../../wir
 import type { CatalogSync } from '../announce/catalog-sync.ts'
 import type { Hit, NodeEvent, SearchEvent, SearchOptions, SearchQuery } from '../api/api.ts'
 import { badInputError, NodeError, stoppingError } from '../api/errors.ts'
-import type { KeptLibrary } from '../library/kept-library.ts'
+import type { OfflineMemberLibrary } from '../library/offline-member-library.ts'
 import { ResponseCpuBudget } from '../peers/response-cpu-budget.ts'
 import type { RestrictedListings } from '../restricted/restricted-listings.ts'
 import { REDACTED_TEXT } from '../secrets.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
+import { realTimeMs } from '../timing/real-time.ts'
 import { StallAwareClock } from '../timing/stall-aware-clock.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { KEEP_ALIVE } from '../timing/timers.ts'
-import { workTime } from '../timing/work-time.ts'
 import { type IndexSearch, wordFrequency } from '../word-index/index-search.ts'
 import type { LibraryLinks, ProviderCheck, ReceiptSigner, SearchLinks } from './ports.ts'
 import { ProviderQueries } from './provider-queries.ts'
 import { RecentHitEntries } from './recent-hit-entries.ts'
 import { SearchContinuations } from './search-continuations.ts'
-import { type CheckedSearch, checkContinuation, checkSearch, checkText } from './search-request.ts'
+import {
+  parseSearchText,
+  type ValidatedSearch,
+  validateContinuation,
+  validateSearch
+} from './search-request.ts'
 import { SearchResponder, type SearchResponderPorts } from './search-responder.ts'
 import { suggestionsFor } from './search-suggestions.ts'
 import { UnlistedMatches } from './unlisted-matches.ts'
@@ -69,9 +74,9 @@ export interface SearchesOptions extends Pick<SearchResponderPorts, 'folderPage'
   store: Pick<EntryStore, 'search' | 'count' | 'byCid'>
   /** The stored catalogs of offline members, and a store that combines them with `store`. Only this node's own searches read them. */
   kept?:
-    | { library: Pick<KeptLibrary, 'providers' | 'fileCountOf'>; store: SearchesOptions['store'] }
+    | { library: Pick<OfflineMemberLibrary, 'providers' | 'fileCountOf'>; store: SearchesOptions['store'] }
     | undefined
-  catalog: Pick<CatalogSync, 'ownSummary' | 'census' | 'readPages'>
+  catalog: Pick<CatalogSync, 'ownCatalogSummary' | 'census' | 'readPages'>
   links: SearchLinks
   library: LibraryLinks
   seal: ReceiptSigner
@@ -116,7 +121,7 @@ export interface InternalSearchOptions extends Omit<SearchOptions, 'terminal'> {
 
 /** The state of a search across all its pages. */
 interface Search extends Omit<InternalSearchOptions, 'signal'> {
-  checked: CheckedSearch
+  checked: ValidatedSearch
   progress: SearchProgress
   local: Pick<StoreSearch, 'find'> & Partial<Pick<UnlistedMatches, 'start'>>
   /** Set if the search also reads the stored catalogs of offline members. */
@@ -164,7 +169,7 @@ export class Searches {
     const own = new LocalResponder({
       ...options,
       store: this.#store,
-      ownListing: () => catalog.ownSummary(),
+      ownListing: () => catalog.ownCatalogSummary(),
       hasEntries: () => store.count(self) > 0,
       sign: payload => seal.sign(payload)
     })
@@ -197,7 +202,7 @@ export class Searches {
       ...this.#options,
       store,
       livePeers: () =>
-        new Set(links.neighbours().flatMap(({ peer }) => (this.#engine.isFrozen(peer) ? [] : peer))),
+        new Set(links.neighbours().flatMap(({ peer }) => (this.#engine.isUnresponsive(peer) ? [] : peer))),
       cachedProviders: () => [...new Set([...cached(), ...further()])],
       beginSlice
     })
@@ -218,7 +223,7 @@ export class Searches {
     })
     links.onLeave(peer => this.#perform(this.#engine.removeNeighbour(peer, this.#now())))
     links.onMessage((peer, message) => {
-      if (this.#engine.isFrozen(peer)) this.finds.absences.forgetAll()
+      if (this.#engine.isUnresponsive(peer)) this.finds.absences.forgetAll()
       this.#perform(this.#engine.onMessage(peer, message, this.#now()))
     })
     library.serve((...request) => this.#responder.respondToRequest(...request))
@@ -264,7 +269,7 @@ export class Searches {
   queryOf({ text = '', after }: SearchQuery): ParsedQuery {
     const now = this.#options.clock.now()
     return after === undefined
-      ? checkText(text, now).query
+      ? parseSearchText(text, now).query
       : this.#continuations.get(after, now).checked.query
   }
 
@@ -275,7 +280,7 @@ export class Searches {
 
   #begin(request: SearchQuery, options: Omit<InternalSearchOptions, 'signal'>): Search {
     const { store, clock, restricted } = this.#options
-    const checked = checkSearch(request, clock.now(), wordFrequency(store, clock))
+    const checked = validateSearch(request, clock.now(), wordFrequency(store, clock))
     const isPrivate = checked.isRestrictedLink || checked.query.cids.some(cid => restricted?.cids.get(cid))
     if (options.isLocal) checked.options.isWithheld = true
     if (isPrivate) Object.assign(checked.options, { strategy: 'auto', from: undefined })
@@ -316,7 +321,7 @@ export class Searches {
     const earlier = this.#continuations.get(token, now)
     if (publicOnly && !earlier.publicOnly)
       throw badInputError('after', 'another account started this search, so you cannot continue it')
-    const checked = checkContinuation(request, earlier.checked, now)
+    const checked = validateContinuation(request, earlier.checked, now)
     const progress = earlier.progress.copy()
     const isBlocked = (id: string): boolean => this.#options.isBlocked?.(id) === true
     for (const { entry, providers } of [...progress.pool.values()])
@@ -332,7 +337,11 @@ export class Searches {
     const { timeoutMs, isWithheld } = checked.options
     let pageMs = links.neighbours().length === 0 ? await this.#waitToJoin(timeoutMs, signal) : timeoutMs
     const text = isWithheld ? REDACTED_TEXT : checked.query.text
-    const total: Pick<SearchDone, 'hits' | 'stages' | 'elapsedMs'> = { hits: 0, stages: [], elapsedMs: 0 }
+    const total: Pick<SearchDoneEvent, 'hits' | 'stages' | 'elapsedMs'> = {
+      hits: 0,
+      stages: [],
+      elapsedMs: 0
+    }
     signal.throwIfAborted()
     emit?.({ type: 'search:started', text })
     try {
@@ -372,8 +381,8 @@ export class Searches {
   /** Adds the offline members whose stored catalogs the search has read to its coverage. */
   #withKept(
     { kept, checked: { options } }: Search,
-    coverage: SearchDone['coverage']
-  ): SearchDone['coverage'] {
+    coverage: SearchDoneEvent['coverage']
+  ): SearchDoneEvent['coverage'] {
     if (kept === undefined || options.from !== undefined || options.strategy === 'flood') return coverage
     const counted = new Set(this.#options.catalog.census().providers.map(({ peer }) => peer))
     const peers = kept.library.providers().filter(peer => !counted.has(peer))
@@ -390,8 +399,8 @@ export class Searches {
     search: Search,
     timeoutMs: number,
     signal: AbortSignal,
-    onHit: (hit: Exclude<SearchEvent, SearchDone>) => SearchEvent
-  ): AsyncGenerator<SearchEvent, { done: SearchDone; hasMore: boolean }> {
+    onHit: (hit: Exclude<SearchEvent, SearchDoneEvent>) => SearchEvent
+  ): AsyncGenerator<SearchEvent, { done: SearchDoneEvent; hasMore: boolean }> {
     const { checked, progress, accepts, local } = search
     if (local.start && progress.pages === 0) await abortable(local.start(), signal)
     signal.throwIfAborted()
@@ -477,16 +486,16 @@ export class Searches {
     const { links, library, catalog, seal, index, providers, restricted, random, knownNodeCount } =
       this.#options
     const { isPrivate, publicOnly, isBackground, kept, keptFrom } = search
-    const own = (): ProviderCensus['own'] =>
+    const own = (): ProvidersToSearch['own'] =>
       kept && keptFrom
         ? { files: kept.library.fileCountOf(keptFrom), listing: 'whole' }
-        : catalog.ownSummary()
+        : catalog.ownCatalogSummary()
     const has: ProviderCheck['has'] = async (peer, cid, signal) =>
       kept?.library.providers().includes(peer) ? null : ((await providers?.has(peer, cid, signal)) ?? null)
     return {
       now: () => this.#now(),
       random,
-      census: () =>
+      providersToSearch: () =>
         isPrivate || keptFrom !== undefined
           ? { own: own(), providers: [], isJoining: false, hasHorizon: false }
           : this.#census(),
@@ -514,7 +523,7 @@ export class Searches {
     }
   }
 
-  #census(): ProviderCensus {
+  #census(): ProvidersToSearch {
     const { catalog, links, remainingJoinMs } = this.#options
     const census = catalog.census()
     return links.neighbours().length === 0 && (remainingJoinMs?.() ?? 0) > 0
@@ -528,11 +537,11 @@ export class Searches {
   ): Promise<FindResponse | undefined> {
     const { wide, from } = checked.options
     const triesFrozenPeer = wide || from !== undefined || request.cursor !== undefined
-    if (this.#engine.isFrozen(peer) && !triesFrozenPeer) return { kind: 'silent' }
+    if (this.#engine.isUnresponsive(peer) && !triesFrozenPeer) return { kind: 'silent' }
     if (isRestricted)
       return await this.#options.restricted?.find(peer, request, handlers.signal, wide || from !== undefined)
     const response = await this.finds.find(peer, request, handlers, from !== undefined)
-    if (response.kind === 'silent') this.#perform(this.#engine.onFrozen(peer, this.#now()))
+    if (response.kind === 'silent') this.#perform(this.#engine.markUnresponsive(peer, this.#now()))
     return response
   }
 
@@ -608,8 +617,8 @@ export class Searches {
 }
 
 function beginSlice(): () => boolean {
-  const endsAt = workTime() + SLICE_MS
-  return () => workTime() < endsAt
+  const endsAt = realTimeMs() + SLICE_MS
+  return () => realTimeMs() < endsAt
 }
 
 /** Returns the encoded size of a message, including its varint length prefix. */
@@ -632,7 +641,7 @@ function everyAfterIo(clock: Clock, ms: number, task: () => void, stalls: StallA
     KEEP_ALIVE
   )
   return () => {
-    stalls.stopExpecting()
+    stalls.stopExpectingTick()
     cancelTimer()
     clearImmediate(next)
   }

@@ -6,8 +6,8 @@ import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import type { Clock } from '../../base/ports.ts'
 import type { StoreSearch } from '../../search/index.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
+import { realTimeMs } from '../timing/real-time.ts'
 import { disposableTimer, KEEP_ALIVE } from '../timing/timers.ts'
-import { workTime } from '../timing/work-time.ts'
 
 export const MATCHES_PER_STEP = 1_000
 /** A search waits this long for the first step, so that its matches are ranked with those of the store. */
@@ -70,13 +70,13 @@ export class UnlistedMatches implements Pick<StoreSearch, 'find'> {
   }
 
   async #collectUpTo(count: number): Promise<'idle' | 'ended'> {
-    for (let slice = workTime(); this.#found.length < count; ) {
+    for (let slice = realTimeMs(); this.#found.length < count; ) {
       const { done, value } = await this.#groups.next()
       if (done) return 'ended'
       this.#found.push(...value)
-      if (workTime() - slice < SLICE_MS) continue
+      if (realTimeMs() - slice < SLICE_MS) continue
       await yieldToOthers()
-      slice = workTime()
+      slice = realTimeMs()
     }
     return 'idle'
   }

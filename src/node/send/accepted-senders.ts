@@ -9,18 +9,18 @@ export const MAX_DAILY_BYTES = 2e9
 const MIN_OFFER_BYTES = 2e6
 const DAY_MS = 24 * 60 * 60_000
 
-interface Store {
+interface AcceptedSenderStore {
   load(): Promise<PeerKey[]>
   save(peers: PeerKey[]): Promise<void>
 }
 
 export class AcceptedSenders {
-  readonly #store: Store
+  readonly #store: AcceptedSenderStore
   readonly #clock: Clock
   readonly #days = new Map<PeerKey, { endsAt: number; bytes: number }>()
   #peers = new Set<PeerKey>()
 
-  constructor(store: Store, clock: Clock) {
+  constructor(store: AcceptedSenderStore, clock: Clock) {
     this.#store = store
     this.#clock = clock
   }

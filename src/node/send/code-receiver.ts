@@ -33,7 +33,7 @@ type ReceiveRequest = GetRequest & Pick<DownloadRequest, 'offer'> & { item?: Sen
 export interface CodeReceiverPorts extends SenderLinksPorts {
   downloads: Pick<
     Downloads,
-    'get' | 'add' | 'watch' | 'read' | 'cancel' | 'recordsWithCode' | 'onSendEnded' | 'list'
+    'get' | 'add' | 'watch' | 'read' | 'cancel' | 'recordsWithSendCode' | 'onSendEnded' | 'list'
   >
   /** Private folder that buffers files for readers. */
   spool: string
@@ -67,7 +67,7 @@ export class CodeReceiver {
   /** Clears the spool, and resumes sending receipts for the downloads of an earlier run. */
   async start(): Promise<void> {
     await this.#discard(this.#ports.spool)
-    for (const record of this.#ports.downloads.recordsWithCode())
+    for (const record of this.#ports.downloads.recordsWithSendCode())
       await this.#restore(record, true).catch(this.#ports.onError)
   }
 
@@ -78,7 +78,7 @@ export class CodeReceiver {
    */
   async reconnect(id: string): Promise<void> {
     const { downloads } = this.#ports
-    const record = downloads.recordsWithCode().find(each => each.id === id)
+    const record = downloads.recordsWithSendCode().find(each => each.id === id)
     if (record !== undefined) await this.#restore(record, false)
     if (downloads.list().some(each => each.id === id && each.reason === 'sender-stopped'))
       throw senderStoppedError()
@@ -208,7 +208,7 @@ export class CodeReceiver {
             // The caller may stop this node as soon as it sees `done`.
             link.report(receiptOf(event, link))
             await waitForAcknowledgement(this.#ports.clock, link, timeoutMs, signal)
-            await this.#receipts.endSendIfSettled(event.id, lease)
+            await this.#receipts.endSendIfNoReceiptDue(event.id, lease)
             signal.throwIfAborted()
           }
           yield event
@@ -217,7 +217,7 @@ export class CodeReceiver {
       } catch (error) {
         // The download continues without its caller, even if it has reported no progress yet.
         if (signal.aborted && bytesDone < 0)
-          for (const each of downloads.recordsWithCode())
+          for (const each of downloads.recordsWithSendCode())
             if (each.code === code) this.#receipts.track(each.id, lease)
         const remainingMs = progressedAt + timeoutMs - clock.steadyNow()
         // Retrying helps only a sender that was asleep, so it is futile if the sender stayed reachable and delivered nothing.

@@ -4,7 +4,7 @@
 
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import { reasonOf } from '../../base/reasons.ts'
-import { formatCode, parseSendCode, topicOf } from '../../send/index.ts'
+import { dhtTopicOf, formatCode, parseSendCode } from '../../send/index.ts'
 import { peersNamed } from '../../typed/peer-name.ts'
 import type { OfferMessage, OfferProposal, OfferReply } from '../../wire/offer-message.ts'
 import type { Download, GetEvent, Offer, OfferList, OfferSender, OffersApi } from '../api/api.ts'
@@ -24,7 +24,7 @@ export interface IncomingOffersPorts {
   clock: Clock
   senders: AcceptedSenders
   receiving: Pick<CodeReceiver, 'downloadOffer'>
-  downloads: Pick<Downloads, 'recordsWithCode' | 'watch' | 'cancel'>
+  downloads: Pick<Downloads, 'recordsWithSendCode' | 'watch' | 'cancel'>
   /** Whether the peer is a group member and is not blocked. */
   mayOffer(peer: PeerKey): boolean
   deviceOf(peer: PeerKey): OfferSender
@@ -126,7 +126,7 @@ export class IncomingOffers implements OffersApi {
     for (const entry of this.#entries) if (!mayOffer(entry.peer)) this.#drop(entry)
     for (const peer of senders.list())
       if (!mayOffer(peer)) senders.remove(peer).finally(onChange).catch(onError)
-    for (const { id, state, offer } of downloads.recordsWithCode())
+    for (const { id, state, offer } of downloads.recordsWithSendCode())
       if (offer !== undefined && state !== 'done' && !mayOffer(offer.from))
         downloads.cancel(id).catch(onError)
   }
@@ -135,7 +135,7 @@ export class IncomingOffers implements OffersApi {
     const { senders, downloads, random, onChange, onError } = this.#ports
     const code = parseSendCode(proposal.code)
     // An Internet code would make this node contact a DHT.
-    if (topicOf(code) !== undefined) throw new Error('an offer cannot have an Internet code')
+    if (dhtTopicOf(code) !== undefined) throw new Error('an offer cannot have an Internet code')
     const entry: Entry = {
       id: Buffer.from(random.bytes(4)).toString('hex'),
       peer,
@@ -144,7 +144,7 @@ export class IncomingOffers implements OffersApi {
     }
     this.#entries.add(entry)
     const resumed = downloads
-      .recordsWithCode()
+      .recordsWithSendCode()
       .find(each => each.code === formatCode(code) && each.offer?.from === peer)
     const verdict = resumed ? 'accept' : senders.admit(peer, proposal.size)
     entry.isOverLimit = verdict === 'over-limit'

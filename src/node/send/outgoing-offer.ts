@@ -8,7 +8,7 @@ import type { Clock, PeerKey } from '../../base/ports.ts'
 import { asReason } from '../../base/reasons.ts'
 import { formatCode } from '../../send/index.ts'
 import { peerName } from '../../typed/peer-name.ts'
-import { MAX_OFFER_NAMES } from '../../wire/limits.ts'
+import { MAX_OFFER_FILE_NAMES } from '../../wire/limits.ts'
 import type { OfferMessage, OfferReply } from '../../wire/offer-message.ts'
 import { forbiddenError, NodeError } from '../api/errors.ts'
 import { timeLimit } from '../timing/time-limit.ts'
@@ -48,9 +48,9 @@ export async function repeatOffer(
   ports: OutgoingOfferPorts
 ): Promise<never> {
   const { ended } = sending
-  const item = await abortable(sending.item(), ended)
+  const item = await abortable(sending.prepareItem(), ended)
   const files = sending.files.selection.items.filter(({ kind }) => kind === 'file')
-  const names = files.slice(0, MAX_OFFER_NAMES).map(({ path }) => posix.basename(path))
+  const names = files.slice(0, MAX_OFFER_FILE_NAMES).map(({ path }) => posix.basename(path))
   const proposal = { ...item, code: formatCode(sending.code), files: files.length, names }
   for (let attempt = 0; ; attempt++) {
     checkRecipient(to, ports)

@@ -47,8 +47,8 @@ export class Receipts {
    * Ends the send of a finished download once the sender needs no further receipt. Until then the code is retained, so that the
    * receipt is resent after a restart.
    */
-  async endSendIfSettled(id: string, { link, code }: LinkLease): Promise<void> {
-    if (link.isSettled) await this.#ports.downloads.onSendEnded(id, code, senderStoppedError())
+  async endSendIfNoReceiptDue(id: string, { link, code }: LinkLease): Promise<void> {
+    if (link.isAcknowledgedOrEnded) await this.#ports.downloads.onSendEnded(id, code, senderStoppedError())
   }
 
   async #report(id: string, renew: LinkLease['renew'], isSpool: boolean): Promise<void> {
@@ -67,7 +67,7 @@ export class Receipts {
     }
     if (isSpool) return
     await link.waitForAcknowledgement(link.failureSignal)
-    await this.endSendIfSettled(id, lease)
+    await this.endSendIfNoReceiptDue(id, lease)
   }
 }
 

@@ -6,9 +6,9 @@ import type { Problem } from '../../base/reasons.ts'
 import type { SendMessage } from '../../wire/send-message.ts'
 import type { Content } from '../api/api.ts'
 import type {
-  FoundError,
   IgnoredItem,
   InventoryItem,
+  ScanItemError,
   ScanOptions,
   ShareNote,
   ShareScanner
@@ -20,7 +20,7 @@ export interface SendScanner extends Pick<ShareScanner, 'inspect' | 'metadata'> 
   inventory(
     root: string,
     options: ScanOptions
-  ): AsyncIterable<InventoryItem | FoundError | IgnoredItem | ShareNote>
+  ): AsyncIterable<InventoryItem | ScanItemError | IgnoredItem | ShareNote>
 }
 
 export interface SendStream {
@@ -64,7 +64,7 @@ export interface CodeRendezvous extends AsyncDisposable {
   /** Yields the peers that are announced under the code's topic, once they are connected. */
   find(signal: AbortSignal): AsyncIterable<PeerKey>
   /** Returns the reason why no sender is connected, if it is known. */
-  obstacle(): Problem | undefined
+  connectionProblem(): Problem | undefined
   /** Routes all later download connections to this peer through the rendezvous. */
   routeConnectionsTo(peer: PeerKey): void
 }
@@ -90,7 +90,7 @@ export interface WebSend {
   /** Called for every HTTP request with the correct path. */
   onRequest(): void
   /** Called when a browser starts a download. Dispose of the result when the response ends. */
-  onReceiver(address: string): Disposable
+  onReceiverConnected(address: string): Disposable
   /** @param fraction - from 0 to 1 */
   onProgress(address: string, fraction: number): void
   /** Called when a response has ended and every byte has been sent to the browser. */

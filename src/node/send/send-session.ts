@@ -5,11 +5,11 @@
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { Problem } from '../../base/reasons.ts'
 import {
-  type CodeGuard,
   classifyReceipt,
   type DeliveryVerdict,
+  type ExchangeResponder,
   formatCode,
-  MAX_WRONG_TAGS,
+  MAX_WRONG_CODE_ATTEMPTS,
   type SendCode
 } from '../../send/index.ts'
 import { RateMeter } from '../../swarm/index.ts'
@@ -26,7 +26,7 @@ import type { SentFiles } from './sent-files.ts'
  * How long an idle send stays open after a transfer that did not prove arrival, in ms. Phones request a file again after
  * prompting their user, and a receiver that skipped files may request the rest.
  */
-export const IDLE_MS = 30_000
+export const SEND_IDLE_TIMEOUT_MS = 30_000
 /** The maximum number of excluded paths in each progress event. The first and the last event list all of them. */
 const MAX_REPEATED_ERRORS = 100
 const MODES_IGNORED =
@@ -51,7 +51,7 @@ interface Receiver {
 
 export interface SendSessionOptions {
   code: SendCode
-  guard: CodeGuard
+  guard: ExchangeResponder
   files: SentFiles
   keep: boolean
   /** The only device that may receive the send. */
@@ -66,7 +66,7 @@ export interface SendSessionOptions {
 
 export class SendSession {
   readonly code: SendCode
-  readonly guard: CodeGuard
+  readonly guard: ExchangeResponder
   readonly files: SentFiles
   readonly ended: AbortSignal
   readonly changes = new ChangeSignal()
@@ -90,7 +90,7 @@ export class SendSession {
   }
 
   /** Resolves when everything is hashed and served. */
-  item(): Promise<SentItem> {
+  prepareItem(): Promise<SentItem> {
     this.#item ??= this.files
       .serve(requester => this.guard.isAuthorised(requester))
       .then(item => {
@@ -126,7 +126,7 @@ export class SendSession {
    * Called when a peer has proved the code or a browser has requested the file. Dispose of the result when the receiver
    * disconnects.
    */
-  onReceiver(peer: PeerKey, isBrowser = false): Disposable {
+  onReceiverConnected(peer: PeerKey, isBrowser = false): Disposable {
     const { nicknameOf, clock } = this.#options
     const receiver = this.#receivers.get(peer) ?? {
       nickname: nicknameOf(peer) ?? null,
@@ -217,7 +217,7 @@ export class SendSession {
         'code-expired'
       )
     const cause = hasTooManyWrongTags
-      ? `${MAX_WRONG_TAGS} wrong codes were tried: somebody may be guessing`
+      ? `${MAX_WRONG_CODE_ATTEMPTS} wrong codes were tried: somebody may be guessing`
       : 'it expired after 24 hours'
     throw unreachableError(
       `the code no longer works, because ${cause}; send again to get a new one`,
@@ -229,7 +229,8 @@ export class SendSession {
   #isDelivered(): boolean {
     const receivers = [...this.#receivers.values()]
     const isIdle =
-      receivers.every(({ streams }) => streams === 0) && this.#options.clock.now() >= this.#activeAt + IDLE_MS
+      receivers.every(({ streams }) => streams === 0) &&
+      this.#options.clock.now() >= this.#activeAt + SEND_IDLE_TIMEOUT_MS
     if (receivers.some(({ verdict, isBrowser }) => verdict === 'arrived' && (isIdle || !isBrowser)))
       return true
     const incomplete = receivers.find(

@@ -61,7 +61,7 @@ export class SenderLink {
   }
 
   /** Whether the sender needs no further receipt, because it has acknowledged the last one or the send has ended. */
-  get isSettled(): boolean {
+  get isAcknowledgedOrEnded(): boolean {
     return this.#isAcknowledged || this.hasEnded
   }
 

@@ -2,7 +2,7 @@
  * Maintains one sender link per code, shared by callers and by downloads that continue without a caller.
  */
 import type { PeerKey } from '../../base/ports.ts'
-import { CodeError, formatCode, parseSendCode, type SendCode, topicOf } from '../../send/index.ts'
+import { CodeError, dhtTopicOf, formatCode, parseSendCode, type SendCode } from '../../send/index.ts'
 import { badInputError, stoppingError } from '../api/errors.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { CodeRendezvous, SendStream } from './send-ports.ts'
@@ -107,7 +107,7 @@ export class SenderLinks {
     code: SendCode,
     rendezvous: readonly string[] | undefined
   ): Promise<CodeRendezvous | undefined> {
-    const topic = topicOf(code)
+    const topic = dhtTopicOf(code)
     return topic && (await this.#ports.openRendezvous(topic, rendezvous))
   }
 
@@ -120,7 +120,7 @@ export class SenderLinks {
       links: codeRendezvous.links,
       find: (_address, signal) => codeRendezvous.find(signal),
       joins: codeRendezvous.changes,
-      obstacle: () => codeRendezvous.obstacle(),
+      connectionProblem: () => codeRendezvous.connectionProblem(),
       neighbourCount: () => 1,
       connectedPeerCount: () => 1,
       unreachedBootstrapAddresses: () => []
@@ -166,7 +166,7 @@ export class SenderLinks {
       [Symbol.dispose]: () => {
         if (!leases.delete(lease)) return
         // A sender ends an incomplete send only after its receiver has left.
-        if (link.isSettled && !link.isComplete && entry.reserved) leases.delete(entry.reserved)
+        if (link.isAcknowledgedOrEnded && !link.isComplete && entry.reserved) leases.delete(entry.reserved)
         if (leases.size > 0) return
         if (link.isComplete) this.#close(entry)
         else entry.cancelLinger = this.#ports.clock.timers.after(LINGER_MS, () => this.#close(entry))

@@ -42,7 +42,7 @@ export interface SenderSearchPorts {
   /** Returns the bootstrap addresses to which this node has no connection. */
   unreachedBootstrapAddresses(): string[]
   /** Returns the problem that prevents this node from reaching a sender, such as a router or a proxy. */
-  obstacle?(): Problem | undefined
+  connectionProblem?(): Problem | undefined
   clock: Clock
   random: Random
   onError(error: unknown): void
@@ -88,7 +88,7 @@ export class SenderSearch {
           if (response !== 'unknown' && response !== 'unreachable') refusal = response
           else if (tried.has(peer)) refusal = 'wrong'
         }
-        if (this.#ports.obstacle?.()?.reason === 'random-ports') break
+        if (this.#ports.connectionProblem?.()?.reason === 'random-ports') break
         const delayMs = backoffMs(attempt, MIN_BACKOFF_MS, MAX_BACKOFF_MS)
         // The sender may start late, and a new neighbour may know it.
         await this.#nextJoin(seen, Math.max(0, Math.min(delayMs, remainingMs())), searchSignal)
@@ -97,7 +97,7 @@ export class SenderSearch {
       signal.throwIfAborted()
       if (!searchSignal.aborted) throw error
     }
-    const obstacle = refusal === undefined ? this.#ports.obstacle?.() : undefined
+    const obstacle = refusal === undefined ? this.#ports.connectionProblem?.() : undefined
     const { reason, message } =
       obstacle ?? describeFailure(refusal, connectedPeerCount(), this.#ports.unreachedBootstrapAddresses())
     throw new NodeError({ code: 'no-source', ...withReason(reason), message })

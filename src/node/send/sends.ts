@@ -6,12 +6,12 @@ import { abortable } from '../../base/abort.ts'
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import {
   addressCid,
-  CodeGuard,
   CpaceError,
+  dhtTopicOf,
+  ExchangeResponder,
   formatCode,
   newCode,
-  type SendCode,
-  topicOf
+  type SendCode
 } from '../../send/index.ts'
 import { WireError } from '../../wire/errors.ts'
 import type { WireHit } from '../../wire/search-message.ts'
@@ -102,7 +102,7 @@ export class Sends {
       : undefined
     const sending = await this.#begin(request, to, ended)
     if (to !== undefined) void this.#track(this.#offer(sending, to, ended))
-    const topic = topicOf(sending.code)
+    const topic = dhtTopicOf(sending.code)
     if (topic !== undefined) announcer?.announce(topic, obstacle => sending.onProblem(obstacle))
     const { leftOut: errors, renamed } = sending.files.selection
     const code = formatCode(sending.code)
@@ -158,7 +158,7 @@ export class Sends {
       })
     const code = this.#newCode(request.internet ? 'internet' : 'lan')
     const endsAt = clock.now() + CODE_LIFETIME_MS
-    const guard = new CodeGuard({ secret: code.secret, self, keep, endsAt, random }, clock.now())
+    const guard = new ExchangeResponder({ secret: code.secret, self, keep, endsAt, random }, clock.now())
     const sending = new SendSession({
       code,
       guard,
@@ -172,7 +172,7 @@ export class Sends {
     })
     this.#open.set(addressCid(code), sending)
     ended.signal.addEventListener('abort', () => this.#open.delete(addressCid(code)))
-    sending.item().catch(error => ended.abort(error))
+    sending.prepareItem().catch(error => ended.abort(error))
     return sending
   }
 
@@ -199,10 +199,10 @@ export class Sends {
     return {
       nickname,
       name: files.selection.name,
-      items: () => sending.item().then(() => files.webItems()),
+      items: () => sending.prepareItem().then(() => files.webItems()),
       checkUnchanged: () => files.checkUnchanged(),
       onRequest: () => sending.onActivity(),
-      onReceiver: address => sending.onReceiver(address, true),
+      onReceiverConnected: address => sending.onReceiverConnected(address, true),
       onProgress: (address, fraction) =>
         report(address, { bytes: Math.round(fraction * files.size), all: false }),
       onSent: address => report(address, { bytes: files.size, all: true, outcome: 'saved' })
@@ -256,9 +256,13 @@ export class Sends {
   /** Sends the offer, acknowledges each final receipt, and notifies the receiver when the send ends. */
   async #handleReceipts(sending: SendSession, peer: PeerKey, stream: SendStream): Promise<void> {
     const { ended } = sending
-    using _ = sending.onReceiver(peer)
+    using _ = sending.onReceiverConnected(peer)
     try {
-      await stream.write({ type: 'offer', ...(await abortable(sending.item(), ended)), acknowledges: true })
+      await stream.write({
+        type: 'offer',
+        ...(await abortable(sending.prepareItem(), ended)),
+        acknowledges: true
+      })
       for (;;) {
         const receipt = expectMessage('received', await stream.read({ signal: ended }))
         if (receipt === undefined) return

@@ -8,10 +8,10 @@ import type { FileAttributes } from '../../wire/file-message.ts'
 import type { SentItem } from '../../wire/send-message.ts'
 import type { HashProgress } from '../api/api.ts'
 import { openLocalContent } from '../download/content-reader.ts'
-import type { Holdings } from '../holdings/holdings.ts'
+import type { LocalContentRegistry } from '../local-content/local-content-registry.ts'
 import { FolderTree } from '../share/entries/folder-tree.ts'
 import { HashMeter } from '../share/hashing/hash-meter.ts'
-import { isSameState } from '../share/share-files.ts'
+import { isSameFileVersion } from '../share/share-files.ts'
 import type { FileHasher, HashCache, HashedFile, InventoryItem } from '../share/share-ports.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
 import { runInSlices } from '../timing/run-in-slices.ts'
@@ -33,7 +33,7 @@ export interface SentFilesPorts {
   scanner: SendScanner
   hasher: FileHasher & { readonly isPaused: boolean }
   cache: Pick<HashCache, 'digests' | 'put'>
-  holdings: Pick<Holdings, 'hold' | 'find'>
+  holdings: Pick<LocalContentRegistry, 'register' | 'find'>
   /** Logs an error that does not end the send. */
   onError(error: unknown): void
 }
@@ -101,7 +101,7 @@ export class SentFiles {
       .flatMap(each => tree.find(each) ?? [])
       .map(folder => ({ ...folder, private: traits.get(folder.root)?.private }))
     const onStale = (): void => void this.checkUnchanged().catch(this.#ports.onError)
-    const held = this.#ports.holdings.hold({ files, folders }, { audience, onStale })
+    const held = this.#ports.holdings.register({ files, folders }, { audience, onStale })
     signal.addEventListener('abort', () => held[Symbol.dispose]())
     return { cid, name, size: this.size }
   }
@@ -110,7 +110,7 @@ export class SentFiles {
   checkUnchanged(): Promise<void> {
     this.#checking ??= this.#checkEach(async ({ file }) => {
       const now = await this.#ports.scanner.metadata(file.absolute)
-      return now !== undefined && isSameState(now, file)
+      return now !== undefined && isSameFileVersion(now, file)
     }).finally(() => {
       this.#checking = undefined
     })

@@ -34,7 +34,7 @@ export interface ActiveShare {
   /** Reports that a block of the file at `inside` does not match its digest, although the file appears unchanged. */
   onDigestMismatch(inside: string): void
   /** Rebuilds the share's rows after the index has lost them. */
-  reset(): void
+  rebuildRows(): void
   /** Checks the root, and rescans the whole share if the last full check is older than `rescanMs`. */
   check(rescanMs: number): Promise<void>
   /** Resolves when all known changes are handled. @param includeBusyFiles - also wait for files that are being written continuously */

@@ -3,9 +3,9 @@
  */
 import { withReason } from '../../base/reasons.ts'
 import type { ShareError } from '../api/api.ts'
-import type { FoundError, IgnoredItem } from './share-ports.ts'
+import type { IgnoredItem, ScanItemError } from './share-ports.ts'
 
-export function excludedItemError(found: FoundError | IgnoredItem): ShareError {
+export function excludedItemError(found: ScanItemError | IgnoredItem): ShareError {
   if (found.kind === 'error') return shareError(found)
   return { path: found.path, message: `ignored (${found.reason})`, reason: 'ignored', rule: found.reason }
 }

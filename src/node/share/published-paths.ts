@@ -5,7 +5,7 @@
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import type { WaitingFile } from '../api/api.ts'
 import type { FileRow } from '../library/ports.ts'
-import type { PublishedStore } from './share-ports.ts'
+import type { PublishedPathStore } from './share-ports.ts'
 
 /** The number of changes that are batched into one transaction, unless a new folder version is published first. */
 const MAX_UNSAVED = 5_000
@@ -25,7 +25,7 @@ export interface ServedRows {
 
 export class PublishedPaths {
   readonly #share: string
-  readonly #store: PublishedStore
+  readonly #store: PublishedPathStore
   readonly #onError: (error: unknown) => void
   /** The paths without an entry that `classifyAbsentPaths` has not classified yet, each with its last cid. */
   #absent = new Map<string, string>()
@@ -36,7 +36,7 @@ export class PublishedPaths {
   #hasPublished = false
   #isCompared = true
 
-  constructor(share: string, store: PublishedStore, onError: (error: unknown) => void) {
+  constructor(share: string, store: PublishedPathStore, onError: (error: unknown) => void) {
     this.#share = share
     this.#store = store
     this.#onError = onError
@@ -51,8 +51,8 @@ export class PublishedPaths {
     return this.#marks
   }
 
-  /** False until `compare` has found the paths of earlier runs that have no row. `classifyAbsentPaths` must not be called until then. */
-  get isCompared(): boolean {
+  /** False until `compareWithRows` has found the paths of earlier runs that have no row. `classifyAbsentPaths` must not be called until then. */
+  get isComparedWithRows(): boolean {
     return this.#isCompared
   }
 
@@ -78,7 +78,7 @@ export class PublishedPaths {
   }
 
   /** Compares the stored paths with the rows. They differ after a crash, and if the index was rebuilt. */
-  async compare(rows: ServedRows, signal: AbortSignal): Promise<void> {
+  async compareWithRows(rows: ServedRows, signal: AbortSignal): Promise<void> {
     this.#isCompared = true
     try {
       let matched = 0
@@ -230,7 +230,7 @@ export class PublishedPaths {
     return undefined
   }
 
-  #try<Result>(run: (store: PublishedStore) => Result): Result | undefined {
+  #try<Result>(run: (store: PublishedPathStore) => Result): Result | undefined {
     try {
       return run(this.#store)
     } catch (error) {

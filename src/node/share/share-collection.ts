@@ -2,18 +2,18 @@
  * Exposes a share or reshare to the library as a collection.
  */
 import type { ListingState } from '../../wire/listing.ts'
-import type { HoldOptions } from '../holdings/holdings.ts'
 import type { ListedShare } from '../library/folder-pages.ts'
 import type { Collection } from '../library/viewers.ts'
+import type { LocalContentOptions } from '../local-content/local-content-registry.ts'
 import type { ActiveShare } from './active-share.ts'
 import { announcedName } from './share-name.ts'
 
 export class ShareCollection implements Collection {
   readonly id: string
-  readonly holdOptions: HoldOptions
+  readonly holdOptions: LocalContentOptions
   readonly #share: ActiveShare
 
-  constructor(share: ActiveShare, holdOptions: HoldOptions) {
+  constructor(share: ActiveShare, holdOptions: LocalContentOptions) {
     this.id = share.saved.id
     this.holdOptions = holdOptions
     this.#share = share

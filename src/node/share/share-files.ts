@@ -4,21 +4,21 @@
 
 import { problemOf } from '../../base/reasons.ts'
 import type { Share, ShareError } from '../api/api.ts'
-import { stampOf } from '../holdings/stamp.ts'
 import type { CachedHash, FileIndex, FileRow, SectionKey } from '../library/ports.ts'
+import { fileStampOf } from '../local-content/file-stamp.ts'
 import { shareError } from './left-out.ts'
-import type { LedgerGap } from './privacy/ports.ts'
+import type { PrivacyLedgerGap } from './privacy/ports.ts'
 import { withheldError } from './privacy/verdicts.ts'
 import { foldersAbove, type PublishedPaths, type UnavailableReason } from './published-paths.ts'
 import { announcedName } from './share-name.ts'
-import type { FileMetadata, FoundError, SavedShare } from './share-ports.ts'
+import type { FileMetadata, SavedShare, ScanItemError } from './share-ports.ts'
 import { WITHHOLDING_REASONS } from './share-summary.ts'
 
 /** The maximum number of errors that a share lists. Withheld files and other errors are each guaranteed half of the list. */
 const MAX_ERRORS = 100
 
 /** A file that a scan has found, tracked until its row is written. */
-export interface KnownFile {
+export interface ScannedFile {
   /** The path inside the share. Empty if the share is a single file. */
   path: string
   /** The file's actual location inside the share, if `path` leads through a symlink. See `NewRow`. */
@@ -52,7 +52,7 @@ export interface ShareState {
   rescan(path: string): void
 }
 
-type KnownError = ShareError & Pick<FoundError, 'isUnreadable'>
+type KnownError = ShareError & Pick<ScanItemError, 'isUnreadable'>
 type Lateness = Extract<UnavailableReason, 'busy' | 'hashing'>
 
 export class ShareFiles {
@@ -63,7 +63,7 @@ export class ShareFiles {
   backlog = { files: 0, bytes: 0 }
   readonly #saved: SavedShare
   readonly #index: FileIndex | undefined
-  readonly #known = new Map<string, KnownFile>()
+  readonly #known = new Map<string, ScannedFile>()
   /** The sizes of the rows that are about to be replaced or removed, by path. */
   readonly #staleRows = new Map<string, number>()
   /** The errors by path, without duplicates. */
@@ -115,7 +115,7 @@ export class ShareFiles {
   }
 
   /** Pending files that the next version of the folder does not wait for, by path. */
-  get lateFiles(): ReadonlyMap<string, Lateness> {
+  get deferredFiles(): ReadonlyMap<string, Lateness> {
     return this.#late
   }
 
@@ -149,18 +149,18 @@ export class ShareFiles {
   }
 
   /** Marks a pending file as late, so that the next folder version does not wait for it. @returns whether its state has changed */
-  setLate(known: KnownFile, reason: Lateness): boolean {
-    if (!this.isCurrent(known) || stageOf(known) !== 'unhashed' || this.#late.get(known.path) === reason)
+  defer(known: ScannedFile, reason: Lateness): boolean {
+    if (!this.isCurrent(known) || hashStageOf(known) !== 'unhashed' || this.#late.get(known.path) === reason)
       return false
     this.#late.set(known.path, reason)
     return true
   }
 
-  get(path: string): KnownFile | undefined {
+  get(path: string): ScannedFile | undefined {
     return this.#known.get(path)
   }
 
-  values(): Iterable<KnownFile> {
+  values(): Iterable<ScannedFile> {
     return this.#known.values()
   }
 
@@ -176,28 +176,28 @@ export class ShareFiles {
       .map(({ path }) => path)
   }
 
-  isCurrent(known: KnownFile): boolean {
+  isCurrent(known: ScannedFile): boolean {
     return this.#known.get(known.path) === known
   }
 
-  add(known: KnownFile): void {
+  add(known: ScannedFile): void {
     const before = this.#known.get(known.path)
     if (before !== undefined) this.delete(before)
     this.#known.set(known.path, known)
     this.#count(known, 1)
   }
 
-  delete(known: KnownFile): void {
+  delete(known: ScannedFile): void {
     if (!this.isCurrent(known)) return
     this.#known.delete(known.path)
     this.#count(known, -1)
   }
 
-  onHashed(known: KnownFile, file: FileMetadata, cid: string): void {
+  onHashed(known: ScannedFile, file: FileMetadata, cid: string): void {
     this.#update(known, { file, cid })
   }
 
-  onFailed(known: KnownFile, error: unknown): void {
+  onFailed(known: ScannedFile, error: unknown): void {
     this.#update(known, { failed: true })
     this.addError({ path: known.path, ...problemOf(error), isUnreadable: true })
   }
@@ -207,7 +207,7 @@ export class ShareFiles {
     this.#refused.add(path)
   }
 
-  onUnannounced(path: string): void {
+  onEntryTooLong(path: string): void {
     this.#unannounced.add(path)
   }
 
@@ -222,7 +222,7 @@ export class ShareFiles {
     return this.#staleRows.has(path)
   }
 
-  onWritten(paths: Iterable<string>): void {
+  onRowsWritten(paths: Iterable<string>): void {
     for (const path of this.#staleRows.size > 0 ? paths : []) {
       this.#staleBytes -= this.#staleRows.get(path) ?? 0
       this.#staleRows.delete(path)
@@ -281,7 +281,7 @@ export class ShareFiles {
   }
 
   /** @param ledgerGap - if given, overrides the reason that is stored in each withheld row */
-  view(state: Share['state'], ledgerGap?: LedgerGap): Share {
+  view(state: Share['state'], ledgerGap?: PrivacyLedgerGap): Share {
     const { id, path, name, to } = this.#saved
     const isMissing = state === 'paused' && this.#errors.has('')
     const withheld = isMissing ? 0 : (this.#index?.section(id)?.withheld ?? 0)
@@ -313,7 +313,10 @@ export class ShareFiles {
     for (const [path, errors] of this.#errors) if (path !== '' && !this.#protected.has(path)) yield* errors
   }
 
-  *#withheldErrors(withRows: boolean, ledgerGap: LedgerGap | undefined): Generator<KnownError, undefined> {
+  *#withheldErrors(
+    withRows: boolean,
+    ledgerGap: PrivacyLedgerGap | undefined
+  ): Generator<KnownError, undefined> {
     for (const path of this.#protected) if (path !== '') yield* this.#errors.get(path) ?? []
     for (const { path, withheld } of withRows ? this.withheldRowsAt('') : [])
       if (withheld) yield { path, ...withheldError(this.#saved.id, ledgerGap ?? withheld) }
@@ -333,19 +336,19 @@ export class ShareFiles {
     return Boolean(this.#index?.section(id)?.withheld) && this.#index?.row(id, path)?.withheld !== undefined
   }
 
-  #update(known: KnownFile, change: Partial<KnownFile>): void {
+  #update(known: ScannedFile, change: Partial<ScannedFile>): void {
     this.#count(known, -1)
     this.#count(Object.assign(known, change), 1)
   }
 
-  #count(known: KnownFile, sign: 1 | -1): void {
-    this.#counts[stageOf(known)] += sign
+  #count(known: ScannedFile, sign: 1 | -1): void {
+    this.#counts[hashStageOf(known)] += sign
     this.#bytes += sign * known.file.size
     if (sign === -1) this.#late.delete(known.path)
   }
 }
 
-export function stageOf({ failed, cid }: KnownFile): 'failed' | 'hashed' | 'unhashed' {
+export function hashStageOf({ failed, cid }: ScannedFile): 'failed' | 'hashed' | 'unhashed' {
   return failed ? 'failed' : cid === undefined ? 'unhashed' : 'hashed'
 }
 
@@ -358,6 +361,6 @@ export function isUnderAny(path: string, paths: ReadonlySet<string>): boolean {
   return false
 }
 
-export function isSameState(a: FileMetadata, b: FileMetadata): boolean {
-  return a.absolute === b.absolute && stampOf(a) === stampOf(b)
+export function isSameFileVersion(a: FileMetadata, b: FileMetadata): boolean {
+  return a.absolute === b.absolute && fileStampOf(a) === fileStampOf(b)
 }

@@ -5,8 +5,8 @@
 import { parse } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
 import type { Audience } from '../api/api.ts'
-import type { HoldOptions } from '../holdings/holdings.ts'
 import { collectionOf, entriesSection } from '../library/viewers.ts'
+import type { LocalContentOptions } from '../local-content/local-content-registry.ts'
 import { KEEP_ALIVE } from '../timing/timers.ts'
 import type { ActiveShare } from './active-share.ts'
 import type { EntriesPorts } from './entries/share-entries.ts'
@@ -45,7 +45,7 @@ export class ShareList {
   readonly #removed = new WeakSet<SavedShare>()
   /** A share's second audience while its audience is being replaced. Only peers in both audiences have access. */
   readonly #otherAudiences = new WeakMap<SavedShare, Audience>()
-  readonly #holdOptions = new WeakMap<SavedShare, HoldOptions>()
+  readonly #holdOptions = new WeakMap<SavedShare, LocalContentOptions>()
   #prunedAt = Infinity
   #cancelTimer: (() => void) | undefined
 
@@ -55,7 +55,7 @@ export class ShareList {
     this.network = options.group ?? OPEN_NETWORK
     this.updates = new ShareUpdates(ports.clock, share => ports.emit({ type: 'share:updated', share }))
     ports.index.onDatabaseReset(() => {
-      for (const share of this.all()) share.reset()
+      for (const share of this.all()) share.rebuildRows()
     })
   }
 
@@ -76,14 +76,14 @@ export class ShareList {
    * of the list.
    */
   activate(kind: Kind, open: Open): void {
-    for (const saved of this.dormant(kind))
+    for (const saved of this.inactiveShares(kind))
       if (saved.network === this.network && !this.#ports.store.isRevoked(saved)) this.#track(saved, open)
   }
 
   /** Loads the active shares and starts their scans. Nothing is scanned or served before this call. */
   async start(): Promise<void> {
     for (const share of this.all()) await share.load()
-    if (this.all().some(({ saved }) => saved.to === 'lan')) await this.#ports.useLan()
+    if (this.all().some(({ saved }) => saved.to === 'lan')) await this.#ports.markLanInUse()
     this.#cancelTimer = this.#ports.clock.timers.every(ROOT_CHECK_MS, () => this.#check(), KEEP_ALIVE)
     for (const share of this.all()) share.onFilesChanged()
     this.#cleanUp().catch(this.#onError)
@@ -107,7 +107,7 @@ export class ShareList {
   }
 
   /** Returns the active shares whose root is at or above a real path, oldest first. */
-  containing(real: string): ActiveShare[] {
+  sharesContaining(real: string): ActiveShare[] {
     return this.all().filter(share => containsRealPath(share.real, real))
   }
 
@@ -121,7 +121,7 @@ export class ShareList {
   }
 
   /** Returns the saved shares that are not served in this run. */
-  dormant(kind: Kind): SavedShare[] {
+  inactiveShares(kind: Kind): SavedShare[] {
     return [...this.#saved.values()].filter(saved => saved.kind === kind && !this.#active.has(saved.id))
   }
 
@@ -145,7 +145,7 @@ export class ShareList {
     const { clock, allows } = this.#ports
     const audiences = (): Audience[] => [saved.to, this.#otherAudiences.get(saved) ?? saved.to]
     const isAllowed = (requester: PeerKey): boolean => audiences().every(to => allows(to, requester))
-    const holdOptions: HoldOptions = {
+    const holdOptions: LocalContentOptions = {
       get audience() {
         return audiences().every(to => to === 'all') ? 'all' : isAllowed
       },
@@ -161,7 +161,7 @@ export class ShareList {
       uptime: () => clock.timers.uptime(),
       isStarted: () => this.#cancelTimer !== undefined,
       onError: this.#onError,
-      onSaved: () => void this.save([saved]).catch(this.#onError)
+      onSavedShareChanged: () => void this.save([saved]).catch(this.#onError)
     }
   }
 
@@ -296,7 +296,7 @@ export class ShareList {
     const share = open(saved)
     this.#saved.set(saved.id, saved)
     const collection = this.#ports.library.add(
-      new ShareCollection(share, this.#holdOptions.get(saved) as HoldOptions)
+      new ShareCollection(share, this.#holdOptions.get(saved) as LocalContentOptions)
     )
     this.#active.set(saved.id, { share, open, collection })
     return share

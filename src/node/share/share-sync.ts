@@ -22,13 +22,13 @@ import { isRootOf } from './privacy/restricted-roots.ts'
 import {
   isWithheld,
   type PrivacyVerdict,
-  RECEIVED_PRIVATELY,
+  RECEIVED_PRIVATELY_MESSAGE,
   UNMOUNTED_DISK_MESSAGE
 } from './privacy/verdicts.ts'
 import { foldersAbove, PublishedPaths, type ServedRows, type UnavailableReason } from './published-paths.ts'
 import { type ScanPorts, ShareScan } from './scan/share-scan.ts'
-import { isSameState, type KnownFile, ShareFiles } from './share-files.ts'
-import type { FileMetadata, PublishedStore, RootMetadata, SavedShare } from './share-ports.ts'
+import { isSameFileVersion, type ScannedFile, ShareFiles } from './share-files.ts'
+import type { FileMetadata, PublishedPathStore, RootMetadata, SavedShare } from './share-ports.ts'
 import { pathInside } from './share-refusals.ts'
 import type { ShareUpdates } from './share-updates.ts'
 import type { TagPorts } from './tags/ports.ts'
@@ -50,7 +50,7 @@ export interface ShareSyncPorts extends ScanPorts, HashingPorts, EntriesPorts {
   recoverPublishedPaths(): Promise<string[]>
   mimeOf(name: string): string
   isStarted(): boolean
-  published: PublishedStore
+  published: PublishedPathStore
 }
 
 export class ShareSync implements ActiveShare {
@@ -138,7 +138,7 @@ export class ShareSync implements ActiveShare {
     await this.published.load(this.#servedRows, this.#ports.recoverPublishedPaths)
   }
 
-  reset(): void {
+  rebuildRows(): void {
     this.entries.onIndexLost()
     this.published.onRowsLost()
     this.onFilesChanged()
@@ -177,8 +177,8 @@ export class ShareSync implements ActiveShare {
     })
   }
 
-  #onHashed(known: KnownFile, file: FileMetadata, cid: string, digests?: Uint8Array): void {
-    const since = isSameState(known.file, file) ? known.since : undefined
+  #onHashed(known: ScannedFile, file: FileMetadata, cid: string, digests?: Uint8Array): void {
+    const since = isSameFileVersion(known.file, file) ? known.since : undefined
     const verdict = this.classify(known.path, file, cid, since)
     this.entries.add(known, file, cid, { digests, withheld: isWithheld(verdict) ? verdict : undefined })
   }
@@ -192,7 +192,7 @@ export class ShareSync implements ActiveShare {
   }
 
   /** Returns all files of the share, hashed or not, except the withheld ones. */
-  files(): Array<Pick<KnownFile, 'path' | 'file' | 'cid'>> {
+  files(): Array<Pick<ScannedFile, 'path' | 'file' | 'cid'>> {
     const rows = [...this.entries.rowsBelow('')]
       .flat()
       .filter(({ path, withheld }) => !withheld && !this.#files.get(path))
@@ -214,7 +214,8 @@ export class ShareSync implements ActiveShare {
     const files: FileWithCid[] = []
     for (const { cid, file: stored } of rows) {
       const file = stored?.isRenumbered ? await this.#ports.scanner.metadata(stored.absolute) : stored
-      if (file !== undefined && stored !== undefined && isSameState(file, stored)) files.push({ file, cid })
+      if (file !== undefined && stored !== undefined && isSameFileVersion(file, stored))
+        files.push({ file, cid })
     }
     await this.#ports.ledger.allowPublishing(this.saved.id, files)
     if (files.length > 0) this.onFilesChanged()
@@ -240,15 +241,15 @@ export class ShareSync implements ActiveShare {
     if (this.#kept && (this.#kept.files !== null || this.#kept.isFetching || this.isMissing))
       view.kept = this.#kept
     if (this.#recoveryRemark !== undefined) view.remarks = [...view.remarks, this.#recoveryRemark]
-    if (this.#ports.ledger.gapFor(this.saved) !== undefined && this.#scan.disks.missing.size > 0)
+    if (this.#ports.ledger.gapFor(this.saved) !== undefined && this.#scan.disks.missingMountPoints.size > 0)
       view.remarks = [...view.remarks, `${UNMOUNTED_DISK_MESSAGE} ${this.saved.id}`]
     if (this.#kept?.isFetching && this.saved.isLacking) view.warning = null
     const single = this.#files.get('') ?? this.entries.row('')
     if (single?.file !== undefined && this.#ports.ledger.has(single.file, single.cid ?? ''))
-      view.remarks = [...view.remarks, RECEIVED_PRIVATELY]
+      view.remarks = [...view.remarks, RECEIVED_PRIVATELY_MESSAGE]
     const done = { files: view.hashed, bytes: this.#files.hashedBytes }
     if (view.pending > 0) view.progress = this.#hashing.progress(view, done)
-    return this.entries.describe(this.tags.describe(view))
+    return this.entries.withRootCidFields(this.tags.withTagStatus(view))
   }
 
   /**
@@ -323,7 +324,7 @@ export class ShareSync implements ActiveShare {
 
   /** Whether a disk that was mounted at this path inside the share is missing. */
   isDiskMissing(inside: string): boolean {
-    return this.#scan.disks.missing.has(inside)
+    return this.#scan.disks.missingMountPoints.has(inside)
   }
 
   /** Publishes the files of a missing disk as deleted. */
@@ -334,7 +335,7 @@ export class ShareSync implements ActiveShare {
 
   /** Publishes as deleted the files that are missing because the top folder was replaced. @returns their paths */
   confirmMissingAsDeleted(): string[] {
-    const paths = this.isMissing ? [] : this.#scan.missingPaths.confirm()
+    const paths = this.isMissing ? [] : this.#scan.missingPaths.confirmAsDeleted()
     if (paths.length > 0) this.#onChange()
     return paths
   }
@@ -363,7 +364,7 @@ export class ShareSync implements ActiveShare {
       )
     const isClassified = this.isFullyIndexed && this.#unavailableReason('') === undefined
     return isClassified
-      ? [...new Set([...this.unconfirmedPaths(), ...this.#files.lateFiles.keys()])]
+      ? [...new Set([...this.unconfirmedPaths(), ...this.#files.deferredFiles.keys()])]
       : undefined
   }
 
@@ -396,7 +397,7 @@ export class ShareSync implements ActiveShare {
   }
 
   get isFullyIndexed(): boolean {
-    if (this.#scan.root.isMissing || this.#scan.disks.missing.size > 0) return false
+    if (this.#scan.root.isMissing || this.#scan.disks.missingMountPoints.size > 0) return false
     return this.#scan.hasRun && this.#files.areAllPendingFilesBusy && this.#isIdle()
   }
 
@@ -429,17 +430,17 @@ export class ShareSync implements ActiveShare {
   #isSettled(): boolean {
     const { isRunning, root } = this.#scan
     if (root.kind !== 'folder' || root.isMissing || isRunning || this.#abort.signal.aborted) return false
-    return this.#files.pendingCount === this.#files.lateFiles.size && !this.entries.isBusy
+    return this.#files.pendingCount === this.#files.deferredFiles.size && !this.entries.isBusy
   }
 
   #isCompared(): boolean {
-    return this.published.isCompared && this.#comparing === undefined
+    return this.published.isComparedWithRows && this.#comparing === undefined
   }
 
   #compare(): void {
     const { signal } = this.#abort
     this.#comparing ??= this.published
-      .compare(this.#servedRows, signal)
+      .compareWithRows(this.#servedRows, signal)
       .catch(error => this.#files.addError({ path: '', ...problemOf(error) }))
       .then(() => {
         this.#comparing = undefined
@@ -464,7 +465,7 @@ export class ShareSync implements ActiveShare {
 
   #waiting(): Pick<Share, 'waiting' | 'moreWaiting'> {
     const { unavailableMarks } = this.published
-    const unpublished = [...this.#files.lateFiles].filter(([path]) => !unavailableMarks.has(path))
+    const unpublished = [...this.#files.deferredFiles].filter(([path]) => !unavailableMarks.has(path))
     const all: WaitingFile[] = [
       // The share's warning already reports the paths that a replaced top folder lacks.
       ...unavailableMarks
@@ -500,13 +501,13 @@ export class ShareSync implements ActiveShare {
   }
 
   #onChange(): void {
-    this.#hashing.refill()
-    const { pendingCount, unhashedCount, lateFiles } = this.#files
+    this.#hashing.refillQueue()
+    const { pendingCount, unhashedCount, deferredFiles } = this.#files
     this.#onProgress()
     if (!this.entries.rows.isBusy) this.tags.resume()
-    else if (unhashedCount === lateFiles.size && !this.#scan.isRunning) this.entries.rows.flush()
+    else if (unhashedCount === deferredFiles.size && !this.#scan.isRunning) this.entries.rows.flush()
     if (pendingCount === 0) this.#hashing.resetMeter()
-    if (pendingCount > lateFiles.size) this.entries.folder.cancelScheduledBuild()
+    if (pendingCount > deferredFiles.size) this.entries.folder.cancelScheduledBuild()
     else if (this.#isSettled()) this.#settle()
     if (this.#isIdle()) this.#wakeIdle()
   }

@@ -2,15 +2,15 @@
  * Summarises all shares and reshares. Queries about individual files go to the `Library` instead.
  */
 
-import type { Holdings } from '../holdings/holdings.ts'
+import type { LocalContentRegistry } from '../local-content/local-content-registry.ts'
 import type { ShareList } from './share-list.ts'
 import { ShareSync } from './share-sync.ts'
 
 export class SharedContent {
   readonly #list: ShareList
-  readonly #holdings: Holdings
+  readonly #holdings: LocalContentRegistry
 
-  constructor(list: ShareList, holdings: Holdings) {
+  constructor(list: ShareList, holdings: LocalContentRegistry) {
     this.#list = list
     this.#holdings = holdings
   }

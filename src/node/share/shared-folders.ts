@@ -49,7 +49,7 @@ export class SharedFolders {
   }
 
   /** Records which folder a link refers to, for followers that ignore the link's share id. The link still works if this fails. */
-  onLinked(cid: string, folder: FolderId): void {
+  onLinkCreated(cid: string, folder: FolderId): void {
     try {
       this.#ports.published.addLink(cid, folder)
     } catch (error) {

@@ -10,14 +10,14 @@ import { shellSafeName } from '../../base/shell-safe-name.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { Audience, Share, SharePreview } from '../api/api.ts'
 import { conflictError, NodeError } from '../api/errors.ts'
-import type { LocalCopy } from '../placed/downloaded-file-index.ts'
+import type { LocalCopy } from '../downloaded-files/downloaded-file-index.ts'
 import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import type { ActiveShare } from './active-share.ts'
 import { HashQueue } from './hashing/hash-queue.ts'
-import type { LedgerGap } from './privacy/ports.ts'
-import type { PrivateLedger } from './privacy/private-ledger.ts'
+import type { PrivacyLedgerGap } from './privacy/ports.ts'
+import type { PrivacyLedger } from './privacy/privacy-ledger.ts'
 import { restrictedFolderPredicate, wasFoundIn } from './privacy/restricted-roots.ts'
-import { type PrivacyVerdict, RECEIVED_PRIVATELY, withheldError } from './privacy/verdicts.ts'
+import { type PrivacyVerdict, RECEIVED_PRIVATELY_MESSAGE, withheldError } from './privacy/verdicts.ts'
 import { ShareFiles } from './share-files.ts'
 import type { ShareList } from './share-list.ts'
 import {
@@ -39,7 +39,7 @@ import {
   realPathsOverlap,
   refuseOverlap
 } from './share-refusals.ts'
-import { DOWNLOADS_UNSHARED_REMARK, MOVED_INTO_SHARE } from './share-summary.ts'
+import { DOWNLOADS_UNSHARED_REMARK, MOVED_INTO_SHARE_MESSAGE } from './share-summary.ts'
 import { ShareSync } from './share-sync.ts'
 import { SharedContent } from './shared-content.ts'
 import { SharedFolders } from './shared-folders.ts'
@@ -81,9 +81,9 @@ export class Shares {
   readonly #options: SharesOptions
   readonly #queue: HashQueue
   readonly #changes = new KeyedTaskQueue(1)
-  readonly #ledger: PrivateLedger
+  readonly #ledger: PrivacyLedger
 
-  constructor(list: ShareList, ports: SharePorts & { ledger: PrivateLedger }, options: SharesOptions) {
+  constructor(list: ShareList, ports: SharePorts & { ledger: PrivacyLedger }, options: SharesOptions) {
     this.#list = list
     this.#ports = ports
     this.#options = options
@@ -98,7 +98,7 @@ export class Shares {
   }
 
   async load(): Promise<void> {
-    await this.#migratePathsToLedger(this.#list.dormant('share'))
+    await this.#migratePathsToLedger(this.#list.inactiveShares('share'))
     this.#list.activate('share', this.#open)
     await this.#updateIncludeReceived()
   }
@@ -112,7 +112,7 @@ export class Shares {
 
   async #migratePathsToLedger(shares: readonly SavedShare[]): Promise<void> {
     try {
-      await this.#ledger.import(shares)
+      await this.#ledger.importLegacyPaths(shares)
       for (const share of shares) Object.assign(share, { withheld: undefined, incoming: undefined })
     } catch (error) {
       this.#ports.onError?.(error)
@@ -142,7 +142,9 @@ export class Shares {
   list(): Share[] {
     return this.#list.all().map(share => {
       const view = share.view()
-      return this.#isInsideOther(share) ? { ...view, remarks: [...view.remarks, MOVED_INTO_SHARE] } : view
+      return this.#isInsideOther(share)
+        ? { ...view, remarks: [...view.remarks, MOVED_INTO_SHARE_MESSAGE] }
+        : view
     })
   }
 
@@ -179,7 +181,7 @@ export class Shares {
 
   /** Returns the user's shares that were created for another network, or that were revoked and came back with an old copy of the list. */
   suspendedShares(): SavedShare[] {
-    return this.#list.dormant('share')
+    return this.#list.inactiveShares('share')
   }
 
   /** Returns the share that would include a new file at a path. Reshared downloads never include new files. */
@@ -327,11 +329,11 @@ export class Shares {
     for (const sync of unconfirmed)
       sync.saved.doubt = confirmed.has(sync.saved.id) ? undefined : this.#ledgerGapIn(sync)
     await this.#list.save(unconfirmed.map(({ saved }) => saved))
-    await this.#ledger.confirm()
+    await this.#ledger.clearGap()
     return confirmed
   }
 
-  #ledgerGapIn(sync: ShareSync): LedgerGap | undefined {
+  #ledgerGapIn(sync: ShareSync): PrivacyLedgerGap | undefined {
     const ledger = this.#ledger
     const mayLackRecords =
       ledger.mayHaveUnrecordedDownloads(sync.real) || (ledger.isUnconfirmed && sync.mayAwaitConfirmation)
@@ -390,7 +392,7 @@ export class Shares {
       )
     const existing = this.#shareToUpdate(root.real, options)
     if (existing !== undefined) return await this.#change(existing, root.real, options)
-    if (options.to === 'lan') await this.#ports.useLan()
+    if (options.to === 'lan') await this.#ports.markLanInUse()
     const isPrivate = root.kind === 'file' && (await this.#ledger.isPrivate(root.real))
     this.#refuseOverlap(path, root.real, this.#userShares(), options.to)
     const replaced = [
@@ -418,7 +420,7 @@ export class Shares {
     sync.onFilesChanged()
     await this.#unshareDownloads(root.real)
     if (settings.to !== 'all') await this.#unshareUnfinished(root.real, containsRealPath)
-    return { ...sync.view(), ...(isPrivate && { remarks: [RECEIVED_PRIVATELY] }) }
+    return { ...sync.view(), ...(isPrivate && { remarks: [RECEIVED_PRIVATELY_MESSAGE] }) }
   }
 
   /**
@@ -514,7 +516,7 @@ export class Shares {
   async setAudience(target: string, to: Audience): Promise<Share> {
     const { saved } = await this.#find(target)
     return await this.#changes.run(saved.id, async () => {
-      if (to === 'lan') await this.#ports.useLan()
+      if (to === 'lan') await this.#ports.markLanInUse()
       const share = await this.#find(saved.id)
       if (to !== 'all') {
         await this.#unshareDownloads(share.real)
@@ -639,7 +641,7 @@ export class Shares {
    */
   async #unshareDownloads(real: string): Promise<SavedShare | undefined> {
     let ended: SavedShare | undefined
-    for (const share of this.#list.containing(real))
+    for (const share of this.#list.sharesContaining(real))
       if (share.real !== real && (await share.unshareBelow?.(real)))
         ended = { id: '', path: real, name: basename(real), kind: 'download', to: share.saved.to }
     return ended

@@ -9,7 +9,7 @@ import {
   type LocalCopy,
   savedPathOf,
   UNKNOWN_SHARE
-} from '../placed/downloaded-file-index.ts'
+} from '../downloaded-files/downloaded-file-index.ts'
 import { containsRealPath } from './share-refusals.ts'
 
 /**

@@ -1,7 +1,7 @@
 /**
  * Makes thumbnails of this node's files. The caller's `RequesterView` decides which files exist, so the cache needs no access rules.
  */
-import { coversOf, type FolderChild, folderKind, hasThumbnail } from '../../base/covers.ts'
+import { coverArtCandidates, type FolderChild, folderKind, hasThumbnail } from '../../base/covers.ts'
 import { isAudio } from '../../base/hit-folders.ts'
 import type { Thumbnail, ThumbnailSize } from '../../wire/thumbnail-message.ts'
 import type { PictureFile, ThumbnailCache, ThumbnailDecoder } from './ports.ts'
@@ -58,7 +58,7 @@ export class ThumbnailMaker {
     const children = await childrenOf(path)
     const kind = folderKind(path, children)
     let tried = 0
-    for await (const { id } of coversOf(path, children, childrenOf)) {
+    for await (const { id } of coverArtCandidates(path, children, childrenOf)) {
       const jpeg = id ? await this.#fileThumbnail(view, id, size, signal) : undefined
       if (jpeg !== undefined) return { jpeg, kind }
       if (++tried === MAX_COVERS) break

@@ -3,7 +3,7 @@
  * provider.
  */
 import { jpegSize } from '../../base/exif.ts'
-import { PeerBuckets } from '../../base/peer-buckets.ts'
+import { PeerTokenBuckets } from '../../base/peer-token-buckets.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { LibraryMessage } from '../../wire/library-message.ts'
 import { BLOCK_BYTES } from '../../wire/limits.ts'
@@ -12,12 +12,12 @@ import { THUMBNAIL_LIMITS, type ThumbnailRequest } from '../../wire/thumbnail-me
 import type { AskOptions, Content } from '../api/api.ts'
 import { badContentError, badInputError, NodeError } from '../api/errors.ts'
 import type { ThumbnailQuery, ThumbnailResult } from '../api/listing-shapes.ts'
-import type { Holdings } from '../holdings/holdings.ts'
 import type { Library } from '../library/library.ts'
 import { type DownloadedFiles, parseLocalTarget } from '../listings/downloaded-files.ts'
 import { cleanPath, type Listings } from '../listings/listings.ts'
 import type { PeerFolders } from '../listings/peer-folders.ts'
-import { checkedLink, checkedTarget, isCid } from '../targets.ts'
+import type { LocalContentRegistry } from '../local-content/local-content-registry.ts'
+import { isCid, parseLinkOrThrow, parseTargetOrThrow } from '../targets.ts'
 import { sleep } from '../timing/timers.ts'
 import type { Uploads } from '../upload/uploads.ts'
 import type { PictureFile } from './ports.ts'
@@ -36,9 +36,9 @@ export interface ThumbnailPorts {
   self: PeerKey
   maker: ThumbnailMaker
   library: Pick<Library, 'list'>
-  holdings: Pick<Holdings, 'find' | 'findPublic' | 'isShared'>
+  holdings: Pick<LocalContentRegistry, 'find' | 'findPublic' | 'isShared'>
   downloaded: Pick<DownloadedFiles, 'open'>
-  listings: Pick<Listings, 'list' | 'sourceOf'>
+  listings: Pick<Listings, 'list' | 'resolveSource'>
   peerFolders: Pick<PeerFolders, 'pages' | 'offlineOwner' | 'thumbnail'>
   uploads: Pick<Uploads, 'sendWaitMs'>
   isConnected(peer: PeerKey): boolean
@@ -49,7 +49,7 @@ export interface ThumbnailPorts {
 
 export class Thumbnails {
   readonly #ports: ThumbnailPorts
-  readonly #rates = new PeerBuckets(REQUEST_RATE, MAX_REQUESTERS)
+  readonly #rates = new PeerTokenBuckets(REQUEST_RATE, MAX_REQUESTERS)
   readonly #peerRequests = new Set<{ peer: PeerKey }>()
   #localRequestCount = 0
 
@@ -116,7 +116,7 @@ export class Thumbnails {
     const { self, maker, listings, peerFolders, isConnected, isBlocked } = this.#ports
     const { target, size = 'small' } = query
     const { signal, publicOnly } = options
-    const location = listings.sourceOf(query.place)
+    const location = listings.resolveSource(query.place)
     const isDownloaded = parseLocalTarget(location) !== undefined
     const peer = isDownloaded || location === 'shares' ? self : location
     const view = this.#localView(isDownloaded ? location : peer, options)
@@ -203,9 +203,9 @@ function toPictureFile(content: Content): PictureFile {
 
 /** Returns the cid in `target`, or `target` itself if it refers to a downloaded file. @throws NodeError `bad-input` */
 function idOf(target: string): string {
-  const { kind, text } = checkedTarget(target)
+  const { kind, text } = parseTargetOrThrow(target)
   if (kind === 'download') return text
-  if (kind === 'link') return checkedLink(text).cid
+  if (kind === 'link') return parseLinkOrThrow(text).cid
   throw badInputError('target', 'target must be a cid, a p2p: link, or the target of a file in a listing')
 }
 

@@ -2,19 +2,19 @@
  * Runs long computations in time slices, yielding to the event loop between them.
  */
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
-import { workTime } from './work-time.ts'
+import { realTimeMs } from './real-time.ts'
 
 /** How long work may run before it yields to the event loop, in ms. */
 const SLICE_MS = 8
 
 /** Runs `steps` to completion and resolves with its return value. */
 export async function runInSlices<T>(steps: Iterator<void, T>): Promise<T> {
-  for (let slice = workTime(); ; ) {
+  for (let slice = realTimeMs(); ; ) {
     const { done, value } = steps.next()
     if (done === true) return value
-    if (workTime() - slice < SLICE_MS) continue
+    if (realTimeMs() - slice < SLICE_MS) continue
     await yieldToOthers()
-    slice = workTime()
+    slice = realTimeMs()
   }
 }
 

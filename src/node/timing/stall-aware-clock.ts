@@ -29,7 +29,7 @@ export class StallAwareClock {
   }
 
   /** Stops expecting a timer tick. */
-  stopExpecting(): void {
+  stopExpectingTick(): void {
     this.#dueAt = Number.POSITIVE_INFINITY
   }
 }

@@ -12,7 +12,7 @@ export interface SourceInfo {
   self: PeerKey
   /** The catalog entries that providers have announced. */
   store: Pick<EntryStore, 'byCid'>
-  uploads: Pick<Uploads, 'fetchersOf' | 'onFetching'>
+  uploads: Pick<Uploads, 'fetchersOf' | 'recordFetcher'>
   /** This node's downloads. `sourcesOf` returns the peers from which a file is being fetched. */
   downloads: BlockSource & { sourcesOf(root: string): PeerKey[] }
   /** Files and folders that this node shares. */
@@ -30,7 +30,7 @@ export async function knownSources(
   const held = (await own.find(root, requester)) ?? (await downloads.find(root, requester))
   const isPublic = held !== undefined && held.restricted !== true
   const fetchers = isPublic ? [...uploads.fetchersOf(root), ...downloads.sourcesOf(root)] : []
-  if (isPublic) uploads.onFetching(requester, root)
+  if (isPublic) uploads.recordFetcher(requester, root)
   const peers = new Set([...fetchers, ...store.byCid(root).map(({ provider }) => provider)])
   peers.delete(requester)
   peers.delete(self)

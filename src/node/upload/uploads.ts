@@ -2,7 +2,7 @@
  * Manages uploads: admits peers to upload slots, applies rate limits, and records the bytes sent to each peer.
  */
 
-import { PeerRates } from '../../base/peer-buckets.ts'
+import { PeerRateLimiters } from '../../base/peer-token-buckets.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
 import { TokenBucket } from '../../base/token-bucket.ts'
@@ -88,7 +88,7 @@ export class Uploads {
   readonly #clock: Clock
   readonly #slots: UploadSlots
   #totalBucket: TokenBucket | undefined
-  #limits: PeerRates<PeerLimits>
+  #limits: PeerRateLimiters<PeerLimits>
   readonly #records = new Map<string, UploadRecord>()
   /** The file that each queued peer requested last. */
   readonly #waiting = new Map<PeerKey, UploadedFile>()
@@ -276,7 +276,7 @@ export class Uploads {
   }
 
   /** Records the peer as a downloader of `root` for as long as the peer has an open stream. */
-  onFetching(peer: PeerKey, root: string): void {
+  recordFetcher(peer: PeerKey, root: string): void {
     if (!this.#streams.has(peer)) return
     const roots = this.#fetching.get(peer) ?? new Map<string, true>()
     this.#fetching.set(peer, roots)
@@ -295,12 +295,12 @@ export class Uploads {
   }
 }
 
-function peerLimits(bytesPerSecond: number | undefined): PeerRates<PeerLimits> {
+function peerLimits(bytesPerSecond: number | undefined): PeerRateLimiters<PeerLimits> {
   const createLimits = (now: number): PeerLimits => ({
     requests: new TokenBucket(REQUEST_RATE, now),
     bytes: byteBucket(bytesPerSecond, now)
   })
-  return new PeerRates(createLimits, MAX_LIMITED_PEERS)
+  return new PeerRateLimiters(createLimits, MAX_LIMITED_PEERS)
 }
 
 function byteBucket(perSecond: number | undefined, now: number): TokenBucket | undefined {

@@ -1,13 +1,13 @@
 /**
  * Validates aggregate requests, and converts their outcomes to API answers.
  */
-import { AGGREGATE_FUNCTIONS, type AggregateOutcome, resultOf } from '../../aggregate/index.ts'
+import { AGGREGATE_FUNCTIONS, type AggregateOutcome, computeAggregate } from '../../aggregate/index.ts'
 import { type Decimal, formatDecimal } from '../../base/decimal.ts'
 import type { ValueSummary } from '../../wire/aggregate-message.ts'
 import { MAX_AGGREGATE_WAIT_MS } from '../../wire/limits.ts'
 import type { AggregateAnswer, AggregateOperation, AggregateRequest } from '../api/api.ts'
 import { badInputError } from '../api/errors.ts'
-import { checkName, DEFAULT_VALUE_NAME } from './values.ts'
+import { checkValueName, DEFAULT_VALUE_NAME } from './named-values.ts'
 
 /** The default timeout of an aggregate query, in ms: enough for 64 hops of 100 ms each. */
 export const DEFAULT_AGGREGATE_TIMEOUT_MS = 10_000
@@ -36,7 +36,7 @@ export function checkAggregate(request: AggregateRequest): CheckedAggregate {
   if (!AGGREGATE_FUNCTIONS.includes(op)) {
     throw badInputError('op', `op must be one of ${AGGREGATE_FUNCTIONS.join(', ')}; got "${op}"`)
   }
-  const name = checkName(request.name ?? DEFAULT_VALUE_NAME)
+  const name = checkValueName(request.name ?? DEFAULT_VALUE_NAME)
   if (op === 'count' && (name === 'files' || name === 'bytes')) {
     throw badInputError(
       'name',
@@ -50,7 +50,7 @@ export function checkAggregate(request: AggregateRequest): CheckedAggregate {
   return { op, name, audit, timeoutMs }
 }
 
-export function aggregateAnswer(
+export function buildAggregateAnswer(
   request: CheckedAggregate,
   nameOutcome: ValueNameOutcome,
   now: number
@@ -58,7 +58,7 @@ export function aggregateAnswer(
   const { op, name } = request
   const { outcome, index, at, elapsedMs } = nameOutcome
   const { failed, moreFailed } = outcome
-  const { value, exact } = resultOf(op, outcome.figures[index] as ValueSummary)
+  const { value, exact } = computeAggregate(op, outcome.figures[index] as ValueSummary)
   const answer: AggregateAnswer = {
     op,
     name,
@@ -77,7 +77,11 @@ export function aggregateAnswer(
     answer.contributions = outcome.contributions
       .map(({ peer, figures }) => {
         const summary = figures[index] as ValueSummary
-        return { peerId: peer, values: summary.values, value: formatOrNull(resultOf(op, summary).value) }
+        return {
+          peerId: peer,
+          values: summary.values,
+          value: formatOrNull(computeAggregate(op, summary).value)
+        }
       })
       .sort((a, b) => (a.peerId < b.peerId ? -1 : 1))
   }

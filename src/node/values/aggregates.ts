@@ -2,7 +2,12 @@
  * Runs this node's network-wide aggregate queries and responds to those of peers, by driving the echo engine in real time.
  */
 
-import { type AggregateDropReason, type EchoAction, EchoEngine, summarize } from '../../aggregate/index.ts'
+import {
+  type AggregateDropReason,
+  type AggregationAction,
+  AggregationEngine,
+  summarize
+} from '../../aggregate/index.ts'
 import { abortable } from '../../base/abort.ts'
 import { Counters } from '../../base/counters.ts'
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
@@ -10,7 +15,7 @@ import { setMostRecent } from '../../base/set-most-recent.ts'
 import {
   type AggregateMessage,
   bytesToSign,
-  type Contribution,
+  type SignedContribution,
   type ValueSummary
 } from '../../wire/aggregate-message.ts'
 import { MAX_AGGREGATE_NAMES } from '../../wire/limits.ts'
@@ -18,7 +23,7 @@ import type { AggregateAnswer, AggregateRequest } from '../api/api.ts'
 import { conflictError, type NodeError } from '../api/errors.ts'
 import { KEEP_ALIVE } from '../timing/timers.ts'
 import {
-  aggregateAnswer,
+  buildAggregateAnswer,
   type CheckedAggregate,
   checkAggregate,
   type ValueNameOutcome
@@ -57,7 +62,7 @@ interface PendingQuery {
 
 export class Aggregates {
   readonly #options: AggregatesOptions
-  readonly #engine: EchoEngine<PeerKey>
+  readonly #engine: AggregationEngine<PeerKey>
   readonly #counts = new Counters()
   /** The queries in flight, by query id. */
   readonly #running = new Map<string, PendingQuery>()
@@ -80,7 +85,7 @@ export class Aggregates {
       sign: (bytes: Uint8Array) => seal.sign(bytes),
       random
     }
-    this.#engine = new EchoEngine(engineOptions, clock.now())
+    this.#engine = new AggregationEngine(engineOptions, clock.now())
   }
 
   async start(_signal?: AbortSignal): Promise<void> {
@@ -91,7 +96,7 @@ export class Aggregates {
     for (const { peer } of neighbours.neighbours()) this.#engine.addNeighbour(peer, this.#now())
     neighbours.onJoin(peer => this.#engine.addNeighbour(peer, this.#now()))
     neighbours.onLeave(peer => this.#perform(this.#engine.removeNeighbour(peer, this.#now())))
-    links.onBroken(peer => this.#perform(this.#engine.onLinkBroken(peer)))
+    links.onLinkBroken(peer => this.#perform(this.#engine.onLinkBroken(peer)))
     links.onMessage((peer, message) => {
       this.#counts.add(`received-${message.type}`)
       this.#perform(this.#engine.onMessage(peer, message, this.#now()))
@@ -140,7 +145,7 @@ export class Aggregates {
     }
     const earlier = this.#limitError() === undefined ? undefined : this.#cachedOutcome(checked.name)
     const nameOutcome = earlier ?? (await abortable(this.#query(checked), signal))
-    return aggregateAnswer(checked, nameOutcome, this.#now())
+    return buildAggregateAnswer(checked, nameOutcome, this.#now())
   }
 
   #cachedOutcome(name: string): ValueNameOutcome | undefined {
@@ -203,7 +208,7 @@ export class Aggregates {
       const message = `${MAX_RUNNING_AGGREGATES} aggregate queries are already running; wait for one to finish`
       return conflictError(message)
     }
-    const waitMs = this.#engine.waitMs(this.#now())
+    const waitMs = this.#engine.rateLimitWaitMs(this.#now())
     if (waitMs === 0) return undefined
     const message = `too many aggregate queries: neighbours answer only one query per second; try again in ${Math.ceil(waitMs / 1_000)} s`
     return conflictError(message)
@@ -220,7 +225,7 @@ export class Aggregates {
   }
 
   /** Executes the engine's actions. */
-  #perform(actions: readonly EchoAction<PeerKey>[]): void {
+  #perform(actions: readonly AggregationAction<PeerKey>[]): void {
     for (const action of actions) {
       if (action.kind === 'send') this.#send(action.to, action.message)
       else if (action.kind === 'strike') this.#options.neighbours.strike(action.peer, action.reason)
@@ -235,16 +240,20 @@ export class Aggregates {
     else this.#perform(this.#engine.onSendFailed(to, message, this.#now()))
   }
 
-  async #check({ id, from, contributions }: Extract<EchoAction<PeerKey>, { kind: 'check' }>): Promise<void> {
+  async #check({
+    id,
+    from,
+    contributions
+  }: Extract<AggregationAction<PeerKey>, { kind: 'check' }>): Promise<void> {
     const { seal } = this.#options
-    const isValid = ({ peer, statement, signature }: Contribution): Promise<boolean> =>
+    const isValid = ({ peer, statement, signature }: SignedContribution): Promise<boolean> =>
       seal.verify(peer, bytesToSign(id, statement), signature)
     const verdicts = await Promise.all(contributions.map(isValid))
     if (this.#ended.signal.aborted) return
     this.#perform(this.#engine.onSignaturesChecked(id, from, verdicts.every(Boolean)))
   }
 
-  #onAnswered({ id, outcome }: Extract<EchoAction<PeerKey>, { kind: 'answered' }>): void {
+  #onAnswered({ id, outcome }: Extract<AggregationAction<PeerKey>, { kind: 'answered' }>): void {
     const running = this.#running.get(id)
     if (running === undefined) return
     this.#running.delete(id)

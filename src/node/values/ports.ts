@@ -20,7 +20,7 @@ export interface AggregateLinks {
   send(peer: PeerKey, message: AggregateMessage): boolean
   onMessage(handler: (peer: PeerKey, message: AggregateMessage) => void): void
   /** Registers a handler for broken links. The peer will not respond to any outstanding message. */
-  onBroken(handler: (peer: PeerKey) => void): void
+  onLinkBroken(handler: (peer: PeerKey) => void): void
 }
 
 /** Signs and verifies the statements in which nodes contribute their values to an aggregate query. */

@@ -3,7 +3,7 @@
  */
 
 import { Counters } from '../../base/counters.ts'
-import { PeerBuckets } from '../../base/peer-buckets.ts'
+import { PeerTokenBuckets } from '../../base/peer-token-buckets.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import {
   type IndexPublisher,
@@ -17,7 +17,7 @@ import {
 } from '../../search/word-index/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import { type IndexQuery, IndexRun, type IndexRunOptions } from './index-run.ts'
+import { type IndexQuery, IndexQueryRunner, type IndexQueryRunnerOptions } from './index-query-runner.ts'
 import type { IndexLinks } from './ports.ts'
 
 /** The timeout of a store or withdraw request, in ms. It includes dialling the holder. */
@@ -40,7 +40,7 @@ export interface IndexPublishingOptions {
   clock: Clock
   /** Returns the base options for a walk towards `key`. */
   walkOptions(key: WordKey): ConstructorParameters<typeof IndexWalk<PeerKey, WordKey>>[0]
-  runOptions(): Omit<IndexRunOptions, 'query' | 'onDone' | 'text'>
+  runOptions(): Omit<IndexQueryRunnerOptions, 'query' | 'onDone' | 'text'>
   signal(): AbortSignal
   /** Whether a server suggested by a peer is worth querying. */
   isUsable(peer: PeerKey): boolean
@@ -58,17 +58,17 @@ export class IndexPublishing {
     'locates' | 'stored-words' | 'stored-records' | 'store-declined' | 'store-failed' | 'sent-withdraws'
   >()
   readonly #options: IndexPublishingOptions
-  readonly #walks = new Set<IndexRun>()
+  readonly #walks = new Set<IndexQueryRunner>()
   readonly #waiting: QueuedRequest[] = []
   /** The send rate limit of each holder. */
-  readonly #rates = new PeerBuckets(OUTBOUND_STORE_RATE, MAX_RATE_LIMITED_PEERS)
+  readonly #rates = new PeerTokenBuckets(OUTBOUND_STORE_RATE, MAX_RATE_LIMITED_PEERS)
   #requests = 0
 
   constructor(options: IndexPublishingOptions) {
     this.#options = options
   }
 
-  get isWalking(): boolean {
+  get hasRunningLookups(): boolean {
     return this.#walks.size > 0
   }
 
@@ -88,12 +88,12 @@ export class IndexPublishing {
   }
 
   /** Finds the servers nearest to a key, and calls `onDone` with the ones that responded, nearest first. */
-  locate(key: WordKey, onDone: (nearest: PeerKey[]) => void): void {
+  findNearestServers(key: WordKey, onDone: (nearest: PeerKey[]) => void): void {
     const walk = new IndexWalk({
       ...this.#options.walkOptions(key),
       maxRequests: MAX_LOOKUP_REQUESTS
     })
-    const run = new IndexRun({
+    const run = new IndexQueryRunner({
       ...this.#options.runOptions(),
       query: toIndexQuery(walk, key),
       text: '',
@@ -146,7 +146,9 @@ export class IndexPublishing {
 
   #locate({ key }: Command<'locate'>): void {
     this.counts.add('locates')
-    this.locate(key, nearest => this.#perform(this.#options.publisher.onLocated(key, nearest, this.#now())))
+    this.findNearestServers(key, nearest =>
+      this.#perform(this.#options.publisher.onServersLocated(key, nearest, this.#now()))
+    )
   }
 
   /** Sends a store request, and reports its outcome to the publisher. Never rejects. */

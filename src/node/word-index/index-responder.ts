@@ -51,7 +51,7 @@ export interface IndexResponderOptions {
   /** Called when a peer exceeds its rate limit by too much for it to be accidental. */
   onRateAbuse?: ((peer: PeerKey) => void) | undefined
   /** Whether the network is large enough for providers to publish their words. */
-  isPublished(): boolean
+  isIndexInUse(): boolean
   /** Returns this node's own matching entries, which a server includes in its responses. */
   ownEntries(query: ParsedQuery, limit: number): FoundEntries
 }
@@ -72,7 +72,7 @@ export class IndexResponder implements IndexServer {
         matches
       }),
       onRateAbuse: options.onRateAbuse,
-      rankOf: (key, max) => this.#rankOf(key, max)
+      countCloserServers: (key, max) => this.#rankOf(key, max)
     })
   }
 
@@ -146,7 +146,7 @@ export class IndexResponder implements IndexServer {
     const closer = this.#closerServers(key, from)
     // While no words are published, the response is marked `full`. Otherwise a legacy node would treat an empty response as proof
     // that nothing matches, and skip its flood.
-    const full = found.full || (query !== undefined && !this.#options.isPublished())
+    const full = found.full || (query !== undefined && !this.#options.isIndexInUse())
     return packFindResponse({ hits, full, closer }, peer => links.contactOf(peer, from))
   }
 

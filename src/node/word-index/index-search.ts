@@ -8,8 +8,8 @@ import {
   isIndexWord,
   lookupKeys,
   lookupWords,
-  MAX_COUNTED_FREQUENCY,
   RemoteLookup,
+  WORD_FREQUENCY_CAP,
   type WordFrequency,
   type WordKey,
   wordKey
@@ -17,7 +17,7 @@ import {
 import type { IndexHit } from '../../wire/index-message.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { IndexPublishingOptions } from './index-publishing.ts'
-import { IndexRun, type IndexRunOptions } from './index-run.ts'
+import { IndexQueryRunner, type IndexQueryRunnerOptions } from './index-query-runner.ts'
 
 /** The timeout of a direct request to one server, outside a lookup, in ms. */
 const REQUEST_TIMEOUT_MS = 5_000
@@ -30,7 +30,7 @@ export interface IndexSearchOptions extends Pick<IndexPublishingOptions, 'links'
   nearestServers(key: WordKey): PeerKey[]
   /** Returns the matching records that this node stores for other peers under `key`. */
   storedHits(key: WordKey, query: ParsedQuery): IndexHit[]
-  runOptions(signal: AbortSignal): Omit<IndexRunOptions, 'query' | 'onDone' | 'text'>
+  runOptions(signal: AbortSignal): Omit<IndexQueryRunnerOptions, 'query' | 'onDone' | 'text'>
 }
 
 export class IndexSearch implements SearchIndex {
@@ -57,7 +57,7 @@ export class IndexSearch implements SearchIndex {
     return word === undefined ? [] : this.#options.storedHits(wordKey([word]), query)
   }
 
-  lookUp(query: ParsedQuery, handlers: LookupHandlers, signal: AbortSignal): IndexRun {
+  lookUp(query: ParsedQuery, handlers: LookupHandlers, signal: AbortSignal): IndexQueryRunner {
     const { nearestServers, walkOptions, runOptions, signal: stopping } = this.#options
     const { words, text } = this.#prepare(query)
     const keys = lookupKeys(words, wordKey)
@@ -70,9 +70,9 @@ export class IndexSearch implements SearchIndex {
       known,
       timeoutMs,
       groupOf,
-      hasEnough: handlers.hasEnough
+      hasEnoughResults: handlers.hasEnoughResults
     })
-    return new IndexRun({
+    return new IndexQueryRunner({
       ...run,
       now: handlers.now,
       isBlocked: peer => run.isBlocked?.(peer) === true || handlers.isLiar(peer),
@@ -80,7 +80,7 @@ export class IndexSearch implements SearchIndex {
       text,
       onSent: handlers.onSent,
       onHits: handlers.onHits,
-      onDone: () => handlers.onDone(lookup.completeHolderCount)
+      onDone: () => handlers.onDone(lookup.completeResponseCount)
     })
   }
 
@@ -113,7 +113,7 @@ export class IndexSearch implements SearchIndex {
   }
 }
 
-/** Returns a function that counts the known entries containing a word, up to `MAX_COUNTED_FREQUENCY`. */
+/** Returns a function that counts the known entries containing a word, up to `WORD_FREQUENCY_CAP`. */
 export function wordFrequency(store: Pick<EntryStore, 'search'>, clock: Clock): WordFrequency {
-  return word => store.search(parseQuery(word, clock.now()), { limit: MAX_COUNTED_FREQUENCY }).matches.length
+  return word => store.search(parseQuery(word, clock.now()), { limit: WORD_FREQUENCY_CAP }).matches.length
 }

@@ -10,15 +10,15 @@ import {
   IndexPublisher,
   type IndexWalk,
   indexWords,
+  MAX_ENTRIES_TO_ALLOW_PUBLISHING,
   MAX_PUBLISHED_ITEMS,
-  MAX_PUBLISHING_ENTRIES,
   MAX_WALK_CANDIDATES,
   MIN_PEERS_FOR_PROVIDER_RECORDS,
   needsWordIndex,
   refreshIntervalMs,
   requestTimeoutMs,
   ServerTable,
-  SessionMedian,
+  SessionLengthEstimator,
   type WordKey,
   wordKey,
   XorSpace
@@ -28,8 +28,8 @@ import { encodedPartSizes } from '../../wire/index-message.ts'
 import { ResponseCpuBudget } from '../peers/response-cpu-budget.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { IndexPublishing } from './index-publishing.ts'
+import type { IndexQueryRunnerOptions } from './index-query-runner.ts'
 import { IndexResponder } from './index-responder.ts'
-import type { IndexRunOptions } from './index-run.ts'
 import { IndexSearch } from './index-search.ts'
 import type { IndexLinks } from './ports.ts'
 
@@ -82,7 +82,7 @@ export class WordIndex {
   readonly #responder: IndexResponder
   readonly #publisher: IndexPublisher<PeerKey, WordKey, Entry>
   readonly #publishing: IndexPublishing
-  readonly #sessions = new SessionMedian()
+  readonly #sessions = new SessionLengthEstimator()
   readonly #joinedAt = new Map<PeerKey, number>()
   #role: 'client' | 'server' = 'client'
   #incompleteSince: number | undefined
@@ -100,7 +100,7 @@ export class WordIndex {
     const space = new XorSpace(self)
     this.#options = options
     this.#space = space
-    this.#table = new ServerTable({ self, space, sharedBits: peer => space.sharedBits(peer) })
+    this.#table = new ServerTable({ self, space, commonPrefixBits: peer => space.commonPrefixBits(peer) })
     this.#responder = new IndexResponder({
       self,
       nickname,
@@ -110,7 +110,7 @@ export class WordIndex {
       clock,
       responseBudget: options.responseBudget ?? new ResponseCpuBudget(clock.now()),
       onRateAbuse: peer => options.onRateAbuse?.(peer),
-      isPublished: () => this.isNeeded,
+      isIndexInUse: () => this.isNeeded,
       ownEntries: (query, limit) => options.store.search(query, { limit, provider: self })
     })
     this.#publisher = new IndexPublisher(
@@ -133,7 +133,7 @@ export class WordIndex {
       walkOptions: key => this.#walkOptions(key),
       runOptions: () => this.#runOptions(this.#stopping.signal),
       signal: () => this.#stopping.signal,
-      isUsable: peer => peer !== self && links.canReach(peer) && !this.#table.isSuspect(peer)
+      isUsable: peer => peer !== self && links.canReach(peer) && !this.#table.hasFailedRecently(peer)
     })
     this.search = new IndexSearch({
       ...options,
@@ -210,7 +210,7 @@ export class WordIndex {
   #tick(): void {
     const now = this.#now()
     const { self, store } = this.#options
-    const publishes = this.isNeeded && store.count(self) <= MAX_PUBLISHING_ENTRIES
+    const publishes = this.isNeeded && store.count(self) <= MAX_ENTRIES_TO_ALLOW_PUBLISHING
     if (publishes && this.#areEntriesStale) this.#readEntries()
     this.#publishing.publish({
       isIndexed: publishes && this.#table.size > 0,
@@ -222,14 +222,14 @@ export class WordIndex {
     }
     if (now >= this.#selfWalkAt && this.#table.size > 0) {
       this.#selfWalkAt = now + (this.#table.size < HOLDERS_PER_KEY ? SPARSE_SELF_WALK_MS : SELF_WALK_MS)
-      this.#publishing.locate(this.#space.selfKey, () => {})
+      this.#publishing.findNearestServers(this.#space.selfKey, () => {})
     }
     this.#updateWalkTimer()
   }
 
   /** Runs the faster walk timer only while a walk is in progress. */
   #updateWalkTimer(): void {
-    if (!this.#publishing.isWalking || this.#stopping.signal.aborted) {
+    if (!this.#publishing.hasRunningLookups || this.#stopping.signal.aborted) {
       this.#stopWalking?.()
       this.#stopWalking = undefined
       return
@@ -297,7 +297,7 @@ export class WordIndex {
     }
   }
 
-  #runOptions(signal: AbortSignal): Omit<IndexRunOptions, 'query' | 'onDone' | 'text'> {
+  #runOptions(signal: AbortSignal): Omit<IndexQueryRunnerOptions, 'query' | 'onDone' | 'text'> {
     const { self, links, isBlocked } = this.#options
     return {
       self,

@@ -38,7 +38,7 @@ const TIME_SLICE_MS = 10
 const IDLE_TIMEOUT_MS = 40_000
 
 /** The session state. `closed` means that this browser has no valid session. */
-export const session = signal<'opening' | 'open' | 'closed'>('opening')
+export const sessionState = signal<'opening' | 'open' | 'closed'>('opening')
 
 /** The role of this session. The page only hides forbidden actions; the node enforces the role. */
 export const role = signal(localStorage.getItem(ROLE_KEY) ?? 'admin')
@@ -47,7 +47,7 @@ export const isAdmin = computed(() => role.value === 'admin')
 export const isViewer = computed(() => role.value === 'viewer')
 
 /** Whether the browser runs on the node's machine, or connects through its owner's tunnel. */
-export const isOwnMachine = /^(localhost|127\.0\.0\.1|\[::1\])$/.test(location.hostname)
+export const isLocalhost = /^(localhost|127\.0\.0\.1|\[::1\])$/.test(location.hostname)
 
 /** An error response from the node. The page adds the codes `offline` and `too-many-streams`. */
 export class ApiError extends Error {
@@ -100,7 +100,7 @@ export async function openSession(): Promise<void> {
       console.debug('the login code was not accepted', error)
     }
   }
-  session.value = localStorage.getItem(TOKEN_KEY) === null ? 'closed' : 'open'
+  sessionState.value = localStorage.getItem(TOKEN_KEY) === null ? 'closed' : 'open'
 }
 
 /** @throws ApiError if the node rejects the credentials */
@@ -127,7 +127,7 @@ export async function fetchContent(call: Call<'GET /content/:cid'>): Promise<Arr
 }
 
 /** Yields the events of a streaming operation. @throws as `callApi`, including mid-stream */
-export async function* stream<Name extends OperationsWith<'events'>>(
+export async function* streamEvents<Name extends OperationsWith<'events'>>(
   name: Name,
   ...[given]: CallArguments<Call<Name>>
 ): AsyncGenerator<{ id?: number; data: EventOf<Name> }> {
@@ -181,7 +181,7 @@ function asOffline(error: unknown, signal: AbortSignal | undefined): never {
 }
 
 /** Returns the `Authorization` header value for API requests. */
-export function authorization(): string {
+export function authorizationHeader(): string {
   return `Bearer ${localStorage.getItem(TOKEN_KEY)}`
 }
 
@@ -211,7 +211,7 @@ export async function logout(): Promise<void> {
     if (!(error instanceof ApiError && error.code === 'not-authorised')) throw error
   }
   localStorage.removeItem(TOKEN_KEY)
-  session.value = 'closed'
+  sessionState.value = 'closed'
 }
 
 /** Sends a request and returns the raw response. Use it for responses that are neither JSON nor a file. @throws as `callApi` */
@@ -227,7 +227,7 @@ export async function fetchApi(
     cache: 'no-store',
     headers: {
       accept: 'application/json',
-      authorization: authorization(),
+      authorization: authorizationHeader(),
       ...(body === undefined ? {} : { 'content-type': 'application/json' }),
       ...headers
     },
@@ -235,7 +235,7 @@ export async function fetchApi(
     ...(signal === undefined ? {} : { signal })
   }).catch(error => asOffline(error, signal))
   if (response.ok) return response
-  if (response.status === 401 && name !== 'POST /login') session.value = 'closed'
+  if (response.status === 401 && name !== 'POST /login') sessionState.value = 'closed'
   throw parseApiError(response.status, await response.text())
 }
 

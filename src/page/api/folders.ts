@@ -16,13 +16,13 @@ export const groupFolders = signal<readonly GroupFolder[]>([])
 export const arrivals = signal<readonly Arrival[] | undefined>(undefined)
 export const offerList = signal<OfferList>({ offers: [], alwaysAccepted: [] })
 
-export const isMember = computed(() => status.value?.group?.isRemoved === false)
+export const isGroupMember = computed(() => status.value?.group?.isRemoved === false)
 /** The follows that are not part of a group folder. */
 export const standaloneFollows = computed(() =>
   follows.value.filter(({ groupFolder }) => groupFolder === undefined)
 )
 export const showsFolderList = computed(
-  () => isAdmin.value && (isMember.value || follows.value.length + groupFolders.value.length > 0)
+  () => isAdmin.value && (isGroupMember.value || follows.value.length + groupFolders.value.length > 0)
 )
 
 /** The subfolders of group folders, by path. Each has its group folder's name; another member's subfolder adds that member's name. */
@@ -38,14 +38,14 @@ export const groupSubfolders = computed(() => {
   return found
 })
 
-export function needsDecision({ conflicts, state }: Follow): boolean {
+export function needsUserDecision({ conflicts, state }: Follow): boolean {
   return conflicts.length > 0 || state === 'needs-confirmation'
 }
 
 /** The number of folders that need a decision from the user. */
 export const pendingDecisionCount = computed(
   () =>
-    follows.value.filter(needsDecision).length +
+    follows.value.filter(needsUserDecision).length +
     groupFolders.value.filter(({ strays, problem }) => strays.length > 0 || problem !== undefined).length
 )
 

@@ -16,8 +16,8 @@ import type {
   Status,
   Upload
 } from '../../node/api/api.ts'
-import { ApiError, callApi, isAdmin, session, storageKey, stream } from './client.ts'
-import { namesOfDownload } from './download-names.ts'
+import { ApiError, callApi, isAdmin, sessionState, storageKey, streamEvents } from './client.ts'
+import { targetsOfDownload } from './download-targets.ts'
 import { latestResponseSetter } from './latest-response.ts'
 import { tryLock, waitForLockRetry } from './tabs.ts'
 
@@ -37,7 +37,7 @@ const MAX_NAMES = 2_000
 
 export const connectionState = signal<'connecting' | 'there' | 'gone'>('connecting')
 /** Whether this page has asked the node to stop, and has not reconnected since. */
-export const wasStopped = signal(false)
+export const wasNodeStopped = signal(false)
 export const status = signal<Status | undefined>(undefined)
 export const peers = signal<readonly Peer[]>([])
 export type MemberDevice = GroupMember['devices'][number]
@@ -61,7 +61,7 @@ export const shares = signal<readonly Share[]>([])
 const downloadIndex = signal({ byId: new Map<string, Download>() })
 export const downloads = computed<readonly Download[]>(() => [...downloadIndex.value.byId.values()])
 /**
- * The time at which this page saw a download finish, keyed by each of its `namesOfDownload`. Clearing the download list does not
+ * The time at which this page saw a download finish, keyed by each of its `targetsOfDownload`. Clearing the download list does not
  * affect it.
  */
 export const downloadFinishTimes = new Map<string, number>()
@@ -81,7 +81,7 @@ export const arrivalsRevision = signal(0)
 /** Dispatches an event named by a PeerId when the files of that peer have changed. */
 export const catalogChanges = new EventTarget()
 /** The latest matches that saved searches have found while this page was open. */
-export const wantMatches = signal<readonly Extract<NodeEvent, { type: 'want:matched' }>[]>([])
+export const savedSearchMatches = signal<readonly Extract<NodeEvent, { type: 'want:matched' }>[]>([])
 
 const ACTIVE_STATES = new Set(['queued', 'finding', 'downloading', 'verifying'])
 export const isTransferring = ({ state }: Pick<Download, 'state'>): boolean => ACTIVE_STATES.has(state)
@@ -131,11 +131,11 @@ export async function trackNodeState(): Promise<void> {
   tabs.onmessage = ({ data }) => {
     if (data !== 'opened') onEvent(data.id, data.event)
     // Events may have been missed while no tab had a stream.
-    else if (!document.hidden && session.value === 'open')
+    else if (!document.hidden && sessionState.value === 'open')
       refreshState().catch(error => console.debug('the state could not be read after a handover', error))
   }
   let wasHidden = false
-  for (let backoffMs = INITIAL_BACKOFF_MS; session.value !== 'closed'; ) {
+  for (let backoffMs = INITIAL_BACKOFF_MS; sessionState.value !== 'closed'; ) {
     while (document.hidden)
       await new Promise(resolve => document.addEventListener('visibilitychange', resolve, { once: true }))
     const controller = new AbortController()
@@ -150,7 +150,7 @@ export async function trackNodeState(): Promise<void> {
     const read = async (): Promise<void> => {
       await refreshState()
       if (signal.aborted) return
-      if (connectionState.value === 'gone') wasStopped.value = false
+      if (connectionState.value === 'gone') wasNodeStopped.value = false
       connectionState.value = 'there'
       backoffMs = INITIAL_BACKOFF_MS
     }
@@ -204,7 +204,7 @@ async function listen(signal: AbortSignal, wasHidden: boolean, onOpen: () => voi
   const isReplay = lastId === undefined && wasHidden
   const since = isReplay ? 0 : lastId
   const headers: Record<string, string> = since === undefined ? {} : { 'last-event-id': `${since}` }
-  for await (const { id, data: event } of stream('GET /events', { headers, signal, onOpen })) {
+  for await (const { id, data: event } of streamEvents('GET /events', { headers, signal, onOpen })) {
     if (isReplay && event.type === 'want:matched' && event.at < performance.timeOrigin) continue
     tabs.postMessage({ id, event })
     onEvent(id, event)
@@ -270,7 +270,8 @@ function applyQueuedEvents(): void {
       for (const events of eventsSinceRequest) events.push(event)
       updateState(event)
       if (event.type === 'catalogue:changed') catalogChanges.dispatchEvent(new Event(event.provider))
-      if (event.type === 'want:matched') wantMatches.value = [...wantMatches.value, event].slice(-20)
+      if (event.type === 'want:matched')
+        savedSearchMatches.value = [...savedSearchMatches.value, event].slice(-20)
       else if (event.type === 'replica:updated') replicasRevision.value++
       else if (event.type === 'sends:changed' || event.type === 'offers:changed') sendsRevision.value++
       else if (event.type === 'arrivals:changed') arrivalsRevision.value++
@@ -362,7 +363,7 @@ export function peerDisplayName({
   return nickname || peerId.slice(-4)
 }
 
-export function nameOf(peer: string): string {
+export function peerNameOf(peer: string): string {
   if (peer === status.value?.peerId) return status.value.nickname
   const matchesPeer = ({ peerId }: { peerId: string }): boolean => peerId === peer
   return peerDisplayName(
@@ -402,7 +403,7 @@ export async function followFolder(target: string, only?: string[]): Promise<Fol
 }
 
 /** Whether the download writes to a followed folder. The node refuses to remove such a download once it has finished. */
-export function isFollowed({ path }: Download): boolean {
+export function isInFollowedFolder({ path }: Download): boolean {
   return follows.value.some(follow => follow.path === path)
 }
 
@@ -432,7 +433,7 @@ export async function cancelDownload(id: string): Promise<void> {
   removeDownload(id)
 }
 
-export async function clearFinished(): Promise<void> {
+export async function clearFinishedDownloads(): Promise<void> {
   await applyResponse(callApi('POST /downloads/clear'), cleared => {
     for (const { id } of cleared.downloads) removeDownload(id)
   })
@@ -456,7 +457,7 @@ function upsertDownload(download: Download): void {
 
 function recordFinished(download: Download): void {
   if (download.state === 'done' && downloadIndex.peek().byId.get(download.id)?.state !== 'done')
-    for (const name of namesOfDownload(download)) downloadFinishTimes.set(name, Date.now())
+    for (const name of targetsOfDownload(download)) downloadFinishTimes.set(name, Date.now())
 }
 
 function removeDownload(id: string): void {

@@ -45,7 +45,7 @@ export async function sendFile<Result extends { offset?: number }>(
     const response = immediate ?? (await retryUntilResponse(queryStatus))
     if (response.offset === undefined) return response
     if (response.offset > offset) futile = 0
-    else if (immediate) await pause(500 * futile++)
+    else if (immediate) await waitBeforeRetry(500 * futile++)
     offset = response.offset
   }
   return null
@@ -55,12 +55,12 @@ export async function retryUntilResponse<Result>(attempt: () => Promise<Result |
   for (let failures = 0; ; failures++) {
     const response = await attempt()
     if (response) return response
-    await pause(Math.min(MAX_RETRY_DELAY_MS, 500 * 2 ** failures))
+    await waitBeforeRetry(Math.min(MAX_RETRY_DELAY_MS, 500 * 2 ** failures))
   }
 }
 
 /** Waits for `ms`, or until the browser comes back online or the page's visibility changes. */
-export function pause(ms: number): Promise<unknown> {
+export function waitBeforeRetry(ms: number): Promise<unknown> {
   return new Promise(resolve => {
     for (const event of ['online', 'visibilitychange']) {
       addEventListener(event, resolve)

@@ -1,7 +1,7 @@
 /**
  * The client for the API's upload routes.
  */
-import { ApiError, authorization, parseApiError, absoluteUrl as urlOf } from './client.ts'
+import { ApiError, authorizationHeader, parseApiError, absoluteUrl as urlOf } from './client.ts'
 import { newUploadId, type RequestParts, request, sendFile } from './resume.ts'
 
 interface Options {
@@ -24,7 +24,7 @@ export async function upload<Result>(
 ): Promise<Result> {
   const url = urlOf(`/api/v1${route}?${new URLSearchParams(query)}`)
   const headers = {
-    authorization: authorization(),
+    authorization: authorizationHeader(),
     'upload-id': newUploadId(),
     'upload-length': `${file.size}`
   }

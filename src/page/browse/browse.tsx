@@ -8,7 +8,15 @@ import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { remoteFolderPath } from '../../base/hit-folders.ts'
 import { SORT_KEYS } from '../../base/item-comparator.ts'
 import type { Listing, ListingRequest } from '../../node/api/listing-shapes.ts'
-import { catalogChanges, downloads, latestDownloadOf, nameOf, peers, shares, status } from '../api/live.ts'
+import {
+  catalogChanges,
+  downloads,
+  latestDownloadOf,
+  peerNameOf,
+  peers,
+  shares,
+  status
+} from '../api/live.ts'
 import { FolderCover } from '../files/cover.tsx'
 import { type LocatedItem, type Pager, usePager } from '../files/pager.ts'
 import {
@@ -30,19 +38,19 @@ import { SortMenu, type SortOrder } from '../list/sort-menu.tsx'
 import { VirtualList } from '../list/virtual-list.tsx'
 import { play } from '../player/playback.ts'
 import { hits } from '../search/search.ts'
-import { explain } from '../ui/attempt.ts'
+import { explainError } from '../ui/attempt.ts'
 import { useCloseOnBack } from '../ui/close-on-back.ts'
 import { ActivityIndicator, PeerAvatar } from '../ui/parts.tsx'
-import { keptListText } from '../ui/presence.ts'
-import { navigate, parameters, pathTo, pathToFolder } from '../ui/routes.ts'
+import { memberCatalogStatusText } from '../ui/presence.ts'
+import { navigate, pathTo, pathToFolder, routeParameters } from '../ui/routes.ts'
 import { showErrorToast } from '../ui/toast.tsx'
 import { isWideViewport } from '../ui/wide.ts'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 import { AddToFolder, GROUP_FOLDER_PREFIX, useGroupFolder } from './group-folder.tsx'
 import { SameNameShares } from './same-name-shares.tsx'
 import { Tile } from './tile.tsx'
 import { useFolderSelection } from './tracking.ts'
-import { DeleteButton, type TrashActions, TrashOutcome, useTrash } from './trash.tsx'
+import { DeleteButton, DeletionResult, type TrashActions, useTrash } from './trash.tsx'
 import { Viewer } from './viewer.tsx'
 
 /** The maximum number of patterns in one follow. */
@@ -61,16 +69,16 @@ interface FolderLocation {
 }
 
 export function Browse() {
-  const { at = 'shares', path = '' } = parameters.value
+  const { at = 'shares', path = '' } = routeParameters.value
   const version = at.startsWith(FOLLOW) ? latestDownloadOf(at.slice(FOLLOW.length)) : undefined
   const stable = at === status.value?.peerId ? 'shares' : at
   const place = version === undefined ? stable : DOWNLOAD + version.id
   if (place.startsWith(FOLLOW))
     return status.value === undefined ? null : (
       <div class="closed">
-        <h1>{words.value.errors['not-found']}</h1>
-        <p>{words.value.follow.noVersion}</p>
-        <a href={pathTo('transfers')}>{words.value.transfers}</a>
+        <h1>{uiStrings.value.errors['not-found']}</h1>
+        <p>{uiStrings.value.follow.noVersion}</p>
+        <a href={pathTo('transfers')}>{uiStrings.value.transfers}</a>
       </div>
     )
   return (
@@ -81,8 +89,8 @@ export function Browse() {
 }
 
 function Folder({ at, place, path }: FolderLocation & { at: string }) {
-  const w = words.value
-  const params = parameters.value
+  const w = uiStrings.value
+  const params = routeParameters.value
   const isGroupRoot = place.startsWith(GROUP_FOLDER_PREFIX) && path === ''
   // The first listing with files selects list or grid, so that the layout does not change while the user is viewing it.
   const [suitsGrid, setSuitsGrid] = useState<boolean>()
@@ -190,10 +198,10 @@ function Folder({ at, place, path }: FolderLocation & { at: string }) {
           />
         </div>
       )}
-      {viewed === undefined && <TrashOutcome trash={trash} />}
+      {viewed === undefined && <DeletionResult trash={trash} />}
       {pager.failure.value !== undefined && (
         <p class="failed" role="alert">
-          <span class="trouble">{explain(pager.failure.value)}</span>{' '}
+          <span class="trouble">{explainError(pager.failure.value)}</span>{' '}
           <button type="button" class="link" onClick={() => pager.retry()}>
             {w.retry}
           </button>
@@ -207,7 +215,7 @@ function Folder({ at, place, path }: FolderLocation & { at: string }) {
       )}
       {listing?.offlineOwner && (
         <p class="others">
-          <bdi>{keptListText(listing.offlineOwner, w)}</bdi>
+          <bdi>{memberCatalogStatusText(listing.offlineOwner, w)}</bdi>
         </p>
       )}
       {listing?.incomplete && !listing.offlineOwner && <p class="others">{w.browse[listing.incomplete]}</p>}
@@ -233,7 +241,7 @@ function Folder({ at, place, path }: FolderLocation & { at: string }) {
           rows={rows}
           selection={selection}
           order={{ sort, order }}
-          onOrder={setViewOptions}
+          onSortChange={setViewOptions}
           marked={filter}
           hrefOf={hrefOf}
           onOpen={open}
@@ -310,15 +318,16 @@ function hasMostlyPictures(
 }
 
 function titleOf(place: string): string {
-  const w = words.value
+  const w = uiStrings.value
   if (place === 'shares') return w.myShares
   if (place.startsWith(GROUP_FOLDER_PREFIX)) return albumStrings.value.groupFolder
   if (!isPeerLocation(place))
     return downloads.value.find(({ id }) => DOWNLOAD + id === place)?.name ?? w.transfers
-  if (peers.value.some(({ peerId }) => peerId === place)) return nameOf(place)
+  if (peers.value.some(({ peerId }) => peerId === place)) return peerNameOf(place)
   // A search hit's provider may not be connected, so its nickname is taken from the hits.
   return (
-    hits.value.flatMap(hit => hit.providers).find(({ peerId }) => peerId === place)?.nickname || nameOf(place)
+    hits.value.flatMap(hit => hit.providers).find(({ peerId }) => peerId === place)?.nickname ||
+    peerNameOf(place)
   )
 }
 
@@ -330,7 +339,7 @@ function Heading({
   size,
   children
 }: FolderLocation & { title: string; at: string; size: number | undefined; children: ComponentChildren }) {
-  const w = words.value
+  const w = uiStrings.value
   const heading = useRef<HTMLHeadingElement>(null)
   // Focus the heading, because the focused link that led here has been removed.
   useLayoutEffect(() => heading.current?.focus({ preventScroll: true }), [])
@@ -398,7 +407,7 @@ function FolderActions({
   matches,
   canPlay
 }: FolderLocation & { folder: Listing; matches: number | undefined; canPlay: boolean }) {
-  const w = words.value
+  const w = uiStrings.value
   const { counts, size, offlineOwner } = folder
   const row = folderRow(place, path, 0, folder)
   return (
@@ -435,7 +444,7 @@ function FolderActions({
 }
 
 function setViewOptions(changed: SortOrder | { view: string }): void {
-  navigate('browse', { ...parameters.value, ...changed })
+  navigate('browse', { ...routeParameters.value, ...changed })
 }
 
 interface ViewControlsProps {
@@ -448,7 +457,7 @@ interface ViewControlsProps {
 }
 
 function ViewControls({ order, filter, onFilter, isGrid, hasGrid, listLabel }: ViewControlsProps) {
-  const w = words.value
+  const w = uiStrings.value
   return (
     <div class="filters">
       {hasGrid && (

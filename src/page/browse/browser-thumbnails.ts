@@ -2,9 +2,9 @@
  * Makes thumbnails in the browser, from a JPEG's embedded thumbnail or else from the complete file. Used for formats and
  * providers for which the node returns none.
  */
-import { EXIF_BYTES, type Exif, readExif } from '../../base/exif.ts'
+import { EXIF_SEARCH_BYTES, type Exif, readExif } from '../../base/exif.ts'
 import type { ListingItem } from '../../node/api/listing-shapes.ts'
-import { fetchContent, isOwnMachine } from '../api/client.ts'
+import { fetchContent, isLocalhost } from '../api/client.ts'
 import { MAX_PICTURE_BYTES } from '../files/file-view.tsx'
 
 /** The width and height of a thumbnail, in px. */
@@ -37,7 +37,7 @@ export async function makeThumbnail(
   const embedded =
     mime === 'image/jpeg' && size > BLOCK_BYTES ? await fromEmbedded(target, signal) : undefined
   // A sharper tile justifies reading the complete file only if that needs no network transfer.
-  const isEnough = embedded !== undefined && (!embedded.isBlurred || isRemote || !isOwnMachine)
+  const isEnough = embedded !== undefined && (!embedded.isBlurred || isRemote || !isLocalhost)
   if (isEnough || size > MAX_PICTURE_BYTES) return embedded?.blob
   const bytes = await fetchContent({ params: { cid: target }, query: { preview: true }, signal })
   return await downscale(new Blob([bytes], { type: mime }))
@@ -48,7 +48,7 @@ async function fromEmbedded(
   cid: string,
   signal: AbortSignal
 ): Promise<{ blob: Blob; isBlurred: boolean } | undefined> {
-  const headers = { range: `bytes=0-${EXIF_BYTES - 1}` }
+  const headers = { range: `bytes=0-${EXIF_SEARCH_BYTES - 1}` }
   const query = { preview: true, sparse: true }
   const exif = readExif(new Uint8Array(await fetchContent({ params: { cid }, query, headers, signal })))
   if (exif?.thumbnail === undefined) return undefined

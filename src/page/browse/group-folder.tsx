@@ -3,12 +3,12 @@
  */
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
-import { groupFolders, isMember } from '../api/folders.ts'
+import { groupFolders, isGroupMember } from '../api/folders.ts'
 import { follows, peerDisplayName, shares, status } from '../api/live.ts'
 import type { Pager } from '../files/pager.ts'
-import { dropTarget } from '../shares/dropped.ts'
-import { ReceiveDialog, UPLOAD_LINK_MS } from '../shares/receive.tsx'
-import { words } from '../words/words.ts'
+import { browserUploadTarget } from '../shares/dropped.ts'
+import { ReceiveDialog, UPLOAD_LINK_TTL_MS } from '../shares/receive.tsx'
+import { uiStrings } from '../words/ui-strings.ts'
 
 export const GROUP_FOLDER_PREFIX = 'group-folder:'
 /** The minimum interval between refreshes of the listing, in ms. */
@@ -45,23 +45,23 @@ function useDropTarget(folder: GroupFolder | undefined): void {
   const audience = folder?.own ? audienceOf(folder) : undefined
   useLayoutEffect(() => {
     if (folder === undefined || audience === undefined) return undefined
-    dropTarget.value = { id: folder.id, name: folder.name, audience }
+    browserUploadTarget.value = { id: folder.id, name: folder.name, audience }
     return () => {
-      dropTarget.value = undefined
+      browserUploadTarget.value = undefined
     }
   }, [folder?.id, folder?.name, audience])
 }
 
 function audienceOf({ isInbox, creator }: GroupFolder): string {
-  const w = words.value.folders
+  const w = uiStrings.value.folders
   return isInbox ? w.forCreator(peerDisplayName(creator)) : w.forGroup(status.value?.group?.name ?? '')
 }
 
 export function AddToFolder({ folder }: { folder: GroupFolder }) {
   const { name, isInbox, own, problem } = folder
-  const w = words.value.folders
+  const w = uiStrings.value.folders
   const [isOpen, setOpen] = useState(false)
-  if (own?.share == null || problem !== undefined || !isMember.value) return null
+  if (own?.share == null || problem !== undefined || !isGroupMember.value) return null
   const label = isInbox ? w.addFiles : w.addPhotos
   return (
     <>
@@ -72,7 +72,7 @@ export function AddToFolder({ folder }: { folder: GroupFolder }) {
         <ReceiveDialog
           title={`${label}: ${name}`}
           audience={audienceOf(folder)}
-          request={{ folder: own.path, expiresInMs: UPLOAD_LINK_MS }}
+          request={{ folder: own.path, expiresInMs: UPLOAD_LINK_TTL_MS }}
           onClose={() => setOpen(false)}
         />
       )}

@@ -17,8 +17,8 @@ import {
 import { albumStrings } from '../files/words.ts'
 import { RowCheckbox } from '../list/file-row-view.tsx'
 import { extensionLabelOf, kindOf, previewKindOf } from '../ui/kinds.ts'
-import { Badge } from '../ui/parts.tsx'
-import { words } from '../words/words.ts'
+import { FileKindBadge } from '../ui/parts.tsx'
+import { uiStrings } from '../words/ui-strings.ts'
 import { makeThumbnail } from './browser-thumbnails.ts'
 
 interface Props {
@@ -31,7 +31,7 @@ interface Props {
 }
 
 export function Tile({ item, href, isSelected, onSelect, onOpen }: Props) {
-  const w = words.value
+  const w = uiStrings.value
   const { name, isFolder, mime, files, modified, author } = item
   const button = useRef<HTMLButtonElement>(null)
   const isShown = previewKindOf(mime) === 'picture' && (!isHeic(mime) || canDecodeHeic() === true)
@@ -50,7 +50,7 @@ export function Tile({ item, href, isSelected, onSelect, onOpen }: Props) {
         ) : kind === 'video' ? (
           <span class="play" />
         ) : (
-          <Badge kind={kind} label={extensionLabelOf(name)} />
+          <FileKindBadge kind={kind} label={extensionLabelOf(name)} />
         )}
         <bdi>{name}</bdi>
         {note && <small>{note}</small>}

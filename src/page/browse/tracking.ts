@@ -5,7 +5,7 @@
 import { useEffect, useState } from 'preact/hooks'
 import type { Listing, ListingItem, ListingRequest } from '../../node/api/listing-shapes.ts'
 import { callApi } from '../api/client.ts'
-import { indexOf, type LocatedItem, locate, type Pager } from '../files/pager.ts'
+import { indexInListing, type LocatedItem, locateItems, type Pager } from '../files/pager.ts'
 import { type RowSelection, type SelectedRows, useSelection } from '../list/selection.ts'
 
 /** The number of items fetched on each side of the viewed file. */
@@ -27,7 +27,7 @@ export function useFolderSelection(query: ListingRequest, pager: Pager): RowSele
       })
       return new Map(rows.map(row => [row.key, row]))
     }
-    locate({ ...query, filter: undefined }, checked, ended.signal).then(
+    locateItems({ ...query, filter: undefined }, checked, ended.signal).then(
       found => selection.update(current => update(current, found)),
       error => console.debug('the selection could not be checked', error)
     )
@@ -50,7 +50,7 @@ interface ViewedItem {
   number: number
   count: number
   failure: unknown
-  step(by: number): void
+  moveBy(by: number): void
 }
 
 export function useViewedItem(
@@ -81,7 +81,7 @@ export function useViewedItem(
     number: index - page.counts.folders + 1,
     count: page.total - page.counts.folders,
     failure,
-    step: by => setAt(current => ({ ...current, index: nearestFile(current.page, current.index + by) }))
+    moveBy: by => setAt(current => ({ ...current, index: nearestFile(current.page, current.index + by) }))
   }
 }
 
@@ -100,7 +100,7 @@ async function relocate(
   let page = await pageAround(index)
   const positionOf = ({ path }: ListingItem): number => page.items.findIndex(item => item.path === path)
   const moved =
-    wanted[0] && positionOf(wanted[0]) < 0 ? await indexOf(query, wanted[0].path, signal) : undefined
+    wanted[0] && positionOf(wanted[0]) < 0 ? await indexInListing(query, wanted[0].path, signal) : undefined
   if (moved !== undefined) page = await pageAround(moved)
   const position = wanted.map(positionOf).find(each => each >= 0)
   return { page, index: nearestFile(page, position === undefined ? index : page.offset + position) }

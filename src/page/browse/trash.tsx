@@ -7,12 +7,12 @@ import { callApi } from '../api/client.ts'
 import { status } from '../api/live.ts'
 import { albumStrings } from '../files/words.ts'
 import { ErrorMessage } from '../ui/async-value.tsx'
-import { type Explanation, useAction } from '../ui/attempt.ts'
-import { words } from '../words/words.ts'
+import { type ErrorText, useAction } from '../ui/attempt.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 
 export interface TrashActions {
   outcome: string
-  problem: Explanation
+  problem: ErrorText
   isBusy: boolean
   add(items: readonly ListingItem[]): void
   /** Undoes the latest deletion that has not been undone. Undefined if there is none. */
@@ -39,7 +39,7 @@ export function useTrash(id: string, onChange: () => void): TrashActions {
   }
   const undo = async ({ paths, trashed }: Deletion): Promise<void> => {
     const renamed = (await move('untrash', trashed)).flatMap((path, i) =>
-      path.normalize() === paths[i] ? [] : `${words.value.savedAs(paths[i] ?? '', path)}.`
+      path.normalize() === paths[i] ? [] : `${uiStrings.value.savedAs(paths[i] ?? '', path)}.`
     )
     setDeletions(deletions.slice(0, -1))
     setOutcome([w.restored(paths.length), ...renamed].join(' '))
@@ -67,7 +67,7 @@ export function DeleteButton({ trash, items }: { trash: TrashActions; items: rea
 }
 
 /** Shows the result of a deletion inline, because a toast would be unreachable while the viewer is open. */
-export function TrashOutcome({ trash: { outcome, problem, isBusy, undo } }: { trash: TrashActions }) {
+export function DeletionResult({ trash: { outcome, problem, isBusy, undo } }: { trash: TrashActions }) {
   if (outcome === '' && problem === '') return null
   return (
     <div class="trashed">

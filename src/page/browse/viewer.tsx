@@ -8,13 +8,13 @@ import type { LocatedItem } from '../files/pager.ts'
 import { rowOf } from '../files/rows.ts'
 import { versionKey } from '../files/thumbnails.ts'
 import { albumStrings } from '../files/words.ts'
-import { queueDownloads, saveAll } from '../list/actions.tsx'
+import { queueDownloads, saveRowsToDevice } from '../list/actions.tsx'
 import { play } from '../player/playback.ts'
-import { explain, useAttempt } from '../ui/attempt.ts'
+import { explainError, useErrorCapture } from '../ui/attempt.ts'
 import { ActivityIndicator, Dialog } from '../ui/parts.tsx'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 import { useViewedItem } from './tracking.ts'
-import { DeleteButton, type TrashActions, TrashOutcome } from './trash.tsx'
+import { DeleteButton, DeletionResult, type TrashActions } from './trash.tsx'
 
 interface Props {
   query: ListingRequest
@@ -28,23 +28,23 @@ interface Props {
 }
 
 export function Viewer({ query, revision, listing, start, trash, isRemote, onClose }: Props) {
-  const w = words.value
-  const { item, number, count, failure: error, step } = useViewedItem(query, revision, listing, start)
+  const w = uiStrings.value
+  const { item, number, count, failure: error, moveBy } = useViewedItem(query, revision, listing, start)
   const [queued, setQueued] = useState<string>()
-  const [problem, attempt] = useAttempt()
+  const [problem, attempt] = useErrorCapture()
   useEffect(() => {
     const onKey = ({ key, target, altKey, metaKey }: KeyboardEvent): void => {
       if (altKey || metaKey || target instanceof HTMLMediaElement || target instanceof HTMLTextAreaElement)
         return
-      if (key === 'ArrowLeft') step(-1)
-      if (key === 'ArrowRight') step(1)
+      if (key === 'ArrowLeft') moveBy(-1)
+      if (key === 'ArrowRight') moveBy(1)
     }
     addEventListener('keydown', onKey)
     return () => removeEventListener('keydown', onKey)
   }, [])
   const target = item?.target ?? undefined
   const rows = item === undefined ? [] : [rowOf(item, query.place, 0)]
-  const failure = error === undefined ? problem : explain(error)
+  const failure = error === undefined ? problem : explainError(error)
   return (
     <Dialog
       title={w.preview}
@@ -80,14 +80,14 @@ export function Viewer({ query, revision, listing, start, trash, isRemote, onClo
           {failure}
         </p>
       )}
-      <TrashOutcome trash={trash} />
+      <DeletionResult trash={trash} />
       <footer>
         <div class="acts">
-          <button type="button" data-repeats aria-disabled={number <= 1} onClick={() => step(-1)}>
+          <button type="button" data-repeats aria-disabled={number <= 1} onClick={() => moveBy(-1)}>
             {w.browse.previous}
           </button>
           <span>{w.browse.position(number, count)}</span>
-          <button type="button" data-repeats aria-disabled={number >= count} onClick={() => step(1)}>
+          <button type="button" data-repeats aria-disabled={number >= count} onClick={() => moveBy(1)}>
             {w.browse.next}
           </button>
         </div>
@@ -95,7 +95,7 @@ export function Viewer({ query, revision, listing, start, trash, isRemote, onClo
           <div class="acts">
             <span>{w.f.bytes(item.size)}</span>
             <DeleteButton trash={trash} items={[item]} />
-            <button type="button" onClick={() => attempt(saveAll(rows))}>
+            <button type="button" onClick={() => attempt(saveRowsToDevice(rows))}>
               {w.browse.save}
             </button>
             {isRemote && (

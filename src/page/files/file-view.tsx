@@ -6,10 +6,10 @@ import { useCallback, useEffect, useState } from 'preact/hooks'
 import { hasThumbnail } from '../../base/covers.ts'
 import type { Hit } from '../../node/api/api.ts'
 import { fetchContent, requestPreviewUrl } from '../api/client.ts'
-import { type Explanation, explain } from '../ui/attempt.ts'
+import { type ErrorText, explainError } from '../ui/attempt.ts'
 import { kindOf, previewKindOf } from '../ui/kinds.ts'
 import { ActivityIndicator } from '../ui/parts.tsx'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 import { canDecodeHeic, isHeic } from './heic.ts'
 import { fetchThumbnail, type LoadedThumbnail, useBlobUrl } from './thumbnails.ts'
 import { albumStrings } from './words.ts'
@@ -31,7 +31,7 @@ type PreviewedFile = Pick<Hit, 'cid' | 'name' | 'size' | 'mime'> & {
 
 /** @param onPlay - hands an audio file to the player */
 export function FileView({ hit, onPlay }: { hit: PreviewedFile; onPlay(): void }) {
-  const w = words.value
+  const w = uiStrings.value
   const view = previewKindOf(hit.mime)
   const [isPlaying, setPlaying] = useState(false)
   if (hit.mime === 'application/pdf') return <PdfLink hit={hit} />
@@ -56,7 +56,7 @@ export function FileView({ hit, onPlay }: { hit: PreviewedFile; onPlay(): void }
 
 /** Shows the large thumbnail. Shows the original on request, or if thumbnails are not supported. */
 function ReducedPicture({ hit }: { hit: PreviewedFile }) {
-  const w = words.value
+  const w = uiStrings.value
   const [thumbnail, setThumbnail] = useState<LoadedThumbnail>()
   const [wantsOriginal, setWantsOriginal] = useState(false)
   const url = useBlobUrl(thumbnail?.blob)
@@ -111,15 +111,15 @@ function PdfLink({ hit }: { hit: PreviewedFile }) {
 }
 
 /** Returns a URL with a ticket that is valid for this file only. */
-function useTicket({ cid, version }: PreviewedFile): [url: string | undefined, trouble: Explanation] {
+function useTicket({ cid, version }: PreviewedFile): [url: string | undefined, trouble: ErrorText] {
   const [url, setUrl] = useState<string>()
-  const [problem, setProblem] = useState<Explanation>('')
+  const [problem, setProblem] = useState<ErrorText>('')
   useEffect(() => {
     // Add the version, because the browser reuses an image already loaded from the same URL without a new request.
     const suffix = version === undefined ? '' : `&version=${encodeURIComponent(version)}`
     requestPreviewUrl(cid).then(
       ticketUrl => setUrl(ticketUrl + suffix),
-      error => setProblem(explain(error))
+      error => setProblem(explainError(error))
     )
   }, [cid, version])
   return [url, problem]
@@ -135,7 +135,7 @@ function Media({
   isPicture: boolean
   reduced?: string | undefined
 }) {
-  const w = words.value
+  const w = uiStrings.value
   // Browsers continue to load an image after it has been removed from the page.
   const abortLoading = useCallback(
     (image: HTMLImageElement | null) => () => image?.removeAttribute('src'),
@@ -178,9 +178,9 @@ function Media({
 
 /** Shows the start of a file as plain text, never as markup. */
 function Text({ hit }: { hit: PreviewedFile }) {
-  const w = words.value
+  const w = uiStrings.value
   const [text, setText] = useState<string>()
-  const [problem, setProblem] = useState<Explanation>('')
+  const [problem, setProblem] = useState<ErrorText>('')
   useEffect(() => {
     const controller = new AbortController()
     const headers = { range: `bytes=0-${TEXT_BYTES - 1}` }
@@ -194,7 +194,7 @@ function Text({ hit }: { hit: PreviewedFile }) {
         signal: controller.signal
       }).then(
         bytes => setText(new TextDecoder().decode(bytes)),
-        error => !controller.signal.aborted && setProblem(explain(error))
+        error => !controller.signal.aborted && setProblem(explainError(error))
       )
     return () => controller.abort()
   }, [hit.cid, hit.size])

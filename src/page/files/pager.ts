@@ -70,7 +70,7 @@ export class Pager {
   }
 
   /** Lists another version of the same folder. The items stay until the new ones have arrived. */
-  moveTo(place: ListingRequest['place']): void {
+  switchVersion(place: ListingRequest['place']): void {
     if (place === this.#query.place) return
     this.#query = { ...this.#query, place }
     for (const request of this.#loading.values()) request.abort()
@@ -128,7 +128,7 @@ export class Pager {
 /** @param identity - stays the same while `query.place` moves from one version of a folder to the next */
 export function usePager(query: ListingRequest, identity = query.place): Pager {
   const pager = useMemo(() => new Pager(query), [JSON.stringify({ ...query, place: identity })])
-  useEffect(() => pager.moveTo(query.place), [pager, query.place])
+  useEffect(() => pager.switchVersion(query.place), [pager, query.place])
   useEffect(() => () => pager.close(), [pager])
   return pager
 }
@@ -146,12 +146,12 @@ export async function* itemsOf(query: ListingRequest, signal: AbortSignal): Asyn
 }
 
 /** Returns the position of a file in a listing, or undefined if the file is no longer listed. */
-export async function indexOf(
+export async function indexInListing(
   query: ListingRequest,
   path: string,
   signal?: AbortSignal
 ): Promise<number | undefined> {
-  return (await locate(query, new Set([path]), signal)).get(path)?.index
+  return (await locateItems(query, new Set([path]), signal)).get(path)?.index
 }
 
 export interface LocatedItem {
@@ -160,7 +160,7 @@ export interface LocatedItem {
 }
 
 /** Finds the item and position of each of `paths` in a listing. Missing paths are omitted. */
-export async function locate(
+export async function locateItems(
   query: ListingRequest,
   paths: ReadonlySet<string>,
   signal?: AbortSignal

@@ -164,7 +164,7 @@ export function withoutRows(
  * Returns the folders that must be listed before calling `withoutRows`, which would otherwise replace a selected folder with only
  * part of its content.
  */
-export function foldersToList(
+export function foldersToListBeforeDeselect(
   selected: readonly FileListRow[],
   removed: readonly FileListRow[],
   shown: readonly FileListRow[]
@@ -198,7 +198,7 @@ export function totalsOf(rows: readonly FileListRow[]): {
   }
 }
 
-export function needsConfirmation(rows: readonly FileListRow[]): boolean {
+export function needsDownloadConfirmation(rows: readonly FileListRow[]): boolean {
   const { files, size, isUncounted } = totalsOf(rows)
   return isUncounted || files > CONFIRM_FILES || size > CONFIRM_BYTES
 }

@@ -2,9 +2,9 @@
  * The UI strings for group folders and file previews, in all languages.
  */
 import { computed } from '@preact/signals'
-import { language, words } from '../words/words.ts'
+import { language, uiStrings } from '../words/ui-strings.ts'
 
-const number = (n: number): string => words.value.f.number(n)
+const number = (n: number): string => uiStrings.value.f.number(n)
 
 const en = {
   groupFolder: 'Group folder',
@@ -22,9 +22,9 @@ const en = {
   openPdf: 'Open PDF in a new tab',
   delete: 'Delete',
   deleteOwn: (n: number) => `Delete mine (${number(n)})`,
-  deleted: (n: number) => `Moved ${words.value.files(n)} to the trash.`,
+  deleted: (n: number) => `Moved ${uiStrings.value.files(n)} to the trash.`,
   undo: 'Undo',
-  restored: (n: number) => `Restored ${words.value.files(n)}.`
+  restored: (n: number) => `Restored ${uiStrings.value.files(n)}.`
 }
 
 const es: typeof en = {
@@ -44,9 +44,9 @@ const es: typeof en = {
   openPdf: 'Abrir el PDF en una pestaña nueva',
   delete: 'Eliminar',
   deleteOwn: n => `Eliminar los míos (${number(n)})`,
-  deleted: n => `Has movido ${words.value.files(n)} a la papelera.`,
+  deleted: n => `Has movido ${uiStrings.value.files(n)} a la papelera.`,
   undo: 'Deshacer',
-  restored: n => `Has recuperado ${words.value.files(n)}.`
+  restored: n => `Has recuperado ${uiStrings.value.files(n)}.`
 }
 
 const LANGUAGES: Readonly<Record<string, typeof en>> = { en, es }

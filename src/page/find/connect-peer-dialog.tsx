@@ -3,19 +3,19 @@
  */
 
 import { useState } from 'preact/hooks'
-import { joinAddresses } from '../../base/join-addresses.ts'
+import { addressesForJoining } from '../../base/join-addresses.ts'
 import { callApi } from '../api/client.ts'
 import { status } from '../api/live.ts'
-import { type Explanation, explain } from '../ui/attempt.ts'
+import { type ErrorText, explainError } from '../ui/attempt.ts'
 import { CopyButton } from '../ui/copy.tsx'
 import { openIfInvitation } from '../ui/invitation.ts'
 import { Dialog } from '../ui/parts.tsx'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 
 export function ConnectPeerDialog({ onClose }: { onClose(): void }) {
-  const w = words.value
-  const [message, setMessage] = useState<Explanation>('')
-  const { elsewhere, lan } = joinAddresses(
+  const w = uiStrings.value
+  const [message, setMessage] = useState<ErrorText>('')
+  const { elsewhere, lan } = addressesForJoining(
     status.value?.addresses ?? [],
     status.value?.reach.by === 'address'
   )
@@ -28,7 +28,7 @@ export function ConnectPeerDialog({ onClose }: { onClose(): void }) {
       await callApi('POST /peers', { body: { address: addressIn(String(typed)) } })
       setMessage(w.joined)
     } catch (error) {
-      setMessage(explain(error))
+      setMessage(explainError(error))
     }
   }
   return (

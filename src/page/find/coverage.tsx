@@ -5,15 +5,15 @@
 import type { Gap } from '../../node/api/api.ts'
 import { peerDisplayName } from '../api/live.ts'
 import * as search from '../search/search.ts'
-import { keptListText } from '../ui/presence.ts'
-import { words } from '../words/words.ts'
+import { memberCatalogStatusText } from '../ui/presence.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 
 const NAMED_PEERS = 3
 
 export function SearchCoverage() {
-  const w = words.value
+  const w = uiStrings.value
   const done = search.doneEvent.value
-  if (done === undefined || search.phase.value !== 'over') return null
+  if (done === undefined || search.searchPhase.value !== 'over') return null
   const { coverage, gaps, next, offlineMembers: offline = [] } = done
   const namesOf = ({ peers, count }: Omit<Gap, 'reason'>): string => {
     const names = peers.slice(0, NAMED_PEERS).map(peerDisplayName)
@@ -40,7 +40,7 @@ export function SearchCoverage() {
       ))}
       {others.length > 0 && <bdi> {w.offlineMembers(namesOf({ peers: others, count: others.length }))}</bdi>}
       {described.map(member => (
-        <bdi key={member.peerId}> {keptListText(member, w)}</bdi>
+        <bdi key={member.peerId}> {memberCatalogStatusText(member, w)}</bdi>
       ))}{' '}
       {has('withheld')
         ? searchAgainButton(w.coverage.askPeers, { network: true })

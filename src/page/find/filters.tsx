@@ -6,10 +6,10 @@ import type { ComponentChildren } from 'preact'
 import type { ResultFilter } from '../search/filter.ts'
 import { isFilterActive, NO_FILTER } from '../search/filter.ts'
 import { applyFilter, filter } from '../search/search.ts'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 
 export function Filters({ children }: { children: ComponentChildren }) {
-  const w = words.value
+  const w = uiStrings.value
   const set = (change: Partial<ResultFilter>): void => {
     applyFilter({ ...filter.value, ...change })
   }

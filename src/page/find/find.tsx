@@ -12,8 +12,8 @@ import { classifyInput, queryForUrl } from '../ui/input-action.ts'
 import { kindOf } from '../ui/kinds.ts'
 import { lazy } from '../ui/lazy.tsx'
 import { ActivityIndicator } from '../ui/parts.tsx'
-import { parameters, pathTo } from '../ui/routes.ts'
-import { words } from '../words/words.ts'
+import { pathTo, routeParameters } from '../ui/routes.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 import { SearchCoverage } from './coverage.tsx'
 import { Filters } from './filters.tsx'
 import { SaveSearchPrompt } from './save-search-prompt.tsx'
@@ -32,7 +32,7 @@ const setOrder = (next: SortOrder): void => {
 }
 
 export function FindView() {
-  const urlQuery = isViewer.value ? '' : (parameters.value.q ?? '')
+  const urlQuery = isViewer.value ? '' : (routeParameters.value.q ?? '')
   useLayoutEffect(() => {
     // A query that resembles a secret is searched without appearing in the URL.
     if (urlQuery === queryForUrl(search.queryText.peek())) return
@@ -43,7 +43,7 @@ export function FindView() {
   if (!search.areResultsShown.value) return <StartPage field={<SearchField isLarge />} />
   return (
     <div class="found">
-      <h1 class="unseen">{words.value.findTitle}</h1>
+      <h1 class="unseen">{uiStrings.value.findTitle}</h1>
       {(search.hits.value.length > 0 || isFilterActive(search.filter.value)) && (
         <Filters>
           <SortMenu kind="results" order={order.value} onOrder={setOrder} />
@@ -57,14 +57,14 @@ export function FindView() {
 
 /** Shows the status of the search in one sentence. */
 function SearchStatus() {
-  const w = words.value
+  const w = uiStrings.value
   const count = search.hits.value.length
   const folders = search.hits.value.filter(({ mime }) => kindOf(mime) === 'folder').length
   const counted = w.filesAndFolders(count - folders, count === folders ? folders : 0)
-  const isSearching = search.phase.value === 'asking'
+  const isSearching = search.searchPhase.value === 'asking'
   const isUnfiltered = !isFilterActive(search.filter.value)
   const isEmpty =
-    isUnfiltered && !isSearching && count === 0 && search.failure.value === '' && !search.isStopped.value
+    isUnfiltered && !isSearching && count === 0 && search.searchError.value === '' && !search.isStopped.value
   return (
     <div class={isEmpty ? 'life nothing' : 'life'} role="status">
       {isSearching && <ActivityIndicator />}
@@ -74,10 +74,10 @@ function SearchStatus() {
         </h2>
       )}
       <p hidden={isEmpty}>
-        {search.failure.value !== '' && (
+        {search.searchError.value !== '' && (
           <>
             <span class="trouble">
-              {w.searchFailed} {search.failure.value}
+              {w.searchFailed} {search.searchError.value}
             </span>{' '}
             <button type="button" class="link" onClick={() => void search.search(search.queryText.value)}>
               {w.retry}

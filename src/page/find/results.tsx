@@ -11,11 +11,11 @@ import { withGroupFolderRows } from '../search/albums.ts'
 import { isFilterActive } from '../search/filter.ts'
 import * as search from '../search/search.ts'
 import { shownRows } from '../search/shown-rows.ts'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 
 /** Shows the results of one search. */
 export function Results({ order, onOrder }: { order: SortOrder; onOrder(next: SortOrder): void }) {
-  const w = words.value
+  const w = uiStrings.value
   const selection = useSelection()
   /**
    * The rows whose order is frozen. Once the user points at the list, later results are appended, so that a click does not hit
@@ -34,7 +34,7 @@ export function Results({ order, onOrder }: { order: SortOrder; onOrder(next: So
     frozenOrder.current = { rows, order }
   }
   const [only, another] = selection.selected.values()
-  const isOver = search.phase.value === 'over'
+  const isOver = search.searchPhase.value === 'over'
   const hasMore = search.doneEvent.value?.next !== undefined
   if (rows.length === 0 && !hasMore)
     return isOver && isFilterActive(search.filter.value) ? <p class="empty">{w.noMatch}</p> : null
@@ -52,7 +52,7 @@ export function Results({ order, onOrder }: { order: SortOrder; onOrder(next: So
         rows={rows}
         selection={selection}
         order={order}
-        onOrder={onOrder}
+        onSortChange={onOrder}
         marked={search.queryText.value}
       />
       {hasMore && (

@@ -5,10 +5,10 @@
 import { useState } from 'preact/hooks'
 import { callApi } from '../api/client.ts'
 import { showErrorToast } from '../ui/toast.tsx'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 
 export function SaveSearchPrompt({ text }: { text: string }) {
-  const w = words.value
+  const w = uiStrings.value
   const [isSaved, setSaved] = useState(false)
   const [isPartial, setPartial] = useState(false)
   const save = async (network = false): Promise<void> => {

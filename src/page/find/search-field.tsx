@@ -6,13 +6,13 @@ import { signal } from '@preact/signals'
 import type { ComponentChildren } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import { isViewer } from '../api/client.ts'
-import { peers, wantMatches } from '../api/live.ts'
+import { peers, savedSearchMatches } from '../api/live.ts'
 import * as search from '../search/search.ts'
 import { classifyInput, queryForUrl } from '../ui/input-action.ts'
 import { openIfInvitation } from '../ui/invitation.ts'
 import { ActivityIndicator } from '../ui/parts.tsx'
 import { navigate, pathTo } from '../ui/routes.ts'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 
 const isSearchWanted = signal(false)
 /** The code or link that is being looked up. The Home view shows it, even if it was typed in another view's header. */
@@ -28,7 +28,7 @@ addEventListener('keydown', event => {
 })
 
 export function SearchField({ isLarge = false }: { isLarge?: boolean }) {
-  const w = words.value
+  const w = uiStrings.value
   const input = useRef<HTMLInputElement>(null)
   const submit = async (event: Event): Promise<void> => {
     event.preventDefault()
@@ -44,7 +44,7 @@ export function SearchField({ isLarge = false }: { isLarge?: boolean }) {
   const text = search.queryText.value
   useLayoutEffect(() => {
     if (input.current !== null)
-      input.current.value = text || (search.phase.value === 'fetching' ? pasted : '')
+      input.current.value = text || (search.searchPhase.value === 'fetching' ? pasted : '')
   }, [text])
   useLayoutEffect(() => {
     if (!isSearchWanted.value) return
@@ -52,7 +52,7 @@ export function SearchField({ isLarge = false }: { isLarge?: boolean }) {
     input.current?.select()
     isSearchWanted.value = false
   }, [isSearchWanted.value])
-  const isFetching = search.phase.value === 'fetching'
+  const isFetching = search.searchPhase.value === 'fetching'
   return (
     <>
       <search>
@@ -82,9 +82,9 @@ export function SearchField({ isLarge = false }: { isLarge?: boolean }) {
           </button>
         </p>
       )}
-      {isLarge && search.failure.value !== '' && (
+      {isLarge && search.searchError.value !== '' && (
         <p class="trouble" role="alert">
-          {search.failure.value}
+          {search.searchError.value}
         </p>
       )}
     </>
@@ -92,7 +92,7 @@ export function SearchField({ isLarge = false }: { isLarge?: boolean }) {
 }
 
 function lookupText(text: string): string {
-  const w = words.value
+  const w = uiStrings.value
   const typed = classifyInput(text)
   if (typed.action !== 'fetch' || !typed.isCode) return w.linkSearch
   return typed.rendezvous === undefined ? w.codeSearch : w.internet.codeSearch
@@ -101,7 +101,7 @@ function lookupText(text: string): string {
 /** Runs a saved search, and closes its notice. A query that resembles a secret is kept out of the URL. */
 export function SearchLink({ text, children }: { text: string; children: ComponentChildren }) {
   const show = (): void => {
-    wantMatches.value = wantMatches.value.filter(each => each.text !== text)
+    savedSearchMatches.value = savedSearchMatches.value.filter(each => each.text !== text)
     void search.search(text)
   }
   return (

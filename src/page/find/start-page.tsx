@@ -16,9 +16,9 @@ import { PeerAvatar, WavyBorder } from '../ui/parts.tsx'
 import { presenceText } from '../ui/presence.ts'
 import { pathTo } from '../ui/routes.ts'
 import { isShortViewport, isWideViewport } from '../ui/wide.ts'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 import { ConnectPeerDialog } from './connect-peer-dialog.tsx'
-import { WantList } from './want-list.tsx'
+import { SavedSearchList } from './saved-search-list.tsx'
 
 /** The maximum number of peer avatars. The peers with the most files are shown. */
 const MAX_AVATARS = 3
@@ -38,7 +38,7 @@ export function StartPage({ field }: { field: ComponentChildren }) {
 }
 
 function Home({ field }: { field: ComponentChildren }) {
-  const w = words.value
+  const w = uiStrings.value
   const [isInviting, setInviting] = useState(false)
   const connected = new Set(peers.value.map(({ peerId }) => peerId))
   const unconnected = devices.value.filter(({ peerId }) => !connected.has(peerId))
@@ -94,7 +94,7 @@ function Home({ field }: { field: ComponentChildren }) {
               )}
             </p>
           )}
-          <WantList />
+          <SavedSearchList />
         </div>
         <ul class="islands">
           {shownPeers.map((peer, i) => (

@@ -3,8 +3,8 @@ import { isAdmin } from '../api/client.ts'
 import { followFolder } from '../api/live.ts'
 import { pathTo } from '../ui/routes.ts'
 import { showErrorToast, showToast } from '../ui/toast.tsx'
-import { words } from '../words/words.ts'
-import { isTargetFollowed, rememberTarget } from './targets.ts'
+import { uiStrings } from '../words/ui-strings.ts'
+import { isTargetFollowed, rememberFollowedTarget } from './targets.ts'
 
 interface FollowButtonProps {
   /** A link, or `PEERID/PATH`. */
@@ -16,7 +16,7 @@ interface FollowButtonProps {
 }
 
 export function FollowButton({ target, name, only, ...rest }: FollowButtonProps) {
-  const w = words.value.follow
+  const w = uiStrings.value.follow
   const [isBusy, setBusy] = useState(false)
   if (!isAdmin.value) return null
   if (isTargetFollowed(target))
@@ -30,7 +30,7 @@ export function FollowButton({ target, name, only, ...rest }: FollowButtonProps)
     setBusy(true)
     followFolder(target, only)
       .then(follow => {
-        rememberTarget(target, follow)
+        rememberFollowedTarget(target, follow)
         showToast(w.started(follow.name))
       }, showErrorToast)
       .finally(() => setBusy(false))

@@ -7,17 +7,17 @@ import { callApi } from '../api/client.ts'
 import { standaloneFollows } from '../api/folders.ts'
 import { followFolder, follows, latestDownloadOf, peerDisplayName, refreshState } from '../api/live.ts'
 import { ErrorMessage } from '../ui/async-value.tsx'
-import { explainMessage, prefixExplanation, useAttempt } from '../ui/attempt.ts'
+import { explainWarning, prefixErrorText, useErrorCapture } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
 import { openIfInvitation } from '../ui/invitation.ts'
 import { ExpandableList, MessageList } from '../ui/lines.tsx'
-import { Badge } from '../ui/parts.tsx'
+import { FileKindBadge } from '../ui/parts.tsx'
 import { pathToFolder } from '../ui/routes.ts'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 
 export function FollowedFolders() {
-  const w = words.value.follow
-  const [problem, attempt] = useAttempt()
+  const w = uiStrings.value.follow
+  const [problem, attempt] = useErrorCapture()
   const add = async (form: HTMLFormElement): Promise<void> => {
     const link = String(new FormData(form).get('link')).trim()
     if (!openIfInvitation(link)) await followFolder(link)
@@ -57,8 +57,8 @@ export function FollowedFolders() {
   )
 }
 
-export function stateText({ state, asOf, pending }: Follow): string {
-  const { follow: w, f } = words.value
+export function followStateText({ state, asOf, pending }: Follow): string {
+  const { follow: w, f } = uiStrings.value
   const when = asOf === null ? undefined : f.time(asOf)
   return [
     state === 'up-to-date' && when !== undefined ? w.asOf(when) : w.states[state],
@@ -71,7 +71,7 @@ export function stateText({ state, asOf, pending }: Follow): string {
 }
 
 export function FollowRow({ follow }: { follow: Follow }) {
-  const { follow: w, open } = words.value
+  const { follow: w, open } = uiStrings.value
   const { id, name, path, author, only, state, obstacle, pending } = follow
   const [isStopping, setStopping] = useState(false)
   const stop = async (): Promise<void> => {
@@ -81,7 +81,7 @@ export function FollowRow({ follow }: { follow: Follow }) {
   }
   return (
     <li class="row">
-      <Badge kind="folder" label="" />
+      <FileKindBadge kind="folder" label="" />
       <div class="what">
         <div class="head">
           <b title={name}>
@@ -104,7 +104,7 @@ export function FollowRow({ follow }: { follow: Follow }) {
           </span>
         </div>
         <p class={state === 'failed' || state === 'needs-confirmation' ? 'trouble' : 'state'}>
-          {stateText(follow)}
+          {followStateText(follow)}
         </p>
         <MessageList
           lines={[
@@ -131,7 +131,7 @@ export function FollowRow({ follow }: { follow: Follow }) {
 
 /** Shows the files that differ from the author's, and the decisions that the follow is waiting for. */
 export function FollowProblems({ follow }: { follow: Follow }) {
-  const { follow: w, savedAs } = words.value
+  const { follow: w, savedAs } = uiStrings.value
   const {
     id,
     name,
@@ -145,7 +145,7 @@ export function FollowProblems({ follow }: { follow: Follow }) {
     unavailable = []
   } = follow
   const [isConfirming, setConfirming] = useState(false)
-  const [problem, attempt] = useAttempt()
+  const [problem, attempt] = useErrorCapture()
   const relativePath = (file: string): string => (file.startsWith(path) ? file.slice(path.length + 1) : file)
   const choice = (file: string, keep: 'mine' | 'theirs') => (
     <button
@@ -162,7 +162,7 @@ export function FollowProblems({ follow }: { follow: Follow }) {
   const cause =
     error === null
       ? []
-      : [explainMessage({ message: error, reason }, needsConfirmation ? w.largeUpdate : undefined)]
+      : [explainWarning({ message: error, reason }, needsConfirmation ? w.largeUpdate : undefined)]
   // A group folder lists extra files itself, as `strays`.
   const extra = follow.groupFolder === undefined ? (follow.extra ?? []) : []
   return (
@@ -188,14 +188,14 @@ export function FollowProblems({ follow }: { follow: Follow }) {
       <ErrorMessage text={problem} />
       <MessageList
         lines={waiting.map(file =>
-          prefixExplanation(`${w.waiting(relativePath(file.path))}.`, explainMessage(file))
+          prefixErrorText(`${w.waiting(relativePath(file.path))}.`, explainWarning(file))
         )}
         class="trouble"
       />
       <MessageList lines={edited.map(file => w.edited(relativePath(file)))} />
       <MessageList lines={unavailable.map(file => w.unavailable(relativePath(file)))} />
       <MessageList lines={(follow.kept ?? []).map(file => w.kept(relativePath(file)))} />
-      {follow.moreKept ? <p>{words.value.moreFiles(follow.moreKept)}</p> : null}
+      {follow.moreKept ? <p>{uiStrings.value.moreFiles(follow.moreKept)}</p> : null}
       {follow.kept && (
         <button
           type="button"

@@ -13,7 +13,7 @@ const KEY = storageKey('followed')
 /** The targets followed from this browser, by follow id. */
 const targets = signal(new URLSearchParams(localStorage.getItem(KEY) ?? ''))
 
-export function rememberTarget(target: string, { id }: Follow): void {
+export function rememberFollowedTarget(target: string, { id }: Follow): void {
   const kept = [...targets.value].filter(
     ([other]) => other !== id && follows.value.some(each => each.id === other)
   )

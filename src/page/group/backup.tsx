@@ -2,10 +2,10 @@ import { useState } from 'preact/hooks'
 import type { Group } from '../../node/api/group-shapes.ts'
 import { callApi } from '../api/client.ts'
 import { PathPicker } from '../shares/folder-picker.tsx'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 
 export function GroupBackupPanel({ group }: { group: Group }) {
-  const w = words.value.group
+  const w = uiStrings.value.group
   const [isPicking, setPicking] = useState(false)
   const [saved, setSaved] = useState<string>()
   const save = async (folder: string): Promise<void> => {
@@ -26,7 +26,7 @@ export function GroupBackupPanel({ group }: { group: Group }) {
       {isPicking && (
         <PathPicker
           title={w.backupWhere}
-          label={words.value.folders.placeHere}
+          label={uiStrings.value.folders.placeHere}
           onFolder={({ path }) => save(path)}
           onClose={() => setPicking(false)}
         />

@@ -1,11 +1,11 @@
 import { isAdmin } from '../api/client.ts'
 import { setGroupInternetAccess } from '../api/live.ts'
 import { useAction } from '../ui/attempt.ts'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 
 /** Asks a member whether this node may use the group's DHT. @param nodes - the DHT's bootstrap nodes */
 export function DhtConsentPrompt({ nodes }: { nodes: readonly string[] }) {
-  const w = words.value.internet
+  const w = uiStrings.value.internet
   const { problem, isBusy, run } = useAction()
   return (
     <p class="consent">

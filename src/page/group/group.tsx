@@ -9,7 +9,7 @@ import { shares, status } from '../api/live.ts'
 import { pastedInvitation } from '../ui/invitation.ts'
 import { pathTo } from '../ui/routes.ts'
 import { showToast, showWarningToast } from '../ui/toast.tsx'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 import { GroupBackupPanel } from './backup.tsx'
 import { GroupInternetSettings } from './internet.tsx'
 import { InviteMember } from './invite-member.tsx'
@@ -19,7 +19,7 @@ import { ExposedContent, NetworkSwitchDialog } from './network-switch.tsx'
 import { RestoreBackupButton } from './restore.tsx'
 
 export function GroupView() {
-  const w = words.value.group
+  const w = uiStrings.value.group
   const group = status.value?.group ?? undefined
   const heading = useRef<HTMLHeadingElement>(null)
   // Focus the heading, because the focused control that changed the network has been removed.
@@ -49,7 +49,7 @@ export function GroupView() {
         {isAdmin.value && group === undefined && <Create />}
         {isAdmin.value && group === undefined && (
           <section>
-            <h2>{words.value.restore.title}</h2>
+            <h2>{uiStrings.value.restore.title}</h2>
             <RestoreBackupButton />
           </section>
         )}
@@ -63,7 +63,7 @@ export function GroupView() {
 }
 
 function Create() {
-  const w = words.value.group
+  const w = uiStrings.value.group
   const [name, setName] = useState<string>()
   const [internet, setInternet] = useState(false)
   const submit = (event: SubmitEvent): void => {
@@ -84,8 +84,8 @@ function Create() {
       <label class="choice">
         <input type="checkbox" checked={internet} onChange={() => setInternet(!internet)} />
         <span>
-          {words.value.internet.option}
-          <small>{words.value.internet.notice()}</small>
+          {uiStrings.value.internet.option}
+          <small>{uiStrings.value.internet.notice()}</small>
         </span>
       </label>
       {name !== undefined && (
@@ -96,7 +96,7 @@ function Create() {
           run={async force => void (await callApi('POST /group', { body: { name, force, internet } }))}
         >
           <p>{w.leavesOpen}</p>
-          {internet && <p>{words.value.internet.notice()}</p>}
+          {internet && <p>{uiStrings.value.internet.notice()}</p>}
           <ExposedContent shares={shares.value} />
           <p>{w.backUp}</p>
         </NetworkSwitchDialog>
@@ -106,11 +106,11 @@ function Create() {
 }
 
 function Leave({ group }: { group: Group }) {
-  const w = words.value.group
+  const w = uiStrings.value.group
   const [isConfirming, setConfirming] = useState(false)
   const leave = async (force: boolean): Promise<void> => {
     const { isStillListed } = await callApi('POST /group/leave', { body: { force } })
-    if (isStillListed) showWarningToast(`${w.left} ${words.value.notWithdrawn}`)
+    if (isStillListed) showWarningToast(`${w.left} ${uiStrings.value.notWithdrawn}`)
     else showToast(w.left)
   }
   return (

@@ -9,11 +9,11 @@ import { ErrorMessage } from '../ui/async-value.tsx'
 import { useAction } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
 import { ActivityIndicator } from '../ui/parts.tsx'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 import { DhtConsentPrompt } from './consent.tsx'
 
 export function GroupInternetSettings({ group: { internet, isFounder } }: { group: Group }) {
-  const w = words.value.internet
+  const w = uiStrings.value.internet
   const { problem, isBusy, run } = useAction()
   const [isEnding, setEnding] = useState(false)
   const state = internet?.state ?? 'off'

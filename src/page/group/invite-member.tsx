@@ -3,16 +3,16 @@ import type { GroupMember, Invitation } from '../../node/api/group-shapes.ts'
 import { callApi } from '../api/client.ts'
 import { groupRevision, setGroupInternetAccess } from '../api/live.ts'
 import { ErrorMessage } from '../ui/async-value.tsx'
-import { TranslatedError, useAction, useAttempt } from '../ui/attempt.ts'
+import { TranslatedError, useAction, useErrorCapture } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
 import { CopyButton } from '../ui/copy.tsx'
 import { ActivityIndicator, Dialog } from '../ui/parts.tsx'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 
 export function InviteMember() {
-  const { group: w, internet, copyLink, close, newLink } = words.value
+  const { group: w, internet, copyLink, close, newLink } = uiStrings.value
   const [invitation, setInvitation] = useState<Invitation>()
-  const [problem, attempt] = useAttempt()
+  const [problem, attempt] = useErrorCapture()
   /** The existing invitation with the label that the user entered. */
   const [existing, setExisting] = useState<GroupMember & { label: string }>()
   const show = (created: Invitation): void => {
@@ -126,7 +126,7 @@ async function invitationOf(label: string): Promise<GroupMember | undefined> {
 }
 
 function LocalOnly({ onReplace }: { onReplace(): Promise<void> }) {
-  const w = words.value.internet
+  const w = uiStrings.value.internet
   const { problem, isBusy, run } = useAction()
   return (
     <>

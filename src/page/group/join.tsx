@@ -3,18 +3,18 @@ import type { GroupPreview } from '../../node/api/group-shapes.ts'
 import { ApiError, callApi } from '../api/client.ts'
 import { status } from '../api/live.ts'
 import { ErrorMessage } from '../ui/async-value.tsx'
-import { TranslatedError, useAttempt } from '../ui/attempt.ts'
+import { TranslatedError, useErrorCapture } from '../ui/attempt.ts'
 import { pastedInvitation } from '../ui/invitation.ts'
 import { showErrorToast, showToast } from '../ui/toast.tsx'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 import { ExposedContent, NetworkSwitchDialog } from './network-switch.tsx'
 
 /** The form for joining a group. Nothing changes, and no peer is dialled, until the user confirms the preview. */
 export function JoinGroupForm() {
-  const w = words.value.group
+  const w = uiStrings.value.group
   const [typed, setTyped] = useState(pastedInvitation.value)
   const [preview, setPreview] = useState<GroupPreview & { link: string }>()
-  const [problem, attempt] = useAttempt()
+  const [problem, attempt] = useErrorCapture()
   /** Whether the DHT did not respond, in which case the next confirmation joins without it. */
   const [isUnreached, setUnreached] = useState(false)
   const check = async (): Promise<void> => {
@@ -40,7 +40,7 @@ export function JoinGroupForm() {
     else
       showErrorToast(
         new TranslatedError(
-          w.notReached(name) + (preview?.rendezvous ? '' : ` ${words.value.internet.askFounder}`)
+          w.notReached(name) + (preview?.rendezvous ? '' : ` ${uiStrings.value.internet.askFounder}`)
         )
       )
   }
@@ -79,7 +79,7 @@ export function JoinGroupForm() {
           onClose={() => setPreview(undefined)}
         >
           {!status.value?.group && <p>{w.leavesOpen}</p>}
-          {preview.rendezvous !== undefined && <p>{words.value.internet.notice(preview.rendezvous)}</p>}
+          {preview.rendezvous !== undefined && <p>{uiStrings.value.internet.notice(preview.rendezvous)}</p>}
           <ExposedContent shares={preview.shares} values={preview.values} />
         </NetworkSwitchDialog>
       )}

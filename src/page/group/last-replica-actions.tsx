@@ -2,28 +2,30 @@
  * Actions that keep a file available when switching networks or removing a member would cut off its last replica.
  */
 import { useState } from 'preact/hooks'
-import { stream } from '../api/client.ts'
+import { streamEvents } from '../api/client.ts'
 import { status } from '../api/live.ts'
 import { ErrorMessage } from '../ui/async-value.tsx'
 import { useAction } from '../ui/attempt.ts'
 import { ActivityIndicator } from '../ui/parts.tsx'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 
 /** @param kind - `restore` retrieves this node's own files; `handOver` transfers the replicas that it stores for other nodes */
 export function LastReplicaActions({ kind, onDone }: { kind: 'restore' | 'handOver'; onDone(): void }) {
-  const w = words.value.group
+  const w = uiStrings.value.group
   const { problem, isBusy, run } = useAction()
   const [outcome, setOutcome] = useState('')
   const restore = async (): Promise<void> => {
     const folder = `${status.value?.downloads}/restored`
-    for await (const _ of stream('POST /replicas/restore', { body: { folder } }));
+    for await (const _ of streamEvents('POST /replicas/restore', { body: { folder } }));
     setOutcome(w.restored(folder))
     onDone()
   }
   const handOver = async (): Promise<void> => {
-    for await (const { data } of stream('POST /hand-over', { body: {} })) {
+    for await (const { data } of streamEvents('POST /hand-over', { body: {} })) {
       if (data.type !== 'done') continue
-      setOutcome(data.missing.length === 0 ? w.handedOver : w.notHandedOver(words.value.items(data.missing)))
+      setOutcome(
+        data.missing.length === 0 ? w.handedOver : w.notHandedOver(uiStrings.value.items(data.missing))
+      )
       if (data.missing.length === 0) onDone()
     }
   }

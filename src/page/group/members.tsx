@@ -1,23 +1,23 @@
 import { useEffect, useState } from 'preact/hooks'
 import type { Group, GroupMember } from '../../node/api/group-shapes.ts'
 import { ApiError, callApi, isAdmin } from '../api/client.ts'
-import { groupRevision, nameOf, peers, status } from '../api/live.ts'
+import { groupRevision, peerNameOf, peers, status } from '../api/live.ts'
 import { ErrorMessage, useAsyncValue } from '../ui/async-value.tsx'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { Confirm } from '../ui/confirm.tsx'
 import { PaginationButtons, paginate } from '../ui/pagination.tsx'
 import { PeerAvatar } from '../ui/parts.tsx'
 import { presenceText } from '../ui/presence.ts'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 import { LastReplicaActions } from './last-replica-actions.tsx'
 import { DeviceActions } from './offers.tsx'
 
 export function Members({ group }: { group: Group }) {
-  const { group: w, removeShort } = words.value
-  const { value, problem, attempt, reload } = useAsyncValue(signal =>
+  const { group: w, removeShort } = uiStrings.value
+  const { value, problem, trackAction, reload } = useAsyncValue(signal =>
     callApi('GET /group/members', { signal })
   )
-  useEffect(() => attempt(reload()), [groupRevision.value, peers.value])
+  useEffect(() => trackAction(reload()), [groupRevision.value, peers.value])
   const [removing, setRemoving] = useState<GroupMember>()
   const [hiding, setHiding] = useState<string>()
   const [page, setPage] = useState(0)
@@ -72,22 +72,22 @@ export function Members({ group }: { group: Group }) {
               const { peerId, nickname, isConnected, isOnline, files, isHidden } = device
               if (isHidden) return null
               const isAvailable = !member.isRemoved && (isConnected || isOnline)
-              const name = <bdi>{nickname || nameOf(peerId)}</bdi>
+              const name = <bdi>{nickname || peerNameOf(peerId)}</bdi>
               return (
                 <p key={peerId}>
                   <PeerAvatar seed={peerId} size={28} />
                   {member.isRemoved ? name : <BrowseLink at={peerId}>{name}</BrowseLink>}
-                  <span>{peerId === self ? w.thisDevice : presenceText(device, words.value)}</span>
-                  {isAvailable && files !== undefined && <span>{words.value.entries(files)}</span>}
+                  <span>{peerId === self ? w.thisDevice : presenceText(device, uiStrings.value)}</span>
+                  {isAvailable && files !== undefined && <span>{uiStrings.value.entries(files)}</span>}
                   {isAdmin.value && !member.isRemoved && peerId !== self && (
-                    <DeviceActions device={device} attempt={attempt} />
+                    <DeviceActions device={device} attempt={trackAction} />
                   )}
                   {isAdmin.value && !isAvailable && (
                     <button
                       type="button"
                       class="link"
                       aria-haspopup="dialog"
-                      aria-label={`${w.hide}: ${nickname || nameOf(peerId)}`}
+                      aria-label={`${w.hide}: ${nickname || peerNameOf(peerId)}`}
                       onClick={() => setHiding(peerId)}
                     >
                       {w.hide}
@@ -102,7 +102,7 @@ export function Members({ group }: { group: Group }) {
       <PaginationButtons label={w.members} from={from} count={members.length} onPageChange={setPage} />
       {hiding !== undefined && (
         <Confirm
-          title={w.hideNamed(nameOf(hiding))}
+          title={w.hideNamed(peerNameOf(hiding))}
           action={w.hide}
           run={() => callApi('POST /group/hide', { body: { device: hiding } }).then(reload)}
           onClose={() => setHiding(undefined)}
@@ -141,7 +141,7 @@ function isReplaced(
 }
 
 function Confirmations({ of: { confirmations } }: { of: GroupMember }) {
-  const w = words.value.group
+  const w = uiStrings.value.group
   if (!confirmations?.members) return null
   const { confirmed, members } = confirmations
   return confirmed === 0 ? <p class="trouble">{w.unconfirmed}</p> : <p>{w.confirmed(confirmed, members)}</p>
@@ -156,7 +156,7 @@ function Removal({
   run(force: boolean): Promise<void>
   onClose(): void
 }) {
-  const w = words.value.group
+  const w = uiStrings.value.group
   const [isRefused, setRefused] = useState(false)
   const [force, setForce] = useState(false)
   const [isRescued, setRescued] = useState(false)

@@ -7,7 +7,7 @@ import { ApiError } from '../api/client.ts'
 import { refreshState } from '../api/live.ts'
 import { clear as clearSearch } from '../search/search.ts'
 import { Confirm, type ConfirmProps } from '../ui/confirm.tsx'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 import { LastReplicaActions } from './last-replica-actions.tsx'
 
 const MAX_SHOWN = 10
@@ -19,7 +19,7 @@ interface SwitchProps extends Omit<ConfirmProps, 'run'> {
 }
 
 export function NetworkSwitchDialog({ run, stranded = [], children, ...rest }: SwitchProps) {
-  const w = words.value.group
+  const w = uiStrings.value.group
   const [isRefused, setRefused] = useState(false)
   const [force, setForce] = useState(false)
   const [isRescued, setRescued] = useState(false)
@@ -65,7 +65,7 @@ export function ExposedContent({
   shares: readonly GroupPreview['shares'][number][]
   values?: string[]
 }) {
-  const w = words.value.group
+  const w = uiStrings.value.group
   const note = (to: unknown): string => (to === 'all' ? '' : ` (${to === 'lan' ? w.onlyLan : w.onlyNamed})`)
   return (
     <>
@@ -75,7 +75,7 @@ export function ExposedContent({
       <TruncatedList lines={shares.map(({ path, to }) => path + note(to))} />
       {values.length > 0 && (
         <p>
-          <bdi>{w.values(words.value.f.list(values))}</bdi>
+          <bdi>{w.values(uiStrings.value.f.list(values))}</bdi>
         </p>
       )}
     </>
@@ -95,7 +95,7 @@ function TruncatedList({ lines }: { lines: readonly string[] }) {
       {lines.length > MAX_SHOWN && (
         <li>
           <button type="button" class="link" aria-expanded={isAll} onClick={() => setAll(!isAll)}>
-            {words.value.group.showAll(lines.length)}
+            {uiStrings.value.group.showAll(lines.length)}
           </button>
         </li>
       )}

@@ -3,15 +3,15 @@
  */
 import type { Offer, OfferSender } from '../../node/api/api.ts'
 import { peerName } from '../../typed/peer-name.ts'
-import { callApi, isOwnMachine } from '../api/client.ts'
+import { callApi, isLocalhost } from '../api/client.ts'
 import { offerList } from '../api/folders.ts'
 import { peerDisplayName } from '../api/live.ts'
 import { sendDroppedFiles } from '../shares/dropped.ts'
 import { FileButton } from '../shares/file-button.tsx'
 import { openSendPickerFor } from '../shares/picking.ts'
-import { useAttempt } from '../ui/attempt.ts'
+import { useErrorCapture } from '../ui/attempt.ts'
 import { navigate } from '../ui/routes.ts'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 
 export function DeviceActions({
   device,
@@ -20,12 +20,12 @@ export function DeviceActions({
   device: OfferSender
   attempt(work: Promise<unknown>): void
 }) {
-  const w = words.value.offers
+  const w = uiStrings.value.offers
   const id = device.peerId
   const name = `${w.send}: ${peerDisplayName(device)}`
   return (
     <>
-      {isOwnMachine ? (
+      {isLocalhost ? (
         <button
           type="button"
           aria-label={name}
@@ -52,7 +52,7 @@ export function DeviceActions({
 
 export function IncomingOfferPrompts() {
   // The error state lives here, because a failure to start the download is reported after its offer has left the list.
-  const [problem, attempt] = useAttempt()
+  const [problem, attempt] = useErrorCapture()
   return (
     <>
       {offerList.value.offers.map(offer => (
@@ -62,7 +62,7 @@ export function IncomingOfferPrompts() {
         <p>
           {problem}{' '}
           <button type="button" class="link" onClick={() => attempt(Promise.resolve())}>
-            {words.value.close}
+            {uiStrings.value.close}
           </button>
         </p>
       )}
@@ -71,7 +71,7 @@ export function IncomingOfferPrompts() {
 }
 
 function OfferPrompt({ offer, attempt }: { offer: Offer; attempt(work: Promise<unknown>): void }) {
-  const { offers: w, f } = words.value
+  const { offers: w, f } = uiStrings.value
   const { id, from, name, size, files, names, isOverLimit } = offer
   const params = { id }
   const accept = (always: boolean) => () =>

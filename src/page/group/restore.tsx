@@ -8,7 +8,7 @@ import { PathPicker } from '../shares/folder-picker.tsx'
 import { TranslatedError } from '../ui/attempt.ts'
 import { navigate } from '../ui/routes.ts'
 import { showToast } from '../ui/toast.tsx'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 import { ExposedContent, NetworkSwitchDialog } from './network-switch.tsx'
 
 interface RestoreProps {
@@ -18,7 +18,7 @@ interface RestoreProps {
 }
 
 export function RestoreBackupButton({ class: className = '', ...rest }: RestoreProps & { class?: string }) {
-  const w = words.value.restore
+  const w = uiStrings.value.restore
   const [step, setStep] = useState<'pick' | { path: string }>()
   const close = (): void => setStep(undefined)
   return (
@@ -33,7 +33,7 @@ export function RestoreBackupButton({ class: className = '', ...rest }: RestoreP
 }
 
 function Confirmation({ path, asksName, onDone, onClose }: RestoreProps & { path: string; onClose(): void }) {
-  const { restore: w, welcome, f } = words.value
+  const { restore: w, welcome, f } = uiStrings.value
   // Older backups contain no name. The name entered here takes effect when the restore restarts the node.
   const [name, setName] = useState('')
   const saveName = async (value: string | null): Promise<void> => {

@@ -2,7 +2,7 @@
  * Decides whether the page shows the welcome screen.
  */
 import { signal } from '@preact/signals'
-import { callApi, isAdmin, session } from '../api/client.ts'
+import { callApi, isAdmin, sessionState } from '../api/client.ts'
 
 export const firstRunStep = signal<'unknown' | 'name' | 'offers' | 'over'>('unknown')
 
@@ -16,7 +16,7 @@ export async function checkFirstRun(): Promise<void> {
 }
 
 async function isUnused(): Promise<boolean> {
-  if (!isAdmin.value || session.value !== 'open') return false
+  if (!isAdmin.value || sessionState.value !== 'open') return false
   const name = (await callApi('GET /settings')).settings.find(each => each.name === 'name')
   if (name === undefined || name.isSaved || name.fixedBy !== null) return false
   const [{ group, shares }, { downloads }] = await Promise.all([

@@ -10,10 +10,10 @@ import { status } from '../api/live.ts'
 import { PathPicker } from '../shares/folder-picker.tsx'
 import { TranslatedError } from '../ui/attempt.ts'
 import { Confirm, type ConfirmProps } from '../ui/confirm.tsx'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 
 export function CreateFolder({ onClose }: { onClose(): void }) {
-  const w = words.value.folders
+  const w = uiStrings.value.folders
   const [name, setName] = useState('')
   const [inbox, setInbox] = useState(false)
   return (
@@ -60,7 +60,7 @@ interface JoinFolderProps {
 }
 
 export function JoinFolder({ folder: { id, name, isInbox, path }, audience, onClose }: JoinFolderProps) {
-  const w = words.value.folders
+  const w = uiStrings.value.folders
   return (
     <LocationDialog
       title={w.joinNamed(name)}
@@ -92,7 +92,7 @@ interface LocationDialogProps extends Omit<ConfirmProps, 'run'> {
 
 /** Lets the user choose the directory, and asks for consent before sharing files that it already contains. */
 function LocationDialog({ run, fixed = null, subject = '', children, ...rest }: LocationDialogProps) {
-  const w = words.value.folders
+  const w = uiStrings.value.folders
   const [output, setOutput] = useState<string>()
   const [isPicking, setPicking] = useState(false)
   const [refused, setRefused] = useState<string>()

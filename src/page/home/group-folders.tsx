@@ -6,7 +6,7 @@ import { useEffect, useState } from 'preact/hooks'
 import type { Follow } from '../../node/api/api.ts'
 import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
 import { callApi } from '../api/client.ts'
-import { groupFolders, isMember, needsDecision, refreshFolders } from '../api/folders.ts'
+import { groupFolders, isGroupMember, needsUserDecision, refreshFolders } from '../api/folders.ts'
 import {
   connectionState,
   devices,
@@ -17,18 +17,18 @@ import {
   shares,
   status
 } from '../api/live.ts'
-import { FollowProblems, stateText } from '../follow/followed-folders.tsx'
+import { FollowProblems, followStateText } from '../follow/followed-folders.tsx'
 import { MissingGroupFolder, RecoverFilesPrompt } from '../shares/moved.tsx'
-import { ReceiveDialog, UPLOAD_LINK_MS } from '../shares/receive.tsx'
+import { ReceiveDialog, UPLOAD_LINK_TTL_MS } from '../shares/receive.tsx'
 import { InboxSubmissions } from '../transfers/inbox-submissions.tsx'
 import { ErrorMessage } from '../ui/async-value.tsx'
-import { explainMessage, useAction } from '../ui/attempt.ts'
+import { explainWarning, useAction } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
 import { MessageList } from '../ui/lines.tsx'
-import { Badge, PeerAvatar } from '../ui/parts.tsx'
+import { FileKindBadge, PeerAvatar } from '../ui/parts.tsx'
 import { pathTo, pathToFolder } from '../ui/routes.ts'
 import { showToast } from '../ui/toast.tsx'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 import { CreateFolder, JoinFolder } from './folder-dialogs.tsx'
 
 /** The polling interval for stray files, in ms, because no event reports a file saved at the top level of a group folder. */
@@ -37,7 +37,7 @@ const STRAYS_POLL_MS = 5_000
 type Member = GroupFolder['members'][number]
 
 export function GroupFolders() {
-  const w = words.value.folders
+  const w = uiStrings.value.folders
   const [isCreating, setCreating] = useState(false)
   useEffect(() => {
     const check = (): void => {
@@ -61,7 +61,7 @@ export function GroupFolders() {
     <section class="followed group-folders">
       <div class="head">
         <h2>{w.title}</h2>
-        {isMember.value && (
+        {isGroupMember.value && (
           <button
             type="button"
             class={all.length === 0 ? 'main' : ''}
@@ -84,7 +84,7 @@ export function GroupFolders() {
 }
 
 function FolderRow({ folder }: { folder: GroupFolder }) {
-  const { folders: w, open } = words.value
+  const { folders: w, open } = uiStrings.value
   const { id, name, isInbox, isJoined, creator, own, members, problem } = folder
   const [openDialog, setOpenDialog] = useState<'join' | 'leave' | 'add'>()
   const close = (): void => setOpenDialog(undefined)
@@ -109,20 +109,20 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
     </button>
   )
   const addLabel = isInbox ? w.addFiles : w.addPhotos
-  const canAdd = own?.share != null && problem === undefined && isMember.value
+  const canAdd = own?.share != null && problem === undefined && isGroupMember.value
   const isMissing = problem?.reason === 'own-subfolder-unshared' && own?.share !== null
   const share = shares.value.find(share => share.id === own?.share)
   const leftOut = isMissing ? 0 : (share?.errors.length ?? 0)
   return (
     <li class="row">
-      <Badge kind="folder" label="" />
+      <FileKindBadge kind="folder" label="" />
       <div class="what">
         <h3>
           <bdi>{name}</bdi>
         </h3>
         <p>
           <bdi>
-            {!isMember.value
+            {!isGroupMember.value
               ? w.frozen
               : isJoined
                 ? audience
@@ -132,7 +132,7 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
       </div>
       <div class="body">
         <div class="acts">
-          {!isJoined && isMember.value && opener('join', w.join, 'main')}
+          {!isJoined && isGroupMember.value && opener('join', w.join, 'main')}
           {canAdd && opener('add', addLabel, 'main')}
           {isJoined && (
             <a class="button" href={pathToFolder(`group-folder:${id}`)} aria-label={`${open}: ${name}`}>
@@ -148,10 +148,10 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
               <bdi>{w.creatorOffline(peerDisplayName(creator))}</bdi>
             </p>
           )}
-        {problem !== undefined && isMember.value && !isMissing && (
+        {problem !== undefined && isGroupMember.value && !isMissing && (
           <div class="problem">
             <p class="trouble">
-              <bdi>{w.problems[problem.reason ?? ''] ?? explainMessage(problem)}</bdi>
+              <bdi>{w.problems[problem.reason ?? ''] ?? explainWarning(problem)}</bdi>
             </p>
             {problem.reason === 'inbox-closed' ? opener('leave', w.leaveNow) : opener('join', w.shareAgain)}
           </div>
@@ -160,16 +160,17 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
         {canAdd && share !== undefined && <RecoverFilesPrompt share={share} name={name} />}
         {leftOut > 0 && !isInbox && (
           <p class="trouble">
-            {words.value.notShared(leftOut)}. <a href={pathTo('myShares')}>{words.value.remedies.myShares}</a>
+            {uiStrings.value.notShared(leftOut)}.{' '}
+            <a href={pathTo('myShares')}>{uiStrings.value.remedies.myShares}</a>
           </p>
         )}
         <InboxSubmissions folder={folder} />
         <Strays folder={folder} />
-        {isJoined && isMember.value && members.length === 0 && (!isInbox || creator.isSelf) && (
+        {isJoined && isGroupMember.value && members.length === 0 && (!isInbox || creator.isSelf) && (
           <p>{w.nobody}</p>
         )}
         {isJoined && !isMissing && (
-          <ul class="contributors" aria-label={`${words.value.group.members}: ${name}`}>
+          <ul class="contributors" aria-label={`${uiStrings.value.group.members}: ${name}`}>
             {members.map(member => (
               <MemberLine key={member.peerId} member={member} />
             ))}
@@ -177,7 +178,7 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
         )}
         {folder.path !== null && (
           <p>
-            <bdi>{own === null ? words.value.home.savedIn(folder.path) : w.own(own.path)}</bdi>
+            <bdi>{own === null ? uiStrings.value.home.savedIn(folder.path) : w.own(own.path)}</bdi>
           </p>
         )}
       </div>
@@ -186,7 +187,7 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
         <ReceiveDialog
           title={`${addLabel}: ${name}`}
           audience={audience}
-          request={{ folder: own.path, expiresInMs: UPLOAD_LINK_MS }}
+          request={{ folder: own.path, expiresInMs: UPLOAD_LINK_TTL_MS }}
           onClose={close}
         />
       )}
@@ -204,7 +205,7 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
 }
 
 function Strays({ folder: { id, name, path, strays } }: { folder: GroupFolder }) {
-  const w = words.value.folders
+  const w = uiStrings.value.folders
   const { problem, isBusy, run } = useAction()
   // Send the displayed list, so that only files that the user has seen are shared.
   const move = async (): Promise<void> => {
@@ -215,7 +216,7 @@ function Strays({ folder: { id, name, path, strays } }: { folder: GroupFolder })
     const nameOf = (file: string): string => file.replace(/^.*[\\/]/s, '')
     const renamed = moved
       .filter(({ from, to }) => nameOf(from) !== nameOf(to))
-      .map(({ from, to }) => `${words.value.savedAs(nameOf(from), nameOf(to))}.`)
+      .map(({ from, to }) => `${uiStrings.value.savedAs(nameOf(from), nameOf(to))}.`)
     showToast([w.moved(moved.length), ...renamed].join(' '))
   }
   if (strays.length === 0) return null
@@ -240,7 +241,7 @@ function MemberLine({ member }: { member: Member }) {
   const { peerId, state, problem } = member
   // Prefer the entry in `follows`, which events keep current.
   const follow = follows.value.find(({ id }) => id === member.follow?.id) ?? member.follow
-  if (hiddenDevices.value.has(peerId) && !(follow && needsDecision(follow))) return null
+  if (hiddenDevices.value.has(peerId) && !(follow && needsUserDecision(follow))) return null
   return (
     <li>
       <p>
@@ -248,21 +249,21 @@ function MemberLine({ member }: { member: Member }) {
         <b>
           <bdi>{peerDisplayName(member)}</bdi>
         </b>
-        <span>{state === 'joined' ? progressText(follow) : words.value.folders.states[state]}</span>
+        <span>{state === 'joined' ? progressText(follow) : uiStrings.value.folders.states[state]}</span>
       </p>
-      {problem !== undefined && <p class="trouble">{explainMessage(problem)}</p>}
+      {problem !== undefined && <p class="trouble">{explainWarning(problem)}</p>}
       {follow !== null && state === 'joined' && <FollowProblems follow={follow} />}
     </li>
   )
 }
 
 function progressText(follow: Follow | null): string {
-  const { folders, follow: w } = words.value
-  if (!isMember.value) return follow?.asOf ? w.last(words.value.f.time(follow.asOf)) : ''
+  const { folders, follow: w } = uiStrings.value
+  if (!isGroupMember.value) return follow?.asOf ? w.last(uiStrings.value.f.time(follow.asOf)) : ''
   if (follow === null) return w.states.waiting
   const { obstacle, asOf } = follow
   if (obstacle === 'unavailable' && asOf === null) return folders.states.empty
   if (obstacle === 'author-unreachable')
-    return `${folders.states.offline} ${asOf === null ? '' : w.last(words.value.f.time(asOf))}`
-  return obstacle === null ? stateText(follow) : w.obstacles[obstacle]
+    return `${folders.states.offline} ${asOf === null ? '' : w.last(uiStrings.value.f.time(asOf))}`
+  return obstacle === null ? followStateText(follow) : w.obstacles[obstacle]
 }

@@ -3,27 +3,27 @@
  */
 import { useState } from 'preact/hooks'
 import type { Arrival } from '../../node/api/api.ts'
-import { arrivals, groupFolders, isMember, showsFolderList, standaloneFollows } from '../api/folders.ts'
+import { arrivals, groupFolders, isGroupMember, showsFolderList, standaloneFollows } from '../api/folders.ts'
 import { downloads, follows, peerDisplayName } from '../api/live.ts'
 import { FollowRow } from '../follow/followed-folders.tsx'
 import { extensionLabelOf } from '../ui/kinds.ts'
 import { PaginationButtons, paginate } from '../ui/pagination.tsx'
-import { Badge } from '../ui/parts.tsx'
+import { FileKindBadge } from '../ui/parts.tsx'
 import { pathToFolder } from '../ui/routes.ts'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 import { GroupFolders } from './group-folders.tsx'
 
 const SHOWN_ARRIVALS = 6
 
 export function LocalContent() {
-  const w = words.value
+  const w = uiStrings.value
   const [page, setPage] = useState(0)
   const { from, visible } = paginate(standaloneFollows.value, page)
   return (
     <div class="holdings">
       {showsFolderList.value && (
         <div>
-          {(isMember.value || groupFolders.value.length > 0) && <GroupFolders />}
+          {(isGroupMember.value || groupFolders.value.length > 0) && <GroupFolders />}
           {visible.length > 0 && (
             <section class="followed">
               <h2>{w.follow.title}</h2>
@@ -48,7 +48,7 @@ export function LocalContent() {
 }
 
 function Arrivals() {
-  const { home: w, group } = words.value
+  const { home: w, group } = uiStrings.value
   const [isAll, setAll] = useState(false)
   const all = arrivals.value ?? []
   return (
@@ -70,7 +70,7 @@ function Arrivals() {
 }
 
 function ArrivalRow({ arrival }: { arrival: Arrival }) {
-  const { home: w, f } = words.value
+  const { home: w, f } = uiStrings.value
   const { kind, at, name, path, files, author } = arrival
   const folder = groupFolders.value.find(
     ({ own, members }) => own?.path === path || members.some(member => member.path === path)
@@ -86,7 +86,7 @@ function ArrivalRow({ arrival }: { arrival: Arrival }) {
   const place = folder === undefined ? locationOf(arrival) : `group-folder:${folder.id}`
   return (
     <li class="row">
-      <Badge kind={isFile ? 'other' : 'folder'} label={extensionLabelOf(name)} />
+      <FileKindBadge kind={isFile ? 'other' : 'folder'} label={extensionLabelOf(name)} />
       <div class="what">
         <b title={path}>
           {place === undefined ? (

@@ -7,7 +7,7 @@ import { baseNameOf, folderOf } from '../../base/hit-folders.ts'
 import type { News } from '../../node/api/api.ts'
 import { callApi, isViewer } from '../api/client.ts'
 import { groupFolders } from '../api/folders.ts'
-import { nameOf, peers } from '../api/live.ts'
+import { peerNameOf, peers } from '../api/live.ts'
 import { FolderCover } from '../files/cover.tsx'
 import { type FileListRow, folderRow, visibleRowsOf } from '../files/rows.ts'
 import { DownloadButton } from '../list/download-button.tsx'
@@ -17,7 +17,7 @@ import { SelectionBar } from '../list/selection-bar.tsx'
 import { groupFolderAt } from '../search/albums.ts'
 import { pathToFolder } from '../ui/routes.ts'
 import { isWideViewport } from '../ui/wide.ts'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 
 const SHOWN = { wide: 12, narrow: 6 }
 const NAMED_PEERS = 3
@@ -75,7 +75,7 @@ export function useNewFolders(): FileListRow[] {
 }
 
 export function NewFolders({ rows }: { rows: readonly FileListRow[] }) {
-  const w = words.value
+  const w = uiStrings.value
   const selection = useSelection()
   const [isAll, setAll] = useState(false)
   const maxShown = SHOWN[isWideViewport.value ? 'wide' : 'narrow']
@@ -83,7 +83,7 @@ export function NewFolders({ rows }: { rows: readonly FileListRow[] }) {
   const lines = visibleRowsOf(shown, () => undefined)
   const { unanswered, cut } = news.value
   const named = (all: string[]): string =>
-    w.coverage.nodes(all.slice(0, NAMED_PEERS).map(nameOf), Math.max(0, all.length - NAMED_PEERS))
+    w.coverage.nodes(all.slice(0, NAMED_PEERS).map(peerNameOf), Math.max(0, all.length - NAMED_PEERS))
   return (
     <section class="news" aria-label={w.news.title}>
       <h2>{w.news.title}</h2>

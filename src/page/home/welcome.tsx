@@ -12,11 +12,11 @@ import { ErrorMessage } from '../ui/async-value.tsx'
 import { useAction } from '../ui/attempt.ts'
 import { ActivityIndicator, PeerAvatar, WavyBorder } from '../ui/parts.tsx'
 import { navigate } from '../ui/routes.ts'
-import { LANGUAGES, language, setLanguage, words } from '../words/words.ts'
+import { LANGUAGES, language, setLanguage, uiStrings } from '../words/ui-strings.ts'
 import { firstRunStep } from './first-run.ts'
 
 export function Welcome({ field }: { field: ComponentChildren }) {
-  const w = words.value.welcome
+  const w = uiStrings.value.welcome
   const isNamed = firstRunStep.value === 'offers'
   const heading = useRef<HTMLHeadingElement>(null)
   useLayoutEffect(() => {
@@ -64,7 +64,7 @@ export function Welcome({ field }: { field: ComponentChildren }) {
             <Name />
           )}
           <div>
-            {words.value.restore.title}{' '}
+            {uiStrings.value.restore.title}{' '}
             <RestoreBackupButton
               class="link"
               asksName={!isNamed}
@@ -81,7 +81,7 @@ export function Welcome({ field }: { field: ComponentChildren }) {
 }
 
 function Name() {
-  const { welcome: w, group } = words.value
+  const { welcome: w, group } = uiStrings.value
   const { problem, isBusy, run } = useAction()
   const input = useRef<HTMLInputElement>(null)
   useLayoutEffect(() => input.current?.focus(), [])

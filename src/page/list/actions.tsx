@@ -8,11 +8,11 @@ import { folderOf } from '../../base/hit-folders.ts'
 import type { Selection } from '../../node/api/listing-shapes.ts'
 import { ApiError, absoluteUrl, callApi, requestPreviewUrl } from '../api/client.ts'
 import { downloadAll } from '../api/live.ts'
-import { type FileListRow, isPeerLocation, needsConfirmation, totalsOf } from '../files/rows.ts'
-import { explain, prefixExplanation, TranslatedError } from '../ui/attempt.ts'
+import { type FileListRow, isPeerLocation, needsDownloadConfirmation, totalsOf } from '../files/rows.ts'
+import { explainError, prefixErrorText, TranslatedError } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
 import { showToast, showWarningToast } from '../ui/toast.tsx'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 
 /** The timeout for fetching the totals of a folder that a search has not counted, in ms. */
 const COUNT_TIMEOUT_MS = 3_000
@@ -23,9 +23,9 @@ const confirmation = signal<{ rows: readonly FileListRow[]; answer(isYes: boolea
 
 /** Queues downloads of the rows, and reports the outcome. One failure does not stop the others. @returns whether all were queued */
 export async function queueDownloads(wanted: readonly FileListRow[]): Promise<boolean> {
-  const w = words.value
+  const w = uiStrings.value
   const rows = await Promise.all(wanted.filter(({ target }) => target !== null).map(withTotals))
-  if (needsConfirmation(rows)) {
+  if (needsDownloadConfirmation(rows)) {
     const { promise, resolve: answer } = Promise.withResolvers<boolean>()
     confirmation.value = { rows, answer }
     const isYes = await promise
@@ -35,14 +35,15 @@ export async function queueDownloads(wanted: readonly FileListRow[]): Promise<bo
   if (rows.length > 1) showToast(w.list.queuing(namesOf(rows)))
   const failed = await queue(rows)
   if (failed[0] === undefined) showToast(w.browse.queued(namesOf(rows)))
-  else showWarningToast(prefixExplanation(w.list.notQueued(namesOf(failed)), explain(failed[0].error)))
+  else showWarningToast(prefixErrorText(w.list.notQueued(namesOf(failed)), explainError(failed[0].error)))
   return failed.length === 0
 }
 
 /** Queues the rows as one batch; the node merges the files of one folder into one download. @returns the rows that were not queued */
 async function queue(rows: readonly FileListRow[]): Promise<Array<{ name: string; error: unknown }>> {
   try {
-    if (rows.length > MAX_BATCH_ITEMS) throw new TranslatedError(words.value.list.tooMany(MAX_BATCH_ITEMS))
+    if (rows.length > MAX_BATCH_ITEMS)
+      throw new TranslatedError(uiStrings.value.list.tooMany(MAX_BATCH_ITEMS))
     const { results } = await downloadAll(
       rows.map(({ target, path, place }) => ({
         target: target as string,
@@ -61,7 +62,7 @@ async function queue(rows: readonly FileListRow[]): Promise<Array<{ name: string
 }
 
 export function DownloadConfirmation() {
-  const w = words.value
+  const w = uiStrings.value
   if (confirmation.value === undefined) return null
   const { rows, answer } = confirmation.value
   const { files, size, isUncounted } = totalsOf(rows)
@@ -78,7 +79,7 @@ export function DownloadConfirmation() {
 }
 
 function namesOf(rows: readonly { name: string }[]): string {
-  return words.value.items(rows.map(({ name }) => name))
+  return uiStrings.value.items(rows.map(({ name }) => name))
 }
 
 async function withTotals(row: FileListRow): Promise<FileListRow> {
@@ -92,7 +93,7 @@ async function withTotals(row: FileListRow): Promise<FileListRow> {
 }
 
 /** Saves rows to the browser's device, as one ZIP per location. A single file is saved directly. */
-export async function saveAll(rows: readonly FileListRow[]): Promise<void> {
+export async function saveRowsToDevice(rows: readonly FileListRow[]): Promise<void> {
   const byPlace = Map.groupBy(rows, row => row.place)
   for (const [place, group] of byPlace) {
     const [first] = group as [FileListRow]
@@ -104,13 +105,13 @@ export async function saveAll(rows: readonly FileListRow[]): Promise<void> {
     while (path !== '' && !group.every(row => row.path.startsWith(`${path}/`))) path = folderOf(path)
     await saveZip({ place, path, names: group.map(row => row.path.slice(path === '' ? 0 : path.length + 1)) })
   }
-  if (byPlace.size > 1) showToast(words.value.list.savingSeveral(byPlace.size))
+  if (byPlace.size > 1) showToast(uiStrings.value.list.savingSeveral(byPlace.size))
 }
 
 export async function saveZip(body: Selection): Promise<void> {
   const name = (body.names?.length === 1 ? body.names[0] : body.path)?.split('/').at(-1) || 'files'
   save(absoluteUrl((await callApi('POST /archives', { body })).path), `${name}.zip`)
-  const { browse } = words.value
+  const { browse } = uiStrings.value
   showToast(isPeerLocation(body.place) ? `${browse.savingZip} ${browse.zipNeedsPeer}` : browse.savingZip)
 }
 

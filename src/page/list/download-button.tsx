@@ -9,13 +9,13 @@ import { ancestorFolders, type FileListRow, isPeerLocation } from '../files/rows
 import { groupFolderAt } from '../search/albums.ts'
 import { downloadProgressText, fractionDone } from '../transfers/progress.ts'
 import { pathTo, pathToFolder } from '../ui/routes.ts'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 import { queueDownloads } from './actions.tsx'
 import { downloadOf, pendingDownloadOf } from './row-downloads.ts'
 
 /** @param label - if set, the button is prominent and shows this text */
 export function DownloadButton({ row, label }: { row: FileListRow; label?: string }) {
-  const w = words.value
+  const w = uiStrings.value
   const { name, target, isFolder } = row
   const download = downloadOf(row)
   if (hasLocally(row, download)) return <LocalCopyLink row={row} download={download} />
@@ -84,7 +84,7 @@ function LocalCopyLink({
     : ownFolder !== undefined && pathToFolder('shares', ownFolder)
   const href =
     download?.state === 'done' && !download.missing ? pathToFolder(`download:${download.id}`) : shared
-  const text = words.value.youHaveIt
+  const text = uiStrings.value.youHaveIt
   return href ? (
     <a class="mine" href={href}>
       {text}

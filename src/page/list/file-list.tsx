@@ -3,10 +3,10 @@
  */
 import { useCallback, useState } from 'preact/hooks'
 import type { FileListRow, VisibleRow } from '../files/rows.ts'
-import { explain } from '../ui/attempt.ts'
+import { explainError } from '../ui/attempt.ts'
 import { ActivityIndicator } from '../ui/parts.tsx'
 import { pathToFolder } from '../ui/routes.ts'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 import { useExpandedFolders } from './expanded-folders.ts'
 import { FileRowView } from './file-row-view.tsx'
 import { Preview } from './preview.tsx'
@@ -22,7 +22,7 @@ interface Props {
   kind: 'results' | 'folder'
   selection: RowSelection
   order: SortOrder
-  onOrder(next: SortOrder): void
+  onSortChange(next: SortOrder): void
   /** The words to highlight in names. */
   marked?: string
   hrefOf?(folder: FileListRow): string
@@ -112,8 +112,8 @@ function extend(selection: RowSelection, from: VisibleRow, to: VisibleRow, all: 
   selection.set(isBack ? [from] : [from, to], !isBack, all)
 }
 
-function Headings({ order, onOrder, selection, lines }: Props & { lines: readonly VisibleRow[] }) {
-  const w = words.value
+function Headings({ order, onSortChange, selection, lines }: Props & { lines: readonly VisibleRow[] }) {
+  const w = uiStrings.value
   const columns = ['name', 'holders', 'modified', 'format', 'duration', 'size'] as const
   const isAny = selection.selected.size > 0
   return (
@@ -141,7 +141,7 @@ function Headings({ order, onOrder, selection, lines }: Props & { lines: readonl
               data-repeats
               data-order={currentOrder}
               aria-pressed={currentOrder !== undefined}
-              onClick={() => onOrder({ sort, order: isNextAscending ? 'asc' : 'desc' })}
+              onClick={() => onSortChange({ sort, order: isNextAscending ? 'asc' : 'desc' })}
             >
               {label}
             </button>
@@ -153,7 +153,7 @@ function Headings({ order, onOrder, selection, lines }: Props & { lines: readonl
 }
 
 function IncompleteNotice({ lack, href }: { lack: NonNullable<VisibleRow['lack']>; href: string }) {
-  const w = words.value
+  const w = uiStrings.value
   if (lack === 'loading')
     return (
       <p class="lack">
@@ -169,7 +169,7 @@ function IncompleteNotice({ lack, href }: { lack: NonNullable<VisibleRow['lack']
     )
   return (
     <p class="lack trouble" role="alert">
-      {explain(lack.error)}
+      {explainError(lack.error)}
     </p>
   )
 }

@@ -4,15 +4,15 @@
 
 import { formatDurationAndBitrate, formatTags } from '../../base/format-tags.ts'
 import { folderOf } from '../../base/hit-folders.ts'
-import { nameOf } from '../api/live.ts'
+import { peerNameOf } from '../api/live.ts'
 import { FileIcon, FolderCover } from '../files/cover.tsx'
 import { type FileListRow, isOffline, isTrack, type VisibleRow } from '../files/rows.ts'
-import { play, track } from '../player/playback.ts'
+import { currentTrack, play } from '../player/playback.ts'
 import { Icon } from '../ui/icon.tsx'
 import { extensionLabelOf, splitByMatches as markedParts } from '../ui/kinds.ts'
 import { pathToFolder } from '../ui/routes.ts'
 import { isWideViewport } from '../ui/wide.ts'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 import { DownloadButton } from './download-button.tsx'
 
 const NAMED_HOLDERS = 2
@@ -43,12 +43,12 @@ export function FileRowView({
   onExpand,
   onOpen
 }: Props) {
-  const w = words.value
+  const w = uiStrings.value
   const { name, isFolder, tags, matches = [] } = row
   const parentPath = kind === 'folder' || line.depth > 0 ? '' : folderOf(row.path)
   // In a folder view the heading shows the artist and album, so the tags add nothing if the name contains the title.
   const isRepetition = kind === 'folder' && tags?.title !== undefined && name.includes(tags.title)
-  const isPlaying = track.value?.place === row.place && track.value.path === row.path
+  const isPlaying = currentTrack.value?.place === row.place && currentTrack.value.path === row.path
   return (
     <div
       class={`line ${isFolder ? 'folder' : ''} ${kind === 'results' ? 'hit' : ''} ${row.isHeading ? 'heading' : ''} ${isChosen ? 'chosen' : ''} ${isPlaying ? 'playing' : ''}`}
@@ -117,7 +117,7 @@ export function FileRowView({
 }
 
 export function PlayButton({ row }: { row: FileListRow }) {
-  const { player } = words.value
+  const { player } = uiStrings.value
   if (!(row.isFolder ? row.hasAudio !== false : isTrack(row)) || isOffline(row)) return null
   return (
     <button
@@ -141,7 +141,7 @@ export function RowCheckbox({
     <label class="select">
       <input
         type="checkbox"
-        aria-label={words.value.browse.select(name)}
+        aria-label={uiStrings.value.browse.select(name)}
         checked={isSelected}
         onClick={({ shiftKey }) => onSelect(shiftKey)}
       />
@@ -150,13 +150,13 @@ export function RowCheckbox({
 }
 
 export function Holders({ row: { holders, have } }: { row: FileListRow }) {
-  const w = words.value
+  const w = uiStrings.value
   const present = holders.filter(({ state }) => state !== 'denied')
   const named = present
     .toSorted((a, b) => Number(b.state === 'here') - Number(a.state === 'here'))
     .map(({ peerId, nickname, state }) => ({
       peerId,
-      name: `${nickname || nameOf(peerId)}${state === 'away' ? ` (${w.group.offline})` : ''}`
+      name: `${nickname || peerNameOf(peerId)}${state === 'away' ? ` (${w.group.offline})` : ''}`
     }))
   return (
     <span class="col-holders" title={named.map(({ name }) => name).join(', ')}>

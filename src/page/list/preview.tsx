@@ -5,19 +5,19 @@
 import type { ComponentChildren } from 'preact'
 import { formatDurationAndBitrate, formatTags } from '../../base/format-tags.ts'
 import { folderOf } from '../../base/hit-folders.ts'
-import { nameOf } from '../api/live.ts'
+import { peerNameOf } from '../api/live.ts'
 import { FileView } from '../files/file-view.tsx'
 import type { FileListRow } from '../files/rows.ts'
 import { play } from '../player/playback.ts'
 import { ErrorMessage } from '../ui/async-value.tsx'
-import { useAttempt } from '../ui/attempt.ts'
+import { useErrorCapture } from '../ui/attempt.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { useCloseOnBack } from '../ui/close-on-back.ts'
 import { kindOf } from '../ui/kinds.ts'
 import { Dialog, PeerAvatar } from '../ui/parts.tsx'
 import { isWideViewport } from '../ui/wide.ts'
-import { words } from '../words/words.ts'
-import { saveAll } from './actions.tsx'
+import { uiStrings } from '../words/ui-strings.ts'
+import { saveRowsToDevice } from './actions.tsx'
 import { DownloadButton } from './download-button.tsx'
 
 interface Props {
@@ -46,15 +46,15 @@ function InDialog({
 }) {
   const close = useCloseOnBack(true, onClose)
   return (
-    <Dialog title={words.value.preview} class={wide ? 'wide' : ''} onClose={close}>
+    <Dialog title={uiStrings.value.preview} class={wide ? 'wide' : ''} onClose={close}>
       {children(close)}
     </Dialog>
   )
 }
 
 function Details({ row, onClose }: Props) {
-  const w = words.value
-  const [problem, attempt] = useAttempt()
+  const w = uiStrings.value
+  const [problem, attempt] = useErrorCapture()
   const { name, holders, target, tags } = row
   const folder = folderOf(row.path)
   const isReadable = row.have || holders.length === 0 || holders.some(({ state }) => state === 'here')
@@ -90,7 +90,7 @@ function Details({ row, onClose }: Props) {
       <div class="acts">
         <DownloadButton row={row} label={w.getThis[kindOf(row.mime)]} />
         {isReadable && (
-          <button type="button" onClick={() => attempt(saveAll([row]))}>
+          <button type="button" onClick={() => attempt(saveRowsToDevice([row]))}>
             {w.browse.save}
           </button>
         )}
@@ -101,7 +101,7 @@ function Details({ row, onClose }: Props) {
           <li key={peerId}>
             <PeerAvatar seed={peerId} size={28} />
             <BrowseLink at={peerId}>
-              <bdi>{nickname || nameOf(peerId)}</bdi>
+              <bdi>{nickname || peerNameOf(peerId)}</bdi>
             </BrowseLink>
             <span>{w[state]}</span>
           </li>

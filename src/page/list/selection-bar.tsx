@@ -6,8 +6,8 @@ import { isPeerLocation, isTrack, outermostRows, totalsOf } from '../files/rows.
 import { play } from '../player/playback.ts'
 import { useAction } from '../ui/attempt.ts'
 import { showErrorToast } from '../ui/toast.tsx'
-import { words } from '../words/words.ts'
-import { queueDownloads, saveAll } from './actions.tsx'
+import { uiStrings } from '../words/ui-strings.ts'
+import { queueDownloads, saveRowsToDevice } from './actions.tsx'
 import type { RowSelection } from './selection.ts'
 
 /** @param children - further actions */
@@ -18,7 +18,7 @@ export function SelectionBar({
   selection: RowSelection
   children?: ComponentChildren
 }) {
-  const w = words.value
+  const w = uiStrings.value
   const { isBusy, run } = useAction()
   const rows = outermostRows([...selected.values()])
   const remote = rows.filter(({ place, target }) => isPeerLocation(place) && target !== null)
@@ -48,7 +48,7 @@ export function SelectionBar({
             {w.player.play}
           </button>
         )}
-        <button type="button" onClick={() => void saveAll(rows).catch(showErrorToast)}>
+        <button type="button" onClick={() => void saveRowsToDevice(rows).catch(showErrorToast)}>
           {rows.length === 1 && !rows[0]?.isFolder ? w.browse.save : w.browse.zip}
         </button>
         {children}

@@ -8,7 +8,7 @@ import { itemsOf } from '../files/pager.ts'
 import {
   descendantPredicate,
   type FileListRow,
-  foldersToList,
+  foldersToListBeforeDeselect,
   rowOf,
   type VisibleRow,
   withoutRows
@@ -48,7 +48,7 @@ export function useSelection(load?: (from: number, to: number) => Promise<FileLi
   const set = (lines: readonly VisibleRow[], isOn: boolean, all = lines): void => {
     const apply = async (rows: readonly FileListRow[]): Promise<void> => {
       const shown = rowsOf(all)
-      const folders = isOn ? [] : foldersToList([...selected.values()], rows, shown)
+      const folders = isOn ? [] : foldersToListBeforeDeselect([...selected.values()], rows, shown)
       const others = folders.length === 0 ? shown : [...shown, ...(await hiddenRows(folders, shown))]
       update(current => {
         const next = isOn ? [...current.values(), ...rows] : withoutRows([...current.values()], rows, others)

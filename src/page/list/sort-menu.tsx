@@ -1,5 +1,5 @@
 import type { SortKey } from '../../base/item-comparator.ts'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 
 export interface SortOrder {
   /** The sort column. Undefined to keep the rows in their original order. */
@@ -17,7 +17,7 @@ export function SortMenu({
   order: SortOrder
   onOrder(next: SortOrder): void
 }) {
-  const w = words.value
+  const w = uiStrings.value
   const absent = kind === 'folder' ? 'holders' : 'modified'
   return (
     <select

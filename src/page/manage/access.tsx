@@ -5,14 +5,14 @@ import { useState } from 'preact/hooks'
 import { callApi } from '../api/client.ts'
 import { ErrorMessage, useAsyncValue } from '../ui/async-value.tsx'
 import { PaginationButtons, paginate } from '../ui/pagination.tsx'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 
 export function LanTrustList() {
-  const w = words.value
-  const { value, problem, attempt, reload } = useAsyncValue(signal => callApi('GET /lan', { signal }))
+  const w = uiStrings.value
+  const { value, problem, trackAction, reload } = useAsyncValue(signal => callApi('GET /lan', { signal }))
   const change = (verb: 'trust' | 'forget', subnet: string): void => {
     if (verb === 'forget' || confirm(w.manage.trustSure(subnet)))
-      attempt(callApi(`POST /lan/${verb}`, { body: { subnet } }).then(reload))
+      trackAction(callApi(`POST /lan/${verb}`, { body: { subnet } }).then(reload))
   }
   return (
     <section>
@@ -47,8 +47,8 @@ export function LanTrustList() {
 }
 
 export function BlockedPeerList() {
-  const w = words.value
-  const { value, problem, attempt, reload } = useAsyncValue(signal => callApi('GET /blocks', { signal }))
+  const w = uiStrings.value
+  const { value, problem, trackAction, reload } = useAsyncValue(signal => callApi('GET /blocks', { signal }))
   const [page, setPage] = useState(0)
   const blocks = value?.blocks ?? []
   const { from, visible } = paginate(blocks, page)
@@ -75,7 +75,9 @@ export function BlockedPeerList() {
             <button
               type="button"
               aria-label={`${w.manage.unblock}: ${name ?? target}`}
-              onClick={() => attempt(callApi('DELETE /blocks/:target', { params: { target } }).then(reload))}
+              onClick={() =>
+                trackAction(callApi('DELETE /blocks/:target', { params: { target } }).then(reload))
+              }
             >
               {w.manage.unblock}
             </button>
@@ -83,7 +85,7 @@ export function BlockedPeerList() {
         ))}
       </ul>
       <PaginationButtons label={w.manage.blocks} from={from} count={blocks.length} onPageChange={setPage} />
-      <form class="setting" onSubmit={event => attempt(block(event))}>
+      <form class="setting" onSubmit={event => trackAction(block(event))}>
         <label for="blocked">{w.manage.blockHelp}</label>
         <div>
           <input id="blocked" name="blocked" required autocomplete="off" autocapitalize="off" />

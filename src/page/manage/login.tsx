@@ -4,13 +4,13 @@
 import { useId } from 'preact/hooks'
 import { callApi } from '../api/client.ts'
 import { ErrorMessage, useAsyncValue } from '../ui/async-value.tsx'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 
 export function StartAtLogin() {
-  const w = words.value
+  const w = uiStrings.value
   const id = useId()
-  const { value, problem, attempt, reload } = useAsyncValue(signal => callApi('GET /service', { signal }))
-  const set = (on: boolean): void => attempt(callApi('PUT /service', { body: { on } }).finally(reload))
+  const { value, problem, trackAction, reload } = useAsyncValue(signal => callApi('GET /service', { signal }))
+  const set = (on: boolean): void => trackAction(callApi('PUT /service', { body: { on } }).finally(reload))
   return (
     <>
       {value?.available && (

@@ -4,20 +4,20 @@
 import { useState } from 'preact/hooks'
 import type { SettingView } from '../../node/api/setting-shapes.ts'
 import { callApi } from '../api/client.ts'
-import { refreshState, status, wasStopped } from '../api/live.ts'
+import { refreshState, status, wasNodeStopped } from '../api/live.ts'
 import { PauseResumeAllButtons } from '../transfers/pause-resume-all.tsx'
 import { ErrorMessage, useAsyncValue } from '../ui/async-value.tsx'
-import { explainMessage, useAttempt } from '../ui/attempt.ts'
+import { explainWarning, useErrorCapture } from '../ui/attempt.ts'
 import { ActivityIndicator } from '../ui/parts.tsx'
 import { pathTo } from '../ui/routes.ts'
 import { showToast } from '../ui/toast.tsx'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 import { BlockedPeerList, LanTrustList } from './access.tsx'
 import { StartAtLogin } from './login.tsx'
 import { Setting } from './setting.tsx'
 
 export function NodeSettingsView() {
-  const w = words.value
+  const w = uiStrings.value
   return (
     <div class="manage">
       <h1>{w.manage.title}</h1>
@@ -33,8 +33,10 @@ export function NodeSettingsView() {
 }
 
 function Values() {
-  const w = words.value
-  const { value, problem, attempt, reload } = useAsyncValue(signal => callApi('GET /settings', { signal }))
+  const w = uiStrings.value
+  const { value, problem, trackAction, reload } = useAsyncValue(signal =>
+    callApi('GET /settings', { signal })
+  )
   const [isRestarting, setRestarting] = useState(false)
   const save = async (name: string, newValue: SettingView['value']): Promise<void> => {
     await callApi('PUT /settings/:name', { params: { name }, body: { value: newValue } })
@@ -65,7 +67,7 @@ function Values() {
               type="button"
               class="main"
               aria-disabled={isRestarting}
-              onClick={() => attempt(restart())}
+              onClick={() => trackAction(restart())}
             >
               {isRestarting ? w.manage.restarting : w.manage.restart}
             </button>
@@ -78,8 +80,8 @@ function Values() {
 }
 
 function Doctor() {
-  const w = words.value
-  const { value, problem, isLoading, attempt, reload } = useAsyncValue(signal =>
+  const w = uiStrings.value
+  const { value, problem, isLoading, trackAction, reload } = useAsyncValue(signal =>
     callApi('GET /doctor', { signal })
   )
   const problems = value?.checks.filter(({ ok }) => !ok).length ?? 0
@@ -110,14 +112,14 @@ function Doctor() {
               {reason === 'internet-consent' ? (
                 <a href={pathTo('group')}>{w.internet.question}</a>
               ) : (
-                explainMessage({ message: detail, reason }, resultOf(name, ok))
+                explainWarning({ message: detail, reason }, resultOf(name, ok))
               )}
             </p>
           </li>
         ))}
       </ul>
       <ErrorMessage text={problem} />
-      <button type="button" onClick={() => attempt(reload())}>
+      <button type="button" onClick={() => trackAction(reload())}>
         {w.manage.checkAgain}
       </button>
     </section>
@@ -125,11 +127,11 @@ function Doctor() {
 }
 
 function Control() {
-  const w = words.value
-  const [problem, attempt] = useAttempt()
+  const w = uiStrings.value
+  const [problem, attempt] = useErrorCapture()
   const leave = async (): Promise<void> => {
     await callApi('POST /leave')
-    wasStopped.value = true
+    wasNodeStopped.value = true
     showToast(w.manage.stopping)
   }
   const stop = (): void => {

@@ -5,8 +5,8 @@ import { useId, useState } from 'preact/hooks'
 import type { SettingView } from '../../node/api/setting-shapes.ts'
 import { ApiError } from '../api/client.ts'
 import { ErrorMessage } from '../ui/async-value.tsx'
-import { TranslatedError, useAttempt } from '../ui/attempt.ts'
-import { words } from '../words/words.ts'
+import { TranslatedError, useErrorCapture } from '../ui/attempt.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 
 type Value = SettingView['value']
 
@@ -16,7 +16,7 @@ const AMOUNT = /^\d+(\.\d+)? ?([kmgt]i?)?b?$/i
 const DECIMAL_COMMA = /(?<=^\d+),(?=\d\d?(?!\d))/
 
 export function Setting({ setting, onSave }: { setting: SettingView; onSave(value: Value): Promise<void> }) {
-  const w = words.value
+  const w = uiStrings.value
   const id = useId()
   const { name, kind, help, value, fixedBy, isSaved, needsRestart } = setting
   // A setting that this page does not know yet is described by the node.
@@ -24,7 +24,7 @@ export function Setting({ setting, onSave }: { setting: SettingView; onSave(valu
   const current = [value ?? []].flat().join('\n')
   const [draft, setDraft] = useState<string>()
   const [isDone, setDone] = useState(false)
-  const [problem, attempt] = useAttempt()
+  const [problem, attempt] = useErrorCapture()
   const text = draft ?? current
   const save = async (entered: Value): Promise<void> => {
     await onSave(entered)

@@ -7,19 +7,19 @@ import { useEffect, useState } from 'preact/hooks'
 import type { AggregateAnswer, AggregateOperation, NamedValue } from '../../node/api/api.ts'
 import { callApi, isViewer } from '../api/client.ts'
 import { latestResponseSetter } from '../api/latest-response.ts'
-import { type Explanation, explain } from '../ui/attempt.ts'
+import { type ErrorText, explainError } from '../ui/attempt.ts'
 import { ActivityIndicator } from '../ui/parts.tsx'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 import { LazyValueChart } from './map-part.tsx'
 
 const DEFAULT_NAME = 'value'
 
 export function AggregatesView() {
-  const w = words.value
+  const w = uiStrings.value
   const [op, setOp] = useState<AggregateOperation>('sum')
   const [name, setName] = useState(DEFAULT_NAME)
   const [answer, setAnswer] = useState<AggregateAnswer | 'asking' | undefined>()
-  const [problem, setProblem] = useState<Explanation>('')
+  const [problem, setProblem] = useState<ErrorText>('')
   const submit = async (event: Event): Promise<void> => {
     event.preventDefault()
     setAnswer('asking')
@@ -32,7 +32,7 @@ export function AggregatesView() {
       )
     } catch (error) {
       setAnswer(undefined)
-      setProblem(explain(error))
+      setProblem(explainError(error))
     }
   }
   return (
@@ -85,7 +85,7 @@ function Answer({
 }: {
   answer: AggregateAnswer
 }) {
-  const w = words.value
+  const w = uiStrings.value
   if (value === null) return <p>{w.noNumbers}</p>
   return (
     <>
@@ -98,16 +98,16 @@ function Answer({
 }
 
 function OwnValues({ name }: { name: string }) {
-  const w = words.value
+  const w = uiStrings.value
   const listed = useSignal<readonly NamedValue[]>([])
   const values = listed.value
-  const [problem, setProblem] = useState<Explanation>('')
+  const [problem, setProblem] = useState<ErrorText>('')
   const load = async (): Promise<void> => {
     const set = latestResponseSetter()
     set(listed, (await callApi('GET /values', { query: { name } })).values)
   }
   useEffect(() => {
-    load().catch(error => setProblem(explain(error)))
+    load().catch(error => setProblem(explainError(error)))
   }, [name])
   const change = async (method: 'POST' | 'DELETE', numbers: string[]): Promise<void> => {
     try {
@@ -115,7 +115,7 @@ function OwnValues({ name }: { name: string }) {
       setProblem('')
       await load()
     } catch (error) {
-      setProblem(explain(error))
+      setProblem(explainError(error))
     }
   }
   const add = async (event: SubmitEvent): Promise<void> => {

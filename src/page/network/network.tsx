@@ -2,7 +2,7 @@
  * The Network view, with tabs for the map, the peer table and aggregates.
  */
 import { signal } from '@preact/signals'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 import { AggregatesView } from './aggregates.tsx'
 import { LazyNetworkMap } from './map-part.tsx'
 import { Peers } from './peers.tsx'
@@ -10,8 +10,8 @@ import { Peers } from './peers.tsx'
 const VIEWS = { map: LazyNetworkMap, table: Peers, numbers: AggregatesView }
 const view = signal<keyof typeof VIEWS>('map')
 
-export function Network() {
-  const w = words.value
+export function NetworkPage() {
+  const w = uiStrings.value
   const View = VIEWS[view.value]
   return (
     <div class="network">

@@ -10,10 +10,10 @@ import { BrowseLink } from '../ui/browse-link.tsx'
 import { PaginationButtons, paginate } from '../ui/pagination.tsx'
 import { PeerAvatar } from '../ui/parts.tsx'
 import { showErrorToast } from '../ui/toast.tsx'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 
 export function Peers() {
-  const w = words.value
+  const w = uiStrings.value
   const [isInviting, setInviting] = useState(false)
   const all = [...peers.value].sort((a, b) => Number(b.neighbour) - Number(a.neighbour) || a.since - b.since)
   const [page, setPage] = useState(0)

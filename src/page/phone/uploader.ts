@@ -6,11 +6,11 @@ import type { UploadFailure } from '../../node/api/upload-strings.ts'
 import {
   MAX_RETRY_DELAY_MS,
   newUploadId,
-  pause,
   type RequestParts,
   request,
   retryUntilResponse,
-  sendFile
+  sendFile,
+  waitBeforeRetry
 } from '../api/resume.ts'
 
 const SLICE_BYTES = 4 * 1024 * 1024
@@ -69,7 +69,7 @@ export async function upload(
   }
   const answer = await sendFile(file, { put, queryStatus: () => get(url) }, onProgress, start)
   if (answer?.failure !== 'busy') return answer ?? { failure: 'broken' }
-  await pause(MAX_RETRY_DELAY_MS)
+  await waitBeforeRetry(MAX_RETRY_DELAY_MS)
   return await upload(file, path, page, onProgress)
 }
 

@@ -5,7 +5,7 @@ import { computed, effect, signal, untracked } from '@preact/signals'
 import { ApiError, callApi, requestPreviewUrl } from '../api/client.ts'
 import { isOnline } from '../api/live.ts'
 import { isPeerLocation } from '../files/rows.ts'
-import { reportSkippedTrack, step, track, trackIndex, tracks } from './playback.ts'
+import { changeTrack, currentTrack, reportSkippedTrack, trackIndex, tracks } from './playback.ts'
 import type { Track } from './tracks.ts'
 
 /** How long a track waits for a source, and the delay before it is reloaded, in ms. */
@@ -41,11 +41,11 @@ export class AudioController {
     }
     const stops = [
       effect(() => {
-        const current = track.value
+        const current = currentTrack.value
         return current && whileCurrent(signal => this.#load(current, signal))
       }),
       effect(() => {
-        const ahead = [track.value, nextTrack.value]
+        const ahead = [currentTrack.value, nextTrack.value]
         return whileCurrent(signal => void fetchAhead(ahead, signal))
       })
     ]
@@ -56,7 +56,7 @@ export class AudioController {
 
   stepTrack(by: 1 | -1): void {
     this.#direction = by
-    step(by)
+    changeTrack(by)
   }
 
   play(): void {

@@ -2,9 +2,9 @@
  * The playback state, which is shared by all views.
  */
 import { batch, computed, signal } from '@preact/signals'
-import { explain, prefixExplanation } from '../ui/attempt.ts'
+import { explainError, prefixErrorText } from '../ui/attempt.ts'
 import { showWarningToast } from '../ui/toast.tsx'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 import { siblingsOf, type Track, tracksOf } from './tracks.ts'
 
 /** The number of tracks that are listed ahead of the current one. */
@@ -15,7 +15,7 @@ export const tracks = signal<readonly Track[]>([])
 export const trackIndex = signal(0)
 /** The state of the playlist. `partial` means that more tracks may follow. */
 export const playlistState = signal<'none' | 'partial' | 'whole'>('none')
-export const track = computed(() => tracks.value[trackIndex.value])
+export const currentTrack = computed(() => tracks.value[trackIndex.value])
 export const hasNext = computed(
   () => trackIndex.value < tracks.value.length - (playlistState.value === 'partial' ? 0 : 1)
 )
@@ -47,7 +47,7 @@ export function stop(): void {
   })
 }
 
-export function step(by: 1 | -1): void {
+export function changeTrack(by: 1 | -1): void {
   if (by === 1 ? !hasNext.value : trackIndex.value === 0) return
   trackIndex.value += by
   onMoved?.()
@@ -56,8 +56,8 @@ export function step(by: 1 | -1): void {
 /** Reports a track or folder that is skipped. */
 export function reportSkippedTrack(name: string, error?: unknown): void {
   skippedNames.value = [...new Set([...skippedNames.value, name])]
-  const text = words.value.player.skipped(name)
-  showWarningToast(error === undefined ? text : prefixExplanation(text, explain(error)))
+  const text = uiStrings.value.player.skipped(name)
+  showWarningToast(error === undefined ? text : prefixErrorText(text, explainError(error)))
 }
 
 async function addAll(items: readonly Track[], signal: AbortSignal): Promise<void> {
@@ -70,7 +70,7 @@ async function addAll(items: readonly Track[], signal: AbortSignal): Promise<voi
     tracks.value = [...tracks.value, { ...next }]
   }
   if (signal.aborted) return
-  if (tracks.value.length + skippedNames.value.length === 0) showWarningToast(words.value.player.noTracks)
+  if (tracks.value.length + skippedNames.value.length === 0) showWarningToast(uiStrings.value.player.noTracks)
   finish()
 }
 
@@ -92,6 +92,6 @@ async function addFolderOf(given: Track, signal: AbortSignal): Promise<void> {
 }
 
 function finish(): void {
-  if (track.value === undefined) stop()
+  if (currentTrack.value === undefined) stop()
   else playlistState.value = 'whole'
 }

@@ -5,21 +5,21 @@
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { formatDurationAndBitrate } from '../../base/format-tags.ts'
 import { folderOf } from '../../base/hit-folders.ts'
-import { connectionState, isOnline, nameOf } from '../api/live.ts'
+import { connectionState, isOnline, peerNameOf } from '../api/live.ts'
 import { KindIcon } from '../files/cover.tsx'
 import { useBlobUrl } from '../files/thumbnails.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { Icon } from '../ui/icon.tsx'
 import { ActivityIndicator } from '../ui/parts.tsx'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 import { AudioController, isPaused, playbackOutage } from './audio-controller.ts'
-import { hasNext, playlistState, skippedNames, stop, track, trackIndex, tracks } from './playback.ts'
+import { currentTrack, hasNext, playlistState, skippedNames, stop, trackIndex, tracks } from './playback.ts'
 import { coverOf } from './track-cover.ts'
 import type { Track } from './tracks.ts'
 
 export function Player() {
-  const w = words.value
-  const current = track.value
+  const w = uiStrings.value
+  const current = currentTrack.value
   // One element plays all tracks, because phones let it continue without another tap.
   const audio = useRef<HTMLAudioElement>(null)
   const [deck, setDeck] = useState<AudioController>()
@@ -44,7 +44,7 @@ export function Player() {
     playbackOutage.value === 'node'
       ? w.player.reconnecting
       : playbackOutage.value === 'source'
-        ? w.player.waitingFor(nameOf(current?.place ?? ''))
+        ? w.player.waitingFor(peerNameOf(current?.place ?? ''))
         : !hasData && !isPaused.value && w.player.loading
   const folder = folderOf(current?.path ?? '')
   const {

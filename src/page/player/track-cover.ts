@@ -1,7 +1,7 @@
 /**
  * The cover of the track that is playing.
  */
-import { coversOf } from '../../base/covers.ts'
+import { coverArtCandidates } from '../../base/covers.ts'
 import { folderOf, isAudio } from '../../base/hit-folders.ts'
 import type { ListingItem } from '../../node/api/listing-shapes.ts'
 import { callApi, fetchContent } from '../api/client.ts'
@@ -29,7 +29,11 @@ async function coverFile(place: string, folder: string, signal: AbortSignal): Pr
     path === '' && !place.includes(':')
       ? []
       : (await callApi('GET /listing', { query: { place, path }, signal })).items
-  for await (const { target, mime, size } of coversOf(folder, await childrenOf(folder), childrenOf)) {
+  for await (const { target, mime, size } of coverArtCandidates(
+    folder,
+    await childrenOf(folder),
+    childrenOf
+  )) {
     if (target === null || isAudio({ mime }) || size > MAX_COVER_BYTES) continue
     if (fetched?.target !== target) {
       const bytes = await fetchContent({ params: { cid: target }, query: { preview: true }, signal })

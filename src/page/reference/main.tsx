@@ -4,7 +4,7 @@
 import { useSignal } from '@preact/signals'
 import { render } from 'preact'
 import { useRef } from 'preact/hooks'
-import { absoluteUrl, authorization, callApi, openSession, session } from '../api/client.ts'
+import { absoluteUrl, authorizationHeader, callApi, openSession, sessionState } from '../api/client.ts'
 import { type DocumentedOperation, type OpenApi, operationsOf, requestUrlOf } from './operations.ts'
 import './reference.css'
 
@@ -40,7 +40,7 @@ function Call({ operation }: { operation: DocumentedOperation }) {
         method,
         credentials: 'omit',
         signal: running.current.signal,
-        headers: { authorization: authorization(), ...(body && { 'content-type': body.type }) },
+        headers: { authorization: authorizationHeader(), ...(body && { 'content-type': body.type }) },
         ...(body && { body: fields.body ?? '' })
       })
       output.value = `${response.status} ${response.statusText}\n\n`
@@ -105,7 +105,7 @@ async function start(): Promise<void> {
   const container = document.getElementById('reference') as HTMLElement
   try {
     await openSession()
-    if (session.value === 'closed')
+    if (sessionState.value === 'closed')
       throw new Error('This browser is not logged in: run “p2pnode open”, then reload this page.')
     render(<Reference description={(await callApi('GET /openapi.json')) as OpenApi} />, container)
   } catch (error) {

@@ -5,9 +5,9 @@
 import { batch, computed, signal } from '@preact/signals'
 import { asPrefixQuery } from '../../base/prefix-query.ts'
 import type { Hit, ResultRow, SearchEvent, SearchQuery } from '../../node/api/api.ts'
-import { ApiError, callApi, stream } from '../api/client.ts'
+import { ApiError, callApi, streamEvents } from '../api/client.ts'
 import { download } from '../api/live.ts'
-import { type Explanation, explain } from '../ui/attempt.ts'
+import { type ErrorText, explainError } from '../ui/attempt.ts'
 import type { FetchAction } from '../ui/input-action.ts'
 import { filteredQuery, NO_FILTER, type ResultFilter } from './filter.ts'
 import { MAX_TTL, recordFlood, wasMapOpened } from './floods.ts'
@@ -17,18 +17,18 @@ const PAGE_SIZE = 200
 /** Hits that arrive within this interval are rendered together, in ms. */
 const RENDER_BATCH_MS = 100
 
-export type Phase = 'none' | 'asking' | 'over' | 'fetching'
+export type SearchPhase = 'none' | 'asking' | 'over' | 'fetching'
 
 export const queryText = signal('')
-export const phase = signal<Phase>('none')
+export const searchPhase = signal<SearchPhase>('none')
 /** Whether the results are shown instead of the Home view. */
-export const areResultsShown = computed(() => phase.value === 'asking' || phase.value === 'over')
+export const areResultsShown = computed(() => searchPhase.value === 'asking' || searchPhase.value === 'over')
 export const hits = signal<readonly Hit[]>([])
 /** The result rows of all pages. */
 export const rows = signal<readonly ResultRow[]>([])
 export const startedAt = signal(0)
 export const filter = signal(NO_FILTER)
-export const failure = signal<Explanation>('')
+export const searchError = signal<ErrorText>('')
 /** The prefix query whose hits are shown because the original query found nothing. */
 export const fallbackQuery = signal('')
 /** Similar queries that have a match, if the original query found nothing. */
@@ -48,10 +48,11 @@ let completedRows: readonly ResultRow[] = []
 let lastOptions: Parameters<typeof search>[1]
 
 export function stop(): void {
-  isStopped.value = phase.value === 'asking'
+  isStopped.value = searchPhase.value === 'asking'
   running?.abort()
   running = undefined
-  if (phase.value !== 'none') phase.value = hits.value.length > 0 || queryText.value !== '' ? 'over' : 'none'
+  if (searchPhase.value !== 'none')
+    searchPhase.value = hits.value.length > 0 || queryText.value !== '' ? 'over' : 'none'
 }
 
 export function clear(): void {
@@ -68,8 +69,8 @@ function reset(words: string): void {
   hits.value = []
   rows.value = []
   completedRows = []
-  failure.value = ''
-  phase.value = 'none'
+  searchError.value = ''
+  searchPhase.value = 'none'
 }
 
 export async function search(
@@ -107,9 +108,9 @@ export function applyFilter(next: ResultFilter): void {
 /** Adds the next page to the hits. */
 export async function loadMore(): Promise<void> {
   const after = doneEvent.value?.next
-  if (after === undefined || phase.value !== 'over') return
+  if (after === undefined || searchPhase.value !== 'over') return
   const { signal } = begin('asking')
-  failure.value = ''
+  searchError.value = ''
   isStopped.value = false
   await finish(signal, () =>
     collect(fallbackQuery.value || queryText.value, { after, limit: PAGE_SIZE }, signal)
@@ -120,9 +121,9 @@ async function finish(signal: AbortSignal, work: () => Promise<void>): Promise<v
   try {
     await work()
   } catch (error) {
-    if (!signal.aborted) failure.value = explain(error)
+    if (!signal.aborted) searchError.value = explainError(error)
   }
-  if (!signal.aborted) phase.value = 'over'
+  if (!signal.aborted) searchPhase.value = 'over'
 }
 
 /** Shows the hits of one page as they arrive. @throws when it fails or ends early */
@@ -145,7 +146,7 @@ async function collect(words: string, options: SearchQuery, signal: AbortSignal)
     ...options
   }
   try {
-    for await (const { data } of stream('GET /search', { query, signal })) {
+    for await (const { data } of streamEvents('GET /search', { query, signal })) {
       if (data.rows !== undefined) rows.value = [...completedRows, ...data.rows]
       if (data.type === 'done') {
         completedRows = rows.value
@@ -182,17 +183,18 @@ export async function fetchTarget({ target, bootstrap, rendezvous }: FetchAction
     },
     error => {
       const isNotFound = error instanceof ApiError && error.code === 'no-source'
-      if (!signal.aborted) failure.value = explain(isNotFound && failedDial ? failedDial.reason : error)
+      if (!signal.aborted)
+        searchError.value = explainError(isNotFound && failedDial ? failedDial.reason : error)
       return false
     }
   )
   if (signal.aborted) return false
-  phase.value = 'none'
+  searchPhase.value = 'none'
   return hasStarted
 }
 
-function begin(next: Phase): AbortController {
+function begin(next: SearchPhase): AbortController {
   running = new AbortController()
-  phase.value = next
+  searchPhase.value = next
   return running
 }

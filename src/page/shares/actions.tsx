@@ -3,20 +3,20 @@
  */
 
 import { useId, useState } from 'preact/hooks'
-import { isAdmin, isOwnMachine } from '../api/client.ts'
+import { isAdmin, isLocalhost } from '../api/client.ts'
 import { status } from '../api/live.ts'
 import { lazy } from '../ui/lazy.tsx'
 import { Dialog } from '../ui/parts.tsx'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 import { promptForAudience, sendDroppedFiles } from './dropped.ts'
 import { FileButton } from './file-button.tsx'
 import { openSendPicker, openSharePicker } from './picking.ts'
-import { type Recipient, recipient, recipientChoices } from './sending.ts'
+import { type RecipientScope, recipientScope, recipientScopeChoices } from './sending.ts'
 
 const Receive = lazy(async () => (await import('./receive.tsx')).ReceiveDialog)
 
 export function ShareActions({ isMain = false }: { isMain?: boolean }) {
-  const w = words.value
+  const w = uiStrings.value
   return (
     <div class="acts">
       {isAdmin.value && (
@@ -24,13 +24,13 @@ export function ShareActions({ isMain = false }: { isMain?: boolean }) {
           {w.chooseFolder}
         </button>
       )}
-      {!(isAdmin.value && isOwnMachine) && <FileButton label={w.addFiles} onFiles={promptForAudience} />}
+      {!(isAdmin.value && isLocalhost) && <FileButton label={w.addFiles} onFiles={promptForAudience} />}
     </div>
   )
 }
 
 export function SendActions() {
-  const w = words.value
+  const w = uiStrings.value
   const [isWriting, setWriting] = useState(false)
   return (
     <>
@@ -39,7 +39,7 @@ export function SendActions() {
         <button type="button" onClick={openSendPicker}>
           {w.chooseFile}
         </button>
-        {!isOwnMachine && <FileButton label={w.sendFiles} onFiles={sendDroppedFiles} />}
+        {!isLocalhost && <FileButton label={w.sendFiles} onFiles={sendDroppedFiles} />}
         <button type="button" onClick={() => setWriting(true)}>
           {w.sendText}
         </button>
@@ -50,10 +50,10 @@ export function SendActions() {
 }
 
 function RecipientChoice() {
-  const w = words.value.internet
+  const w = uiStrings.value.internet
   const id = useId()
-  const choices = recipientChoices()
-  const chosen = choices.includes(recipient.value) ? recipient.value : 'network'
+  const choices = recipientScopeChoices()
+  const chosen = choices.includes(recipientScope.value) ? recipientScope.value : 'network'
   const labels = { ...w.recipients, ...(status.value?.group && { network: w.member }) }
   return (
     <div class="recipient">
@@ -62,7 +62,7 @@ function RecipientChoice() {
         id={id}
         value={chosen}
         aria-describedby={`${id}-note`}
-        onChange={({ currentTarget }) => (recipient.value = currentTarget.value as Recipient)}
+        onChange={({ currentTarget }) => (recipientScope.value = currentTarget.value as RecipientScope)}
       >
         {choices.map(choice => (
           <option key={choice} value={choice}>
@@ -78,7 +78,7 @@ function RecipientChoice() {
 }
 
 export function ReceivePrompt() {
-  const w = words.value
+  const w = uiStrings.value
   const [isOpen, setOpen] = useState(false)
   return (
     <div class="receive-offer">
@@ -95,7 +95,7 @@ export function ReceivePrompt() {
 }
 
 function TextDialog({ onClose }: { onClose(): void }) {
-  const w = words.value
+  const w = uiStrings.value
   const submit = (event: SubmitEvent): void => {
     event.preventDefault()
     const text = String(new FormData(event.target as HTMLFormElement).get('text'))

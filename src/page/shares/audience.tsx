@@ -4,26 +4,26 @@
 import { useEffect, useState } from 'preact/hooks'
 import type { Audience } from '../../node/api/api.ts'
 import { isAdmin } from '../api/client.ts'
-import { nameOf, peers, status } from '../api/live.ts'
-import { useAttempt } from '../ui/attempt.ts'
+import { peerNameOf, peers, status } from '../api/live.ts'
+import { useErrorCapture } from '../ui/attempt.ts'
 import { Dialog } from '../ui/parts.tsx'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 
 /** The maximum number of peers listed as possible audiences. */
 const MAX_PEERS = 50
 
 /** @param current - a peer to include even if it is not connected */
 export function audienceChoices(current?: string): Array<{ value: string; label: string }> {
-  const w = words.value
+  const w = uiStrings.value
   const all = { value: 'all', label: audienceLabel('all') }
   if (!isAdmin.value) return [all]
   const ids = new Set([
     ...(current === undefined ? [] : [current]),
     ...peers.value.map(({ peerId }) => peerId)
   ])
-  const names = [...ids].map(nameOf)
+  const names = [...ids].map(peerNameOf)
   const people = [...ids].slice(0, MAX_PEERS).map(value => {
-    const name = nameOf(value)
+    const name = peerNameOf(value)
     const isUnique = names.indexOf(name) === names.lastIndexOf(name)
     return { value, label: w.onlyFor(isUnique ? name : `${name}~${value.slice(-4)}`) }
   })
@@ -31,14 +31,14 @@ export function audienceChoices(current?: string): Array<{ value: string; label:
 }
 
 export function audienceLabel(to: Audience): string {
-  const w = words.value
+  const w = uiStrings.value
   const group = status.value?.group
   if (group && typeof to === 'string')
     return to === 'all' ? w.audience.group(group.name) : w.audience.groupLan
-  return typeof to === 'string' ? w.audience[to] : w.onlyFor(w.f.list(to.map(nameOf)))
+  return typeof to === 'string' ? w.audience[to] : w.onlyFor(w.f.list(to.map(peerNameOf)))
 }
 
-export function audienceOf(value: string): Audience {
+export function parseAudience(value: string): Audience {
   return value === 'all' || value === 'lan' ? value : [value]
 }
 
@@ -54,10 +54,10 @@ interface AudienceDialogProps {
 
 /** No audience is preselected, so that a hasty click or Enter publishes nothing. */
 export function AudienceDialog({ name, holdsHome = false, onShare, onSend, onClose }: AudienceDialogProps) {
-  const w = words.value
+  const w = uiStrings.value
   const [chosen, setChosen] = useState<string>()
   const [isConfirmed, setConfirmed] = useState(!holdsHome)
-  const [problem, attempt] = useAttempt()
+  const [problem, attempt] = useErrorCapture()
   const network = status.value?.group?.id
   const [initialNetwork] = useState(network)
   // Close if the network changes, because "Everyone" would then mean different people.
@@ -104,7 +104,7 @@ export function AudienceDialog({ name, holdsHome = false, onShare, onSend, onClo
           type="button"
           class="main"
           disabled={chosen === undefined || !isConfirmed}
-          onClick={() => chosen !== undefined && attempt(onShare(audienceOf(chosen)))}
+          onClick={() => chosen !== undefined && attempt(onShare(parseAudience(chosen)))}
         >
           {w.ask.share}
         </button>

@@ -6,20 +6,20 @@
 import { useEffect, useState } from 'preact/hooks'
 import { isAdmin, isViewer } from '../api/client.ts'
 import { ERROR_TOAST_MS, TOAST_MS, Toast } from '../ui/toast.tsx'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 import { AudienceDialog } from './audience.tsx'
 import {
   addDroppedFiles,
+  browserUploadStatus,
+  browserUploadTarget,
   type DroppedFile,
-  dropStatus,
-  dropTarget,
-  filesOf,
-  pendingDrops,
+  listDroppedFiles,
+  pendingBrowserUploads,
   promptForAudience,
   sendDroppedFiles,
   shareDroppedFiles,
-  showDropError,
-  showFailure,
+  showBrowserUploadError,
+  showBrowserUploadErrorText,
   stopUploads
 } from './dropped.ts'
 import { exclusionText } from './exclusion-text.ts'
@@ -28,7 +28,7 @@ import { pickerMode } from './picking.ts'
 type Purpose = 'share' | 'send'
 
 export function DropZone() {
-  const w = words.value
+  const w = uiStrings.value
   const [hovered, setHovered] = useState<Purpose>()
   useEffect(() => {
     const controller = new AbortController()
@@ -47,27 +47,27 @@ export function DropZone() {
       if (!hasFiles(event) || event.dataTransfer === null) return
       // By default, the browser would leave the page and show the file.
       event.preventDefault()
-      if (isViewer.value) return void showDropError(words.value.dropRefused.viewer)
+      if (isViewer.value) return void showBrowserUploadErrorText(uiStrings.value.dropRefused.viewer)
       const purpose = purposeOf(event)
-      const folder = dropTarget.value
+      const folder = browserUploadTarget.value
       const onFiles = (files: readonly DroppedFile[]): void => {
-        if (files.length === 0) showDropError(words.value.dropRefused.empty)
+        if (files.length === 0) showBrowserUploadErrorText(uiStrings.value.dropRefused.empty)
         else if (purpose === 'send') sendDroppedFiles(files)
         else if (folder !== undefined) addDroppedFiles(files, folder)
         else promptForAudience(files)
       }
       pickerMode.value = undefined
-      filesOf(event.dataTransfer.items).then(onFiles, showFailure)
+      listDroppedFiles(event.dataTransfer.items).then(onFiles, showBrowserUploadError)
     }
     addEventListener('dragover', onDragOver, { signal })
     addEventListener('dragleave', onDragLeave, { signal })
     addEventListener('drop', onDrop, { signal })
     return () => controller.abort()
   }, [])
-  const target = hovered === 'share' ? dropTarget.value : undefined
-  const [pending] = pendingDrops.value
+  const target = hovered === 'share' ? browserUploadTarget.value : undefined
+  const [pending] = pendingBrowserUploads.value
   const next = (): void => {
-    pendingDrops.value = pendingDrops.value.filter(each => each !== pending)
+    pendingBrowserUploads.value = pendingBrowserUploads.value.filter(each => each !== pending)
   }
   const name = w.items([...new Set(pending?.files.map(({ path }) => path.split('/', 1)[0] as string))])
   const answer = (use: (files: readonly DroppedFile[]) => void): void => {
@@ -99,9 +99,9 @@ function purposeOf({ target }: DragEvent): Purpose {
   return isSendArea || pickerMode.value === 'send' ? 'send' : 'share'
 }
 
-export function DropProgress() {
-  const w = words.value
-  const { value } = dropStatus
+export function BrowserUploadProgress() {
+  const w = uiStrings.value
+  const { value } = browserUploadStatus
   if (value === undefined) return null
   const isClean =
     value.state === 'added'
@@ -111,7 +111,7 @@ export function DropProgress() {
   const close = (): void => {
     // Closing the result of one drop must not cancel the next.
     if (value.state === 'uploading') stopUploads()
-    else dropStatus.value = undefined
+    else browserUploadStatus.value = undefined
   }
   return (
     <Toast about={value} ms={ms} onClose={close}>

@@ -4,20 +4,20 @@
 
 import { signal } from '@preact/signals'
 import type { Audience, DropEvent, SharedDrop } from '../../node/api/api.ts'
-import { ApiError, callApi, stream } from '../api/client.ts'
+import { ApiError, callApi, streamEvents } from '../api/client.ts'
 import { upload } from '../api/upload.ts'
-import { type Explanation, explain, prefixExplanation } from '../ui/attempt.ts'
+import { type ErrorText, explainError, prefixErrorText } from '../ui/attempt.ts'
 import { navigate } from '../ui/routes.ts'
-import { words } from '../words/words.ts'
-import { mayReplaceSend, send, type TargetDevice, takeRecipient } from './sending.ts'
+import { uiStrings } from '../words/ui-strings.ts'
+import { confirmReplacingSend, consumeRecipientScope, send, type TargetDevice } from './sending.ts'
 
 const MAX_ATTEMPTS = 3
 
-export type DropStatus =
+export type BrowserUploadStatus =
   | { state: 'uploading'; name: string; part: number; isPaused?: true }
   | ({ state: 'shared' } & SharedDrop)
   | { state: 'added'; folder: string; files: number; hidden: number }
-  | { state: 'failed'; text: Explanation }
+  | { state: 'failed'; text: ErrorText }
 
 export interface DroppedFile {
   file: File
@@ -25,27 +25,29 @@ export interface DroppedFile {
 }
 
 /** Uploaded files that stay private on the node until `close`. */
-interface Drop {
+interface BrowserUpload {
   id: string
   /** The node's paths of the top-level items. */
   items: string[]
   close(): void
 }
 
-export const dropStatus = signal<DropStatus | undefined>(undefined)
+export const browserUploadStatus = signal<BrowserUploadStatus | undefined>(undefined)
 
 /** The drops whose audience the user has not chosen yet, oldest first. */
-export const pendingDrops = signal<ReadonlyArray<{ id: number; files: readonly DroppedFile[] }>>([])
+export const pendingBrowserUploads = signal<ReadonlyArray<{ id: number; files: readonly DroppedFile[] }>>([])
 
 /** The group folder that is open, if this device can add to it. `audience` is a UI string that says who will see the files. */
-export const dropTarget = signal<{ id: string; name: string; audience: string } | undefined>(undefined)
+export const browserUploadTarget = signal<{ id: string; name: string; audience: string } | undefined>(
+  undefined
+)
 
 let lastId = 0
 let queue: Promise<void> = Promise.resolve()
 let uploads = new AbortController()
 
 /** Lists the dropped files. Must be called during the drop event, because the browser invalidates the items afterwards. */
-export async function filesOf(items: DataTransferItemList): Promise<DroppedFile[]> {
+export async function listDroppedFiles(items: DataTransferItemList): Promise<DroppedFile[]> {
   // Only items dragged from a disk have an entry, which may be a folder.
   const dropped = [...items].flatMap(item => item.webkitGetAsEntry() ?? item.getAsFile() ?? [])
   const found = await Promise.all(
@@ -55,13 +57,13 @@ export async function filesOf(items: DataTransferItemList): Promise<DroppedFile[
 }
 
 export function promptForAudience(files: readonly DroppedFile[]): void {
-  pendingDrops.value = [...pendingDrops.value, { id: ++lastId, files }]
+  pendingBrowserUploads.value = [...pendingBrowserUploads.value, { id: ++lastId, files }]
 }
 
 export function shareDroppedFiles(files: readonly DroppedFile[], to: Audience): void {
   enqueue(files, async ({ id, close }) => {
     const shared = await callApi('POST /drops/:id/share', { params: { id }, body: { to } }).finally(close)
-    dropStatus.value = { state: 'shared', ...shared }
+    browserUploadStatus.value = { state: 'shared', ...shared }
   })
 }
 
@@ -71,7 +73,7 @@ export function addDroppedFiles(
 ): void {
   // Refuse a drop with a `.p2pignore`: hidden files are not added, so the files that it excludes would be shared.
   if (files.some(({ file }) => /^\.p2pignore/i.test(file.name)))
-    return void showDropError(words.value.dropRefused.ignoreFile)
+    return void showBrowserUploadErrorText(uiStrings.value.dropRefused.ignoreFile)
   const visible = files.filter(({ path }) => !/(^|\/)\./.test(path))
   runQueued(async signal => {
     for (const [done, { file, path }] of visible.entries()) {
@@ -84,12 +86,12 @@ export function addDroppedFiles(
         )
       } catch (error) {
         signal.throwIfAborted()
-        return showDropError(
-          prefixExplanation(words.value.dropStopped(path, done, visible.length), explain(error))
+        return showBrowserUploadErrorText(
+          prefixErrorText(uiStrings.value.dropStopped(path, done, visible.length), explainError(error))
         )
       }
     }
-    dropStatus.value = {
+    browserUploadStatus.value = {
       state: 'added',
       folder: name,
       files: visible.length,
@@ -99,10 +101,10 @@ export function addDroppedFiles(
 }
 
 export function sendDroppedFiles(files: readonly DroppedFile[], device?: TargetDevice): void {
-  if (!mayReplaceSend()) return
-  const to = device ?? takeRecipient()
+  if (!confirmReplacingSend()) return
+  const to = device ?? consumeRecipientScope()
   enqueue(files, async ({ items, close }) => {
-    dropStatus.value = undefined
+    browserUploadStatus.value = undefined
     navigate('myShares')
     void send(items, to).finally(close)
   })
@@ -111,37 +113,40 @@ export function sendDroppedFiles(files: readonly DroppedFile[], device?: TargetD
 export function stopUploads(): void {
   uploads.abort()
   uploads = new AbortController()
-  dropStatus.value = undefined
+  browserUploadStatus.value = undefined
 }
 
-export function showFailure(error: unknown): void {
-  const w = words.value
-  if (error instanceof ApiError && error.field === 'to') showDropError(w.dropRefused.otherAudience)
+export function showBrowserUploadError(error: unknown): void {
+  const w = uiStrings.value
+  if (error instanceof ApiError && error.field === 'to')
+    showBrowserUploadErrorText(w.dropRefused.otherAudience)
   else if (error instanceof ApiError && error.code === 'conflict' && error.reason !== 'switching-networks')
-    showDropError(w.dropRefused.insideShare)
-  else showDropError(prefixExplanation(w.dropFailed, explain(error)))
+    showBrowserUploadErrorText(w.dropRefused.insideShare)
+  else showBrowserUploadErrorText(prefixErrorText(w.dropFailed, explainError(error)))
 }
 
-export function showDropError(text: Explanation): void {
-  dropStatus.value = { state: 'failed', text }
+export function showBrowserUploadErrorText(text: ErrorText): void {
+  browserUploadStatus.value = { state: 'failed', text }
 }
 
-function enqueue(files: readonly DroppedFile[], use: (drop: Drop) => Promise<void>): void {
+function enqueue(files: readonly DroppedFile[], use: (drop: BrowserUpload) => Promise<void>): void {
   runQueued(async signal => await use(await uploadAll(files, signal)))
 }
 
 function runQueued(work: (signal: AbortSignal) => Promise<void>): void {
   const { signal } = uploads
-  queue = queue.then(() => work(signal)).catch(error => (signal.aborted ? undefined : showFailure(error)))
+  queue = queue
+    .then(() => work(signal))
+    .catch(error => (signal.aborted ? undefined : showBrowserUploadError(error)))
 }
 
 /** Uploads all the files or fails, because a missing file could be the `.p2pignore` for the others. */
-async function uploadAll(files: readonly DroppedFile[], signal: AbortSignal): Promise<Drop> {
+async function uploadAll(files: readonly DroppedFile[], signal: AbortSignal): Promise<BrowserUpload> {
   let open: AbortController | undefined
   const close = (): void => open?.abort()
   const hold = async (resume?: string): Promise<string> => {
     const next = new AbortController()
-    const events = stream('POST /drops', { query: resume ? { resume } : {}, signal: next.signal })
+    const events = streamEvents('POST /drops', { query: resume ? { resume } : {}, signal: next.signal })
     const { id }: DropEvent = (await events.next()).value.data
     // Reading the stream keeps the drop open. If the stream breaks, the next request reports it.
     events.next().catch(error => next.signal.aborted || console.debug('the drop ended', error))
@@ -174,10 +179,10 @@ async function uploadOne<Result>(
 ): Promise<Result> {
   signal.throwIfAborted()
   const onProgress = (part: number): void => {
-    dropStatus.value = { state: 'uploading', name: file.name, part }
+    browserUploadStatus.value = { state: 'uploading', name: file.name, part }
   }
   const onInterrupted = (): void => {
-    dropStatus.value = { state: 'uploading', name: file.name, part: 0, isPaused: true }
+    browserUploadStatus.value = { state: 'uploading', name: file.name, part: 0, isPaused: true }
   }
   onProgress(0)
   return await upload(route, file, query, { onProgress, onInterrupted, beforeResuming, signal })

@@ -6,20 +6,20 @@ import type { ComponentChildren } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import type { Audience } from '../../node/api/api.ts'
 import type { Folder } from '../../node/api/file-shapes.ts'
-import { callApi, isOwnMachine } from '../api/client.ts'
+import { callApi, isLocalhost } from '../api/client.ts'
 import { peerDisplayName } from '../api/live.ts'
-import { type Explanation, explain } from '../ui/attempt.ts'
-import { Badge, Dialog } from '../ui/parts.tsx'
+import { type ErrorText, explainError } from '../ui/attempt.ts'
+import { Dialog, FileKindBadge } from '../ui/parts.tsx'
 import { navigate } from '../ui/routes.ts'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 import { AudienceDialog } from './audience.tsx'
 import { promptForAudience, sendDroppedFiles } from './dropped.ts'
 import { FileButton } from './file-button.tsx'
 import { pickedDevice, pickerMode } from './picking.ts'
-import { mayReplaceSend, send, takeRecipient } from './sending.ts'
+import { confirmReplacingSend, consumeRecipientScope, send } from './sending.ts'
 
 export function FolderPicker() {
-  const w = words.value
+  const w = uiStrings.value
   const isSend = pickerMode.value === 'send'
   const member = pickedDevice.value && peerDisplayName(pickedDevice.value)
   const [chosen, setChosen] = useState<Folder>()
@@ -31,8 +31,8 @@ export function FolderPicker() {
     navigate('myShares')
   }
   const sendPath = (sent: string): void => {
-    if (!mayReplaceSend()) return
-    void send([sent], pickedDevice.value ?? takeRecipient())
+    if (!confirmReplacingSend()) return
+    void send([sent], pickedDevice.value ?? consumeRecipientScope())
     finish()
   }
   if (chosen !== undefined) {
@@ -52,7 +52,7 @@ export function FolderPicker() {
       onClose={close}
     >
       {/* The only upload button for a local node. It is needed because a tunnel can make a remote node look local. */}
-      {isOwnMachine && (
+      {isLocalhost && (
         <FileButton
           class="link"
           label={isSend ? w.sendFiles : w.addFiles}
@@ -91,10 +91,10 @@ export function PathPicker({
   onClose,
   children
 }: PathPickerProps) {
-  const w = words.value
+  const w = uiStrings.value
   const [path, setPath] = useState<string>()
   const [listing, setListing] = useState<Folder>()
-  const [problem, setProblem] = useState<Explanation>('')
+  const [problem, setProblem] = useState<ErrorText>('')
   const list = useRef<HTMLUListElement>(null)
   useEffect(() => {
     const controller = new AbortController()
@@ -104,12 +104,12 @@ export function PathPicker({
         setProblem('')
         list.current?.scrollTo(0, 0)
       },
-      error => !controller.signal.aborted && setProblem(explain(error))
+      error => !controller.signal.aborted && setProblem(explainError(error))
     )
     return () => controller.abort()
   }, [path])
   const reportFailure = (choice: Promise<void> | void): void =>
-    void Promise.resolve(choice).catch(error => setProblem(explain(error)))
+    void Promise.resolve(choice).catch(error => setProblem(explainError(error)))
   const entries = listing?.entries.filter(({ isFolder }) => onFile !== undefined || isFolder) ?? []
   return (
     <Dialog title={title} onClose={onClose}>
@@ -136,7 +136,7 @@ export function PathPicker({
               type="button"
               onClick={() => (entry.isFolder ? setPath(entry.path) : reportFailure(onFile?.(entry.path)))}
             >
-              {entry.isFolder ? <Badge kind="folder" label="" /> : <span class="badge" />}
+              {entry.isFolder ? <FileKindBadge kind="folder" label="" /> : <span class="badge" />}
               <bdi>{entry.name}</bdi>
               {!entry.isFolder && <span>{w.f.bytes(entry.size)}</span>}
             </button>

@@ -13,7 +13,7 @@ import { TranslatedError, useAction } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
 import { lazy } from '../ui/lazy.tsx'
 import { ActivityIndicator } from '../ui/parts.tsx'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 import { audienceLabel } from './audience.tsx'
 
 const PathPicker = lazy(async () => (await import('./folder-picker.tsx')).PathPicker)
@@ -23,14 +23,14 @@ export function LocateShare({ share: { id, name, to } }: { share: Share }) {
   if (album !== undefined) return <LocateGroupFolder folder={album} />
   // Ask for confirmation, because a wrongly chosen folder would be published immediately.
   const move = async (path: string): Promise<void> => {
-    if (confirm(words.value.moved.sure(path, audienceLabel(to))))
+    if (confirm(uiStrings.value.moved.sure(path, audienceLabel(to))))
       await callApi('POST /shares/:id/move', { params: { id }, body: { path } })
   }
   return <Locate name={name} onFolder={({ path }) => move(path)} onFile={move} />
 }
 
 export function MissingGroupFolder({ folder }: { folder: GroupFolder }) {
-  const w = words.value.moved
+  const w = uiStrings.value.moved
   const { id, name } = folder
   const { problem, isBusy, run } = useAction()
   const rejoin = (): Promise<void> =>
@@ -55,7 +55,7 @@ export function MissingGroupFolder({ folder }: { folder: GroupFolder }) {
 }
 
 function LocateGroupFolder({ folder: { id, name, own, members } }: { folder: GroupFolder }) {
-  const { moved: w, folders } = words.value
+  const { moved: w, folders } = uiStrings.value
   const subfolders = (own === null ? members : [own]).flatMap(
     ({ path }) => path?.replace(/^.*[\\/]/s, '') ?? []
   )
@@ -67,7 +67,7 @@ function LocateGroupFolder({ folder: { id, name, own, members } }: { folder: Gro
       callApi('POST /group/folders/:id/join', { params: { id }, body: { output, yes } })
     await join(false).catch(async error => {
       if (!(error instanceof ApiError && error.reason === 'existing-files')) throw error
-      if (confirm(`${folders.existing} ${words.value.sure(folders.shareExisting)}`)) await join(true)
+      if (confirm(`${folders.existing} ${uiStrings.value.sure(folders.shareExisting)}`)) await join(true)
     })
     await refreshFolders()
   }
@@ -81,7 +81,7 @@ interface LocateProps {
 }
 
 function Locate({ name, onFolder, onFile }: LocateProps) {
-  const w = words.value.moved
+  const w = uiStrings.value.moved
   const [isOpen, setOpen] = useState(false)
   const close = (): void => setOpen(false)
   return (
@@ -108,7 +108,7 @@ function Locate({ name, onFolder, onFile }: LocateProps) {
 }
 
 export function ConfirmDeletions({ id, name }: Pick<Share, 'id' | 'name'>) {
-  const w = words.value.moved
+  const w = uiStrings.value.moved
   const [isOpen, setOpen] = useState(false)
   const title = `${w.confirm}: ${name}`
   return (
@@ -132,7 +132,7 @@ export function ConfirmDeletions({ id, name }: Pick<Share, 'id' | 'name'>) {
 
 /** Offers to recover the files that a share lost in a restore and that its followers still have. */
 export function RecoverFilesPrompt({ share: { id, kept }, name }: { share: Share; name: string }) {
-  const w = words.value.moved
+  const w = uiStrings.value.moved
   const { problem, isBusy, run } = useAction()
   const recover = (): Promise<void> =>
     callApi('POST /shares/:id/recover', { params: { id } }).then(refreshState)

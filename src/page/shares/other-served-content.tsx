@@ -6,11 +6,11 @@ import type { Served } from '../../node/api/api.ts'
 import { callApi } from '../api/client.ts'
 import { downloads, isTransferring, sendsRevision } from '../api/live.ts'
 import { extensionLabelOf } from '../ui/kinds.ts'
-import { Badge } from '../ui/parts.tsx'
-import { words } from '../words/words.ts'
+import { FileKindBadge } from '../ui/parts.tsx'
+import { uiStrings } from '../words/ui-strings.ts'
 
 export function OtherServedContent() {
-  const { f, served: w } = words.value
+  const { f, served: w } = uiStrings.value
   const [served, setServed] = useState<Served>({ sends: [], copies: [], downloads: [] })
   const running = downloads.value
     .flatMap(each => (isTransferring(each) && each.bytesDone > 0 ? each.id : []))
@@ -36,7 +36,10 @@ export function OtherServedContent() {
       <ul class="rows">
         {rows.map(({ name, size, help }, i) => (
           <li class="row" key={i}>
-            <Badge kind={extensionLabelOf(name) === '' ? 'folder' : 'other'} label={extensionLabelOf(name)} />
+            <FileKindBadge
+              kind={extensionLabelOf(name) === '' ? 'folder' : 'other'}
+              label={extensionLabelOf(name)}
+            />
             <div class="what">
               <b>
                 <bdi>{name}</bdi>

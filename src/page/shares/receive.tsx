@@ -4,19 +4,19 @@
 import { useEffect, useState } from 'preact/hooks'
 import type { ReceiveRequest } from '../../node/api/api.ts'
 import type { EventOf } from '../../node/api/operations.ts'
-import { ApiError, stream } from '../api/client.ts'
-import { type Explanation, explain, explainMessage } from '../ui/attempt.ts'
+import { ApiError, streamEvents } from '../api/client.ts'
+import { type ErrorText, explainError, explainWarning } from '../ui/attempt.ts'
 import { ActivityIndicator, Dialog, ProgressStrip } from '../ui/parts.tsx'
 import { Qr } from '../ui/qr.tsx'
-import { sequentialPieces } from '../ui/shapes.ts'
-import { words } from '../words/words.ts'
+import { pieceStatesFromFraction } from '../ui/shapes.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 
 type Event<Type> = Extract<EventOf<'POST /receives'>, { type: Type }>
 
 /** The number of most recent finished uploads that are listed. */
 const MAX_SHOWN = 100
 /** The lifetime of a URL that uploads into a group folder. */
-export const UPLOAD_LINK_MS = 60 * 60_000
+export const UPLOAD_LINK_TTL_MS = 60 * 60_000
 
 interface Receiving {
   ready?: Event<'ready'>
@@ -24,12 +24,12 @@ interface Receiving {
   /** The finished uploads, newest first. */
   finished: readonly (Event<'received' | 'refused'> & { key: number })[]
   received: number
-  failure?: Explanation | undefined
+  failure?: ErrorText | undefined
 }
 
 function withEvent(state: Receiving, event: EventOf<'POST /receives'>): Receiving {
   if (event.type === 'ready') return { ...state, ready: event }
-  if (event.type === 'expired') return { ...state, running: [], failure: words.value.receive.expired }
+  if (event.type === 'expired') return { ...state, running: [], failure: uiStrings.value.receive.expired }
   const running = state.running.filter(({ name }) => name !== event.name)
   if (event.type === 'progress')
     return { ...state, running: [...running, event].sort((a, b) => a.name.localeCompare(b.name)) }
@@ -52,12 +52,12 @@ interface ReceiveProps {
 }
 
 export function ReceiveDialog({
-  title = words.value.receive.title,
+  title = uiStrings.value.receive.title,
   audience,
   request = {},
   onClose
 }: ReceiveProps) {
-  const w = words.value
+  const w = uiStrings.value
   const [links, setLinks] = useState(1)
   const [{ ready, running, finished, received, failure }, setState] = useState<Receiving>({
     running: [],
@@ -67,7 +67,10 @@ export function ReceiveDialog({
   useEffect(() => {
     const controller = new AbortController()
     const listen = async (): Promise<void> => {
-      for await (const { data } of stream('POST /receives', { body: request, signal: controller.signal })) {
+      for await (const { data } of streamEvents('POST /receives', {
+        body: request,
+        signal: controller.signal
+      })) {
         setState(state => withEvent(state, data))
         if (data.type === 'expired') return
       }
@@ -75,7 +78,7 @@ export function ReceiveDialog({
     }
     listen().catch(error => {
       const hasStopped = error instanceof ApiError && error.code === 'stopping'
-      const failure = hasStopped ? words.value.receive.stopped : explain(error)
+      const failure = hasStopped ? uiStrings.value.receive.stopped : explainError(error)
       if (!controller.signal.aborted) setState(state => ({ ...state, running: [], failure }))
     })
     return () => controller.abort()
@@ -124,7 +127,7 @@ export function ReceiveDialog({
             <bdi>{name}</bdi>: {w.f.bytes(bytes)}
             {size !== null && ` / ${w.f.bytes(size)}`}
           </p>
-          {size !== null && <ProgressStrip pieces={sequentialPieces(bytes / (size || 1), true)} />}
+          {size !== null && <ProgressStrip pieces={pieceStatesFromFraction(bytes / (size || 1), true)} />}
         </div>
       ))}
       <p role="status">
@@ -161,7 +164,7 @@ export function ReceiveDialog({
             ) : (
               <li key={file.key} class="trouble refused">
                 <bdi>
-                  {w.receive.refused(file.name)} {explainMessage(file)}
+                  {w.receive.refused(file.name)} {explainWarning(file)}
                 </bdi>
               </li>
             )

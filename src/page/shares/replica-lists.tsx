@@ -5,15 +5,15 @@ import { useEffect, useState } from 'preact/hooks'
 import type { Replica } from '../../node/api/api.ts'
 import { isAdmin } from '../api/client.ts'
 import { peerDisplayName } from '../api/live.ts'
-import { useAttempt } from '../ui/attempt.ts'
+import { useErrorCapture } from '../ui/attempt.ts'
 import { extensionLabelOf } from '../ui/kinds.ts'
 import { PaginationButtons, paginate } from '../ui/pagination.tsx'
-import { Badge, RatioDots } from '../ui/parts.tsx'
-import { words } from '../words/words.ts'
+import { FileKindBadge, RatioDots } from '../ui/parts.tsx'
+import { uiStrings } from '../words/ui-strings.ts'
 import { dropReplicas, excludedFilesByCid, replicas, watchReplicas } from './replicas.ts'
 
 export function ReplicaLists() {
-  const { f, copies: w } = words.value
+  const { f, copies: w } = uiStrings.value
   const { replicas: all, pledge } = replicas.value
   useEffect(watchReplicas, [])
   const own = all.filter(({ isOwn }) => isOwn)
@@ -43,7 +43,7 @@ function ReplicaList({ title, help, files }: { title: string; help: string; file
           <p>{help}</p>
         </div>
         {files.length > 1 && files[0]?.isOwn === false && (
-          <DropButton target="all" label={words.value.copies.dropAll} />
+          <DropButton target="all" label={uiStrings.value.copies.dropAll} />
         )}
       </header>
       <ul class="rows">
@@ -57,13 +57,16 @@ function ReplicaList({ title, help, files }: { title: string; help: string; file
 }
 
 function ReplicaRow({ file }: { file: Replica }) {
-  const { f, copies: w } = words.value
+  const { f, copies: w } = uiStrings.value
   const { cid, name, size, author, nickname, isOwn, copies, wanted, state, holders } = file
   const omitted = excludedFilesByCid.value[cid] ?? []
   const owner = peerDisplayName({ peerId: author, nickname })
   return (
     <li class="row">
-      <Badge kind={extensionLabelOf(name) === '' ? 'folder' : 'other'} label={extensionLabelOf(name)} />
+      <FileKindBadge
+        kind={extensionLabelOf(name) === '' ? 'folder' : 'other'}
+        label={extensionLabelOf(name)}
+      />
       <div class="what">
         <b>
           <bdi>{name}</bdi>
@@ -107,7 +110,7 @@ function ReplicaRow({ file }: { file: Replica }) {
 }
 
 function DropButton({ target, label, name }: { target: string; label: string; name?: string }) {
-  const [problem, attempt] = useAttempt()
+  const [problem, attempt] = useErrorCapture()
   if (!isAdmin.value) return null
   const action = name === undefined ? label : `${label}: ${name}`
   return (
@@ -116,7 +119,7 @@ function DropButton({ target, label, name }: { target: string; label: string; na
         type="button"
         class="link"
         aria-label={action}
-        onClick={() => confirm(words.value.sure(action)) && attempt(dropReplicas(target))}
+        onClick={() => confirm(uiStrings.value.sure(action)) && attempt(dropReplicas(target))}
       >
         {label}
       </button>

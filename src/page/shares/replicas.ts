@@ -3,7 +3,7 @@
  */
 import { effect, signal } from '@preact/signals'
 import type { LeftOut, Replicas } from '../../node/api/api.ts'
-import { callApi, stream } from '../api/client.ts'
+import { callApi, streamEvents } from '../api/client.ts'
 import { latestResponseSetter } from '../api/latest-response.ts'
 import { replicasRevision } from '../api/live.ts'
 
@@ -42,8 +42,8 @@ async function catchUp(): Promise<void> {
 }
 
 /** Requests replicas of a path. Resolves once the replica order exists; the node then continues without the page. */
-export async function orderReplicas(path: string): Promise<void> {
-  for await (const { data } of stream('POST /replicas', { body: { path } })) {
+export async function requestReplicas(path: string): Promise<void> {
+  for await (const { data } of streamEvents('POST /replicas', { body: { path } })) {
     excludedFilesByCid.value = { ...excludedFilesByCid.value, [data.cid]: data.leftOut ?? [] }
     break
   }

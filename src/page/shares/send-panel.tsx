@@ -4,18 +4,18 @@
 
 import { useEffect, useRef } from 'preact/hooks'
 import { peerDisplayName, status } from '../api/live.ts'
-import { explainMessage } from '../ui/attempt.ts'
+import { explainWarning } from '../ui/attempt.ts'
 import { CopyButton } from '../ui/copy.tsx'
 import { ActivityIndicator, ProgressStrip } from '../ui/parts.tsx'
 import { Qr } from '../ui/qr.tsx'
-import { sequentialPieces } from '../ui/shapes.ts'
-import { words } from '../words/words.ts'
+import { pieceStatesFromFraction } from '../ui/shapes.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 import { ReceivePrompt, SendActions } from './actions.tsx'
 import { exclusionText } from './exclusion-text.ts'
 import { currentSend, resend, type SendState, stopSending } from './sending.ts'
 
 export function SendPanel() {
-  const w = words.value
+  const w = uiStrings.value
   const { value } = currentSend
   const codeElement = useRef<HTMLParagraphElement>(null)
   const state = useRef<HTMLDivElement>(null)
@@ -109,7 +109,7 @@ export function SendPanel() {
 
 /** Explains which recipients can use the code, and offers a new code for other recipients. */
 function CodeScope({ sent: { to, isLocalOnly, rendezvous, progress } }: { sent: SendState }) {
-  const w = words.value.internet
+  const w = uiStrings.value.internet
   if (rendezvous !== undefined)
     return (
       <p>
@@ -140,7 +140,7 @@ function CodeScope({ sent: { to, isLocalOnly, rendezvous, progress } }: { sent: 
 }
 
 function State({ sent: { progress, isOver, failure } }: { sent: SendState }) {
-  const w = words.value
+  const w = uiStrings.value
   if (failure !== undefined) return <p class="trouble">{failure}</p>
   const receivers = progress?.receivers ?? []
   const complete = receivers.filter(({ hasAll }) => hasAll)
@@ -148,7 +148,7 @@ function State({ sent: { progress, isOver, failure } }: { sent: SendState }) {
   const name = receiver === undefined ? '' : receiver.isBrowser ? w.thePhone : peerDisplayName(receiver)
   if (receiver?.isBrowser && receiver.hasAll) return <p>{w.sentToPhone}</p>
   if (receiver?.problem !== undefined)
-    return <p class="trouble">{explainMessage({ message: receiver.problem, reason: receiver.reason })}</p>
+    return <p class="trouble">{explainWarning({ message: receiver.problem, reason: receiver.reason })}</p>
   if (isOver) return <p>{name === '' ? w.sendOver : <bdi>{w.friendHas(name)}</bdi>}</p>
   const { offer, obstacle } = progress ?? {}
   if (
@@ -164,11 +164,11 @@ function State({ sent: { progress, isOver, failure } }: { sent: SendState }) {
         </span>
       </p>
     )
-  if (obstacle !== undefined && !receiver?.isThere) return <p class="trouble">{explainMessage(obstacle)}</p>
+  if (obstacle !== undefined && !receiver?.isThere) return <p class="trouble">{explainWarning(obstacle)}</p>
   if (receiver !== undefined)
     return (
       <>
-        <ProgressStrip pieces={sequentialPieces(receiver.bytes / (progress?.size || 1), true)} />
+        <ProgressStrip pieces={pieceStatesFromFraction(receiver.bytes / (progress?.size || 1), true)} />
         <p>
           <bdi>{w.friendGets(name)}</bdi>
         </p>

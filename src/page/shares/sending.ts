@@ -4,16 +4,16 @@
 
 import { signal } from '@preact/signals'
 import type { SendProgress, ShareError } from '../../node/api/api.ts'
-import { ApiError, stream } from '../api/client.ts'
+import { ApiError, streamEvents } from '../api/client.ts'
 import { status } from '../api/live.ts'
-import { type Explanation, explain, explainMessage } from '../ui/attempt.ts'
-import { words } from '../words/words.ts'
+import { type ErrorText, explainError, explainWarning } from '../ui/attempt.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 
 /**
  * The intended recipient of a code. `network` is this node's network, i.e. the members if it is in a group; `outside` is a
  * non-member on this LAN.
  */
-export type Recipient = 'network' | 'internet' | 'outside'
+export type RecipientScope = 'network' | 'internet' | 'outside'
 
 export interface TargetDevice {
   peerId: string
@@ -22,7 +22,7 @@ export interface TargetDevice {
 
 export interface SendState {
   name: string
-  to: Recipient | TargetDevice
+  to: RecipientScope | TargetDevice
   isLocalOnly?: boolean
   /** The DHT's bootstrap nodes, for an Internet code. Empty for the public DHT. */
   rendezvous?: string[] | undefined
@@ -33,38 +33,38 @@ export interface SendState {
   leftOut?: ShareError[] | undefined
   progress?: SendProgress
   isOver?: boolean
-  failure?: Explanation
+  failure?: ErrorText
 }
 
 export const currentSend = signal<SendState | undefined>(undefined)
 
 /** The recipient chosen for the next send. */
-export const recipient = signal<Recipient>('network')
+export const recipientScope = signal<RecipientScope>('network')
 
 let running: AbortController | undefined
 /** Set when the running send was stopped in order to send its files again. */
-let nextRecipient: Recipient | undefined
+let nextRecipient: RecipientScope | undefined
 
-export function recipientChoices(): Recipient[] {
+export function recipientScopeChoices(): RecipientScope[] {
   return status.value?.group ? ['network', 'outside', 'internet'] : ['network', 'internet']
 }
 
 /** Returns the chosen recipient and resets the choice, so that no later send uses a DHT without the user's consent. */
-export function takeRecipient(): Recipient {
-  const chosen = recipient.value
-  recipient.value = 'network'
-  return recipientChoices().includes(chosen) ? chosen : 'network'
+export function consumeRecipientScope(): RecipientScope {
+  const chosen = recipientScope.value
+  recipientScope.value = 'network'
+  return recipientScopeChoices().includes(chosen) ? chosen : 'network'
 }
 
 /** Whether a new send may start. A page runs one send at a time, so the user must confirm replacing a running one. */
-export function mayReplaceSend(): boolean {
-  const w = words.value
+export function confirmReplacingSend(): boolean {
+  const w = uiStrings.value
   const { name, isOver, failure } = currentSend.value ?? { isOver: true }
   return isOver || failure !== undefined || confirm(w.sure(`${w.stopSending} ${name}`))
 }
 
 /** Sends the files. Resolves when they are no longer needed, i.e. after any `resend` has ended too. */
-export async function send(paths: readonly string[], to: Recipient | TargetDevice): Promise<void> {
+export async function send(paths: readonly string[], to: RecipientScope | TargetDevice): Promise<void> {
   running?.abort()
   nextRecipient = undefined
   const controller = new AbortController()
@@ -74,28 +74,31 @@ export async function send(paths: readonly string[], to: Recipient | TargetDevic
 }
 
 /** Replaces the code of the running send with one for another recipient. */
-export function resend(to: Recipient): void {
+export function resend(to: RecipientScope): void {
   nextRecipient = to
   running?.abort()
 }
 
 async function runSend(
   paths: readonly string[],
-  to: Recipient | TargetDevice,
+  to: RecipientScope | TargetDevice,
   signal: AbortSignal
 ): Promise<void> {
   const update = (changes: Partial<SendState>): void => {
     if (!signal.aborted && currentSend.value !== undefined)
       currentSend.value = { ...currentSend.value, ...changes }
   }
-  currentSend.value = { to, name: words.value.items(paths.map(path => path.replace(/^.*[\\/](?=.)/, ''))) }
+  currentSend.value = {
+    to,
+    name: uiStrings.value.items(paths.map(path => path.replace(/^.*[\\/](?=.)/, '')))
+  }
   const body = {
     paths: [...paths],
     ...(typeof to === 'object' ? { to: to.peerId } : to === 'internet' ? { internet: true } : { web: true }),
     ...(to === 'outside' && { outside: true })
   }
   try {
-    for await (const { data } of stream('POST /sends', { body, signal })) {
+    for await (const { data } of streamEvents('POST /sends', { body, signal })) {
       if (data.type === 'code')
         update({
           code: data.code,
@@ -108,13 +111,17 @@ async function runSend(
       else update({ progress: data, isOver: data.type === 'done' })
     }
     // A node that stops may close the stream before it has reported why.
-    if (currentSend.value?.isOver !== true) update({ failure: words.value.sendStopped })
+    if (currentSend.value?.isOver !== true) update({ failure: uiStrings.value.sendStopped })
   } catch (error) {
     const hasStopped = error instanceof ApiError && error.code === 'stopping'
     // A refusal by the other device must not be shown as a missing permission on this node.
     const isRefusal = error instanceof ApiError && error.code === 'forbidden' && typeof to === 'object'
     update({
-      failure: hasStopped ? words.value.sendStopped : isRefusal ? explainMessage(error) : explain(error)
+      failure: hasStopped
+        ? uiStrings.value.sendStopped
+        : isRefusal
+          ? explainWarning(error)
+          : explainError(error)
     })
   }
 }

@@ -6,24 +6,24 @@ import { useState } from 'preact/hooks'
 import type { Share } from '../../node/api/api.ts'
 import { callApi, isAdmin, isViewer } from '../api/client.ts'
 import { groupSubfolders } from '../api/folders.ts'
-import { nameOf, shares, status } from '../api/live.ts'
-import { type Explanation, explain, explainMessage } from '../ui/attempt.ts'
+import { peerNameOf, shares, status } from '../api/live.ts'
+import { type ErrorText, explainError, explainWarning } from '../ui/attempt.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { copyText } from '../ui/copy.tsx'
 import { extensionLabelOf } from '../ui/kinds.ts'
 import { PaginationButtons, paginate } from '../ui/pagination.tsx'
-import { Badge, ProgressStrip, WavyBorder } from '../ui/parts.tsx'
-import { sequentialPieces } from '../ui/shapes.ts'
+import { FileKindBadge, ProgressStrip, WavyBorder } from '../ui/parts.tsx'
+import { pieceStatesFromFraction } from '../ui/shapes.ts'
 import { showErrorToast, showWarningToast } from '../ui/toast.tsx'
 import { isWideViewport } from '../ui/wide.ts'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 import { ShareActions } from './actions.tsx'
-import { audienceChoices, audienceLabel, audienceOf } from './audience.tsx'
+import { audienceChoices, audienceLabel, parseAudience } from './audience.tsx'
 import { exclusionText } from './exclusion-text.ts'
 import { ConfirmDeletions, LocateShare, RecoverFilesPrompt } from './moved.tsx'
 import { OtherServedContent } from './other-served-content.tsx'
 import { ReplicaLists } from './replica-lists.tsx'
-import { orderReplicas, replicas } from './replicas.ts'
+import { replicas, requestReplicas } from './replicas.ts'
 import { SendPanel } from './send-panel.tsx'
 import { UnpublishedFiles } from './unpublished-files.tsx'
 
@@ -33,7 +33,7 @@ const MAX_ERRORS_SHOWN = 20
 const DROPPED = /[\\/]dropped[\\/][^\\/]+$/
 
 export function MyShares() {
-  const w = words.value
+  const w = uiStrings.value
   const all = shares.value.filter(({ reshared, path }) => !(reshared && groupSubfolders.value.has(path)))
   const [page, setPage] = useState(0)
   const { from, visible } = paginate(all, page)
@@ -130,13 +130,13 @@ export function MyShares() {
 }
 
 function ShareRow({ share }: { share: Share }) {
-  const w = words.value
-  const [notice, setNotice] = useState<Explanation>('')
+  const w = uiStrings.value
+  const [notice, setNotice] = useState<ErrorText>('')
   const { id, path, files, bytes, cid, state, progress, warning, remarks } = share
   const album = groupSubfolders.value.get(path)
   const { name } = album ?? share
   const attempt = (work: Promise<unknown>): void => {
-    work.catch(error => setNotice(explain(error)))
+    work.catch(error => setNotice(explainError(error)))
   }
   const isFile =
     !album && (files === 1 || (files === 0 && state === 'paused')) && extensionLabelOf(name) !== ''
@@ -151,7 +151,7 @@ function ShareRow({ share }: { share: Share }) {
     if (confirm(withReplicaNote(question, share)))
       attempt(
         callApi('DELETE /shares/:id', { params: { id } }).then(
-          ({ isStillListed }) => isStillListed && showWarningToast(words.value.notWithdrawn)
+          ({ isStillListed }) => isStillListed && showWarningToast(uiStrings.value.notWithdrawn)
         )
       )
   }
@@ -176,7 +176,7 @@ function ShareRow({ share }: { share: Share }) {
   }
   return (
     <li class="row">
-      <Badge kind={isFile ? 'other' : 'folder'} label={extensionLabelOf(name)} />
+      <FileKindBadge kind={isFile ? 'other' : 'folder'} label={extensionLabelOf(name)} />
       <div class="what">
         <b title={path}>
           <BrowseLink at={album?.place ?? 'shares'} path={album || isFile ? '' : name}>
@@ -184,16 +184,16 @@ function ShareRow({ share }: { share: Share }) {
           </BrowseLink>
         </b>
         {progress !== null && (
-          <ProgressStrip pieces={sequentialPieces(progress.bytesDone / (bytes || 1), true)} />
+          <ProgressStrip pieces={pieceStatesFromFraction(progress.bytesDone / (bytes || 1), true)} />
         )}
         <p>{stateOf(share, w)}</p>
         {share.reshared && <p>{w.served.reshared}</p>}
         {share.includeReceived && <p>{w.received.included}</p>}
         {share.tags && <p>{w.tags.shared}</p>}
         {isAdmin.value && share.suggestsTags && <p>{w.tags.suggested}</p>}
-        {warning !== null && <p>{explainMessage({ message: warning, reason: share.reason })}</p>}
+        {warning !== null && <p>{explainWarning({ message: warning, reason: share.reason })}</p>}
         {remarks.map(remark => (
-          <p key={remark}>{explainMessage(remark, w.remarkOf(remark))}</p>
+          <p key={remark}>{explainWarning(remark, w.remarkOf(remark))}</p>
         ))}
         {isAdmin.value && (isMissing || isReplaced) && (
           <div class="acts">
@@ -221,7 +221,7 @@ function ShareRow({ share }: { share: Share }) {
               class="link"
               aria-label={`${w.copies.order}: ${name}`}
               onClick={() =>
-                confirm(`${w.sure(w.copies.order)} ${w.copies.ownHelp}`) && attempt(orderReplicas(path))
+                confirm(`${w.sure(w.copies.order)} ${w.copies.ownHelp}`) && attempt(requestReplicas(path))
               }
             >
               {w.copies.order}
@@ -286,10 +286,13 @@ function hasPublicReplicas({ cid, path }: Share): boolean {
 }
 
 function withReplicaNote(question: string, share: Share): string {
-  return hasPublicReplicas(share) ? `${question} ${words.value.copies.stayPublic}` : question
+  return hasPublicReplicas(share) ? `${question} ${uiStrings.value.copies.stayPublic}` : question
 }
 
-function stateOf({ state, files, bytes, hashed, pending, progress }: Share, w: typeof words.value): string {
+function stateOf(
+  { state, files, bytes, hashed, pending, progress }: Share,
+  w: typeof uiStrings.value
+): string {
   if (state === 'paused') return pending > 0 ? w.hashingPaused : w.awayShare
   if (progress !== null && pending > 0) {
     const left = progress.etaS === null ? '' : w.readingLeft(w.f.duration(progress.etaS))
@@ -298,14 +301,14 @@ function stateOf({ state, files, bytes, hashed, pending, progress }: Share, w: t
   return `${w.files(files)}, ${w.f.bytes(bytes)}.`
 }
 
-function Audience({ share, onError }: { share: Share; onError(message: Explanation): void }) {
-  const w = words.value
+function Audience({ share, onError }: { share: Share; onError(message: ErrorText): void }) {
+  const w = uiStrings.value
   const { id, to } = share
   const { name } = groupSubfolders.value.get(share.path) ?? share
   const onlyPeer = typeof to !== 'string' && to.length === 1 ? to[0] : undefined
   const current = typeof to === 'string' ? to : (onlyPeer ?? 'some')
   const change = async (select: HTMLSelectElement): Promise<void> => {
-    const body = { to: audienceOf(select.value) }
+    const body = { to: parseAudience(select.value) }
     const group = status.value?.group
     const question =
       body.to === 'all'
@@ -313,7 +316,7 @@ function Audience({ share, onError }: { share: Share; onError(message: Explanati
           ? w.shareSure.group(name, group.name)
           : w.shareSure.all(name)
         : withReplicaNote(
-            body.to === 'lan' ? w.shareSure.lan(name) : w.shareSure.peer(name, nameOf(select.value)),
+            body.to === 'lan' ? w.shareSure.lan(name) : w.shareSure.peer(name, peerNameOf(select.value)),
             share
           )
     // Arrow keys select every option that they pass, so a change that may add readers is confirmed.
@@ -326,7 +329,9 @@ function Audience({ share, onError }: { share: Share; onError(message: Explanati
     <select
       aria-label={`${w.seenBy}: ${name}`}
       value={current}
-      onChange={({ currentTarget }) => void change(currentTarget).catch(error => onError(explain(error)))}
+      onChange={({ currentTarget }) =>
+        void change(currentTarget).catch(error => onError(explainError(error)))
+      }
     >
       {current === 'some' && <option value="some">{w.audience.some}</option>}
       {audienceChoices(onlyPeer).map(({ value, label }) => (

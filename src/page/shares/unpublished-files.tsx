@@ -3,7 +3,7 @@
  */
 import type { Share } from '../../node/api/api.ts'
 import { callApi, isAdmin } from '../api/client.ts'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 
 const MAX_SHOWN = 10
 
@@ -14,7 +14,7 @@ export function UnpublishedFiles({
   share: Share
   attempt(work: Promise<unknown>): void
 }) {
-  const w = words.value.waitingFiles
+  const w = uiStrings.value.waitingFiles
   const { waiting = [], moreWaiting = 0 } = share
   const more = Math.max(0, waiting.length - MAX_SHOWN) + moreWaiting
   const forget = (path: string): void => {

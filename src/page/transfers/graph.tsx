@@ -1,18 +1,23 @@
 /**
  * A graph of the download and upload rates over the last five minutes.
  */
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 import { graphPaths } from './graph-paths.ts'
-import { GRAPH_SPAN_S, samples, sumRates } from './rates.ts'
+import { GRAPH_SPAN_S, rateSamples, sumRates } from './rates.ts'
 
 const WIDTH = 1080
 const HEIGHT = 200
 
 export function TransferRateGraph() {
-  const w = words.value
+  const w = uiStrings.value
   const { down, up } = sumRates()
   const now = Date.now()
-  const paths = graphPaths(samples.value, { width: WIDTH, height: HEIGHT, now, spanMs: GRAPH_SPAN_S * 1_000 })
+  const paths = graphPaths(rateSamples.value, {
+    width: WIDTH,
+    height: HEIGHT,
+    now,
+    spanMs: GRAPH_SPAN_S * 1_000
+  })
   const rate = (bytes: number): string => `${w.f.bytes(bytes)}/s`
   return (
     <figure class="graph">

@@ -3,11 +3,11 @@
  */
 import type { ComponentChild } from 'preact'
 import { useState } from 'preact/hooks'
-import { nameOf } from '../api/live.ts'
+import { peerNameOf } from '../api/live.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { PaginationButtons, paginate } from '../ui/pagination.tsx'
 import { PeerAvatar } from '../ui/parts.tsx'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 import type { TransferGroup } from './groups.ts'
 
 const COLLAPSED_ITEMS = 5
@@ -23,7 +23,7 @@ interface Props<Item> {
 }
 
 export function TransferGroupList<Item>({ label, groups, actions, children }: Props<Item>) {
-  const w = words.value
+  const w = uiStrings.value
   const [page, setPage] = useState(0)
   const [open, setOpen] = useState<readonly string[]>([])
   const lines = groups.flatMap(group =>
@@ -82,10 +82,10 @@ function Origin({ group: { peer, folder } }: { group: TransferGroup<unknown> }) 
   return (
     <p class="origin" title={folder}>
       {peer === '' ? (
-        words.value.queue.noPeer
+        uiStrings.value.queue.noPeer
       ) : (
         <BrowseLink at={peer}>
-          <bdi>{nameOf(peer)}</bdi>
+          <bdi>{peerNameOf(peer)}</bdi>
         </BrowseLink>
       )}
       {folder !== '' && (

@@ -8,10 +8,10 @@ import { peerDisplayName } from '../api/live.ts'
 import { exclusionText } from '../shares/exclusion-text.ts'
 import { ExpandableList } from '../ui/lines.tsx'
 import { showErrorToast } from '../ui/toast.tsx'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 
 export function InboxSubmissions({ folder: { handIns = [], creator, own } }: { folder: GroupFolder }) {
-  const w = words.value.folders
+  const w = uiStrings.value.folders
   if (own === null || handIns.length === 0) return null
   const release = (path: string): void => {
     callApi('POST /shares', { body: { path: `${own.path}/${path}`, withPrivate: true } })
@@ -22,7 +22,7 @@ export function InboxSubmissions({ folder: { handIns = [], creator, own } }: { f
   const lines = handIns.map(({ path, state, message, reason, rule }) => (
     <p key={path} class={state === 'withheld' ? 'trouble' : undefined}>
       <bdi>{path}</bdi>: {w.handIn[state]}.{' '}
-      {message && <bdi>{exclusionText({ path, message, reason, rule }, words.value)}</bdi>}{' '}
+      {message && <bdi>{exclusionText({ path, message, reason, rule }, uiStrings.value)}</bdi>}{' '}
       {reason === 'received-privately' && (
         <button
           type="button"

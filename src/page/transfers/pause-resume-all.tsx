@@ -1,10 +1,10 @@
 import { downloads, isTransferring, pauseOrResumeAll } from '../api/live.ts'
 import { showErrorToast } from '../ui/toast.tsx'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 
 /** Pauses or resumes every download. */
 export function PauseResumeAllButtons() {
-  const w = words.value
+  const w = uiStrings.value
   const applies = {
     pause: downloads.value.some(isTransferring),
     resume: downloads.value.some(({ state }) => state === 'paused')

@@ -2,8 +2,8 @@
  * Describes the progress of a download in one sentence. Pure.
  */
 import type { Download } from '../../node/api/api.ts'
-import { sequentialPieces } from '../ui/shapes.ts'
-import type { Words } from '../words/en.ts'
+import { pieceStatesFromFraction } from '../ui/shapes.ts'
+import type { UiStrings } from '../words/en.ts'
 
 type Progress = Pick<
   Download,
@@ -16,7 +16,7 @@ export function fractionDone({ size, bytesDone }: Pick<Download, 'size' | 'bytes
 
 /** Returns the piece states for the progress strip. A folder reports only its total progress, so its pieces are derived from that. */
 export function pieceStatesOf(download: Progress): string {
-  return download.pieces ?? sequentialPieces(fractionDone(download), download.state === 'downloading')
+  return download.pieces ?? pieceStatesFromFraction(fractionDone(download), download.state === 'downloading')
 }
 
 /**
@@ -24,7 +24,7 @@ export function pieceStatesOf(download: Progress): string {
  *
  * @returns undefined unless the download is stalled; empty if all its sources are online but have left the download
  */
-export function awaitedSources(
+export function awaitedOfflineSources(
   { state, sources, waitingFor = [] }: Pick<Download, 'state' | 'sources' | 'waitingFor'>,
   isOnline: (peerId: string) => boolean
 ): string[] | undefined {
@@ -38,8 +38,8 @@ export function awaitedSources(
   return usable.map(({ peerId }) => peerId).filter(peerId => !isOnline(peerId))
 }
 
-/** @param awaited - the names of the download's `awaitedSources` */
-export function downloadProgressText(download: Progress, w: Words, awaited?: string[]): string {
+/** @param awaited - the names of the download's `awaitedOfflineSources` */
+export function downloadProgressText(download: Progress, w: UiStrings, awaited?: string[]): string {
   const { size, state, etaS } = download
   const amount =
     size === null ? '' : w.progress(Math.floor(fractionDone(download) * 100), w.f.bytes(size), '')
@@ -53,7 +53,7 @@ export function downloadProgressText(download: Progress, w: Words, awaited?: str
 /** Returns the reason why a download is waiting, in the same words as the command line. */
 function waitOf(
   { waitReason, reason, waitingFor = [] }: Progress,
-  w: Words,
+  w: UiStrings,
   awaited?: string[]
 ): string | undefined {
   const peers = waitingFor.map(({ peerId, nickname }) => nickname || peerId.slice(-4))

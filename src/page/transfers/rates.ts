@@ -9,7 +9,7 @@ import type { RateSample } from './graph-paths.ts'
 export const GRAPH_SPAN_S = 300
 const SAMPLE_INTERVAL_MS = 2_000
 
-export const samples = signal<readonly RateSample[]>([])
+export const rateSamples = signal<readonly RateSample[]>([])
 
 export const sumRates = (): { down: number; up: number } => ({
   down: downloads.value.reduce((sum, { rate }) => sum + rate, 0),
@@ -59,11 +59,11 @@ function takeSample(): void {
   const spanMs = Math.max(SAMPLE_INTERVAL_MS, at - since)
   const rates = sumRates()
   const down = Math.max(rates.down, (unsampled * 1_000) / spanMs)
-  const last = samples.peek().at(-1)
+  const last = rateSamples.peek().at(-1)
   // Without a sample at its start, a short burst would have no width.
   if (unsampled > 0 && !last?.down) {
     const startAt = at - spanMs
-    samples.value = samples.peek().filter(sample => sample.at <= startAt)
+    rateSamples.value = rateSamples.peek().filter(sample => sample.at <= startAt)
     addSample({ at: startAt, down: 0, up: rates.up })
     addSample({ at: startAt, down, up: rates.up })
   }
@@ -74,5 +74,5 @@ function takeSample(): void {
 
 function addSample(sample: RateSample): void {
   const oldest = Date.now() - GRAPH_SPAN_S * 1_000
-  samples.value = [...samples.peek().filter(({ at }) => at >= oldest), sample]
+  rateSamples.value = [...rateSamples.peek().filter(({ at }) => at >= oldest), sample]
 }

@@ -9,13 +9,13 @@ import { ApiError, checkTicket, isAdmin, isViewer, requestPreviewUrl } from '../
 import { groupSubfolders } from '../api/folders.ts'
 import {
   cancelDownload,
-  clearFinished,
+  clearFinishedDownloads,
   downloads,
-  isFollowed,
+  isInFollowedFolder,
   isOnline,
   isTransferring,
-  nameOf,
   pauseOrResume,
+  peerNameOf,
   prioritizeDownload,
   status,
   uploads
@@ -24,29 +24,29 @@ import { FolderCover } from '../files/cover.tsx'
 import { FollowButton } from '../follow/follow-button.tsx'
 import { groupFoldersByCid } from '../search/albums.ts'
 import { pastedLinks } from '../search/search.ts'
-import { explainMessage, TranslatedError } from '../ui/attempt.ts'
+import { explainWarning, TranslatedError } from '../ui/attempt.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { Confirm } from '../ui/confirm.tsx'
 import { extensionLabelOf } from '../ui/kinds.ts'
 import { lazy } from '../ui/lazy.tsx'
 import { MessageList } from '../ui/lines.tsx'
-import { Badge, ProgressStrip } from '../ui/parts.tsx'
+import { FileKindBadge, ProgressStrip } from '../ui/parts.tsx'
 import { pathTo, pathToFolder } from '../ui/routes.ts'
 import { showErrorToast } from '../ui/toast.tsx'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 import { TransferRateGraph } from './graph.tsx'
 import { TransferGroupList } from './group-list.tsx'
 import { downloadGroups, parentOf, type TransferGroup, uploadGroups } from './groups.ts'
 import { PauseResumeAllButtons } from './pause-resume-all.tsx'
-import { awaitedSources, downloadProgressText, pieceStatesOf } from './progress.ts'
+import { awaitedOfflineSources, downloadProgressText, pieceStatesOf } from './progress.ts'
 
 const Followed = lazy(async () => (await import('../follow/followed-folders.tsx')).FollowedFolders)
 
 export function Transfers() {
-  const w = words.value
+  const w = uiStrings.value
   // Finished and failed downloads of a follow are hidden, because the follow reports its own outcome and retries by itself.
   const listed = downloads.value.filter(
-    transfer => !(['done', 'failed'].includes(transfer.state) && isFollowed(transfer))
+    transfer => !(['done', 'failed'].includes(transfer.state) && isInFollowedFolder(transfer))
   )
   const named = uploads.value.map(transfer => ({
     ...transfer,
@@ -61,7 +61,7 @@ export function Transfers() {
           <h2>{w.comingIn}</h2>
           {isAdmin.value && listed.some(({ state }) => state !== 'done') && <PauseResumeAllButtons />}
           {mayClear && (
-            <button type="button" onClick={() => void clearFinished().catch(showErrorToast)}>
+            <button type="button" onClick={() => void clearFinishedDownloads().catch(showErrorToast)}>
               {w.queue.clear}
             </button>
           )}
@@ -104,10 +104,10 @@ export function Transfers() {
 }
 
 function GroupActions({ group: { stage, peer, folder, items } }: { group: TransferGroup<Download> }) {
-  const w = words.value
+  const w = uiStrings.value
   const [cancelled, setCancelled] = useState<readonly Download[]>()
   const own = items.filter(({ readOnly }) => !readOnly)
-  const name = folder || nameOf(peer)
+  const name = folder || peerNameOf(peer)
   // Iterate in reverse, so that moving each download to the front keeps their order, and cancelling one does not start a later
   // one.
   const forAll = async (all: readonly Download[], change: (id: string) => Promise<void>): Promise<void> => {
@@ -144,7 +144,7 @@ function DownloadRow({
   isWaiting: boolean
   origin: ComponentChild
 }) {
-  const w = words.value
+  const w = uiStrings.value
   const { id, state, readOnly } = download
   const { name } = groupSubfolders.value.get(download.path) ?? download
   const isFolder = download.isFolder ?? download.place?.isFolder
@@ -161,7 +161,7 @@ function DownloadRow({
       {isFolder && listed ? (
         <FolderCover folder={listed} />
       ) : (
-        <Badge kind={isFolder ? 'folder' : 'other'} label={extensionLabelOf(name)} />
+        <FileKindBadge kind={isFolder ? 'folder' : 'other'} label={extensionLabelOf(name)} />
       )}
       <div class="what">
         <b title={name}>
@@ -183,9 +183,15 @@ function DownloadRow({
           <>
             {(!isWaiting || download.bytesDone > 0) && <ProgressStrip pieces={pieceStatesOf(download)} />}
             <p class={state === 'failed' ? 'trouble' : ''}>
-              <bdi>{downloadProgressText(download, w, awaitedSources(download, isOnline)?.map(nameOf))}</bdi>{' '}
+              <bdi>
+                {downloadProgressText(
+                  download,
+                  w,
+                  awaitedOfflineSources(download, isOnline)?.map(peerNameOf)
+                )}
+              </bdi>{' '}
               {download.error !== null && (
-                <bdi>{explainMessage({ message: download.error, reason: download.reason })} </bdi>
+                <bdi>{explainWarning({ message: download.error, reason: download.reason })} </bdi>
               )}
               {activeSources.length > 0 && (
                 <>
@@ -193,7 +199,7 @@ function DownloadRow({
                   {activeSources.map(({ peerId }, i) => (
                     <span key={peerId}>
                       <BrowseLink at={peerId}>
-                        <bdi>{nameOf(peerId)}</bdi>
+                        <bdi>{peerNameOf(peerId)}</bdi>
                       </BrowseLink>
                       {i < activeSources.length - 1 ? ', ' : '.'}
                     </span>
@@ -201,7 +207,7 @@ function DownloadRow({
                 </>
               )}
               {activeSources.length === 0 && queued?.position !== undefined && (
-                <bdi>{w.inQueue(nameOf(queued.peerId), queued.position)}</bdi>
+                <bdi>{w.inQueue(peerNameOf(queued.peerId), queued.position)}</bdi>
               )}
             </p>
           </>
@@ -254,13 +260,13 @@ async function openFile({ id, path }: Download): Promise<void> {
     window.open(`${url}&pdf=true`, '_blank', 'noopener')
   } catch (error) {
     const isMissing = error instanceof ApiError && error.code === 'not-found'
-    throw isMissing ? new TranslatedError(words.value.fileMissing(name)) : error
+    throw isMissing ? new TranslatedError(uiStrings.value.fileMissing(name)) : error
   }
 }
 
 /** Shows where a finished download was saved, and which of its files were skipped or renamed. */
 function Saved({ download: { size, path, trash, renamed = [], skipped = [] } }: { download: Download }) {
-  const w = words.value
+  const w = uiStrings.value
   const notes = [...skipped.map(w.skippedFile), ...renamed.map(file => w.savedAs(file.name, file.path))]
   const lines = [
     skipped.length > 0 ? w.savedPartly(parentOf(path)) : w.arrived(w.f.bytes(size ?? 0), parentOf(path)),
@@ -277,10 +283,10 @@ function UploadRow({
   upload: Upload
   origin: ComponentChild
 }) {
-  const w = words.value
+  const w = uiStrings.value
   return (
     <li class="row">
-      <Badge kind="other" label={extensionLabelOf(name)} />
+      <FileKindBadge kind="other" label={extensionLabelOf(name)} />
       <div class="what">
         <b title={name}>
           <bdi>{name}</bdi>

@@ -1,12 +1,12 @@
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { type Explanation, useAttempt } from './attempt.ts'
+import { type ErrorText, useErrorCapture } from './attempt.ts'
 
 interface AsyncValue<Value> {
   value: Value | undefined
   isLoading: boolean
   /** The error of the last load or attempt. Empty if it succeeded. */
-  problem: Explanation
-  attempt(work: Promise<unknown>): void
+  problem: ErrorText
+  trackAction(work: Promise<unknown>): void
   reload(): Promise<void>
 }
 
@@ -14,7 +14,7 @@ interface AsyncValue<Value> {
 export function useAsyncValue<Value>(load: (signal: AbortSignal) => Promise<Value>): AsyncValue<Value> {
   const [value, setValue] = useState<Value>()
   const [isLoading, setLoading] = useState(true)
-  const [problem, attempt] = useAttempt()
+  const [problem, trackAction] = useErrorCapture()
   const running = useRef<AbortController>(undefined)
   const reload = async (): Promise<void> => {
     running.current?.abort()
@@ -30,13 +30,13 @@ export function useAsyncValue<Value>(load: (signal: AbortSignal) => Promise<Valu
     }
   }
   useEffect(() => {
-    attempt(reload())
+    trackAction(reload())
     return () => running.current?.abort()
   }, [])
-  return { value, isLoading, problem, attempt, reload }
+  return { value, isLoading, problem, trackAction, reload }
 }
 
-export function ErrorMessage({ text }: { text: Explanation }) {
+export function ErrorMessage({ text }: { text: ErrorText }) {
   return text === '' ? null : (
     <p class="trouble" role="alert">
       <bdi>{text}</bdi>

@@ -6,68 +6,68 @@ import { Fragment, h, type VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { type Problem, problemOf, type Warning } from '../../base/reasons.ts'
 import { ApiError } from '../api/client.ts'
-import { language, words } from '../words/words.ts'
-import { withoutCommands } from './commands.ts'
-import { OriginalMessage, RemedyLink } from './message-parts.tsx'
+import { language, uiStrings } from '../words/ui-strings.ts'
+import { withoutCliCommands } from './commands.ts'
+import { SuggestedFixLink, UntranslatedMessage } from './message-parts.tsx'
 
 /** An error whose message is already complete and translated. */
 export class TranslatedError extends Error {}
 
 /** A translated error message, with a link to its remedy if there is one. Empty when there is nothing to report. */
-export type Explanation = string | VNode
+export type ErrorText = string | VNode
 
 /**
  * Returns the translated cause of an error, or else a description of its error code. In English, the node's own message follows
  * that description.
  */
-export function explain(error: unknown): Explanation {
+export function explainError(error: unknown): ErrorText {
   if (error instanceof TranslatedError) return error.message
-  const { errors } = words.value
+  const { errors } = uiStrings.value
   const code = error instanceof ApiError && error.code in errors ? error.code : 'unexpected'
   const meaning = errors[code as keyof typeof errors]
   const problem = problemOf(error)
-  const text = explainMessage(problem, meaning)
-  return language.value === 'en' && withoutCommands(problem.message) !== ''
-    ? prefixExplanation(`${meaning}:`, text)
+  const text = explainWarning(problem, meaning)
+  return language.value === 'en' && withoutCliCommands(problem.message) !== ''
+    ? prefixErrorText(`${meaning}:`, text)
     : text
 }
 
 /** Explains a message from the node that has no error code. @param otherwise - used when its cause has no translation */
-export function explainMessage(warning: Warning, otherwise: string = words.value.nodeReports): Explanation {
+export function explainWarning(warning: Warning, otherwise: string = uiStrings.value.nodeReports): ErrorText {
   const problem = problemOf(warning)
-  const message = withoutCommands(problem.message)
+  const message = withoutCliCommands(problem.message)
   const cause = `${causeOf(problem) ?? otherwise}.`
-  const remedy = h(RemedyLink, { reason: problem.reason })
+  const remedy = h(SuggestedFixLink, { reason: problem.reason })
   if (message === '') return h(Fragment, null, cause, remedy)
   if (language.value === 'en') return h(Fragment, null, message, remedy)
-  return h(Fragment, null, cause, remedy, h(OriginalMessage, { key: message, text: message }))
+  return h(Fragment, null, cause, remedy, h(UntranslatedMessage, { key: message, text: message }))
 }
 
 function causeOf({ reason }: Problem): string | undefined {
-  return reason === undefined ? undefined : words.value.causeOf(reason)
+  return reason === undefined ? undefined : uiStrings.value.causeOf(reason)
 }
 
-export function prefixExplanation(first: string, second: Explanation): Explanation {
+export function prefixErrorText(first: string, second: ErrorText): ErrorText {
   return typeof second === 'string' ? `${first} ${second}` : h(Fragment, null, `${first} `, second)
 }
 
 /** Returns the last attempt's error (empty if there was none), and a function that records the outcome of a promise. */
-export function useAttempt(): [trouble: Explanation, attempt: (work: Promise<unknown>) => void] {
-  const [problem, setProblem] = useState<Explanation>('')
+export function useErrorCapture(): [trouble: ErrorText, attempt: (work: Promise<unknown>) => void] {
+  const [problem, setProblem] = useState<ErrorText>('')
   const attempt = (work: Promise<unknown>): void => {
     setProblem('')
-    work.catch(error => setProblem(explain(error)))
+    work.catch(error => setProblem(explainError(error)))
   }
   return [problem, attempt]
 }
 
-/** Like `useAttempt`, but for slow work that a second click must not start again. */
+/** Like `useErrorCapture`, but for slow work that a second click must not start again. */
 export function useAction(): {
-  problem: Explanation
+  problem: ErrorText
   isBusy: boolean
   run(work: () => Promise<unknown>): void
 } {
-  const [problem, attempt] = useAttempt()
+  const [problem, attempt] = useErrorCapture()
   const [isBusy, setBusy] = useState(false)
   const run = (work: () => Promise<unknown>): void => {
     if (isBusy) return

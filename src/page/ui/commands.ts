@@ -2,13 +2,15 @@
  * Removes command-line advice from the node's messages, because the page has buttons instead. Pure.
  */
 
-import { COMMAND_NAME } from '../../base/command-names.ts'
+import { COMMAND_NAME_PATTERN } from '../../base/command-names.ts'
 
 /** A command or a flag, but not a path that contains the program's name. */
-export const CLI_COMMAND_PATTERN = new RegExp(`(?<=^|[ (\`])(p2pnode ${COMMAND_NAME}|--[a-z]{2}|-o\\b)`)
+export const CLI_COMMAND_PATTERN = new RegExp(
+  `(?<=^|[ (\`])(p2pnode ${COMMAND_NAME_PATTERN}|--[a-z]{2}|-o\\b)`
+)
 
 /** Removes the clauses that name a command or a flag. The result is empty if the message says nothing else. */
-export function withoutCommands(message: string): string {
+export function withoutCliCommands(message: string): string {
   if (!CLI_COMMAND_PATTERN.test(message)) return message
   const clauses = message
     .replace(/ \((?:[^()]|\([^()]*\))*\)/g, aside => (CLI_COMMAND_PATTERN.test(aside) ? '' : aside))

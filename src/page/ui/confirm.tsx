@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 import { useAction } from './attempt.ts'
 import { ActivityIndicator, Dialog } from './parts.tsx'
 
@@ -35,7 +35,7 @@ export function Confirm({ title, action, run, onClose, children }: ConfirmProps)
         )}
         <div class="acts">
           <button type="button" aria-disabled={isBusy} onClick={() => isBusy || onClose()}>
-            {words.value.cancel}
+            {uiStrings.value.cancel}
           </button>
           <button type="submit" class="main" aria-disabled={isBusy}>
             {action}

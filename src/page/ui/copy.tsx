@@ -2,7 +2,7 @@
  * A button that copies text to the clipboard and briefly shows a confirmation.
  */
 import { useEffect, useState } from 'preact/hooks'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 
 const CONFIRMATION_MS = 2_000
 
@@ -17,7 +17,7 @@ export async function copyText(text: string | Promise<string>): Promise<boolean>
     console.debug('the clipboard refused', error)
     return false
   })
-  if (!isCopied) prompt(words.value.copyByHand, await text)
+  if (!isCopied) prompt(uiStrings.value.copyByHand, await text)
   return isCopied
 }
 
@@ -64,7 +64,7 @@ export function CopyButton({
   }
   return (
     <button type="button" class={className} onClick={() => void copy()} aria-live="polite">
-      {isCopied ? words.value.copied : label}
+      {isCopied ? uiStrings.value.copied : label}
     </button>
   )
 }

@@ -4,7 +4,7 @@
 import { isInternetCode } from '../../typed/code-text.ts'
 import {
   bootstrapAddressesIn,
-  parseText,
+  parseQueryOrTarget,
   rendezvousAddressesIn,
   resemblesSecret
 } from '../../typed/parse-target.ts'
@@ -29,7 +29,7 @@ export function queryForUrl(text: string): string {
 
 /** @param peers - the connected peers, for resolving `NICKNAME/PATH` */
 export function classifyInput(typed: string, peers: readonly NamedPeer[] = []): InputAction {
-  const target = parseText(typed)
+  const target = parseQueryOrTarget(typed)
   const { kind, text } = target
   if (kind === 'nothing') return { action: 'nothing' }
   if (kind === 'invitation') return { action: 'join' }

@@ -2,14 +2,14 @@
  * A pasted invitation for the Group view to pick up. It is a secret, so it is kept in memory and never in the URL.
  */
 import { signal } from '@preact/signals'
-import { parseText } from '../../typed/parse-target.ts'
+import { parseQueryOrTarget } from '../../typed/parse-target.ts'
 import { navigate } from './routes.ts'
 
 export const pastedInvitation = signal('')
 
 /** If the text contains an invitation, opens the Group view so that the user can join. @returns whether it contains one */
 export function openIfInvitation(typed: string): boolean {
-  const { kind, text } = parseText(typed)
+  const { kind, text } = parseQueryOrTarget(typed)
   if (kind !== 'invitation') return false
   pastedInvitation.value = text
   navigate('group')

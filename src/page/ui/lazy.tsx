@@ -3,7 +3,7 @@
  */
 import { signal } from '@preact/signals'
 import type { ComponentChildren, FunctionComponent } from 'preact'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 
 export function lazy<Props extends object>(
   load: () => Promise<FunctionComponent<Props>>,
@@ -29,9 +29,9 @@ export function lazy<Props extends object>(
     // Only a reload helps, because browsers cache a failed import and an upgrade renames the chunks.
     return (
       <p class="trouble unloaded" role="alert">
-        {words.value.notLoaded}{' '}
+        {uiStrings.value.notLoaded}{' '}
         <button type="button" class="link" onClick={() => location.reload()}>
-          {words.value.reload}
+          {uiStrings.value.reload}
         </button>
       </p>
     )

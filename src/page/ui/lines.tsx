@@ -3,8 +3,8 @@
  */
 import type { ComponentChild } from 'preact'
 import { useState } from 'preact/hooks'
-import { words } from '../words/words.ts'
-import type { Explanation } from './attempt.ts'
+import { uiStrings } from '../words/ui-strings.ts'
+import type { ErrorText } from './attempt.ts'
 
 const COLLAPSED_ITEMS = 10
 
@@ -16,7 +16,7 @@ export function ExpandableList({ items }: { items: readonly ComponentChild[] }) 
       {items.length > COLLAPSED_ITEMS && (
         <p>
           <button type="button" class="link" aria-expanded={isAll} onClick={() => setAll(!isAll)}>
-            {words.value.group.showAll(items.length)}
+            {uiStrings.value.group.showAll(items.length)}
           </button>
         </p>
       )}
@@ -24,7 +24,7 @@ export function ExpandableList({ items }: { items: readonly ComponentChild[] }) 
   )
 }
 
-export function MessageList({ lines, class: className }: { lines: readonly Explanation[]; class?: string }) {
+export function MessageList({ lines, class: className }: { lines: readonly ErrorText[]; class?: string }) {
   return (
     <ExpandableList
       items={lines.map((line, i) => (

@@ -4,7 +4,7 @@
 import { useState } from 'preact/hooks'
 import type { Reason } from '../../base/reasons.ts'
 import { isAdmin } from '../api/client.ts'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 import { currentRoute, pathTo } from './routes.ts'
 
 /** The view in which the user can fix each problem. */
@@ -26,25 +26,25 @@ const REMEDIES: Partial<Record<Reason, 'settings' | 'myShares' | 'group'>> = {
   'behind-routers': 'group'
 }
 
-export function RemedyLink({ reason }: { reason: Reason | undefined }) {
+export function SuggestedFixLink({ reason }: { reason: Reason | undefined }) {
   const to = reason && REMEDIES[reason]
   if (to === undefined || to === currentRoute.value || !isAdmin.value) return null
   return (
     <>
       {' · '}
-      <a href={pathTo(to)}>{words.value.remedies[to]}</a>
+      <a href={pathTo(to)}>{uiStrings.value.remedies[to]}</a>
     </>
   )
 }
 
 /** Shows the node's original English message on request, because unlike the translation it names the affected files. */
-export function OriginalMessage({ text }: { text: string }) {
+export function UntranslatedMessage({ text }: { text: string }) {
   const [isShown, setShown] = useState(false)
   return (
     <>
       {' '}
       <button type="button" class="link original" aria-expanded={isShown} onClick={() => setShown(!isShown)}>
-        {words.value.original}
+        {uiStrings.value.original}
       </button>{' '}
       {isShown && <bdi lang="en">{text}</bdi>}
     </>

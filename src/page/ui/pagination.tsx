@@ -1,7 +1,7 @@
 /**
  * Pagination for long lists, so that no more rows are rendered than the browser can draw smoothly.
  */
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 
 export const PAGE_ROWS = 30
 
@@ -24,7 +24,7 @@ export function PaginationButtons({
   count: number
   onPageChange(page: number): void
 }) {
-  const w = words.value
+  const w = uiStrings.value
   if (count <= PAGE_ROWS) return null
   const page = from / PAGE_ROWS
   return (

@@ -4,7 +4,7 @@
 import type { ComponentChildren } from 'preact'
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
 import type { FileKind } from './kinds.ts'
-import { avatarPath, borderPoints, pathOf, progressStripPaths } from './shapes.ts'
+import { avatarPath, borderPoints, progressStripPaths, svgPathOf } from './shapes.ts'
 
 /** A peer's avatar. It is decorative, because the peer's name is shown beside it. */
 export function PeerAvatar({ seed, size, sea = false }: { seed: string; size: number; sea?: boolean }) {
@@ -52,7 +52,7 @@ export function WavyBorder({
     return () => observer.disconnect()
   }, [upright])
   const points = length === 0 ? [] : borderPoints(length, from, to, upright ? 0.6 : 1)
-  const line = pathOf(points.map(([along, across]) => (upright ? [across, along] : [along, across])))
+  const line = svgPathOf(points.map(([along, across]) => (upright ? [across, along] : [along, across])))
   const land = upright ? `${line}V${length + 200}H-9V-200Z` : `${line}H${length + 200}V${deep + 9}H-200Z`
   return (
     <div class={upright ? 'coast upright' : 'coast'} ref={box} aria-hidden="true">
@@ -107,7 +107,7 @@ export function RatioDots({ here, all }: { here: number; all: number }) {
   )
 }
 
-export function Badge({ kind, label }: { kind: FileKind; label: string }) {
+export function FileKindBadge({ kind, label }: { kind: FileKind; label: string }) {
   return (
     <span class="badge" aria-hidden="true">
       {kind === 'folder' ? (

@@ -1,8 +1,8 @@
 import { encode } from 'uqr'
-import { words } from '../words/words.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 
 /** A QR code. It is dark on light even in dark mode, because scanners need that. */
-export function Qr({ text, label = words.value.qr }: { text: string; label?: string }) {
+export function Qr({ text, label = uiStrings.value.qr }: { text: string; label?: string }) {
   const { data, size } = encode(text, { border: 2 })
   const path = data.flatMap((row, y) => row.map((isDark, x) => (isDark ? `M${x} ${y}h1v1h-1z` : ''))).join('')
   return (

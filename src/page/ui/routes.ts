@@ -22,7 +22,7 @@ export const hash = signal(location.hash)
 export const currentRoute = computed(
   () => (Object.keys(PATHS) as Route[]).find(route => PATHS[route] === hash.value.split('?', 1)[0]) ?? 'find'
 )
-export const parameters = computed<Parameters>(() =>
+export const routeParameters = computed<Parameters>(() =>
   Object.fromEntries(new URLSearchParams(hash.value.replace(/^[^?]*/, '')))
 )
 

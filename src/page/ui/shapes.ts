@@ -57,7 +57,7 @@ export function borderPoints(
   })
 }
 
-export function pathOf(points: readonly (readonly [x: number, y: number])[]): string {
+export function svgPathOf(points: readonly (readonly [x: number, y: number])[]): string {
   return `M${points.map(([x, y]) => `${x.toFixed(1)} ${y.toFixed(1)}`).join('L')}`
 }
 
@@ -73,7 +73,7 @@ export function avatarPath(seed: string, radius: number): string {
     )
     return [radius * bent * Math.cos(angle), radius * bent * Math.sin(angle)]
   })
-  return `${pathOf(points)}Z`
+  return `${svgPathOf(points)}Z`
 }
 
 /** Returns a phase for each sine wave, derived from the FNV-1a hash of the seed. */
@@ -99,7 +99,7 @@ export function progressStripPaths(pieces: string): { missing: string; arriving:
 }
 
 /** Returns piece states for a transfer that reports only its total progress, as if the pieces arrived in order. */
-export function sequentialPieces(part: number, isMoving: boolean, cells = 60): string {
+export function pieceStatesFromFraction(part: number, isMoving: boolean, cells = 60): string {
   const done = Math.min(cells, Math.floor(part * cells))
   const arriving = isMoving && done < cells ? 1 : 0
   return '2'.repeat(done) + '1'.repeat(arriving) + '0'.repeat(cells - done - arriving)

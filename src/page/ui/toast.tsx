@@ -4,25 +4,25 @@
 import { signal } from '@preact/signals'
 import type { ComponentChildren } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
-import { words } from '../words/words.ts'
-import { type Explanation, explain } from './attempt.ts'
+import { uiStrings } from '../words/ui-strings.ts'
+import { type ErrorText, explainError } from './attempt.ts'
 
 export const TOAST_MS = 6_000
 export const ERROR_TOAST_MS = 20_000
 
-const message = signal<{ text: Explanation; isError: boolean } | undefined>(undefined)
+const message = signal<{ text: ErrorText; isError: boolean } | undefined>(undefined)
 
 export function showToast(text: string): void {
   message.value = { text, isError: false }
 }
 
-export function showWarningToast(text: Explanation): void {
+export function showWarningToast(text: ErrorText): void {
   message.value = { text, isError: true }
 }
 
 /** Shows an error as a toast, for actions that have no error display of their own. */
 export function showErrorToast(error: unknown): void {
-  showWarningToast(explain(error))
+  showWarningToast(explainError(error))
 }
 
 export function CurrentToast() {
@@ -67,7 +67,7 @@ export function Toast({ about, ms, onClose, children }: ToastProps) {
     >
       {children}
       <button type="button" class="link" onClick={onClose}>
-        {ms === undefined ? words.value.cancel : words.value.close}
+        {ms === undefined ? uiStrings.value.cancel : uiStrings.value.close}
       </button>
     </div>
   )

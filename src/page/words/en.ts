@@ -1,9 +1,9 @@
 /**
  * All that the page says, in English. Other languages have the same names.
  */
-import { formatFor } from './format.ts'
+import { formatterFor } from './format.ts'
 
-const f = formatFor('en')
+const f = formatterFor('en')
 const files = (n: number): string => (n === 1 ? '1 file' : `${f.number(n)} files`)
 /** Peers announce one count for their files and shared folders. */
 const entries = (n: number): string => (n === 1 ? '1 item' : `${f.number(n)} items`)
@@ -1087,4 +1087,4 @@ export const en = {
   removeNumber: (value: string) => `Remove ${value}`
 }
 
-export type Words = typeof en
+export type UiStrings = typeof en

@@ -114,13 +114,13 @@ const CAUSES: Readonly<Record<Reason, string>> = {
   'copies-lost': 'Se perdieron las copias de un archivo'
 }
 
-export function causeOf(reason: string): string | undefined {
+export function translateReason(reason: string): string | undefined {
   const known = asReason(reason)
   return known === undefined ? undefined : CAUSES[known]
 }
 
 /** Translates a remark about a share by matching its English text, because remarks have no reason code. */
-export function translateRemark(remark: string): string {
+export function translateShareRemark(remark: string): string {
   if (remark.includes('also shared with everyone')) return 'El mismo contenido también se comparte con todos'
   if (remark.includes('received privately')) return 'Contiene archivos que se recibieron en privado'
   return 'Hay una observación sobre uno de sus archivos'

@@ -1,11 +1,11 @@
 /**
  * All that the page says, in Spanish.
  */
-import type { Words } from './en.ts'
-import { causeOf, translateRemark } from './es-causes.ts'
-import { formatFor } from './format.ts'
+import type { UiStrings } from './en.ts'
+import { translateReason, translateShareRemark } from './es-causes.ts'
+import { formatterFor } from './format.ts'
 
-const f = formatFor('es')
+const f = formatterFor('es')
 const files = (n: number): string => (n === 1 ? '1 archivo' : `${f.number(n)} archivos`)
 const folders = (n: number): string => (n === 1 ? '1 carpeta' : `${f.number(n)} carpetas`)
 const filesAndFolders = (n: number, m: number): string =>
@@ -14,7 +14,7 @@ const entries = (n: number): string => (n === 1 ? '1 elemento' : `${f.number(n)}
 const dht = (nodes: readonly string[]): string =>
   nodes.length === 0 ? 'una DHT pública' : `la DHT de ${f.list(nodes)}`
 
-export const es: Words = {
+export const es: UiStrings = {
   f,
   files,
   entries,
@@ -85,8 +85,8 @@ export const es: Words = {
   notLoaded: 'No se pudo cargar esta parte de la página.',
   reload: 'Recargar',
   copyByHand: 'El navegador bloqueó el portapapeles. Copia el texto desde aquí:',
-  causeOf,
-  remarkOf: translateRemark,
+  causeOf: translateReason,
+  remarkOf: translateShareRemark,
   nodeReports: 'El nodo informa de un problema',
   original: 'Detalles en inglés',
   remedies: {

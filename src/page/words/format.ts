@@ -1,7 +1,7 @@
 /**
  * Locale-specific formatting of numbers, sizes and times.
  */
-export interface Format {
+export interface LocaleFormatter {
   number(n: number): string
   bytes(n: number): string
   /** Formats a duration, e.g. `40 seconds` or `3 minutes`. */
@@ -26,7 +26,7 @@ function lazily<T>(make: () => T): () => T {
   }
 }
 
-export function formatFor(baseLanguage: string): Format {
+export function formatterFor(baseLanguage: string): LocaleFormatter {
   // Prefer the browser's regional variant, because e.g. en-GB and en-US format dates differently.
   const language = navigator.languages.find(name => name.split('-')[0] === baseLanguage) ?? baseLanguage
   const integer = lazily(() => new Intl.NumberFormat(language, { maximumFractionDigits: 0 }))

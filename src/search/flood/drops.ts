@@ -4,11 +4,11 @@
 import type { SearchDropReason } from './actions.ts'
 
 /** The reasons why the engine does not deliver a hit, named as in its counters. */
-export type EngineHitDrop = Extract<SearchDropReason, 'unasked-hits' | 'hit-limit' | 'cancelled'>
+export type EngineHitDropReason = Extract<SearchDropReason, 'unasked-hits' | 'hit-limit' | 'cancelled'>
 
 /** The reasons why a received hit is not shown. `denied` instead applies to one of its providers, which is listed last. */
-export type HitDrop =
-  | EngineHitDrop
+export type HitDropReason =
+  | EngineHitDropReason
   /** The hit arrived after the stage that requested it had ended. */
   | 'late'
   | 'not-matching'
@@ -28,13 +28,16 @@ export type HitDrop =
   | 'denied'
 
 /** The reasons why this node did not send a query to a neighbour. `no-report` means that it was sent, but no report came back. */
-export type QueryDrop = Extract<SearchDropReason, 'no-budget' | 'send-rate' | 'send-failed' | 'no-report'>
+export type QueryDropReason = Extract<
+  SearchDropReason,
+  'no-budget' | 'send-rate' | 'send-failed' | 'no-report'
+>
 
 /** The number of drops per reason. Reasons that did not occur are omitted. */
 export type DropCounts<Reason extends string> = Partial<Record<Reason, number>>
 
 /** Returns new counts in which `reason` is increased by `by`. */
-export function withDrops<Reason extends string>(
+export function addDropCount<Reason extends string>(
   counts: DropCounts<Reason> = {},
   reason: Reason,
   by: number

@@ -6,7 +6,7 @@
  */
 import { MAX_QUERY_HIT_BYTES, MAX_QUERY_HITS } from '../../wire/limits.ts'
 import type { WireHit } from '../../wire/search-message.ts'
-import { MAX_BUFFERED_HIT_BYTES, MAX_BUFFERED_HITS, MAX_MERGE_KEYS } from '../constants.ts'
+import { MAX_BUFFERED_HIT_BYTES, MAX_BUFFERED_HITS, MAX_HIT_DEDUP_KEYS } from '../constants.ts'
 
 export interface SizedHit {
   hit: WireHit
@@ -43,7 +43,7 @@ export class HitRelay<Source> {
     this.#released = released
   }
 
-  get heldBytes(): number {
+  get bufferedBytes(): number {
     return this.#heldBytes
   }
 
@@ -53,7 +53,7 @@ export class HitRelay<Source> {
    * @param sources - the number of sources that share the limit
    * @param freeBytes - the bytes that may still be held, over all queries
    */
-  take(
+  acceptHits(
     source: Source,
     hits: readonly WireHit[],
     sources: number,
@@ -89,7 +89,7 @@ export class HitRelay<Source> {
   }
 
   /** Returns the held hits round-robin, up to the limit. Call when all sources have responded or timed out. */
-  release(): HitRelayResult {
+  flush(): HitRelayResult {
     const result: HitRelayResult = { pass: [], repeated: 0, dropped: 0 }
     const queues = [...this.#held.values()]
     for (let index = 0; queues.some(queue => index < queue.length); index++) {
@@ -114,7 +114,8 @@ export class HitRelay<Source> {
     const providers = hit.providers.filter(({ peer }) => !this.#known.has(`${hit.entry.cid} ${peer}`))
     if (providers.length === 0) return undefined
     for (const { peer } of providers) {
-      if (!this.#released && this.#known.size < MAX_MERGE_KEYS) this.#known.add(`${hit.entry.cid} ${peer}`)
+      if (!this.#released && this.#known.size < MAX_HIT_DEDUP_KEYS)
+        this.#known.add(`${hit.entry.cid} ${peer}`)
     }
     return providers.length === hit.providers.length ? hit : { entry: hit.entry, providers }
   }

@@ -51,23 +51,23 @@ export class HitRouter<Peer> {
       return
     }
     const sizeOf = (hit: WireHit): number => this.#options.sizeOf({ type: 'hits', id: query.id, hits: [hit] })
-    const heldBefore = query.relay.heldBytes
+    const heldBefore = query.relay.bufferedBytes
     const freeBytes = MAX_TOTAL_BUFFERED_HIT_BYTES - this.#heldBytes
-    const relayed = query.relay.take(source, hits, query.sourceCount, freeBytes, sizeOf)
-    this.#heldBytes += query.relay.heldBytes - heldBefore
+    const relayed = query.relay.acceptHits(source, hits, query.sourceCount, freeBytes, sizeOf)
+    this.#heldBytes += query.relay.bufferedBytes - heldBefore
     this.#send(query, relayed, round, receipt)
   }
 
   /** Sends the held hits, once all sources are done. */
-  release(query: QueryState<Peer>, round: FloodRound<Peer> | undefined): void {
-    this.#heldBytes -= query.heldBytes
+  flushBufferedHits(query: QueryState<Peer>, round: FloodRound<Peer> | undefined): void {
+    this.#heldBytes -= query.bufferedHitBytes
     const relayed = query.releaseBufferedHits()
     if (relayed !== undefined) this.#send(query, relayed, round)
   }
 
   /** Discards the held hits of a cancelled query. */
-  discard(query: QueryState<Peer>): void {
-    this.#heldBytes -= query.heldBytes
+  discardBufferedHits(query: QueryState<Peer>): void {
+    this.#heldBytes -= query.bufferedHitBytes
     query.releaseBufferedHits()
   }
 

@@ -5,16 +5,20 @@
 import { SeenTable } from '../../base/seen-table.ts'
 import type { BucketRate } from '../../base/token-bucket.ts'
 import { DEPARTED_PEER_TTL_MS, MAX_DEPARTED_PEERS, MAX_UNREPORTED_QUERIES } from '../constants.ts'
-import { type LinkRates, NeighbourRates, UNLIMITED_LINK } from '../neighbour-rates.ts'
+import {
+  type LinkRateLimiter,
+  NeighbourRateLimiter,
+  UNLIMITED_RATE_LIMITER
+} from '../neighbour-rate-limiter.ts'
 import type { EngineOptions, NeighbourInfo } from './actions.ts'
 
 const UNMEASURED: NeighbourInfo = { rttMs: null, hasLibrary: true }
 
 export class Neighbours<Peer> {
   /** The rate limits of each neighbour, in the order in which the neighbours were added. */
-  readonly rates = new Map<Peer, LinkRates>()
+  readonly rates = new Map<Peer, LinkRateLimiter>()
   readonly #rate: BucketRate | undefined
-  readonly #departed: SeenTable<Peer, LinkRates>
+  readonly #departed: SeenTable<Peer, LinkRateLimiter>
   /** The number of consecutive queries for which each neighbour did not report in time. */
   readonly #unreported = new Map<Peer, number>()
   /** The neighbours that missed a ping and have sent nothing since. */
@@ -32,11 +36,11 @@ export class Neighbours<Peer> {
     return this.rates.has(peer)
   }
 
-  get(peer: Peer): LinkRates | undefined {
+  get(peer: Peer): LinkRateLimiter | undefined {
     return this.rates.get(peer)
   }
 
-  link(peer: Peer): NeighbourInfo {
+  infoOf(peer: Peer): NeighbourInfo {
     return this.#linkOf?.(peer) ?? UNMEASURED
   }
 
@@ -48,8 +52,8 @@ export class Neighbours<Peer> {
     if (this.rates.has(peer)) return
     const rates =
       this.#rate === undefined
-        ? UNLIMITED_LINK
-        : (this.#departed.get(peer) ?? new NeighbourRates(this.#rate, now))
+        ? UNLIMITED_RATE_LIMITER
+        : (this.#departed.get(peer) ?? new NeighbourRateLimiter(this.#rate, now))
     this.rates.set(peer, rates)
   }
 
@@ -71,7 +75,7 @@ export class Neighbours<Peer> {
   }
 
   /** Whether a neighbour appears to drop queries, so that any budget given to it would be wasted. */
-  isSilent(peer: Peer): boolean {
+  isDroppingQueries(peer: Peer): boolean {
     return this.frozen.has(peer) || (this.#unreported.get(peer) ?? 0) >= MAX_UNREPORTED_QUERIES
   }
 }

@@ -4,12 +4,12 @@
 import type { Random } from '../../base/ports.ts'
 import { sample } from '../../base/random.ts'
 import type { Query, SearchMessage } from '../../wire/search-message.ts'
-import { SWEEP_FULL_HOPS, SWEEP_RECEIPTS } from '../constants.ts'
+import { MAX_SWEEP_RECEIPTS, SWEEP_BROADCAST_HOPS } from '../constants.ts'
 import { budgetShare } from './budget.ts'
 import type { Neighbours } from './neighbours.ts'
 import type { FloodRound, QueryState } from './query-state.ts'
 import { forwardedWaitMs } from './rules.ts'
-import { costOf, isSweep } from './sweep.ts'
+import { isSweep, rateLimitCostOf } from './sweep.ts'
 
 /** The fields shared by the query messages of one round. `budget` is the total for all of them. */
 export type ForwardedFields = Pick<Query, 'ttl' | 'hops' | 'budget'>
@@ -51,7 +51,7 @@ export class QueryForwarder<Peer> {
     if (open.length < targets.length) round.totals.busy = true
 
     const { silent = [], others = [] } = Object.groupBy(chosen, peer =>
-      neighbours.isSilent(peer) ? 'silent' : 'others'
+      neighbours.isDroppingQueries(peer) ? 'silent' : 'others'
     )
     // Silent neighbours get no budget, but may still respond for themselves.
     for (const peer of silent) this.#sendOne(round, peer, fields, 0, now)
@@ -68,9 +68,9 @@ export class QueryForwarder<Peer> {
   #sweep(round: FloodRound<Peer>, fields: ForwardedFields, targets: readonly Peer[], now: number): void {
     const { onDropped, neighbours } = this.#options
     const { query } = round
-    const cost = costOf({ ...fields, budget: 0, receipts: query.receipts })
+    const cost = rateLimitCostOf({ ...fields, budget: 0, receipts: query.receipts })
     for (const peer of targets) {
-      if (fields.hops >= SWEEP_FULL_HOPS && neighbours.link(peer).wantsSweeps === false) continue
+      if (fields.hops >= SWEEP_BROADCAST_HOPS && neighbours.infoOf(peer).wantsSweeps === false) continue
       if ((neighbours.get(peer)?.availableSendTokens(query.ours, now) ?? 0) < cost)
         onDropped(query, 'send-rate', 1)
       else this.#sendOne(round, peer, fields, 0, now)
@@ -89,12 +89,12 @@ export class QueryForwarder<Peer> {
     const { query, totals, wantsReport: report, isTraced: trace, waitMs } = round
     const { id, nonce, text, ownOnly, receipts } = query
     const { neighbours } = this.#options
-    const { rttMs, hasLibrary } = neighbours.link(to)
-    neighbours.get(to)?.spend(costOf({ budget, hops, receipts }), now)
+    const { rttMs, hasLibrary } = neighbours.infoOf(to)
+    neighbours.get(to)?.spend(rateLimitCostOf({ budget, hops, receipts }), now)
     if (receipts !== undefined && !hasLibrary) totals.released = true
-    const link = query.link(to)
+    const link = query.linkTo(to)
     link.sentTtl = Math.max(link.sentTtl, ttl)
-    link.grantedBudget += isSweep(query) ? SWEEP_RECEIPTS : budget
+    link.grantedBudget += isSweep(query) ? MAX_SWEEP_RECEIPTS : budget
     query.spent += 1 + budget
     round.waiting.set(to, budget)
     totals.queries++

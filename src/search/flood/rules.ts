@@ -4,7 +4,13 @@
 import type { BucketRate } from '../../base/token-bucket.ts'
 import { MAX_QUERY_BUDGET, MAX_QUERY_HOPS, QUERY_BUDGET } from '../../wire/limits.ts'
 import type { Query } from '../../wire/search-message.ts'
-import { HOP_RTTS, HOP_SLACK_MS, QUERY_RATE, REPORT_HOP_MS, REPORT_SLACK_MS } from '../constants.ts'
+import {
+  HOP_SLACK_MS,
+  QUERY_RATE,
+  REPORT_SLACK_MS,
+  REPORT_WAIT_PER_HOP_MS,
+  TIMEOUT_RTTS_PER_HOP
+} from '../constants.ts'
 import { UNMEASURED_RTT_MS } from '../silence-detector.ts'
 
 /** The cost limits of one flood. The simulator raises them to measure a flood that is limited only by its ttl. */
@@ -24,13 +30,13 @@ export const FLOOD_LIMITS: Readonly<FloodLimits> = {
 }
 
 /** Returns how long a legacy node waits for the reports on a query that has `ttl` hops left, in ms. */
-export function fixedWaitMs(ttl: number): number {
-  return REPORT_HOP_MS * ttl + REPORT_SLACK_MS
+export function legacyReportWaitMs(ttl: number): number {
+  return REPORT_WAIT_PER_HOP_MS * ttl + REPORT_SLACK_MS
 }
 
 /** Returns the part of `waitMs` to give a neighbour, so that its report still arrives in time. */
 export function forwardedWaitMs(waitMs: number, rttMs: number | null): number {
-  return Math.max(1, Math.floor(waitMs - HOP_RTTS * (rttMs ?? UNMEASURED_RTT_MS) - HOP_SLACK_MS))
+  return Math.max(1, Math.floor(waitMs - TIMEOUT_RTTS_PER_HOP * (rttMs ?? UNMEASURED_RTT_MS) - HOP_SLACK_MS))
 }
 
 /** Returns the total budget that one query may use at one node. */

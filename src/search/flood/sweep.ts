@@ -4,15 +4,17 @@
  * ../../wire/SPEC.md, "Sweeps".
  */
 import type { Query } from '../../wire/search-message.ts'
-import { FEEDER_COUNT, FORWARDED_SWEEP_COST, OWN_SWEEP_COST } from '../constants.ts'
+import { FORWARDED_SWEEP_COST, OWN_SWEEP_COST, SWEEP_UPSTREAM_COUNT } from '../constants.ts'
 import type { NeighbourInfo } from './actions.ts'
 
 /** A neighbour that may become a feeder. `lot` is a random number per link; choosing by age or speed would partition the network. */
 type Candidate = Pick<NeighbourInfo, 'wantsSweeps'> & { lot: number }
 
 /** Whether to request every sweep from this neighbour. @param links - all neighbours */
-export function isFeeder({ lot }: Candidate, links: readonly Candidate[]): boolean {
-  return links.filter(other => other.wantsSweeps !== undefined && other.lot < lot).length < FEEDER_COUNT
+export function isSweepUpstream({ lot }: Candidate, links: readonly Candidate[]): boolean {
+  return (
+    links.filter(other => other.wantsSweeps !== undefined && other.lot < lot).length < SWEEP_UPSTREAM_COUNT
+  )
 }
 
 /**
@@ -28,7 +30,7 @@ export function isSweep({ receipts }: Pick<Query, 'receipts'>): boolean {
 }
 
 /** Returns the cost of a query message, sweep or not, against the rate limit of its link. */
-export function costOf(query: Pick<Query, 'budget' | 'hops' | 'receipts'>): number {
+export function rateLimitCostOf(query: Pick<Query, 'budget' | 'hops' | 'receipts'>): number {
   if (!isSweep(query)) return 1 + query.budget
   return query.budget + (query.hops === 0 ? OWN_SWEEP_COST : FORWARDED_SWEEP_COST)
 }

@@ -8,16 +8,16 @@
  */
 import type { PeerKey } from '../../base/ports.ts'
 import type { KnownProvider } from '../../catalog/index.ts'
-import type { FoundPage } from '../../wire/library-message.ts'
+import type { FindResultPage } from '../../wire/library-message.ts'
 import type { ListingState } from '../../wire/listing.ts'
-import { MAX_GAP_PEERS } from '../constants.ts'
-import { GAP_REASONS, type GapReason } from '../gap-reasons.ts'
+import { MAX_PEERS_PER_COVERAGE_GAP } from '../constants.ts'
+import { COVERAGE_GAP_REASONS, type GapReason } from '../gap-reasons.ts'
 
 export interface Gap {
   reason: GapReason
   /** The number of affected providers; 0 if only unknown providers may be affected. */
   count: number
-  /** The first `MAX_GAP_PEERS` affected providers. */
+  /** The first `MAX_PEERS_PER_COVERAGE_GAP` affected providers. */
   peers: Array<{ peerId: PeerKey; nickname: string }>
 }
 
@@ -33,7 +33,7 @@ export interface CoverageTotals {
 }
 
 /** All known providers that a search must cover. */
-export interface ProviderCensus {
+export interface ProvidersToSearch {
   own: { files: number; listing: ListingState }
   providers: readonly KnownProvider[]
   /** Whether the initial exchange of catalog heads is still in progress. */
@@ -82,7 +82,7 @@ export class CoverageTracker {
   }
 
   /** Returns the providers that are neither covered nor being read from the cache. */
-  uncovered(): SearchedProvider[] {
+  uncoveredProviders(): SearchedProvider[] {
     return this.all().filter(({ state }) => state !== 'covered' && state !== 'cached')
   }
 
@@ -109,7 +109,7 @@ export class CoverageTracker {
   }
 
   /** Adds a provider whose catalog head is unknown, or returns its existing state. */
-  addUnknown(peer: PeerKey, nickname: string, isRestricted = false): SearchedProvider {
+  addUnknownProvider(peer: PeerKey, nickname: string, isRestricted = false): SearchedProvider {
     const sources = isRestricted ? this.#restricted : this.#public
     const provider = {
       peer,
@@ -156,12 +156,12 @@ export class CoverageTracker {
   }
 
   /** Resets a provider whose matches were not shown, so that the next page queries it again. */
-  reopen(source: SearchedProvider): void {
+  resetProvider(source: SearchedProvider): void {
     Object.assign(source, { state: 'open', answers: 0, cursor: undefined, hasMatches: true })
   }
 
   /** Records a complete response from a provider. */
-  onResponse(source: SearchedProvider, { cursor, listing, files }: Omit<FoundPage, 'entries'>): void {
+  onResponse(source: SearchedProvider, { cursor, listing, files }: Omit<FindResultPage, 'entries'>): void {
     source.answers++
     source.setback = undefined
     source.cursor = cursor
@@ -199,7 +199,7 @@ export class CoverageTracker {
       addToGap('more', peer, (this.#public.get(peer) ?? this.#restricted.get(peer))?.nickname ?? '')
     coverage.providers = isCovered.size
     coverage.covered = isCovered.values().reduce((sum, covered) => sum + Number(covered), 0)
-    return { coverage, gaps: gapsOf(byReason) }
+    return { coverage, gaps: coverageGapsOf(byReason) }
   }
 
   copy(): CoverageTracker {
@@ -214,11 +214,14 @@ export class CoverageTracker {
 }
 
 /** Builds the list of gaps. @param byReason - for each reason, the nicknames of the affected providers */
-export function gapsOf(byReason: ReadonlyMap<GapReason, ReadonlyMap<PeerKey, string>>): Gap[] {
-  return GAP_REASONS.flatMap(reason => {
+export function coverageGapsOf(byReason: ReadonlyMap<GapReason, ReadonlyMap<PeerKey, string>>): Gap[] {
+  return COVERAGE_GAP_REASONS.flatMap(reason => {
     const peers = byReason.get(reason)
     if (peers === undefined) return []
-    const named = [...peers.entries().take(MAX_GAP_PEERS)].map(([peerId, nickname]) => ({ peerId, nickname }))
+    const named = [...peers.entries().take(MAX_PEERS_PER_COVERAGE_GAP)].map(([peerId, nickname]) => ({
+      peerId,
+      nickname
+    }))
     return { reason, count: peers.size, peers: named }
   })
 }

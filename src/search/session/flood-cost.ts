@@ -2,8 +2,8 @@
  * Derives the extent of a flood from its reports.
  */
 import type { FloodReport, Visit } from '../../wire/search-message.ts'
-import { withDrops } from '../flood/drops.ts'
-import type { StageReport } from './stages.ts'
+import { addDropCount } from '../flood/drops.ts'
+import type { StageReport } from './search-stage-tracker.ts'
 
 /** Records how many nodes a flood to all providers reached, and at which distances. */
 export function recordFloodExtent(flood: StageReport, report: FloodReport): void {
@@ -13,7 +13,7 @@ export function recordFloodExtent(flood: StageReport, report: FloodReport): void
   if (truncated) flood.truncated = true
   // Every forwarded query that arrived is reported as either a responding node or a duplicate.
   const unreported = queries - nodes - duplicates - (flood.droppedCopies?.['no-report'] ?? 0)
-  if (unreported > 0) flood.droppedCopies = withDrops(flood.droppedCopies, 'no-report', unreported)
+  if (unreported > 0) flood.droppedCopies = addDropCount(flood.droppedCopies, 'no-report', unreported)
 
   let peersWithHops = flood.peersByHop?.[0] ?? 0
   if (visits !== undefined) {

@@ -3,8 +3,8 @@
  */
 import type { PeerKey } from '../../base/ports.ts'
 import { musicMetadataOf, withTags } from '../../wire/tags.ts'
-import type { StageHit } from './hit-trust.ts'
-import { isOwn, mergeProviders } from './results.ts'
+import type { StageHit } from './hit-verifier.ts'
+import { isOwnHit, mergeProviders } from './results.ts'
 
 export class HitPool {
   /** The hits by cid, in order of arrival. */
@@ -43,7 +43,7 @@ export class HitPool {
 
 /** Merges two hits for one cid. The result uses this node's name for the file, or else the name that best matches the query. */
 function merged(known: StageHit, hit: StageHit): StageHit {
-  const isBetter = !isOwn(known) && (isOwn(hit) || (hit.score ?? 0) > (known.score ?? 0))
+  const isBetter = !isOwnHit(known) && (isOwnHit(hit) || (hit.score ?? 0) > (known.score ?? 0))
   const [named, other] = isBetter ? [hit, known] : [known, hit]
   return {
     ...known,

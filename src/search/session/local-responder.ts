@@ -4,13 +4,13 @@
 import type { PeerKey } from '../../base/ports.ts'
 import { estimateEntryBytes, matches, type ParsedQuery, rankEntries } from '../../catalog/index.ts'
 import type { Entry } from '../../wire/entry.ts'
-import type { FindRequest, FoundPage } from '../../wire/library-message.ts'
+import type { FindRequest, FindResultPage } from '../../wire/library-message.ts'
 import { MAX_LIBRARY_FRAME_BYTES, MAX_QUERY_HIT_BYTES, MAX_QUERY_HITS } from '../../wire/limits.ts'
 import { entriesDigest, receiptPayload, type SearchReceipt } from '../../wire/receipt.ts'
 import type { WireHit } from '../../wire/search-message.ts'
-import { FLOOD_RESPONSE_HITS } from '../constants.ts'
-import type { ReceiptQuery } from '../flood/actions.ts'
-import type { ProviderCensus } from './coverage.ts'
+import { MAX_FLOOD_RESPONSE_HITS } from '../constants.ts'
+import type { QueryWithReceiptRequest } from '../flood/actions.ts'
+import type { ProvidersToSearch } from './coverage.ts'
 import type { StoreSearch } from './store-search.ts'
 
 /**
@@ -28,7 +28,7 @@ export interface LocalResponderOptions {
   self: PeerKey
   nickname: string
   store: Pick<StoreSearch, 'read' | 'parse'>
-  ownListing(): ProviderCensus['own']
+  ownListing(): ProvidersToSearch['own']
   hasEntries(): boolean
   /** Returns a public folder that has this cid but no catalog entry. */
   subfolder?: ((cid: string) => Entry | undefined) | undefined
@@ -44,7 +44,7 @@ export class LocalResponder {
   }
 
   /** Responds to a `find` request. Returns `failed` if the store could not be read. */
-  find(request: FindRequest): FoundPage | 'unreadable' | 'failed' {
+  find(request: FindRequest): FindResultPage | 'unreadable' | 'failed' {
     return this.#page(request, MAX_LIBRARY_FRAME_BYTES, LISTED_BYTES)
   }
 
@@ -53,13 +53,16 @@ export class LocalResponder {
    *
    * @param isBusy - this node has no time to search
    */
-  respondToFlood(query: ReceiptQuery, isBusy: boolean): { hits: WireHit[]; receipt?: SearchReceipt } {
+  respondToFlood(
+    query: QueryWithReceiptRequest,
+    isBusy: boolean
+  ): { hits: WireHit[]; receipt?: SearchReceipt } {
     const { self, nickname, ownListing, hasEntries, sign } = this.#options
     const { id, only, cursor, text, wholeText = text, sweep = 0 } = query
     if (only !== undefined && only !== self) return { hits: [] }
     const state = ownListing()
     if (only === undefined && !hasEntries() && state.listing === 'whole') return { hits: [] }
-    const limit = only === undefined ? FLOOD_RESPONSE_HITS : MAX_QUERY_HITS
+    const limit = only === undefined ? MAX_FLOOD_RESPONSE_HITS : MAX_QUERY_HITS
     const hitBytes = HIT_BYTES + Buffer.byteLength(nickname)
     const page = isBusy
       ? 'failed'
@@ -84,7 +87,7 @@ export class LocalResponder {
     { text, cursor, limit }: FindRequest,
     maxBytes: number,
     entryBytes: number
-  ): FoundPage | 'unreadable' | 'failed' {
+  ): FindResultPage | 'unreadable' | 'failed' {
     const { self, store, ownListing } = this.#options
     const query = store.parse(text)
     if (query === undefined) return 'unreadable'

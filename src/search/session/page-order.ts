@@ -4,7 +4,7 @@
 
 import type { PeerKey } from '../../base/ports.ts'
 import { promoteExactFolderMatch } from '../../catalog/index.ts'
-import { type Hit, isOwn } from './results.ts'
+import { type Hit, isOwnHit } from './results.ts'
 
 /**
  * Sorts results by the integer part of their score, best first. Where that is equal, files that can be downloaded now precede
@@ -22,7 +22,7 @@ export function inPageOrder<Result extends readonly Hit[]>(
       const hit = result[0] as Hit
       const score = hit.score ?? 0
       const isReady =
-        !isOwn(hit) && hit.providers.some(({ peerId, confirmed }) => confirmed || isOnline(peerId))
+        !isOwnHit(hit) && hit.providers.some(({ peerId, confirmed }) => confirmed || isOnline(peerId))
       return {
         result,
         from: hit.from,

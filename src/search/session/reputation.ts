@@ -4,7 +4,7 @@
  */
 import type { PeerKey } from '../../base/ports.ts'
 import { SeenTable } from '../../base/seen-table.ts'
-import { HONEST_VERDICT_TTL_MS, LIAR_VERDICT_TTL_MS, REMEMBERED_VERDICTS } from '../constants.ts'
+import { HONEST_VERDICT_TTL_MS, LIAR_VERDICT_TTL_MS, MAX_CACHED_DECOY_VERDICTS } from '../constants.ts'
 
 export type DecoyVerdict = 'passed' | 'liar'
 
@@ -15,7 +15,7 @@ export class Reputation {
 
   constructor(now: number) {
     const table = (lifetimeMs: number): SeenTable<PeerKey, number> =>
-      new SeenTable({ lifetimeMs, capacity: REMEMBERED_VERDICTS }, now)
+      new SeenTable({ lifetimeMs, capacity: MAX_CACHED_DECOY_VERDICTS }, now)
     // Separate tables, so that peers that pass cannot evict liars.
     this.#verdicts = { passed: table(HONEST_VERDICT_TTL_MS), liar: table(LIAR_VERDICT_TTL_MS) }
   }

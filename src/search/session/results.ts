@@ -10,7 +10,7 @@ import {
   withTags
 } from '../../wire/tags.ts'
 import { MAX_COUNTED_RESULTS_PER_PEER, MAX_ROW_PROVIDERS } from '../constants.ts'
-import type { HitDrop } from '../flood/drops.ts'
+import type { HitDropReason } from '../flood/drops.ts'
 
 export type SearchStage = 'catalogue' | 'neighbours' | 'index' | 'flood'
 
@@ -63,7 +63,7 @@ export interface HitRow extends AudioProperties {
 /** The result of adding a hit. `row` is a copy of the stored row. */
 export type AddHitResult =
   | { kind: 'new' | 'changed'; row: HitRow }
-  | { kind: 'dropped'; reason: Extract<HitDrop, 'repeated' | 'row-full'> }
+  | { kind: 'dropped'; reason: Extract<HitDropReason, 'repeated' | 'row-full'> }
 
 export class SearchResults {
   readonly #self: PeerKey
@@ -87,10 +87,10 @@ export class SearchResults {
   }
 
   /**
-   * The number of rows that count towards `ENOUGH_RESULTS`: all rows for this node's own files, but only a few per peer, because
+   * The number of rows that count towards `TARGET_RESULT_COUNT`: all rows for this node's own files, but only a few per peer, because
    * a peer's rows are unverified.
    */
-  get countedRows(): number {
+  get rowCountTowardsTarget(): number {
     return this.#counted.size
   }
 
@@ -137,7 +137,7 @@ export class SearchResults {
    *
    * @returns a copy of the row if it changed
    */
-  confirm(cid: string, peer: PeerKey, has: boolean): HitRow | undefined {
+  recordConfirmation(cid: string, peer: PeerKey, has: boolean): HitRow | undefined {
     const row = this.#rows.get(cid)
     const provider = row?.providers.find(({ peerId }) => peerId === peer)
     if (row === undefined || provider === undefined) return undefined
@@ -160,7 +160,7 @@ export class SearchResults {
   }
 }
 
-export function isOwn({ providers }: Pick<Hit, 'providers'>): boolean {
+export function isOwnHit({ providers }: Pick<Hit, 'providers'>): boolean {
   return providers.some(({ how }) => how === 'own')
 }
 

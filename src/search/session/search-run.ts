@@ -22,11 +22,11 @@ import { receiptPayload, type SearchReceipt } from '../../wire/receipt.ts'
 import { MIN_FIND_LIMIT } from '../constants.ts'
 import type { FloodRequest, SearchAction, StartedFlood } from '../flood/actions.ts'
 import { HolderAgreement } from '../word-index/index.ts'
-import type { ConfirmRequest } from './confirmations.ts'
 import { generateDecoy } from './decoy.ts'
-import type { DecoyRequest } from './hit-trust.ts'
+import type { DecoyRequest } from './hit-verifier.ts'
 import { checkHits, type HitContext } from './hits.ts'
 import type { SearchProgress } from './progress.ts'
+import type { ConfirmRequest } from './provider-confirmations.ts'
 import { ReceiptMatcher } from './receipts.ts'
 import type { Hit, SearchStage } from './results.ts'
 import { SearchSession } from './session.ts'
@@ -45,7 +45,13 @@ import type { StoreSearch } from './store-search.ts'
 export interface SearchPorts
   extends Pick<
     NetworkView,
-    'census' | 'neighbours' | 'restrictedProviders' | 'isConnected' | 'mayFlood' | 'canDial' | 'isBackground'
+    | 'providersToSearch'
+    | 'neighbours'
+    | 'restrictedProviders'
+    | 'isConnected'
+    | 'mayFlood'
+    | 'canDial'
+    | 'isBackground'
   > {
   /** Returns the current time of the clock used for response timeouts, in ms. */
   now(): number
@@ -64,7 +70,7 @@ export interface SearchPorts
   /** The word index, or undefined if there is none. */
   index: SearchIndex | undefined
   /** Sends a decoy to one index server. */
-  queryServer(peer: PeerKey, decoy: ParsedQuery, handlers: ServerHandlers): void
+  queryServer(peer: PeerKey, decoy: ParsedQuery, handlers: ServerQueryHandlers): void
   /**
    * Asks a provider whether it currently has a cid; `has` is null if it does not respond. Undefined if confirmations are
    * unavailable.
@@ -101,7 +107,7 @@ export interface SearchIndex {
 export interface LookupHandlers {
   /** Returns the current time of the clock used for response timeouts, in ms. */
   now(): number
-  hasEnough(): boolean
+  hasEnoughResults(): boolean
   /** Whether a server is a known liar. Liars are not queried, because their responses are not trusted. */
   isLiar(peer: PeerKey): boolean
   onSent(bytes: number): void
@@ -111,7 +117,7 @@ export interface LookupHandlers {
   onDone(holders: number): void
 }
 
-export interface ServerHandlers {
+export interface ServerQueryHandlers {
   signal: AbortSignal
   onSent(bytes: number): void
   /** Called with the server's response, or with null if the request could not be sent or got no response. */
@@ -168,8 +174,8 @@ export class SearchRun {
     const network: NetworkView = {
       ...ports,
       nicknameOf: peer => nicknameOf(peer) ?? '',
-      census: () => {
-        const census = ports.census()
+      providersToSearch: () => {
+        const census = ports.providersToSearch()
         return dependsOnTags(query)
           ? { ...census, providers: census.providers.map(markUncachedIfTagged) }
           : census
@@ -314,7 +320,7 @@ export class SearchRun {
   #isValid(id: string, query: NeighbourQuery, receipt: SearchReceipt): boolean {
     const { ports, counts, isBlocked } = this.#options
     const { provider, signature } = receipt
-    if (isBlocked?.(provider) || !this.#session.wantsReceipt(query, provider, ports.now())) return false
+    if (isBlocked?.(provider) || !this.#session.needsReceipt(query, provider, ports.now())) return false
     const isSigned = ports.verify(
       provider,
       receiptPayload(id, query.request.receipts ?? {}, receipt),
@@ -355,7 +361,7 @@ export class SearchRun {
     const agreement = new HolderAgreement<PeerKey>(peer => this.#isLiar(peer))
     const handlers: LookupHandlers = {
       now: () => ports.now(),
-      hasEnough: () => session.hasEnough,
+      hasEnoughResults: () => session.hasEnoughResults,
       isLiar: peer => this.#isLiar(peer),
       onSent: bytes => session.stages.addCost('index', 1, bytes),
       onHits: (from, hits, bytes) => {

@@ -16,16 +16,16 @@ export const SMALL_NETWORK_PEERS = 512
 /** From this many known peers, or with an incomplete cache, shares are also announced in the DHT. */
 export const MIN_PEERS_FOR_PROVIDER_RECORDS = 200
 /** A provider with more entries than this publishes no words, because the index could hold only a small part of them. */
-export const MAX_PUBLISHING_ENTRIES = 30_000
+export const MAX_ENTRIES_TO_ALLOW_PUBLISHING = 30_000
 
 /** The maximum number of pending queries per walk (an iterative Kademlia lookup), not counting slow ones. */
-export const ALPHA = 3
+export const LOOKUP_CONCURRENCY = 3
 /**
  * The delay after which a second server is queried in parallel, in ms. A contact that must be dialled first responds after 420 ms
  * (median, five and a half round trips). With 300 ms nearly every request was duplicated, and a search took as long but cost a
  * quarter more (simulated).
  */
-export const HEDGE_MS = 800
+export const HEDGE_DELAY_MS = 800
 /**
  * The number of closest servers that must respond, and how many more are queried if no two of them agree, e.g. because of churn
  * or liars. With 10 % spammers the extra queries find 98.8 % of single-provider files instead of 98.1 %, for half a message more
@@ -44,17 +44,17 @@ export const MAX_WALK_CANDIDATES = 64
 export const MAX_CLOSER_SERVERS = 8
 
 /** The timeout for a server with an open connection: this many ms or this many round trips, whichever is longer. */
-export const WARM_TIMEOUT_MS = 300
-export const WARM_TIMEOUT_RTTS = 4
+export const CONNECTED_SERVER_TIMEOUT_MS = 300
+export const CONNECTED_SERVER_TIMEOUT_RTTS = 4
 /** The timeout for a server that must be dialled first, which takes 4 to 5 round trips. */
-export const COLD_TIMEOUT_MS = 1_500
-export const COLD_TIMEOUT_RTTS = 6
+export const UNCONNECTED_SERVER_TIMEOUT_MS = 1_500
+export const UNCONNECTED_SERVER_TIMEOUT_RTTS = 6
 
 /** The maximum number and total size of the records that a holder stores. */
 export const MAX_RECORDS = 50_000
 export const MAX_RECORD_BYTES = 15_000_000
 /** The maximum number of keys remembered as full because a record was refused. The oldest is evicted. */
-export const MAX_FULL_KEYS = 4_096
+export const MAX_KEYS_MARKED_FULL = 4_096
 /** The maximum number of records per word. Files that do not fit under a common word can be found by their rarer words. */
 export const MAX_RECORDS_PER_KEY = 5_000
 /** The maximum number of providers per cid under one word. Eight are enough for a download. */
@@ -68,11 +68,11 @@ export const REFRESHES_PER_RECORD_LIFE = 2
  * The number of local entries at which counting a word's frequency stops. A node that caches 60,000 of the network's 3,000,000
  * entries counts about 100 for a word that has reached `MAX_RECORDS_PER_KEY`.
  */
-export const MAX_COUNTED_FREQUENCY = 500
+export const WORD_FREQUENCY_CAP = 500
 /** The maximum number of hits per response. The byte limit of a frame is usually reached first. */
 export const MAX_RESPONSE_HITS = 200
 /** The rate limits per peer at a holder, sized for a user typing queries and for a share being published. */
-export const FIND_RATE: Readonly<BucketRate> = { perSecond: 10, burst: 60 }
+export const FIND_REQUEST_RATE: Readonly<BucketRate> = { perSecond: 10, burst: 60 }
 export const STORE_RATE: Readonly<BucketRate> = { perSecond: 20, burst: 500 }
 /**
  * The rate at which records are sent to one holder. It is a fraction of the holder's limit, so that network jitter does not push
@@ -91,14 +91,14 @@ export const MAX_RATE_LIMITED_PEERS = 4_096
 export const MAX_HOLDER_RANK = 16
 
 /** The number of servers per bucket, i.e. per length of the prefix shared with this node. 100,000 nodes fill about 12 buckets. */
-export const BUCKET_PEERS = 64
+export const PEERS_PER_BUCKET = 64
 /** The number of consecutive failed requests after which a known server is removed. */
-export const MAX_FAILURES = 2
+export const MAX_SERVER_FAILURES = 2
 /**
  * The maximum number of failed servers that are remembered, so that stale entries in other peers' tables do not cause repeated
  * requests.
  */
-export const MAX_SUSPECTS = 512
+export const MAX_FAILED_SERVERS = 512
 
 /**
  * The minimum interval between publications of a word, in ms. The interval is half the median session length, within these
@@ -110,7 +110,7 @@ export const MAX_REFRESH_MS = MAX_RECORD_LIFE_MS / REFRESHES_PER_RECORD_LIFE
 /** The median session length assumed until one is measured: an hour, as observed in file-sharing networks. */
 export const DEFAULT_SESSION_MS = 60 * 60_000
 /** The number of recent sessions from which the median is computed. */
-export const REMEMBERED_SESSIONS = 64
+export const SESSION_LENGTH_SAMPLES = 64
 /** The factor by which the refresh interval grows for a word whose files already have enough providers at all holders. */
 export const SATURATED_WORD_BACKOFF = 4
 /**
@@ -123,14 +123,14 @@ export const MAX_PUBLISHED_KEYS = 6_144
  * The maximum number of word pairs that one node publishes. Only words whose holders have refused records for lack of capacity
  * are published in pairs.
  */
-export const MAX_PUBLISHED_PAIRS = 1_024
+export const MAX_PUBLISHED_WORD_PAIRS = 1_024
 /** The maximum number of files that one node publishes, in total and under one word. */
 export const MAX_PUBLISHED_ITEMS = 2_000
 export const MAX_ITEMS_PER_KEY = 200
 /** The maximum number of servers, including former holders, remembered as storing a word's records. Withdrawals are sent to them. */
 export const MAX_REMEMBERED_HOLDERS = 3 * HOLDERS_PER_KEY
 /** The maximum size of the records in one request, in bytes: a frame minus the words, nickname and addresses. */
-export const MAX_STORE_BYTES = 56 * 1024
+export const MAX_STORE_REQUEST_BYTES = 56 * 1024
 /** The number of words published per second while any are due. */
 export const PUBLISH_RATE: Readonly<BucketRate> = { perSecond: 5, burst: 10 }
 /**

@@ -1,21 +1,21 @@
 /**
  * Stores index records for other peers: decides which records a server accepts, how long it stores them, and which it returns.
  *
- * Pure. It has no routing table, and calls `rankOf` to check whether a key belongs at this node.
+ * Pure. It has no routing table, and calls `countCloserServers` to check whether a key belongs at this node.
  */
 
 import { Counters } from '../../base/counters.ts'
-import { PeerRates } from '../../base/peer-buckets.ts'
+import { PeerRateLimiters } from '../../base/peer-token-buckets.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
 import type { StrikeWindow } from '../../base/strike-window.ts'
 import { type BucketRate, TokenBucket } from '../../base/token-bucket.ts'
 import type { ParsedQuery } from '../../catalog/index.ts'
 import type { StoreVerdict } from '../../wire/index-message.ts'
-import { strikeWindow } from '../neighbour-rates.ts'
+import { strikeWindow } from '../neighbour-rate-limiter.ts'
 import {
-  FIND_RATE,
-  MAX_FULL_KEYS,
+  FIND_REQUEST_RATE,
   MAX_HOLDER_RANK,
+  MAX_KEYS_MARKED_FULL,
   MAX_PROVIDERS_PER_CID,
   MAX_RATE_LIMITED_PEERS,
   MAX_RECORD_BYTES,
@@ -55,14 +55,14 @@ export const HOLDER_LIMITS: Readonly<HolderLimits> = {
   perKey: MAX_RECORDS_PER_KEY,
   perProvider: MAX_RECORDS_PER_PROVIDER,
   providersPerCid: MAX_PROVIDERS_PER_CID,
-  findRate: FIND_RATE,
+  findRate: FIND_REQUEST_RATE,
   storeRate: STORE_RATE
 }
 
 export interface HolderOptions<Peer extends string | number, Key, Item> {
   store: MemoryRecordStore<Peer, Key, Item>
   /** Counts the known servers that are closer to `key` than this node, up to `max`. */
-  rankOf(key: Key, max: number): number
+  countCloserServers(key: Key, max: number): number
   /** Called when a peer exceeds its rate limit by too much for it to be accidental. */
   onRateAbuse?: ((peer: Peer) => void) | undefined
   limits?: Partial<HolderLimits> | undefined
@@ -78,16 +78,16 @@ interface Rates {
 export class IndexHolder<Peer extends string | number, Key, Item> {
   readonly drops = new Counters<HolderDropReason>()
   readonly #store: MemoryRecordStore<Peer, Key, Item>
-  readonly #rankOf: HolderOptions<Peer, Key, Item>['rankOf']
+  readonly #rankOf: HolderOptions<Peer, Key, Item>['countCloserServers']
   readonly #onRateAbuse: HolderOptions<Peer, Key, Item>['onRateAbuse']
   readonly #limits: HolderLimits
-  readonly #rates: PeerRates<Rates, Peer>
+  readonly #rates: PeerRateLimiters<Rates, Peer>
   /** The keys for which a record was refused for lack of capacity, most recent last. */
   readonly #full = new Map<Key, true>()
 
   constructor(options: HolderOptions<Peer, Key, Item>) {
     this.#store = options.store
-    this.#rankOf = options.rankOf
+    this.#rankOf = options.countCloserServers
     this.#onRateAbuse = options.onRateAbuse
     this.#limits = { ...HOLDER_LIMITS, ...options.limits }
     const { findRate, storeRate } = this.#limits
@@ -97,7 +97,7 @@ export class IndexHolder<Peer extends string | number, Key, Item> {
       manyFinds: strikeWindow(findRate.perSecond, now),
       manyStores: strikeWindow(storeRate.perSecond, now)
     })
-    this.#rates = new PeerRates(ratesOfPeer, MAX_RATE_LIMITED_PEERS)
+    this.#rates = new PeerRateLimiters(ratesOfPeer, MAX_RATE_LIMITED_PEERS)
   }
 
   get sizes(): { count: number; bytes: number } {
@@ -204,7 +204,7 @@ export class IndexHolder<Peer extends string | number, Key, Item> {
     this.drops.add(drop)
     if (drop === 'enough') return 'enough'
     if (drop === 'full-provider') return 'refused'
-    setMostRecent(this.#full, key, true, MAX_FULL_KEYS)
+    setMostRecent(this.#full, key, true, MAX_KEYS_MARKED_FULL)
     return 'full'
   }
 

@@ -5,9 +5,9 @@ export { HOLDER_LIMITS, type HolderLimits, IndexHolder } from './holder.ts'
 export { HolderAgreement } from './holder-agreement.ts'
 export { type KeyWords, peerPosition, type WordKey, wordKey, XorSpace } from './keys.ts'
 export { MemoryRecordStore } from './memory-record-store.ts'
-export type { FoundItem, IndexSpace } from './ports.ts'
+export type { DistanceMetric, FoundItem } from './ports.ts'
 export { IndexPublisher, type PublishCommand, type PublishConditions } from './publisher.ts'
-export { needsWordIndex, refreshIntervalMs, SessionMedian } from './refresh.ts'
+export { needsWordIndex, refreshIntervalMs, SessionLengthEstimator } from './refresh.ts'
 export {
   type LookupRequest,
   type LookupResponse,

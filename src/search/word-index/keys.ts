@@ -4,7 +4,7 @@
 import { hash } from 'node:crypto'
 import type { PeerKey } from '../../base/ports.ts'
 import { peerToBytes } from '../../wire/ids.ts'
-import type { IndexSpace } from './ports.ts'
+import type { DistanceMetric } from './ports.ts'
 
 /** A key in hex. */
 export type WordKey = string
@@ -27,7 +27,7 @@ export function peerPosition(peer: PeerKey): Uint8Array {
 }
 
 /** The XOR distance metric over real peer ids and word keys. */
-export class XorSpace implements IndexSpace<PeerKey, WordKey> {
+export class XorSpace implements DistanceMetric<PeerKey, WordKey> {
   readonly #self: Uint8Array
   readonly #positions = new Map<PeerKey, Uint8Array>()
   #key: WordKey = ''
@@ -54,7 +54,7 @@ export class XorSpace implements IndexSpace<PeerKey, WordKey> {
   }
 
   /** Returns the number of leading bits that a peer's position shares with this node's. */
-  sharedBits(peer: PeerKey): number {
+  commonPrefixBits(peer: PeerKey): number {
     const position = this.#positionOf(peer)
     for (let i = 0; i < KEY_BYTES; i++) {
       const difference = (position[i] as number) ^ (this.#self[i] as number)

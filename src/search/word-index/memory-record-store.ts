@@ -5,7 +5,7 @@ import type { ParsedQuery } from '../../catalog/index.ts'
 import { MAX_PROVIDERS_PER_CID } from './constants.ts'
 import type { FoundItem, IndexRecord } from './ports.ts'
 
-export interface ItemRules<Item> {
+export interface ItemAccessors<Item> {
   /** Returns an id that is unique among the items of one provider. */
   idOf(item: Item): string
   /** Returns the content id, which is the same at every provider. */
@@ -32,13 +32,13 @@ interface ProviderRecords<Key> {
 const RECORD_OVERHEAD_BYTES = 200
 
 export class MemoryRecordStore<Peer extends string | number, Key, Item> {
-  readonly #rules: ItemRules<Item>
+  readonly #rules: ItemAccessors<Item>
   readonly #byKey = new Map<Key, KeyRecords<Peer, Item>>()
   readonly #providers = new Map<Peer, ProviderRecords<Key>>()
   #count = 0
   #bytes = 0
 
-  constructor(rules: ItemRules<Item>) {
+  constructor(rules: ItemAccessors<Item>) {
     this.#rules = rules
   }
 

@@ -3,7 +3,7 @@
  * uses numbers.
  */
 /** The distance metric between peers and keys. */
-export interface IndexSpace<Peer, Key> {
+export interface DistanceMetric<Peer, Key> {
   /** Returns a negative number if `a` is closer to `key` than `b`, and a positive one if it is farther. */
   compare(key: Key, a: Peer, b: Peer): number
 }

@@ -11,29 +11,29 @@ import type { Random } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
 import { TokenBucket } from '../../base/token-bucket.ts'
 import type { StoreVerdict } from '../../wire/index-message.ts'
-import { MAX_STORE_ENTRIES } from '../../wire/limits.ts'
+import { MAX_STORE_REQUEST_ENTRIES } from '../../wire/limits.ts'
 import {
   HOLDER_LOOKUP_BACKOFF_MS,
   HOLDERS_PER_KEY,
   MAX_ITEMS_PER_KEY,
   MAX_PUBLISHED_ITEMS,
   MAX_PUBLISHED_KEYS,
-  MAX_PUBLISHED_PAIRS,
+  MAX_PUBLISHED_WORD_PAIRS,
   MAX_RECORD_LIFE_MS,
   MAX_REMEMBERED_HOLDERS,
-  MAX_STORE_BYTES,
+  MAX_STORE_REQUEST_BYTES,
   MAX_WORDS_PER_ENTRY,
   PUBLISH_RATE,
   REFRESHES_PER_RECORD_LIFE,
   SATURATED_WORD_BACKOFF
 } from './constants.ts'
 import type { KeyWords } from './keys.ts'
-import type { IndexSpace } from './ports.ts'
+import type { DistanceMetric } from './ports.ts'
 import { newPublication, type Publication } from './publication.ts'
 import { rarestFirst } from './words.ts'
 
 export type PublishCommand<Peer, Key, Item> =
-  /** Find the servers nearest to the key, then call `onLocated`. */
+  /** Find the servers nearest to the key, then call `onServersLocated`. */
   | { kind: 'locate'; key: Key; words: KeyWords; known: readonly Peer[] }
   /** Send records to a holder, then call `onStored` or `onFailed`. */
   | { kind: 'store'; to: Peer; key: Key; words: KeyWords; items: Item[]; lifeMs: number }
@@ -49,7 +49,7 @@ export interface PublisherOptions<Peer, Key, Item> {
   modifiedTimeOf(item: Item): number
   /** Returns an item's size in a request, in bytes. */
   sizeOf(item: Item): number
-  space: IndexSpace<Peer, Key>
+  space: DistanceMetric<Peer, Key>
   random: Random
 }
 
@@ -141,7 +141,7 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
   }
 
   /** Handles the result of a `locate` command: the servers nearest to the key, nearest first. */
-  onLocated(key: Key, nearest: readonly Peer[], now: number): PublishCommand<Peer, Key, Item>[] {
+  onServersLocated(key: Key, nearest: readonly Peer[], now: number): PublishCommand<Peer, Key, Item>[] {
     const publication = this.#publications.get(key)
     if (publication?.state !== 'locating') return []
     publication.holders = nearest.slice(0, HOLDERS_PER_KEY)
@@ -314,7 +314,7 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
   }
 
   #hasCapacity(words: KeyWords): boolean {
-    return words.length > 1 ? this.#pairs < MAX_PUBLISHED_PAIRS : this.#words < MAX_PUBLISHED_KEYS
+    return words.length > 1 ? this.#pairs < MAX_PUBLISHED_WORD_PAIRS : this.#words < MAX_PUBLISHED_KEYS
   }
 
   /**
@@ -389,9 +389,9 @@ function splitIntoRequests<T>(items: readonly T[], sizeOf: (item: T) => number):
   for (const item of items) {
     const bytes = sizeOf(item)
     const last = parts.at(-1)
-    if (last === undefined || bytes > freeBytes || last.length === MAX_STORE_ENTRIES) {
+    if (last === undefined || bytes > freeBytes || last.length === MAX_STORE_REQUEST_ENTRIES) {
       parts.push([item])
-      freeBytes = MAX_STORE_BYTES - bytes
+      freeBytes = MAX_STORE_REQUEST_BYTES - bytes
     } else {
       last.push(item)
       freeBytes -= bytes

@@ -5,7 +5,7 @@ import {
   DEFAULT_SESSION_MS,
   MAX_REFRESH_MS,
   MIN_REFRESH_MS,
-  REMEMBERED_SESSIONS,
+  SESSION_LENGTH_SAMPLES,
   SMALL_NETWORK_PEERS
 } from './constants.ts'
 
@@ -20,12 +20,12 @@ export function refreshIntervalMs(medianSessionMs: number): number {
 }
 
 /** Estimates the session length of peers as the median of the most recently ended sessions. */
-export class SessionMedian {
+export class SessionLengthEstimator {
   readonly #sessions: number[] = []
 
   add(sessionMs: number): void {
     this.#sessions.push(sessionMs)
-    if (this.#sessions.length > REMEMBERED_SESSIONS) this.#sessions.shift()
+    if (this.#sessions.length > SESSION_LENGTH_SAMPLES) this.#sessions.shift()
   }
 
   /**

@@ -9,13 +9,13 @@
  * Pure. The caller drives it in the same way as an `IndexWalk`.
  */
 import {
-  COLD_TIMEOUT_MS,
-  COLD_TIMEOUT_RTTS,
+  CONNECTED_SERVER_TIMEOUT_MS,
+  CONNECTED_SERVER_TIMEOUT_RTTS,
   LOOKUP_CLOSEST_SERVERS,
   LOOKUP_EXTRA_SERVERS,
   MAX_LOOKUP_REQUESTS,
-  WARM_TIMEOUT_MS,
-  WARM_TIMEOUT_RTTS
+  UNCONNECTED_SERVER_TIMEOUT_MS,
+  UNCONNECTED_SERVER_TIMEOUT_RTTS
 } from './constants.ts'
 import { IndexWalk, type WalkOptions, type WalkRequest } from './walk.ts'
 
@@ -24,7 +24,7 @@ export interface RemoteLookupOptions<Peer, Key>
   /** The keys in the order in which they are queried; see `lookupKeys`. */
   keys: readonly Key[]
   /** Whether the search has enough results to skip the remaining keys. */
-  hasEnough(): boolean
+  hasEnoughResults(): boolean
 }
 
 export interface LookupRequest<Peer, Key> extends WalkRequest<Peer> {
@@ -66,7 +66,7 @@ export class RemoteLookup<Peer extends string | number, Key> {
    * The number of nearest servers that sent a complete response. Below 2, an empty result is inconclusive. The holders of the
    * pair count only if both of its words are full, because records are not published under the pair otherwise.
    */
-  get completeHolderCount(): number {
+  get completeResponseCount(): number {
     const complete = [...this.#completeHoldersByKey, this.#completeHolders()]
     const isIgnored = (index: number): boolean =>
       index === PAIR && !(complete.length > NEXT && this.#full.size > 0)
@@ -76,7 +76,7 @@ export class RemoteLookup<Peer extends string | number, Key> {
   /** Returns the requests to send now. */
   next(now: number): LookupRequest<Peer, Key>[] {
     const requests = this.#nextRequests(now)
-    if (!this.#walk.isDone || !this.#shouldTryNextKey || this.#options.hasEnough()) return requests
+    if (!this.#walk.isDone || !this.#shouldTryNextKey || this.#options.hasEnoughResults()) return requests
     this.#completeHoldersByKey.push(this.#completeHolders())
     this.#earlierRequests += this.#walk.requestCount
     this.#keyIndex++
@@ -133,8 +133,8 @@ export class RemoteLookup<Peer extends string | number, Key> {
 export function requestTimeoutMs({ isWarm, rttMs }: { isWarm: boolean; rttMs: number | null }): number {
   const rtt = rttMs ?? 0
   return isWarm
-    ? Math.max(WARM_TIMEOUT_MS, WARM_TIMEOUT_RTTS * rtt)
-    : Math.max(COLD_TIMEOUT_MS, COLD_TIMEOUT_RTTS * rtt)
+    ? Math.max(CONNECTED_SERVER_TIMEOUT_MS, CONNECTED_SERVER_TIMEOUT_RTTS * rtt)
+    : Math.max(UNCONNECTED_SERVER_TIMEOUT_MS, UNCONNECTED_SERVER_TIMEOUT_RTTS * rtt)
 }
 
 /** Returns the keys to look up for a query's words, which are sorted rarest first. */

@@ -2,14 +2,14 @@
  * The routing table of known index servers. It holds many servers close to this node in the key space and some from every other
  * region, so that each response brings a walk at least one bit closer.
  */
-import { BUCKET_PEERS, MAX_FAILURES, MAX_SUSPECTS } from './constants.ts'
-import type { IndexSpace } from './ports.ts'
+import { MAX_FAILED_SERVERS, MAX_SERVER_FAILURES, PEERS_PER_BUCKET } from './constants.ts'
+import type { DistanceMetric } from './ports.ts'
 
 export interface TableOptions<Peer, Key> {
   self: Peer
-  space: IndexSpace<Peer, Key>
+  space: DistanceMetric<Peer, Key>
   /** Returns the number of leading bits that a peer's position shares with this node's. */
-  sharedBits(peer: Peer): number
+  commonPrefixBits(peer: Peer): number
 }
 
 interface ServerState {
@@ -46,23 +46,23 @@ export class ServerTable<Peer extends string | number, Key> {
    * tend to stay online.
    */
   add(peer: Peer, { isProven }: { isProven: boolean }): void {
-    const { self, sharedBits } = this.#options
+    const { self, commonPrefixBits } = this.#options
     if (peer === self) return
     if (isProven) this.#suspects.delete(peer)
     else if (this.#suspects.has(peer)) return
-    const bits = sharedBits(peer)
+    const bits = commonPrefixBits(peer)
     const bucket = this.#buckets.get(bits) ?? new Map<Peer, ServerState>()
     this.#buckets.set(bits, bucket)
     const known = bucket.get(peer)
     if (known !== undefined) {
       if (isProven) bucket.set(peer, { isProven, failures: 0 })
-    } else if (bucket.size < BUCKET_PEERS || (isProven && evictOne(bucket))) {
+    } else if (bucket.size < PEERS_PER_BUCKET || (isProven && evictOne(bucket))) {
       bucket.set(peer, { isProven, failures: 0 })
     }
   }
 
   remove(peer: Peer): void {
-    const bits = this.#options.sharedBits(peer)
+    const bits = this.#options.commonPrefixBits(peer)
     const bucket = this.#buckets.get(bits)
     bucket?.delete(peer)
     if (bucket?.size === 0) this.#buckets.delete(bits)
@@ -70,19 +70,20 @@ export class ServerTable<Peer extends string | number, Key> {
 
   /** Records a failed request. A server that was never contacted successfully is removed immediately. */
   onFailed(peer: Peer): void {
-    const known = this.#buckets.get(this.#options.sharedBits(peer))?.get(peer)
+    const known = this.#buckets.get(this.#options.commonPrefixBits(peer))?.get(peer)
     if (known !== undefined) known.failures++
-    if (known?.isProven === true && known.failures < MAX_FAILURES) return
+    if (known?.isProven === true && known.failures < MAX_SERVER_FAILURES) return
     this.remove(peer)
     this.#suspects.add(peer)
-    if (this.#suspects.size > MAX_SUSPECTS) this.#suspects.delete(this.#suspects.keys().next().value as Peer)
+    if (this.#suspects.size > MAX_FAILED_SERVERS)
+      this.#suspects.delete(this.#suspects.keys().next().value as Peer)
   }
 
   /**
    * Whether a server failed recently and has not been in contact since. It is not worth querying just because another peer
    * returns it.
    */
-  isSuspect(peer: Peer): boolean {
+  hasFailedRecently(peer: Peer): boolean {
     return this.#suspects.has(peer)
   }
 

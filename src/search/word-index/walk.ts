@@ -8,13 +8,19 @@
  *
  * Pure. The caller sends the queries that `next` returns, and passes the responses back.
  */
-import { firstIndex } from '../../base/first-index.ts'
-import { ALPHA, COLD_TIMEOUT_MS, HEDGE_MS, MAX_CLOSER_SERVERS, MAX_WALK_CANDIDATES } from './constants.ts'
-import type { IndexSpace } from './ports.ts'
+import { binarySearchFirst } from '../../base/binary-search-first.ts'
+import {
+  HEDGE_DELAY_MS,
+  LOOKUP_CONCURRENCY,
+  MAX_CLOSER_SERVERS,
+  MAX_WALK_CANDIDATES,
+  UNCONNECTED_SERVER_TIMEOUT_MS
+} from './constants.ts'
+import type { DistanceMetric } from './ports.ts'
 
 export interface WalkOptions<Peer, Key> {
   key: Key
-  space: IndexSpace<Peer, Key>
+  space: DistanceMetric<Peer, Key>
   /** The known servers to start from, excluding this node. */
   known: readonly Peer[]
   /** The number of closest servers that must respond. */
@@ -119,7 +125,7 @@ export class IndexWalk<Peer extends string | number, Key> {
   #startRequests(now: number): WalkRequest<Peer>[] {
     const requests: WalkRequest<Peer>[] = []
     const pending = this.#candidates.filter(candidate => isPending(candidate) && !isSlow(candidate, now))
-    let freeSlots = ALPHA - pending.length
+    let freeSlots = LOOKUP_CONCURRENCY - pending.length
     for (const candidate of this.#closest(now)) {
       if (freeSlots <= 0 || this.#requests >= this.#options.maxRequests) break
       if (candidate.state !== 'new') continue
@@ -172,14 +178,16 @@ export class IndexWalk<Peer extends string | number, Key> {
   /** Whether to keep waiting for a late server, because too few others have responded. */
   #mayStillRespond({ state, sentAt }: Candidate<Peer>, now: number): boolean {
     return (
-      state === 'late' && now < sentAt + COLD_TIMEOUT_MS && this.responders.length < this.#options.closest
+      state === 'late' &&
+      now < sentAt + UNCONNECTED_SERVER_TIMEOUT_MS &&
+      this.responders.length < this.#options.closest
     )
   }
 
   #insert(peer: Peer): void {
     const { key, space, groupOf } = this.#options
     const candidates = this.#candidates
-    const index = firstIndex(
+    const index = binarySearchFirst(
       candidates.length,
       i => space.compare(key, (candidates[i] as Candidate<Peer>).peer, peer) > 0
     )
@@ -213,5 +221,5 @@ function isUnresponsive<Peer>({ state }: Candidate<Peer>): boolean {
 }
 
 function isSlow<Peer>({ sentAt }: Candidate<Peer>, now: number): boolean {
-  return now >= sentAt + HEDGE_MS
+  return now >= sentAt + HEDGE_DELAY_MS
 }

@@ -1,7 +1,7 @@
 /**
  * Selects the words under which a file is indexed, and those by which a query is looked up.
  */
-import { normaliseCharacters, type ParsedQuery, wireWordsOf } from '../../catalog/index.ts'
+import { normaliseCharacters, type ParsedQuery, protocolTokensOf } from '../../catalog/index.ts'
 import { MAX_QUERY_TEXT_BYTES } from '../../wire/limits.ts'
 
 /** The maximum word length, in bytes. A longer word does not fit in a query. */
@@ -12,7 +12,7 @@ const HAS_LETTER_OR_DIGIT = /[\p{L}\p{N}]/u
 
 /**
  * Words that do not help to identify a file: the function words of some languages, and common file extensions. They are written
- * without accents, as `wireWordsOf` returns them.
+ * without accents, as `protocolTokensOf` returns them.
  */
 const STOP_WORDS = new Set(
   `a an and are as at be by for from in is it of on or the to with
@@ -43,8 +43,8 @@ export function isIndexWord(word: string): boolean {
  */
 export function indexWords(path: string): string[] {
   const plain = normaliseCharacters(path)
-  const words = wireWordsOf(path)
-  return [...new Set(plain === path ? words : [...words, ...wireWordsOf(plain)])].filter(isIndexWord)
+  const words = protocolTokensOf(path)
+  return [...new Set(plain === path ? words : [...words, ...protocolTokensOf(plain)])].filter(isIndexWord)
 }
 
 /** Returns the words by which a query can be looked up, rarest first. Empty if it has only stop words and filters. */

@@ -5,6 +5,7 @@ import { debuglog } from 'node:util'
 import { decodeAggregateMessage } from '../../wire/aggregate-message.ts'
 import { decodeCatalogMessage } from '../../wire/catalog-message.ts'
 import { decodeDialBackMessage } from '../../wire/dial-back-message.ts'
+import { decodeDuplicateIdentityMessage } from '../../wire/duplicate-identity-message.ts'
 import { decodeFileMessage, type FileMessage } from '../../wire/file-message.ts'
 import { decodeFollowMessage } from '../../wire/follow-message.ts'
 import { decodeIndexMessage } from '../../wire/index-message.ts'
@@ -13,7 +14,6 @@ import { decodeReplicaMessage } from '../../wire/replica-message.ts'
 import { decodeRestrictedMessage } from '../../wire/restricted-message.ts'
 import { decodeSearchMessage } from '../../wire/search-message.ts'
 import { decodeSendMessage } from '../../wire/send-message.ts'
-import { decodeTwinMessage } from '../../wire/twin-message.ts'
 
 /** Ping messages have a fixed size and no length prefix. */
 export const PING_PROTOCOL = '/ipfs/ping/1.0.0'
@@ -35,7 +35,7 @@ const DECODERS: Record<string, (payload: Uint8Array) => { type: string; rawBytes
   '/p2pnode/restricted': decodeRestrictedMessage,
   '/p2pnode/search': decodeSearchMessage,
   '/p2pnode/send': decodeSendMessage,
-  '/p2pnode/twin': decodeTwinMessage,
+  '/p2pnode/twin': decodeDuplicateIdentityMessage,
   // A gossipsub RPC is named after its first protobuf field: 1 is subscriptions, 2 is messages.
   '/meshsub': ([tag = 0]) => ({ type: { 1: 'subscribe', 2: 'publish' }[tag >> 3] ?? 'control' })
 }

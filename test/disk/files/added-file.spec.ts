@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join, relative, sep } from 'node:path'
-import { addedFileWriter } from '../../../src/adapters/files/index.ts'
+import { uploadedFileWriter } from '../../../src/adapters/files/index.ts'
 import { NodeError } from '../../../src/node/api/errors.ts'
 import { SmallDisk, smallDiskSkipReason } from '../../network/torture-disk.ts'
 import { requires } from '../../support/platform.ts'
@@ -28,7 +28,7 @@ describe('a file added from a stream', () => {
         yield Buffer.from(part)
       }
     }
-    return addedFileWriter(SELF).write({ folder, names, bytes: bytes(), size, signal })
+    return uploadedFileWriter(SELF).write({ folder, names, bytes: bytes(), size, signal })
   }
   const files = async (): Promise<string[]> => {
     const found = await readdir(downloads, { recursive: true, withFileTypes: true })

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import childProcess from 'node:child_process'
 import fs from 'node:fs'
-import { diskOf, freeSpaceFault } from '../../../src/adapters/files/download/free-space-check.ts'
+import { diskOf, faultIfDiskFull } from '../../../src/adapters/files/download/free-space-check.ts'
 import { isOnNetworkDisk, Watcher } from '../../../src/adapters/files/index.ts'
-import { machineCheck } from '../../../src/adapters/system/machine-check.ts'
+import { localDoctorChecks } from '../../../src/adapters/system/machine-check.ts'
 import { pretendSystem, replaceBuiltin, stopPretending } from '../../support/pretend.ts'
 import { temporaryFolder } from '../files/temporary.ts'
 
@@ -25,10 +25,10 @@ describe('A disk', () => {
     await using folder = await temporaryFolder()
     const space = { bavail: 100_000, bsize: 1_048_576, frsize: 4_096 }
     replaceBuiltin(fs.promises, 'statfs', async () => space)
-    assert.match(freeSpaceFault('/', 1e9, space)?.message ?? '', /not enough space/)
-    assert.equal(freeSpaceFault('/', 1e9, { bavail: 100_000, bsize: 1_048_576 }), undefined)
+    assert.match(faultIfDiskFull('/', 1e9, space)?.message ?? '', /not enough space/)
+    assert.equal(faultIfDiskFull('/', 1e9, { bavail: 100_000, bsize: 1_048_576 }), undefined)
     assert.ok((await diskOf(folder.path)).freeBytes < 409_600_000)
-    const checks = await machineCheck({ data: folder.path, downloads: folder.path }).run(
+    const checks = await localDoctorChecks({ data: folder.path, downloads: folder.path }).run(
       new AbortController().signal
     )
     assert.match(checks[0]?.detail ?? '', /only 0\.4 GB free/)

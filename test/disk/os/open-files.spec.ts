@@ -6,10 +6,10 @@ import assert from 'node:assert/strict'
 import fs from 'node:fs'
 import { mock } from 'node:test'
 import timers from 'node:timers/promises'
-import { addedFolders } from '../../../src/adapters/files/download/added-folders.ts'
 import { move } from '../../../src/adapters/files/download/change-file.ts'
+import { finalizeFile } from '../../../src/adapters/files/download/finalize-file.ts'
+import { diskIncomingFolders } from '../../../src/adapters/files/download/incoming-folders.ts'
 import { diskPartFiles } from '../../../src/adapters/files/download/part-files.ts'
-import { placeFile } from '../../../src/adapters/files/download/place-file.ts'
 import { JsonShareStore, MountedDisks, SeqFile } from '../../../src/adapters/files/index.ts'
 import { HandleCache } from '../../../src/adapters/files/share/handle-cache.ts'
 import { writeApiFile } from '../../../src/adapters/http/api-file.ts'
@@ -58,11 +58,11 @@ const RENAMES: Record<string, (folder: TemporaryFolder) => Promise<unknown>> = {
     await (await openDataFolder(folder.path)).close()
   },
   'replacing a download': async folder =>
-    placeFile(await folder.write('part'), await folder.write('a'), 'overwrite'),
+    finalizeFile(await folder.write('part'), await folder.write('a'), 'overwrite'),
   'moving a file': async folder => move(await folder.write('a'), folder.join('b'), {}),
   'moving an upload': async folder => {
     const disks = new MountedDisks(folder.join('disks.json'), { onError: assert.ifError })
-    await addedFolders(disks).move(await folder.write('staging/a'), folder.path, new Set())
+    await diskIncomingFolders(disks).move(await folder.write('staging/a'), folder.path, new Set())
   }
 }
 
@@ -101,7 +101,7 @@ describe('A file that another program has open', () => {
     const [part, target] = [await folder.write('part'), await folder.write('a')]
     pretendSystem('win32')
     refuseRenames(1, 'EPERM', () => fs.writeFileSync(target, 'edited'))
-    await assert.rejects(async () => placeFile(part, target, 'overwrite'), /another program/)
+    await assert.rejects(async () => finalizeFile(part, target, 'overwrite'), /another program/)
     assert.equal(fs.readFileSync(target, 'utf8'), 'edited')
   })
 
@@ -110,9 +110,9 @@ describe('A file that another program has open', () => {
     const part = await folder.write('part')
     const renames = refuseRenames(Infinity, 'EPERM')
     pretendSystem('linux')
-    await assert.rejects(async () => placeFile(part, folder.join('a'), 'overwrite'), { code: 'EPERM' })
+    await assert.rejects(async () => finalizeFile(part, folder.join('a'), 'overwrite'), { code: 'EPERM' })
     pretendSystem('win32')
-    await assert.rejects(async () => placeFile(part, folder.path, 'overwrite'), { code: 'EPERM' })
+    await assert.rejects(async () => finalizeFile(part, folder.path, 'overwrite'), { code: 'EPERM' })
     assert.equal(renames.pausedMs, 0)
   })
 })
@@ -121,7 +121,9 @@ describe('A file that this node is serving', () => {
   const changes: Record<string, (files: ReturnType<typeof diskPartFiles>, root: string) => Promise<unknown>> =
     {
       replaced: (files, root) =>
-        files.place([{ id: 'id', target: `${root}/a`, onExists: 'overwrite', bytes: Buffer.from('new') }]),
+        files.finalizeSmallFiles([
+          { id: 'id', target: `${root}/a`, onExists: 'overwrite', bytes: Buffer.from('new') }
+        ]),
       'moved to the trash': async (files, root) =>
         files.trash.add(root, `${root}/a`, { ...(await files.lstat(`${root}/a`))!, trashed: `${root}/b` })
     }

@@ -17,9 +17,9 @@ import { DatabaseSync } from 'node:sqlite'
 import { mock } from 'node:test'
 import { entryDatabase } from '../../../src/adapters/sqlite/entry-database.ts'
 import { SqliteEntryStore, type SqliteEntryStoreOptions } from '../../../src/adapters/sqlite/index.ts'
-import { Maintenance } from '../../../src/adapters/sqlite/maintenance.ts'
+import { DatabaseMaintenance } from '../../../src/adapters/sqlite/maintenance.ts'
 import { prepareStatements } from '../../../src/adapters/sqlite/statements.ts'
-import { AllEntries, matchingEntries, parseQuery } from '../../../src/catalog/index.ts'
+import { CombinedEntries, matchingEntries, parseQuery } from '../../../src/catalog/index.ts'
 import { eventually } from '../../../src/testnet/eventually.ts'
 import { allMatches, fullPageOf, searchSteps } from '../../contract/entry-store.ts'
 import { MemoryEntryStore } from '../../support/memory-entry-store.ts'
@@ -74,7 +74,7 @@ describe('SqliteEntryStore', () => {
     own.putPage('ana', '01', entries(250, 'apple'))
     others.putPage('bob', '01', [entry('apple')])
     damageRows()
-    const all = new AllEntries({ self: 'ana', own, others })
+    const all = new CombinedEntries({ self: 'ana', own, others })
     assert.deepEqual(matchingEntries(all, parseQuery('apple', NOW), { limit: 9 }), {
       offers: [{ provider: 'bob', entry: entry('apple') }],
       isFailed: true
@@ -115,8 +115,8 @@ describe('SqliteEntryStore', () => {
     assert.equal(rows('select sum(count) as n from page where gone = 1'), 200)
     const database = entryDatabase(path, {}).connection
     const swept: number[] = []
-    const maintenance = new Maintenance(database, page => swept.push(page))
-    while (maintenance.sweep() || maintenance.merge()) {
+    const maintenance = new DatabaseMaintenance(database, page => swept.push(page))
+    while (maintenance.purgeDroppedPages() || maintenance.mergeFtsIndex()) {
       // Each call processes one slice.
     }
     maintenance.checkpoint()

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
 import { mkdir, readdir, stat } from 'node:fs/promises'
 import { DatabaseSync } from 'node:sqlite'
-import { stampOf } from '../../../src/node/holdings/stamp.ts'
+import { fileStampOf } from '../../../src/node/local-content/file-stamp.ts'
 import type { FileMetadata } from '../../../src/node/share/share-ports.ts'
 import { BLOCK_BYTES } from '../../../src/wire/limits.ts'
 import { requires } from '../../support/platform.ts'
@@ -155,8 +155,8 @@ describe('The hashes in the file index', () => {
         'create table file (path text primary key, stamp text, root text, digests blob, gone_at integer)'
       )
       const insert = legacy.prepare('insert into file values (?, ?, ?, ?, null)')
-      insert.run(smallFile.absolute, stampOf(smallFile), small.root, null)
-      insert.run(largeFile.absolute, stampOf(largeFile), large.root, large.digests)
+      insert.run(smallFile.absolute, fileStampOf(smallFile), small.root, null)
+      insert.run(largeFile.absolute, fileStampOf(largeFile), large.root, large.digests)
     }
     await using index = openIndex(folder.join('files.db'))
     await index.importFrom(folder.path)

@@ -29,7 +29,7 @@ async function assertPages(
     []
   )
   const pages = await index.updatePages({ sections, blocked, keep: [] })
-  assert.deepEqual(pages, await expected.update([]))
+  assert.deepEqual(pages, await expected.rebuildPages([]))
   for (const { hash } of pages) assert.ok(Buffer.from(index.page(hash)!).equals(expected.page(hash)!))
 }
 
@@ -117,7 +117,7 @@ describe('The file index', () => {
       for (const _ of tree.build());
       assert.equal(index.section('a')?.cid, tree.cid)
       const cid = index.folder('a', 'in')?.cid as string
-      const nodes = await index.nodes([...index.foldersWithCid(cid)][0]!, cid)
+      const nodes = await index.directoryNodes([...index.foldersWithCid(cid)][0]!, cid)
       const hex = (all: Uint8Array[] = []) => all.map(each => Buffer.from(each).toString('hex'))
       assert.deepEqual(hex(nodes), hex(await tree.find(cid)?.innerNodes()))
       shardCounts.add(nodes!.length > 1)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { SqliteEntryStore } from '../../../src/adapters/sqlite/index.ts'
-import { KeptLibrary } from '../../../src/node/library/kept-library.ts'
+import { OfflineMemberLibrary } from '../../../src/node/library/offline-member-library.ts'
 import type { FolderPageItem } from '../../../src/wire/list-message.ts'
 import { entry, peer } from '../../unit/catalog/fixtures.ts'
 import { temporaryFolder } from '../files/temporary.ts'
@@ -44,7 +44,7 @@ describe('The stored library of an offline member', () => {
       hasConsistentPages: () => true,
       stateOf: () => 'whole' as const
     }
-    const library = new KeptLibrary({ catalog, store, isOffline: () => true, clock: Date })
+    const library = new OfflineMemberLibrary({ catalog, store, isOffline: () => true, clock: Date })
     const children = (path: string) =>
       library
         .list(ANA, { path, depth: 'children' })

@@ -9,10 +9,10 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import {
   SqliteDownloadedFileIndex,
   SqliteEntryStore,
-  SqlitePublishedStore
+  SqlitePublishedPathStore
 } from '../../../src/adapters/sqlite/index.ts'
 import { SqliteRestrictedCidStore } from '../../../src/adapters/sqlite/restricted-cid-store.ts'
-import { ledgerStoreIn } from '../../../src/daemon/features/ledger-store.ts'
+import { createPrivacyLedgerStore } from '../../../src/daemon/features/privacy-ledger-store.ts'
 import { requires } from '../../support/platform.ts'
 import { entry } from '../../unit/catalog/fixtures.ts'
 import { temporaryFolder } from '../files/temporary.ts'
@@ -44,7 +44,7 @@ const STORES: Record<string, (path: string, onCorrupt: () => void) => Store> = {
     }
   },
   'published.db'(path, onCorrupt) {
-    const store = new SqlitePublishedStore(path, { onCorrupt })
+    const store = new SqlitePublishedPathStore(path, { onCorrupt })
     return {
       add: name => store.update('share', new Map([[name, 'cid']])),
       has: name => store.cidAt('share', name) !== undefined,
@@ -68,7 +68,7 @@ const STORES: Record<string, (path: string, onCorrupt: () => void) => Store> = {
     }
   },
   'private.db'(path, onCorrupt) {
-    const store = ledgerStoreIn(join(path, '..'), () => {
+    const store = createPrivacyLedgerStore(join(path, '..'), () => {
       assert.equal(store.gap, 'damaged')
       onCorrupt()
     })

@@ -2,20 +2,20 @@ import assert from 'node:assert/strict'
 import {
   DEPARTED_PEER_TTL_MS,
   EMPTY_SUMMARY,
-  MAX_OPEN_QUERIES,
+  MAX_PENDING_QUERIES,
   MAX_REJECTED_MESSAGES
 } from '../../../src/aggregate/index.ts'
 import { formatDecimal, parseDecimal } from '../../../src/base/decimal.ts'
 import {
   type AggregateMessage,
-  aggregateQuestionId,
+  aggregateQueryId,
   bytesToSign,
-  type Contribution,
   encodeValueSummaries,
+  type SignedContribution,
   type SubtreeAnswer,
   type ValueSummary
 } from '../../../src/wire/aggregate-message.ts'
-import { MAX_COUNTED_NODES } from '../../../src/wire/limits.ts'
+import { MAX_SUBTOTAL_NODES } from '../../../src/wire/limits.ts'
 import { line, peerId, ring, star } from '../search/flood/virtual-network.ts'
 import { EchoNetwork, signature } from './echo-network.ts'
 
@@ -26,7 +26,7 @@ const summaryOf = (text: string): ValueSummary => {
 const sumOf = ({ figures }: { figures: ValueSummary[] }) => formatDecimal((figures[0] as ValueSummary).sum)
 
 /** Builds a contribution of `peer` to question `id`, signed by `signer`. */
-function contribution(peer: string, id: string, text: string, signer = peer): Contribution {
+function contribution(peer: string, id: string, text: string, signer = peer): SignedContribution {
   const statement = encodeValueSummaries([summaryOf(text)])
   return { peer, statement, signature: signature(signer, bytesToSign(id, statement)) }
 }
@@ -44,7 +44,7 @@ function aQuestion(
   const names = ['value']
   return {
     type: 'question',
-    id: aggregateQuestionId(nonce, names),
+    id: aggregateQueryId(nonce, names),
     nonce,
     names,
     hops: 0,
@@ -163,11 +163,11 @@ describe('an aggregate query (echo algorithm) with malicious nodes', () => {
 
   it('reports how many nodes it counted from an unverified subtotal', () => {
     const { net, outcome } = runWithForgery(({ id }) =>
-      anAnswer(id, { subtotal: { nodes: MAX_COUNTED_NODES - 2, figures: [summaryOf('7')] } })
+      anAnswer(id, { subtotal: { nodes: MAX_SUBTOTAL_NODES - 2, figures: [summaryOf('7')] } })
     )
     assert.deepEqual(
       [outcome.nodes, outcome.trusted, sumOf(outcome)],
-      [MAX_COUNTED_NODES, MAX_COUNTED_NODES - 2, '8']
+      [MAX_SUBTOTAL_NODES, MAX_SUBTOTAL_NODES - 2, '8']
     )
     assert.deepEqual(net.strikes, [])
   })
@@ -179,10 +179,10 @@ describe('an aggregate query (echo algorithm) with malicious nodes', () => {
       tamper: (from, _to, message) =>
         from === 0 || message.type !== 'answer'
           ? message
-          : anAnswer(message.id, { subtotal: { nodes: MAX_COUNTED_NODES - 2, figures: [EMPTY_SUMMARY] } })
+          : anAnswer(message.id, { subtotal: { nodes: MAX_SUBTOTAL_NODES - 2, figures: [EMPTY_SUMMARY] } })
     })
     const outcome = net.runQuestion(0, ['value'], 2_000)
-    assert.equal(outcome.nodes, MAX_COUNTED_NODES - 1)
+    assert.equal(outcome.nodes, MAX_SUBTOTAL_NODES - 1)
     assert.deepEqual(net.failures(outcome), [
       [0, 2, 'bad'],
       [0, 3, 'bad']
@@ -206,7 +206,7 @@ describe('an aggregate query (echo algorithm) with malicious nodes', () => {
       edges: star(4),
       tamper: (from, _to, message) => {
         if (from === 0 || message.type !== 'answer') return message
-        const [own] = message.contributions as [Contribution]
+        const [own] = message.contributions as [SignedContribution]
         const borrowed = contribution(net.keys[2] as string, message.id, from === 2 ? '2' : '100')
         return from === 2 ? message : anAnswer(message.id, { contributions: [own, borrowed] })
       }
@@ -314,7 +314,7 @@ describe('an aggregate query (echo algorithm) with malicious nodes', () => {
   it('is declined while too many queries are open @slow', () => {
     const initiators = 8
     const net = new EchoNetwork({ nodes: 20, edges: star(initiators + 1) })
-    for (let i = 0; i < MAX_OPEN_QUERIES + 1; i++) {
+    for (let i = 0; i < MAX_PENDING_QUERIES + 1; i++) {
       // Add a neighbour with an unused rate limit, so that every question is forwarded and stays open.
       if (i % 40 === 0) net.join(0, initiators + 1 + i / 40)
       net.inject(1 + (i % initiators), 0, aQuestion())
@@ -371,6 +371,6 @@ describe('an aggregate query (echo algorithm) with malicious nodes', () => {
       if (action.kind === 'send') net.apply(0, net.engine(0).onSendFailed(action.to, action.message, 0))
     }
     assert.deepEqual(net.failures(net.outcomeOf(id) as never), [[0, 1, 'gone']])
-    assert.equal(net.engine(0).waitMs(0), 0, 'what was not sent costs nothing')
+    assert.equal(net.engine(0).rateLimitWaitMs(0), 0, 'what was not sent costs nothing')
   })
 })

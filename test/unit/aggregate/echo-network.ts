@@ -4,8 +4,8 @@
 
 import {
   type AggregateOutcome,
-  type EchoAction,
-  EchoEngine,
+  type AggregationAction,
+  AggregationEngine,
   summarize
 } from '../../../src/aggregate/index.ts'
 import { parseDecimal } from '../../../src/base/decimal.ts'
@@ -54,7 +54,7 @@ const DEFAULT_LATENCY_MS = 10
 
 export class EchoNetwork {
   now = 0
-  readonly engines: EchoEngine<number>[]
+  readonly engines: AggregationEngine<number>[]
   /** PeerIds of the nodes. */
   readonly keys: string[]
   readonly sent: Sent[] = []
@@ -80,13 +80,13 @@ export class EchoNetwork {
         sign: (bytes: Uint8Array) => signature(self, bytes),
         random: seededRandom((options.seed ?? 1) * 1_000_003 + node)
       }
-      return new EchoEngine<number>(context, 0)
+      return new AggregationEngine<number>(context, 0)
     })
     for (const [a, b] of options.edges) this.join(a, b)
   }
 
-  engine(node: number): EchoEngine<number> {
-    return this.engines[node] as EchoEngine<number>
+  engine(node: number): AggregationEngine<number> {
+    return this.engines[node] as AggregationEngine<number>
   }
 
   join(a: number, b: number): void {
@@ -155,7 +155,7 @@ export class EchoNetwork {
     if (until !== Number.POSITIVE_INFINITY) this.now = until
   }
 
-  apply(node: number, actions: EchoAction<number>[]): void {
+  apply(node: number, actions: AggregationAction<number>[]): void {
     for (const action of actions) {
       if (action.kind === 'send') this.#send(node, action.to, action.message)
       else if (action.kind === 'answered') this.#outcomes.set(action.id, { ...action.outcome, at: this.now })

@@ -154,7 +154,7 @@ describe('an aggregate query (echo algorithm)', () => {
   it('can run 50 times concurrently from one initiator, and the 51st is reported as unsent', () => {
     const net = new EchoNetwork({ nodes: 3, edges: line(3) })
     const ids = Array.from({ length: 51 }, (_, i) => {
-      assert.equal(net.engine(0).waitMs(0) > 0, i === 50)
+      assert.equal(net.engine(0).rateLimitWaitMs(0) > 0, i === 50)
       return net.startQuestion(0, [`name ${i}`])
     })
     net.run()

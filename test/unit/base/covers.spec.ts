@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { mimeType } from '../../../src/adapters/files/share/mime-type.ts'
-import { coversOf, folderKind } from '../../../src/base/covers.ts'
+import { coverArtCandidates, folderKind } from '../../../src/base/covers.ts'
 
 function childrenIn(paths: string[], folder: string) {
   const names = paths.flatMap(path =>
@@ -14,7 +14,7 @@ function childrenIn(paths: string[], folder: string) {
 
 async function coverOf(files: string, folder = 'M/A'): Promise<string | undefined> {
   const paths = files.split(', ').map(path => `M/A/${path}`)
-  const covers = coversOf(folder, childrenIn(paths, folder), async path => childrenIn(paths, path))
+  const covers = coverArtCandidates(folder, childrenIn(paths, folder), async path => childrenIn(paths, path))
   return (await covers.next()).value?.path.slice('M/A/'.length)
 }
 

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { KnownCatalog, type PublishedHead } from '../../../src/catalog/index.ts'
+import { type PublishedHead, RemoteCatalogs } from '../../../src/catalog/index.ts'
 import { decodeAnnouncement } from '../../../src/wire/announcement.ts'
 import type { SignedHead } from '../../../src/wire/head.ts'
 import { MemoryEntryStore } from '../../support/memory-entry-store.ts'
@@ -16,7 +16,7 @@ const ANA = 0
 const PROVIDER = peer('ana')
 
 interface Node {
-  catalog: KnownCatalog
+  catalog: RemoteCatalogs
   /** The catalog version up to which each neighbour has been notified. */
   notified: Map<number, number>
   /** The `seq` of each head received from the topic. */
@@ -39,7 +39,7 @@ class Neighbourhood {
     this.#links = links
     for (const node of new Set(links.flat())) {
       if (node === ANA) continue
-      const catalog = new KnownCatalog({ self: this.#key(node), store: new MemoryEntryStore(), now: NOW })
+      const catalog = new RemoteCatalogs({ self: this.#key(node), store: new MemoryEntryStore(), now: NOW })
       this.#nodes.set(node, { catalog, notified: new Map(), seen: new Set() })
     }
   }
@@ -76,7 +76,7 @@ class Neighbourhood {
     const announcement = decodeAnnouncement(published.announcement)
     const verdict = catalog.onAnnouncement(published.signed, announcement, this.#key(from), NOW)
     if (verdict.kind === 'refused') return
-    catalog.onForwarded(PROVIDER)
+    catalog.onAnnouncementForwarded(PROVIDER)
     this.#spread(to, published)
   }
 

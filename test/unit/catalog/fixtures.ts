@@ -64,7 +64,7 @@ export class TestCatalog extends OwnCatalog {
   constructor(name: string, ttlS = 600, store = new MemoryPages(), lastSeq = 0, seal = fakeSeal(peer(name))) {
     super({ self: peer(name), nickname: name, pages: store, seal, ttlS, lastSeq })
     this.store = store
-    store.onChanged = count => this.onChanged(count)
+    store.onChanged = count => this.onEntriesChanged(count)
   }
 
   change(added: readonly Entry[], removed: readonly EntryKey[]): void {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { HeadOpener, signHead } from '../../../src/catalog/signed-head.ts'
+import { HeadVerifier, signHead } from '../../../src/catalog/signed-head.ts'
 import { fakeSeal, peer } from './fixtures.ts'
 
 const ANA = peer('ana')
@@ -10,7 +10,7 @@ async function envelope(seq: number, provider = ANA): Promise<Uint8Array> {
   return (await signHead(fakeSeal(provider), head)).envelope
 }
 
-describe('HeadOpener', () => {
+describe('HeadVerifier', () => {
   it('verifies the signature of a repeated head only once', async () => {
     let checks = 0
     const seal = fakeSeal(ANA)
@@ -18,17 +18,17 @@ describe('HeadOpener', () => {
       checks++
       return await seal.open(bytes)
     }
-    const opener = new HeadOpener({ ...seal, open })
+    const opener = new HeadVerifier({ ...seal, open })
     const head = await envelope(1)
-    for (let i = 0; i < 3; i++) assert.equal((await opener.open(head)).kind, 'open')
+    for (let i = 0; i < 3; i++) assert.equal((await opener.verify(head)).kind, 'open')
     assert.deepEqual([checks, opener.isCached(head)], [1, true])
   })
 
   it('remembers the last two heads of a provider, even if each is opened twice concurrently', async () => {
-    const opener = new HeadOpener(fakeSeal(ANA))
+    const opener = new HeadVerifier(fakeSeal(ANA))
     const heads = await Promise.all([1, 2, 3].map(seq => envelope(seq)))
     const other = await envelope(1, peer('bob'))
-    for (const head of [other, ...heads]) await Promise.all([opener.open(head), opener.open(head)])
+    for (const head of [other, ...heads]) await Promise.all([opener.verify(head), opener.verify(head)])
     assert.deepEqual(
       [other, ...heads].map(head => opener.isCached(head)),
       [true, false, true, true]

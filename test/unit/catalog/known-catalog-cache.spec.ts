@@ -18,7 +18,7 @@ import {
   wantedOf
 } from './known-providers.ts'
 
-describe('KnownCatalog', () => {
+describe('RemoteCatalogs', () => {
   describe('with a full cache', () => {
     it('does not pull a provider that is too large, and counts it as uncached', async () => {
       const { store, catalogue } = known({ maxProviderEntries: 50 })

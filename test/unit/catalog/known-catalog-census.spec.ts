@@ -3,7 +3,7 @@ import type { SignedHead } from '../../../src/wire/head.ts'
 import { entry, headOver, peer, publishAll } from './fixtures.ts'
 import { announce, known, NEIGHBOUR, NOW, provider, publishedProvider, pull } from './known-providers.ts'
 
-describe('KnownCatalog', () => {
+describe('RemoteCatalogs', () => {
   describe('census', () => {
     it('counts the files of a provider, excluding folders', async () => {
       const { catalogue } = known()

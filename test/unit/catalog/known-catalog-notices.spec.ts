@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import type { KnownCatalog } from '../../../src/catalog/known-catalog.ts'
+import type { RemoteCatalogs } from '../../../src/catalog/remote-catalogs.ts'
 import { decodeHead, type SignedHead } from '../../../src/wire/head.ts'
 import { MAX_HEAD_HOPS } from '../../../src/wire/limits.ts'
 import { entries, entry, peer, publishAll } from './fixtures.ts'
@@ -18,7 +18,7 @@ import {
 const IN_MESH = { hasForwarded: true }
 const WITH_LIBRARY = { hasLibrary: true }
 
-describe('KnownCatalog', () => {
+describe('RemoteCatalogs', () => {
   describe('notices', () => {
     it('sends each head once, with its distance, but not to its sender or its provider', async () => {
       const { catalogue } = known()
@@ -81,7 +81,7 @@ describe('KnownCatalog', () => {
       catalogue.onHead((await publishAll(ana, NOW)).signed, 1, NEIGHBOUR, NOW)
       const { version } = catalogue.headNotices(peer('bob'), 0, NOW, IN_MESH)
       catalogue.onHead((await publishAll(ana, NOW + 1)).signed, 1, NEIGHBOUR, NOW)
-      catalogue.onForwarded(peer('ana'))
+      catalogue.onAnnouncementForwarded(peer('ana'))
       assert.deepEqual(catalogue.headNotices(peer('bob'), version, NOW, IN_MESH).heads, [])
       assert.equal(catalogue.headNotices(peer('bob'), version, NOW).heads.length, 1)
       catalogue.onHead((await publishAll(ana, NOW + 2)).signed, 1, NEIGHBOUR, NOW)
@@ -94,7 +94,7 @@ describe('KnownCatalog', () => {
       let version = 0
       const sentHops = async (hops: number): Promise<number[]> => {
         catalogue.onHead((await publishAll(ana, NOW)).signed, hops, NEIGHBOUR, NOW)
-        catalogue.onForwarded(peer('ana'))
+        catalogue.onAnnouncementForwarded(peer('ana'))
         const notices = catalogue.headNotices(peer('bob'), version, NOW, IN_MESH)
         version = notices.version
         return notices.heads.map(head => head.hops)
@@ -115,7 +115,7 @@ describe('KnownCatalog', () => {
       ana.change([entry('late')], [])
       const published = await publishAll(ana, NOW + 1)
       announce(catalogue, published)
-      catalogue.onForwarded(peer('ana'))
+      catalogue.onAnnouncementForwarded(peer('ana'))
       assert.deepEqual(catalogue.headNotices(peer('bob'), version, NOW, IN_MESH).heads, [
         { envelope: published.signed.envelope, hops: 1 }
       ])
@@ -173,7 +173,7 @@ describe('KnownCatalog', () => {
 
   describe('heads without pages', () => {
     /** Returns the nicknames of the providers whose heads a new neighbour receives after `version`. */
-    const sentNicknames = (catalogue: KnownCatalog, version = 0): string[] =>
+    const sentNicknames = (catalogue: RemoteCatalogs, version = 0): string[] =>
       catalogue
         .headNotices(peer('bob'), version, NOW, WITH_LIBRARY)
         .heads.map(({ envelope }) => decodeHead(envelope.subarray(2 + (envelope[1] as number))).nickname)

@@ -1,5 +1,9 @@
-import { type HeadVerdict, KnownCatalog, type KnownCatalogInit } from '../../../src/catalog/known-catalog.ts'
 import type { OwnCatalog, PublishedHead } from '../../../src/catalog/own-catalog.ts'
+import {
+  type HeadVerdict,
+  RemoteCatalogs,
+  type RemoteCatalogsInit
+} from '../../../src/catalog/remote-catalogs.ts'
 import { decodeAnnouncement } from '../../../src/wire/announcement.ts'
 import { MemoryEntryStore } from '../../support/memory-entry-store.ts'
 import { entries, ownCatalog, peer, publishAll, type TestCatalog } from './fixtures.ts'
@@ -13,15 +17,15 @@ export const NEIGHBOUR = peer('neighbour')
 /** The verdict for a newer head of the known provider ana, with nothing to pull. */
 export const ANA_UPDATED = { kind: 'learned', provider: peer('ana'), complete: true, isNew: false }
 
-export function known(limits: KnownCatalogInit['limits'] = {}) {
+export function known(limits: RemoteCatalogsInit['limits'] = {}) {
   const store = new MemoryEntryStore()
-  return { store, catalogue: new KnownCatalog({ self: SELF, store, now: NOW, limits }) }
+  return { store, catalogue: new RemoteCatalogs({ self: SELF, store, now: NOW, limits }) }
 }
 
 export const provider = (name: string, ttlS = TTL_S): TestCatalog => ownCatalog(name, ttlS)
 
 /** Pulls the missing pages directly from the provider `of`, and returns their number. */
-export function pull(to: KnownCatalog, of: OwnCatalog): number {
+export function pull(to: RemoteCatalogs, of: OwnCatalog): number {
   const head = of.currentHead?.head
   if (head == null) return 0
   const verdict = to.onPageList(head.provider, head.seq, of.pageList()?.hashes ?? [])
@@ -30,7 +34,7 @@ export function pull(to: KnownCatalog, of: OwnCatalog): number {
   return verdict.missing.length
 }
 
-export const wantedOf = (catalogue: KnownCatalog): string[] =>
+export const wantedOf = (catalogue: RemoteCatalogs): string[] =>
   Array.from(catalogue.pendingPulls(), ({ provider }) => provider)
 
 export async function publishedProvider(name: string, count: number): Promise<TestCatalog> {
@@ -40,6 +44,10 @@ export async function publishedProvider(name: string, count: number): Promise<Te
   return own
 }
 
-export function announce(to: KnownCatalog, { signed, announcement }: PublishedHead, now = NOW): HeadVerdict {
+export function announce(
+  to: RemoteCatalogs,
+  { signed, announcement }: PublishedHead,
+  now = NOW
+): HeadVerdict {
   return to.onAnnouncement(signed, decodeAnnouncement(announcement), NEIGHBOUR, now)
 }

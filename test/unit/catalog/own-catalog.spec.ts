@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { RETIRED_PAGE_MS } from '../../../src/catalog/own-catalog.ts'
+import { SUPERSEDED_PAGE_TTL_MS } from '../../../src/catalog/own-catalog.ts'
 import { decodeAnnouncement } from '../../../src/wire/announcement.ts'
 import { MAX_ANNOUNCEMENT_BYTES } from '../../../src/wire/limits.ts'
 import { decodePage, pageHash, pagesRoot } from '../../../src/wire/page.ts'
@@ -24,7 +24,7 @@ describe('OwnCatalog', () => {
     await publishAll(catalogue, NOW)
     const [hash = ''] = catalogue.pageList()?.hashes ?? []
     catalogue.change([], entries(1))
-    catalogue.onChanged(1, true)
+    catalogue.onEntriesChanged(1, true)
     assert.equal((await catalogue.publish(NOW + 1)).signed.head.files, 1)
     assert.equal(catalogue.pageBytes(hash), undefined)
   })
@@ -107,9 +107,9 @@ describe('OwnCatalog', () => {
     assert.ok(catalogue.pageBytes(hash))
     await publishAll(catalogue, NOW + 1)
     assert.ok(catalogue.pageBytes(hash))
-    await catalogue.publish(NOW + RETIRED_PAGE_MS)
+    await catalogue.publish(NOW + SUPERSEDED_PAGE_TTL_MS)
     assert.ok(catalogue.pageBytes(hash))
-    await catalogue.publish(NOW + 1 + RETIRED_PAGE_MS)
+    await catalogue.publish(NOW + 1 + SUPERSEDED_PAGE_TTL_MS)
     assert.equal(catalogue.pageBytes(hash), undefined)
   })
 

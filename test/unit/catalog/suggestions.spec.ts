@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import { matches, parseQuery, similarEntries, suggestionsFrom } from '../../../src/catalog/index.ts'
-import { editDistance, variantsOf } from '../../../src/catalog/spelling.ts'
+import { editDistance, spellingVariantsOf } from '../../../src/catalog/spelling.ts'
 import { MemoryEntryStore } from '../../support/memory-entry-store.ts'
 import { entries, entry } from './fixtures.ts'
 
@@ -53,6 +53,8 @@ describe('Suggestions', () => {
 
   it('look up exactly the words at edit distance 1', () => {
     const word = fc.string({ unit: fc.constantFrom('a', 'b', 'c'), minLength: 3, maxLength: 5 })
-    fc.assert(fc.property(word, word, (a, b) => variantsOf(a).includes(b) === (editDistance(a, b, 1) === 1)))
+    fc.assert(
+      fc.property(word, word, (a, b) => spellingVariantsOf(a).includes(b) === (editDistance(a, b, 1) === 1))
+    )
   })
 })

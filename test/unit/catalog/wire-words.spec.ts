@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { wireWordsOf, wordRunsOf } from '../../../src/catalog/wire-words.ts'
+import { protocolTokensOf, wordRunsOf } from '../../../src/catalog/wire-words.ts'
 
-describe('wireWordsOf', () => {
+describe('protocolTokensOf', () => {
   const cases: Array<{ name: string; text: string; words: string[] }> = [
     {
       name: 'splits at characters other than letters and digits',
@@ -35,7 +35,7 @@ describe('wireWordsOf', () => {
   ]
   for (const { name, text, words } of cases) {
     it(name, () => {
-      assert.deepEqual(wireWordsOf(text), words)
+      assert.deepEqual(protocolTokensOf(text), words)
     })
   }
 
@@ -46,7 +46,7 @@ describe('wireWordsOf', () => {
   it('is idempotent on its own output @slow', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 20 }), text => {
-        for (const word of wireWordsOf(text)) assert.deepEqual(wireWordsOf(word), [word])
+        for (const word of protocolTokensOf(text)) assert.deepEqual(protocolTokensOf(word), [word])
       })
     )
   })

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import { matches, parseQuery } from '../../../src/catalog/query-text.ts'
-import { wireWordsOf } from '../../../src/catalog/wire-words.ts'
+import { protocolTokensOf } from '../../../src/catalog/wire-words.ts'
 import { queryWordsOf, wordsOf } from '../../../src/catalog/words.ts'
 import { entry } from './fixtures.ts'
 
@@ -141,7 +141,7 @@ describe('a query', () => {
   it('matches a name by each word that other nodes extract from it', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'grapheme', maxLength: 20 }), name => {
-        for (const word of wireWordsOf(name)) {
+        for (const word of protocolTokensOf(name)) {
           if (queryWordsOf(word).length > 0) assert.ok(finds(word, name.replaceAll('\0', '')), word)
         }
       })

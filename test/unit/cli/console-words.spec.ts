@@ -196,7 +196,7 @@ describe('completion in the console', () => {
     known = {
       pathContext: { cwd: folder, home: folder, platform: 'linux' },
       rows: [1, 2, 10],
-      names: async () => ['nodes', 'rain', 'ra\x1b']
+      valueNames: async () => ['nodes', 'rain', 'ra\x1b']
     }
   })
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { resolve } from 'node:path'
-import { commandFor, PROGRAM_PATH, rewriteCommandHints } from '../../../src/cli/invocation.ts'
+import { commandLineFor, PROGRAM_PATH, rewriteCommandHints } from '../../../src/cli/invocation.ts'
 import { Output } from '../../../src/cli/output.ts'
 import { buildProgram } from '../../../src/cli/program.ts'
 import { aProcessContext } from '../../support/cli-context.ts'
@@ -60,7 +60,7 @@ describe('suggested commands', () => {
     for (const text of [
       'they run: p2pnode group join LINK',
       'ask the founder to run p2pnode group internet on',
-      `run: ${commandFor(context, '/d', 'start')}`
+      `run: ${commandLineFor(context, '/d', 'start')}`
     ])
       assert.equal(rewriteCommandHints(text, context, '/d'), text)
   })

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict'
 import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { commandFor, invocation, PROGRAM_PATH } from '../../../src/cli/invocation.ts'
+import { commandLineFor, PROGRAM_PATH, programInvocation } from '../../../src/cli/invocation.ts'
 import { aProcessContext } from '../../support/cli-context.ts'
 import { requires } from '../../support/platform.ts'
 
-describe('invocation', () => {
+describe('programInvocation', () => {
   let home: string
 
   before(async () => {
@@ -17,7 +17,7 @@ describe('invocation', () => {
 
   /** Returns the invocation of the program at `path` from `cwd`. Both paths are relative to the home folder. */
   const invocationOf = (cwd: string, path: string, env: Record<string, string> = {}) =>
-    invocation({ env, cwd: join(home, cwd), platform: 'linux', home }, join(home, path))
+    programInvocation({ env, cwd: join(home, cwd), platform: 'linux', home }, join(home, path))
 
   it('is the path of a checkout, relative if it is under the current folder', function () {
     requires(this, 'POSIX paths')
@@ -58,13 +58,13 @@ describe('invocation', () => {
   it('uses docker exec for a node in a container', () => {
     const env = { P2PNODE_IMAGE: 'p2pnode', P2PNODE_DATA: '/data', HOSTNAME: '4f1c' }
     const context = aProcessContext({ env, cwd: '/app' })
-    assert.equal(commandFor(context, '/data', 'stop'), 'docker exec 4f1c bin/p2pnode stop')
+    assert.equal(commandLineFor(context, '/data', 'stop'), 'docker exec 4f1c bin/p2pnode stop')
   })
 
   it('includes --data unless the data folder is the default', function () {
     requires(this, 'POSIX paths')
     const context = aProcessContext({ cwd: join(PROGRAM_PATH, '../..') })
-    assert.equal(commandFor(context, '/home/ana/.local/share/p2pnode', 'stop'), 'bin/p2pnode stop')
-    assert.equal(commandFor(context, '/my data', 'stop'), "bin/p2pnode stop --data '/my data'")
+    assert.equal(commandLineFor(context, '/home/ana/.local/share/p2pnode', 'stop'), 'bin/p2pnode stop')
+    assert.equal(commandLineFor(context, '/my data', 'stop'), "bin/p2pnode stop --data '/my data'")
   })
 })

@@ -88,7 +88,11 @@ describe('the LaunchAgent', function () {
       [stableNodePath(), PROGRAM_PATH, 'start']
     )
     assert.deepEqual(ProgramArguments.slice(-2), args)
-    assert.deepEqual(await service.ownEntry(), { node: stableNodePath(), program: PROGRAM_PATH, args })
+    assert.deepEqual(await service.entryForDataFolder(), {
+      node: stableNodePath(),
+      program: PROGRAM_PATH,
+      args
+    })
   })
 
   it('is installed and removed together with an application bundle', async function () {
@@ -122,7 +126,11 @@ describe('the LaunchAgent', function () {
     it(`is repaired if its program ${what}`, async () => {
       const service = await installFrom('old', version)
       await service.repair()
-      assert.deepEqual(await service.ownEntry(), { node: stableNodePath(), program: PROGRAM_PATH, args })
+      assert.deepEqual(await service.entryForDataFolder(), {
+        node: stableNodePath(),
+        program: PROGRAM_PATH,
+        args
+      })
     })
 
   it('stays off after the user disabled it, until it is turned on again', async () => {
@@ -156,7 +164,7 @@ describe('the LaunchAgent', function () {
     const agent = parsedPlist(this, join(home, 'loaded'))
     assert.deepEqual([agent.ProgramArguments.slice(-2), agent.KeepAlive], [args, false])
     assert.ok(agent.AssociatedBundleIdentifiers.includes('org.p2pnode.app'))
-    assert.equal(await serviceOf().ownEntry(), undefined)
+    assert.equal(await serviceOf().entryForDataFolder(), undefined)
   })
 
   const PROXY = { https_proxy: 'http://ana:s%40"$\\<&@proxy:3128', NO_PROXY: 'a, b' }
@@ -165,10 +173,10 @@ describe('the LaunchAgent', function () {
     await writeFile(join(home, 'reg'), '#!/bin/sh\n', { mode: 0o755 })
     const service = new LoginService(contextOf(undefined, { NO_PROXY: 'c' }, 'win32'))
     await service.manager.write(args, PROXY)
-    assert.deepEqual(await service.nodeVariables(), { ...PROXY, NO_PROXY: 'c' })
-    assert.deepEqual(await new LoginService(contextOf('/other', {}, 'win32')).nodeVariables(), {})
+    assert.deepEqual(await service.nodeEnvVariables(), { ...PROXY, NO_PROXY: 'c' })
+    assert.deepEqual(await new LoginService(contextOf('/other', {}, 'win32')).nodeEnvVariables(), {})
     await service.manager.remove()
-    assert.deepEqual(await service.manager.variables(), {})
+    assert.deepEqual(await service.manager.envVariables(), {})
   })
 
   for (const [platform, file] of [
@@ -184,7 +192,7 @@ describe('the LaunchAgent', function () {
       await from({ ...PROXY, NODE_EXTRA_CA_CERTS: 'ca.pem', TOKEN: 'other' }).installAndEnable(args)
       await from().install(args)
       assert.equal((await stat(path)).mode & 0o777, 0o600)
-      assert.deepEqual(await manager.variables(), {
+      assert.deepEqual(await manager.envVariables(), {
         ...PROXY,
         NODE_EXTRA_CA_CERTS: join(aProcessContext().cwd, 'ca.pem')
       })
@@ -195,7 +203,7 @@ describe('the LaunchAgent', function () {
         assert.equal(String(stdout), PROXY.https_proxy)
       }
       await from().installAndEnable(args)
-      assert.deepEqual(await manager.variables(), {})
+      assert.deepEqual(await manager.envVariables(), {})
       await from(PROXY).installAndEnable(args)
       await from().uninstall()
       assert.equal(existsSync(path), false)
@@ -225,10 +233,10 @@ describe('the LaunchAgent', function () {
   it('is not changed by an older program, or by the node of another data folder', async () => {
     const newer = await installFrom('new', '10.0.0')
     await newer.repair()
-    assert.equal((await newer.ownEntry())?.program, join(home, 'new/bin/p2pnode'))
+    assert.equal((await newer.entryForDataFolder())?.program, join(home, 'new/bin/p2pnode'))
     const moved = await installFrom('moved')
     await serviceOf(join(home, 'other')).repair()
-    assert.equal((await moved.ownEntry())?.program, join(home, 'moved/bin/p2pnode'))
+    assert.equal((await moved.entryForDataFolder())?.program, join(home, 'moved/bin/p2pnode'))
   })
 })
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { join, resolve } from 'node:path'
 import { daemonOptions } from '../../../src/cli/input/start-options.ts'
 import { PROGRAM_PATH } from '../../../src/cli/invocation.ts'
-import { readyText } from '../../../src/cli/render/ready-text.ts'
+import { startupBanner } from '../../../src/cli/render/startup-banner.ts'
 import type { Share } from '../../../src/node/api/api.ts'
 import { PEER } from '../../support/api-samples.ts'
 import { aProcessContext } from '../../support/cli-context.ts'
@@ -30,7 +30,7 @@ function row(
   context.stdout.isTTY = isTTY
   const ready = { peerId: PEER, nickname: 'ana', addresses, api: 'http://127.0.0.1:4800', data: DATA }
   const shares = paths.map(path => ({ path }) as Share)
-  const lines = readyText({ ready, shares, log }, daemonOptions({}, DATA, context), context).split('\n')
+  const lines = startupBanner({ ready, shares, log }, daemonOptions({}, DATA, context), context).split('\n')
   const first = lines.findIndex(line => line.startsWith(`${name} `))
   const after = lines.slice(first + 1).findIndex(line => !line.startsWith(' '))
   return lines.slice(first, first + 1 + after).map(line => line.slice('downloads  '.length))

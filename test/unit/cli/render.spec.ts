@@ -7,7 +7,7 @@ import { logLine } from '../../../src/cli/render/log-line.ts'
 import { openProgress, progressText } from '../../../src/cli/render/progress.ts'
 import { displayWidth, escapeForTerminal, jsonLine, shorten } from '../../../src/cli/render/safe-text.ts'
 import { hitLine } from '../../../src/cli/render/search-results.ts'
-import { stageNotes, stageTable } from '../../../src/cli/render/stages.ts'
+import { searchStageNotes, searchStageTable } from '../../../src/cli/render/search-stages.ts'
 import { table } from '../../../src/cli/render/table.ts'
 import { formatDuration, formatPercent } from '../../../src/cli/render/units.ts'
 import type { Download, StageReport } from '../../../src/node/api/api.ts'
@@ -170,7 +170,7 @@ describe('rendering', () => {
     const stages = [
       { stage: 'flood', messages: 1_234, bytes: 2_048, hits: 1, elapsedMs: 40, nodes: 9 }
     ] as const
-    assert.match(stageTable(stages), /STAGE.*\nflood +1 +1,234 +2\.0 KiB +9 +40 ms\n/)
+    assert.match(searchStageTable(stages), /STAGE.*\nflood +1 +1,234 +2\.0 KiB +9 +40 ms\n/)
   })
 
   const bare = { messages: 0, bytes: 0, hits: 0, elapsedMs: 0 }
@@ -209,7 +209,7 @@ describe('rendering', () => {
   ]
   for (const { name, report, expect } of notes) {
     it(`annotates a search stage with ${name}`, () => {
-      assert.equal(stageNotes([report]), expect.map(line => `${line}\n`).join(''))
+      assert.equal(searchStageNotes([report]), expect.map(line => `${line}\n`).join(''))
     })
   }
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { coverageLine } from '../../../src/cli/render/coverage.ts'
+import { searchCoverageLine } from '../../../src/cli/render/coverage.ts'
 import { displayWidth } from '../../../src/cli/render/safe-text.ts'
 import { terminalLines } from '../../../src/cli/render/search-results.ts'
 import type { Hit, ResultRow } from '../../../src/node/api/api.ts'
@@ -100,7 +100,7 @@ describe('Search results on a terminal', () => {
       gaps: []
     }
     assert.equal(
-      coverageLine({ ...done, offlineMembers: [ANA] }, {}),
+      searchCoverageLine({ ...done, offlineMembers: [ANA] }, {}),
       'searched all 5 files on 1 node; offline: ana~aaaa'
     )
   })

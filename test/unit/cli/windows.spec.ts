@@ -3,7 +3,12 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { restoreTrailingBackslashes } from '../../../src/cli/input/argv.ts'
 import { expandWildcards } from '../../../src/cli/input/wildcards.ts'
-import { commandFor, invocation, PROGRAM_PATH, rewriteCommandHints } from '../../../src/cli/invocation.ts'
+import {
+  commandLineFor,
+  PROGRAM_PATH,
+  programInvocation,
+  rewriteCommandHints
+} from '../../../src/cli/invocation.ts'
 import { temporaryFolder } from '../../disk/files/temporary.ts'
 import { aProcessContext } from '../../support/cli-context.ts'
 import { startCliNode } from '../../support/cli-node.ts'
@@ -15,16 +20,19 @@ const windows = (env: Record<string, string> = {}) =>
 describe('the command line on Windows', () => {
   describe('suggested commands', () => {
     it('name the program in a form that cmd and PowerShell run', () => {
-      assert.equal(invocation(windows()), 'bin\\p2pnode')
-      assert.equal(invocation({ ...windows(), cwd: join(CHECKOUT, 'bin') }), '.\\p2pnode')
-      assert.equal(invocation(windows(), join(CHECKOUT, 'a b/p2pnode')), 'node "a b\\p2pnode"')
+      assert.equal(programInvocation(windows()), 'bin\\p2pnode')
+      assert.equal(programInvocation({ ...windows(), cwd: join(CHECKOUT, 'bin') }), '.\\p2pnode')
+      assert.equal(programInvocation(windows(), join(CHECKOUT, 'a b/p2pnode')), 'node "a b\\p2pnode"')
     })
 
     it('use double quotes, except where PowerShell would expand the text', () => {
       const powerShell = windows({ PSModulePath: 'C:\\Users\\ana\\Documents\\WindowsPowerShell\\Modules' })
-      assert.equal(commandFor(windows(), "C:\\ana's $", 'stop'), `bin\\p2pnode stop --data "C:\\ana's $"`)
-      assert.equal(commandFor(powerShell, 'C:\\a b', 'stop'), 'bin\\p2pnode stop --data "C:\\a b"')
-      assert.equal(commandFor(powerShell, "C:\\ana's $", 'stop'), "bin\\p2pnode stop --data 'C:\\ana''s $'")
+      assert.equal(commandLineFor(windows(), "C:\\ana's $", 'stop'), `bin\\p2pnode stop --data "C:\\ana's $"`)
+      assert.equal(commandLineFor(powerShell, 'C:\\a b', 'stop'), 'bin\\p2pnode stop --data "C:\\a b"')
+      assert.equal(
+        commandLineFor(powerShell, "C:\\ana's $", 'stop'),
+        "bin\\p2pnode stop --data 'C:\\ana''s $'"
+      )
     })
 
     it('get the program path and the data folder in messages', () => {

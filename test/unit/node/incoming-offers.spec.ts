@@ -11,7 +11,7 @@ describe('Unanswered offers', () => {
       clock,
       senders: new AcceptedSenders({ load: async () => [], save: async () => {} }, clock),
       receiving: { downloadOffer: () => assert.fail() },
-      downloads: { recordsWithCode: () => [], watch: () => assert.fail(), cancel: () => assert.fail() },
+      downloads: { recordsWithSendCode: () => [], watch: () => assert.fail(), cancel: () => assert.fail() },
       mayOffer: () => true,
       deviceOf: peerId => ({ peerId, nickname: null }),
       random: { bytes: randomBytes } as never,

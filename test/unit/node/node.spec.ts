@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { rename } from 'node:fs/promises'
 import { Readable } from 'node:stream'
 import { sortByPath } from '../../../src/node/announce/browse.ts'
-import { apiOf } from '../../../src/node/api/methods.ts'
-import { FetchRequests, type FetchRequestsPorts } from '../../../src/node/fetch-requests.ts'
+import { pickApiMethods } from '../../../src/node/api/methods.ts'
+import { GetRequestHandler, type GetRequestHandlerPorts } from '../../../src/node/get-request-handler.ts'
 import { Lookups, type LookupsPorts } from '../../../src/node/lookups.ts'
 import { NodeSummary, type SummaryPorts } from '../../../src/node/node-summary.ts'
 import { ListedRows } from '../../../src/node/search/listed-rows.ts'
@@ -17,12 +17,12 @@ import { entry } from '../catalog/fixtures.ts'
 const signal = new AbortController().signal
 
 function nodeOf(given: object) {
-  const parts = given as FetchRequestsPorts & LookupsPorts & SummaryPorts & TargetPorts
+  const parts = given as GetRequestHandlerPorts & LookupsPorts & SummaryPorts & TargetPorts
   parts.targets = new Targets(parts, parts.rows)
   return {
-    ...apiOf(new NodeSummary(parts, String)),
-    ...apiOf(new Lookups({ ...parts, offlineMembers: () => [] })),
-    ...apiOf(new FetchRequests(parts))
+    ...pickApiMethods(new NodeSummary(parts, String)),
+    ...pickApiMethods(new Lookups({ ...parts, offlineMembers: () => [] })),
+    ...pickApiMethods(new GetRequestHandler(parts))
   }
 }
 

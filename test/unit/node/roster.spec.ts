@@ -41,7 +41,7 @@ class Mesh {
           const { states, records } = roster.updatesFor(other, this.now)
           const receiver = this.rosters.get(other)!
           for (const signer of records.map(String)) receiver.put(signer, record(signer))
-          roster.onRecordsRequested(other, receiver.onStates(name, states, this.now))
+          roster.onRecordsRequested(other, receiver.onDeviceStates(name, states, this.now))
           if (states.length + records.length > 0) isQuiet = false
         }
       }

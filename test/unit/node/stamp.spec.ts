@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict'
 import { stableAttributesOfFsType } from '../../../src/adapters/os/disks.ts'
-import { stampOf } from '../../../src/node/holdings/stamp.ts'
+import { fileStampOf } from '../../../src/node/local-content/file-stamp.ts'
 
 const FILE = { absolute: '/a', size: 5, mtimeNs: 6n, inode: 7n, birthtimeNs: 8n }
 
 describe('The stamp of a file', () => {
   it('has the stored format, with a signed inode number', () => {
-    assert.equal(stampOf(FILE), '5-6-7-8')
-    assert.equal(stampOf({ ...FILE, inode: 2n ** 64n - 3n }), '5-6--3-8')
+    assert.equal(fileStampOf(FILE), '5-6-7-8')
+    assert.equal(fileStampOf({ ...FILE, inode: 2n ** 64n - 3n }), '5-6--3-8')
   })
 
   it('has only the size and mtime on a disk with unstable inode numbers', () => {
-    assert.equal(stampOf({ ...FILE, isRenumbered: true }), '5-6')
+    assert.equal(fileStampOf({ ...FILE, isRenumbered: true }), '5-6')
   })
 
   const DISKS = [

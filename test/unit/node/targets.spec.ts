@@ -24,8 +24,8 @@ async function savedName(cids: string[], delayMs: number, response = LISTED) {
   const folders = new PeerFolders({
     clock,
     self: 'self',
-    ownPage: () => assert.fail(),
-    completeList: () => assert.fail(),
+    localFolderPage: () => assert.fail(),
+    allEntries: () => assert.fail(),
     connect: async () => undefined,
     request: (_peer, _request, signal) => sleep(clock, delayMs, { signal }).then(() => response),
     restrictedCids: { add: async () => {} },

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
 import { noSourceError } from '../../../src/node/api/errors.ts'
-import { CLI_COMMAND_PATTERN, withoutCommands } from '../../../src/page/ui/commands.ts'
+import { CLI_COMMAND_PATTERN, withoutCliCommands } from '../../../src/page/ui/commands.ts'
 
 describe('node messages shown in the web page', () => {
   const cases = {
@@ -18,19 +18,19 @@ describe('node messages shown in the web page', () => {
     '--update cannot be combined with --on-exists': ''
   }
   for (const [message, shown] of Object.entries(cases))
-    it(`omit the CLI hint in “${message}”`, () => assert.equal(withoutCommands(message), shown))
+    it(`omit the CLI hint in “${message}”`, () => assert.equal(withoutCliCommands(message), shown))
 
   it('keep paths and sentences that merely mention the program', () => {
     for (const message of [
       '/home/ana/Downloads/p2pnode share is not a folder',
       'its older p2pnode ignores private modes; a--b.txt (2) stays'
     ])
-      assert.equal(withoutCommands(message), message)
+      assert.equal(withoutCliCommands(message), message)
   })
 
   it('keep the cause of a missing source', () => {
     for (const problem of ['not-dialled', 'behind-router', 'relay-used-up'] as const) {
-      const shown = withoutCommands(noSourceError('a.txt', problem).message)
+      const shown = withoutCliCommands(noSourceError('a.txt', problem).message)
       assert.match(shown, /a\.txt/)
       assert.doesNotMatch(shown, /p2pnode|--/)
     }

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import type { ResultRow } from '../../../src/node/api/api.ts'
-import { namesOfDownload } from '../../../src/page/api/download-names.ts'
+import { targetsOfDownload } from '../../../src/page/api/download-targets.ts'
 import {
   folderRow,
-  foldersToList,
-  needsConfirmation,
+  foldersToListBeforeDeselect,
+  needsDownloadConfirmation,
   outermostRows,
   visibleRowsOf,
   withoutRows
@@ -51,13 +51,13 @@ describe('file list rows', () => {
     folderRow(place, path, 0, { files, size })
 
   it('need confirmation if they total over 1,000 files or 5 GB, or have no size', () => {
-    assert.equal(needsConfirmation([folder('a', 1_000, 5e9)]), false)
+    assert.equal(needsDownloadConfirmation([folder('a', 1_000, 5e9)]), false)
     for (const rows of [
       [folder('a', 1_000), folder('b')],
       [folder('a', 1, 5e9), folder('b')],
       [folderRow('ana', 'a', 0, {})]
     ])
-      assert.ok(needsConfirmation(rows))
+      assert.ok(needsDownloadConfirmation(rows))
   })
 
   it('count once if a selected folder contains them', () => {
@@ -77,7 +77,9 @@ describe('file list rows', () => {
   it('need a folder listing to be deselected from a partly loaded folder', () => {
     const rows = ['a/b/1', 'a/b/2'].map(path => folder(path, 1))
     const toList = (files: number, removed = rows.slice(1)) =>
-      foldersToList([folder('a', files)], removed, [folder('a/b', files), ...rows]).map(({ path }) => path)
+      foldersToListBeforeDeselect([folder('a', files)], removed, [folder('a/b', files), ...rows]).map(
+        ({ path }) => path
+      )
     assert.deepEqual([toList(2), toList(3), toList(3, [folder('a'), ...rows])], [[], ['a/b', 'a'], []])
   })
 
@@ -123,8 +125,8 @@ describe('download groups', () => {
 describe('a download of selected files', () => {
   it('is identified by its files, not by their folder', () => {
     const place = { peerId: 'ana', path: 'M/A', isFolder: true }
-    assert.deepEqual(namesOfDownload(aDownload({ cid: 'c', place })), ['c', 'ana/M/A'])
+    assert.deepEqual(targetsOfDownload(aDownload({ cid: 'c', place })), ['c', 'ana/M/A'])
     const selection = aDownload({ place, names: ['1', '2', 'gone'], unmatched: ['gone'], filtered: true })
-    assert.deepEqual(namesOfDownload(selection), ['ana/M/A/1', 'ana/M/A/2'])
+    assert.deepEqual(targetsOfDownload(selection), ['ana/M/A/1', 'ana/M/A/2'])
   })
 })

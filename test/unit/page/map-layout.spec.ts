@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict'
 import type { QueryDelivery } from '../../../src/base/flood-layout.ts'
-import { boxAround, crosses, overlap, placeLabels } from '../../../src/page/network/map/labels.ts'
+import {
+  boxAround,
+  boxesOverlap,
+  positionLabels,
+  segmentCrossesBox
+} from '../../../src/page/network/map/labels.ts'
 import { distance, type MapLayout, type MapSize, mapLayout } from '../../../src/page/network/map/layout.ts'
 
 const WIDE: MapSize = { width: 940, height: 660, isNarrow: false }
@@ -118,10 +123,10 @@ describe('map labels', () => {
     const { marks } = mapLayout('me', tree(7, 2, 1), { width: 400, height: 300, isNarrow: false })
     const dots = marks.map(mark => boxAround(mark, 2 * mark.radius))
     const requests = marks.map(mark => ({ key: mark.peer, at: mark, radius: mark.radius, width: 60 }))
-    const labels = [...placeLabels(requests, { taken: dots, lines: [], within }).values()]
+    const labels = [...positionLabels(requests, { taken: dots, lines: [], within }).values()]
     assert.ok(labels.length >= 7)
     for (const [i, label] of labels.entries()) {
-      for (const other of [...dots, ...labels.slice(i + 1)]) assert.ok(!overlap(label, other))
+      for (const other of [...dots, ...labels.slice(i + 1)]) assert.ok(!boxesOverlap(label, other))
       assert.ok(label.x >= 0 && label.y >= 0 && label.x + label.width <= 400 && label.y + label.height <= 300)
     }
   })
@@ -129,13 +134,13 @@ describe('map labels', () => {
   it('avoid lines if another position is free', () => {
     const at = { x: 200, y: 150 }
     const line = { from: at, to: { x: 400, y: 150 } }
-    const labels = placeLabels([{ key: 'ana', at, radius: 5, width: 40 }], {
+    const labels = positionLabels([{ key: 'ana', at, radius: 5, width: 40 }], {
       taken: [],
       lines: [line],
       within
     })
     assert.ok(labels.has('ana'))
-    for (const box of labels.values()) assert.ok(!crosses(line, box))
-    assert.ok(crosses(line, boxAround({ x: 300, y: 150 }, 20)))
+    for (const box of labels.values()) assert.ok(!segmentCrossesBox(line, box))
+    assert.ok(segmentCrossesBox(line, boxAround({ x: 300, y: 150 }, 20)))
   })
 })

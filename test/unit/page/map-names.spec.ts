@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { boxAround, overlap } from '../../../src/page/network/map/labels.ts'
+import { boxAround, boxesOverlap } from '../../../src/page/network/map/labels.ts'
 import { type MapSize, mapLayout } from '../../../src/page/network/map/layout.ts'
 import { type LabelText, labelsFor, shortName } from '../../../src/page/network/map/names.ts'
 
@@ -24,7 +24,7 @@ describe('node labels on the map', () => {
         ...labels.slice(i + 1),
         ...layout.marks.map(mark => boxAround(mark, 2 * mark.radius))
       ])
-        assert.ok(!overlap(label, other))
+        assert.ok(!boxesOverlap(label, other))
   })
 
   it('are positioned first for peers with hits', () => {

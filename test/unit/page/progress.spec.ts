@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { awaitedSources, downloadProgressText } from '../../../src/page/transfers/progress.ts'
+import { awaitedOfflineSources, downloadProgressText } from '../../../src/page/transfers/progress.ts'
 import { en } from '../../../src/page/words/en.ts'
 
 describe('the progress text of a stalled download', () => {
@@ -9,7 +9,7 @@ describe('the progress text of a stalled download', () => {
     return downloadProgressText(
       download,
       en,
-      awaitedSources({ ...download, sources }, peer => online.includes(peer))
+      awaitedOfflineSources({ ...download, sources }, peer => online.includes(peer))
     )
   }
 

@@ -10,11 +10,11 @@ const [ANA, AMY, BEN] = [
 describe('reachability', () => {
   it('tests through a second network immediately after a failure, and is unreachable only if both fail', () => {
     const own = new Reachability()
-    assert.equal(own.nextTester([ANA, AMY, BEN], 0), ANA)
-    own.onFailed('ana', 0)
+    assert.equal(own.nextDialBackPeer([ANA, AMY, BEN], 0), ANA)
+    own.onDialBackFailed('ana', 0)
     assert.equal(own.verdict, 'doubtful')
-    assert.equal(own.nextTester([ANA, AMY, BEN], 1), BEN)
-    own.onFailed('ben', 1)
+    assert.equal(own.nextDialBackPeer([ANA, AMY, BEN], 1), BEN)
+    own.onDialBackFailed('ben', 1)
     assert.equal(own.verdict, 'unreachable')
   })
 
@@ -22,18 +22,18 @@ describe('reachability', () => {
     const own = new Reachability()
     const testedAt: number[] = []
     for (let s = 0; s < 1_000; s++)
-      if (own.nextTester([ANA], s * 1_000) !== undefined) {
+      if (own.nextDialBackPeer([ANA], s * 1_000) !== undefined) {
         testedAt.push(s)
-        own.onFailed('ana', s * 1_000)
+        own.onDialBackFailed('ana', s * 1_000)
       }
     assert.deepEqual(testedAt, [0, 31, 62, 93, 124, 164, 244, 404, 704])
   })
 
   it('accepts an inbound connection as proof, even during a test that fails', () => {
     const own = new Reachability()
-    own.onDialled('ben', 5)
-    own.onFailed('ana', 0)
-    assert.deepEqual([own.verdict, own.nextTester([ANA], 60_000)], ['reachable', undefined])
-    assert.equal(own.nextTester([ANA], 31 * 60_000), ANA)
+    own.onInboundDial('ben', 5)
+    own.onDialBackFailed('ana', 0)
+    assert.deepEqual([own.verdict, own.nextDialBackPeer([ANA], 60_000)], ['reachable', undefined])
+    assert.equal(own.nextDialBackPeer([ANA], 31 * 60_000), ANA)
   })
 })

@@ -5,7 +5,7 @@ import {
   expiryReasonOf,
   type Holder,
   inPlacementOrder,
-  isSurplus,
+  isReplicaSurplus,
   REPLICA_DEFAULTS,
   type ReplicatedFile,
   recordMissedPoll,
@@ -82,10 +82,10 @@ describe('a replicated file', () => {
 
   it('has a surplus replica only if the lease has expired and enough online holders have complete ones', () => {
     const others = [holder('cay'), holder('dan')]
-    assert.ok(isSurplus(file(others, { leaseUntil: 5 }), 6))
-    assert.ok(!isSurplus(file(others, { leaseUntil: 5 }), 4))
-    assert.ok(!isSurplus(file([holder('cay'), holder('dan', { awayMs: 1 })], {}), 6))
-    assert.ok(!isSurplus(file([holder('cay'), holder('dan', { hasAll: false })], {}), 6))
+    assert.ok(isReplicaSurplus(file(others, { leaseUntil: 5 }), 6))
+    assert.ok(!isReplicaSurplus(file(others, { leaseUntil: 5 }), 4))
+    assert.ok(!isReplicaSurplus(file([holder('cay'), holder('dan', { awayMs: 1 })], {}), 6))
+    assert.ok(!isReplicaSurplus(file([holder('cay'), holder('dan', { hasAll: false })], {}), 6))
   })
 
   it('expires at a holder if its transfer stalls for ten minutes, or 90 days after the last contact with its author', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { checkCapacity, type StorageClaim, sizeOf } from '../../../src/replicas/index.ts'
+import { checkCapacity, type StorageClaim, totalClaimedBytes } from '../../../src/replicas/index.ts'
 
 const PLEDGE = { size: 1_000, forAll: true }
 const anyOffer = fc.record({
@@ -29,10 +29,11 @@ describe('a storage pledge', () => {
     fc.assert(
       fc.property(fc.array(anyOffer, { maxLength: 60 }), offers => {
         const claims = acceptedClaims(offers)
-        assert.ok(sizeOf(claims) <= PLEDGE.size)
+        assert.ok(totalClaimedBytes(claims) <= PLEDGE.size)
         const untrusted = claims.filter(({ isKnown }) => !isKnown)
         for (const key of [({ author }: StorageClaim) => author, ({ group }: StorageClaim) => group])
-          for (const part of Map.groupBy(untrusted, key).values()) assert.ok(sizeOf(part) <= PLEDGE.size / 10)
+          for (const part of Map.groupBy(untrusted, key).values())
+            assert.ok(totalClaimedBytes(part) <= PLEDGE.size / 10)
       })
     )
   })

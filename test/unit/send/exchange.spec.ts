@@ -1,14 +1,19 @@
 import assert from 'node:assert/strict'
 import type { PeerKey } from '../../../src/base/ports.ts'
 import { seededRandom } from '../../../src/base/random.ts'
-import { CodeGuard, CpaceError, ExchangeInitiator, MAX_WRONG_TAGS } from '../../../src/send/index.ts'
+import {
+  CpaceError,
+  ExchangeInitiator,
+  ExchangeResponder,
+  MAX_WRONG_CODE_ATTEMPTS
+} from '../../../src/send/index.ts'
 
 const SECRET = 'fox-violin'
 const HOUR = 60 * 60_000
 const random = seededRandom(1)
 
-function guard({ self = 'ann', keep = false, secret = SECRET } = {}): CodeGuard {
-  return new CodeGuard({ secret, self, keep, endsAt: HOUR, random }, 0)
+function guard({ self = 'ann', keep = false, secret = SECRET } = {}): ExchangeResponder {
+  return new ExchangeResponder({ secret, self, keep, endsAt: HOUR, random }, 0)
 }
 
 function initiator(asker: PeerKey, sender = 'ann', secret = SECRET): ExchangeInitiator {
@@ -16,7 +21,7 @@ function initiator(asker: PeerKey, sender = 'ann', secret = SECRET): ExchangeIni
 }
 
 /** Runs a complete exchange. Returns the sender's refusal, or whether the requester accepted its proof. */
-function run(sender: CodeGuard, asker: PeerKey, secret = SECRET, now = 0): string {
+function run(sender: ExchangeResponder, asker: PeerKey, secret = SECRET, now = 0): string {
   const side = initiator(asker, 'ann', secret)
   const share = sender.onRequest(asker, side.request, now)
   if (typeof share === 'string') return share
@@ -73,7 +78,8 @@ describe('the code exchange', () => {
 describe('a send code', () => {
   it('is revoked after five wrong confirmation tags, even for a peer that knows it', () => {
     const sender = guard()
-    for (let i = 0; i < MAX_WRONG_TAGS; i++) assert.equal(run(sender, `eve${i}`, `fox-${i}`), 'wrong')
+    for (let i = 0; i < MAX_WRONG_CODE_ATTEMPTS; i++)
+      assert.equal(run(sender, `eve${i}`, `fox-${i}`), 'wrong')
     assert.deepEqual([sender.hasTooManyWrongTags, run(sender, 'bob')], [true, 'over'])
   })
 
@@ -82,17 +88,18 @@ describe('a send code', () => {
     const sides = Array.from({ length: 100 }, (_, i) => initiator(`eve${i}`, 'ann', `fox-${i}`))
     const shares = sides.map((side, i) => sender.onRequest(`eve${i}`, side.request, 0))
     const tried = shares.flatMap((share, i) => (typeof share === 'string' ? [] : [i]))
-    assert.equal(tried.length, MAX_WRONG_TAGS)
+    assert.equal(tried.length, MAX_WRONG_CODE_ATTEMPTS)
     assert.ok(shares.filter(share => typeof share === 'string').every(share => share === 'busy'))
     for (const i of tried)
       assert.equal(sender.onTag(`eve${i}`, sides[i]!.prove(shares[i] as Uint8Array)), 'wrong')
-    assert.equal(sender.wrongTagCount, MAX_WRONG_TAGS)
+    assert.equal(sender.wrongTagCount, MAX_WRONG_CODE_ATTEMPTS)
     assert.equal(run(sender, 'eve100'), 'over')
   })
 
   it('releases the attempt of a peer that leaves without a confirmation tag, and ignores a tag without an attempt', () => {
     const sender = guard()
-    for (let i = 0; i < MAX_WRONG_TAGS; i++) sender.onRequest(`eve${i}`, initiator(`eve${i}`).request, 0)
+    for (let i = 0; i < MAX_WRONG_CODE_ATTEMPTS; i++)
+      sender.onRequest(`eve${i}`, initiator(`eve${i}`).request, 0)
     assert.equal(run(sender, 'bob'), 'busy')
     assert.equal(sender.onTag('mallory', new Uint8Array(64)), 'busy')
     sender.onAbort('eve3')

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict'
 import { seededRandom } from '../../../src/base/random.ts'
 import { IndexPublisher } from '../../../src/search/word-index/index.ts'
 import { PublishedRecords } from '../../../src/sim/published-records.ts'
-import { wordOf } from '../../../src/sim/virtual-names.ts'
+import { wordFromId } from '../../../src/sim/virtual-names.ts'
 import { World } from '../../../src/sim/world.ts'
 
 /**
@@ -43,12 +43,12 @@ export function comparePublished(options: { nodes: number; filesPerNode: number;
 function chosenBy({ library, index }: World, node: number): Set<string> {
   const files = [...library.filesOf(node)]
   const numbers = new Map(
-    files.flatMap(file => Array.from(library.wordsOf(file), word => [wordOf(word), word] as const))
+    files.flatMap(file => Array.from(library.wordsOf(file), word => [wordFromId(word), word] as const))
   )
   const publisher = new IndexPublisher<number, number, number>(
     {
       keyOf: words => index.keySpace.keyOf(words.map(text => numbers.get(text) as number)),
-      wordsOf: file => Array.from(library.wordsOf(file), wordOf),
+      wordsOf: file => Array.from(library.wordsOf(file), wordFromId),
       idOf: String,
       modifiedTimeOf: () => 0,
       sizeOf: () => 100,
@@ -63,7 +63,7 @@ function chosenBy({ library, index }: World, node: number): Set<string> {
     const commands = publisher.tick(now, { isIndexed: true, refreshMs: Number.MAX_SAFE_INTEGER })
     if (commands.length === 0) return chosen
     for (const command of commands) {
-      const stores = command.kind === 'locate' ? publisher.onLocated(command.key, [1], now) : []
+      const stores = command.kind === 'locate' ? publisher.onServersLocated(command.key, [1], now) : []
       for (const store of stores) {
         if (store.kind !== 'store') continue
         for (const file of store.items) chosen.add(`${numbers.get(store.words[0] ?? '')} ${file}`)

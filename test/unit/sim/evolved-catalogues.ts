@@ -5,8 +5,8 @@ import {
   type CacheLimits,
   type EntryStore,
   type FoundEntries,
-  KnownCatalog,
-  type PageSummary
+  type PageSummary,
+  RemoteCatalogs
 } from '../../../src/catalog/index.ts'
 import type { Graph } from '../../../src/sim/topology.ts'
 import type { Entry } from '../../../src/wire/entry.ts'
@@ -17,7 +17,7 @@ const NOW = 1_000_000
 const MANY = 1_000_000
 
 interface Node {
-  catalogue: KnownCatalog
+  catalogue: RemoteCatalogs
   store: PageStore
   /** The catalog version last sent to each neighbour. */
   sentVersions: Map<number, number>
@@ -37,7 +37,7 @@ export class EvolvedCatalogues {
     this.#heads = shares.map((entries, node) => headOf(node, entries, this.#pages[node] as Uint8Array))
     this.#nodes = shares.map((_, node) => {
       const store = new PageStore()
-      const catalogue = new KnownCatalog({ self: String(node), store, now: NOW, limits })
+      const catalogue = new RemoteCatalogs({ self: String(node), store, now: NOW, limits })
       return { catalogue, store, sentVersions: new Map() }
     })
   }

@@ -8,10 +8,10 @@
 import type { Random } from '../../../src/base/ports.ts'
 import { seededRandom } from '../../../src/base/random.ts'
 import {
+  type DistanceMetric,
   HOLDERS_PER_KEY,
   IndexHolder,
   IndexPublisher,
-  type IndexSpace,
   MAX_CLOSER_SERVERS,
   MemoryRecordStore
 } from '../../../src/search/word-index/index.ts'
@@ -44,7 +44,7 @@ export interface EvolvedOptions {
   refreshMs: number
 }
 
-export class EvolvedRecords implements IndexSpace<number, number> {
+export class EvolvedRecords implements DistanceMetric<number, number> {
   readonly #options: EvolvedOptions
   readonly #random: Random = seededRandom(17)
   readonly #servers = new Map<number, Server>()
@@ -97,7 +97,7 @@ export class EvolvedRecords implements IndexSpace<number, number> {
       const { key } = command
       const stores =
         command.kind === 'locate'
-          ? publisher.onLocated(key, this.#nearest(key, HOLDERS_PER_KEY), this.#now)
+          ? publisher.onServersLocated(key, this.#nearest(key, HOLDERS_PER_KEY), this.#now)
           : [command]
       for (const store of stores) {
         if (store.kind !== 'store') continue
@@ -119,7 +119,7 @@ export class EvolvedRecords implements IndexSpace<number, number> {
     if (server === undefined) return undefined
     server.holder ??= new IndexHolder({
       store: server.store,
-      rankOf: (key, most) => {
+      countCloserServers: (key, most) => {
         const rank = this.#nearest(key, most).indexOf(id)
         return rank === -1 ? most : rank
       }

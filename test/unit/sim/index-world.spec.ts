@@ -3,7 +3,7 @@
  */
 import assert from 'node:assert/strict'
 import { ServerTable } from '../../../src/search/word-index/index.ts'
-import { sharedBits } from '../../../src/sim/key-space.ts'
+import { commonPrefixBits } from '../../../src/sim/key-space.ts'
 import { QueryMatches } from '../../../src/sim/query-matches.ts'
 import { World } from '../../../src/sim/world.ts'
 import { comparePublished } from './compare-published.ts'
@@ -20,7 +20,7 @@ describe('contacts of a virtual node', () => {
       const table = new ServerTable<number, number>({
         self: node,
         space: keySpace,
-        sharedBits: peer => sharedBits(keySpace.prefixOf(node), keySpace.prefixOf(peer))
+        commonPrefixBits: peer => commonPrefixBits(keySpace.prefixOf(node), keySpace.prefixOf(peer))
       })
       for (const peer of known(node)) table.add(peer, { isProven: true })
       for (let word = 0; word < 20; word++) {

@@ -3,7 +3,7 @@ import { seededRandom } from '../../../src/base/random.ts'
 import { wordsOf } from '../../../src/catalog/index.ts'
 import { SimLibrary, VOCABULARY_SIZE, WORDS_PER_FILE } from '../../../src/sim/library.ts'
 import { QueryMatches } from '../../../src/sim/query-matches.ts'
-import { wordOf } from '../../../src/sim/virtual-names.ts'
+import { wordFromId } from '../../../src/sim/virtual-names.ts'
 import { QUERY_CLASSES, sampleQueries } from '../../../src/sim/workload.ts'
 import { World } from '../../../src/sim/world.ts'
 
@@ -41,9 +41,9 @@ describe('the virtual library', () => {
   })
 
   it('has distinct words that tokenising leaves intact @slow', () => {
-    const words = new Set(Array.from({ length: VOCABULARY_SIZE }, (_, number) => wordOf(number)))
+    const words = new Set(Array.from({ length: VOCABULARY_SIZE }, (_, number) => wordFromId(number)))
     assert.equal(words.size, VOCABULARY_SIZE)
-    assert.deepEqual(wordsOf(`${wordOf(3)} ${wordOf(199_999)}`), [wordOf(3), wordOf(199_999)])
+    assert.deepEqual(wordsOf(`${wordFromId(3)} ${wordFromId(199_999)}`), [wordFromId(3), wordFromId(199_999)])
   })
 })
 

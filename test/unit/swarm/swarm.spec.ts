@@ -3,12 +3,12 @@ import fc from 'fast-check'
 import { Bitset } from '../../../src/base/bitset.ts'
 import { seededRandom } from '../../../src/base/random.ts'
 import {
+  INITIAL_REQUEST_WINDOW,
   MAX_BLOCK_PICK_STEPS,
   MAX_IN_FLIGHT_BLOCKS,
-  MAX_SOURCE_WINDOW,
+  MAX_REQUEST_WINDOW,
   MAX_SOURCES,
-  MAX_UNVERIFIED_BLOCKS,
-  START_WINDOW
+  MAX_UNVERIFIED_BLOCKS
 } from '../../../src/swarm/constants.ts'
 import { Swarm } from '../../../src/swarm/index.ts'
 import { BLOCK_BYTES } from '../../../src/wire/limits.ts'
@@ -39,18 +39,18 @@ function requested(swarm: Swarm, now: number): Map<string, number[]> {
 }
 
 describe('Swarm', () => {
-  it('reports isAllMissingAvailable when its sources together have every missing block', () => {
+  it('reports areAllMissingBlocksAvailable when its sources together have every missing block', () => {
     const swarm = new Swarm({ blocks: 4, done: bitsetOf(4, 0) }, seededRandom(1))
-    assert.equal(swarm.isAllMissingAvailable, false)
+    assert.equal(swarm.areAllMissingBlocksAvailable, false)
     swarm.addSource('ann', bitsetOf(4, 0, 1), 0)
     swarm.addSource('bob', bitsetOf(4, 2), 0)
-    assert.equal(swarm.isAllMissingAvailable, false)
+    assert.equal(swarm.areAllMissingBlocksAvailable, false)
     swarm.onHave('bob', bitsetOf(4, 2, 3))
-    assert.equal(swarm.isAllMissingAvailable, true)
+    assert.equal(swarm.areAllMissingBlocksAvailable, true)
     swarm.removeSource('ann')
-    assert.equal(swarm.isAllMissingAvailable, false)
+    assert.equal(swarm.areAllMissingBlocksAvailable, false)
     swarm.addSource('cleo', 'all', 0)
-    assert.equal(swarm.isAllMissingAvailable, true)
+    assert.equal(swarm.areAllMissingBlocksAvailable, true)
   })
 
   it('is as fast as all sources together when their rates are 1:2:4:8', () => {
@@ -175,7 +175,7 @@ describe('Swarm', () => {
         have.reads = 0
         requests = requested(swarm, ticks * 250).get('ann')
         // Each slot in the source's window takes one search for the reader and one for the file.
-        assert.ok(have.reads <= START_WINDOW * 2 * MAX_BLOCK_PICK_STEPS, `${have.reads} looks`)
+        assert.ok(have.reads <= INITIAL_REQUEST_WINDOW * 2 * MAX_BLOCK_PICK_STEPS, `${have.reads} looks`)
         if (requests !== undefined) assert.deepEqual(requests, [blocks - 1])
       }
       assert.ok(ticks <= 6, `${ticks} ticks`)
@@ -226,7 +226,7 @@ describe('Swarm', () => {
     assert.equal(swarm.sources(0).length, MAX_SOURCES)
     for (let i = 0; i < 5; i++) swarm.onBytes('p0', 100 * MIB, i * 100)
     const requests = requested(swarm, 500)
-    assert.ok((requests.get('p0')?.length ?? 0) <= MAX_SOURCE_WINDOW)
+    assert.ok((requests.get('p0')?.length ?? 0) <= MAX_REQUEST_WINDOW)
     assert.equal([...requests.values()].flat().length, MAX_IN_FLIGHT_BLOCKS)
   })
 
@@ -268,8 +268,8 @@ describe('Swarm', () => {
     { rate: MIB, roundTripMs: 10, expect: 2 },
     { rate: MIB, roundTripMs: 1_600, expect: 3 },
     { rate: 7 * MIB, roundTripMs: 1, expect: 3 },
-    { rate: 7 * MIB, roundTripMs: 150, expect: MAX_SOURCE_WINDOW },
-    { rate: 80 * MIB, roundTripMs: 1, expect: MAX_SOURCE_WINDOW }
+    { rate: 7 * MIB, roundTripMs: 150, expect: MAX_REQUEST_WINDOW },
+    { rate: 80 * MIB, roundTripMs: 1, expect: MAX_REQUEST_WINDOW }
   ]
   for (const { rate, roundTripMs, expect } of windows) {
     it(`keeps ${expect} blocks in flight for a source with ${rate / MIB} MiB/s and ${roundTripMs} ms`, () => {
@@ -295,7 +295,7 @@ describe('Swarm', () => {
     }
     assert.deepEqual(
       [9_500, 89_500, 99_500].map(now => seen.get(now)),
-      [MAX_SOURCE_WINDOW, 1, MAX_SOURCE_WINDOW]
+      [MAX_REQUEST_WINDOW, 1, MAX_REQUEST_WINDOW]
     )
   })
 

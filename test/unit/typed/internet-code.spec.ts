@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { withoutSecrets } from '../../../src/node/secrets.ts'
-import { addressCid, formatCode, newCode, parseSendCode, topicOf } from '../../../src/send/index.ts'
+import { addressCid, dhtTopicOf, formatCode, newCode, parseSendCode } from '../../../src/send/index.ts'
 import { parseTarget, rendezvousAddressesIn } from '../../../src/typed/parse-target.ts'
 
 const LAN = '4821-apricot-fox-violin'
@@ -12,9 +12,9 @@ describe('an Internet code', () => {
     const code = newCode({ next: Math.random, bytes: length => randomBytes(length) }, 'internet')
     assert.deepEqual(parseSendCode(formatCode(code)), code)
     assert.deepEqual(parseSendCode(INTERNET), { address: '4821-apricot-laptop', secret: 'fox-violin' })
-    assert.equal(topicOf(code)?.length, 32)
+    assert.equal(dhtTopicOf(code)?.length, 32)
     assert.notEqual(addressCid(code), addressCid(parseSendCode(LAN)))
-    assert.equal(topicOf(parseSendCode(LAN)), undefined)
+    assert.equal(dhtTopicOf(parseSendCode(LAN)), undefined)
   })
 
   for (const text of [

@@ -4,7 +4,7 @@ import fc from 'fast-check'
 import { formatLink, formatPlainLink, parsePastedLink } from '../../../src/content/index.ts'
 import { formatEncryptedLink } from '../../../src/encryption/index.ts'
 import { classifyInput } from '../../../src/page/ui/input-action.ts'
-import { bootstrapAddressesIn, parseTarget, parseText } from '../../../src/typed/parse-target.ts'
+import { bootstrapAddressesIn, parseQueryOrTarget, parseTarget } from '../../../src/typed/parse-target.ts'
 import { peersNamed } from '../../../src/typed/peer-name.ts'
 
 const CID = 'bafybeihbojds4d2k23p45if4jilfa5jctur5qlatqqgxzrbremc66hvlau'
@@ -20,16 +20,17 @@ describe('parsing typed or pasted text', () => {
         for (let width = 60; width <= 80; width++)
           for (const gap of ['\n', '\r\n> ', ' ']) {
             const text = link.replace(new RegExp(`.{${width}}(?=.)`, 'g'), `$&${gap}`)
-            assert.equal(parseText(text).text, link, text)
+            assert.equal(parseQueryOrTarget(text).text, link, text)
             // If the last line is full width, the parser cannot tell whether the next word is part of the name.
-            if (link.length % width !== 0) assert.equal(parseText(`${text}\nthanks`).text, link, text)
+            if (link.length % width !== 0)
+              assert.equal(parseQueryOrTarget(`${text}\nthanks`).text, link, text)
           }
   })
 
   it('keeps a link whose name looks like a code, an invitation or another link', () => {
     for (const name of [CODE, 'p2pnode-group:abc', `p2p:${CID}`, 'x'.repeat(250)])
       for (const format of [formatLink, formatPlainLink]) {
-        const { kind, text } = parseText(format({ ...LINK, name }))
+        const { kind, text } = parseQueryOrTarget(format({ ...LINK, name }))
         assert.equal(kind, 'link')
         assert.equal(parsePastedLink(text).name, name)
       }
@@ -38,8 +39,10 @@ describe('parsing typed or pasted text', () => {
   it('flags text that contains several links or codes', () => {
     const other = formatPlainLink({ ...LINK, name: 'Films' })
     for (const text of [`${formatPlainLink(LINK)}\n${other}`, `${CODE} or 1234-fox-fox-fox`])
-      assert.partialDeepStrictEqual(parseText(text), { isOneOfSeveral: true })
-    assert.partialDeepStrictEqual(parseText(`${CODE}\np2pnode get ${CODE}`), { isOneOfSeveral: false })
+      assert.partialDeepStrictEqual(parseQueryOrTarget(text), { isOneOfSeveral: true })
+    assert.partialDeepStrictEqual(parseQueryOrTarget(`${CODE}\np2pnode get ${CODE}`), {
+      isOneOfSeveral: false
+    })
   })
 
   it('treats text as a name unless it resembles a code or a cid', () => {
@@ -62,12 +65,12 @@ describe('parsing typed or pasted text', () => {
     ]
     for (const text of codes) assert.equal(parseTarget(text).kind, 'code', text)
     for (const text of [CID.slice(0, 12), `${CID}/a.txt`]) assert.equal(parseTarget(text).kind, 'link', text)
-    assert.equal(parseText(`holiday cid:${CID}`).kind, 'words')
+    assert.equal(parseQueryOrTarget(`holiday cid:${CID}`).kind, 'words')
   })
 
   it('recognises a code without its separators', () => {
     for (const text of ['4821apricotfoxviolin', '4821 ApricotFoxViolin', 'get 4821apricotfoxvoilin now'])
-      assert.partialDeepStrictEqual(parseText(text), { kind: 'code', text: CODE })
+      assert.partialDeepStrictEqual(parseQueryOrTarget(text), { kind: 'code', text: CODE })
   })
 
   it('never treats parts of a code as a query', () => {
@@ -83,7 +86,7 @@ describe('parsing typed or pasted text', () => {
       '8861snowsuit',
       '8861 family movie'
     ]
-    for (const text of parts) assert.equal(parseText(text).kind, 'code', text)
+    for (const text of parts) assert.equal(parseQueryOrTarget(text).kind, 'code', text)
   })
 
   it('treats text as a query if it only shares words with a code', () => {
@@ -104,7 +107,7 @@ describe('parsing typed or pasted text', () => {
       './banana-waffle',
       'IMG 4821 zebra giraffe.jpg'
     ]
-    for (const text of queries) assert.equal(parseText(text).kind, 'words', text)
+    for (const text of queries) assert.equal(parseQueryOrTarget(text).kind, 'words', text)
   })
 
   it('rarely treats a short fragment of a key or an invitation as a query', () => {
@@ -112,7 +115,7 @@ describe('parsing typed or pasted text', () => {
       const pieces = Array.from({ length: 1_000 }, (_, i) =>
         createHash('sha256').update(String(i)).digest('base64url').slice(0, length)
       )
-      const missed = pieces.filter(piece => parseText(piece).kind === 'words')
+      const missed = pieces.filter(piece => parseQueryOrTarget(piece).kind === 'words')
       assert.ok(missed.length <= (length < 30 ? 50 : 20), `${missed.length} pieces of ${length} characters`)
     }
     const names = [
@@ -128,7 +131,7 @@ describe('parsing typed or pasted text', () => {
       '550e8400-e29b-41d4-a716-446655440000',
       'D41D8CD98F00B204E9800998ECF8427E'
     ]
-    for (const name of names) assert.equal(parseText(name).kind, 'words', name)
+    for (const name of names) assert.equal(parseQueryOrTarget(name).kind, 'words', name)
   })
 
   it('extracts the bootstrap addresses from a pasted command', () => {

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { addDecimals, compareDecimals, parseDecimal, ZERO } from '../../../src/base/decimal.ts'
 import {
   type AggregateMessage,
-  aggregateQuestionId,
+  aggregateQueryId,
   encodeValueSummaries,
   type ValueSummary
 } from '../../../src/wire/aggregate-message.ts'
@@ -330,7 +330,7 @@ export const anyAggregateMessage: fc.Arbitrary<AggregateMessage> = fc.oneof(
     })
     .map(question => ({
       type: 'question' as const,
-      id: aggregateQuestionId(question.nonce, question.names),
+      id: aggregateQueryId(question.nonce, question.names),
       ...question
     })),
   fc

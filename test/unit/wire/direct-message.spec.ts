@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import {
-  type DirectMessage,
   decodeDirectMessage,
   decodePunchMessage,
   encodeDirectMessage,
   encodePunchMessage,
-  type PunchMessage
+  type HolePunchMessage,
+  type WebRtcSignalMessage
 } from '../../../src/wire/direct-message.ts'
 import type { WireFault } from '../../../src/wire/errors.ts'
 import * as pb from '../../../src/wire/generated/direct.js'
@@ -20,7 +20,7 @@ const END = {
 const GOLDEN_END = `0a046162636412166533626f535938666f745548786630717a4f585a516d1a20${'0f'.repeat(32)}22022f61`
 
 // Changing these bytes changes the wire format; see SPEC.md, "Versions".
-const GOLDEN: Array<[DirectMessage, string]> = [
+const GOLDEN: Array<[WebRtcSignalMessage, string]> = [
   [{ type: 'offer', end: END }, `0a44${GOLDEN_END}`],
   [{ type: 'answer', end: END }, `1244${GOLDEN_END}`],
   [{ type: 'declined', reason: 'unwilling' }, '1a020803']
@@ -67,7 +67,7 @@ describe('direct-path messages', () => {
 })
 
 describe('TCP hole-punching messages', () => {
-  const golden: Array<[PunchMessage, string]> = [
+  const golden: Array<[HolePunchMessage, string]> = [
     [{ type: 'offer', end: { address: '/a', hasRandomPorts: false } }, '0a040a022f61'],
     [{ type: 'answer', end: { address: '/a', hasRandomPorts: true } }, '12060a022f611001'],
     [{ type: 'declined', reason: 'over-rate' }, '1a020802']

@@ -8,13 +8,13 @@ import {
 } from '../../../src/wire/follow-message.ts'
 import * as pb from '../../../src/wire/generated/follow.js'
 import {
-  DEFAULT_UNREADABLE_PATHS,
+  DEFAULT_MAX_UNREADABLE_PATHS,
   MAX_ENVELOPE_BYTES,
   MAX_FOLLOWED_PATH_BYTES,
   MAX_SHARE_ID_BYTES,
   MAX_UNREADABLE_PATHS,
   MAX_UPSTREAM_FOLDERS,
-  MAX_VERSION_BYTES
+  MAX_VERSION_ENVELOPE_BYTES
 } from '../../../src/wire/limits.ts'
 import { CID, PEER } from '../../support/api-samples.ts'
 
@@ -65,9 +65,9 @@ describe('follow messages', () => {
 
   it('fit the largest version into an envelope', () => {
     assert.deepEqual(decodeVersion(encodeVersion(LARGEST)), LARGEST)
-    const forLegacy = { ...LARGEST, unreadable: LARGEST.unreadable.slice(0, DEFAULT_UNREADABLE_PATHS) }
+    const forLegacy = { ...LARGEST, unreadable: LARGEST.unreadable.slice(0, DEFAULT_MAX_UNREADABLE_PATHS) }
     assert.ok(encodeVersion(forLegacy).length + ENVELOPE_OVERHEAD <= MAX_ENVELOPE_BYTES)
-    assert.ok(encodeVersion(LARGEST).length + ENVELOPE_OVERHEAD <= MAX_VERSION_BYTES)
+    assert.ok(encodeVersion(LARGEST).length + ENVELOPE_OVERHEAD <= MAX_VERSION_ENVELOPE_BYTES)
   })
 
   it('reject a version that exceeds a limit', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { hash } from 'node:crypto'
 import {
-  aggregateQuestionId,
+  aggregateQueryId,
   bytesToSign,
   decodeAggregateMessage,
   encodeAggregateMessage
@@ -191,8 +191,8 @@ describe('the wire format', () => {
   }
 
   it('derives the id of an aggregate query from nonce and names', () => {
-    assert.equal(aggregateQuestionId(NONCE, ['value', 'ñ']), '3c9ef8aadd52e852b14ac7a2f3303dcd')
-    assert.notEqual(aggregateQuestionId(NONCE, ['ab', 'c']), aggregateQuestionId(NONCE, ['a', 'bc']))
+    assert.equal(aggregateQueryId(NONCE, ['value', 'ñ']), '3c9ef8aadd52e852b14ac7a2f3303dcd')
+    assert.notEqual(aggregateQueryId(NONCE, ['ab', 'c']), aggregateQueryId(NONCE, ['a', 'bc']))
   })
 
   it('prefixes a statement with the protocol and the aggregate query id for signing', () => {

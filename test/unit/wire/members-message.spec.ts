@@ -5,11 +5,11 @@ import { formatInvitation, parseInvitation } from '../../../src/wire/group-messa
 import {
   decodeDeviceRecord,
   decodeFolderAnnouncement,
-  decodeInternetOption,
+  decodeGroupInternetSetting,
   decodeMembersMessage,
   encodeDeviceRecord,
   encodeFolderAnnouncement,
-  encodeInternetOption,
+  encodeGroupInternetSetting,
   encodeMembersMessage,
   MAX_DEVICE_RECORDS,
   MAX_DEVICE_STATES,
@@ -30,7 +30,7 @@ describe('group member messages', () => {
     }
     assert.deepEqual(decodeMembersMessage(encodeMembersMessage(message)), message)
     const option = { ...dht, seq: 3, isOn: true }
-    assert.deepEqual(decodeInternetOption(encodeInternetOption(option)), option)
+    assert.deepEqual(decodeGroupInternetSetting(encodeGroupInternetSetting(option)), option)
     const ticket = { invitation: bytes(200), membership: bytes(200) }
     const record = {
       seq: 1,
@@ -50,7 +50,7 @@ describe('group member messages', () => {
       fc.property(fc.uint8Array({ maxLength: 64 }), input => {
         for (const decode of [
           decodeMembersMessage,
-          decodeInternetOption,
+          decodeGroupInternetSetting,
           decodeDeviceRecord,
           decodeFolderAnnouncement
         ])

@@ -7,7 +7,7 @@ import { base58btc } from 'multiformats/bases/base58'
 import { addDecimals, compareDecimals, parseDecimal, ZERO } from '../../../src/base/decimal.ts'
 import {
   type AggregateMessage,
-  aggregateQuestionId,
+  aggregateQueryId,
   encodeValueSummaries,
   type ValueSummary
 } from '../../../src/wire/aggregate-message.ts'
@@ -63,7 +63,7 @@ export const EMPTY_VALUE_SUMMARY: ValueSummary = { values: 0, sum: ZERO, min: nu
 export const AGGREGATE: AggregateMessage[] = [
   {
     type: 'question',
-    id: aggregateQuestionId(NONCE, ['value', 'ñ']),
+    id: aggregateQueryId(NONCE, ['value', 'ñ']),
     nonce: NONCE,
     names: ['value', 'ñ'],
     hops: 3,

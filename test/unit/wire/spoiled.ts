@@ -11,7 +11,7 @@ import * as search from '../../../src/wire/generated/search.js'
 import { decodeHead } from '../../../src/wire/head.ts'
 import { cidToBytes, peerToBytes } from '../../../src/wire/ids.ts'
 import { decodeLibraryMessage } from '../../../src/wire/library-message.ts'
-import { RECEIPT as RECEIPT_FORM } from '../../../src/wire/receipt.ts'
+import { RECEIPT_CODEC as RECEIPT_FORM } from '../../../src/wire/receipt.ts'
 import { decodeSearchMessage } from '../../../src/wire/search-message.ts'
 import { CID_TEXT, ENTRY, HEAD, ID, NONCE, PEER, RECEIPT } from './samples.ts'
 

@@ -21,7 +21,7 @@ export class BlocklistFile extends JsonFile<Block[]> {
     this.#path = path
   }
 
-  override setAside(cause: unknown): never {
+  override quarantine(cause: unknown): never {
     const message = `${this.#path} is damaged or was lost; repair it, or delete it to start with an empty blocklist`
     throw new NodeError({ code: 'disk', message }, { cause })
   }
@@ -55,8 +55,8 @@ export class TrustFile extends JsonFile<SavedTrust | undefined> {
     return nothing
   }
 
-  override setAside(error: unknown): void {
+  override quarantine(error: unknown): void {
     this.#wasDamaged = true
-    super.setAside(error)
+    super.quarantine(error)
   }
 }

@@ -16,7 +16,7 @@ const TOLERANCE_MS = 3_000
 export function detectDataFolderCopy(data: string): DataFolderCopy | undefined {
   const path = pathIn(data)
   const stats = statSync(path, { throwIfNoEntry: false })
-  if (!stats?.size) return void markOriginal(data)
+  if (!stats?.size) return void markDataFolderAsOriginal(data)
   const { ctimeMs, mtimeMs, birthtimeMs } = stats
   // Markers of earlier releases contain only the time, or lack the folder's identity.
   const [time, identity, folder] = readFileSync(path, 'utf8').split(' ')
@@ -29,7 +29,7 @@ export function detectDataFolderCopy(data: string): DataFolderCopy | undefined {
   return { markedAt, isInPlace: isOther && folder === identityOf(statSync(dirname(path))) }
 }
 
-export function markOriginal(data: string): void {
+export function markDataFolderAsOriginal(data: string): void {
   const path = pathIn(data)
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
   rmSync(path, { force: true })

@@ -4,9 +4,9 @@
 
 import { existsSync } from 'node:fs'
 import * as z from 'zod'
-import type { SavedHistory } from '../../../node/follow/own-history.ts'
 import type { FollowStore, SavedFollow } from '../../../node/follow/ports.ts'
-import type { SavedRecovery } from '../../../node/follow/recoveries.ts'
+import type { SavedHistory } from '../../../node/follow/share-history-log.ts'
+import type { SavedRecovery } from '../../../node/follow/share-recoveries.ts'
 import { dataPath } from '../../../node/stored-state.ts'
 import { JsonFile, JsonList, SeqFile, type StateFileOptions } from './state-files.ts'
 
@@ -62,7 +62,7 @@ const RECOVERY = z.object({
   settled: z.record(z.string(), z.number())
 })
 
-export class RecoveryFile extends JsonList<SavedRecovery> {
+export class ShareRecoveryFile extends JsonList<SavedRecovery> {
   constructor(path: string, options?: StateFileOptions) {
     super(path, { schema: RECOVERY, keyOf: ({ share }) => share }, options)
   }
@@ -79,15 +79,15 @@ const HISTORY = z.object({
     })
   )
 })
-export const NO_HISTORY: SavedHistory = { firstRunSeq: 0, shares: [] }
+export const EMPTY_VERSION_HISTORY: SavedHistory = { firstRunSeq: 0, shares: [] }
 
-export class HistoryFile extends JsonFile<SavedHistory> {
+export class VersionHistoryFile extends JsonFile<SavedHistory> {
   readonly #path: string
   readonly #counter: SeqFile
 
   constructor(data: string, options?: StateFileOptions) {
     const path = dataPath(data, 'version-history.json')
-    super(path, { schema: HISTORY, empty: NO_HISTORY }, options)
+    super(path, { schema: HISTORY, empty: EMPTY_VERSION_HISTORY }, options)
     this.#path = path
     this.#counter = new SeqFile(dataPath(data, 'version-seq.json'), options)
   }

@@ -13,8 +13,8 @@ import { dataPath } from '../../../node/stored-state.ts'
 import { quarantineFile } from '../../os/atomic-write.ts'
 import { DataFolderGuard } from '../../os/data-folder-guard.ts'
 import { deleteAndReserveSpace, isNoSpaceError, writeUsingReservedSpace } from '../../os/spare-block.ts'
+import { DataLossMarker } from './data-loss-marker.ts'
 import { diskError, isMissing } from './disk-error.ts'
-import { LossMarker } from './loss-marker.ts'
 import { JsonList, type StateFileOptions } from './state-files.ts'
 import { syncFolder } from './sync-folder.ts'
 
@@ -27,7 +27,7 @@ type Batch<Item> = Map<string, Item | null>
 export class JournaledList<Item extends object> {
   readonly #list: JsonList<Item>
   readonly #journal: string
-  readonly #lossMarker: LossMarker | undefined
+  readonly #lossMarker: DataLossMarker | undefined
   readonly #line: z.ZodType<Array<[string, Item | null]>>
   readonly #keyOf: (item: Item) => string
   readonly #options: StateFileOptions
@@ -48,7 +48,7 @@ export class JournaledList<Item extends object> {
   ) {
     this.#list = new JsonList<Item>(path, { schema, keyOf }, options)
     this.#journal = `${path}.journal`
-    this.#lossMarker = LossMarker.forFile(path, '.journal')
+    this.#lossMarker = DataLossMarker.forFile(path, '.journal')
     this.#line = z.array(z.tuple([z.string(), z.nullable(schema as z.ZodType<Item>)]))
     this.#keyOf = keyOf
     this.#options = options
@@ -81,7 +81,7 @@ export class JournaledList<Item extends object> {
   }
 
   /** Like `update`, but takes the removed items instead of their keys. */
-  change(added: readonly Item[], removed: readonly Item[]): Promise<void> {
+  addAndRemove(added: readonly Item[], removed: readonly Item[]): Promise<void> {
     return this.update(added, removed.map(this.#keyOf))
   }
 

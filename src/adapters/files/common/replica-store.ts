@@ -5,7 +5,7 @@
 import * as z from 'zod'
 import type { ListStore, ReplicatedFileStore } from '../../../node/replicas/ports.ts'
 import type { Tombstone } from '../../../node/replicas/tombstones.ts'
-import { keyOf, type ReplicatedFile } from '../../../replicas/index.ts'
+import { type ReplicatedFile, replicaOrderKeyOf } from '../../../replicas/index.ts'
 import { JournaledList } from './journaled-list.ts'
 import type { StateFileOptions } from './state-files.ts'
 
@@ -68,7 +68,11 @@ export class JsonReplicaStore implements ReplicatedFileStore {
   readonly #list: JournaledList<z.infer<typeof SAVED>>
 
   constructor(path: string, options?: StateFileOptions) {
-    this.#list = new JournaledList<z.infer<typeof SAVED>>(path, { schema: SAVED, keyOf }, options)
+    this.#list = new JournaledList<z.infer<typeof SAVED>>(
+      path,
+      { schema: SAVED, keyOf: replicaOrderKeyOf },
+      options
+    )
   }
 
   async load(): Promise<ReplicatedFile[]> {
@@ -98,7 +102,11 @@ export class JsonTombstoneStore implements ListStore<Tombstone> {
   readonly #list: JournaledList<z.infer<typeof TOMBSTONE>>
 
   constructor(path: string, options?: StateFileOptions) {
-    this.#list = new JournaledList<z.infer<typeof TOMBSTONE>>(path, { schema: TOMBSTONE, keyOf }, options)
+    this.#list = new JournaledList<z.infer<typeof TOMBSTONE>>(
+      path,
+      { schema: TOMBSTONE, keyOf: replicaOrderKeyOf },
+      options
+    )
   }
 
   async load(): Promise<Tombstone[]> {

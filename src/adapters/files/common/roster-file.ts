@@ -27,7 +27,7 @@ export class RosterFile extends JsonFile<RosterEntry[]> {
 }
 
 /** `kept-heads.json`: the signed heads of the devices. */
-export class KeptHeadsFile extends JsonFile<Uint8Array[]> {
+export class MemberHeadsFile extends JsonFile<Uint8Array[]> {
   constructor(path: string, options: StateFileOptions) {
     super(path, { schema: HEADS, empty: [], encode: envelopes => HEADS.encode(envelopes as never) }, options)
   }

@@ -9,14 +9,14 @@ import * as z from 'zod'
 import { DecimalError, parseDecimal } from '../../../base/decimal.ts'
 import { tryOrUndefined } from '../../../base/try-or-undefined.ts'
 import type { NamedValue } from '../../../node/api/api.ts'
-import type { RowStore, SavedRow } from '../../../node/node-ports.ts'
-import type { SavedWant, WantStore } from '../../../node/search/ports.ts'
+import type { ResultRowStore, SavedResultRow } from '../../../node/node-ports.ts'
+import type { SavedSearchRecord, SavedSearchStore } from '../../../node/search/ports.ts'
 import { isDurable } from '../../../node/stored-state.ts'
 import { MAX_NODE_VALUES } from '../../../wire/limits.ts'
 import { quarantineFile, writeAtomically } from '../../os/atomic-write.ts'
 import { DataFolderGuard } from '../../os/data-folder-guard.ts'
+import { DataLossMarker } from './data-loss-marker.ts'
 import { diskError, isMissing } from './disk-error.ts'
-import { LossMarker } from './loss-marker.ts'
 
 export interface StateFileOptions {
   /** Called with the path to which a damaged file was moved. */
@@ -35,7 +35,7 @@ export class JsonFile<Value> {
   readonly #path: string
   readonly #kind: FileKind<Value>
   readonly #durable: boolean
-  readonly #lossMarker: LossMarker | undefined
+  readonly #lossMarker: DataLossMarker | undefined
   readonly #options: StateFileOptions
   #last: Promise<void> = Promise.resolve()
 
@@ -43,7 +43,7 @@ export class JsonFile<Value> {
     this.#path = path
     this.#kind = kind
     this.#durable = isDurable(path)
-    this.#lossMarker = LossMarker.forFile(path)
+    this.#lossMarker = DataLossMarker.forFile(path)
     this.#options = options
   }
 
@@ -59,7 +59,7 @@ export class JsonFile<Value> {
       return value
     } catch (error) {
       await this.#lossMarker?.remove()
-      this.setAside(error)
+      this.quarantine(error)
       return this.#kind.empty
     }
   }
@@ -94,7 +94,7 @@ export class JsonFile<Value> {
     await this.#last
   }
 
-  setAside(error: unknown): void {
+  quarantine(error: unknown): void {
     const aside = quarantineFile(this.#path)
     this.#options.onCorrupt?.(aside, error)
   }
@@ -159,7 +159,7 @@ export class JsonList<Item extends object> {
       this.#unknownFields.set(this.#keyOf(data), this.#unknownFieldsOf(element as object))
     }
     if (damage !== undefined) {
-      this.#file.setAside(damage)
+      this.#file.quarantine(damage)
       // If the disk is full, the next change saves the items.
       await this.save(items).catch(() => {})
     }
@@ -212,7 +212,7 @@ export const SAVED_SEARCH_SCHEMA = z.object({
   account: z.string().optional()
 })
 
-export class JsonWantStore extends JsonList<SavedWant> implements WantStore {
+export class JsonSavedSearchStore extends JsonList<SavedSearchRecord> implements SavedSearchStore {
   constructor(path: string, options?: StateFileOptions) {
     super(path, { schema: SAVED_SEARCH_SCHEMA, keyOf: ({ id }) => id }, options)
   }
@@ -248,7 +248,7 @@ const ROWS = z.array(
 )
 
 /** The rows of the last search. They are loaded all or none, because rows are identified by their position. */
-export class JsonRowStore extends JsonFile<SavedRow[]> implements RowStore {
+export class JsonSearchRowStore extends JsonFile<SavedResultRow[]> implements ResultRowStore {
   constructor(path: string, options?: StateFileOptions) {
     super(path, { schema: ROWS, empty: [] }, options)
   }

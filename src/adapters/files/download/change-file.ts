@@ -8,30 +8,33 @@ import { basename, dirname, join } from 'node:path'
 import { numberedName } from '../../../content/safe-name.ts'
 import { conflictError } from '../../../node/api/errors.ts'
 import type {
-  ExpectedFile,
+  ExpectedFileState,
+  FinalizeResult,
   MoveOptions,
-  PlaceResult,
   ReplacedFile
 } from '../../../node/download/download-ports.ts'
 import { syncFolderSync } from '../../os/atomic-write.ts'
 import { renameFileSync, retryWhileFileInUse } from '../../os/rename.ts'
 import { fileSwapperIn, type SwapFiles } from '../../os/swap-files.ts'
 import { isMissing } from '../common/disk-error.ts'
-import { tryLink } from './place-file.ts'
+import { tryLink } from './finalize-file.ts'
 import {
+  fileStampOf,
   isSameAfterRename,
   stampAfterRename,
-  stampOf,
   statsAt,
   statsIfUnchanged,
   wasEdited
 } from './stamp.ts'
 
-const CHANGES = { move, remove, restore }
+const CHANGES = { move, remove: removeIfUnchanged, restore: restoreFromTrash }
 export type FileChangeFunctions = typeof CHANGES
 
 /** Runs a change. While Windows refuses a rename, the whole step is retried, including its check. */
-export function applyChange(change: keyof FileChangeFunctions, args: readonly unknown[]): Promise<unknown> {
+export function applyFileChange(
+  change: keyof FileChangeFunctions,
+  args: readonly unknown[]
+): Promise<unknown> {
   return retryWhileFileInUse(() => Reflect.apply(CHANGES[change], undefined, args))
 }
 
@@ -41,7 +44,7 @@ export function applyChange(change: keyof FileChangeFunctions, args: readonly un
  * @returns the new path of `from`, which is a numbered name next to `target` if the old file was edited during the step.
  *   Undefined if the old file was edited earlier, in which case nothing is changed
  */
-export function replace(from: string, target: string, old: ReplacedFile): string | undefined {
+export function replaceIfUnchanged(from: string, target: string, old: ReplacedFile): string | undefined {
   const exchange = fileSwapperIn(dirname(from))
   const before = statsIfUnchanged(target, old)
   if (before === undefined) return undefined
@@ -66,10 +69,10 @@ export function replace(from: string, target: string, old: ReplacedFile): string
   }
   if (displaced !== undefined) {
     const wasSaved = lstatSync(displaced).ino !== lstatSync(old.trashed).ino
-    if (wasSaved) return restore(displaced, target)
+    if (wasSaved) return restoreFromTrash(displaced, target)
     unlinkSync(displaced)
   }
-  return wasEdited(old.trashed, before, old) ? restore(old.trashed, target) : target
+  return wasEdited(old.trashed, before, old) ? restoreFromTrash(old.trashed, target) : target
 }
 
 /** Puts the old file in the trash, by a hard link if possible, so that it keeps its name until the new file replaces it. */
@@ -106,7 +109,7 @@ function swapIn(from: string, target: string, trashed: string, exchange: SwapFil
 function isReadyToReplace(target: string, before: Stats, old: ReplacedFile): boolean {
   const linked = statsAt(target)
   if (!isSameAfterRename(before, linked) || linked.ino !== before.ino) return false
-  const expected = { ...old, stamp: stampOf(linked) }
+  const expected = { ...old, stamp: fileStampOf(linked) }
   syncFolderSync(dirname(old.trashed))
   try {
     // An editor's rename can hold the folder's lock for milliseconds, while `lstat` still shows the old file. This no-op rename
@@ -119,7 +122,7 @@ function isReadyToReplace(target: string, before: Stats, old: ReplacedFile): boo
 }
 
 /** Moves a file to `trashed`, or deletes it. @returns false if the file was edited, in which case it is kept */
-export function remove(path: string, expected: ExpectedFile, trashed?: string): boolean {
+export function removeIfUnchanged(path: string, expected: ExpectedFileState, trashed?: string): boolean {
   const to = trashed ?? temporaryBeside(path)
   const before = statsIfUnchanged(path, expected)
   if (before === undefined) return false
@@ -131,11 +134,15 @@ export function remove(path: string, expected: ExpectedFile, trashed?: string): 
 }
 
 /** Performs the rename for `PartFiles.move`. The parent folder of `to` must exist. */
-export function move(from: string, to: string, { expected, replaces }: MoveOptions): PlaceResult | undefined {
+export function move(
+  from: string,
+  to: string,
+  { expected, replaces }: MoveOptions
+): FinalizeResult | undefined {
   const before = expected === undefined ? lstatSync(from) : statsIfUnchanged(from, expected)
   if (before === undefined) return undefined
   if (replaces === undefined && !renameIfFree(from, to)) throw conflictError(`${to} already exists`)
-  const path = replaces === undefined ? to : replace(from, to, replaces)
+  const path = replaces === undefined ? to : replaceIfUnchanged(from, to, replaces)
   if (path === undefined) return undefined
   const stamp = stampAfterRename(path, before)
   if (expected === undefined || !wasEdited(path, before, expected)) return { path, placed: true, stamp }
@@ -145,7 +152,7 @@ export function move(from: string, to: string, { expected, replaces }: MoveOptio
 }
 
 /** Moves a trashed file back to `path`. @returns the numbered path to which a file that occupied `path` was moved, or else `path` */
-export function restore(trashed: string, path: string): string {
+export function restoreFromTrash(trashed: string, path: string): string {
   if (renameIfFree(trashed, path)) return path
   for (let number = 2; ; number++) {
     const beside = numbered(path, number)

@@ -11,7 +11,7 @@ import { stat, statfs } from '../../os/user-fs.ts'
 import { isMissing } from '../common/disk-error.ts'
 
 /** Returns a disk-full fault if `bytes` more do not fit on the disk of `folder`, otherwise undefined. */
-export function freeSpaceFault(folder: string, bytes: number, space: StatfsResult): NodeFault | undefined {
+export function faultIfDiskFull(folder: string, bytes: number, space: StatfsResult): NodeFault | undefined {
   const free = freeBytes(space) - DISK_RESERVE_BYTES
   return bytes <= free ? undefined : diskFullFault(folder, bytes, free)
 }

@@ -7,7 +7,7 @@
 import { basename, dirname, join } from 'node:path'
 import * as z from 'zod'
 import { NodeError } from '../../../node/api/errors.ts'
-import type { TopFolder } from '../../../node/destinations.ts'
+import type { SharedRoot } from '../../../node/destinations.ts'
 import { containsRealPath } from '../../../node/share/share-refusals.ts'
 import { isHungDiskError } from '../../os/disk-gate.ts'
 import { mountOf } from '../../os/disks.ts'
@@ -22,18 +22,18 @@ export class MountedDisks {
   readonly #file: string
   readonly #list: JsonList<{ path: string }>
   readonly #onError: (error: unknown) => void
-  readonly #topFolders: () => TopFolder[]
+  readonly #topFolders: () => SharedRoot[]
   #known: Promise<string[]> | undefined
   /**
    * Paths that `recheckMounted` skips: the path that was checked last and, if it does not exist, its folder. Empty if that path is on a
-   * remembered disk or inside a `TopFolder`.
+   * remembered disk or inside a `SharedRoot`.
    */
   #unwatched: string[] = []
 
   /** @param file - `<data>/disks.json` */
   constructor(
     file: string,
-    options: StateFileOptions & { onError(error: unknown): void; topFolders?(): TopFolder[] }
+    options: StateFileOptions & { onError(error: unknown): void; topFolders?(): SharedRoot[] }
   ) {
     this.#topFolders = options.topFolders ?? (() => [])
     this.#file = file
@@ -72,7 +72,7 @@ export class MountedDisks {
   }
 
   /** Returns the unmounted mount point or missing shared folder that contains `path`, if any. */
-  async #findMissingRoot(path: string): Promise<string | TopFolder | undefined> {
+  async #findMissingRoot(path: string): Promise<string | SharedRoot | undefined> {
     this.#known ??= this.#list.load().then(disks => disks.map(disk => disk.path))
     const [known, { real, existing }] = await Promise.all([this.#known, resolveExisting(path)])
     const mount = await mountPointOf(existing)

@@ -7,7 +7,11 @@ import { hash } from 'node:crypto'
 import { basename, dirname, join } from 'node:path'
 import { safeName } from '../../../content/safe-name.ts'
 import { NodeError } from '../../../node/api/errors.ts'
-import type { PlacePolicy, PlaceResult, StrayPartsOptions } from '../../../node/download/download-ports.ts'
+import type {
+  FinalizeResult,
+  OverwritePolicy,
+  StrayPartsOptions
+} from '../../../node/download/download-ports.ts'
 import type { FileAttributes } from '../../../wire/file-message.ts'
 import { BLOCK_BYTES, MAX_NAME_BYTES } from '../../../wire/limits.ts'
 import type { DiskGate } from '../../os/disk-gate.ts'
@@ -16,8 +20,8 @@ import { type FileHandle, open, readdir, statfs, unlink } from '../../os/user-fs
 import { diskError, errorCode, isMissing } from '../common/disk-error.ts'
 import { ensureFolderDurably } from '../common/sync-folder.ts'
 import { applyKeystream } from './apply-keystream.ts'
-import { ignoreUnsupportedChmod, PRIVATE_FILE_MODE } from './file-traits.ts'
-import { freeSpaceFault } from './free-space-check.ts'
+import { ignoreUnsupportedChmod, PRIVATE_FILE_MODE } from './file-attributes.ts'
+import { faultIfDiskFull } from './free-space-check.ts'
 import type { WriteThread } from './write-thread.ts'
 
 /**
@@ -164,12 +168,16 @@ export class DiskPartFile {
    * @returns the final path. `placed` is false if the target existed and `onExists` is `skip`
    * @throws NodeError `conflict` if the target exists and `onExists` is `fail`; the part file is kept
    */
-  async finish(size: number, onExists: PlacePolicy, traits: FileAttributes = {}): Promise<PlaceResult> {
+  async finish(
+    size: number,
+    onExists: OverwritePolicy,
+    traits: FileAttributes = {}
+  ): Promise<FinalizeResult> {
     try {
       await this.#syncing
       await this.close()
       const file = { part: this.path, target: this.#target, onExists, traits, size }
-      const [placed] = await this.#thread.place([file])
+      const [placed] = await this.#thread.finalizeFiles([file])
       if (placed === undefined || placed instanceof NodeError) throw placed
       return placed
     } catch (error) {
@@ -186,7 +194,7 @@ export class DiskPartFile {
 }
 
 /** Deletes a part file, if it still exists. */
-export async function deletePart(path: string): Promise<void> {
+export async function deletePartFile(path: string): Promise<void> {
   try {
     await unlink(path)
   } catch (error) {
@@ -195,11 +203,11 @@ export async function deletePart(path: string): Promise<void> {
 }
 
 /** Recursively deletes the part files of download `id` in a folder, if the folder still exists. */
-export async function deletePartsIn(folder: string, id: string): Promise<void> {
+export async function deletePartFilesIn(folder: string, id: string): Promise<void> {
   try {
     for (const entry of await readdir(folder, { recursive: true, withFileTypes: true })) {
       if (entry.isFile() && entry.name.endsWith(suffixOf(id)))
-        await deletePart(join(entry.parentPath, entry.name))
+        await deletePartFile(join(entry.parentPath, entry.name))
     }
   } catch (error) {
     if (!isMissing(error)) throw diskError(error, 'delete', folder)
@@ -212,16 +220,16 @@ export async function deletePartsIn(folder: string, id: string): Promise<void> {
  *
  * @param options.ids - returns the ids of the downloads that may have a part file; called for each part file found
  */
-export async function deleteStrayParts({ folder, self, ids }: StrayPartsOptions): Promise<void> {
+export async function deleteOrphanedPartFiles({ folder, self, ids }: StrayPartsOptions): Promise<void> {
   for (const entry of await readdir(folder, { withFileTypes: true }).catch(() => [])) {
-    if (!entry.isFile() || !isOwnPart(entry.name, self)) continue
+    if (!entry.isFile() || !isOwnPartFile(entry.name, self)) continue
     if (ids().some(id => entry.name.endsWith(suffixOf(id)))) continue
     // A part file that cannot be deleted is harmless; the next start tries again.
-    await deletePart(join(folder, entry.name)).catch(() => undefined)
+    await deletePartFile(join(folder, entry.name)).catch(() => undefined)
   }
 }
 
-export function isOwnPart(name: string, self: string): boolean {
+export function isOwnPartFile(name: string, self: string): boolean {
   const owner = PART_NAME.exec(name)?.[1]
   return owner !== undefined && self.endsWith(owner)
 }
@@ -243,6 +251,6 @@ async function checkFreeSpace(handle: FileHandle, path: string, size: number): P
   const folder = dirname(path)
   const [free, { blocks }] = await Promise.all([statfs(folder), handle.stat()])
   // `stat` counts 512-byte blocks on every file system, and the holes of a sparse file use none.
-  const fault = freeSpaceFault(folder, size - (blocks ?? 0) * 512, free)
+  const fault = faultIfDiskFull(folder, size - (blocks ?? 0) * 512, free)
   if (fault !== undefined) throw new NodeError(fault)
 }

@@ -16,10 +16,16 @@ import { diskError, errorCode, isMissing } from '../common/disk-error.ts'
 import { NO_OPEN_FILES, type OpenFiles } from '../common/open-files.ts'
 import { ensureFolderDurably, syncFolder } from '../common/sync-folder.ts'
 import { applyKeystream } from './apply-keystream.ts'
-import { ignoreUnsupportedChmod, PRIVATE_FOLDER_MODE } from './file-traits.ts'
+import { ignoreUnsupportedChmod, PRIVATE_FOLDER_MODE } from './file-attributes.ts'
 import { diskOf } from './free-space-check.ts'
 import type { MountedDisks } from './mounted-disks.ts'
-import { deletePart, deletePartsIn, deleteStrayParts, openPartFile, partPath } from './part-file.ts'
+import {
+  deleteOrphanedPartFiles,
+  deletePartFile,
+  deletePartFilesIn,
+  openPartFile,
+  partPath
+} from './part-file.ts'
 import { targetStats } from './stamp.ts'
 import { DiskTrash } from './trash.ts'
 import { WriteThread } from './write-thread.ts'
@@ -44,9 +50,9 @@ export function diskPartFiles(
     },
     openFolder: (path, isPrivate) => checkMounted(path).then(() => openFolder(path, isPrivate)),
     prepareForSmallFiles: () => thread.start(),
-    async place(files) {
+    async finalizeSmallFiles(files) {
       if (files[0] !== undefined) await disks?.recheckMounted(dirname(files[0].target))
-      return await thread.place(
+      return await thread.finalizeFiles(
         files.map(({ id, target, onExists, bytes, traits }) => {
           return { part: partPath(target, id), target, onExists, bytes, size: bytes.length, traits }
         })
@@ -71,15 +77,15 @@ const FILES: Omit<
   | 'open'
   | 'openFolder'
   | 'prepareForSmallFiles'
-  | 'place'
+  | 'finalizeSmallFiles'
   | 'lstatAll'
   | 'trash'
   | 'move'
   | 'unlink'
 > = {
-  remove: ({ id, target }) => deletePart(partPath(target, id)),
-  removeAllInFolder: ({ id, folder }) => deletePartsIn(folder, id),
-  removeStrays: deleteStrayParts,
+  remove: ({ id, target }) => deletePartFile(partPath(target, id)),
+  removeAllInFolder: ({ id, folder }) => deletePartFilesIn(folder, id),
+  removeStrays: deleteOrphanedPartFiles,
   safeName: name => safeName(name),
   numberedName,
   syncFolder,

@@ -16,22 +16,22 @@ import { access, constants, unlink, utimes } from '../../os/user-fs.ts'
 import { diskError, isMissing } from '../common/disk-error.ts'
 import { JsonList, type StateFileOptions } from '../common/state-files.ts'
 import { ensureFolderDurably, syncFolder } from '../common/sync-folder.ts'
-import { checkFreeSpace, newPartPath, writePart } from './added-file.ts'
+import { finalizeFile } from './finalize-file.ts'
+import { MarkOfTheWeb } from './mark-of-the-web.ts'
 import type { MountedDisks } from './mounted-disks.ts'
-import { OriginMarks } from './origin-marks.ts'
-import { placeFile } from './place-file.ts'
 import { caseFoldedPath, findDuplicate, UploadFolders } from './upload-destinations.ts'
+import { checkFreeSpace, newPartPath, writePartFile } from './uploaded-file.ts'
 
 interface Options extends StateFileOptions {
   self: string
   disks: Pick<MountedDisks, 'checkMounted'>
-  marks?: OriginMarks
+  marks?: MarkOfTheWeb
   onError(error: unknown): void
 }
 
 export class DiskReceivedFiles implements ReceivedFiles {
   readonly #options: Options
-  readonly #marks: OriginMarks
+  readonly #marks: MarkOfTheWeb
   readonly #list: JsonList<{ path: string }>
   readonly #writing = new Set<string>()
   readonly #folders = new UploadFolders()
@@ -42,7 +42,7 @@ export class DiskReceivedFiles implements ReceivedFiles {
   /** @param file - `<data>/receiving.json` */
   constructor(file: string, options: Options) {
     this.#options = options
-    this.#marks = options.marks ?? new OriginMarks()
+    this.#marks = options.marks ?? new MarkOfTheWeb()
     const schema = z.object({ path: z.string().endsWith('.part') })
     this.#list = new JsonList(file, { schema, keyOf: ({ path }) => path }, options)
   }
@@ -75,7 +75,11 @@ export class DiskReceivedFiles implements ReceivedFiles {
       await checkFreeSpace(folder, file.size ?? 0)
       await this.#record(parts => parts.add(part))
       const digests: Uint8Array[] = []
-      const size = await writePart(part, { ...file, size: file.size, bytes: hashBlocks(file.bytes, digests) })
+      const size = await writePartFile(part, {
+        ...file,
+        size: file.size,
+        bytes: hashBlocks(file.bytes, digests)
+      })
       const { root } = buildManifest(digests.slice(0, blockCount(size)), size)
       const placed = await this.#placing.run(caseFoldedPath(target), () =>
         this.#place(file, { path: part, size }, root)
@@ -106,13 +110,13 @@ export class DiskReceivedFiles implements ReceivedFiles {
     // Set the time before the file is recorded as private, because on some file systems that record includes the modification
     // time.
     if (modified !== undefined) await utimes(part.path, new Date(), new Date(modified)).catch(onError)
-    const reserved = new Set((await file.beforePlacing(part.path, cid)).map(caseFoldedPath))
+    const reserved = new Set((await file.beforeFinalize(part.path, cid)).map(caseFoldedPath))
     const isReserved = (path: string): boolean => reserved.has(caseFoldedPath(path))
     const target = join(await this.#folders.ensureFolders(folder, subfolders, isReserved), name)
     const duplicateAtTarget =
       target === requestedPath ? undefined : await findDuplicate(part, target, { signal, onError })
     if (duplicateAtTarget !== undefined) return { path: duplicateAtTarget, duplicate: true }
-    const { path } = await placeFile(part.path, target, 'rename', isReserved)
+    const { path } = await finalizeFile(part.path, target, 'rename', isReserved)
     await syncFolder(dirname(path))
     return { path }
   }

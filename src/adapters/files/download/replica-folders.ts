@@ -5,12 +5,12 @@ import type { Dirent } from 'node:fs'
 import { readdir, readFile, rm, rmdir } from 'node:fs/promises'
 import { dirname, join, relative, sep } from 'node:path'
 import { type ReplicaFolders, replicaId } from '../../../node/replicas/stored-replica.ts'
-import type { OrderKey } from '../../../wire/replica-message.ts'
+import type { ReplicaOrderKey } from '../../../wire/replica-message.ts'
 import { TEMPORARY_SUFFIX, writeAtomically } from '../../os/atomic-write.ts'
 import { diskError, errorCode, isMissing } from '../common/disk-error.ts'
 import { ensureFolderDurably } from '../common/sync-folder.ts'
 import { diskOf } from './free-space-check.ts'
-import { isOwnPart } from './part-file.ts'
+import { isOwnPartFile } from './part-file.ts'
 
 export class DiskReplicaFolders implements ReplicaFolders {
   readonly #root: string
@@ -21,21 +21,21 @@ export class DiskReplicaFolders implements ReplicaFolders {
     this.#self = self
   }
 
-  pathOf({ cid, author }: OrderKey): string {
+  pathOf({ cid, author }: ReplicaOrderKey): string {
     return join(this.#root, 'files', cid, author)
   }
 
-  async files(key: OrderKey): ReturnType<ReplicaFolders['files']> {
+  async files(key: ReplicaOrderKey): ReturnType<ReplicaFolders['files']> {
     const folder = this.pathOf(key)
     return (await filesIn(folder))
-      .filter(({ name }) => !isOwnPart(name, this.#self))
+      .filter(({ name }) => !isOwnPartFile(name, this.#self))
       .map(({ parentPath, name }) => {
         const absolute = join(parentPath, name)
         return { absolute, path: relative(folder, absolute).split(sep).slice(1).join('/').normalize('NFC') }
       })
   }
 
-  async saveOrder(key: OrderKey, envelope: Uint8Array): Promise<void> {
+  async saveReplicaOrder(key: ReplicaOrderKey, envelope: Uint8Array): Promise<void> {
     const path = this.#orderPath(key)
     try {
       await ensureFolderDurably(dirname(path))
@@ -45,7 +45,7 @@ export class DiskReplicaFolders implements ReplicaFolders {
     }
   }
 
-  async orders(): Promise<Map<string, Uint8Array>> {
+  async loadReplicaOrders(): Promise<Map<string, Uint8Array>> {
     const orders = new Map<string, Uint8Array>()
     for (const { parentPath, name } of await filesIn(join(this.#root, 'orders')))
       if (!name.endsWith(TEMPORARY_SUFFIX))
@@ -53,7 +53,7 @@ export class DiskReplicaFolders implements ReplicaFolders {
     return orders
   }
 
-  async remove(key: OrderKey): Promise<void> {
+  async remove(key: ReplicaOrderKey): Promise<void> {
     const folder = this.pathOf(key)
     try {
       await rm(folder, { recursive: true, force: true })
@@ -69,7 +69,7 @@ export class DiskReplicaFolders implements ReplicaFolders {
     return (await diskOf(join(this.#root, 'files'))).freeBytes
   }
 
-  #orderPath(key: OrderKey): string {
+  #orderPath(key: ReplicaOrderKey): string {
     return join(this.#root, 'orders', replicaId(key))
   }
 }

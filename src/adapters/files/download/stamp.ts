@@ -4,11 +4,11 @@
  */
 import { hash } from 'node:crypto'
 import { type BigIntStats, closeSync, lstatSync, openSync, readSync, type Stats } from 'node:fs'
-import type { ExpectedFile, TargetStats } from '../../../node/download/download-ports.ts'
+import type { ExpectedFileState, TargetStats } from '../../../node/download/download-ports.ts'
 import { BLOCK_BYTES, HASH_BYTES } from '../../../wire/limits.ts'
 import { stableAttributesOf } from '../../os/disks.ts'
 import { isMissing } from '../common/disk-error.ts'
-import { traitsOf } from './file-traits.ts'
+import { fileAttributesOf } from './file-attributes.ts'
 
 /** The maximum size of a file whose content is verified again after a rename. */
 const MAX_REREAD_BYTES = 4 * BLOCK_BYTES
@@ -17,7 +17,7 @@ const MAX_REREAD_BYTES = 4 * BLOCK_BYTES
  * Returns a file stamp, which encodes the inode, size, mtime and ctime; see `TargetStats.stamp`. `Stats` and `BigIntStats` give
  * the same stamp.
  */
-export function stampOf(stats: Stats | BigIntStats): string {
+export function fileStampOf(stats: Stats | BigIntStats): string {
   const stable = stableAttributesOf(stats)
   const [inode, mtimeMs, ctimeMs] =
     'mtimeNs' in stats
@@ -41,11 +41,11 @@ function msOf(ns: bigint): number {
 export function targetStats(stats: Stats): TargetStats {
   const { size, mtimeMs, mode } = stats
   const traits = {
-    ...traitsOf({ mode, mtimeNs: BigInt(Math.round(mtimeMs)) * 1_000_000n }),
+    ...fileAttributesOf({ mode, mtimeNs: BigInt(Math.round(mtimeMs)) * 1_000_000n }),
     private: (mode & 0o077) === 0
   }
   const kind = stats.isFile() ? 'file' : stats.isDirectory() ? 'folder' : 'other'
-  return { size, mtimeMs, isFolder: kind === 'folder', kind, traits, stamp: stampOf(stats) }
+  return { size, mtimeMs, isFolder: kind === 'folder', kind, traits, stamp: fileStampOf(stats) }
 }
 
 export function statsAt(path: string): Stats | undefined {
@@ -61,12 +61,15 @@ export function statsAt(path: string): Stats | undefined {
  * Returns the file's stats, or undefined if it has changed. A new mode or hard link also changes the stamp, so if the stamp
  * differs, the content is compared with `digests`.
  */
-export function statsIfUnchanged(path: string, { stamp, size, digests }: ExpectedFile): Stats | undefined {
+export function statsIfUnchanged(
+  path: string,
+  { stamp, size, digests }: ExpectedFileState
+): Stats | undefined {
   const stats = statsAt(path)
   if (stats?.isFile() !== true || stats.size !== size) return undefined
-  if (stampOf(stats) === stamp) return stats
+  if (fileStampOf(stats) === stamp) return stats
   if (digests === undefined || !hasContent(path, size, digests)) return undefined
-  return statsIfUnchanged(path, { stamp: stampOf(stats), size })
+  return statsIfUnchanged(path, { stamp: fileStampOf(stats), size })
 }
 
 /**
@@ -78,7 +81,7 @@ export function isSameAfterRename(before: Stats, now: Stats | undefined): now is
 }
 
 /** Whether a file was edited between its check and its rename to `path`. */
-export function wasEdited(path: string, before: Stats, { size, digests }: ExpectedFile): boolean {
+export function wasEdited(path: string, before: Stats, { size, digests }: ExpectedFileState): boolean {
   if (!isSameAfterRename(before, statsAt(path))) return true
   return digests !== undefined && size <= MAX_REREAD_BYTES && !hasContent(path, size, digests)
 }
@@ -89,7 +92,7 @@ export function wasEdited(path: string, before: Stats, { size, digests }: Expect
  */
 export function stampAfterRename(path: string, before: Stats): string {
   const now = statsAt(path)
-  return isSameAfterRename(before, now) ? stampOf(now) : ''
+  return isSameAfterRename(before, now) ? fileStampOf(now) : ''
 }
 
 function hasContent(path: string, size: number, digests: Uint8Array): boolean {

@@ -11,11 +11,11 @@ import {
   MAX_TRASH_BYTES,
   TRASH_FOLDER,
   type TrashedFile
-} from '../../../node/download/placing/trash-rules.ts'
+} from '../../../node/download/saving/trash-rules.ts'
 import { exists, lstat, mkdir, readdir, rmdir, unlink, writeFile } from '../../os/user-fs.ts'
 import { diskError, errorCode, isMissing } from '../common/disk-error.ts'
 import { ensureFolderDurably, syncFolder } from '../common/sync-folder.ts'
-import { PRIVATE_FOLDER_MODE } from './file-traits.ts'
+import { PRIVATE_FOLDER_MODE } from './file-attributes.ts'
 import type { WriteThread } from './write-thread.ts'
 
 /** ISO 8601 without colons, which Windows does not allow. */

@@ -4,7 +4,7 @@
 
 import { dirname } from 'node:path'
 import { NodeError } from '../../../node/api/errors.ts'
-import type { PlaceResult, TargetStats } from '../../../node/download/download-ports.ts'
+import type { FinalizeResult, TargetStats } from '../../../node/download/download-ports.ts'
 import type { DiskGate } from '../../os/disk-gate.ts'
 import { diskGateOf } from '../../os/disks.ts'
 import { RequestThread } from '../../os/request-thread.ts'
@@ -17,8 +17,8 @@ import type {
   BatchResponse,
   BlockToWrite,
   FaultResponse,
-  FileToPlace,
-  StepResult,
+  FileToFinalize,
+  ValueOrFault,
   WriteRequest,
   WriteResponse
 } from './write-worker.ts'
@@ -58,7 +58,7 @@ export class WriteThread {
   }
 
   /** Gives complete files their final names. @returns a result or an error for each file */
-  async place(files: FileToPlace[]): Promise<Array<PlaceResult | NodeError>> {
+  async finalizeFiles(files: FileToFinalize[]): Promise<Array<FinalizeResult | NodeError>> {
     if (files.length === 0) return []
     try {
       const replaced = files.flatMap(file =>
@@ -82,7 +82,7 @@ export class WriteThread {
     const paths = args.filter(each => typeof each === 'string')
     const response = (await this.#openFiles
       .whileClosed(paths, async () => this.#request(await diskGateOf(args[0], false), { change, args }))
-      .catch(error => Promise.reject(diskError(error, change, args[0])))) as StepResult<
+      .catch(error => Promise.reject(diskError(error, change, args[0])))) as ValueOrFault<
       ReturnType<FileChangeFunctions[Name]>
     >
     if ('fault' in response) throw new NodeError(response.fault)
@@ -92,7 +92,7 @@ export class WriteThread {
   /** @throws NodeError `disk` */
   async lstatAll(paths: string[]): Promise<Array<TargetStats | undefined>> {
     return await byDisk(paths, String, async (gate, lstat) => {
-      const response = (await this.#request(gate, { lstat })) as StepResult<Array<TargetStats | undefined>>
+      const response = (await this.#request(gate, { lstat })) as ValueOrFault<Array<TargetStats | undefined>>
       if ('fault' in response) throw new NodeError(response.fault)
       return response.value
     }).catch(error => Promise.reject(diskError(error, 'read', paths[0] ?? '')))
@@ -104,7 +104,7 @@ export class WriteThread {
     await Promise.all(this.#threads.values().map(thread => thread.stop()))
   }
 
-  async #placeOn(gate: DiskGate | undefined, files: FileToPlace[]): Promise<BatchResponse['results']> {
+  async #placeOn(gate: DiskGate | undefined, files: FileToFinalize[]): Promise<BatchResponse['results']> {
     // One buffer is transferred, instead of one being cloned for each file.
     const memory = Buffer.allocUnsafeSlow(files.reduce((sum, { bytes }) => sum + (bytes?.length ?? 0), 0))
     let end = 0
@@ -142,7 +142,7 @@ export class WriteThread {
 }
 
 /** Returns the trash folder that receives the replaced file, if any. */
-function trashOf({ onExists }: FileToPlace): string | undefined {
+function trashOf({ onExists }: FileToFinalize): string | undefined {
   return typeof onExists === 'string' ? undefined : onExists.replaces && dirname(onExists.replaces.trashed)
 }
 

@@ -24,17 +24,17 @@ import {
 } from 'node:fs'
 import { dirname } from 'node:path'
 import type { NodeFault } from '../../../node/api/errors.ts'
-import type { PlacePolicy, PlaceResult } from '../../../node/download/download-ports.ts'
+import type { FinalizeResult, OverwritePolicy } from '../../../node/download/download-ports.ts'
 import type { FileAttributes } from '../../../wire/file-message.ts'
 import { retryWhileFileInUse } from '../../os/rename.ts'
 import { serveRequests } from '../../os/request-thread.ts'
 import { diskError, isMissing } from '../common/disk-error.ts'
 import { applyKeystream } from './apply-keystream.ts'
-import { applyChange, type FileChangeFunctions, replace } from './change-file.ts'
-import { MAGIC_NUMBER_BYTES, PRIVATE_FILE_MODE, traitsToSet } from './file-traits.ts'
-import { freeSpaceFault } from './free-space-check.ts'
-import { OriginMarks } from './origin-marks.ts'
-import { placeFile } from './place-file.ts'
+import { applyFileChange, type FileChangeFunctions, replaceIfUnchanged } from './change-file.ts'
+import { attributesToSet, MAGIC_NUMBER_BYTES, PRIVATE_FILE_MODE } from './file-attributes.ts'
+import { finalizeFile } from './finalize-file.ts'
+import { faultIfDiskFull } from './free-space-check.ts'
+import { MarkOfTheWeb } from './mark-of-the-web.ts'
 import { stampAfterRename, statsAt, targetStats } from './stamp.ts'
 
 /** A received block. It is written only if its sha2-256 is `digest`. */
@@ -49,11 +49,11 @@ export interface BlockToWrite {
   key?: Uint8Array | undefined
 }
 
-export interface FileToPlace {
+export interface FileToFinalize {
   /** The path of the part file, which holds the file until it is complete. */
   part: string
   target: string
-  onExists: PlacePolicy
+  onExists: OverwritePolicy
   traits?: FileAttributes | undefined
   /**
    * The complete content, which overwrites anything that an earlier run left in `part`. Undefined if `part` already has the
@@ -70,20 +70,20 @@ export interface FileChange {
   args: [path: string, ...unknown[]]
 }
 
-export type WriteRequest = BlockToWrite | FileToPlace[] | FileChange | { lstat: string[] }
+export type WriteRequest = BlockToWrite | FileToFinalize[] | FileChange | { lstat: string[] }
 export interface FaultResponse {
   fault: NodeFault
 }
-export type PlaceResponse = PlaceResult | FaultResponse
+export type FinalizeResponse = FinalizeResult | FaultResponse
 export interface BatchResponse {
-  results: PlaceResponse[]
+  results: FinalizeResponse[]
   /** Reasons why files were not marked as downloaded. */
   unmarked: string[]
 }
 /** The worker's response. For a block, it is a boolean: whether the digest matched. */
-export type WriteResponse = boolean | StepResult<unknown> | BatchResponse
+export type WriteResponse = boolean | ValueOrFault<unknown> | BatchResponse
 
-const marks = new OriginMarks()
+const marks = new MarkOfTheWeb()
 
 serveRequests(async (request: WriteRequest): Promise<WriteResponse> => {
   if (Array.isArray(request)) return await placeAll(request)
@@ -91,7 +91,7 @@ serveRequests(async (request: WriteRequest): Promise<WriteResponse> => {
   return 'change' in request ? await changeFile(request) : writeBlock(request)
 })
 
-function lstatAll(paths: string[]): StepResult<unknown> {
+function lstatAll(paths: string[]): ValueOrFault<unknown> {
   try {
     return { value: paths.map(statsAt).map(stats => stats && targetStats(stats)) }
   } catch (error) {
@@ -99,9 +99,9 @@ function lstatAll(paths: string[]): StepResult<unknown> {
   }
 }
 
-async function changeFile({ change, args }: FileChange): Promise<StepResult<unknown>> {
+async function changeFile({ change, args }: FileChange): Promise<ValueOrFault<unknown>> {
   try {
-    return { value: await applyChange(change, args) }
+    return { value: await applyFileChange(change, args) }
   } catch (error) {
     return { fault: diskError(error, change, args[0]).fault }
   }
@@ -122,7 +122,7 @@ function writeBlock({ fd, path, position, bytes, digest, key }: BlockToWrite): b
 }
 
 /** Finalizes a batch of files. All are written before the first is synced, so that the file system can flush them together. */
-async function placeAll(files: readonly FileToPlace[]): Promise<BatchResponse> {
+async function placeAll(files: readonly FileToFinalize[]): Promise<BatchResponse> {
   const fault = freeSpaceFaultFor(files)
   if (fault !== undefined) return { results: files.map(() => ({ fault })), unmarked: [] }
   const written = files.map(file => attempt(file, () => prepare(file)))
@@ -141,46 +141,46 @@ async function placeAll(files: readonly FileToPlace[]): Promise<BatchResponse> {
 }
 
 async function place(
-  file: FileToPlace,
-  written: StepResult<number>,
+  file: FileToFinalize,
+  written: ValueOrFault<number>,
   failure: Error | undefined
-): Promise<PlaceResponse> {
+): Promise<FinalizeResponse> {
   if ('fault' in written) return written
   if (failure !== undefined) return failed(file, failure)
   return await renameToTarget(file).catch(error => failed(file, error))
 }
 
-async function renameToTarget({ part, target, onExists }: FileToPlace): Promise<PlaceResult> {
-  if (typeof onExists === 'string') return await placeFile(part, target, onExists)
+async function renameToTarget({ part, target, onExists }: FileToFinalize): Promise<FinalizeResult> {
+  if (typeof onExists === 'string') return await finalizeFile(part, target, onExists)
   const { replaces } = onExists
   const before = lstatSync(part)
-  const stamped = (path: string): PlaceResult => ({
+  const stamped = (path: string): FinalizeResult => ({
     path,
     placed: true,
     stamp: stampAfterRename(path, before)
   })
-  const replaceOld = (): PlaceResult | undefined => {
-    const path = replaces && replace(part, target, replaces)
+  const replaceOld = (): FinalizeResult | undefined => {
+    const path = replaces && replaceIfUnchanged(part, target, replaces)
     return path === undefined ? undefined : stamped(path)
   }
-  return (await retryWhileFileInUse(replaceOld)) ?? stamped((await placeFile(part, target, 'rename')).path)
+  return (await retryWhileFileInUse(replaceOld)) ?? stamped((await finalizeFile(part, target, 'rename')).path)
 }
 
-function freeSpaceFaultFor(files: readonly FileToPlace[]): NodeFault | undefined {
+function freeSpaceFaultFor(files: readonly FileToFinalize[]): NodeFault | undefined {
   const bytes = files.reduce((sum, file) => sum + (file.bytes?.length ?? 0), 0)
-  const folder = dirname((files[0] as FileToPlace).target)
+  const folder = dirname((files[0] as FileToFinalize).target)
   try {
-    return bytes === 0 ? undefined : freeSpaceFault(folder, bytes, statfsSync(folder))
+    return bytes === 0 ? undefined : faultIfDiskFull(folder, bytes, statfsSync(folder))
   } catch {
     // The folder may not exist yet, in which case the check is skipped.
     return undefined
   }
 }
 
-export type StepResult<T> = { value: T } | FaultResponse
+export type ValueOrFault<T> = { value: T } | FaultResponse
 
 /** Converts an error to a fault, so that one failing file does not prevent the others from being finalized. */
-function attempt<T>(file: FileToPlace, work: () => T): StepResult<T> {
+function attempt<T>(file: FileToFinalize, work: () => T): ValueOrFault<T> {
   try {
     return { value: work() }
   } catch (error) {
@@ -188,7 +188,7 @@ function attempt<T>(file: FileToPlace, work: () => T): StepResult<T> {
   }
 }
 
-function failed({ part, target, bytes }: FileToPlace, error: unknown): FaultResponse {
+function failed({ part, target, bytes }: FileToFinalize, error: unknown): FaultResponse {
   try {
     if (bytes !== undefined) unlinkSync(part)
   } catch {
@@ -197,7 +197,7 @@ function failed({ part, target, bytes }: FileToPlace, error: unknown): FaultResp
   return { fault: diskError(error, 'write', target).fault }
 }
 
-function prepare({ part, bytes, size, traits = {} }: FileToPlace): number {
+function prepare({ part, bytes, size, traits = {} }: FileToFinalize): number {
   const fd =
     bytes === undefined ? openSync(part, 'r+') : create(part, traits.private ? PRIVATE_FILE_MODE : undefined)
   try {
@@ -218,7 +218,7 @@ function setTraits(fd: number, traits: FileAttributes): void {
     const head = Buffer.alloc(MAGIC_NUMBER_BYTES)
     if (traits.executable) readSync(fd, head, 0, MAGIC_NUMBER_BYTES, 0)
     const before = traits.executable || traits.private ? fstatSync(fd).mode : 0
-    const { mode, date } = traitsToSet(traits, head, { mode: before, now: Date.now() })
+    const { mode, date } = attributesToSet(traits, head, { mode: before, now: Date.now() })
     if (mode !== undefined) fchmodSync(fd, mode)
     if (date !== undefined) futimesSync(fd, date, date)
   } catch {}
@@ -235,7 +235,7 @@ function create(part: string, mode?: number): number {
 }
 
 /** Syncs and closes the file. Resolves with the error, if any. */
-function sync(fd: number, { isOnNetwork }: FileToPlace): Promise<Error | undefined> {
+function sync(fd: number, { isOnNetwork }: FileToFinalize): Promise<Error | undefined> {
   const flush = isOnNetwork ? fsyncInThread : fsync
   return new Promise(resolve => {
     flush(fd, error => {

@@ -8,12 +8,17 @@ import {
   blockLength,
   ContentError,
   cidText,
-  innerNodesInSteps,
+  encodeInnerNodesIncrementally,
   parseCid,
   sha256
 } from '../../../content/index.ts'
 import { NodeError } from '../../../node/api/errors.ts'
-import type { FileMetadata, FileReader, LocalFile, OnStale } from '../../../node/holdings/ports.ts'
+import type {
+  FileMetadata,
+  FileReader,
+  LocalFile,
+  StaleFileListener
+} from '../../../node/local-content/ports.ts'
 import { runInSlices } from '../../../node/timing/run-in-slices.ts'
 import type { ServedFile } from '../../../swarm/ports.ts'
 import type { FileAttributes } from '../../../wire/file-message.ts'
@@ -23,7 +28,7 @@ import { diskGateOfRealPath } from '../../os/disks.ts'
 import { stat } from '../../os/user-fs.ts'
 import { describeDiskError, isMissing } from '../common/disk-error.ts'
 import type { OpenFiles } from '../common/open-files.ts'
-import { isUnchanged, traitsIfUnchanged } from './file-metadata.ts'
+import { attributesIfUnchanged, isUnchanged } from './file-metadata.ts'
 import { HandleCache } from './handle-cache.ts'
 import { batchedWorkerCall } from './read-thread.ts'
 
@@ -48,7 +53,7 @@ export class DiskReader implements FileReader, OpenFiles {
     this.#digests = digests
   }
 
-  async open(held: LocalFile, onStale?: OnStale): Promise<ServedFile | undefined> {
+  async open(held: LocalFile, onStale?: StaleFileListener): Promise<ServedFile | undefined> {
     const traits = await this.#traitsOf(held.file)
     if (traits === 'unknown') return undefined
     if (traits !== undefined) return Object.assign(this.#serve(held, onStale), traits, held.traits)
@@ -79,7 +84,7 @@ export class DiskReader implements FileReader, OpenFiles {
     }
   }
 
-  #serve(held: LocalFile, onStale?: OnStale): ServedFile {
+  #serve(held: LocalFile, onStale?: StaleFileListener): ServedFile {
     const { cid: root, file } = held
     const name = basename(file.absolute).normalize('NFC')
     let checkedAt = performance.now()
@@ -131,7 +136,7 @@ export class DiskReader implements FileReader, OpenFiles {
     const { cid: root, file } = held
     if (file.size <= BLOCK_BYTES) return []
     const digests = await this.#digestsOf(held)
-    const nodes = digests == null ? [] : await runInSlices(innerNodesInSteps(digests, file.size))
+    const nodes = digests == null ? [] : await runInSlices(encodeInnerNodesIncrementally(digests, file.size))
     // Digests of another version of the file do not match the cid, and are treated as missing.
     const top = nodes[0]
     if (top == null || cidText('dag-pb', sha256(top)) !== root)
@@ -165,7 +170,7 @@ function currentTraits(file: FileMetadata): Promise<FileAttributes | undefined> 
 }
 
 async function traitsOnDisk(file: FileMetadata): Promise<FileAttributes | undefined> {
-  return traitsIfUnchanged(file, await stat(file.absolute, { bigint: true }))
+  return attributesIfUnchanged(file, await stat(file.absolute, { bigint: true }))
 }
 
 /** Converts a read error to one that contains only the file's name, which peers know, and never its path. */

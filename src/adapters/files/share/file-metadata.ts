@@ -7,8 +7,8 @@ import type { FileMetadata, RootMetadata } from '../../../node/share/share-ports
 import type { FileAttributes } from '../../../wire/file-message.ts'
 import { stableAttributesOf } from '../../os/disks.ts'
 import { READ_FLAGS } from '../common/read-flags.ts'
-import { traitsOf } from '../download/file-traits.ts'
-import { inodeOf, stampOf } from '../download/stamp.ts'
+import { fileAttributesOf } from '../download/file-attributes.ts'
+import { fileStampOf, inodeOf } from '../download/stamp.ts'
 
 /** The fields of `BigIntStats` that a scan needs, as an array because that is cheapest to pass between threads. */
 export type PackedStats = [
@@ -56,7 +56,7 @@ export function modeAndMtimeOf({ mode, mtimeMs }: BigIntStats): { mode: number; 
 
 /** Whether `stats` match `file`, as far as can be determined without reading the content. */
 export function isUnchanged(file: FileMetadata, stats: BigIntStats): boolean {
-  if (file.written !== undefined) return file.written.stamp === stampOf(stats)
+  if (file.written !== undefined) return file.written.stamp === fileStampOf(stats)
   return (
     stats.isFile() &&
     stats.mtimeNs === file.mtimeNs &&
@@ -65,8 +65,8 @@ export function isUnchanged(file: FileMetadata, stats: BigIntStats): boolean {
   )
 }
 
-export function traitsIfUnchanged(file: FileMetadata, stats: BigIntStats): FileAttributes | undefined {
-  return isUnchanged(file, stats) ? traitsOf(stats) : undefined
+export function attributesIfUnchanged(file: FileMetadata, stats: BigIntStats): FileAttributes | undefined {
+  return isUnchanged(file, stats) ? fileAttributesOf(stats) : undefined
 }
 
 /** Returns the metadata of a share's root, or undefined if it is neither a file nor a folder. */

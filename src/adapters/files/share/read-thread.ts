@@ -5,12 +5,12 @@
 import { batchPerTick } from '../../os/batch-per-tick.ts'
 import { RequestThread } from '../../os/request-thread.ts'
 import { workerScript } from '../../os/workers.ts'
-import type { CallName, CallRequest, CallResponse } from './read-worker.ts'
+import type { WorkerCallName, WorkerCallRequest, WorkerCallResponse } from './read-worker.ts'
 
 /** The minimum number of calls in one tick that justifies a message to the thread, and the minimum total that justifies starting it. */
 const MIN_CALLS = { message: 8, start: 500 }
 
-export type ReadThread = RequestThread<CallRequest, CallResponse<unknown>>
+export type ReadThread = RequestThread<WorkerCallRequest, WorkerCallResponse<unknown>>
 
 export function newReadThread(): ReadThread {
   return new RequestThread(workerScript('read-worker', import.meta))
@@ -25,8 +25,8 @@ export const sharedReadThread = newReadThread()
  *
  * @param direct - makes the same call without the thread; used while there are few calls
  */
-export function batchedWorkerCall<Item extends CallRequest['items'][number], Result>(
-  call: CallName,
+export function batchedWorkerCall<Item extends WorkerCallRequest['items'][number], Result>(
+  call: WorkerCallName,
   direct?: (item: Item) => Promise<Result>
 ): (item: Item) => Promise<Result> {
   let directCalls = 0

@@ -5,7 +5,7 @@
 
 import { lstat as lstatWithCallback } from 'node:fs'
 import { promisify } from 'node:util'
-import { isSameState } from '../../../node/share/share-files.ts'
+import { isSameFileVersion } from '../../../node/share/share-files.ts'
 import type { FileMetadata } from '../../../node/share/share-ports.ts'
 import { diskGateOfRealPath } from '../../os/disks.ts'
 import { limitHeapGrowth } from '../../os/heap.ts'
@@ -14,7 +14,7 @@ import { isMissing } from '../common/disk-error.ts'
 import { fileMetadataOf, type PackedStats, packStats } from './file-metadata.ts'
 import { type FolderNames, folderNamesFromBuffers, folderNamesFromStrings } from './folder-names.ts'
 import { batchedWorkerCall } from './read-thread.ts'
-import type { PeekResult } from './read-worker.ts'
+import type { FileSniffResult } from './read-worker.ts'
 import { isGroupBackup } from './secrets.ts'
 
 /** The number of files after which a scan uses the worker. A shorter scan would end before the worker has started. */
@@ -26,7 +26,7 @@ const fastLstat = promisify(lstatWithCallback)
 const lstatInWorker = batchedWorkerCall<string, PackedStats>('lstat')
 const namesInWorker = batchedWorkerCall<string, FolderNames>('names')
 const existsInWorker = batchedWorkerCall<string, boolean>('exists')
-const peekInWorker = batchedWorkerCall<string, PeekResult>('peek')
+const peekInWorker = batchedWorkerCall<string, FileSniffResult>('peek')
 
 /** Whether heap growth has been limited. The limit is never lifted, because the share is rescanned regularly. */
 let isHeapLimited = false
@@ -70,12 +70,12 @@ export class ScanFileSystem {
    * Checks whether a file is a group backup.
    * @returns also the digest of a small file, if it was read completely and still matches `file`
    */
-  async peek(file: FileMetadata): Promise<{ isGroupBackup: boolean; digest?: Uint8Array | undefined }> {
+  async sniffFile(file: FileMetadata): Promise<{ isGroupBackup: boolean; digest?: Uint8Array | undefined }> {
     const { absolute } = file
     if (!this.isBatched(absolute)) return { isGroupBackup: await isGroupBackup(absolute) }
     const [stats, isBackup, digest] = await peekInWorker(absolute)
     const now = fileMetadataOf(absolute, stats)
-    const isSame = digest !== undefined && isSameState(file, now) && file.status === now.status
+    const isSame = digest !== undefined && isSameFileVersion(file, now) && file.status === now.status
     return { isGroupBackup: isBackup, digest: isSame ? Buffer.from(digest, 'hex') : undefined }
   }
 }

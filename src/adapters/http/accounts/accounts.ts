@@ -4,7 +4,7 @@
 
 import { createHash, createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
 import { isIPv6 } from 'node:net'
-import { PeerBuckets } from '../../../base/peer-buckets.ts'
+import { PeerTokenBuckets } from '../../../base/peer-token-buckets.ts'
 import type { StoredList } from '../../../base/ports.ts'
 import type { Role } from '../../../node/api/account-shapes.ts'
 import { conflictError, notFoundError } from '../../../node/api/errors.ts'
@@ -34,8 +34,8 @@ export class Accounts {
   readonly #store: StoredList<SavedAccount>
   readonly #now: () => number
   readonly #passwords: Passwords
-  readonly #byAccount = new PeerBuckets(LOGIN_RATE, MAX_TRACKED)
-  readonly #byAddress = new PeerBuckets(LOGIN_RATE, MAX_TRACKED)
+  readonly #byAccount = new PeerTokenBuckets(LOGIN_RATE, MAX_TRACKED)
+  readonly #byAddress = new PeerTokenBuckets(LOGIN_RATE, MAX_TRACKED)
   /** Cache of verified passwords, as HMACs under an in-memory key, because a monitoring tool sends its password every few seconds. */
   readonly #verified = new WeakMap<SavedAccount, Buffer>()
   readonly #key = randomBytes(32)

@@ -6,7 +6,7 @@ import { OPERATIONS } from '../../../node/api/operations.ts'
  * Returns the node API for a non-admin account: methods are filtered where a guest version exists, and admin-only methods are
  * omitted.
  */
-export function guestView(node: NodeApi, account: string): NodeApi {
+export function guestApiFor(node: NodeApi, account: string): NodeApi {
   const guest = node.asGuest(account)
   return buildApi(
     ({ name, route }) =>

@@ -21,16 +21,16 @@ import {
 } from '../../../node/api/requests.ts'
 import type { NamedFile } from '../../../node/api/search-shapes.ts'
 import { findFilesByName } from '../../../node/named-files.ts'
-import { HIDDEN_TERMINAL } from '../../../node/search/listed-rows.ts'
+import { HIDDEN_LIST_TERMINAL_ID } from '../../../node/search/listed-rows.ts'
 import { isInside } from '../../../node/share/share-refusals.ts'
-import { parseText } from '../../../typed/parse-target.ts'
+import { parseQueryOrTarget } from '../../../typed/parse-target.ts'
 import type { ListedEntry } from '../../../wire/entry.ts'
 import { checkRole, hasMinimumRole } from '../accounts/rights.ts'
 import { HttpError } from '../errors.ts'
 import type { Api } from '../operations.ts'
 import { logout, type RequestAuth } from '../page/session-routes.ts'
 import { checkHomeFolderConfirmed, rejectRestrictedAudience } from '../publishing.ts'
-import { asAsyncIterable, collectSearch, type Responses, startDownload } from '../responses.ts'
+import { asAsyncIterable, collectSearch, type StreamedResponses, startDownload } from '../responses.ts'
 import { routeSchema } from '../route-docs.ts'
 import { leaveNetworkAfterReply } from '../routes.ts'
 import { resolveFieldAliases } from './alias-fields.ts'
@@ -82,7 +82,12 @@ const uploadFields = shareBodySchema
   .partial()
   .extend(confirmHomeFolderFields)
 
-export function addAliases(app: Api, node: NodeApi, responses: Responses, callers: RequestAuth): void {
+export function addAliasRoutes(
+  app: Api,
+  node: NodeApi,
+  responses: StreamedResponses,
+  callers: RequestAuth
+): void {
   // The content types that curl sends with -d and with -F.
   app.addContentTypeParser(
     'application/x-www-form-urlencoded',
@@ -112,7 +117,7 @@ export function addAliases(app: Api, node: NodeApi, responses: Responses, caller
           ...(known.length > 0 && { [part]: params })
         }),
         preValidation: async (request, reply) => {
-          const upload = takesFiles && new FormUpload(node.drops, responses.signal(reply))
+          const upload = takesFiles && new FormUpload(node.drops, responses.abortSignalFor(reply))
           const body = await postedFields(request, upload && (file => upload.add(file)))
           await rejectRestrictedAudience({ query: request.query, body })
           // POST-only routes ignore the query string, because a password in a URL would end up in logs and histories.
@@ -127,7 +132,7 @@ export function addAliases(app: Api, node: NodeApi, responses: Responses, caller
           const { ignored = [], upload } = extras.get(request) ?? {}
           const input = request[part] as z.output<S>
           const call = {
-            signal: responses.signal(reply),
+            signal: responses.abortSignalFor(reply),
             request,
             reply,
             // Lazy, because `login` has no caller yet.
@@ -248,7 +253,7 @@ async function withEntries(peer: Peer, { caller, signal }: Call): Promise<object
   const entries: ListedEntry[] = []
   const options = {
     signal: AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]),
-    terminal: HIDDEN_TERMINAL
+    terminal: HIDDEN_LIST_TERMINAL_ID
   }
   try {
     for await (const entry of caller.browse(peer.peerId, options)) {
@@ -319,7 +324,7 @@ async function targetOf(
   wanted: string,
   signal: AbortSignal
 ): Promise<{ target: string; first?: NamedFile; more?: { sameName: string[] } }> {
-  if (['link', 'encrypted', 'peer'].includes(parseText(wanted).kind)) return { target: wanted }
+  if (['link', 'encrypted', 'peer'].includes(parseQueryOrTarget(wanted).kind)) return { target: wanted }
   const [first, ...others] = (await findFilesByName(node, wanted, signal)).files
   if (first === undefined)
     throw notFoundError(`no reachable node has a file named ${wanted}`, 'sources-unreachable')

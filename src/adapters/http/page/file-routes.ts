@@ -19,8 +19,8 @@ import { readdir, stat } from '../../os/user-fs.ts'
 import { checkRole } from '../accounts/rights.ts'
 import { HttpError } from '../errors.ts'
 import { defineHandlers } from '../operations.ts'
-import { containsHome } from '../publishing.ts'
-import type { Responses } from '../responses.ts'
+import { containsUserHomeFolder } from '../publishing.ts'
+import type { StreamedResponses } from '../responses.ts'
 import type { RequestAuth } from './session-routes.ts'
 
 /** The maximum number of entries in a folder listing. */
@@ -42,7 +42,7 @@ type Body = Omit<FileToAdd, 'path'>
 /** @param owner - the unrestricted node API. It requests replicas of an upload, even for a caller that may not run `put` on local paths */
 export function fileHandlers(
   owner: NodeApi,
-  responses: Responses,
+  responses: StreamedResponses,
   { roleOf, accountOf }: RequestAuth,
   onError: (error: unknown) => void
 ) {
@@ -58,7 +58,8 @@ export function fileHandlers(
     save: (body: Body, signal: AbortSignal) => Promise<Saved>
   ): Promise<Saved> {
     const { headers, url, raw } = request
-    if (headers['upload-id'] === undefined) return await save(bodyOf(request), responses.signal(reply))
+    if (headers['upload-id'] === undefined)
+      return await save(bodyOf(request), responses.abortSignalFor(reply))
     const { data, error } = resumeSchema.safeParse(headers)
     if (data === undefined)
       throw badInputError('headers', `${error.issues[0]?.path}: ${error.issues[0]?.message}`)
@@ -87,7 +88,7 @@ export function fileHandlers(
       return node.drops.share(request.params.id, {
         to,
         account: accountOf(request),
-        signal: responses.signal(reply)
+        signal: responses.abortSignalFor(reply)
       })
     },
     'PUT /drops/:id/files': (request, reply, node) =>
@@ -186,7 +187,7 @@ async function listFolder(requestedPath: string): Promise<Folder> {
     path,
     name: basename(path) || path,
     parent: parent === path ? null : parent,
-    holdsHome: await containsHome(path),
+    holdsHome: await containsUserHomeFolder(path),
     entries: entries
       .flat()
       .sort((a, b) => Number(b.isFolder) - Number(a.isFolder) || a.name.localeCompare(b.name)),

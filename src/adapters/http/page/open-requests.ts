@@ -2,16 +2,16 @@
  * Ends the running requests of a session when the session ends: event streams, downloads and uploads.
  */
 import type { FastifyReply } from 'fastify'
-import type { Responses } from '../responses.ts'
+import type { StreamedResponses } from '../responses.ts'
 import type { Sessions } from './sessions.ts'
 
 export class OpenRequests {
   readonly #sessions: Sessions
-  readonly #responses: Responses
+  readonly #responses: StreamedResponses
   /** The session hash of each open request. */
   readonly #open = new Map<FastifyReply, string>()
 
-  constructor(sessions: Sessions, responses: Responses) {
+  constructor(sessions: Sessions, responses: StreamedResponses) {
     this.#sessions = sessions
     this.#responses = responses
   }

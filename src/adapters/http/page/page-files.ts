@@ -23,7 +23,7 @@ const FILES = [
 /** Matches the file name of a code-split chunk in `parts/`. */
 const PART = /^[a-z-]{1,32}-[A-Z\d]{8}\.js$/
 
-export const PAGE_PATHS: readonly string[] = FILES.map(([path]) => path)
+export const WEB_UI_PATHS: readonly string[] = FILES.map(([path]) => path)
 
 const POLICY = [
   "default-src 'none'",
@@ -38,13 +38,13 @@ const POLICY = [
 ].join('; ')
 
 /** @param folder - the folder that contains the built page; defaults to this package's `dist/page` */
-export function addPageRoutes(app: Api, folder = builtFolder()): void {
+export function addWebUiRoutes(app: Api, folder = builtFolder()): void {
   for (const [path, file, type] of FILES) {
     app.get(path, { schema: { hide: true } as object }, async (request, reply) => {
       const { part } = request.params as { part?: string }
       if (part !== undefined && !PART.test(part))
         throw new HttpError('not-found', 'no such file in the web interface')
-      const body = await readPageFile(join(file, part ?? ''), folder)
+      const body = await readWebUiFile(join(file, part ?? ''), folder)
       const acceptsGzip = /\bgzip\b/.test(String(request.headers['accept-encoding']))
       if (acceptsGzip) reply.header('content-encoding', 'gzip')
       return reply
@@ -60,7 +60,7 @@ export function addPageRoutes(app: Api, folder = builtFolder()): void {
   }
 }
 
-export function readPageFile(path: string, folder = builtFolder()): Promise<Buffer> {
+export function readWebUiFile(path: string, folder = builtFolder()): Promise<Buffer> {
   return readFile(join(folder, path)).catch(cause => {
     throw new HttpError('not-found', 'the web interface has not been built: run `npm run build:page`', {
       cause

@@ -22,7 +22,7 @@ export interface RequestAuth {
   /** Returns the hash of the caller's session, or undefined if the caller used the node's token. */
   sessionOf(request: FastifyRequest): string | undefined
   /** Returns the URL of the web interface. */
-  pageAddress(request: FastifyRequest): string
+  webUiUrl(request: FastifyRequest): string
   /** Verifies an account's name and password, and starts a session. */
   loginWithPassword(
     request: FastifyRequest,
@@ -33,12 +33,12 @@ export interface RequestAuth {
 }
 
 export function sessionHandlers(callers: RequestAuth) {
-  const { sessions, sessionOf, pageAddress, loginWithPassword, contentPath } = callers
+  const { sessions, sessionOf, webUiUrl, loginWithPassword, contentPath } = callers
   return defineHandlers({
     'POST /login/codes': request => {
       if (sessionOf(request) !== undefined)
         throw new HttpError('forbidden', 'a browser session cannot create login codes; run `p2pnode open`')
-      return { code: sessions.newLoginCode(), url: pageAddress(request) }
+      return { code: sessions.newLoginCode(), url: webUiUrl(request) }
     },
     'POST /login': request =>
       'code' in request.body ? sessions.login(request.body.code) : loginWithPassword(request, request.body),

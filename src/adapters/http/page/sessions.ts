@@ -123,7 +123,7 @@ export class Sessions {
     await this.#replace(this.#live().filter(session => session.hash !== hash))
   }
 
-  async endAllOf(account: string): Promise<void> {
+  async endAllForAccount(account: string): Promise<void> {
     await this.#replace(this.#live().filter(({ user }) => user !== account))
   }
 

@@ -13,7 +13,7 @@ import type { UploadBytes, UploadState } from '../../../node/receive/resumable-u
 import { REQUEST_TIMEOUT_MS } from '../constants.ts'
 import { HttpError } from '../errors.ts'
 import { destroyIfIncomplete, eagerlyFreedChunks } from '../page/file-routes.ts'
-import { languageOf } from './phone-page.ts'
+import { languageOf } from './mobile-page.ts'
 import { listenOnSecretPath } from './secret-listener.ts'
 import { uploadPage } from './upload-page.ts'
 
@@ -84,7 +84,7 @@ function addRoutes(app: FastifyInstance, inbox: WebInbox): void {
   // After a reload, the page resumes a paused upload of the same path and size if the checksum matches its file.
   app.get('/:path/paused', ({ query }) => {
     const { data } = querySchema.safeParse(query)
-    const found = data && uploads.paused().find(({ chunk }) => chunk.file === fileKey(data))
+    const found = data && uploads.pausedUploads().find(({ chunk }) => chunk.file === fileKey(data))
     return found ? { id: found.chunk.id, offset: found.offset, checksum: found.checksum } : {}
   })
   app.route<{ Params: { id: string } }>({

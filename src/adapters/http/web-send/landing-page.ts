@@ -2,7 +2,7 @@
  * The page that the QR code of `send --web` opens. It shows the sender, the file name and a download button.
  */
 import { formatBytes } from '../../../base/format-bytes.ts'
-import { BASE_STYLE, contentSecurityPolicy, escapeHtml, languageOf, phonePage } from './phone-page.ts'
+import { BASE_STYLE, contentSecurityPolicy, escapeHtml, languageOf, renderMobilePage } from './mobile-page.ts'
 
 export interface LandingPageOptions {
   /** The sender's nickname. */
@@ -28,5 +28,5 @@ export function landingPage({ nickname, name, size, link, language: accepted }: 
   const body = `<p><bdi>${escapeHtml(nickname)}</bdi> ${words.sends}</p>
 <h1><bdi>${escapeHtml(name)}</bdi></h1>
 <p><a class="button" href="${link}" download>${words.save} (${formatBytes(size)})</a></p>`
-  return phonePage({ language, title: name, style: BASE_STYLE, body })
+  return renderMobilePage({ language, title: name, style: BASE_STYLE, body })
 }

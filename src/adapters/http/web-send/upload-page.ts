@@ -4,8 +4,14 @@
 
 import { UPLOAD_STRINGS } from '../../../node/api/upload-strings.ts'
 import { EXPIRY_GRACE_MS, type UploadAudience } from '../../../node/receive/receive-ports.ts'
-import { readPageFile } from '../page/page-files.ts'
-import { BASE_STYLE, contentSecurityPolicy, escapeHtml, type PhoneLanguage, phonePage } from './phone-page.ts'
+import { readWebUiFile } from '../page/page-files.ts'
+import {
+  BASE_STYLE,
+  contentSecurityPolicy,
+  escapeHtml,
+  type PageLanguage,
+  renderMobilePage
+} from './mobile-page.ts'
 
 const STYLE = `${BASE_STYLE}
 body { padding: 24px }
@@ -34,10 +40,10 @@ progress { accent-color: CanvasText }
 export async function uploadPage(
   nickname: string,
   audience: UploadAudience | undefined,
-  language: PhoneLanguage,
+  language: PageLanguage,
   remainingMs: number
 ): Promise<{ html: string; policy: string }> {
-  const script = String(await readPageFile('upload.js'))
+  const script = String(await readWebUiFile('upload.js'))
   const words = UPLOAD_STRINGS[language]
   const folder = audience?.kind === 'share' ? undefined : audience
   const [action, name] = folder ? [words.addTo, folder.name] : [words.title, nickname]
@@ -59,6 +65,6 @@ ${audience ? `<p><b>${words.audience[audience.kind].replace('{name}', () => reci
 <button>${words.sendText}</button>
 </form>
 <script>${script}</script>`
-  const html = phonePage({ language, title: `${action} ${name}`, style: STYLE, body })
+  const html = renderMobilePage({ language, title: `${action} ${name}`, style: STYLE, body })
   return { html, policy: contentSecurityPolicy(STYLE, script) }
 }

@@ -79,7 +79,7 @@ function addRoutes(app: FastifyInstance, send: WebSend, path: string): void {
     if (!browsers.has(ip) && browsers.size >= MAX_BROWSERS) return content
     const sent = browsers.get(ip) ?? new SentRanges()
     browsers.set(ip, sent)
-    const receiver = send.onReceiver(ip)
+    const receiver = send.onReceiverConnected(ip)
     socket.setTimeout(STALLED_MS)
     reply.raw.once('close', () => receiver[Symbol.dispose]())
     return {

@@ -12,13 +12,13 @@ import {
   interfaceAddresses,
   ipOf,
   isInNetworkOf,
-  isLan,
+  isLanInterface,
   isLinkLocal,
   scopeOf,
   scopeOfIp
 } from '../host/addresses.ts'
 import { defaultGateway } from '../host/default-route.ts'
-import { socketOf } from '../host/own-addresses.ts'
+import { socketOf } from '../host/own-address-monitor.ts'
 import { type ArpTable, readArpTable, solicitArp } from './arp-table.ts'
 
 /** The maximum expected gap between two checks, in ms. After a longer gap, the machine may have slept and moved to another network. */
@@ -74,11 +74,14 @@ export class LocalNetworks {
     if (isReadingCheap() || this.#hasChanged || Math.abs(Date.now() - this.#readAt) >= intervalMs) return true
     return this.#options
       .connections()
-      .some(connection => !this.isFreshFor(connection.timeline.open) && this.subnetsOf(connection).length > 0)
+      .some(
+        connection =>
+          !this.isFreshForConnection(connection.timeline.open) && this.subnetsOf(connection).length > 0
+      )
   }
 
   /** Whether the last reading of the tables is recent enough to classify a connection that was opened at this time. */
-  isFreshFor(openedAt: number): boolean {
+  isFreshForConnection(openedAt: number): boolean {
     const maxAge = isReadingCheap() ? MAX_GAP_MS : MAX_READING_AGE_MS
     return openedAt - this.#readAt <= maxAge && this.#readAt <= Date.now()
   }
@@ -89,7 +92,7 @@ export class LocalNetworks {
     if (!isInNetworkOf(ip, lanInterfaces())) return false
     const isUnread = this.#attachments.values().some(({ network }) => network === undefined)
     // Leaves a margin for the rest of the handshake.
-    return isUnread || !this.isFreshFor(Date.now() + MAX_READING_AGE_MS / 2)
+    return isUnread || !this.isFreshForConnection(Date.now() + MAX_READING_AGE_MS / 2)
   }
 
   async refresh(): Promise<void> {
@@ -174,7 +177,10 @@ export class LocalNetworks {
     const used = matching.filter(({ address }) => address === localIp)
     return {
       ip,
-      networks: this.#networksOf(used.length > 0 ? used : matching, this.isFreshFor(connection.timeline.open))
+      networks: this.#networksOf(
+        used.length > 0 ? used : matching,
+        this.isFreshForConnection(connection.timeline.open)
+      )
     }
   }
 
@@ -197,7 +203,7 @@ function keyOf({ name, mac, cidr }: InterfaceAddress): string {
 }
 
 function lanInterfaces(): InterfaceAddress[] {
-  return interfaceAddresses().filter(own => !own.internal && own.cidr !== null && isLan(own))
+  return interfaceAddresses().filter(own => !own.internal && own.cidr !== null && isLanInterface(own))
 }
 
 /**

@@ -43,7 +43,7 @@ export interface CatalogExchangeInit {
   host: Libp2p
   /** Returns the peers that catalog heads are pushed to. */
   neighbours(): PeerKey[]
-  hasLibrary(neighbour: PeerKey): boolean
+  servesLibraryProtocol(neighbour: PeerKey): boolean
   protocols: Protocols
 }
 
@@ -62,7 +62,7 @@ export class CatalogExchange extends HostService<CatalogExchangeInit> implements
   }
 
   servesLibraryProtocol(neighbour: PeerKey): boolean {
-    return this.options.hasLibrary(neighbour)
+    return this.options.servesLibraryProtocol(neighbour)
   }
 
   serve(server: CatalogServer | undefined): void {

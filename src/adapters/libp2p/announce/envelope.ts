@@ -6,7 +6,7 @@ import { peerIdFromPublicKey } from '@libp2p/peer-id'
 import { RecordEnvelope } from '@libp2p/peer-record'
 import type { PeerKey } from '../../../base/ports.ts'
 import type { HeadSigner } from '../../../catalog/index.ts'
-import { MAX_ENVELOPE_BYTES, MAX_VERSION_BYTES } from '../../../wire/limits.ts'
+import { MAX_ENVELOPE_BYTES, MAX_VERSION_ENVELOPE_BYTES } from '../../../wire/limits.ts'
 
 export const HEAD_DOMAIN = 'p2pnode-head'
 export const HEAD_PAYLOAD_TYPE: Uint8Array = new TextEncoder().encode('/p2pnode/head/1')
@@ -31,7 +31,7 @@ export const REPLICA_REVOCATION_ENVELOPE: EnvelopeKind = {
 export const FOLDER_VERSION_ENVELOPE: EnvelopeKind = {
   domain: 'p2pnode-folder-version',
   payloadType: new TextEncoder().encode('/p2pnode/folder-version/1'),
-  maxBytes: MAX_VERSION_BYTES
+  maxBytes: MAX_VERSION_ENVELOPE_BYTES
 }
 
 export class EnvelopeSigner implements HeadSigner {

@@ -93,7 +93,7 @@ export class GroupAdmission {
   async #asDialer(frames: AdmissionFrames, peer: PeerKey): Promise<string> {
     const own = this.#membership
     this.#refuseIfRemoved()
-    await frames.write({ ticket: own.ticket, digest: own.digest, removals: [] })
+    await frames.write({ ticket: own.ticket, digest: own.removalsDigest, removals: [] })
     const response = await frames.read(MAX_GROUP_FRAME_BYTES)
     await own.mergeRemovalLists(response.removals)
     this.#refuseIfRemoved()
@@ -104,9 +104,9 @@ export class GroupAdmission {
           : 'it is in another group, or does not accept the invitation that this node joined with'
       )
     await this.#enforce(frames, await own.admit(peer, response.ticket))
-    const { digest } = own
-    await frames.write({ digest, removals: this.#removalsFor(response) })
-    return digest
+    const { removalsDigest } = own
+    await frames.write({ digest: removalsDigest, removals: this.#removalsFor(response) })
+    return removalsDigest
   }
 
   async #asListener(frames: AdmissionFrames, peer: PeerKey): Promise<string> {
@@ -114,7 +114,7 @@ export class GroupAdmission {
     const hello = await frames.read(MAX_TICKET_FRAME_BYTES)
     const verdict = await own.admit(peer, hello.ticket)
     await this.#enforce(frames, verdict === 'member' && own.view().isRemoved ? 'removed' : verdict)
-    await frames.write({ ticket: own.ticket, digest: own.digest, removals: this.#removalsFor(hello) })
+    await frames.write({ ticket: own.ticket, digest: own.removalsDigest, removals: this.#removalsFor(hello) })
     const last = await frames.read(MAX_GROUP_FRAME_BYTES)
     await own.mergeRemovalLists(last.removals)
     this.#refuseIfRemoved()
@@ -123,7 +123,7 @@ export class GroupAdmission {
   }
 
   #removalsFor({ digest }: GroupMessage): Uint8Array[] {
-    return digest === this.#membership.digest ? [] : this.#membership.removalLists
+    return digest === this.#membership.removalsDigest ? [] : this.#membership.removalLists
   }
 
   /** Refuses a non-member. A removed member receives the signed removal list as the reason; an unknown peer learns nothing. */

@@ -123,7 +123,7 @@ export function isPublicDirectAddress(address: Multiaddr): boolean {
 }
 
 /** Whether the address begins with an IPv6 zone, which is meaningful on only one machine. */
-export function hasZone(address: Multiaddr): boolean {
+export function hasIpv6Zone(address: Multiaddr): boolean {
   return address.getComponents()[0]?.name === 'ip6zone'
 }
 
@@ -155,7 +155,7 @@ export function subnetPrefixOf(ip: string): string {
 export type InterfaceAddress = NetworkInterfaceInfo & { name: string }
 
 /** Whether an interface leads to a local network. Peers behind a tunnel are remote, whatever their address range. */
-export function isLan({ address, internal, mac }: InterfaceAddress): boolean {
+export function isLanInterface({ address, internal, mac }: InterfaceAddress): boolean {
   return internal || (mac !== NO_HARDWARE && !CARRIER.check(address))
 }
 
@@ -193,7 +193,7 @@ function interfacesTo(ip: string, own: readonly InterfaceAddress[]): InterfaceAd
  * or a router.
  */
 export function isOnOurLan(ip: string, own: readonly InterfaceAddress[] = interfaceAddresses()): boolean {
-  return interfacesTo(ip, own).some(it => it.address === ip || isLan(it))
+  return interfacesTo(ip, own).some(it => it.address === ip || isLanInterface(it))
 }
 
 /** Whether `ip` is in a network of one of these interfaces. */

@@ -14,7 +14,7 @@ import { networkOfAddress } from './networks.ts'
  * The number of connections above which idle ones are evicted. The margin to libp2p's limit is the number of connections that one
  * IP address can open in a second.
  */
-export const MAX_GUARDED_CONNECTIONS = 300
+export const CONNECTION_EVICTION_THRESHOLD = 300
 /** The maximum number of connections per peer. A simultaneous dial creates two, and a third may be relayed. */
 export const MAX_CONNECTIONS_PER_PEER = 4
 /** The grace period in which a new connection may be idle, in ms. */
@@ -38,7 +38,7 @@ export class ConnectionGuard extends HostService<ConnectionGuardOptions> {
   }
 
   readonly #onOpen = ({ detail: connection }: CustomEvent<Connection>): void => {
-    const { host, maxConnections = MAX_GUARDED_CONNECTIONS } = this.options
+    const { host, maxConnections = CONNECTION_EVICTION_THRESHOLD } = this.options
     const peerConnections = host.getConnections(connection.remotePeer).filter(isOpen)
     if (peerConnections.length > MAX_CONNECTIONS_PER_PEER && connection.direction === 'inbound') {
       this.#close(connection, 'too-many-of-peer')

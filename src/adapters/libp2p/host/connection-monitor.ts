@@ -10,7 +10,7 @@ import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { HostService } from '../host-service.ts'
 import { type PacedConnection, pacedConnectionOf } from '../pacing/paced-connection.ts'
 import { isCircuit, isHolePunched, isWebSocket } from './addresses.ts'
-import { socketOf } from './own-addresses.ts'
+import { socketOf } from './own-address-monitor.ts'
 
 const CHECK_INTERVAL_MS = 1_000
 /** The timeout of one redial, in ms. It is short because the kernel also doubles the interval between SYN retransmissions. */

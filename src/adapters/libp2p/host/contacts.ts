@@ -13,7 +13,7 @@ import type { Contacts } from '../../../node/peers/ports.ts'
 import { MAX_SOURCE_ADDRESSES } from '../../../wire/limits.ts'
 import { HostService } from '../host-service.ts'
 import {
-  hasZone,
+  hasIpv6Zone,
   ipOf,
   isCircuit,
   isHolePunched,
@@ -101,7 +101,7 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
     const hasAddress = address !== undefined && address.getComponents()[0]?.name !== 'p2p'
     if (address && this.options.policy.isBlocked(address))
       throw new Error('it is blocked; see: p2pnode blocks')
-    if (hasAddress) this.options.policy.allowExplicit(address)
+    if (hasAddress) this.options.policy.allowUserSpecified(address)
     const peer = target.peer ?? (address && trailingPeerId(address))
     try {
       const dialTarget = hasAddress ? address : peerIdFromString(peer as PeerKey)
@@ -136,7 +136,7 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
 
   async remember(peer: PeerKey, addresses: string[]): Promise<void> {
     const multiaddrs = addresses.map(text => multiaddr(text))
-    for (const address of multiaddrs) this.options.policy.allowExplicit(address)
+    for (const address of multiaddrs) this.options.policy.allowUserSpecified(address)
     await this.options.host.peerStore.merge(peerIdFromString(peer), { multiaddrs })
   }
 
@@ -257,7 +257,7 @@ function isPreferred(a: Connection, b: Connection): boolean {
 
 /** Whether an address may be sent to a peer that can reach `scopes`. An IPv6 zone is meaningful only on this machine. */
 function mayDisclose(address: Multiaddr, scopes: readonly AddressScope[]): boolean {
-  return !hasZone(address) && !isHolePunched(address) && scopes.includes(scopeOf(address))
+  return !hasIpv6Zone(address) && !isHolePunched(address) && scopes.includes(scopeOf(address))
 }
 
 function withPeer(address: Multiaddr, peer: PeerKey): string {

@@ -25,7 +25,7 @@ export class DialPolicy {
   }
 
   /** Allows dials to an address that the user specified, regardless of its range. */
-  allowExplicit(address: Multiaddr): void {
+  allowUserSpecified(address: Multiaddr): void {
     if (this.#explicit.size < MAX_EXPLICIT) this.#explicit.add(endpointOf(address))
   }
 
@@ -45,7 +45,7 @@ export class DialPolicy {
       canResolve: address => dnsaddrResolver.canResolve(address),
       resolve: async (address, options) => {
         const found = await dnsaddrResolver.resolve(address, options)
-        if (this.#isExplicit(address)) for (const each of found) this.allowExplicit(each)
+        if (this.#isExplicit(address)) for (const each of found) this.allowUserSpecified(each)
         return found
       }
     }
@@ -83,7 +83,7 @@ export class DialPolicy {
   }
 
   /** Whether an explicitly allowed address has the same host. */
-  hasExplicitHost(address: Multiaddr): boolean {
+  hasUserSpecifiedHost(address: Multiaddr): boolean {
     const host = address.getComponents()[0]?.value
     return this.#explicit.values().some(allowed => allowed.split('/')[2] === host)
   }

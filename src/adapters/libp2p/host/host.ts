@@ -30,7 +30,7 @@ import { ANNOUNCE_GOSSIP } from '../announce/announce-topic.ts'
 import { type EncrypterFactory, type GroupAdmission, networkMismatchEncrypter } from '../group/admission.ts'
 import { withPacing } from '../pacing/paced-connection.ts'
 import { addressFilteringDht } from './address-filtering-dht.ts'
-import { hasZone, isWebSocket } from './addresses.ts'
+import { hasIpv6Zone, isWebSocket } from './addresses.ts'
 import type { DialPolicy } from './dial-policy.ts'
 import { composeGaters } from './gaters.ts'
 import { identifyServices } from './identify.ts'
@@ -39,7 +39,7 @@ import { lanTcp } from './lan-tcp.ts'
 import { cacheReads } from './peer-store-cache.ts'
 import { skipRedundantWrites } from './peer-store-writes.ts'
 import { hostLogger } from './quiet-logger.ts'
-import { dialOrder, TcpFallbackTimeout } from './tcp-first.ts'
+import { compareDialPriority, TcpFallbackTimeout } from './tcp-first.ts'
 import { webSocketTransport } from './websocket-transport.ts'
 
 export const DHT_PROTOCOL = '/p2pnode/kad/1.0.0'
@@ -174,7 +174,7 @@ export async function createHost(options: HostOptions): Promise<Host> {
       appendAnnounce: options.announce ?? [],
       // An IPv6 zone names a local interface, so it is meaningless to peers.
       announceFilter: addresses => [
-        ...addresses.filter(address => !hasZone(address)),
+        ...addresses.filter(address => !hasIpv6Zone(address)),
         ...(options.reach?.addresses() ?? [])
       ]
     },
@@ -192,7 +192,7 @@ export async function createHost(options: HostOptions): Promise<Host> {
             ),
             webSocketTransport({
               trustedProxies: options.trustedProxies,
-              isExplicit: address => options.policy.hasExplicitHost(address)
+              isUserSpecified: address => options.policy.hasUserSpecifiedHost(address)
             })
           ]),
       ...(options.reach === undefined || onlyInMemory ? [] : [options.reach.transport])
@@ -211,7 +211,7 @@ export async function createHost(options: HostOptions): Promise<Host> {
     },
     connectionManager: {
       maxConnections: MAX_CONNECTIONS,
-      addressSorter: dialOrder,
+      addressSorter: compareDialPriority,
       resolvers: { dnsaddr: options.policy.resolver() },
       // The DHT tags its closest peers as keep-alive, and libp2p would redial them immediately, regardless of which side
       // disconnected and why. The supervisor decides which peers to redial.
@@ -259,20 +259,20 @@ export async function createHost(options: HostOptions): Promise<Host> {
   return host as unknown as Host
 }
 
-export type BareHost = Libp2p<{ upgrading: UpgradeComponents }>
+export type DialOnlyHost = Libp2p<{ upgrading: UpgradeComponents }>
 
-export interface BareHostOptions {
+export interface DialOnlyHostOptions {
   privateKey: PrivateKey
   encrypter: NonNullable<Libp2pOptions['connectionEncrypters']>[number]
   transports?: Libp2pOptions['transports']
 }
 
 /** Creates a started host that does not listen and serves no protocol. */
-export async function createBareHost({
+export async function createDialOnlyHost({
   privateKey,
   encrypter,
   transports = []
-}: BareHostOptions): Promise<BareHost> {
+}: DialOnlyHostOptions): Promise<DialOnlyHost> {
   return await createLibp2p({
     privateKey,
     logger: hostLogger(process.env.DEBUG),

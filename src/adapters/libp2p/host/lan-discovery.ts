@@ -16,12 +16,12 @@ import makeMdns, {
 import type { PeerKey, Random } from '../../../base/ports.ts'
 import { TokenBucket } from '../../../base/token-bucket.ts'
 import {
-  hasZone,
+  hasIpv6Zone,
   type InterfaceAddress,
   interfaceAddresses,
   ipOf,
   isInNetworkOf,
-  isLan,
+  isLanInterface,
   isLinkLocal,
   scopeOf,
   zoneOf
@@ -32,11 +32,11 @@ import { MdnsCache } from './mdns-cache.ts'
 import { MdnsSchedule } from './mdns-schedule.ts'
 import { withoutPeerId } from './reported-addresses.ts'
 
-export const LAN_SERVICE = '_p2pnode._udp.local'
+export const MDNS_SERVICE_NAME = '_p2pnode._udp.local'
 
 /** Returns the mDNS service name. A group has its own, so that its members and other nodes do not dial each other. */
 export function mdnsServiceName(group: string | undefined): string {
-  if (group === undefined) return LAN_SERVICE
+  if (group === undefined) return MDNS_SERVICE_NAME
   return `_p2p-${createHash('sha256').update(`p2pnode-group-mdns ${group}`).digest('hex').slice(0, 11)}._udp.local`
 }
 const MDNS_PORT = 5353
@@ -67,10 +67,10 @@ export interface LanDiscoveryOptions {
   onPeer: (peer: PeerKey, addresses: Multiaddr[]) => void
   onDebug: (error: unknown, what: string) => void
   /** Default: this machine. */
-  system?: LanSystem
+  system?: LanDiscoveryPorts
 }
 
-export interface LanSystem {
+export interface LanDiscoveryPorts {
   platform: NodeJS.Platform
   interfaces(): InterfaceAddress[]
   createSocket(options: SocketOptions): Socket
@@ -89,7 +89,7 @@ interface Link {
 
 export class LanDiscovery {
   readonly #options: LanDiscoveryOptions
-  readonly #system: LanSystem
+  readonly #system: LanDiscoveryPorts
   /** A random instance name, because the specification requires one that does not reveal the PeerId. */
   readonly #name: string
   readonly #links = new Map<string, Link>()
@@ -140,7 +140,7 @@ export class LanDiscovery {
    * interfaces for their own use, so IPv6 is reported only if nothing works and there is no IPv4 failure to report.
    */
   warnings(): string[] {
-    const lan = [...this.#links.values()].filter(({ own }) => isLan(own))
+    const lan = [...this.#links.values()].filter(({ own }) => isLanInterface(own))
     const failed = lan.filter(({ failure }) => failure !== undefined)
     const ipv4 = failed.filter(({ own }) => own.family === 'IPv4')
     const unsent = (ipv4.length === 0 && failed.length === lan.length ? failed : ipv4).map(
@@ -265,7 +265,8 @@ export class LanDiscovery {
     this.#options.onDebug(error, `multicast DNS from ${link.own.address}`)
     // The query interval grows to an hour, but a lifted firewall block should be noticed within about a minute.
     const isOpen = [...this.#links.values()].includes(link)
-    if (isOpen && isLan(link.own) && link.schedule.restartIfBackedOff(performance.now())) this.#sendDue(link)
+    if (isOpen && isLanInterface(link.own) && link.schedule.restartIfBackedOff(performance.now()))
+      this.#sendDue(link)
   }
 
   #onQuery(link: Link, { questions, answers, flags }: QueryPacket, sender: RemoteInfo): void {
@@ -308,14 +309,14 @@ export class LanDiscovery {
  * Falls back to loopback if there is no other, so that two nodes on one machine find each other offline.
  */
 function multicastInterfaces(known: InterfaceAddress[]): InterfaceAddress[] {
-  const all = known.filter(own => own.family === 'IPv4' || (isLinkLocal(own.address) && isLan(own)))
+  const all = known.filter(own => own.family === 'IPv4' || (isLinkLocal(own.address) && isLanInterface(own)))
   const lan = all.filter(({ internal }) => !internal)
   return lan.length > 0 ? lan : all
 }
 
 /** Whether peers on the link of `own` can reach this node at `address`. */
 function isReachableOnLink(address: Multiaddr, own: InterfaceAddress): boolean {
-  if (hasZone(address)) return own.family === 'IPv6' && address.getComponents()[0]?.value === zoneOf(own)
+  if (hasIpv6Zone(address)) return own.family === 'IPv6' && address.getComponents()[0]?.value === zoneOf(own)
   // Given a loopback address, another machine would dial itself.
   return own.internal || scopeOf(address) !== 'loopback'
 }
@@ -346,7 +347,7 @@ function parseDnsaddr(text: string, own: InterfaceAddress): Multiaddr[] {
   try {
     const address = multiaddr(text.slice('dnsaddr='.length))
     const ip = ipOf(address)
-    if (ip === undefined || hasZone(address)) return []
+    if (ip === undefined || hasIpv6Zone(address)) return []
     const linkInterfaces = interfaceAddresses().filter(({ name }) => name === own.name)
     if (scopeOf(address) !== 'public' && !isInNetworkOf(ip, linkInterfaces)) return []
     if (!ip.includes(':') || !isLinkLocal(ip)) return [address]

@@ -6,7 +6,13 @@ import { isIPv4, Server, type Socket } from 'node:net'
 import type { Listener, Upgrader } from '@libp2p/interface'
 import { tcp } from '@libp2p/tcp'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
-import { type InterfaceAddress, interfaceAddresses, isLan, isLinkLocal, zoneOf } from './addresses.ts'
+import {
+  type InterfaceAddress,
+  interfaceAddresses,
+  isLanInterface,
+  isLinkLocal,
+  zoneOf
+} from './addresses.ts'
 
 /** The error codes of a system without IPv6. They are not reported. */
 const NO_IPV6 = ['EAFNOSUPPORT', 'EADDRNOTAVAIL']
@@ -141,7 +147,7 @@ function enableLinkLocal(listener: Listener, server: Server): void {
   server.prependListener('connection', (socket: Socket) => {
     const [ip, zone] = socket.remoteAddress?.split('%') ?? []
     // Connections through a tunnel stay rejected, because without the zone they would appear to come from the LAN.
-    if (zone !== undefined && interfaceAddresses().some(own => zoneOf(own) === zone && isLan(own)))
+    if (zone !== undefined && interfaceAddresses().some(own => zoneOf(own) === zone && isLanInterface(own)))
       Object.defineProperty(socket, 'remoteAddress', { value: ip })
   })
   const getAddrs = listener.getAddrs.bind(listener)
@@ -154,7 +160,7 @@ function enableLinkLocal(listener: Listener, server: Server): void {
     if (last?.interfaces === interfaceAddresses() && last.port === port) return [...last.addresses]
     const family = host === '0.0.0.0' ? 'IPv4' : host === '::' ? 'IPv6' : undefined
     const linkLocal = interfaceAddresses()
-      .filter(own => own.family === family && isLinkLocal(own.address) && isLan(own))
+      .filter(own => own.family === family && isLinkLocal(own.address) && isLanInterface(own))
       .map(
         own =>
           (family === 'IPv4' ? '' : `/ip6zone/${zoneOf(own)}`) +

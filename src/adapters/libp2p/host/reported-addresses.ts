@@ -13,7 +13,7 @@ import { type AddressScope, VISIBLE_SCOPES } from '../../../node/peers/address-s
 import { MAX_ADDRESS_BYTES } from '../../../wire/limits.ts'
 import {
   dialledIp,
-  hasZone,
+  hasIpv6Zone,
   hidesPeerLocation,
   isCircuit,
   isHolePunched,
@@ -42,7 +42,7 @@ type Connected = Pick<Libp2p, 'getConnections'>
  */
 export function acceptedAddresses(host: Connected, reported: ReportedPeer, from: PeerKey): Multiaddr[] {
   // An IPv6 zone names an interface of the reporting peer.
-  return addressesInScopes(reported, scopesVisibleTo(host, from)).filter(address => !hasZone(address))
+  return addressesInScopes(reported, scopesVisibleTo(host, from)).filter(address => !hasIpv6Zone(address))
 }
 
 /**

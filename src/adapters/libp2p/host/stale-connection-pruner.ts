@@ -6,7 +6,7 @@
 import type { Connection, Libp2p } from '@libp2p/interface'
 import { HostService } from '../host-service.ts'
 import { ipOf } from './addresses.ts'
-import { socketOf } from './own-addresses.ts'
+import { socketOf } from './own-address-monitor.ts'
 
 /** The probe protocol. Every host responds to it, and any response proves that the connection is alive. */
 const PING = '/ipfs/ping/1.0.0'

@@ -18,7 +18,7 @@ const DIAL_TIMEOUT_MS = 10_000
 const MAX_PEERS = 256
 
 /** Compares addresses in libp2p's default dial order, but with WebSockets last. */
-export function dialOrder(a: Address, b: Address): -1 | 0 | 1 {
+export function compareDialPriority(a: Address, b: Address): -1 | 0 | 1 {
   const [first, second] = [a.multiaddr, b.multiaddr]
   return (Number(isWebSocket(first)) - Number(isWebSocket(second)) ||
     loopbackAddressLast(first, second) ||

@@ -21,7 +21,7 @@ export interface WebSocketOptions {
   /** Subnets of the reverse proxies whose `X-Forwarded-For` header is trusted. */
   trustedProxies?: readonly string[] | undefined
   /** Whether the user specified the host of an address. */
-  isExplicit(address: Multiaddr): boolean
+  isUserSpecified(address: Multiaddr): boolean
 }
 
 /** Private APIs of the listener that we depend on. */
@@ -34,7 +34,7 @@ interface ListenerInternals extends Listener {
 
 export function webSocketTransport({
   trustedProxies = [],
-  isExplicit
+  isUserSpecified
 }: WebSocketOptions): ReturnType<typeof webSockets> {
   return components => {
     const library = webSockets()(components)
@@ -52,7 +52,7 @@ export function webSocketTransport({
         log
       )
     transport.dial = async (remoteAddr, options) => {
-      const websocket = await openWebSocket(remoteAddr, isExplicit(remoteAddr), options.signal)
+      const websocket = await openWebSocket(remoteAddr, isUserSpecified(remoteAddr), options.signal)
       const connection = new WebSocketConnection(websocket, { remoteAddr, direction: 'outbound', log })
       return await options.upgrader.upgradeOutbound(connection, options).catch(error => {
         connection.abort(error)

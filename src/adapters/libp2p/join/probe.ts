@@ -13,7 +13,7 @@ import type { Membership } from '../../../node/group/membership.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { GroupAdmission } from '../group/admission.ts'
-import { type BareHost, createBareHost } from '../host/host.ts'
+import { createDialOnlyHost, type DialOnlyHost } from '../host/host.ts'
 import { webSocketTransport } from '../host/websocket-transport.ts'
 import { Rendezvous } from '../rendezvous/rendezvous.ts'
 
@@ -33,9 +33,9 @@ export interface ProbeOptions {
 /** Returns whether a member accepted the ticket. Removals that members report are merged into `membership`. */
 export async function probeGroup(options: ProbeOptions): Promise<boolean> {
   const { privateKey, membership, addresses, onFailure } = options
-  const host = await createBareHost({
+  const host = await createDialOnlyHost({
     privateKey,
-    transports: [memory(), tcp(), webSocketTransport({ isExplicit: () => true })],
+    transports: [memory(), tcp(), webSocketTransport({ isUserSpecified: () => true })],
     encrypter: new GroupAdmission(membership).wrap(noise())
   })
   const settled = new AbortController()
@@ -60,7 +60,7 @@ export async function probeGroup(options: ProbeOptions): Promise<boolean> {
 
 /** Rejects unless a member admits the ticket. */
 async function probeDht(
-  host: BareHost,
+  host: DialOnlyHost,
   { dht, onFailure }: ProbeOptions,
   signal: AbortSignal
 ): Promise<void> {

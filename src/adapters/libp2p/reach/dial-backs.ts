@@ -88,7 +88,7 @@ export class DialBacks extends HostService<DialBacksOptions> {
     const addresses = reported.flatMap(text => parsePeerAddress(text, peer))
     const endpoints = addresses.map(address => ({ ip: publicIpOf(address) ?? '', port: portOf(address) }))
     if (!dial || endpoints.some(({ ip }) => ip === '')) return 'unwilling'
-    const verdict = this.#limits.take(endpoints, clock.now())
+    const verdict = this.#limits.admitDial(endpoints, clock.now())
     if (verdict !== 'call') return verdict
     const hadDirect = directConnectionTo(host, peer) !== undefined
     try {

@@ -5,8 +5,8 @@
 import type { IdentifyResult } from '@libp2p/interface'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
-import { quotaWarnings, type ReachStatus } from '../../../node/reach/reach-view.ts'
-import type { Observation } from '../../../reach/reachability.ts'
+import { quotaWarnings, type ReachabilityStatus } from '../../../node/reach/reachability-view.ts'
+import type { DialBackObservation } from '../../../reach/reachability.ts'
 import { RelayQuota } from '../../../reach/relay-quota.ts'
 import { ipOf, isPublicDirectAddress, isWebSocket } from '../host/addresses.ts'
 import type { DialPolicy } from '../host/dial-policy.ts'
@@ -16,9 +16,9 @@ import { HostService } from '../host-service.ts'
 import type { Protocols } from '../protocols.ts'
 import { hasInternetPeer } from './circuits.ts'
 import { DialBacks } from './dial-backs.ts'
-import { DirectPaths, isWebRtcAvailable } from './direct/direct-paths.ts'
 import { StunServer } from './direct/stun.ts'
-import { TcpPunches } from './direct/tcp-punches.ts'
+import { TcpHolePuncher } from './direct/tcp-hole-puncher.ts'
+import { isWebRtcAvailable, WebRtcHolePuncher } from './direct/webrtc-hole-puncher.ts'
 import { PeerDialer, type PeerDialerOptions } from './peer-dialer.ts'
 import { PortMapping } from './port-mapping.ts'
 import { type OwnAddress, ReachabilityProber } from './reachability-prober.ts'
@@ -56,8 +56,8 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
   #host: Host | undefined
   #components: RelayServiceComponents | undefined
   #dialBacks: DialBacks | undefined
-  #punches: TcpPunches | undefined
-  #paths: DirectPaths | undefined
+  #punches: TcpHolePuncher | undefined
+  #paths: WebRtcHolePuncher | undefined
   #dialer: PeerDialer | undefined
   #tests: ReachabilityProber | undefined
   #testing: Promise<void> | undefined
@@ -67,7 +67,7 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
     super(options)
     const { clock, relayBytes, mayRelay, isNeighbour, onError, onDebug } = options
     const isKnownPeer = (peer: PeerKey): boolean => isNeighbour(peer) || mayRelay(peer)
-    const onReservation = (): void => void this.#dialer?.renewPaths()
+    const onReservation = (): void => void this.#dialer?.redialDeadHolePunches()
     this.#reservations = new RelayReservations({ clock, isKnownPeer, onReservation, onError, onDebug })
     const quota = relayBytes > 0 ? new RelayQuota(relayBytes, clock.now(), options.isGroup) : undefined
     this.#quota = quota
@@ -96,8 +96,8 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
     this.#host = host
     this.#dialBacks = new DialBacks({ host, clock, dial, protocols })
     const components = this.#components as RelayServiceComponents
-    this.#paths = new DirectPaths({ host, components, clock, dial, protocols })
-    const punches = new TcpPunches({ host, components, policy, clock, dial, protocols })
+    this.#paths = new WebRtcHolePuncher({ host, components, clock, dial, protocols })
+    const punches = new TcpHolePuncher({ host, components, policy, clock, dial, protocols })
     this.#punches = punches
     const [dialBacks, paths, relays] = [this.#dialBacks, this.#paths, () => this.#reservations.relays()]
     this.#tests = new ReachabilityProber({ host, dialBacks, clock, onDebug })
@@ -146,7 +146,7 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
     await this.#dialBacks?.stop()
   }
 
-  status(): ReachStatus {
+  status(): ReachabilityStatus {
     const host = this.#host as Host
     const tcp = listenAddresses(host)[0]?.getComponents()[1]
     const addresses = this.#publicAddresses()
@@ -202,7 +202,7 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
   }
 
   /** Returns the reachability test result: a success if any address is reachable, or a failure if all are known to be unreachable. */
-  #testResult(): Observation | undefined {
+  #testResult(): DialBackObservation | undefined {
     const all = this.#ownAddresses().map(({ reachability }) => reachability)
     const proven = all.find(({ verdict }) => verdict === 'reachable')
     return (proven ?? (all.every(({ verdict }) => verdict === 'unreachable') ? all[0] : undefined))

@@ -13,20 +13,20 @@ import { reasonOf } from '../../../base/reasons.ts'
 import { KeyedTaskQueue } from '../../../node/timing/keyed-task-queue.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
-import { PathRetries } from '../../../reach/path-retries.ts'
+import { DirectPathBackoff } from '../../../reach/direct-path-backoff.ts'
 import { directConnection } from '../connected.ts'
 import { isCircuit, isDialable, isHolePunched, isWebSocket } from '../host/addresses.ts'
 import { setRedial } from '../host/connection-monitor.ts'
 import type { DialPolicy } from '../host/dial-policy.ts'
-import { socketOf } from '../host/own-addresses.ts'
+import { socketOf } from '../host/own-address-monitor.ts'
 import { withoutPeerId } from '../host/reported-addresses.ts'
 import { closeIfUnresponsive } from '../host/stale-connection-pruner.ts'
 import { SEND_PROTOCOL } from '../send/send-streams.ts'
 import { directConnectionTo, hasInternetPeer } from './circuits.ts'
 import type { DialBacks } from './dial-backs.ts'
-import { isIdleDataChannel } from './direct/channel-connection.ts'
-import type { DirectPaths } from './direct/direct-paths.ts'
-import type { TcpPunches } from './direct/tcp-punches.ts'
+import { isIdleDataChannel } from './direct/data-channel-connection.ts'
+import type { TcpHolePuncher } from './direct/tcp-hole-puncher.ts'
+import type { WebRtcHolePuncher } from './direct/webrtc-hole-puncher.ts'
 import { NoRouteError } from './no-route.ts'
 
 /** The minimum remaining circuit limit for a file transfer, in bytes. A relay grants less than one block to peers without quota. */
@@ -58,8 +58,8 @@ export interface PeerDialerOptions {
   host: Pick<Libp2p, 'dial' | 'getConnections' | 'peerStore'>
   policy: Pick<DialPolicy, 'allowRelay'>
   dialBacks: Pick<DialBacks, 'requestDialBack'>
-  punches: Pick<TcpPunches, 'open'>
-  paths: Pick<DirectPaths, 'open'>
+  punches: Pick<TcpHolePuncher, 'open'>
+  paths: Pick<WebRtcHolePuncher, 'open'>
   clock: Clock
   /** Returns the addresses of the connected relays, ending in `/p2p-circuit`. */
   relays(): readonly Multiaddr[]
@@ -78,7 +78,7 @@ export class PeerDialer {
   readonly #upgrades = new Map<PeerKey, { relayed: Connection; direct: Promise<Connection | undefined> }>()
   readonly #relayedDials = new KeyedTaskQueue<'all'>(MAX_RELAYED_DIALS)
   /** For each relayed connection in use: a promise for the first upgrade attempt, and the retry schedule. */
-  readonly #attempts = new WeakMap<Connection, { first: Promise<unknown>; retries: PathRetries }>()
+  readonly #attempts = new WeakMap<Connection, { first: Promise<unknown>; retries: DirectPathBackoff }>()
 
   constructor(options: PeerDialerOptions) {
     this.#options = options
@@ -132,7 +132,7 @@ export class PeerDialer {
   }
 
   /** Replaces the hole-punched paths that have died, e.g. because this node's public address changed. Never rejects. */
-  async renewPaths(): Promise<void> {
+  async redialDeadHolePunches(): Promise<void> {
     const paths = this.#options.host.getConnections().filter(({ remoteAddr }) => isHolePunched(remoteAddr))
     using limit = timeLimit(systemClock, CONNECT_TIMEOUT_MS)
     await Promise.allSettled(
@@ -172,7 +172,7 @@ export class PeerDialer {
     if (!isCircuit(found.remoteAddr)) return found
     const attempt = this.#attempts.get(found) ?? {
       first: Promise.race([this.#upgradeOnce(found), wait(DIRECT_WAIT_MS, undefined, { ref: false })]),
-      retries: new PathRetries()
+      retries: new DirectPathBackoff()
     }
     this.#attempts.set(found, attempt)
     if (this.#isRetryDue(found)) void this.#upgradeOnce(found)

@@ -5,19 +5,19 @@
 import { isIPv4 } from 'node:net'
 import type { AddressManager } from '@libp2p/interface-internal'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
-import type { PortMappingProblem } from '../../../node/reach/reach-view.ts'
+import type { PortMappingProblem } from '../../../node/reach/reachability-view.ts'
 import {
   interfaceAddresses,
   ipOf,
   isInNetworkOf,
-  isLan,
+  isLanInterface,
   isPublicDirectAddress,
   isWebSocket
 } from '../host/addresses.ts'
 import { defaultGateway } from '../host/default-route.ts'
 import { type Host, listenAddresses } from '../host/host.ts'
-import { type Gateway, isHomeRouter } from './router/gateway.ts'
-import { MappingKeeper } from './router/mapping-keeper.ts'
+import { type Gateway, isPrivateGateway } from './router/gateway.ts'
+import { PortMappingRenewer } from './router/port-mapping-renewer.ts'
 
 /** The TTL of the confirmed address, in ms. It is very long, because libp2p withdraws an address whose confirmation has expired. */
 const FOREVER_MS = 365 * 24 * 60 * 60_000
@@ -30,7 +30,7 @@ interface Mapped {
 
 export class PortMapping {
   readonly #stopped = new AbortController()
-  readonly #keeper: MappingKeeper
+  readonly #keeper: PortMappingRenewer
   #lastRequest = { at: Number.NEGATIVE_INFINITY, own: '' }
   #pendingRequest: Promise<void> | undefined
   #mapped: Mapped | undefined
@@ -39,7 +39,7 @@ export class PortMapping {
 
   constructor(onDebug: (error: unknown, what: string) => void) {
     this.#onDebug = onDebug
-    this.#keeper = new MappingKeeper(onDebug)
+    this.#keeper = new PortMappingRenewer(onDebug)
   }
 
   /** Requests a mapping if a refresh is due, the listen addresses have changed or the clock was set back. Call it every few seconds. */
@@ -110,8 +110,8 @@ function keyOf(mapped: Mapped | undefined): string {
 /** Returns the home router and this node's listen address on its LAN, or undefined if there is none. */
 async function findHomeGateway(own: readonly Multiaddr[], signal: AbortSignal): Promise<Gateway | undefined> {
   const gateway = await defaultGateway(signal)
-  if (gateway === undefined || !isHomeRouter(gateway)) return undefined
-  const lanInterfaces = interfaceAddresses().filter(it => isLan(it) && isInNetworkOf(gateway, [it]))
+  if (gateway === undefined || !isPrivateGateway(gateway)) return undefined
+  const lanInterfaces = interfaceAddresses().filter(it => isLanInterface(it) && isInNetworkOf(gateway, [it]))
   for (const address of own) {
     const ip = ipOf(address)
     const [, { name, value } = { name: '' }] = address.getComponents()

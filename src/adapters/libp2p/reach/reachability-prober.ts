@@ -7,7 +7,7 @@ import { isIPv4 } from 'node:net'
 import type { Connection, IdentifyResult } from '@libp2p/interface'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import type { Clock } from '../../../base/ports.ts'
-import { Reachability, type Tester } from '../../../reach/reachability.ts'
+import { type DialBackPeer, Reachability } from '../../../reach/reachability.ts'
 import { ipOf, isHolePunched, isLocalAddress, isPublicDirectAddress, isWebSocket } from '../host/addresses.ts'
 import type { Host } from '../host/host.ts'
 import { networkOf } from './circuits.ts'
@@ -74,7 +74,7 @@ export class ReachabilityProber {
     const ip = ipOf(own.addresses[0] as Multiaddr)
     // A connection from this node's own IP address is only hairpinned by the router, and proves nothing.
     if (ip === ipOf(dialled) && ip !== ipOf(remoteAddr))
-      own.reachability.onDialled(remotePeer.toString(), this.#options.clock.now())
+      own.reachability.onInboundDial(remotePeer.toString(), this.#options.clock.now())
   }
 
   /** Runs the tests that are due. */
@@ -83,17 +83,17 @@ export class ReachabilityProber {
     for (const own of this.ownAddresses()) {
       const testers = this.#testers(own)
       const requestedAt = clock.now()
-      const tester = own.reachability.nextTester(testers, requestedAt)
+      const tester = own.reachability.nextDialBackPeer(testers, requestedAt)
       if (tester === undefined) continue
       const result = await dialBacks
         .requestDialBack(tester.connection, own.addresses, signal)
         .catch(error => onDebug(error, `dial-back by ${tester.peer}`))
-      if (result === 'called') own.reachability.onDialled(tester.peer, clock.now())
-      else if (result === 'unreachable') own.reachability.onFailed(tester.peer, requestedAt)
+      if (result === 'called') own.reachability.onInboundDial(tester.peer, clock.now())
+      else if (result === 'unreachable') own.reachability.onDialBackFailed(tester.peer, requestedAt)
     }
   }
 
-  #testers(own: OwnAddress): (Tester & { connection: Connection })[] {
+  #testers(own: OwnAddress): (DialBackPeer & { connection: Connection })[] {
     const { host } = this.#options
     const testers = []
     for (const connection of host.getConnections()) {

@@ -16,14 +16,14 @@ const MAX_INTERVAL_MS = {
   settled: 10 * 60_000
 }
 
-export type RoundOutcome = keyof typeof MAX_INTERVAL_MS
+export type AnnounceRoundOutcome = keyof typeof MAX_INTERVAL_MS
 
 export class AnnounceSchedule {
   #rounds = 0
   #failures = 0
 
   /** Returns the delay until the next announcement, in ms. */
-  nextDelayMs(outcome: RoundOutcome): number {
+  nextDelayMs(outcome: AnnounceRoundOutcome): number {
     const maxMs = MAX_INTERVAL_MS[outcome]
     if (outcome === 'failed') {
       this.restart()

@@ -6,11 +6,11 @@ import type { Connection, Libp2p, Stream } from '@libp2p/interface'
 import { abortable } from '../../../base/abort.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import { type Problem, problemOf, reasonOf } from '../../../base/reasons.ts'
-import { dhtName } from '../../../base/rendezvous-nodes.ts'
+import { describeDht } from '../../../base/rendezvous-nodes.ts'
 import { ChangeSignal } from '../../../node/timing/change-signal.ts'
 import { directConnection } from '../connected.ts'
 import { ConnectionMonitor } from '../host/connection-monitor.ts'
-import { type BareHost, type BareHostOptions, createBareHost } from '../host/host.ts'
+import { createDialOnlyHost, type DialOnlyHost, type DialOnlyHostOptions } from '../host/host.ts'
 import type { DhtKey, DhtNodeOptions } from './dht-node.ts'
 import { Rendezvous } from './rendezvous.ts'
 
@@ -19,14 +19,16 @@ const MAX_KEYS = 16
 /** Maximum backoff between dials of an unresponsive sender, in ms. */
 const MAX_BACKOFF_MS = 15_000
 
-export interface CodeReceiverHostOptions extends BareHostOptions, Pick<DhtNodeOptions, 'nodes' | 'onDebug'> {
+export interface CodeReceiverHostOptions
+  extends DialOnlyHostOptions,
+    Pick<DhtNodeOptions, 'nodes' | 'onDebug'> {
   topic: Uint8Array
 }
 
 export class CodeReceiverHost implements AsyncDisposable {
   /** Notified when a dial has ended. */
   readonly changes = new ChangeSignal()
-  readonly #host: BareHost
+  readonly #host: DialOnlyHost
   readonly #rendezvous: Rendezvous
   readonly #topic: Uint8Array
   readonly #nodes: readonly string[]
@@ -36,7 +38,7 @@ export class CodeReceiverHost implements AsyncDisposable {
   /** Why the last lookup failed. */
   #outage: Problem | undefined
 
-  private constructor(host: BareHost, { nodes, topic, onDebug }: CodeReceiverHostOptions) {
+  private constructor(host: DialOnlyHost, { nodes, topic, onDebug }: CodeReceiverHostOptions) {
     this.#host = host
     this.#topic = topic
     this.#nodes = nodes
@@ -47,7 +49,7 @@ export class CodeReceiverHost implements AsyncDisposable {
 
   /** @throws the errors of the `Rendezvous` constructor */
   static async create(options: CodeReceiverHostOptions): Promise<CodeReceiverHost> {
-    const host = await createBareHost(options)
+    const host = await createDialOnlyHost(options)
     try {
       return new CodeReceiverHost(host, options)
     } catch (error) {
@@ -72,7 +74,7 @@ export class CodeReceiverHost implements AsyncDisposable {
     yield* known
     for await (const key of this.#lookup(signal)) {
       if (!this.#keys.has(key) && this.#keys.size >= MAX_KEYS) continue
-      if (!this.#rendezvous.busyKeys.has(key)) this.#dial(key).catch(() => undefined)
+      if (!this.#rendezvous.connectedOrDiallingKeys.has(key)) this.#dial(key).catch(() => undefined)
       yield* connected().filter(peer => !known.includes(peer) && known.push(peer))
     }
   }
@@ -84,7 +86,7 @@ export class CodeReceiverHost implements AsyncDisposable {
     if (this.#keys.size === 0)
       return {
         reason: 'unknown-code',
-        message: `nobody is sending with this code in ${dhtName(this.#nodes)}: check that the code's number and first two words are correct, that \`p2pnode send\` is still running, and that both sides use the same --rendezvous option, if any`
+        message: `nobody is sending with this code in ${describeDht(this.#nodes)}: check that the code's number and first two words are correct, that \`p2pnode send\` is still running, and that both sides use the same --rendezvous option, if any`
       }
     const failures = [...this.#keys.keys()].map(key => this.#rendezvous.failureOf(key))
     const random = failures.find(error => reasonOf(error) === 'random-ports')

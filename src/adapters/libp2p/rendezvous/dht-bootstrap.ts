@@ -5,8 +5,8 @@ import { lookup } from 'node:dns/promises'
 import { untilAborted } from '../../../base/abort.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
-import { hostPort } from './address-watch.ts'
 import type { DhtEndpoint, HyperDht } from './hyperdht.ts'
+import { formatHostPort } from './public-address-monitor.ts'
 
 /** Time without any reply after which the DHT counts as unreachable, ms. */
 const SILENCE_MS = 6_000
@@ -39,11 +39,11 @@ export async function liveNodes(
   const ping = async ({ host, port }: DhtEndpoint): Promise<void> => {
     const node = { host: (await lookup(host, 4)).address, port }
     await dht.ping(node)
-    live.add(hostPort(node))
+    live.add(formatHostPort(node))
     first.resolve()
   }
   const all = Promise.all(
-    nodes.map(node => ping(node).catch(error => onDebug(error, `DHT bootstrap node ${hostPort(node)}`)))
+    nodes.map(node => ping(node).catch(error => onDebug(error, `DHT bootstrap node ${formatHostPort(node)}`)))
   )
   using silence = timeLimit(systemClock, SILENCE_MS, signal)
   await Promise.race([all, first.promise, untilAborted(silence.signal)])

@@ -3,7 +3,7 @@
  * when it is first used, and again with the same key after each change of network.
  */
 import { abortable } from '../../../base/abort.ts'
-import { dhtName } from '../../../base/rendezvous-nodes.ts'
+import { describeDht } from '../../../base/rendezvous-nodes.ts'
 import { unreachableError } from '../../../node/api/errors.ts'
 import { endpointsOf, liveNodes } from './dht-bootstrap.ts'
 import type { ListenerEvents } from './dht-listener.ts'
@@ -125,10 +125,10 @@ export class DhtNode implements AsyncDisposable {
     const live = await liveNodes(probe, [...given, ...(this.#previous?.nodes ?? [])], signal, onDebug)
     await probe.destroy({ force: true })
     signal.throwIfAborted()
-    if (live.length === 0) throw await dhtUnreachableError(given, dhtName(nodes))
+    if (live.length === 0) throw await dhtUnreachableError(given, describeDht(nodes))
     const session: DhtSession = new DhtSession(this.#create(live), {
       pingIntervalMs: this.#previous?.beatMs,
-      onOutdated: () => {
+      onNetworkChanged: () => {
         this.#previous = {
           beatMs: session.pingIntervalMs,
           nodes: session.dht.toArray().slice(0, REMEMBERED_NODES)

@@ -7,9 +7,9 @@ import { abortable } from '../../../base/abort.ts'
 import { NodeError, RANDOM_PORTS_MESSAGE } from '../../../node/api/errors.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
-import { AddressWatch, hostPort } from './address-watch.ts'
 import { DhtListener, type ListenerEvents } from './dht-listener.ts'
 import type { DhtStream, HyperDht } from './hyperdht.ts'
+import { formatHostPort, PublicAddressMonitor } from './public-address-monitor.ts'
 
 /** Timeout for withdrawing the announcements, in ms. */
 const WITHDRAW_TIMEOUT_MS = 1_000
@@ -18,7 +18,7 @@ export interface DhtSessionOptions {
   /** The ping interval of the previous session. */
   pingIntervalMs: number | undefined
   /** Called when the network has changed. Open streams continue for as long as they work. */
-  onOutdated(): void
+  onNetworkChanged(): void
   onDestroyed(): void
   onDebug(error: unknown, what: string): void
 }
@@ -26,7 +26,7 @@ export interface DhtSessionOptions {
 export class DhtSession {
   readonly dht: HyperDht
   readonly #options: DhtSessionOptions
-  readonly #watch: AddressWatch
+  readonly #watch: PublicAddressMonitor
   readonly #ended = new AbortController()
   readonly #streams = new Set<DhtStream>()
   /**
@@ -43,7 +43,7 @@ export class DhtSession {
   constructor(dht: HyperDht, options: DhtSessionOptions) {
     this.dht = dht
     this.#options = options
-    this.#watch = new AddressWatch(options.pingIntervalMs)
+    this.#watch = new PublicAddressMonitor(options.pingIntervalMs)
     // Each dial adds an abort listener.
     setMaxListeners(0, this.endSignal)
     this.#ready = this.endIfNetworkChanged()
@@ -135,7 +135,7 @@ export class DhtSession {
       this.#watch
         .nodesToPing(known.length > 0 ? known : dht.bootstrapNodes)
         .map(node =>
-          dht.ping(node).catch(error => this.#options.onDebug(error, `DHT node ${hostPort(node)}`))
+          dht.ping(node).catch(error => this.#options.onDebug(error, `DHT node ${formatHostPort(node)}`))
         )
     )
     this.endSignal.throwIfAborted()
@@ -155,7 +155,7 @@ export class DhtSession {
     if (this.endSignal.aborted) return
     this.#options.onDebug(reason, 'rejoining the DHT')
     this.#end(reason)
-    this.#options.onOutdated()
+    this.#options.onNetworkChanged()
     this.#destroyIfUnused()
   }
 

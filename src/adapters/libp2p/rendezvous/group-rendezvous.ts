@@ -23,7 +23,7 @@ const LAN_DIAL_MS = 5_000
 export interface GroupRendezvousOptions extends RendezvousOptions {
   host: Libp2p
   topic: Uint8Array
-  roster: Pick<Roster, 'peerWithKey' | 'keyOf' | 'isOnline'>
+  roster: Pick<Roster, 'peerWithDhtKey' | 'dhtKeyOf' | 'isOnline'>
   /**
    * Returns false for a peer that the user has removed, blocked or disconnected.
    *
@@ -49,7 +49,9 @@ export class GroupRendezvous implements AsyncDisposable {
     const { closeSignal: signal } = this.#rendezvous
     options.host.addEventListener('connection:open', ({ detail }) => this.#preferTcp(detail), { signal })
     options.host.addEventListener('peer:disconnect', () => this.#rendezvous.scheduleAnnounce(), { signal })
-    this.#running = this.#rendezvous.keepAnnounced(options.topic, { onKey: key => this.#onKey(key) })
+    this.#running = this.#rendezvous.keepAnnounced(options.topic, {
+      onKeyDiscovered: key => this.#onKey(key)
+    })
   }
 
   /** Why the last announcement failed. */
@@ -64,7 +66,7 @@ export class GroupRendezvous implements AsyncDisposable {
   /** Dials a member through the DHT. Returns undefined if the peer has no known key or may not be dialled. */
   dial(peer: PeerKey): Promise<Connection> | undefined {
     const { roster, mayDial } = this.#options
-    const key = roster.keyOf(peer)
+    const key = roster.dhtKeyOf(peer)
     if (key === undefined || !mayDial(peer)) return undefined
     const isPromising = roster.isOnline(peer) && !this.#hasRandomPorts(key)
     return this.#rendezvous.dial(key, {
@@ -81,7 +83,7 @@ export class GroupRendezvous implements AsyncDisposable {
     const { host, roster } = this.#options
     return this.#rendezvous.failedKeys
       .filter(key => this.#hasRandomPorts(key))
-      .map(key => roster.peerWithKey(key))
+      .map(key => roster.peerWithDhtKey(key))
       .filter(peer => peer === undefined || host.getConnections(peerIdFromString(peer)).length === 0)
   }
 
@@ -114,8 +116,8 @@ export class GroupRendezvous implements AsyncDisposable {
   /** @returns whether a connection to the key is still wanted */
   #onKey(key: DhtKey): boolean {
     const { host, roster, mayDial } = this.#options
-    const busy = this.#rendezvous.busyKeys
-    const peer = roster.peerWithKey(key)
+    const busy = this.#rendezvous.connectedOrDiallingKeys
+    const peer = roster.peerWithDhtKey(key)
     const direct = host.getConnections().filter(({ remoteAddr }) => !isCircuit(remoteAddr))
     if (!mayDial(peer) || direct.some(({ remotePeer }) => String(remotePeer) === peer)) return false
     // Neighbours on the LAN do not count, because two large LANs must still connect to each other.

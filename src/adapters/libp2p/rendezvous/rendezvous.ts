@@ -11,7 +11,7 @@ import { ChangeSignal } from '../../../node/timing/change-signal.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import type { UpgradeComponents } from '../host/host.ts'
-import { AnnounceSchedule, MIN_ANNOUNCE_INTERVAL_MS, type RoundOutcome } from './announce-schedule.ts'
+import { type AnnounceRoundOutcome, AnnounceSchedule, MIN_ANNOUNCE_INTERVAL_MS } from './announce-schedule.ts'
 import { DhtConnection } from './dht-connection.ts'
 import type { ListenerEvents } from './dht-listener.ts'
 import { type DhtKey, DhtNode, type DhtNodeOptions } from './dht-node.ts'
@@ -37,7 +37,7 @@ export interface DialOptions {
 
 export interface AnnounceEvents extends Pick<ListenerEvents, 'onProblem'> {
   /** Called for each other key under the topic. @returns whether a connection to it is still wanted */
-  onKey?(key: DhtKey): boolean
+  onKeyDiscovered?(key: DhtKey): boolean
 }
 
 export class Rendezvous implements AsyncDisposable {
@@ -64,7 +64,7 @@ export class Rendezvous implements AsyncDisposable {
   }
 
   /** Keys with a connection, or with a dial in progress. */
-  get busyKeys(): Set<DhtKey> {
+  get connectedOrDiallingKeys(): Set<DhtKey> {
     return new Set([...this.#open.values(), ...this.#dials.keys()])
   }
 
@@ -126,15 +126,19 @@ export class Rendezvous implements AsyncDisposable {
     await this.dht[Symbol.asyncDispose]()
   }
 
-  async #announce(topic: Uint8Array, { onKey, onProblem }: AnnounceEvents): Promise<RoundOutcome> {
+  async #announce(
+    topic: Uint8Array,
+    { onKeyDiscovered, onProblem }: AnnounceEvents
+  ): Promise<AnnounceRoundOutcome> {
     try {
       await this.dht.checkReachable(this.closeSignal)
       // Dials that failed during a DHT outage do not show that their peers are unreachable.
       if (this.problem !== undefined) this.#failures.clear()
       await this.dht.listen({ onStream: stream => void this.#accept(stream), onProblem }, this.closeSignal)
       using limit = timeLimit(systemClock, QUERY_MS, this.closeSignal)
-      let outcome: RoundOutcome = 'settled'
-      for await (const key of this.dht.announce(topic, limit.signal)) if (onKey?.(key)) outcome = 'seeking'
+      let outcome: AnnounceRoundOutcome = 'settled'
+      for await (const key of this.dht.announce(topic, limit.signal))
+        if (onKeyDiscovered?.(key)) outcome = 'seeking'
       limit.signal.throwIfAborted()
       this.problem = undefined
       return outcome

@@ -72,7 +72,7 @@ export class ReplicaStreams implements ReplicaLinks {
     )
   }
 
-  async candidates(): Promise<HolderCandidate[]> {
+  async holderCandidates(): Promise<HolderCandidate[]> {
     const { host } = this.#options
     const found: HolderCandidate[] = []
     for (const id of host.getPeers()) {
@@ -80,7 +80,7 @@ export class ReplicaStreams implements ReplicaLinks {
       if (known?.protocols.includes(REPLICA_PROTOCOL) !== true) continue
       const peer = id.toString()
       if (!this.#options.access.mayHoldReplicas(peer)) continue
-      const { isNear, group } = this.classify(peer)
+      const { isNear, group } = this.proximityOf(peer)
       found.push({ peer, group: isNear ? undefined : group })
     }
     return found
@@ -102,7 +102,7 @@ export class ReplicaStreams implements ReplicaLinks {
     return directConnection(this.#options.host, peer) !== undefined
   }
 
-  classify(peer: PeerKey): { isNear: boolean; group: string | undefined } {
+  proximityOf(peer: PeerKey): { isNear: boolean; group: string | undefined } {
     const address = directConnection(this.#options.host as Libp2p, peer)?.remoteAddr
     if (address === undefined) return { isNear: false, group: undefined }
     const ip = ipOf(address)

@@ -36,7 +36,7 @@ type ListHandler = (peer: PeerKey, request: ListRequest, signal: AbortSignal) =>
 interface RestrictedStreamsOptions {
   host: Libp2p
   protocols: Protocols
-  onNotice(peer: PeerKey): void
+  onRestrictedNotice(peer: PeerKey): void
 }
 
 export class RestrictedStreams extends HostService<RestrictedStreamsOptions> implements ListingClient {
@@ -135,7 +135,7 @@ export class RestrictedStreams extends HostService<RestrictedStreamsOptions> imp
       )
     else if (connection.status === 'open') {
       this.#providers.add(peer)
-      this.options.onNotice(peer)
+      this.options.onRestrictedNotice(peer)
     }
     await frames.close({ signal })
   }

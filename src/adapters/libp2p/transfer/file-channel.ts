@@ -26,7 +26,7 @@ import {
   BLOCK_BYTES,
   MAX_DIRECTORY_NODE_BYTES,
   MAX_REQUESTS_PER_STREAM,
-  MAX_STREAM_BYTES
+  MAX_STREAM_IN_FLIGHT_BYTES
 } from '../../../wire/limits.ts'
 import { pacedConnectionOf } from '../pacing/paced-connection.ts'
 import { type FrameStream, isMalformed } from '../streams.ts'
@@ -60,7 +60,7 @@ function traitsOf(response: FileResponse): FileAttributes {
 type RequestResult<T> = { kind: 'ok'; value: T } | RefusedResponse
 
 interface PendingRequest {
-  /** Bytes counted against MAX_STREAM_BYTES. */
+  /** Bytes counted against MAX_STREAM_IN_FLIGHT_BYTES. */
   cost: number
   /** Whether the request was cancelled. Its responses may still arrive. */
   cancelled: boolean
@@ -152,11 +152,13 @@ export class FileChannel {
   hasCapacity(bytes: number): boolean {
     if (this.#open === 0 && this.#readingSince !== undefined) return false
     return (
-      this.isOpen && this.#open < MAX_REQUESTS_PER_STREAM && this.#requestedBytes + bytes <= MAX_STREAM_BYTES
+      this.isOpen &&
+      this.#open < MAX_REQUESTS_PER_STREAM &&
+      this.#requestedBytes + bytes <= MAX_STREAM_IN_FLIGHT_BYTES
     )
   }
 
-  async block(
+  async requestBlock(
     root: string,
     block: number,
     options: BlockOptions & ChannelOptions & BlockResumeOptions
@@ -191,7 +193,7 @@ export class FileChannel {
    *
    * @param cost - bytes of the stream's capacity to reserve for all of the files
    */
-  async leaves(
+  async requestSingleBlockFiles(
     roots: readonly string[],
     cost: number,
     options: PieceOptions & ChannelOptions
@@ -212,7 +214,7 @@ export class FileChannel {
           if (response.type !== 'block' || response.skip !== undefined) throw protocolError('wrong-answer')
           checkPart(response.block)
           received += response.length
-          if (received > MAX_STREAM_BYTES) throw protocolError('wrong-length')
+          if (received > MAX_STREAM_IN_FLIGHT_BYTES) throw protocolError('wrong-length')
           return response.length
         },
         take(response, bytes) {
@@ -228,7 +230,7 @@ export class FileChannel {
     return response.kind === 'ok' ? response.value : roots.map(() => response)
   }
 
-  async manifest(
+  async requestManifest(
     root: string,
     onNode: (bytes: Uint8Array) => void,
     { slots, ...options }: ChannelOptions & { slots?: readonly number[] | undefined }
@@ -252,7 +254,7 @@ export class FileChannel {
     return response.kind === 'ok' ? { kind: 'end', ...(isPrivate ? { private: true } : {}) } : response
   }
 
-  async have(root: string, first: number, options: ChannelOptions): Promise<HaveResponse> {
+  async requestAvailability(root: string, first: number, options: ChannelOptions): Promise<HaveResponse> {
     const response = await this.#request<HaveResponse>(
       id => ({ type: 'get-have', id, root, first }),
       options,
@@ -271,7 +273,7 @@ export class FileChannel {
     return response.kind === 'ok' ? response.value : response
   }
 
-  async sources(root: string, options: ChannelOptions): Promise<KnownSource[]> {
+  async requestSources(root: string, options: ChannelOptions): Promise<KnownSource[]> {
     const response = await this.#request<KnownSource[]>(id => ({ type: 'get-sources', id, root }), options, {
       cost: 0,
       payloadLength(response) {

@@ -77,7 +77,7 @@ export class FileClient implements BlockClient {
     const session = new Session(pool, () => this.#poolOf(peer, 'express'), options, this.#partialBlocks)
     pool.join(session)
     try {
-      await pool.ready(options.signal)
+      await pool.ensureOpen(options.signal)
       return session
     } catch (error) {
       await session.close()
@@ -128,7 +128,7 @@ class ChannelPool {
   }
 
   /** Resolves when there is a stream. */
-  async ready(signal: AbortSignal): Promise<void> {
+  async ensureOpen(signal: AbortSignal): Promise<void> {
     if (this.#channels.length > 0) return
     await abortable(this.#open(), signal)
   }
@@ -148,7 +148,7 @@ class ChannelPool {
       const channel = mayGoFirst ? this.#channels.find(each => each.hasCapacity(bytes)) : undefined
       if (channel !== undefined) return await send(channel)
       if (this.#channels.length === 0) {
-        await this.ready(signal)
+        await this.ensureOpen(signal)
         // Fails instead of reopening, which would loop forever with a peer that resets every stream.
         if (this.#channels.length === 0)
           throw new SourceError({ code: 'closed', reason: 'the stream was closed before the first request' })
@@ -323,13 +323,13 @@ class Session implements BlockSession {
     { signal, slots }: RequestOptions & { slots?: readonly number[] | undefined }
   ): Promise<ManifestResponse> {
     return this.#request(0, { signal, isPrompt: true }, (channel, own) =>
-      channel.manifest(root, onNode, { ...own, slots })
+      channel.requestManifest(root, onNode, { ...own, slots })
     )
   }
 
   have(root: string, first: number, options: RequestOptions): Promise<HaveResponse> {
     return this.#request(0, { signal: options.signal, isPrompt: true }, (channel, own) =>
-      channel.have(root, first, own)
+      channel.requestAvailability(root, first, own)
     )
   }
 
@@ -338,7 +338,7 @@ class Session implements BlockSession {
     const onInterrupted = (partial: Uint8Array): void =>
       setMostRecent(this.#partialBlocks, key, partial, MAX_PARTIAL_BLOCKS)
     return this.#request(blockRequestCost(options.length), options, async (channel, own) => {
-      const response = await channel.block(root, block, {
+      const response = await channel.requestBlock(root, block, {
         ...options,
         ...own,
         partial: this.#partialBlocks.get(key),
@@ -349,9 +349,13 @@ class Session implements BlockSession {
     })
   }
 
-  leaves(roots: readonly string[], expected: number, options: PieceOptions): Promise<BlockResponse[]> {
+  singleBlockFiles(
+    roots: readonly string[],
+    expected: number,
+    options: PieceOptions
+  ): Promise<BlockResponse[]> {
     return this.#request(expected, options, (channel, own) =>
-      channel.leaves(roots, expected, { ...options, ...own })
+      channel.requestSingleBlockFiles(roots, expected, { ...options, ...own })
     )
   }
 
@@ -368,7 +372,7 @@ class Session implements BlockSession {
   }
 
   sources(root: string, options: RequestOptions): Promise<KnownSource[]> {
-    return this.#request(0, options, (channel, own) => channel.sources(root, own))
+    return this.#request(0, options, (channel, own) => channel.requestSources(root, own))
   }
 
   async close(): Promise<void> {

@@ -21,7 +21,11 @@ import {
   type KnownSource,
   type RejectedBlock
 } from '../../../wire/file-message.ts'
-import { HAVE_WINDOW_BLOCKS, MAX_REQUESTS_PER_STREAM, MAX_STREAM_BYTES } from '../../../wire/limits.ts'
+import {
+  HAVE_WINDOW_BLOCKS,
+  MAX_REQUESTS_PER_STREAM,
+  MAX_STREAM_IN_FLIGHT_BYTES
+} from '../../../wire/limits.ts'
 import { encodeFrame, type FrameStream, StreamError } from '../streams.ts'
 import { type Request, ResponseQueue } from './response-queue.ts'
 import { type RequestedBlock, SendBufferPool } from './send-buffer-pool.ts'
@@ -39,7 +43,7 @@ export interface SessionPorts {
   innerNodes(file: ServedFile): Promise<Uint8Array[]>
   directoryNode(folder: ServedFile, slots: readonly number[]): Promise<Uint8Array | undefined>
   knownSources(root: string): Promise<KnownSource[]>
-  onRejected(block: RejectedBlock): void
+  onBlockRejected(block: RejectedBlock): void
   /** Counts the reasons why streams were reset. */
   drops: Counters
   onFailure(error: unknown): void
@@ -81,7 +85,7 @@ export class FileServerSession {
   }
 
   /** Resolves when the session has stopped all its work. */
-  get ended(): Promise<void> {
+  get whenEnded(): Promise<void> {
     return this.#done.promise
   }
 
@@ -118,7 +122,7 @@ export class FileServerSession {
   /** Resets the stream if a queued response carries content that the peer may no longer read. Never rejects. */
   async recheckAccess(): Promise<void> {
     try {
-      for (const root of this.#queue.roots())
+      for (const root of this.#queue.requestedCids())
         if ((await this.#ports.find(root)) === undefined) throw new Error('the content was withdrawn')
     } catch (error) {
       this.#ports.onFailure(error)
@@ -146,7 +150,7 @@ export class FileServerSession {
     if (message.type === 'cancel') {
       this.#memory.cancel(message.id)
       this.#queue.cancel(message.id)
-      if (message.rejected !== undefined) this.#ports.onRejected(message.rejected)
+      if (message.rejected !== undefined) this.#ports.onBlockRejected(message.rejected)
       return
     }
     if (!isRequest(message)) throw new WireError({ code: 'unknown-message', field: 'frame' })
@@ -263,7 +267,8 @@ export class FileServerSession {
   #addBlocks(request: Request, wanted: readonly WantedBlock[], { crowd = false }: BlockCapabilities): void {
     const lengths = wanted.map(({ file, block }) => (file === undefined ? 0 : blockLength(file.size, block)))
     const cost = lengths.reduce((sum, length) => sum + length, 0)
-    if (this.#queue.requestedBytes + cost > MAX_STREAM_BYTES) throw new ProtocolViolation('too-much-asked')
+    if (this.#queue.requestedBytes + cost > MAX_STREAM_IN_FLIGHT_BYTES)
+      throw new ProtocolViolation('too-much-asked')
     const first = wanted.find(({ file }) => file !== undefined)
     if (first?.file !== undefined) {
       const admission = this.#ports.uploads.admitRequest(this.#peer, first.file, first.block, crowd)

@@ -14,7 +14,7 @@ import type { FrameStream } from '../streams.ts'
 import { FileServerSession } from './file-server-session.ts'
 import { HAVE_PROTOCOL_SPEC, reportPieces } from './have-streams.ts'
 import { InnerNodeCache } from './inner-node-cache.ts'
-import { RejectedBlocks } from './rejected-blocks.ts'
+import { RejectedBlockVerifier } from './rejected-block-verifier.ts'
 
 export const FILE_PROTOCOL = '/p2pnode/file/1.0.0'
 /** Limit on streams per connection: two in use by a client, and two more while old ones are still closing. */
@@ -43,12 +43,12 @@ export class FileServer {
   readonly #options: FileServerOptions
   readonly #sessions = new Set<FileServerSession>()
   readonly #nodes = new InnerNodeCache()
-  readonly #rejected = new RejectedBlocks({
+  readonly #rejected = new RejectedBlockVerifier({
     verify: async ({ root, block }, peer) => {
       const file = await this.#find(root, peer)
       if (file?.has(block)) await file.verify?.(block)
     },
-    onDropped: () => this.drops.add('too-many-rejections'),
+    onReportDropped: () => this.drops.add('too-many-rejections'),
     onError: (error, peer) => this.#options.protocols.reportFailure(FILE, peer, error)
   })
   #recheck: NodeJS.Immediate | undefined
@@ -67,7 +67,7 @@ export class FileServer {
     await this.#options.protocols.handle(HAVE_PROTOCOL_SPEC, (frames, { peer, signal }) =>
       reportPieces(frames, signal, {
         pieceLogOf: root =>
-          this.#options.isBlocked?.(root) ? undefined : this.#options.downloads?.follow(root, peer),
+          this.#options.isBlocked?.(root) ? undefined : this.#options.downloads?.pieceLogFor(root, peer),
         has: async root => (await this.#find(root, peer)) !== undefined
       })
     )
@@ -77,7 +77,7 @@ export class FileServer {
     await this.#options.protocols.unhandle(FILE)
     await this.#options.protocols.unhandle(HAVE_PROTOCOL_SPEC)
     this.#ended.abort()
-    await Promise.all([...this.#sessions].map(session => session.ended))
+    await Promise.all([...this.#sessions].map(session => session.whenEnded))
   }
 
   /** Ends the transfers of content that their peer may no longer read. */
@@ -96,7 +96,7 @@ export class FileServer {
       innerNodes: file => this.#nodes.innerNodesOf(file),
       directoryNode: (folder, slots) => this.#nodes.directoryNodeAt(folder, slots),
       knownSources: async root => (await knownSources?.(root, peer))?.slice(0, MAX_SOURCES) ?? [],
-      onRejected: block => this.#rejected.add(peer, block, this.#ended.signal),
+      onBlockRejected: block => this.#rejected.add(peer, block, this.#ended.signal),
       drops: this.drops,
       onFailure: error => protocols.reportFailure(FILE, peer, error)
     })

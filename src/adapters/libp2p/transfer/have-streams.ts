@@ -53,10 +53,10 @@ export async function reportPieces(
   if (log === undefined)
     await send((await ports.has(root)) ? { type: 'end', id } : { type: 'refused', id, reason: 'not-found' })
   else
-    for await (const runs of log.follow(MAX_PIECE_RUNS, left.signal)) {
+    for await (const runs of log.subscribe(MAX_PIECE_RUNS, left.signal)) {
       await send({ type: 'pieces', id, total: log.total, runs })
       if (runs.length > 0 && runs.length < MAX_PIECE_RUNS)
-        await wait(Math.max(REPORT_GAP_MS, (1_000 * log.followers) / MAX_REPORTS_PER_S), undefined, {
+        await wait(Math.max(REPORT_GAP_MS, (1_000 * log.subscriberCount) / MAX_REPORTS_PER_S), undefined, {
           ref: false
         })
     }

@@ -85,7 +85,7 @@ export class ResponseQueue {
     return this.#requests.size === 0 && this.#sending.length === 0
   }
 
-  roots(): Set<string> {
+  requestedCids(): Set<string> {
     return new Set(this.#unsent().flatMap(({ roots }) => roots))
   }
 

@@ -3,7 +3,7 @@
  *
  * libp2p does not report when it has released a buffer, and allocating 1 MiB per block is more than half of the cost of serving,
  * mostly in garbage collection. But the protocol (../../wire/SPEC.md, 5) guarantees that a client that requests more has received
- * all its earlier blocks except the last MAX_STREAM_BYTES. The client may skip a block that was in flight when it was cancelled,
+ * all its earlier blocks except the last MAX_STREAM_IN_FLIGHT_BYTES. The client may skip a block that was in flight when it was cancelled,
  * so that buffer is not reused. A client that violates the rule receives only bytes of other blocks sent to itself, because the
  * pool never holds another peer's data.
  */
@@ -11,7 +11,7 @@ import {
   BLOCK_BYTES,
   MAX_BLOCKS_PER_REQUEST,
   MAX_REQUESTS_PER_STREAM,
-  MAX_STREAM_BYTES
+  MAX_STREAM_IN_FLIGHT_BYTES
 } from '../../../wire/limits.ts'
 
 /** Smaller blocks are not pooled: they are cheap to allocate, and many of them would be in flight at the same time. */
@@ -75,16 +75,16 @@ export class SendBufferPool {
   }
 
   /**
-   * Reclaims the buffers of the blocks that the client must have received. Only the last MAX_STREAM_BYTES of uncancelled blocks can
+   * Reclaims the buffers of the blocks that the client must have received. Only the last MAX_STREAM_IN_FLIGHT_BYTES of uncancelled blocks can
    * still be on their way to it.
    */
   #reclaim(): void {
     let at = this.#requested.length
-    for (let bytes = 0; this.#lent > 0 && at > 0 && bytes <= MAX_STREAM_BYTES; ) {
+    for (let bytes = 0; this.#lent > 0 && at > 0 && bytes <= MAX_STREAM_IN_FLIGHT_BYTES; ) {
       const block = this.#requested[--at] as RequestedBlock
       if (!block.isCancelled) bytes += block.bytes
       // The client has received the block that exceeds the limit, and all earlier blocks.
-      if (bytes > MAX_STREAM_BYTES) this.#markReceived(at + 1)
+      if (bytes > MAX_STREAM_IN_FLIGHT_BYTES) this.#markReceived(at + 1)
     }
     if (this.#requested.length > MAX_OPEN_BLOCKS) this.#markReceived(this.#requested.length - MAX_OPEN_BLOCKS)
   }

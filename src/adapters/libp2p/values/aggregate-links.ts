@@ -82,7 +82,7 @@ export class Libp2pAggregateLinks extends HostService<AggregateLinksInit> implem
     this.#onMessage.add(handler)
   }
 
-  onBroken(handler: (peer: PeerKey) => void): void {
+  onLinkBroken(handler: (peer: PeerKey) => void): void {
     this.#onBroken.add(handler)
   }
 

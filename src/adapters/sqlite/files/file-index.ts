@@ -5,8 +5,6 @@
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import type { PageSet } from '../../../catalog/index.ts'
 import { parseCid } from '../../../content/index.ts'
-import type { BlockLocation, FileMetadata } from '../../../node/holdings/ports.ts'
-import { stampOf } from '../../../node/holdings/stamp.ts'
 import type {
   CachedHash,
   FileIndex,
@@ -15,13 +13,15 @@ import type {
   PageBuildRequest,
   SectionKey
 } from '../../../node/library/ports.ts'
+import { fileStampOf } from '../../../node/local-content/file-stamp.ts'
+import type { BlockLocation, FileMetadata } from '../../../node/local-content/ports.ts'
 import type { Entry, EntryKey } from '../../../wire/entry.ts'
 import { BLOCK_BYTES, HASH_BYTES } from '../../../wire/limits.ts'
 import type { MusicMetadata } from '../../../wire/tags.ts'
 import { type HashCacheRecord, inodeKey, toHashCacheRecord } from './hash-cache.ts'
 import { IndexReader } from './index-reader.ts'
 import type { StorageOptions } from './index-storage.ts'
-import type { Task, TaskResult } from './index-tasks.ts'
+import type { IndexTask, IndexTaskResult } from './index-tasks.ts'
 import { importLegacyIndex } from './legacy-index.ts'
 import { first48Bits, sectionOf } from './schema.ts'
 import { type FileRowColumns, parseStoredTags, SELECT_ROWS, StoredRow } from './stored-row.ts'
@@ -98,7 +98,13 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
   }
 
   async write(section: SectionKey, added: readonly NewRow[], removed: readonly string[]): Promise<number> {
-    const task: Task = { kind: 'rows', section: keyOnly(section), added, removed, now: this.#options.now() }
+    const task: IndexTask = {
+      kind: 'rows',
+      section: keyOnly(section),
+      added,
+      removed,
+      now: this.#options.now()
+    }
     const count = added.length + removed.length
     const size = added.reduce((sum, { digests }) => sum + (digests?.length ?? 0) / HASH_BYTES / 4, count)
     const unbuilt = this.#unbuilt.get(section.id) ?? this.#unbuiltAtStart(section.id)
@@ -161,7 +167,7 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
       rowsOf(false) <= INLINE_HIDDEN_ROWS &&
       this.select(`select 1 from dirty limit 1 offset ${INLINE_BUCKETS}`).length === 0
     await this.storage.run({ kind: 'order', order }, isSmallOrderChange)
-    for (let from: TaskResult = 0; from !== undefined; )
+    for (let from: IndexTaskResult = 0; from !== undefined; )
       from = await this.storage.run({ kind: 'pages', from }, () => isSmall() || hasFewChanges())
     const pages = this.select<[string, number, number, number]>(
       'select hash, files, size, folders from page where prefix is not null order by prefix'
@@ -251,10 +257,10 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
 
   /** @param count - the number of changed entries */
   async #change(
-    task: Task & { section: SectionKey },
+    task: IndexTask & { section: SectionKey },
     isSmall: () => boolean,
     count = 0
-  ): Promise<TaskResult> {
+  ): Promise<IndexTaskResult> {
     const { id } = task.section
     const result = await this.storage.run(task, isSmall, () => {
       this.clearScanCache()
@@ -301,7 +307,7 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
 
   /** Returns the hash records for this version of a file under any path, or only under its own path if inode numbers are not stable. */
   #hashRecordsOf(file: FileMetadata): HashRecord[] {
-    const [stamp, inode] = [stampOf(file), inodeKey(file)]
+    const [stamp, inode] = [fileStampOf(file), inodeKey(file)]
     const hashed =
       inode === null
         ? this.select<HashRecord>(`${SELECT_HASHED} where absolute = ? and stamp = ?`, file.absolute, stamp)

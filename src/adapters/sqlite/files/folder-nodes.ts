@@ -7,10 +7,10 @@ import {
   cidText,
   type DirectoryEntry,
   editShards,
+  encodedLinkSize,
   fileDagSize,
   isSharded,
   isShardedLegacy,
-  linkBytes,
   parseCid,
   rootSlotOf,
   type ShardStore
@@ -42,13 +42,13 @@ interface Built {
 }
 
 /** Computes the cids of the changed folders, each after its subfolders. The root gets a cid even without files. */
-export function* buildFolders(database: DatabaseFile, section: number): Generator<void, void> {
+export function* computeFolderCids(database: DatabaseFile, section: number): Generator<void, void> {
   database
     .sql(`insert into folder (section, path, name, cid) values (?, '', '', null)
       on conflict do update set cid = nullif(cid, '')`)
     .run(section)
   const changed = database
-    .arrayStatement(
+    .arrayRowStatement(
       'select id from folder indexed by folder_by_cid where cid is null and section = ? order by length(path) desc'
     )
     .all(section) as unknown as Array<[number]>
@@ -64,8 +64,8 @@ export function* buildFolders(database: DatabaseFile, section: number): Generato
  * @param isLegacy - use the subfolder cids that version 0.1.0 computed
  */
 export function entriesIn(database: DatabaseFile, folder: number, isLegacy: boolean): DirectoryEntry[] {
-  const files = (database.arrayStatement(FILES).all(folder) as unknown as FileLink[]).map(fileEntry)
-  const subfolders = database.arrayStatement(SUBFOLDERS).all(folder) as unknown as Subfolder[]
+  const files = (database.arrayRowStatement(FILES).all(folder) as unknown as FileLink[]).map(fileEntry)
+  const subfolders = database.arrayRowStatement(SUBFOLDERS).all(folder) as unknown as Subfolder[]
   // A file that has become a folder is briefly listed as both. `buildDirectory` keeps the last entry of each name.
   return [...files, ...subfolders.map(each => folderEntry(each, isLegacy))]
 }
@@ -73,12 +73,15 @@ export function entriesIn(database: DatabaseFile, folder: number, isLegacy: bool
 function* buildFolder(database: DatabaseFile, id: number): Generator<void, void> {
   const folder = database.sql('select path, files, link_bytes, is_sharded from folder where id = ?').get(id)
   const fileBytes = folder?.link_bytes as number
-  const subfolders = database.arrayStatement(SUBFOLDERS).all(id) as unknown as Subfolder[]
+  const subfolders = database.arrayRowStatement(SUBFOLDERS).all(id) as unknown as Subfolder[]
   const bytesOf = (isLegacy: boolean): number =>
     subfolders.reduce(
       (sum, [name, , dagSize, earlier, earlierDagSize]) =>
         sum +
-        linkBytes({ name: unescapeName(name), dagSize: isLegacy && earlier ? earlierDagSize : dagSize }),
+        encodedLinkSize({
+          name: unescapeName(name),
+          dagSize: isLegacy && earlier ? earlierDagSize : dagSize
+        }),
       0
     )
   const needsShards = isSharded(fileBytes, bytesOf(false))
@@ -116,13 +119,13 @@ function* buildFolder(database: DatabaseFile, id: number): Generator<void, void>
  */
 function firstShared(database: DatabaseFile, id: number): number | null {
   const [share, inside, total] = database
-    .arrayStatement(
+    .arrayRowStatement(
       'select s.name, path, f.files from folder f join section s on number = section where f.id = ?'
     )
     .get(id) as unknown as [string, string, number]
   const path = joinPath(share, inside)
   const subfolders = database
-    .arrayStatement('select id, name from folder where parent = ?')
+    .arrayRowStatement('select id, name from folder where parent = ?')
     .all(id) as unknown as Array<[number, string]>
   const filesIn = (folder: number): Array<{ mime: string; since: number | null }> =>
     database.sql('select mime, since from file where folder = ? and withheld is null').all(folder) as never
@@ -146,7 +149,7 @@ function* markAllStale(database: DatabaseFile, folder: number): Generator<void, 
   for (const from of ['file where folder', 'folder where parent'])
     for (let after: string | undefined = ''; after !== undefined; yield) {
       const names = database
-        .arrayStatement(`select name from ${from} = ? and name > ? order by name limit ${NAMES_PER_STEP}`)
+        .arrayRowStatement(`select name from ${from} = ? and name > ? order by name limit ${NAMES_PER_STEP}`)
         .all(folder, after) as unknown as Array<[string]>
       for (const name of names.map(([stored]) => unescapeName(stored)))
         database.sql('insert or ignore into stale values (?, ?, ?)').run(folder, rootSlotOf(name), name)
@@ -167,14 +170,14 @@ function* updateShards(database: DatabaseFile, folder: number): Generator<void, 
         : database.sql('insert or replace into shard values (?, ?, ?)').run(folder, slots, bytes))
   }
   const entryAt = (name: string): DirectoryEntry | undefined => {
-    const subfolder = database.arrayStatement(`${SUBFOLDERS} and name = ?`).get(folder, escapeName(name))
+    const subfolder = database.arrayRowStatement(`${SUBFOLDERS} and name = ?`).get(folder, escapeName(name))
     if (subfolder !== undefined) return folderEntry(subfolder as unknown as Subfolder, false)
-    const file = database.arrayStatement(`${FILES} and name = ?`).get(folder, escapeName(name))
+    const file = database.arrayRowStatement(`${FILES} and name = ?`).get(folder, escapeName(name))
     return file && fileEntry(file as unknown as FileLink)
   }
   for (const { slot } of database.sql('select distinct slot from stale where folder = ?').all(folder)) {
     const names = database
-      .arrayStatement('delete from stale where folder = ? and slot = ? returning name')
+      .arrayRowStatement('delete from stale where folder = ? and slot = ? returning name')
       .all(folder, slot as number) as unknown as Array<[string]>
     editShards(store, new Map(names.map(([name]) => [name, entryAt(name)])))
     yield

@@ -1,9 +1,10 @@
 /**
  * Caches the hashes of files that have no row in the `file` table, and the block digests of all files.
  */
-import type { FileMetadata } from '../../../node/holdings/ports.ts'
-import { stampOf } from '../../../node/holdings/stamp.ts'
+
 import type { HashedFile } from '../../../node/library/ports.ts'
+import { fileStampOf } from '../../../node/local-content/file-stamp.ts'
+import type { FileMetadata } from '../../../node/local-content/ports.ts'
 import { HASH_BYTES } from '../../../wire/limits.ts'
 import type { DatabaseFile } from '../database-file.ts'
 import { cidKeyOf, first48Bits } from './schema.ts'
@@ -24,7 +25,7 @@ export interface HashCacheRecord {
 
 export function toHashCacheRecord({ file, root, digests }: HashedFile, at: number): HashCacheRecord {
   const { absolute, status = null } = file
-  return { absolute, stamp: stampOf(file), status, inode: inodeKey(file), cid: root, digests, at }
+  return { absolute, stamp: fileStampOf(file), status, inode: inodeKey(file), cid: root, digests, at }
 }
 
 /**
@@ -51,7 +52,7 @@ export function cacheRowHash(database: DatabaseFile, row: StoredRow, now: number
     .sql(PUT)
     .run(
       file.absolute,
-      stampOf(file),
+      fileStampOf(file),
       file.status ?? null,
       inodeKey(file),
       cid,
@@ -88,7 +89,7 @@ export function deleteHashRecords(
 /** Deletes the block digests that no file references any more. */
 export function* deleteUnusedDigests(database: DatabaseFile): Generator<void, void> {
   const unused = database
-    .arrayStatement(
+    .arrayRowStatement(
       `select id from content c where not exists (select 1 from file where key = c.key) and cid not in (select cid from hashed)`
     )
     .all() as unknown as Array<[number]>

@@ -5,21 +5,21 @@ import { randomBytes } from 'node:crypto'
 import type { SQLInputValue } from 'node:sqlite'
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import { buildDirectory, isShardedLegacy, shardAt, shardPath } from '../../../content/index.ts'
-import type { FileRow, FolderMatch, FolderRow, RowSearch, Section } from '../../../node/library/ports.ts'
+import type { FileRow, FolderMatch, FolderRow, IndexSection, RowSearch } from '../../../node/library/ports.ts'
 import { entriesIn } from './folder-nodes.ts'
 import { IndexStorage, type StorageOptions } from './index-storage.ts'
 import { searchRows } from './row-search.ts'
 import {
   cidKeyOf,
   escapeName,
-  RANK_WITHHELD,
   rowIdRangeOf,
   sectionOf,
   splitPath,
   TAGS_UNREAD,
-  unescapeName
+  unescapeName,
+  WITHHELD_ENTRY_RANK
 } from './schema.ts'
-import { type LoadedSection, Sections } from './sections.ts'
+import { IndexSections, type LoadedSection } from './sections.ts'
 import { type FileRowColumns, SELECT_ROWS, StoredRow } from './stored-row.ts'
 
 const GROUP_ROWS = 500
@@ -31,7 +31,7 @@ const MAX_CACHED_FOLDERS = 32
 /** Prefix of every folder cid. Most lookups are for small files, whose cids have another codec. */
 const DAG_PB_PREFIX = 'bafybei'
 const FOLDER_ID = '(select id from folder where section = ? and path = ?)'
-const KEY_ROWS = `${SELECT_ROWS} where f.key = ? and f.rank > ${RANK_WITHHELD}`
+const KEY_ROWS = `${SELECT_ROWS} where f.key = ? and f.rank > ${WITHHELD_ENTRY_RANK}`
 const WITH_KEY = `${KEY_ROWS} limit ${CID_BATCH_ROWS}`
 const WITH_KEY_ELSEWHERE = `${KEY_ROWS} and f.id >> 32 not in (select value from json_each(?)) limit ${CID_BATCH_ROWS}`
 const NAMES = [
@@ -44,7 +44,7 @@ const NAMES = [
 
 export class IndexReader {
   protected readonly storage: IndexStorage
-  protected readonly known = new Sections()
+  protected readonly known = new IndexSections()
   readonly #lostListeners: Array<() => void> = []
   /**
    * The rows of recently scanned folders by path, cached until the next write. Undefined for a folder that has more than
@@ -71,11 +71,11 @@ export class IndexReader {
     this.#lostListeners.push(listener)
   }
 
-  section(id: string): Section | undefined {
+  section(id: string): IndexSection | undefined {
     return this.known.get(id)
   }
 
-  sections(): Section[] {
+  sections(): IndexSection[] {
     return this.known.all().filter(({ isDropped }) => !isDropped)
   }
 
@@ -232,7 +232,7 @@ export class IndexReader {
     }
   }
 
-  async nodes(
+  async directoryNodes(
     { section, path }: FolderMatch,
     cid: string,
     slots?: readonly number[]
@@ -265,7 +265,10 @@ export class IndexReader {
   }
 
   protected select<Row>(sql: string, ...values: SQLInputValue[]): Row[] {
-    return this.storage.read([], database => database.arrayStatement(sql).all(...values) as unknown as Row[])
+    return this.storage.read(
+      [],
+      database => database.arrayRowStatement(sql).all(...values) as unknown as Row[]
+    )
   }
 
   protected rowIn(section: LoadedSection | undefined, path: string): StoredRow | undefined {

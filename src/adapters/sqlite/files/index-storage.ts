@@ -7,7 +7,7 @@ import { runInSlices } from '../../../node/timing/run-in-slices.ts'
 import { RequestThread } from '../../os/request-thread.ts'
 import { workerScript } from '../../os/workers.ts'
 import type { DatabaseFile } from '../database-file.ts'
-import { runTask, type Task, type TaskResult } from './index-tasks.ts'
+import { type IndexTask, type IndexTaskResult, runIndexTask } from './index-tasks.ts'
 import type { WorkerRequest, WorkerResponse } from './index-worker.ts'
 import { indexDatabase } from './schema.ts'
 
@@ -73,7 +73,7 @@ export class IndexStorage {
    * @param isSmall - whether the task takes only a few milliseconds; called when the task is about to start
    * @param onDone - called before any other task starts
    */
-  run(task: Task, isSmall: () => boolean, onDone?: () => void): Promise<TaskResult> {
+  run(task: IndexTask, isSmall: () => boolean, onDone?: () => void): Promise<IndexTaskResult> {
     if (this.#isClosed) return Promise.reject(stoppingError())
     return this.#enqueue(async () => {
       const result = await this.#runWithRecovery(task, isSmall)
@@ -107,7 +107,7 @@ export class IndexStorage {
   }
 
   /** Runs a task. After corruption or a disk error, retries it on a new database or in memory. */
-  async #runWithRecovery(task: Task, isSmall: () => boolean): Promise<TaskResult> {
+  async #runWithRecovery(task: IndexTask, isSmall: () => boolean): Promise<IndexTaskResult> {
     for (let attempt = 1; ; attempt++) {
       const database = this.#database
       const corruptions = this.#corruptions
@@ -122,11 +122,11 @@ export class IndexStorage {
     }
   }
 
-  async #runOnce(database: DatabaseFile, task: Task, isSmall: () => boolean): Promise<TaskResult> {
+  async #runOnce(database: DatabaseFile, task: IndexTask, isSmall: () => boolean): Promise<IndexTaskResult> {
     using _writing = database.guardWrite()
     // Reading `connection` also creates the file, and keeps its WAL from being deleted whenever the worker closes the database.
     const isInline = database.connection && (!database.isShared || isSmall())
-    if (isInline) return await runInSlices(runTask(database, task))
+    if (isInline) return await runInSlices(runIndexTask(database, task))
     const response = await thread.request({ path: database.path, task })
     if ('result' in response) return response.result
     throw Object.assign(new Error(), response.failure)

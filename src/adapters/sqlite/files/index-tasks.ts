@@ -5,14 +5,14 @@ import type { NewRow, PageBuildRequest, SectionKey } from '../../../node/library
 import type { Entry, EntryKey } from '../../../wire/entry.ts'
 import type { MusicMetadata } from '../../../wire/tags.ts'
 import type { DatabaseFile } from '../database-file.ts'
-import { buildFolders } from './folder-nodes.ts'
+import { computeFolderCids } from './folder-nodes.ts'
 import { deleteHashRecords, deleteUnusedDigests, type HashCacheRecord, putHashRecords } from './hash-cache.ts'
 import { applyBuildRequest, buildPages } from './page-builder.ts'
 import { openSection, RowWriter, type StoredSection } from './row-writer.ts'
 
 const PURGE_BATCH_ROWS = 5_000
 
-export type Task =
+export type IndexTask =
   | { kind: 'rows'; section: SectionKey; added: readonly NewRow[]; removed: readonly string[]; now: number }
   | { kind: 'entries'; section: SectionKey; added: readonly Entry[]; removed: readonly EntryKey[] }
   | { kind: 'tags'; section: SectionKey; tags: ReadonlyArray<[id: number, tags: MusicMetadata]> }
@@ -27,10 +27,10 @@ export type Task =
   | { kind: 'pages'; from: number }
 
 /** The id of the first added row, or the position at which the next task of the same kind continues. */
-export type TaskResult = number | undefined
+export type IndexTaskResult = number | undefined
 
 /** Runs a task step by step. The transaction stays open between the steps. */
-export function* runTask(database: DatabaseFile, task: Task): Generator<void, TaskResult> {
+export function* runIndexTask(database: DatabaseFile, task: IndexTask): Generator<void, IndexTaskResult> {
   const { connection } = database
   connection.exec('begin immediate')
   try {
@@ -42,7 +42,7 @@ export function* runTask(database: DatabaseFile, task: Task): Generator<void, Ta
   }
 }
 
-function* stepsOf(database: DatabaseFile, task: Task): Generator<void, TaskResult> {
+function* stepsOf(database: DatabaseFile, task: IndexTask): Generator<void, IndexTaskResult> {
   const writer = (section: SectionKey, now = 0): RowWriter =>
     new RowWriter(database, openSection(database, section), now)
   switch (task.kind) {
@@ -57,7 +57,7 @@ function* stepsOf(database: DatabaseFile, task: Task): Generator<void, TaskResul
       return void database.sql('update section set memo = ? where number = ?').run(task.memo, number)
     }
     case 'folders':
-      return void (yield* buildFolders(database, openSection(database, task.section).number))
+      return void (yield* computeFolderCids(database, openSection(database, task.section).number))
     case 'drop':
       return void database.sql('update section set id = null where id = ?').run(task.section.id)
     case 'purge': {

@@ -1,18 +1,18 @@
 /**
  * The full-text terms of a row and of a query. A word from a tag is prefixed with the tag's name, so a search can ignore tags.
  */
-import { looseWordsOf, type ParsedQuery, requiredTags, wordsOf } from '../../../catalog/index.ts'
+import { fuzzyTokensOf, type ParsedQuery, requiredTags, wordsOf } from '../../../catalog/index.ts'
 import type { Entry } from '../../../wire/entry.ts'
 import { TAG_FIELDS, type TagField, type Tags } from '../../../wire/tags.ts'
 import type { DatabaseFile } from '../database-file.ts'
 import { expandCheapPrefixes } from '../prefixes.ts'
-import { anyOf, buildFtsQuery, entryIndexTerms, termsOf, wordFtsQuery } from '../row-words.ts'
+import { buildFtsQuery, entryIndexTerms, ftsAnyOf, termsOf, wordFtsQuery } from '../row-words.ts'
 
 export function indexTermsOf(entry: Pick<Entry, 'path' | 'mime'>, tags: Tags | undefined): string {
   if (tags === undefined) return entryIndexTerms(entry)
   const tagged = TAG_FIELDS.flatMap(field => {
     const text = tags[field] ?? ''
-    return Array.from(termsOf(wordsOf(text), looseWordsOf(text)), term => scopeOf(field) + term)
+    return Array.from(termsOf(wordsOf(text), fuzzyTokensOf(text)), term => scopeOf(field) + term)
   })
   return [entryIndexTerms(entry, tags), ...tagged].join(' ')
 }
@@ -37,7 +37,7 @@ export function indexFtsQuery(
     ...[...requiredTags(query)].map(([field, all]) => all.map(({ value }) => inScope(scopeOf(field), value))),
     [buildFtsQuery({ ...query, words: [] })]
   ]
-  const terms = choices.flatMap(choice => (choice.every(each => each !== undefined) ? anyOf(choice) : []))
+  const terms = choices.flatMap(choice => (choice.every(each => each !== undefined) ? ftsAnyOf(choice) : []))
   return terms.join(' AND ') || undefined
 }
 

@@ -2,7 +2,7 @@
  * Worker thread: runs the large tasks of every file index in the process. It keeps no file open between two tasks.
  */
 import { serveRequests } from '../../os/request-thread.ts'
-import { runTask, type Task, type TaskResult } from './index-tasks.ts'
+import { type IndexTask, type IndexTaskResult, runIndexTask } from './index-tasks.ts'
 import { indexDatabase } from './schema.ts'
 
 /** SQLite cache size. Fits the pages that a batch of rows changes in the indexes of 100,000 files. */
@@ -10,11 +10,11 @@ const CACHE_KIB = 8_000
 
 export interface WorkerRequest {
   path: string
-  task: Task
+  task: IndexTask
 }
 
 /** A failure is sent as a plain object, because a cloned Error would lose SQLite's error code. */
-export type WorkerResponse = { result: TaskResult } | { failure: { message: string; errcode: unknown } }
+export type WorkerResponse = { result: IndexTaskResult } | { failure: { message: string; errcode: unknown } }
 
 serveRequests(({ path, task }: WorkerRequest): WorkerResponse => {
   try {
@@ -23,7 +23,7 @@ serveRequests(({ path, task }: WorkerRequest): WorkerResponse => {
     // uses.
     if (!database.exists) throw new Error(`${path} was deleted`)
     database.connection.exec(`pragma cache_size = -${CACHE_KIB}`)
-    const steps = runTask(database, task)
+    const steps = runIndexTask(database, task)
     for (;;) {
       const { done, value } = steps.next()
       if (done) return { result: value }

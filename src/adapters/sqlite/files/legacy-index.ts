@@ -50,12 +50,15 @@ export async function importLegacyIndex(dataFolder: string, target: ImportTarget
 }
 
 async function copyHashes(legacy: DatabaseFile, { storeHashes, now }: ImportTarget): Promise<void> {
-  const tables = legacy.arrayStatement('select name from sqlite_schema').all().flat() as unknown as string[]
+  const tables = legacy
+    .arrayRowStatement('select name from sqlite_schema')
+    .all()
+    .flat() as unknown as string[]
   if (!tables.includes('file')) return
   const status = tables.includes('file_status')
     ? '(select status from file_status s where s.path = file.path)'
     : 'null'
-  const select = legacy.arrayStatement(
+  const select = legacy.arrayRowStatement(
     `select path, stamp, root, digests, gone_at, ${status} from file where path > ? order by path limit ${GROUP_ROWS}`
   )
   for (let after: string | undefined = ''; after !== undefined; await yieldToOthers()) {

@@ -36,7 +36,7 @@ export function applyBuildRequest(
   { sections, blocked, keep }: PageBuildRequest
 ): void {
   const switched = database
-    .arrayStatement(`update section set is_paged = not is_paged
+    .arrayRowStatement(`update section set is_paged = not is_paged
       where is_paged <> coalesce(id in (select value from json_each(?)), 0) returning number`)
     .all(JSON.stringify(sections)) as unknown as Array<[number]>
   for (const [number] of switched)
@@ -98,7 +98,7 @@ function buildPage(database: DatabaseFile, prefix: string): void {
   const [range, bounds] = selectionOf(prefix)
   // Groups by key and rank to drop duplicates, because two shares with the same name may contain identical entries.
   const rows = database
-    .arrayStatement(`select s.name, d.path, f.name, f.cid, f.size, f.mime, f.modified
+    .arrayRowStatement(`select s.name, d.path, f.name, f.cid, f.size, f.mime, f.modified
       from (select min(id) as id from file where ${range} and ${ANNOUNCED} group by key, rank)
       cross join file f using (id) cross join section s on s.number = f.id >> 32 left join folder d on d.id = f.folder`)
     .all(...bounds) as unknown as EntryColumns[]

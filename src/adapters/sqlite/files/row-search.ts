@@ -7,8 +7,8 @@ import type { IdRange } from '../../../catalog/index.ts'
 import type { RowSearch } from '../../../node/library/ports.ts'
 import type { DatabaseFile } from '../database-file.ts'
 import { indexFtsQuery } from './index-words.ts'
-import { cidKeyOf, RANK_WITHHELD, rowIdRangeOf, sectionOf } from './schema.ts'
-import { addedCountAt, type LoadedSection, monotonicMicros, type Sections } from './sections.ts'
+import { cidKeyOf, rowIdRangeOf, sectionOf, WITHHELD_ENTRY_RANK } from './schema.ts'
+import { addedRowCountAt, type IndexSections, type LoadedSection, monotonicMicros } from './sections.ts'
 import { type FileRowColumns, SELECT_ROWS, StoredRow } from './stored-row.ts'
 
 /** Maximum candidates examined in one step, which takes about 10 ms. */
@@ -28,7 +28,7 @@ type Candidates = (floor: number, below: number, limit: number) => number[]
 /** @param run - an id that changes whenever row ids become invalid */
 export function searchRows(
   database: DatabaseFile,
-  sections: Sections,
+  sections: IndexSections,
   run: string,
   { query, cursor, includes, usesTags, visit }: RowSearch
 ): string | undefined {
@@ -52,7 +52,7 @@ export function searchRows(
     budget -= examined.length
     for (let at = 0; at < examined.length; at += ROWS_PER_QUERY) {
       const rows = database
-        .arrayStatement(`${SELECT_ROWS} where f.id in (select value from json_each(?)) and f.size between ? and ? and f.modified >= ?
+        .arrayRowStatement(`${SELECT_ROWS} where f.id in (select value from json_each(?)) and f.size between ? and ? and f.modified >= ?
           order by f.id desc`)
         .all(
           JSON.stringify(examined.slice(at, at + ROWS_PER_QUERY)),
@@ -78,14 +78,14 @@ export function searchRows(
   for (;;) {
     for (; section !== undefined; section = nextBelow(section.number), below = Infinity) {
       const rest = examine(section, {
-        floor: addedCountAt(section, since) + 1,
-        below: Math.min(below, addedCountAt(section, until) + 1)
+        floor: addedRowCountAt(section, since) + 1,
+        below: Math.min(below, addedRowCountAt(section, until) + 1)
       })
       if (rest !== undefined)
         return [run, ...[since, until, rest].map(each => each.toString(36)), section.id].join(':')
       budget -= SECTION_COST
     }
-    if (!sections.all().some(each => addedCountAt(each, until) < each.added && isIncluded(each)))
+    if (!sections.all().some(each => addedRowCountAt(each, until) < each.added && isIncluded(each)))
       return undefined
     since = until
     until = monotonicMicros()
@@ -100,7 +100,7 @@ function candidatesOf(
 ): Candidates {
   // Passes the limits as BigInts, because FTS5 ignores a rowid limit that is not an integer.
   const select = (sql: string, ...values: string[]): Candidates => {
-    const statement = database.arrayStatement(sql)
+    const statement = database.arrayRowStatement(sql)
     return (floor, below, limit) =>
       (statement.all(...values, BigInt(floor), BigInt(below), limit) as unknown as Array<[number]>).map(
         ([id]) => id
@@ -108,7 +108,7 @@ function candidatesOf(
   }
   if (cids.length > 0)
     return select(
-      `select id from file where key in (select value from json_each(?)) and rank > ${RANK_WITHHELD}
+      `select id from file where key in (select value from json_each(?)) and rank > ${WITHHELD_ENTRY_RANK}
         and +id >= ? and +id < ? order by +id desc limit +?`,
       JSON.stringify(cids.map(cidKeyOf))
     )

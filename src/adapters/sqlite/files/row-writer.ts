@@ -3,9 +3,9 @@
  */
 import { sep } from 'node:path'
 import { fitsPage } from '../../../catalog/index.ts'
-import { fileDagSize, linkBytes, rootSlotOf } from '../../../content/index.ts'
-import { stampOf } from '../../../node/holdings/stamp.ts'
+import { encodedLinkSize, fileDagSize, rootSlotOf } from '../../../content/index.ts'
 import type { NewRow, SectionKey } from '../../../node/library/ports.ts'
+import { fileStampOf } from '../../../node/local-content/file-stamp.ts'
 import type { Entry, EntryKey } from '../../../wire/entry.ts'
 import type { MusicMetadata } from '../../../wire/tags.ts'
 import type { DatabaseFile } from '../database-file.ts'
@@ -17,11 +17,11 @@ import {
   joinPath,
   NO_FOLDER,
   pathHashRank,
-  RANK_TOO_LONG,
-  RANK_WITHHELD,
   rowIdRangeOf,
   splitPath,
-  TAGS_UNREAD
+  TAGS_UNREAD,
+  TOO_LONG_ENTRY_RANK,
+  WITHHELD_ENTRY_RANK
 } from './schema.ts'
 import { absolutePathOf, type FileRowColumns, SELECT_ROWS, StoredRow } from './stored-row.ts'
 
@@ -87,15 +87,15 @@ export class RowWriter {
       if (hasHashed)
         this.#database
           .sql('delete from hashed where absolute = ? and (stamp = ? or at is null)')
-          .run(row.file.absolute, stampOf(row.file))
+          .run(row.file.absolute, fileStampOf(row.file))
     }
     this.#finish()
     return firstId
   }
 
   changeEntries(added: readonly Entry[], removed: readonly EntryKey[]): void {
-    const find = this.#database.arrayStatement(
-      `${SELECT_ROWS} where f.key = ? and f.rank in (?, ${RANK_TOO_LONG}) and f.name = ? and +f.id between ? and ?`
+    const find = this.#database.arrayRowStatement(
+      `${SELECT_ROWS} where f.key = ? and f.rank in (?, ${TOO_LONG_ENTRY_RANK}) and f.name = ? and +f.id between ? and ?`
     )
     for (const { cid, path } of [...removed, ...added])
       for (const columns of find.all(
@@ -110,7 +110,7 @@ export class RowWriter {
         NO_FOLDER,
         entry.path,
         entry,
-        fitsPage(entry) ? pathHashRank(entry.path) : RANK_TOO_LONG,
+        fitsPage(entry) ? pathHashRank(entry.path) : TOO_LONG_ENTRY_RANK,
         []
       )
       this.#count(entry.size, 1, false, false)
@@ -120,7 +120,7 @@ export class RowWriter {
 
   setTags(all: ReadonlyArray<[id: number, tags: MusicMetadata]>): void {
     const rows = all.flatMap(([id, tags]) => {
-      const columns = this.#database.arrayStatement(`${SELECT_ROWS} where f.id = ?`).get(id) as
+      const columns = this.#database.arrayRowStatement(`${SELECT_ROWS} where f.id = ?`).get(id) as
         | FileRowColumns
         | undefined
       return columns === undefined ? [] : { row: new StoredRow(this.#section, columns), tags }
@@ -136,7 +136,7 @@ export class RowWriter {
   purge(limit: number): void {
     const { number } = this.#section
     const rows = this.#database
-      .arrayStatement(`${SELECT_ROWS} where f.id between ? and ? limit +?`)
+      .arrayRowStatement(`${SELECT_ROWS} where f.id between ? and ? limit +?`)
       .all(...rowIdRangeOf(number), limit)
     for (const columns of rows) {
       const row = new StoredRow(this.#section, columns as unknown as FileRowColumns)
@@ -158,7 +158,7 @@ export class RowWriter {
     const folder = this.#folder(folderPath)
     if (folder.isNew) return undefined
     const columns = this.#database
-      .arrayStatement(`${SELECT_ROWS} where f.folder = ? and f.name = ?`)
+      .arrayRowStatement(`${SELECT_ROWS} where f.folder = ? and f.name = ?`)
       .get(folder.id, escapeName(name)) as FileRowColumns | undefined
     if (columns === undefined) return undefined
     const row = new StoredRow(this.#section, columns)
@@ -186,9 +186,13 @@ export class RowWriter {
     const isTrack = isMusic && withheld === undefined
     const tags = isTrack ? (row.tags ?? (replaced?.cid === cid ? replaced.tags : undefined)) : undefined
     const rank =
-      withheld !== undefined ? RANK_WITHHELD : fitsPage(entry) ? pathHashRank(entry.path) : RANK_TOO_LONG
+      withheld !== undefined
+        ? WITHHELD_ENTRY_RANK
+        : fitsPage(entry)
+          ? pathHashRank(entry.path)
+          : TOO_LONG_ENTRY_RANK
     const metadata = [
-      stampOf(file),
+      fileStampOf(file),
       file.status ?? null,
       inodeKey(file),
       file.written?.stamp ?? null,
@@ -243,7 +247,7 @@ export class RowWriter {
     this.#database
       .sql(INSERT)
       .run(id, folder, escapeName(name), cid, size, mime, modified, key, rank, ...rest)
-    if (rank !== RANK_WITHHELD) this.#addWords(id, entry, tags)
+    if (rank !== WITHHELD_ENTRY_RANK) this.#addWords(id, entry, tags)
     this.#buckets.add(Math.floor(key / KEYS_PER_BUCKET))
   }
 
@@ -276,7 +280,7 @@ export class RowWriter {
       if (sign === 1) each.modified = Math.max(each.modified, modified)
     }
     if (isWithheld) return
-    folder.linkBytes += sign * linkBytes({ name, dagSize: fileDagSize(size) })
+    folder.linkBytes += sign * encodedLinkSize({ name, dagSize: fileDagSize(size) })
     this.#markStale(folder, name)
   }
 

@@ -11,8 +11,8 @@ import { entryIndexTerms } from '../row-words.ts'
 /** The upper bits of a file's id are the number of its section, so a section is a range of ids. */
 export const IDS_PER_SECTION = 2 ** 32
 /** Sentinel ranks for entries that are not in any catalog page. */
-export const RANK_TOO_LONG = -1
-export const RANK_WITHHELD = -2
+export const TOO_LONG_ENTRY_RANK = -1
+export const WITHHELD_ENTRY_RANK = -2
 /** Value of `file.folder` for an entry without a file on disk. `name` then holds the full path. */
 export const NO_FOLDER = 0
 /** Value of `file.tags` for a music file whose tags have not been read yet. */

@@ -3,14 +3,14 @@
  */
 import { dirname, relative, sep } from 'node:path'
 import { MultiMap } from '../../../base/multi-map.ts'
-import type { Section } from '../../../node/library/ports.ts'
+import type { IndexSection } from '../../../node/library/ports.ts'
 import type { DatabaseFile } from '../database-file.ts'
 
 const SELECT = `select s.*, d.cid from section s left join folder d on d.section = s.number and d.path = ''`
 
 const MAX_HISTORY = 64
 
-export interface LoadedSection extends Section {
+export interface LoadedSection extends IndexSection {
   number: number
   /** The last row id assigned, relative to the start of the section. */
   added: number
@@ -29,11 +29,11 @@ export function monotonicMicros(): number {
 }
 
 /** Returns the value of `added` at time `at`, or an earlier value if the history was thinned out. */
-export function addedCountAt({ history }: LoadedSection, at: number): number {
+export function addedRowCountAt({ history }: LoadedSection, at: number): number {
   return history.findLast(([since]) => since <= at)?.[1] ?? 0
 }
 
-export class Sections {
+export class IndexSections {
   readonly #byId = new Map<string, LoadedSection>()
   readonly #byNumber = new Map<number, LoadedSection>()
   readonly #byRoot = new MultiMap<string, LoadedSection>()

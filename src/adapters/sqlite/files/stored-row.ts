@@ -2,9 +2,9 @@
  * A row of the table `file`. Its derived values are computed only when they are needed.
  */
 import { sep } from 'node:path'
-import type { FileMetadata } from '../../../node/holdings/ports.ts'
-import { stampOf } from '../../../node/holdings/stamp.ts'
 import type { FileRow, SectionKey, WithholdReason } from '../../../node/library/ports.ts'
+import { fileStampOf } from '../../../node/local-content/file-stamp.ts'
+import type { FileMetadata } from '../../../node/local-content/ports.ts'
 import type { Entry } from '../../../wire/entry.ts'
 import type { MusicMetadata } from '../../../wire/tags.ts'
 import { joinPath, unescapeName } from './schema.ts'
@@ -37,7 +37,7 @@ export type FileRowColumns = [
   key: number
 ]
 
-/** Parses the output of `stampOf`. */
+/** Parses the output of `fileStampOf`. */
 const STAMP = /^\d+-(-?\d+)(?:-(-?\d+)-(-?\d+))?$/
 
 export class StoredRow implements FileRow {
@@ -105,11 +105,11 @@ export class StoredRow implements FileRow {
     }
   }
 
-  describes(file: FileMetadata): boolean {
+  matchesFile(file: FileMetadata): boolean {
     const [, , , cid, , , , stamp, status, written] = this.columns
     if (this.absolute !== file.absolute) return false
     if (file.written !== undefined) return written === file.written.stamp && cid === file.written.cid
-    return stamp === stampOf(file) && status === (file.status ?? null)
+    return stamp === fileStampOf(file) && status === (file.status ?? null)
   }
 }
 

@@ -18,11 +18,11 @@ import { KEEP_ALIVE } from '../../timing/timers.ts'
 import type { BlockResponse, DownloadedFile, PartFile } from '../download-ports.ts'
 import type { FileTask } from '../download-record.ts'
 import type { JobPorts } from '../job-ports.ts'
-import type { Placement } from '../placing/placement.ts'
+import type { LocalCopyUpdater } from '../saving/local-copy-updater.ts'
 import { BlockFetcher } from '../sources/block-fetcher.ts'
 import { PieceLog } from '../sources/piece-log.ts'
 import type { SourcePool } from '../sources/source-pool.ts'
-import { mergeTraits } from '../sources/source-requests.ts'
+import { mergeFileAttributes } from '../sources/source-requests.ts'
 import type { SourceView } from '../sources/source-state.ts'
 import type { Job } from './job.ts'
 import { reuseBlocks } from './reused-blocks.ts'
@@ -47,7 +47,7 @@ export interface JobOptions {
     log: PieceLog | undefined
     /** The run fails after this long without a source, in ms. */
     patienceMs: number
-    placement: Placement
+    placement: LocalCopyUpdater
   }
 }
 
@@ -77,7 +77,7 @@ export class DownloadJob implements Job {
   #preparing: Promise<void> | undefined
   #log: PieceLog | undefined
   #opening: Promise<PartFile | undefined> | undefined
-  #placement: Placement | undefined
+  #placement: LocalCopyUpdater | undefined
   /** The file's destination: a path beside the requested one if an update finds a conflict. */
   #target: string
   #traits: FileAttributes = {}
@@ -109,7 +109,7 @@ export class DownloadJob implements Job {
   }
 
   /** The bitmap of verified blocks, for the next run. */
-  get flags(): Uint8Array | undefined {
+  get verifiedBitmap(): Uint8Array | undefined {
     return this.#fetch?.blocks.flags.toBytes() ?? this.#options.flags
   }
 
@@ -121,7 +121,7 @@ export class DownloadJob implements Job {
   }
 
   /** The plan for finalizing the file; undefined until the run is planned. */
-  get placement(): Placement | undefined {
+  get copyUpdater(): LocalCopyUpdater | undefined {
     return this.#placement
   }
 
@@ -204,7 +204,7 @@ export class DownloadJob implements Job {
   }
 
   /** Returns the log of verified blocks for another downloader, and adds that downloader as a source. */
-  follow(follower: PeerKey): PieceLog | undefined {
+  pieceLogFor(follower: PeerKey): PieceLog | undefined {
     if (this.#log !== undefined) this.pool.addSwarmPeer(follower, true)
     return this.#log
   }
@@ -279,14 +279,14 @@ export class DownloadJob implements Job {
   async #finish(complete: Complete): Promise<DownloadedFile> {
     const [{ id }, size] = [this.#task, this.#size]
     const { files } = this.#ports
-    const [target, placement] = [this.#target, this.#placement as Placement]
+    const [target, placement] = [this.#target, this.#placement as LocalCopyUpdater]
     if ('outcome' in complete) {
       await files.remove({ id, target })
       return complete
     }
     const { manifest, part } = complete
-    placement.markPlacing([target])
-    const how = await placement.preparePlacing(target, this.#traits)
+    placement.markFinalizing([target])
+    const how = await placement.prepareToFinalize(target, this.#traits)
     const { path, placed, stamp } = await part.finish(size ?? 0, how.onExists, how.traits)
     if (!placed) await files.remove({ id, target })
     const result: DownloadedFile = {
@@ -295,7 +295,7 @@ export class DownloadJob implements Job {
       manifest: manifest.blocks === 1 ? buildManifest(manifest.digests, size ?? 0) : manifest,
       outcome: placed ? 'written' : 'skipped'
     }
-    if (this.#options.folder === undefined) placement.onPlaced(target, result)
+    if (this.#options.folder === undefined) placement.onFinalized(target, result)
     return result
   }
 
@@ -452,7 +452,7 @@ export class DownloadJob implements Job {
     if (traits?.private && !this.#traits.private) await part.makePrivate()
     if (!(await part.write(block, bytes, manifest.digest(block)))) return false
     if (blocks.flags.has(block)) return true
-    this.#traits = mergeTraits(this.#traits, traits)
+    this.#traits = mergeFileAttributes(this.#traits, traits)
     if (manifest.blocks === 1) this.#setSize(length)
     const now = this.#ports.clock.steadyNow()
     this.#bytesDone += length

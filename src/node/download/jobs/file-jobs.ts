@@ -14,14 +14,14 @@ import { PieceLog } from '../sources/piece-log.ts'
 import { SourcePool } from '../sources/source-pool.ts'
 import { type SourceView, toDownloadSource } from '../sources/source-state.ts'
 import { DownloadJob, type JobOptions } from './download-job.ts'
-import type { FolderPlan, WantedFile } from './folder-plan.ts'
-import { parseRootNode } from './root-job.ts'
+import type { FileToFetch, FolderPlan } from './folder-plan.ts'
+import { parseRootNode } from './root-node-job.ts'
 
 /** The time without a source after which a file yields to the other files, in ms. It is retried once they are saved. */
 const FILE_TIMEOUT_MS = 30_000
 
 export class FileJobs {
-  readonly running = new Map<WantedFile, DownloadJob>()
+  readonly running = new Map<FileToFetch, DownloadJob>()
   /** The verified bytes of files whose job was interrupted. */
   interruptedBytes = 0
   lastProgressAt = 0
@@ -29,7 +29,7 @@ export class FileJobs {
   readonly #pool: SourcePool
   readonly #ports: JobPorts
   /** The piece logs of large files, for other downloaders. */
-  readonly #logs = new Map<WantedFile, PieceLog>()
+  readonly #logs = new Map<FileToFetch, PieceLog>()
   readonly #readers = new Map<string, Map<ReaderId, number>>()
   readonly #contributions = new Map<PeerKey, SourceView>()
 
@@ -62,7 +62,7 @@ export class FileJobs {
   }
 
   async fetch(
-    wanted: WantedFile,
+    wanted: FileToFetch,
     { isNew, placement }: FolderPlan,
     signal: AbortSignal
   ): Promise<DownloadedFile> {
@@ -100,24 +100,24 @@ export class FileJobs {
     }
   }
 
-  setReadPosition(wanted: WantedFile, reader: ReaderId, block: number): void {
+  setReadPosition(wanted: FileToFetch, reader: ReaderId, block: number): void {
     const readers = this.#readers.get(wanted.cid) ?? new Map<ReaderId, number>()
     this.#readers.set(wanted.cid, readers.set(reader, block))
     this.running.get(wanted)?.setReadPosition(reader, block)
   }
 
-  endReading(wanted: WantedFile, reader: ReaderId): void {
+  endReading(wanted: FileToFetch, reader: ReaderId): void {
     this.#readers.get(wanted.cid)?.delete(reader)
     this.running.get(wanted)?.endReading(reader)
   }
 
-  pieceLogOf(wanted: WantedFile): PieceLog {
+  pieceLogOf(wanted: FileToFetch): PieceLog {
     const log = this.#logs.get(wanted) ?? new PieceLog(blockCount(wanted.size))
     this.#logs.set(wanted, log)
     return log
   }
 
-  closeLogs(files: Iterable<WantedFile> = this.#logs.keys()): void {
+  closeLogs(files: Iterable<FileToFetch> = this.#logs.keys()): void {
     for (const file of files) {
       this.#logs.get(file)?.close()
       this.#logs.delete(file)
@@ -136,7 +136,7 @@ export class FileJobs {
   }
 }
 
-function manifestOf({ cid, firstNode }: WantedFile): Manifest | undefined {
+function manifestOf({ cid, firstNode }: FileToFetch): Manifest | undefined {
   try {
     return firstNode && parseRootNode(cid, firstNode).manifest
   } catch {

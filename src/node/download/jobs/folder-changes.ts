@@ -10,11 +10,11 @@ import {
   type LocalCopy,
   newRow,
   type RowState
-} from '../../placed/downloaded-file-index.ts'
+} from '../../downloaded-files/downloaded-file-index.ts'
 import type { DownloadRecord } from '../download-record.ts'
-import { pathFilterFor, relativizePatterns } from '../placing/only-patterns.ts'
-import { mayReuse } from '../placing/origins.ts'
-import type { VersionChanges } from '../placing/placement.ts'
+import type { VersionChanges } from '../saving/local-copy-updater.ts'
+import { pathFilterFor, relativizePatterns } from '../saving/only-patterns.ts'
+import { mayReuseContent } from '../saving/origins.ts'
 import type { FetchListing, LocalVersion } from './folder-listing.ts'
 
 export const MAX_FOLLOWED_FILES = 250_000
@@ -37,19 +37,19 @@ export function baseVersionOf(
     !copy.isSelection &&
     placed.row(copy.id, '')?.wanted != null &&
     String(copy.only?.typed) === String(record.only) &&
-    mayReuse(copy.origin, record)
+    mayReuseContent(copy.origin, record)
   return {
-    row: source => placed.row(copy.id, source),
-    rowsAt: path => placed.rowsAt(copy.id, path),
+    rowBySourcePath: source => placed.row(copy.id, source),
+    rowsByLocalPath: path => placed.rowsAt(copy.id, path),
     ...(isDifference && {
-      node: (folder, slots) => placed.node(copy.id, folder, slots),
+      directoryNode: (folder, slots) => placed.node(copy.id, folder, slots),
       only: copy.only?.inside
     })
   }
 }
 
 /** @throws NodeError `bad-input` when a followed folder has too many files */
-export function changesOf(
+export function versionChangesOf(
   record: DownloadRecord,
   copy: LocalCopy,
   listing: FetchListing,

@@ -7,27 +7,27 @@ import type { FileAttributes } from '../../../wire/file-message.ts'
 import { isTemporaryDiskError } from '../../api/errors.ts'
 import type { FolderFile } from '../../share/share-ports.ts'
 import type { DownloadedFile } from '../download-ports.ts'
-import type { FolderPlan, WantedFile } from './folder-plan.ts'
+import type { FileToFetch, FolderPlan } from './folder-plan.ts'
 import { isUnavailableError } from './folder-result.ts'
 import { SmallFiles } from './small-files.ts'
 
 export interface FilePorts {
   isUpdate: boolean
   signal: AbortSignal
-  onPlaced(wanted: WantedFile, file: FolderFile): void
+  onFinalized(wanted: FileToFetch, file: FolderFile): void
 }
 
 export class FolderFiles {
   readonly plan: FolderPlan
   readonly small: SmallFiles
-  readonly byCid = new Map<string, WantedFile>()
-  readonly placed = new Map<WantedFile, FolderFile>()
+  readonly byCid = new Map<string, FileToFetch>()
+  readonly placed = new Map<FileToFetch, FolderFile>()
   /** The metadata of the small files, as sent by their source, so that serving them needs no `stat`. */
-  readonly traits = new Map<WantedFile, FileAttributes>()
-  readonly failed = new Map<WantedFile, unknown>()
+  readonly traits = new Map<FileToFetch, FileAttributes>()
+  readonly failed = new Map<FileToFetch, unknown>()
   bytesPlaced: number
-  readonly #inProgress = new Map<WantedFile, Promise<void>>()
-  readonly #skipped = new Set<WantedFile>()
+  readonly #inProgress = new Map<FileToFetch, Promise<void>>()
+  readonly #skipped = new Set<FileToFetch>()
   readonly #ports: FilePorts
 
   constructor(plan: FolderPlan, ports: FilePorts) {
@@ -39,11 +39,11 @@ export class FolderFiles {
     for (const file of plan.files) if (!this.byCid.has(file.cid)) this.byCid.set(file.cid, file)
   }
 
-  isMissing(file: WantedFile): boolean {
+  isMissing(file: FileToFetch): boolean {
     return !this.placed.has(file) && !this.failed.has(file) && !this.#skipped.has(file)
   }
 
-  canStart(file: WantedFile): boolean {
+  canStart(file: FileToFetch): boolean {
     return !this.#inProgress.has(file) && !this.#skipped.has(file)
   }
 
@@ -51,7 +51,7 @@ export class FolderFiles {
    * Runs `work` at most once at a time per file. All callers await the same work, because a reader may have started a file ahead
    * of the queue.
    */
-  async runOnce(wanted: WantedFile[], work: (left: readonly WantedFile[]) => Promise<void>): Promise<void> {
+  async runOnce(wanted: FileToFetch[], work: (left: readonly FileToFetch[]) => Promise<void>): Promise<void> {
     this.#ports.signal.throwIfAborted()
     const left = wanted.filter(file => !this.placed.has(file) && !this.#inProgress.has(file))
     if (left.length > 0) {
@@ -67,22 +67,22 @@ export class FolderFiles {
     await Promise.allSettled(this.#inProgress.values())
   }
 
-  onFetched(wanted: WantedFile, result: DownloadedFile, traits?: FileAttributes): void {
-    const file = this.plan.placement.onPlaced(wanted.target, result)
+  onFetched(wanted: FileToFetch, result: DownloadedFile, traits?: FileAttributes): void {
+    const file = this.plan.placement.onFinalized(wanted.target, result)
     if (file === undefined) return void this.#skipped.add(wanted)
     this.bytesPlaced += file.manifest.size
     this.placed.set(wanted, file)
     if (traits !== undefined) this.traits.set(wanted, traits)
     this.failed.delete(wanted)
     this.small.markServable(wanted.path)
-    this.#ports.onPlaced(wanted, file)
+    this.#ports.onFinalized(wanted, file)
   }
 
   /**
    * Records a file's failure; the other files continue. A first download aborts if the disk is not writable, an update only if
    * the disk is unavailable.
    */
-  onFailure(wanted: WantedFile, error: unknown): void {
+  onFailure(wanted: FileToFetch, error: unknown): void {
     this.#ports.signal.throwIfAborted()
     if (isTemporaryDiskError(error) && (!this.#ports.isUpdate || isUnavailableError(error))) throw error
     this.failed.set(wanted, error)

@@ -1,5 +1,5 @@
 /**
- * One run of a folder download. Lists what differs from the local copy, lets `Placement` move and recognise local files, and
+ * One run of a folder download. Lists what differs from the local copy, lets `LocalCopyUpdater` move and recognise local files, and
  * fetches the rest. Single-block files are fetched in groups, as one swarm; large files, and small files that no group delivered,
  * get their own jobs.
  *
@@ -9,24 +9,24 @@
 import type { PeerKey } from '../../../base/ports.ts'
 import type { ServedFile } from '../../../swarm/index.ts'
 import { blockedContentError, hasErrorCode, NodeError, noSourceError } from '../../api/errors.ts'
-import { servedFolder } from '../../holdings/verified-folder.ts'
+import { servedFolder } from '../../local-content/verified-folder.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import { KEEP_ALIVE, sleep } from '../../timing/timers.ts'
 import type { DownloadedFolder } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import type { JobPorts } from '../job-ports.ts'
-import type { Placement } from '../placing/placement.ts'
-import { type FetchedFile, servePlacedFile } from '../sources/fetched-file.ts'
+import type { LocalCopyUpdater } from '../saving/local-copy-updater.ts'
+import { type FetchedFile, serveFinalizedFile } from '../sources/fetched-file.ts'
 import type { PieceLog } from '../sources/piece-log.ts'
 import type { SourcePool } from '../sources/source-pool.ts'
 import type { SourceView } from '../sources/source-state.ts'
 import type { DownloadJob } from './download-job.ts'
 import { FileJobs } from './file-jobs.ts'
 import { FolderFiles } from './folder-files.ts'
-import { bytesToFetch, type FolderPlan, planFolder, type WantedFile } from './folder-plan.ts'
+import { bytesToFetch, type FileToFetch, type FolderPlan, planFolder } from './folder-plan.ts'
 import { failureOf, multiFileError, resultOf } from './folder-result.ts'
-import { GroupFetcher } from './group-fetcher.ts'
 import type { Job } from './job.ts'
+import { SmallFileFetcher } from './small-file-fetcher.ts'
 
 const TICK_MS = 250
 /** Time without a usable source after which the state is `finding` again, ms. It covers the gap between two files. */
@@ -46,9 +46,9 @@ export class FolderJob implements Job {
   readonly #ports: JobPorts
   readonly #jobs: FileJobs
   #files: FolderFiles | undefined
-  #groups: GroupFetcher | undefined
+  #groups: SmallFileFetcher | undefined
   /** The large files that have not been started. */
-  #unstarted = new Set<WantedFile>()
+  #unstarted = new Set<FileToFetch>()
   readonly #ended = new AbortController()
   #signal = this.#ended.signal
   #lastSourceAt: number
@@ -75,7 +75,7 @@ export class FolderJob implements Job {
       : 'finding'
   }
 
-  get placement(): Placement | undefined {
+  get copyUpdater(): LocalCopyUpdater | undefined {
     return this.#files?.plan.placement
   }
 
@@ -184,14 +184,14 @@ export class FolderJob implements Job {
    * Returns the piece log of the small-file groups, or of a large file, for another downloader, and adds that downloader as a
    * source.
    */
-  follow(cid: string, follower: PeerKey): PieceLog | undefined {
+  pieceLogFor(cid: string, follower: PeerKey): PieceLog | undefined {
     if (cid === this.#record.cid && this.#files?.plan.isShared) {
       this.pool.addSwarmPeer(follower, true)
       return this.#files.small.log
     }
     const wanted = this.#files?.byCid.get(cid)
     if (wanted?.isLarge !== true || this.#files?.placed.has(wanted)) return undefined
-    this.#jobs.running.get(wanted)?.follow(follower)
+    this.#jobs.running.get(wanted)?.pieceLogFor(follower)
     return this.#jobs.pieceLogOf(wanted)
   }
 
@@ -207,10 +207,10 @@ export class FolderJob implements Job {
         const file = files.placed.get(wanted)
         if (file?.wasThere) return undefined
         return file
-          ? { ...servePlacedFile(wanted.name, file, this.#ports.files), ...files.traits.get(wanted) }
+          ? { ...serveFinalizedFile(wanted.name, file, this.#ports.files), ...files.traits.get(wanted) }
           : this.#jobs.running.get(wanted)?.servedFile()
       },
-      placedFile: () => {
+      finalizedFile: () => {
         const file = files.placed.get(wanted)
         return file && { path: file.placed, manifest: file.manifest }
       },
@@ -280,7 +280,7 @@ export class FolderJob implements Job {
     this.#files = new FolderFiles(plan, {
       isUpdate: record.update !== undefined,
       signal,
-      onPlaced: (wanted, { manifest }) => {
+      onFinalized: (wanted, { manifest }) => {
         this.#ports.progress.updateRecord({ size: (record.size ?? 0) + manifest.size - wanted.size })
         this.#jobs.closeLogs([wanted])
         this.#onProgress()
@@ -302,7 +302,12 @@ export class FolderJob implements Job {
     for (const file of plan.files)
       if (this.#ports.isBlocked?.(file.cid)) failed.set(file, blockedContentError(file.shown))
     const onFault = (error: unknown): void => this.#ended.abort(error)
-    const groups = new GroupFetcher(this.#record, files, { ...this.#ports, pool: this.pool, signal, onFault })
+    const groups = new SmallFileFetcher(this.#record, files, {
+      ...this.#ports,
+      pool: this.pool,
+      signal,
+      onFault
+    })
     this.#groups = groups
     await this.#locally(groups.start())
     let left = this.#inOrder(
@@ -311,7 +316,7 @@ export class FolderJob implements Job {
     )
     this.#unstarted = new Set(left.filter(({ isLarge }) => isLarge))
     // This rejects only when the run ends, which the file fetches also report.
-    const grouped = groups.waitWhileAvailable().catch(() => undefined)
+    const grouped = groups.waitUntilDoneOrUnavailable().catch(() => undefined)
     // Small files come first, unless that would leave a source idle that has only some of the files.
     const expected = this.#ports.expectedPeers()
     if (left.every(file => this.#holdersOf(file, expected).length === expected.length)) await grouped
@@ -339,19 +344,19 @@ export class FolderJob implements Job {
    * Orders the files: first the large files that the most free sources have or, for a follow, the smallest. Small files come
    * last, because one that no group delivers has probably changed at its owner.
    */
-  #inOrder(files: readonly WantedFile[], { placement }: FolderPlan): WantedFile[] {
+  #inOrder(files: readonly FileToFetch[], { placement }: FolderPlan): FileToFetch[] {
     const free = this.#ports.expectedPeers().filter(this.#ports.hasSlot)
-    const keyOf = (file: WantedFile): number =>
+    const keyOf = (file: FileToFetch): number =>
       placement.copy.follow ? file.size : -this.#holdersOf(file, free).length
     const large = files.filter(({ isLarge }) => isLarge).sort((a, b) => keyOf(a) - keyOf(b))
     return [...large, ...files.filter(({ isLarge }) => !isLarge)]
   }
 
-  #holdersOf({ cid }: WantedFile, peers: readonly PeerKey[]): PeerKey[] {
+  #holdersOf({ cid }: FileToFetch, peers: readonly PeerKey[]): PeerKey[] {
     return peers.filter(peer => this.#ports.candidates.mayHave(peer, cid))
   }
 
-  #fetch(wanted: WantedFile, files: FolderFiles): Promise<void> {
+  #fetch(wanted: FileToFetch, files: FolderFiles): Promise<void> {
     return files.runOnce([wanted], async () => {
       try {
         files.onFetched(wanted, await this.#jobs.fetch(wanted, files.plan, this.#signal))

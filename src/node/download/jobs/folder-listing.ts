@@ -6,11 +6,15 @@ import { posix } from 'node:path'
 import { cidText, type DirectoryLink, fileSizeOf } from '../../../content/index.ts'
 import { MAX_DIRECTORY_ENTRIES, MAX_PATH_DEPTH, MAX_REQUESTS_PER_STREAM } from '../../../wire/limits.ts'
 import { formatPathList, NodeError } from '../../api/errors.ts'
-import { type DownloadedFileRow, pathKey, type StoredNode } from '../../placed/downloaded-file-index.ts'
+import {
+  type DownloadedFileRow,
+  pathKey,
+  type StoredNode
+} from '../../downloaded-files/downloaded-file-index.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { PartFiles } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
-import { pathFilterFor, relativizePatterns } from '../placing/only-patterns.ts'
+import { pathFilterFor, relativizePatterns } from '../saving/only-patterns.ts'
 import { changedLinks, type NodeLookup, nodesBySlotPath } from './changed-links.ts'
 import type { FolderOrFile } from './folder-reader.ts'
 
@@ -38,10 +42,10 @@ export interface ListedFolder extends ListedNode {
 
 /** The version of a folder that exists locally. Its files keep their local names. */
 export interface LocalVersion {
-  row(source: string): DownloadedFileRow | undefined
-  rowsAt(path: string): DownloadedFileRow[]
+  rowBySourcePath(source: string): DownloadedFileRow | undefined
+  rowsByLocalPath(path: string): DownloadedFileRow[]
   /** Returns a stored directory node. If this method is present, only the entries that differ from the local version are listed. */
-  node?(folder: string, slots: string): Uint8Array | undefined
+  directoryNode?(folder: string, slots: string): Uint8Array | undefined
   /** The `only` patterns of the local version, relative to the folder. */
   only?: string[] | undefined
 }
@@ -105,7 +109,7 @@ export async function listFolder(
   }
   const tree = new TreeWalk(record, read, names, base)
   const top: ListedNode = { source: '', path: '', isRenamed: false, cid: root, size: 0 }
-  let level = base?.node && base.row('')?.wanted?.cid === root ? [] : [top]
+  let level = base?.directoryNode && base.rowBySourcePath('')?.wanted?.cid === root ? [] : [top]
   for (let depth = 0; level.length > 0; depth++) {
     if (depth >= MAX_PATH_DEPTH) throw badContentError(`${root} is more than ${MAX_PATH_DEPTH} folders deep`)
     const reads = level.map(item => ({ item, files: [] as ListedFile[], below: [] as ListedNode[] }))
@@ -184,7 +188,7 @@ class TreeWalk {
   async visit(item: ListedNode, files: ListedFile[], below: ListedNode[]): Promise<void> {
     const { found } = this
     const folder = item.source === '' ? '' : `${item.source}/`
-    const node = this.#base?.node
+    const node = this.#base?.directoryNode
     const old: NodeLookup | undefined = node?.(folder, '') && (slots => node(folder, slots))
     const read = await this.#read(item.cid, old)
     if (read === undefined) return void found.unread.push(item.source)
@@ -254,7 +258,7 @@ function filterByPatterns(
 ): Omit<FetchListing, 'hasAllFiles'> {
   const { allFiles, privateFolders, unread } = found
   const subfolders = found.allFolders.filter(({ path }) => path !== '')
-  const isDifference = base?.node !== undefined
+  const isDifference = base?.directoryNode !== undefined
   const matching = (patterns: string[] | undefined): ((item: ListedNode) => boolean) => {
     const isWanted = pathFilterFor(patterns)
     return ({ path, source }) => isWanted(path, source.replace(/\/$/, ''))
@@ -305,14 +309,16 @@ function pathsOf(
     // Only a malicious folder contains the same name twice.
     const source = folder + (used.has(name) ? `${name}\u0002${i}` : name)
     used.add(name)
-    const row = base?.row(source) ?? base?.row(`${source}/`)
+    const row = base?.rowBySourcePath(source) ?? base?.rowBySourcePath(`${source}/`)
     return { name: apart.get(source) ?? link.name, link, source, path: row?.path }
   })
   const stays = ({ wanted, source }: DownloadedFileRow): boolean =>
     wanted === null ? used.has(posix.basename(source)) : !isRemoved(posix.basename(source))
   // A conflict copy does not reserve its name, because it can be renumbered.
   const isTaken = (name: string): boolean =>
-    base?.rowsAt(inside(name)).some(row => pathKey(row.path) === pathKey(inside(name)) && stays(row)) === true
+    base
+      ?.rowsByLocalPath(inside(name))
+      .some(row => pathKey(row.path) === pathKey(inside(name)) && stays(row)) === true
   const fresh = all.filter(each => each.path === undefined)
   for (const { name, link: entry } of withLocalNames(fresh, names, isTaken)) entry.path = inside(name)
   return all.map(({ link, source, path = '' }) => ({

@@ -1,25 +1,25 @@
 /**
- * Plans a folder download: lists the folder, lets `Placement` move and recognise local files, and determines which files to
+ * Plans a folder download: lists the folder, lets `LocalCopyUpdater` move and recognise local files, and determines which files to
  * fetch.
  */
 
 import { join, posix, sep } from 'node:path'
 import { parseCid } from '../../../content/index.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
-import type { DownloadedFileRow } from '../../placed/downloaded-file-index.ts'
+import type { DownloadedFileRow } from '../../downloaded-files/downloaded-file-index.ts'
 import type { FolderFile } from '../../share/share-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import type { JobPorts } from '../job-ports.ts'
-import type { Placement } from '../placing/placement.ts'
+import type { LocalCopyUpdater } from '../saving/local-copy-updater.ts'
 import type { SourcePool } from '../sources/source-pool.ts'
 import type { NodeLookup } from './changed-links.ts'
 import { baseVersionOf, MAX_FOLLOWED_FILES, tooManyFilesError } from './folder-changes.ts'
 import { type FetchListing, type ListedFile, listFolder, unescapeSourcePath } from './folder-listing.ts'
 import { readFolder } from './folder-reader.ts'
 
-import type { LeafFile } from './small-files.ts'
+import type { SingleBlockFile } from './small-files.ts'
 
-export interface WantedFile extends Pick<ListedFile, 'path' | 'cid' | 'size' | 'isLarge' | 'firstNode'> {
+export interface FileToFetch extends Pick<ListedFile, 'path' | 'cid' | 'size' | 'isLarge' | 'firstNode'> {
   /** The file's path at the source. */
   shown: string
   name: string
@@ -34,15 +34,15 @@ export interface FolderPlan extends Pick<FetchListing, 'nodes' | 'unread' | 'fol
   isNew: boolean
   /** Whether other downloaders form the same groups of small files, so that they can exchange groups. */
   isShared: boolean
-  placement: Placement
+  placement: LocalCopyUpdater
   /** The files that have to be fetched. */
-  files: WantedFile[]
+  files: FileToFetch[]
   /** The files that are already at their destination. */
   there: FolderFile[]
   /** The bytes already on disk, including the files that an incremental listing omits. */
   bytesThere: number
   /** The single-block files, wanted or not, that are fetched in groups. */
-  leaves: LeafFile[]
+  leaves: SingleBlockFile[]
 }
 
 /** @param options.skipMissing - leave out the subfolders that no connected source has */
@@ -113,7 +113,7 @@ function wantedFile(
   row: DownloadedFileRow,
   target: string,
   firstNodes: ReadonlyMap<string, Uint8Array>
-): WantedFile {
+): FileToFetch {
   const { cid, size } = row.wanted as NonNullable<DownloadedFileRow['wanted']>
   const isLarge = parseCid(cid).codec !== 'raw'
   const name = posix.basename(row.path)

@@ -28,7 +28,7 @@ export interface Job {
   readonly bytesPending?: number
   readonly rate?: number
   /** The verified blocks of a single file. */
-  readonly flags?: Uint8Array | undefined
+  readonly verifiedBitmap?: Uint8Array | undefined
   /** Whether the job's outcome is already decided. */
   readonly isEnding?: boolean
 }

@@ -8,7 +8,7 @@ import type { JobPorts } from '../job-ports.ts'
 
 const CONCURRENT_BLOCKS = 4
 
-export interface ReusePorts extends Pick<JobPorts, 'earlier' | 'publicBlock' | 'onError'> {
+export interface BlockReusePorts extends Pick<JobPorts, 'earlier' | 'findPublicBlock' | 'onError'> {
   /** Writes a block if it has the right hash. */
   save(block: number, bytes: Uint8Array<ArrayBuffer>): Promise<unknown>
 }
@@ -19,20 +19,20 @@ export interface ReusePorts extends Pick<JobPorts, 'earlier' | 'publicBlock' | '
  */
 export async function reuseBlocks(
   { manifest, target, done }: { manifest: Manifest; target: string; done: Bitset },
-  { earlier, publicBlock, save, onError }: ReusePorts,
+  { earlier, findPublicBlock, save, onError }: BlockReusePorts,
   signal: AbortSignal
 ): Promise<void> {
   const missing = Array.from({ length: manifest.blocks }, (_, block) => block).filter(
     block => !done.has(block)
   )
   if (missing.length < 2) return
-  const readEarlierBlock = await earlier.blocksOf(target)
+  const readEarlierBlock = await earlier.blockReaderFor(target)
   let reused = 0
   const reuse = async (block: number): Promise<void> => {
     signal.throwIfAborted()
     const digest = manifest.digest(block)
     const bytes =
-      (await readEarlierBlock(digest)?.catch(onError)) ?? (await publicBlock?.(digest).catch(onError))
+      (await readEarlierBlock(digest)?.catch(onError)) ?? (await findPublicBlock?.(digest).catch(onError))
     // Copy the bytes, because other readers may share the buffer and the write takes ownership of it.
     if (bytes && ++reused < missing.length) await save(block, new Uint8Array(bytes))
   }

@@ -20,7 +20,7 @@ import type { FetchedPiece, FetchPlan } from '../sources/swarm-runner.ts'
 /** The minimum group size assumed for scheduling, which limits the number of groups in flight when the files are tiny. */
 const MIN_GROUP_BYTES = SMALL_FILE_PIECE_BYTES / 2
 
-export interface LeafFile {
+export interface SingleBlockFile {
   /** The path relative to the folder. */
   path: string
   cid: string
@@ -29,25 +29,25 @@ export interface LeafFile {
 }
 
 /** The verified content of a small file. */
-export interface Leaf extends Pick<SmallFile, 'bytes' | 'traits'> {
+export interface SmallFileContent extends Pick<SmallFile, 'bytes' | 'traits'> {
   manifest: Manifest
 }
 
 export interface SmallFilePorts extends Pick<SourcePorts, 'random'> {
   /** Whether the file is wanted, and has neither arrived nor failed. */
-  isMissing(file: LeafFile): boolean
+  isMissing(file: SingleBlockFile): boolean
   /** Writes the files to their destinations. Rejects when the disk cannot accept more data. */
-  place(leaves: ReadonlyMap<LeafFile, Leaf>): Promise<void>
+  finalize(leaves: ReadonlyMap<SingleBlockFile, SmallFileContent>): Promise<void>
 }
 
 export class SmallFiles {
   readonly log: PieceLog
-  readonly #groups: LeafFile[][]
+  readonly #groups: SingleBlockFile[][]
   /** Maps the path of each file that cannot be served yet to its group, and to the number of such files in that group. */
   readonly #unserved = new Map<string, { piece: number; left: number }>()
 
   /** @param files - all small files of the folder, wanted or not, in the order of the listing */
-  constructor(files: readonly LeafFile[]) {
+  constructor(files: readonly SingleBlockFile[]) {
     this.#groups = groupSmallFiles(files)
     this.log = new PieceLog(this.#groups.length)
     for (const [piece, group] of this.#groups.entries()) {
@@ -65,7 +65,8 @@ export class SmallFiles {
 
   plan(cid: string, sequential: boolean, ports: SmallFilePorts): FetchPlan {
     const groups = this.#groups
-    const missingOf = (piece: number): LeafFile[] => (groups[piece] as LeafFile[]).filter(ports.isMissing)
+    const missingOf = (piece: number): SingleBlockFile[] =>
+      (groups[piece] as SingleBlockFile[]).filter(ports.isMissing)
     const done = new Bitset(groups.length)
     for (const piece of groups.keys()) if (missingOf(piece).length === 0) done.add(piece)
     const groupBytes = Math.max(MIN_GROUP_BYTES, bytesOf(groups.flat()) / groups.length || 0)
@@ -81,33 +82,36 @@ export class SmallFiles {
 
 async function fetchGroup(
   session: BlockSession,
-  files: readonly LeafFile[],
+  files: readonly SingleBlockFile[],
   options: PieceOptions,
-  { place }: SmallFilePorts
+  { finalize }: SmallFilePorts
 ): Promise<FetchedPiece | RefusedResponse> {
   const roots = files.map(({ cid }) => cid)
-  const responses = files.length === 0 ? [] : await session.leaves(roots, bytesOf(files), options)
+  const responses = files.length === 0 ? [] : await session.singleBlockFiles(roots, bytesOf(files), options)
   if (responses[0]?.kind === 'refused' && responses.every(({ kind }) => kind === 'refused'))
     return responses[0]
-  const leaves = new Map<LeafFile, Leaf>()
+  const leaves = new Map<SingleBlockFile, SmallFileContent>()
   const wrong: RejectedBlock[] = []
   for (const [i, response] of responses.entries()) {
     if (response.kind === 'refused') continue
-    const leaf = leafOf(response)
-    if (leaf.manifest.root === roots[i]) leaves.set(files[i] as LeafFile, leaf)
+    const leaf = smallFileContentOf(response)
+    if (leaf.manifest.root === roots[i]) leaves.set(files[i] as SingleBlockFile, leaf)
     else wrong.push({ root: roots[i] as string, block: 0 })
   }
   return {
     kind: 'piece',
     bytes: leaves.values().reduce((sum, { bytes }) => sum + bytes.length, 0),
     async save() {
-      await place(leaves)
+      await finalize(leaves)
       return wrong.length > 0 ? { wrong } : leaves.size === files.length ? 'whole' : 'partial'
     }
   }
 }
 
-export function leafOf({ bytes, traits }: Pick<Leaf, 'bytes' | 'traits'>): Leaf {
+export function smallFileContentOf({
+  bytes,
+  traits
+}: Pick<SmallFileContent, 'bytes' | 'traits'>): SmallFileContent {
   return { bytes, traits, manifest: buildManifest(sha256(bytes), Math.min(bytes.length, BLOCK_BYTES)) }
 }
 
@@ -115,7 +119,7 @@ export function leafOf({ bytes, traits }: Pick<Leaf, 'bytes' | 'traits'>): Leaf 
  * Splits files into groups of consecutive files, limited by MAX_BLOCKS_PER_REQUEST and SMALL_FILE_PIECE_BYTES. A larger file forms its own
  * group.
  */
-export function groupSmallFiles<F extends Pick<LeafFile, 'size'>>(files: readonly F[]): F[][] {
+export function groupSmallFiles<F extends Pick<SingleBlockFile, 'size'>>(files: readonly F[]): F[][] {
   const groups: F[][] = []
   let bytes = 0
   for (const file of files) {
@@ -132,6 +136,6 @@ export function groupSmallFiles<F extends Pick<LeafFile, 'size'>>(files: readonl
 }
 
 /** Returns the stream capacity that the files need, in bytes. A file of unknown size counts as a full block. */
-function bytesOf(files: ReadonlyArray<Pick<LeafFile, 'size'>>): number {
+function bytesOf(files: ReadonlyArray<Pick<SingleBlockFile, 'size'>>): number {
   return files.reduce((sum, { size }) => sum + Math.min(size || BLOCK_BYTES, BLOCK_BYTES), 0)
 }

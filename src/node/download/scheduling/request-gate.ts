@@ -2,7 +2,7 @@
  * Applies `mayRequest` to the swarms of all downloads: tracks the load of each source, and wakes the swarms that wait for it.
  */
 import type { Clock, PeerKey } from '../../../base/ports.ts'
-import type { WantedBlock } from '../../../swarm/index.ts'
+import type { PlannedBlockRequest } from '../../../swarm/index.ts'
 import { mayRequest, type SourceLoad } from './request-order.ts'
 
 /** The time constant of the exponential decay of `recentBytes`, in ms. */
@@ -30,7 +30,7 @@ export interface Permit {
 }
 
 /** One swarm's access to the gate. */
-export interface Requester
+export interface RequestGateHandle
   extends Pick<DownloadPermissions, 'hasSlot' | 'isAbandoned' | 'onAllBlocksRequested'> {
   /**
    * Clears the swarm's waiting state. Must be called before each round of `permit` calls, and without arguments when the swarm
@@ -40,7 +40,7 @@ export interface Requester
    */
   reset(awaited?: readonly PeerKey[]): void
   /** Returns a permit, or undefined if the request has to wait. The swarm is then woken when it should try again. */
-  permit(wanted: WantedBlock, bytes: number): Permit | undefined
+  permit(wanted: PlannedBlockRequest, bytes: number): Permit | undefined
 }
 
 interface Client {
@@ -91,7 +91,7 @@ export class RequestGate {
   }
 
   /** @param wake - makes the swarm repeat its requests */
-  requester(download: DownloadPermissions, wake: () => void): Requester {
+  requester(download: DownloadPermissions, wake: () => void): RequestGateHandle {
     const client: Client = { download, wake, serial: this.#count++ }
     /** The queues of the sources at which this client is waiting or has a reader. */
     const queues = new Set<SourceQueue>()

@@ -5,7 +5,7 @@
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
 
 /** The interval between bulk requests of other downloads to a source while a reader is waiting for that source, in ms. */
-export const BULK_INTERVAL_MS = 20_000
+export const BULK_REQUEST_INTERVAL_MS = 20_000
 /** The bulk bytes that may be in flight from a source that has delivered nothing recently. */
 const MIN_OPEN_BYTES = 64 * 1024
 
@@ -33,6 +33,6 @@ export function mayRequest(
   now: number
 ): boolean {
   if (isPrompt) return true
-  if (isBehindReader) return now - bulkAt >= BULK_INTERVAL_MS
+  if (isBehindReader) return now - bulkAt >= BULK_REQUEST_INTERVAL_MS
   return openBytes <= Math.max(recentBytes, isAlone ? BLOCK_BYTES : MIN_OPEN_BYTES)
 }

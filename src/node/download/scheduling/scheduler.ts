@@ -11,7 +11,7 @@ import type {
   SchedulerInput,
   WaitReason
 } from './scheduler-types.ts'
-import { chooseSearches } from './searches.ts'
+import { chooseSourceSearches } from './searches.ts'
 import { SourceSlots } from './source-slots.ts'
 
 export const MAX_RUNNING_DOWNLOADS = 16
@@ -53,7 +53,7 @@ export function schedule({ downloads, freeBytes, servedAt }: SchedulerInput, now
       return decision?.action === 'wait' && decision.reason === reason
     })
   const unlisted = frontOf(waitingFor('source-busy')).filter(({ isListed }) => !isListed)
-  for (const { id, hasSource } of chooseSearches([...unlisted, ...waitingFor('no-source')], now))
+  for (const { id, hasSource } of chooseSourceSearches([...unlisted, ...waitingFor('no-source')], now))
     decisions.set(id, { action: 'search', reason: hasSource ? 'source-busy' : 'no-source' })
   return { decisions, hasFreeSlot: (peer, kind) => grants.sourceSlots.hasFreeSlot(peer, kind) }
 }

@@ -19,7 +19,10 @@ interface Ranked {
 }
 
 /** @param candidates - the downloads without a source, and those that lack their listing and whose source is busy */
-export function chooseSearches(candidates: readonly DownloadSnapshot[], now: number): DownloadSnapshot[] {
+export function chooseSourceSearches(
+  candidates: readonly DownloadSnapshot[],
+  now: number
+): DownloadSnapshot[] {
   const isWithin = ({ status, startedAt }: DownloadSnapshot, ms: number): boolean =>
     status === 'running' || (status === 'searching' && now - startedAt < ms)
   const byPriority = (a: Ranked, b: Ranked): number =>

@@ -13,14 +13,14 @@ export interface FetchedFile {
   /** Returns the verified part of the file, or undefined if nothing can be served yet. */
   servedFile(): ServedFile | undefined
   /** Returns the file's final path once it has been finalized, with its manifest if available. */
-  placedFile(): { path: string; manifest?: Manifest } | undefined
+  finalizedFile(): { path: string; manifest?: Manifest } | undefined
   /** Prioritises the blocks from `block` onwards for a reader, until `endReading` is called. */
   setReadPosition(reader: ReaderId, block: number): void
   endReading(reader: ReaderId): void
 }
 
 /** Serves a file from its final path. Each block is verified again, because the file may have been modified. */
-export function servePlacedFile(
+export function serveFinalizedFile(
   name: string,
   { placed, manifest }: Pick<FolderFile, 'placed' | 'manifest'>,
   files: Pick<PartFiles, 'readBlock'>

@@ -6,7 +6,7 @@ import { blockLength, ContentError } from '../../../content/index.ts'
 import type { ServedFile } from '../../../swarm/index.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import type { BlockResponse, BlockSession, HaveResponse } from '../download-ports.ts'
-import { mergeTraits } from './source-requests.ts'
+import { mergeFileAttributes } from './source-requests.ts'
 
 export function localSession(file: ServedFile): BlockSession {
   return {
@@ -28,14 +28,14 @@ export function localSession(file: ServedFile): BlockSession {
         const bytes = new Uint8Array(await file.read(block))
         onBytes?.(bytes.length)
         if (bytes.length !== blockLength(file.size, block)) return { kind: 'refused', reason: 'changed' }
-        return { kind: 'block', bytes, traits: mergeTraits(file) }
+        return { kind: 'block', bytes, traits: mergeFileAttributes(file) }
       } catch (error) {
         if (error instanceof ContentError) return { kind: 'refused', reason: 'changed' }
         throw error
       }
     },
     // Batch requests are refused, so the small files of a folder are requested individually.
-    leaves: async roots => roots.map(() => ({ kind: 'refused', reason: 'not-found' })),
+    singleBlockFiles: async roots => roots.map(() => ({ kind: 'refused', reason: 'not-found' })),
     watch: async () => ({ kind: 'complete' }),
     async reject(blocks) {
       for (const { block } of blocks) await file.verify?.(block)

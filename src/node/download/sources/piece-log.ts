@@ -12,7 +12,7 @@ export interface PieceLogSource {
    * Returns the piece log of `root`, or undefined unless it is being downloaded and served. The download then also tries
    * `follower` as a source.
    */
-  follow(root: string, follower: PeerKey): PieceLog | undefined
+  pieceLogFor(root: string, follower: PeerKey): PieceLog | undefined
 }
 
 export class PieceLog {
@@ -30,7 +30,7 @@ export class PieceLog {
     return this.#pieces.size
   }
 
-  get followers(): number {
+  get subscriberCount(): number {
     return this.#followers
   }
 
@@ -48,7 +48,7 @@ export class PieceLog {
   }
 
   /** Yields the current pieces, even if there are none, and then each addition. */
-  async *follow(maxRuns: number, signal: AbortSignal): AsyncGenerator<PieceRun[]> {
+  async *subscribe(maxRuns: number, signal: AbortSignal): AsyncGenerator<PieceRun[]> {
     using following = new DisposableStack()
     this.#followers++
     following.defer(() => void this.#followers--)

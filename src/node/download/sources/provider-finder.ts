@@ -6,7 +6,7 @@ import type { Clock, PeerKey } from '../../../base/ports.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import type { EntryStore } from '../../../catalog/index.ts'
 import { indexWords } from '../../../search/word-index/index.ts'
-import { parseText } from '../../../typed/parse-target.ts'
+import { parseQueryOrTarget } from '../../../typed/parse-target.ts'
 import { MAX_QUERY_TEXT_BYTES } from '../../../wire/limits.ts'
 import type { SearchRequest } from '../../api/api.ts'
 import type { RestrictedListings } from '../../restricted/restricted-listings.ts'
@@ -121,7 +121,7 @@ function nameQuery(name: string, cid: string): string | undefined {
     if (Buffer.byteLength(`${text}${word} ${filter}`) <= MAX_QUERY_TEXT_BYTES) text += `${word} `
   }
   // A search rejects a name that looks like a transfer code.
-  return text === '' || parseText(text + filter).kind !== 'words' ? undefined : text + filter
+  return text === '' || parseQueryOrTarget(text + filter).kind !== 'words' ? undefined : text + filter
 }
 
 /** Yields the values of all `sources` in arrival order. */

@@ -47,7 +47,7 @@ export class SourceCandidates {
     this.files = new Set(cids.filter((_, i) => i % step === 0))
   }
 
-  lookUpFiles(holdersOf: (cid: string) => readonly PeerKey[]): void {
+  lookUpFileHolders(holdersOf: (cid: string) => readonly PeerKey[]): void {
     const holders = new Map<PeerKey, Set<string>>()
     for (const cid of this.files)
       for (const peer of holdersOf(cid)) holders.set(peer, (holders.get(peer) ?? new Set<string>()).add(cid))
@@ -67,7 +67,11 @@ export class SourceCandidates {
     )
   }
 
-  onMissed(peers: readonly PeerKey[], connectionOf: ConnectionIdLookup, { wasSilent = false } = {}): void {
+  markUnavailable(
+    peers: readonly PeerKey[],
+    connectionOf: ConnectionIdLookup,
+    { wasSilent = false } = {}
+  ): void {
     for (const peer of peers) this.#missed.set(peer, { connection: connectionOf(peer), wasSilent })
   }
 
@@ -86,7 +90,7 @@ export class SourceCandidates {
     for (const peer of peers) if (this.#missed.get(peer)?.wasSilent) this.#missed.delete(peer)
   }
 
-  forgetMisses(): void {
+  resetUnavailable(): void {
     this.#missed.clear()
   }
 

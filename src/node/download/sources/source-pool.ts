@@ -174,9 +174,9 @@ export class SourcePool {
         return this.addSource(peer)
       },
       tryNeighbours: () => this.#joinNeighbours(),
-      hasDenied: peer => this.#isBanned(peer) || this.#retries.hasRefused(peer),
+      hasRefusedOrIsBanned: peer => this.#isBanned(peer) || this.#retries.hasRefused(peer),
       sourcesHaveAllContent: () =>
-        this.respondingCount > 0 && this.#ports.swarm?.()?.isAllMissingAvailable !== false
+        this.respondingCount > 0 && this.#ports.swarm?.()?.areAllMissingBlocksAvailable !== false
     })
   }
 
@@ -291,7 +291,7 @@ export class SourcePool {
       this.allowsAnyPeer && !this.#ports.restrictedSignal.aborted && this.size < MAX_SESSIONS_FOR_SWARM_PEERS
     if (!isAllowed || this.#sources.has(peer) || this.#sources.has(this.#ports.self)) return
     if (!this.#departed.has(peer)) setMostRecent(this.#swarmPeers, peer, true, MAX_REMEMBERED)
-    if (isFollower) this.#retries.onBlock(peer)
+    if (isFollower) this.#retries.onBlockDelivered(peer)
     this.addSource(peer)
   }
 
@@ -396,7 +396,7 @@ export class SourcePool {
     current.bytes += bytes
     this.#validDeliveries++
     this.#deliveredAt = this.#now()
-    this.#retries.onBlock(source.peer)
+    this.#retries.onBlockDelivered(source.peer)
     this.onResponded(source)
   }
 
@@ -518,7 +518,7 @@ export class SourcePool {
       ({ peer, hasResponded, bytes }) => hasResponded && (bytes > 0 || !this.#leftAfterResponding.has(peer))
     )
     const hasEnough =
-      promising.length > (blockCount?.() ?? MAX_SESSIONS) && swarm?.()?.isAllMissingAvailable !== false
+      promising.length > (blockCount?.() ?? MAX_SESSIONS) && swarm?.()?.areAllMissingBlocksAvailable !== false
     const needsDial = peer !== self && connectedAt?.(peer) === undefined
     return hasEnough && needsDial && this.#now() - this.#progressAt < IDLE_SOURCES_MS
   }

@@ -72,7 +72,7 @@ export async function requestHave(
  * Merges the date and permissions that sources report for a file, which cannot be verified. The oldest date wins, because a
  * downloaded file may carry the date of its download.
  */
-export function mergeTraits(
+export function mergeFileAttributes(
   known: FileAttributes,
   { modified, executable, private: isPrivate }: FileAttributes = {}
 ): FileAttributes {

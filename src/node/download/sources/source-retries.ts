@@ -78,7 +78,7 @@ export class SourceRetries {
   }
 
   /** Resets the backoff of a source that has delivered a block. */
-  onBlock(peer: PeerKey): void {
+  onBlockDelivered(peer: PeerKey): void {
     this.#retries.delete(peer)
   }
 

@@ -28,7 +28,7 @@ export interface SourceSearchPorts extends Pick<SourcePorts, 'finder' | 'clock' 
   /** Tries some neighbours, which may be downloading the same content. */
   tryNeighbours(): void
   /** Whether the peer has reported not having the content, or was banned. */
-  hasDenied(peer: PeerKey): boolean
+  hasRefusedOrIsBanned(peer: PeerKey): boolean
   /** Whether the current sources together have all missing content. */
   sourcesHaveAllContent(): boolean
 }
@@ -57,7 +57,7 @@ export class SourceSearch {
         for (const peer of known) hasNewSource = addSource(peer) || hasNewSource
         if (this.#maySearchNetwork(known)) {
           // A source with many downloaders may be too busy for a handshake, and no search finds those downloaders.
-          if (!known.every(this.#ports.hasDenied)) this.#ports.tryNeighbours()
+          if (!known.every(this.#ports.hasRefusedOrIsBanned)) this.#ports.tryNeighbours()
           hasNewSource = (await this.#searchNetwork(signal)) || hasNewSource
         }
       } catch {
@@ -76,7 +76,8 @@ export class SourceSearch {
   }
 
   #maySearchNetwork(known: readonly PeerKey[]): boolean {
-    const { clock, restrictedSignal, hasDenied, sourcesHaveAllContent, allowsAnyPeer } = this.#ports
+    const { clock, restrictedSignal, hasRefusedOrIsBanned, sourcesHaveAllContent, allowsAnyPeer } =
+      this.#ports
     const now = clock.steadyNow()
     if (sourcesHaveAllContent()) {
       this.#stalledSince = undefined
@@ -85,7 +86,7 @@ export class SourceSearch {
     }
     this.#stalledSince ??= now
     if (restrictedSignal.aborted || !allowsAnyPeer() || now < this.#nextNetworkSearchAt) return false
-    return known.every(hasDenied) || now - this.#stalledSince >= NETWORK_SEARCH_DELAY_MS
+    return known.every(hasRefusedOrIsBanned) || now - this.#stalledSince >= NETWORK_SEARCH_DELAY_MS
   }
 
   async #searchNetwork(signal: AbortSignal): Promise<boolean> {

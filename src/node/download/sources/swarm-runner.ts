@@ -5,11 +5,16 @@
 import { Bitset } from '../../../base/bitset.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import { sample } from '../../../base/random.ts'
-import { type BlockAvailability, RateMeter, type Swarm, type WantedBlock } from '../../../swarm/index.ts'
+import {
+  type BlockAvailability,
+  type PlannedBlockRequest,
+  RateMeter,
+  type Swarm
+} from '../../../swarm/index.ts'
 import type { PieceRun, RejectedBlock } from '../../../wire/file-message.ts'
 import { sleep } from '../../timing/timers.ts'
 import type { BlockSession, PieceOptions, RefusedResponse, SourcePorts } from '../download-ports.ts'
-import type { Permit, Requester } from '../scheduling/request-gate.ts'
+import type { Permit, RequestGateHandle } from '../scheduling/request-gate.ts'
 import { type PooledSource, SOURCE_DROPPED_ERROR, type SourcePool } from './source-pool.ts'
 import { SourceRefusedError } from './source-requests.ts'
 
@@ -72,7 +77,7 @@ export class SwarmRunner {
   readonly #pool: SourcePool
   readonly #ports: RunnerPorts
   readonly #meter: RateMeter
-  readonly #requester: Requester
+  readonly #requester: RequestGateHandle
   /** The pending requests, by piece and peer. */
   readonly #fetches = new Map<string, AbortController>()
 
@@ -145,15 +150,15 @@ export class SwarmRunner {
   pump(): void {
     if (this.#pool.isClosed) return
     const { swarm, pieces, bytesOf } = this.plan
-    const hadRequestedAll = swarm.hasRequestedAll
+    const hadRequestedAll = swarm.hasRequestedAllBlocks
     const permits = new Map<string, Permit>()
-    const admit = (wanted: WantedBlock): boolean => {
+    const admit = (wanted: PlannedBlockRequest): boolean => {
       const permit = this.#requester.permit(wanted, bytesOf(wanted.block))
       if (permit !== undefined) permits.set(`${wanted.block} ${wanted.peer}`, permit)
       return permit !== undefined
     }
     if (this.#requester.isAbandoned()) swarm.cancelAll()
-    this.#requester.reset(swarm.awaitedPeers())
+    this.#requester.reset(swarm.peersBlockingReaders())
     for (const action of swarm.tick(this.#now(), this.#ports.limit?.allowedBlocks(), admit)) {
       const { peer } = action
       const source = this.#pool.get(peer)
@@ -177,7 +182,7 @@ export class SwarmRunner {
       }
     }
     for (const unused of permits.values()) unused.end()
-    if (swarm.hasRequestedAll && !hadRequestedAll) this.#requester.onAllBlocksRequested()
+    if (swarm.hasRequestedAllBlocks && !hadRequestedAll) this.#requester.onAllBlocksRequested()
   }
 
   /** Schedules one `pump` for all piece reports of this event-loop tick, so batches grow with the load. */

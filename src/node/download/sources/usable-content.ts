@@ -55,7 +55,7 @@ export function publicOnlyClient(client: BlockClient): BlockClient {
             .manifest(root, node => (isRestricted ? undefined : onNode(node)), requestOptions)
             .then(checked),
         block: (...request) => session.block(...request).then(checked),
-        leaves: async (...request) => (await session.leaves(...request)).map(checked),
+        singleBlockFiles: async (...request) => (await session.singleBlockFiles(...request)).map(checked),
         have: (...request) => session.have(...request),
         watch: (...request) => session.watch(...request),
         reject: async blocks => await session.reject?.(blocks),

@@ -4,21 +4,21 @@
  * all of its files.
  */
 import type { Entry } from '../../../wire/entry.ts'
-import type { Holdings, HoldOptions } from '../../holdings/holdings.ts'
-import type { FolderNodes, FolderStore } from '../../holdings/ports.ts'
-import { type VerifiedFolder, verifyFolder } from '../../holdings/verified-folder.ts'
 import type { ListedContent } from '../../library/folder-pages.ts'
+import type { LocalContentOptions, LocalContentRegistry } from '../../local-content/local-content-registry.ts'
+import type { FolderNodes, FolderStore } from '../../local-content/ports.ts'
+import { type VerifiedFolder, verifyFolder } from '../../local-content/verified-folder.ts'
 import type { SavedShare } from '../share-ports.ts'
 
 /** The maximum number of folders per share. The oldest is forgotten first. */
 const MAX_FOLDERS = 256
 
 export interface FetchedFoldersPorts {
-  holdings: Holdings
-  holdOptions: HoldOptions
+  holdings: LocalContentRegistry
+  holdOptions: LocalContentOptions
   folders: FolderStore
   /** Called when `saved` has changed. */
-  onSaved(): void
+  onSavedShareChanged(): void
   onError(error: unknown): void
 }
 
@@ -88,7 +88,7 @@ export class FetchedFolders {
     const complete = [...this.#known.values()].filter(
       ({ path, files }) => folderAt(path) !== undefined && files.every(({ cid }) => isPresent(cid))
     )
-    this.#held = this.#ports.holdings.hold(
+    this.#held = this.#ports.holdings.register(
       { folders: complete.flatMap(({ folders }) => folders) },
       this.#ports.holdOptions
     )
@@ -113,7 +113,7 @@ export class FetchedFolders {
     for (const cid of cids) this.#delete(cid)
     const remaining = [...this.#known.values()].map(({ path, cid }) => ({ path, cid }))
     this.#saved.folders = remaining.length > 0 ? remaining : undefined
-    this.#ports.onSaved()
+    this.#ports.onSavedShareChanged()
   }
 
   #delete(cid: string): void {

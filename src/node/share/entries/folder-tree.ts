@@ -1,16 +1,16 @@
 /**
  * Builds the IPFS directories of a set of files. Add all files and folders before building, because a built tree must not change.
  */
-import { firstIndex } from '../../../base/first-index.ts'
+import { binarySearchFirst } from '../../../base/binary-search-first.ts'
 import {
   type BuiltDirectory,
   DirectoryBuilder,
   type DirectoryEntry,
   type DirectorySource,
+  encodedLinkSize,
   fileDagSize,
   isSharded,
   isShardedLegacy,
-  linkBytes,
   parseCid
 } from '../../../content/index.ts'
 import type { ServedFile } from '../../../swarm/index.ts'
@@ -38,7 +38,7 @@ interface Folder {
   earlier: BuiltDirectory | undefined
   builder: DirectoryBuilder
   earlierBuilder: DirectoryBuilder | undefined
-  /** The sums of `linkBytes` for the files, for the built subfolders, and for the subfolders as version 0.1.0 built them. */
+  /** The sums of `encodedLinkSize` for the files, for the built subfolders, and for the subfolders as version 0.1.0 built them. */
   fileBytes: number
   folderBytes: number
   earlierFolderBytes: number
@@ -102,7 +102,7 @@ export class FolderTree {
       ...folder.folders.keys().map(name => `${name}/`)
     ].sort()
     const names = folder.sorted
-    for (let i = firstIndex(names.length, at => (names[at] as string) >= from); i < names.length; i++)
+    for (let i = binarySearchFirst(names.length, at => (names[at] as string) >= from); i < names.length; i++)
       yield names[i] as string
   }
 
@@ -209,11 +209,12 @@ function countEntry(folder: Folder, name: string, sign: 1 | -1): void {
   const subfolder = folder.folders.get(name)
   if (subfolder === undefined) {
     const file = folder.files.get(name)
-    if (file !== undefined) folder.fileBytes += sign * linkBytes({ name, dagSize: fileDagSize(file.size) })
+    if (file !== undefined)
+      folder.fileBytes += sign * encodedLinkSize({ name, dagSize: fileDagSize(file.size) })
   } else if (subfolder.built !== undefined) {
     const { built, earlier } = subfolder
-    folder.folderBytes += sign * linkBytes({ name, dagSize: built.dagSize })
-    folder.earlierFolderBytes += sign * linkBytes({ name, dagSize: (earlier ?? built).dagSize })
+    folder.folderBytes += sign * encodedLinkSize({ name, dagSize: built.dagSize })
+    folder.earlierFolderBytes += sign * encodedLinkSize({ name, dagSize: (earlier ?? built).dagSize })
     if (earlier !== undefined) folder.earlierFolders += sign
   }
 }

@@ -78,7 +78,7 @@ export class RowBatches {
   }
 
   /** Resolves when everything that was queued before the call is written. */
-  async flushed(): Promise<void> {
+  async whenFlushed(): Promise<void> {
     const hasNext = this.#writing !== undefined && this.#queued.size > 0
     this.flush()
     await this.#writing?.ended

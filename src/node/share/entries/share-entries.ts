@@ -14,7 +14,7 @@ import { FOLDER_MIME, type ListedContent } from '../../library/folder-pages.ts'
 import type { Library } from '../../library/library.ts'
 import type { FileIndex, FileRow, NewRow, SectionKey } from '../../library/ports.ts'
 import { entriesSection } from '../../library/viewers.ts'
-import type { KnownFile, ShareState } from '../share-files.ts'
+import type { ScannedFile, ShareState } from '../share-files.ts'
 import type { FileMetadata, ShareScanner } from '../share-ports.ts'
 import { ALSO_PUBLIC_REMARK } from '../share-summary.ts'
 import { isMusic } from '../tags/share-tags.ts'
@@ -208,7 +208,7 @@ export class ShareEntries implements ListedContent {
    * written.
    */
   add(
-    known: KnownFile,
+    known: ScannedFile,
     file: FileMetadata,
     cid: string,
     more: Pick<NewRow, 'digests' | 'withheld'> = {}
@@ -221,13 +221,13 @@ export class ShareEntries implements ListedContent {
     try {
       checkEntry({ cid, name, path: entryPath, size: file.size, mime, modified: 0 })
     } catch (error) {
-      this.fail(known, error)
+      this.onHashFailed(known, error)
       files.onRefused(known.path)
       return
     }
     files.onHashed(known, file, cid)
     this.#outdated.delete(path)
-    if (more.withheld === undefined) this.checkLength({ path: entryPath, mime }, path)
+    if (more.withheld === undefined) this.recordIfTooLong({ path: entryPath, mime }, path)
     const tags = earlier?.cid === cid ? earlier.tags : undefined
     this.rows.set(path, {
       row: { path, cid, mime, file, place, since, tags, isMusic: isMusic(name, mime), ...more },
@@ -242,18 +242,18 @@ export class ShareEntries implements ListedContent {
   }
 
   /** Records a public entry that is too long for a catalog page. */
-  checkLength(entry: Pick<Entry, 'path' | 'mime'>, path: string): void {
-    if (this.#share.saved.to === 'all' && !fitsPage(entry)) this.#share.files.onUnannounced(path)
+  recordIfTooLong(entry: Pick<Entry, 'path' | 'mime'>, path: string): void {
+    if (this.#share.saved.to === 'all' && !fitsPage(entry)) this.#share.files.onEntryTooLong(path)
   }
 
   /** Records that a file could not be hashed, and removes its row. */
-  fail(known: KnownFile, error: unknown): void {
+  onHashFailed(known: ScannedFile, error: unknown): void {
     this.#share.files.onFailed(known, error)
     this.#removeAt(known.path)
   }
 
   /** Removes a pending file, and the row that it would have replaced. */
-  remove(known: KnownFile): void {
+  remove(known: ScannedFile): void {
     this.#share.files.delete(known)
     this.#removeAt(known.path)
   }
@@ -280,7 +280,7 @@ export class ShareEntries implements ListedContent {
   }
 
   /** Adds the fields that depend on the share's root cid to a view. */
-  describe(view: Share): Share {
+  withRootCidFields(view: Share): Share {
     const cid = this.root?.cid ?? this.folder.cid ?? null
     const isAlsoPublic =
       view.to !== 'all' && view.bytes > 0 && cid !== null && this.#ports.holdings.isPublic(cid)
@@ -305,7 +305,7 @@ export class ShareEntries implements ListedContent {
   async close(): Promise<void> {
     this.folder.close()
     this.#withdrawOutdated()
-    await this.rows.flushed()
+    await this.rows.whenFlushed()
     await Promise.all([this.#announcing, this.folder.whenIdle()])
     await this.oldRows.save()
   }
@@ -377,7 +377,7 @@ export class ShareEntries implements ListedContent {
     const removed = this.#removedFiles.splice(0)
     const added = changes.values().flatMap(({ row }) => (row === undefined ? [] : [row.file.absolute]))
     this.#single = undefined
-    files.onWritten(changes.keys())
+    files.onRowsWritten(changes.keys())
     // An error on the whole share prevents a folder version from being signed while rows may be wrong.
     if (error !== undefined) files.addError({ path: '', ...problemOf(error) })
     this.#ports.holdings.onRowsChanged([...removed, ...added], removed.length > 0)

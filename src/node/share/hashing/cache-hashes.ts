@@ -7,11 +7,11 @@ import type { FolderFile, HashCache, HashedFile, ShareScanner } from '../share-p
 const BATCH_SIZE = 1_000
 const CONCURRENT_STATS = 32
 
-export type PlacedFile = Pick<FolderFile, 'placed' | 'manifest' | 'wasThere'> & { placedAt?: number }
+export type FinalizedFile = Pick<FolderFile, 'placed' | 'manifest' | 'wasThere'> & { placedAt?: number }
 
 /** Caches the hashes of files that were verified as they were written, so they are not hashed again. Skips files modified since. */
 export async function cacheHashes(
-  files: readonly PlacedFile[],
+  files: readonly FinalizedFile[],
   { scanner, cache }: { scanner: Pick<ShareScanner, 'metadata'>; cache: Pick<HashCache, 'put'> }
 ): Promise<void> {
   for (let from = 0; from < files.length; from += BATCH_SIZE) {

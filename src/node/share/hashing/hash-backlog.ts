@@ -5,11 +5,11 @@
 import { deserialize, serialize } from 'node:v8'
 import { deflateRawSync, inflateRawSync } from 'node:zlib'
 import { foldersAbove } from '../published-paths.ts'
-import type { KnownFile } from '../share-files.ts'
+import type { ScannedFile } from '../share-files.ts'
 
 const CHUNK_FILES = 1_000
 
-type Waiting = Omit<KnownFile, 'merge'>
+type Waiting = Omit<ScannedFile, 'merge'>
 
 interface Chunk {
   files: Waiting[] | Uint8Array
@@ -17,7 +17,7 @@ interface Chunk {
   bytes: number
   /** The number of `forget` calls made before the chunk was filled. */
   age: number
-  merge: KnownFile['merge']
+  merge: ScannedFile['merge']
 }
 
 export class HashBacklog {
@@ -29,7 +29,7 @@ export class HashBacklog {
   files = 0
   bytes = 0
 
-  add({ merge, ...waiting }: KnownFile): void {
+  add({ merge, ...waiting }: ScannedFile): void {
     const last = this.#chunks.at(-1)
     const isOpen =
       last !== undefined && Array.isArray(last.files) && last.age === this.#age && last.merge === merge
@@ -44,7 +44,7 @@ export class HashBacklog {
   }
 
   /** Removes the oldest chunk and returns its files. */
-  take(): KnownFile[] {
+  take(): ScannedFile[] {
     const chunk = this.#chunks.shift()
     if (chunk === undefined) return []
     this.files -= chunk.count

@@ -8,13 +8,13 @@
 import { randomUUID } from 'node:crypto'
 import { basename } from 'node:path'
 import type { Clock } from '../../../base/ports.ts'
-import type { FileMetadata } from '../../holdings/ports.ts'
-import { storedInode } from '../../holdings/stamp.ts'
+import { storedInode } from '../../local-content/file-stamp.ts'
+import type { FileMetadata } from '../../local-content/ports.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import { inBatches } from '../../timing/run-in-slices.ts'
 import type { ShareScanner } from '../share-ports.ts'
 import { containsRealPath } from '../share-refusals.ts'
-import type { FileLocation, LedgerStore } from './ports.ts'
+import type { FileLocation, PrivacyLedgerStore } from './ports.ts'
 import type { PrivatePaths } from './private-paths.ts'
 
 const CHECK_MS = 5_000
@@ -28,7 +28,7 @@ const CONCURRENT_STATS = 16
 const CLOCK_TOLERANCE_MS = 24 * 60 * 60 * 1_000
 
 export interface FileLocationsPorts {
-  store: LedgerStore
+  store: PrivacyLedgerStore
   scanner: Pick<ShareScanner, 'inspect' | 'metadata'>
   clock: Clock
   onError(error: unknown): void
@@ -222,7 +222,7 @@ export class FileLocations {
         born: modified,
         isUndated: true,
         at,
-        allowedIn: store.filePath(path)?.allowedIn
+        allowedIn: store.pathRecordAt(path)?.allowedIn
       })
     } else {
       const name = location.isLost ? location.name : basename(path).normalize()

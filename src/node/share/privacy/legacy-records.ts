@@ -2,11 +2,15 @@
  * Converts between the privacy ledger's paths and the lists in each share that group backups and earlier versions contain.
  */
 import { join } from 'node:path'
-import { type DownloadedFileIndex, isFolderRow, savedPathOf } from '../../placed/downloaded-file-index.ts'
+import {
+  type DownloadedFileIndex,
+  isFolderRow,
+  savedPathOf
+} from '../../downloaded-files/downloaded-file-index.ts'
 import type { SavedShare } from '../share-ports.ts'
 import { containsRealPath, pathInside } from '../share-refusals.ts'
 import type { PrivatePath } from './ports.ts'
-import { isAllowedIn } from './publish-permission.ts'
+import { mayPublishIn } from './publish-permission.ts'
 
 /** The id of an `incoming` entry that names no download. Versions 0.3.0 and 0.4.0 wrote it. */
 const GUARD = 'needs-newer-version'
@@ -42,7 +46,7 @@ export function withPrivatePaths(share: SavedShare, paths: readonly PrivatePath[
   for (const record of paths) {
     if (
       !containsRealPath(share.path, record.path) ||
-      (record.kind !== 'follow' && isAllowedIn(share, record))
+      (record.kind !== 'follow' && mayPublishIn(share, record))
     )
       continue
     const path = pathInside(share.path, record.path).normalize()

@@ -3,7 +3,7 @@
  */
 
 /** The time at which content was received privately, and the shares that may publish it anyway. */
-export interface PrivateArrival {
+export interface PrivateContentArrival {
   /** The time of arrival, in ms since the epoch. */
   at: number
   /** The ids of the shares in which the owner has released the content, or which included received files when it arrived. */
@@ -11,7 +11,7 @@ export interface PrivateArrival {
 }
 
 /** A privately downloaded file, identified by its inode and its content. */
-export interface PrivateFile extends PrivateArrival {
+export interface PrivateFile extends PrivateContentArrival {
   /** The inode number, or empty once it belongs to another file. On a disk that renumbers its files, the `id` of a `FileLocation`. */
   inode: string
   /** Creation time, or modification time if `isUndated`; ns since the epoch. */
@@ -23,7 +23,7 @@ export interface PrivateFile extends PrivateArrival {
 }
 
 /** A path at which every file is private, whatever its identity and content. */
-export interface PrivatePath extends PrivateArrival {
+export interface PrivatePath extends PrivateContentArrival {
   /**
    * - `file`: the path of a finished download, recorded because editors save by replacing the file
    * - `follow`: the folder of a restricted follow
@@ -57,9 +57,9 @@ export interface FileLocation {
 }
 
 /** Why the privacy ledger may lack records: its file was damaged or lost, or it comes from a backup. */
-export type LedgerGap = 'damaged' | 'restored'
+export type PrivacyLedgerGap = 'damaged' | 'restored'
 
-export interface LedgerRecords {
+export interface PrivacyLedgerRecords {
   files: readonly PrivateFile[]
   /** The private paths. The path of an unfinished download includes the cids that it is fetching. */
   paths: ReadonlyArray<PrivatePath & { expected?: string[] | undefined }>
@@ -67,11 +67,11 @@ export interface LedgerRecords {
 }
 
 /** The files in which versions up to 0.4.0 keep their ledger. */
-export interface LegacyLedger {
+export interface LegacyPrivacyLedger {
   /** Returns a file stamp that changes whenever the ledger's files change. Empty if there are no files. */
-  stamp(): string
+  fileStamp(): string
   /** Returns all readable records. @throws NodeError `disk` */
-  read(): LedgerRecords & { doubt: LedgerGap | undefined; hasPaths: boolean }
+  read(): PrivacyLedgerRecords & { doubt: PrivacyLedgerGap | undefined; hasPaths: boolean }
   /** Removes the ledger's files, and moves damaged ones aside. Files that are left by a crash during removal read as undamaged. */
   remove(onCorrupt: (path: string, error: unknown) => void): Promise<void>
 }
@@ -85,36 +85,36 @@ export interface DataFolderCopy {
 }
 
 /** Evidence about the ledger from the other files in the data folder. */
-export interface LedgerEvidence {
+export interface PrivacyLedgerEvidence {
   /** Returns the minimum number of commits that the database must have. */
   expectedCommits(): Promise<number>
   /** Records the expected number of commits. Call it once those commits are durable. */
   setExpectedCommits(commits: number): Promise<void>
-  detectCopy(): DataFolderCopy | undefined
-  markOriginal(): void
-  legacyLedgerIn(data: string): LegacyLedger
+  detectDataFolderCopy(): DataFolderCopy | undefined
+  markDataFolderOriginal(): void
+  legacyPrivacyLedgerIn(data: string): LegacyPrivacyLedger
 }
 
 /**
  * Stores the ledger. A change takes effect immediately, even on a full disk, and is durable after `flush`. Every method may throw
  * NodeError `disk`.
  */
-export interface LedgerStore {
+export interface PrivacyLedgerStore {
   /** Changes whenever a record changes, and is stored with the records. */
   readonly revision: string
-  readonly gap: LedgerGap | undefined
+  readonly gap: PrivacyLedgerGap | undefined
   /** Whether the downloads of earlier versions have been imported from the index of downloaded files. */
   readonly hasPaths: boolean
 
   open(): Promise<void>
   flush(): Promise<void>
   close(): Promise<void>
-  detectCopy(): Promise<DataFolderCopy | undefined>
-  setGap(doubt: LedgerGap): void
-  confirm(): Promise<void>
+  detectDataFolderCopy(): Promise<DataFolderCopy | undefined>
+  setGap(doubt: PrivacyLedgerGap): void
+  clearGap(): Promise<void>
   markPathsImported(): void
   /** Adds the missing records, and an unexamined location for each new file path. */
-  importRecords(records: LedgerRecords): void
+  importRecords(records: PrivacyLedgerRecords): void
   /** Imports the records of the separate node that runs `get --outside`, if they have changed. */
   importOutsideRecords(signal: AbortSignal): Promise<void>
 
@@ -123,15 +123,15 @@ export interface LedgerStore {
   /** Returns the records with this inode number, oldest first. */
   filesWithInode(inode: string): PrivateFile[]
   /** Returns the earliest arrival of a cid for each distinct set of shares that may publish it. */
-  earliestArrivalsOf(cid: string): PrivateArrival[]
+  earliestArrivalsOf(cid: string): PrivateContentArrival[]
   putFile(record: PrivateFile): void
   deleteFile(record: PrivateFile): void
   /** Clears the inode number of one record with this `born` time: a record with this inode number, or failing that an undated record. */
   retireInode(inode: string, born: string): void
 
-  filePath(path: string): PrivatePath | undefined
+  pathRecordAt(path: string): PrivatePath | undefined
   /** Returns the `file` records at and below a real path. */
-  filePathsWithin(folder: string): PrivatePath[]
+  pathRecordsWithin(folder: string): PrivatePath[]
   /** The records of follows and unfinished downloads. */
   activeDownloadPaths(): PrivatePath[]
   putPath(record: PrivatePath): void

@@ -2,10 +2,10 @@
  * Recognises private downloads under any name: by inode, which survives moves and edits, and by cid, which survives copying.
  */
 
-import type { FileMetadata } from '../../holdings/ports.ts'
-import { storedInode } from '../../holdings/stamp.ts'
+import { storedInode } from '../../local-content/file-stamp.ts'
+import type { FileMetadata } from '../../local-content/ports.ts'
 import { type FileLocations, mayBeRecordedFile } from './file-locations.ts'
-import type { LedgerStore, PrivateArrival, PrivateFile } from './ports.ts'
+import type { PrivacyLedgerStore, PrivateContentArrival, PrivateFile } from './ports.ts'
 
 /** The maximum number of records for a file that is edited in place. The received content and the latest edits are retained. */
 const MAX_RECORDS_PER_FILE = 16
@@ -21,11 +21,11 @@ export function hasStableIdentity({ birthtimeNs, isRenumbered }: FileMetadata): 
 }
 
 export class PrivateFiles {
-  readonly #store: LedgerStore
+  readonly #store: PrivacyLedgerStore
   readonly #locations: FileLocations
   readonly #isPublic: (cid: string) => boolean
 
-  constructor(store: LedgerStore, locations: FileLocations, isPublic: (cid: string) => boolean) {
+  constructor(store: PrivacyLedgerStore, locations: FileLocations, isPublic: (cid: string) => boolean) {
     this.#store = store
     this.#locations = locations
     this.#isPublic = isPublic
@@ -61,7 +61,7 @@ export class PrivateFiles {
   }
 
   /** @param areNew - the files were just created, so they inherit nothing from an earlier file with their inode number */
-  add(files: readonly FileWithCid[], { at, allowedIn = [] }: PrivateArrival, areNew = false): void {
+  add(files: readonly FileWithCid[], { at, allowedIn = [] }: PrivateContentArrival, areNew = false): void {
     const store = this.#store
     for (const { file, cid } of files) {
       // A location that is recorded at another path may belong to a file that still exists.

@@ -4,7 +4,7 @@
 import { dirname } from 'node:path'
 import { MultiMap } from '../../../base/multi-map.ts'
 import { containsRealPath } from '../share-refusals.ts'
-import type { LedgerStore, PrivateArrival, PrivatePath } from './ports.ts'
+import type { PrivacyLedgerStore, PrivateContentArrival, PrivatePath } from './ports.ts'
 
 /** The suffix of a download that is saved beside an existing name. */
 const NUMBER_SUFFIX = / \(\d+\)/g
@@ -16,9 +16,9 @@ export class PrivatePaths {
   readonly #byDestination = new MultiMap<string, PrivatePath>()
   readonly #follows = new MultiMap<string, PrivatePath>()
   readonly #writers = new Map<string, PrivatePath>()
-  readonly #store: LedgerStore
+  readonly #store: PrivacyLedgerStore
 
-  constructor(store: LedgerStore) {
+  constructor(store: PrivacyLedgerStore) {
     this.#store = store
   }
 
@@ -27,11 +27,11 @@ export class PrivatePaths {
   }
 
   get(key: PathKey): PrivatePath | undefined {
-    return key.kind === 'file' ? this.#store.filePath(key.path) : this.#writers.get(privatePathKey(key))
+    return key.kind === 'file' ? this.#store.pathRecordAt(key.path) : this.#writers.get(privatePathKey(key))
   }
 
   /** Returns the records of the unfinished downloads that are fetching a cid. */
-  downloadsFetching(cid: string): PrivateArrival[] {
+  downloadsFetching(cid: string): PrivateContentArrival[] {
     if (this.byDownload.size === 0) return []
     return this.#store.downloadsOf(cid).flatMap(download => this.byDownload.get(download))
   }
@@ -53,7 +53,7 @@ export class PrivatePaths {
   /** The records at and below a real path. */
   within(folder: string): PrivatePath[] {
     const writers = this.#writers.values().filter(({ path }) => containsRealPath(folder, path))
-    return [...writers, ...this.#store.filePathsWithin(folder)]
+    return [...writers, ...this.#store.pathRecordsWithin(folder)]
   }
 
   put(record: PrivatePath): void {

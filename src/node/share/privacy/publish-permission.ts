@@ -2,15 +2,15 @@
  * Decides whether a share may publish content that was received privately. Does no I/O.
  */
 import type { SavedShare } from '../share-ports.ts'
-import type { PrivateArrival } from './ports.ts'
+import type { PrivateContentArrival } from './ports.ts'
 
 export type SharePrivacy = Pick<SavedShare, 'id' | 'privateUntil' | 'doubt'>
 
-export function isReleasedIn({ id }: SharePrivacy, { allowedIn }: PrivateArrival): boolean {
+export function isReleasedByOwner({ id }: SharePrivacy, { allowedIn }: PrivateContentArrival): boolean {
   return allowedIn?.includes(id) === true
 }
 
 /** Whether the owner has released the content in the share, or the content arrived no later than the share's `privateUntil`. */
-export function isAllowedIn(share: SharePrivacy, arrival: PrivateArrival): boolean {
-  return isReleasedIn(share, arrival) || arrival.at <= (share.privateUntil ?? -Infinity)
+export function mayPublishIn(share: SharePrivacy, arrival: PrivateContentArrival): boolean {
+  return isReleasedByOwner(share, arrival) || arrival.at <= (share.privateUntil ?? -Infinity)
 }

@@ -3,12 +3,12 @@
  */
 import type { Reason } from '../../../base/reasons.ts'
 import type { ShareError } from '../../api/api.ts'
-import type { LedgerGap } from './ports.ts'
+import type { PrivacyLedgerGap } from './ports.ts'
 
 /** `own` and `released` files are published; the latter only because the owner has allowed it. */
-export type PrivacyVerdict = 'own' | 'released' | 'private' | LedgerGap
+export type PrivacyVerdict = 'own' | 'released' | 'private' | PrivacyLedgerGap
 
-export const RECEIVED_PRIVATELY = 'it was received privately'
+export const RECEIVED_PRIVATELY_MESSAGE = 'it was received privately'
 
 export const UNMOUNTED_DISK_MESSAGE =
   'this share cannot be confirmed while a disk inside it is unmounted; mount the disk, check the withheld files, then run: p2pnode shares --confirm'
@@ -18,7 +18,7 @@ const CONFIRM = 'check the withheld files with `p2pnode shares`, then run: p2pno
 export const WITHHELD_ERRORS = {
   private: {
     reason: 'received-privately',
-    message: `${RECEIVED_PRIVATELY}; to share it: p2pnode share --with-private PATH`
+    message: `${RECEIVED_PRIVATELY_MESSAGE}; to share it: p2pnode share --with-private PATH`
   },
   damaged: {
     reason: 'private-list-damaged',

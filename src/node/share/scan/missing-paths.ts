@@ -29,16 +29,16 @@ export class MissingPaths {
    * Records the absent paths if they are more than half of the published paths. They then stay recorded even when only a few
    * remain absent, because the owner may still be copying them back.
    */
-  compare(published: number, absent: readonly string[]): void {
+  recordIfMostAbsent(published: number, absent: readonly string[]): void {
     if (this.#saved.isLacking || absent.length > published / 2) this.#set(absent)
   }
 
-  onFile(path: string): void {
+  onFileFound(path: string): void {
     if (this.#paths.delete(path) && this.#paths.size === 0) this.#set([])
   }
 
   /** Treats the missing paths as deleted from now on. @returns those paths */
-  confirm(): string[] {
+  confirmAsDeleted(): string[] {
     const paths = [...this.#paths]
     if (paths.length > 0) this.#set([])
     return paths

@@ -8,7 +8,7 @@ import type { SavedShare, ShareScanner } from '../share-ports.ts'
 export interface NestedMountsPorts {
   scanner: Pick<ShareScanner, 'mountPoints'>
   /** Called when `saved` has changed. */
-  onSaved(): void
+  onSavedShareChanged(): void
 }
 
 export class NestedMounts {
@@ -24,11 +24,11 @@ export class NestedMounts {
   }
 
   /** The mount points of the missing disks, as paths inside the share. */
-  get missing(): ReadonlySet<string> {
+  get missingMountPoints(): ReadonlySet<string> {
     return this.#missing
   }
 
-  onFile(path: string): void {
+  onFileFound(path: string): void {
     for (const folder of foldersAbove(path)) this.#folders.add(folder)
   }
 
@@ -62,6 +62,6 @@ export class NestedMounts {
   #save(disks: Iterable<string>): void {
     const all = [...disks]
     this.#saved.disks = all.length > 0 ? all : undefined
-    this.#ports.onSaved()
+    this.#ports.onSavedShareChanged()
   }
 }

@@ -21,7 +21,7 @@ export interface RootPorts {
   /** Returns a monotonic time in ms. */
   uptime(): number
   /** Called when `saved` has changed. */
-  onSaved(): void
+  onSavedShareChanged(): void
 }
 
 export type RootFailure = 'missing' | 'replaced' | 'unreadable' | 'special'
@@ -69,7 +69,7 @@ export class ShareRoot {
   }
 
   /** Whether the root has been missing for longer than the grace period. */
-  get isGraceOver(): boolean {
+  get isMissingPastGrace(): boolean {
     return this.#missingSince != null && this.#ports.uptime() - this.#missingSince >= MISSING_GRACE_MS
   }
 
@@ -126,7 +126,7 @@ export class ShareRoot {
     this.#saved.inode = inode
     this.#saved.born = born
     this.#saved.missingSince = undefined
-    this.#ports.onSaved()
+    this.#ports.onSavedShareChanged()
   }
 
   /** @returns false if the root was already known to be missing */
@@ -140,7 +140,7 @@ export class ShareRoot {
     // Saves only if the wall clock was changed, not for every millisecond of drift.
     if (Math.abs(since - (this.#saved.missingSince ?? -Infinity)) > CLOCK_JUMP_MS) {
       this.#saved.missingSince = since
-      this.#ports.onSaved()
+      this.#ports.onSavedShareChanged()
     }
     return isNew
   }

@@ -52,7 +52,7 @@ export class ShareTags {
     return this.#hasFailed && this.#next(1, 0).length > 0 ? 'partial' : 'whole'
   }
 
-  describe(share: Share): Share {
+  withTagStatus(share: Share): Share {
     const { tags } = this.#share.saved
     const { music = 0, files = 0 } = this.#ports.index.section(share.id) ?? {}
     const view: Share = music > 0 ? { ...share, hasMusic: true } : share

@@ -15,7 +15,7 @@ const SEED = 2.4
 const canvasContext = document.createElement('canvas').getContext('2d') as CanvasRenderingContext2D
 
 /** Returns the rendered width of a label plus a little padding, in px. */
-export function widthOf({ name, rest }: LabelText): number {
+export function labelWidth({ name, rest }: LabelText): number {
   const family = getComputedStyle(document.documentElement).fontFamily
   canvasContext.font = `650 14px ${family}`
   const first = canvasContext.measureText(name).width
@@ -72,7 +72,7 @@ export function HopRingChart({
     ...text,
     x: middle.x,
     y: ringLabelY(middle.y, rings[i]?.ry ?? 0),
-    width: widthOf(text)
+    width: labelWidth(text)
   }))
   const paths = rings.map(ring => ringPath(middle, ring, SEED))
   return (

@@ -10,7 +10,7 @@ export interface CollapsedBranch extends QueryDelivery {
 }
 
 /** The number of rings on the map, one per hop. The last ring also holds all more distant nodes. */
-export const HOP_RINGS = 3
+export const HOP_RING_COUNT = 3
 
 /** Returns the id of a marker for collapsed nodes, which cannot collide with a peer id. */
 const collapsedId = (peer: string, hops: number): string => `${peer} ${hops}`
@@ -58,7 +58,7 @@ export function collapseTrace(
     }
     // Nodes are sorted by hops, so the collapsed marker of the previous ring, if any, already exists.
     const { above } = shownAncestor(delivery)
-    const hops = Math.min(HOP_RINGS, delivery.hops)
+    const hops = Math.min(HOP_RING_COUNT, delivery.hops)
     const before = collapsedId(above, hops - 1)
     const peer = collapsedId(above, hops)
     const count = (marks.get(peer)?.count ?? 0) + 1

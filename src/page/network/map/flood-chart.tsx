@@ -9,8 +9,8 @@ import { isViewer } from '../../api/client.ts'
 import { downloads, isTransferring, peerDisplayName, peers, status } from '../../api/live.ts'
 import type { Flood } from '../../search/floods.ts'
 import { navigate } from '../../ui/routes.ts'
-import { HopRingChart, useSize, widthOf } from './chart.tsx'
-import { HOP_RINGS } from './collapse.ts'
+import { HopRingChart, labelWidth, useSize } from './chart.tsx'
+import { HOP_RING_COUNT } from './collapse.ts'
 import { type MapLayout, mapLayout, type NodeMarker } from './layout.ts'
 import { type Label, type LabelText, labelsFor, shortName } from './names.ts'
 import { arrowPath, crossPath, diamondPath, linesPath } from './paths.ts'
@@ -46,14 +46,14 @@ export function FloodChart({
     return hops === 1 && name !== '' ? { name, rest: '' } : undefined
   }
   const labels = useMemo(
-    () => labelsFor(layout, size, textOf, widthOf),
+    () => labelsFor(layout, size, textOf, labelWidth),
     [layout, flood, [...names.values()].join(), w]
   )
   const collapsed = useMemo(
     () =>
       layout.marks
         .filter(({ count }) => count > 1)
-        .map(mark => ({ ...mark, width: widthOf({ name: w.f.number(mark.count), rest: '' }) })),
+        .map(mark => ({ ...mark, width: labelWidth({ name: w.f.number(mark.count), rest: '' }) })),
     [layout, w]
   )
   // A node's hit count is hidden until the replayed query has reached it.
@@ -77,7 +77,7 @@ export function FloodChart({
           labels={flood === undefined ? labels : labels.flatMap(visibleLabel)}
           ringLabels={flood === undefined ? [] : ringLabels(flood.ttl, deepest, isNarrow)}
           {...(flood !== undefined &&
-            deepest >= flood.ttl && { lastReachedRing: Math.min(HOP_RINGS, deepest) })}
+            deepest >= flood.ttl && { lastReachedRing: Math.min(HOP_RING_COUNT, deepest) })}
           holes={collapsed}
           lines={
             <>
@@ -101,7 +101,7 @@ export function nicknames(flood: Flood | undefined): Map<string, string> {
 
 /** Returns the ring labels, which show the TTL with which the query arrived at each ring. */
 function ringLabels(ttl: number, deepest: number, isNarrow: boolean): LabelText[] {
-  const rings = Math.min(HOP_RINGS, deepest)
+  const rings = Math.min(HOP_RING_COUNT, deepest)
   return Array.from({ length: rings }, (_, i) => {
     const first = ttl - i
     const last = i === rings - 1 ? ttl - deepest + 1 : first

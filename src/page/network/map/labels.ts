@@ -42,7 +42,7 @@ const POSITIONS = [
  * @param taken - areas that a label must not cover
  * @param lines - lines that a label avoids if possible
  */
-export function placeLabels(
+export function positionLabels(
   requests: readonly LabelRequest[],
   { taken, lines, within }: { taken: readonly Box[]; lines: readonly Segment[]; within: Box }
 ): Map<string, Box> {
@@ -52,8 +52,8 @@ export function placeLabels(
     let best: { box: Box; cost: number } | undefined
     for (const [i, [right, down]] of POSITIONS.entries()) {
       const box = boxAt(request, right, down)
-      if (!isInside(box, within) || occupied.some(other => overlap(box, other))) continue
-      const cost = lines.filter(line => crosses(line, box)).length + i / 10
+      if (!isInside(box, within) || occupied.some(other => boxesOverlap(box, other))) continue
+      const cost = lines.filter(line => segmentCrossesBox(line, box)).length + i / 10
       if (best === undefined || cost < best.cost) best = { box, cost }
     }
     if (best === undefined) continue
@@ -76,7 +76,7 @@ export function withoutOverlaps<Item extends Point & { width: number }>(items: r
   const occupied: Box[] = []
   return items.filter(item => {
     const box = boxAround(item, item.width, LABEL_HEIGHT - 4)
-    if (occupied.some(other => overlap(box, other))) return false
+    if (occupied.some(other => boxesOverlap(box, other))) return false
     occupied.push(box)
     return true
   })
@@ -86,7 +86,7 @@ export function boxAround({ x, y }: Point, width: number, height = width): Box {
   return { x: x - width / 2, y: y - height / 2, width, height }
 }
 
-export function overlap(a: Box, b: Box): boolean {
+export function boxesOverlap(a: Box, b: Box): boolean {
   return a.x < b.x + b.width && b.x < a.x + a.width && a.y < b.y + b.height && b.y < a.y + a.height
 }
 
@@ -100,7 +100,7 @@ function isInside(box: Box, within: Box): boolean {
 }
 
 /** Whether the segment crosses the box. Clips the segment against each side in turn. */
-export function crosses({ from, to }: Segment, box: Box): boolean {
+export function segmentCrossesBox({ from, to }: Segment, box: Box): boolean {
   const [dx, dy] = [to.x - from.x, to.y - from.y]
   let [start, end] = [0, 1]
   for (const [direction, distance] of [

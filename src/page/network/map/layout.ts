@@ -3,7 +3,7 @@
  * deterministic. Pure.
  */
 import { layOutFlood, type QueryDelivery } from '../../../base/flood-layout.ts'
-import { type CollapsedBranch, collapseTrace, HOP_RINGS } from './collapse.ts'
+import { type CollapsedBranch, collapseTrace, HOP_RING_COUNT } from './collapse.ts'
 
 export interface Point {
   x: number
@@ -70,7 +70,7 @@ export function mapLayout(origin: string, deliveries: readonly QueryDelivery[], 
   }
   const branches = collapseTrace(origin, deliveries, capacity)
   const deepest = Math.max(1, ...branches.map(({ hops }) => hops))
-  const ends = RING_EDGES[Math.min(HOP_RINGS, deepest) - 1] as readonly number[]
+  const ends = RING_EDGES[Math.min(HOP_RING_COUNT, deepest) - 1] as readonly number[]
   const rings = ends.map(end => ({ rx: outer.rx * end, ry: outer.ry * end }))
 
   const you: NodeMarker = {
@@ -113,11 +113,11 @@ function outerRing({ width, height, isNarrow }: MapSize): HopRing {
 }
 
 function depthOf(hops: number, deepest: number): number {
-  if (deepest <= HOP_RINGS) return DEPTHS[deepest - 1]?.[hops - 1] ?? 1
-  if (hops < HOP_RINGS) return DEPTHS[HOP_RINGS - 1]?.[hops - 1] ?? 1
+  if (deepest <= HOP_RING_COUNT) return DEPTHS[deepest - 1]?.[hops - 1] ?? 1
+  if (hops < HOP_RING_COUNT) return DEPTHS[HOP_RING_COUNT - 1]?.[hops - 1] ?? 1
   return (
     LAST_RING_RANGE[0] +
-    ((LAST_RING_RANGE[1] - LAST_RING_RANGE[0]) * (hops - HOP_RINGS)) / (deepest - HOP_RINGS)
+    ((LAST_RING_RANGE[1] - LAST_RING_RANGE[0]) * (hops - HOP_RING_COUNT)) / (deepest - HOP_RING_COUNT)
   )
 }
 

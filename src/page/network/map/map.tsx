@@ -7,7 +7,7 @@ import type { Flood } from '../../search/floods.ts'
 import { BrowseLink } from '../../ui/browse-link.tsx'
 import { FloodChart, nicknames } from './flood-chart.tsx'
 import { MapLegend } from './legend.tsx'
-import { shownFlood, usePlayer } from './player.ts'
+import { shownFlood, useReplayPlayer } from './player.ts'
 import { Timeline } from './timeline.tsx'
 import { useTwoHopPeers } from './two-hop-peers.ts'
 import { mapStrings } from './words.ts'
@@ -15,7 +15,7 @@ import { mapStrings } from './words.ts'
 export { ValueChart } from './value-chart.tsx'
 
 export function NetworkMap() {
-  usePlayer()
+  useReplayPlayer()
   const flood = shownFlood.value
   const nearby = useTwoHopPeers(flood === undefined)
   return (

@@ -1,7 +1,7 @@
 /**
  * Decides which nodes get a label and where it goes. Pure; the caller supplies the function that measures text.
  */
-import { type Box, boxAround, LABEL_HEIGHT, placeLabels, type Segment } from './labels.ts'
+import { type Box, boxAround, LABEL_HEIGHT, positionLabels, type Segment } from './labels.ts'
 import type { MapLayout, MapSize, NodeMarker } from './layout.ts'
 
 export interface LabelText {
@@ -55,7 +55,7 @@ export function labelsFor(
         : [{ key: mark.peer, at: mark, radius: mark.radius, width: widthOf(text) }]
     })
     const within = { x: 0, y: 0, width, height }
-    for (const [key, box] of placeLabels(requests, { taken: [...taken, ...labels], lines, within }))
+    for (const [key, box] of positionLabels(requests, { taken: [...taken, ...labels], lines, within }))
       labels.push({ key, ...box, ...(wanted.get(key) as LabelText) })
   }
   addLabels(texts)

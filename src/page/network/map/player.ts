@@ -7,7 +7,7 @@ import { type Flood, floods, wasMapOpened } from '../../search/floods.ts'
 import { replayLength } from './replay.ts'
 
 /** Replay speeds, in hops per second. */
-export const SPEEDS = [0.5, 1, 2, 4] as const
+export const REPLAY_SPEEDS = [0.5, 1, 2, 4] as const
 /** The most time that one frame can advance, in ms, so that a suspended replay resumes where it stopped. */
 const MAX_FRAME_MS = 100
 /** The fraction of a hop at which stepping stops, so that the arrows are visible between the nodes. */
@@ -17,7 +17,7 @@ export const shownFlood = signal<Flood | undefined>(undefined)
 /** The replay position, in hops since the query was sent. */
 export const replayPosition = signal(0)
 export const isPlaying = signal(false)
-export const speed = signal<number>(1)
+export const replaySpeed = signal<number>(1)
 export const replayEnd = computed(() => replayLength(shownFlood.value?.visits ?? []))
 /** The number of completed hops. Static parts of the map are redrawn only when it changes. */
 export const completedHops = computed(() => Math.floor(replayPosition.value))
@@ -50,7 +50,7 @@ export function seekReplay(flood: Flood | undefined, at: number): void {
 }
 
 /** Steps one hop forward or back, stopping where the arrows are visible. */
-export function step(by: 1 | -1): void {
+export function stepReplay(by: 1 | -1): void {
   const now = replayPosition.value - STEP_OFFSET
   seekReplay(
     shownFlood.value,
@@ -59,7 +59,7 @@ export function step(by: 1 | -1): void {
 }
 
 /** Replays each new flood, and animates it while the map is open. */
-export function usePlayer(): void {
+export function useReplayPlayer(): void {
   const latest = floods.value.at(-1)
   useEffect(() => {
     wasMapOpened.value = true
@@ -72,7 +72,7 @@ export function usePlayer(): void {
     if (!isOn) return undefined
     let before = performance.now()
     const draw = (now: number): void => {
-      const hops = (Math.min(MAX_FRAME_MS, Math.max(0, now - before)) / 1_000) * speed.value
+      const hops = (Math.min(MAX_FRAME_MS, Math.max(0, now - before)) / 1_000) * replaySpeed.value
       before = now
       replayPosition.value = Math.min(replayEnd.value, replayPosition.value + hops)
       if (replayPosition.value >= replayEnd.value) isPlaying.value = false

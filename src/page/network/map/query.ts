@@ -4,23 +4,23 @@
 
 import { signal } from '@preact/signals'
 import type { Hit } from '../../../node/api/api.ts'
-import { stream } from '../../api/client.ts'
+import { streamEvents } from '../../api/client.ts'
 import { MAX_TTL, recordFlood } from '../../search/floods.ts'
-import { type Explanation, explain } from '../../ui/attempt.ts'
+import { type ErrorText, explainError } from '../../ui/attempt.ts'
 import { classifyInput } from '../../ui/input-action.ts'
 import { openIfInvitation } from '../../ui/invitation.ts'
-import { words } from '../../words/words.ts'
+import { uiStrings } from '../../words/ui-strings.ts'
 
 /** A high result limit, so that the search does not end after the first hits. */
 const RESULT_LIMIT = 1_000
 
 export const isQuerying = signal(false)
-export const queryError = signal<Explanation>('')
+export const queryError = signal<ErrorText>('')
 
 export async function queryNetwork(text: string, ttl: number): Promise<void> {
   if (openIfInvitation(text)) return
   if (classifyInput(text).action === 'fetch') {
-    queryError.value = words.value.notAQuery
+    queryError.value = uiStrings.value.notAQuery
     return
   }
   isQuerying.value = true
@@ -34,12 +34,12 @@ export async function queryNetwork(text: string, ttl: number): Promise<void> {
     limit: RESULT_LIMIT
   } as const
   try {
-    for await (const { data } of stream('GET /search', { query })) {
+    for await (const { data } of streamEvents('GET /search', { query })) {
       if (data.type !== 'done') hits.set(data.row, data)
       else recordFlood({ text, ttl }, hits.values(), data)
     }
   } catch (error) {
-    queryError.value = explain(error)
+    queryError.value = explainError(error)
   } finally {
     isQuerying.value = false
   }

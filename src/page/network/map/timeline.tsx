@@ -3,21 +3,21 @@
  */
 
 import { type Flood, floods } from '../../search/floods.ts'
-import { GRAPH_SPAN_S, samples } from '../../transfers/rates.ts'
+import { GRAPH_SPAN_S, rateSamples } from '../../transfers/rates.ts'
 import { isWideViewport } from '../../ui/wide.ts'
 import { shortName } from './names.ts'
 import {
   isPlaying,
   playOrPause,
   prefersReducedMotion,
+  REPLAY_SPEEDS,
   replay,
   replayEnd,
   replayPosition,
-  SPEEDS,
+  replaySpeed,
   seekReplay,
   shownFlood,
-  speed,
-  step
+  stepReplay
 } from './player.ts'
 import { mapStrings } from './words.ts'
 
@@ -38,10 +38,10 @@ export function Timeline({ flood }: { flood: Flood }) {
       {!prefersReducedMotion.matches && (
         <select
           aria-label={w.speed}
-          value={speed.value}
-          onChange={({ currentTarget }) => (speed.value = Number(currentTarget.value))}
+          value={replaySpeed.value}
+          onChange={({ currentTarget }) => (replaySpeed.value = Number(currentTarget.value))}
         >
-          {SPEEDS.map(each => (
+          {REPLAY_SPEEDS.map(each => (
             <option key={each} value={each}>
               {w.speeds[each]}
             </option>
@@ -70,8 +70,8 @@ function TimeAxis({ flood }: { flood: Flood }) {
   const secondOf = (at: number): number => Math.max(0, (at - first) / 1_000)
   const seen = floods.value.filter(({ at }) => at >= first)
   const named = labelledFloods(seen, flood)
-  const highest = Math.max(1, ...samples.value.map(({ down, up }) => down + up))
-  const bars = samples.value
+  const highest = Math.max(1, ...rateSamples.value.map(({ down, up }) => down + up))
+  const bars = rateSamples.value
     .filter(({ at }) => at >= first)
     .map(({ at, down, up }) => `M${secondOf(at).toFixed(1)} 24v${(-20 * ((down + up) / highest)).toFixed(1)}`)
   const move = (second: number): void => {
@@ -110,7 +110,7 @@ function TimeAxis({ flood }: { flood: Flood }) {
           const by = { ArrowRight: 1, ArrowUp: 1, ArrowLeft: -1, ArrowDown: -1 }[event.key]
           if (by === undefined) return
           event.preventDefault()
-          step(by as 1 | -1)
+          stepReplay(by as 1 | -1)
         }}
       />
       <p>

@@ -5,7 +5,7 @@
 import { signal } from '@preact/signals'
 import { useEffect, useMemo } from 'preact/hooks'
 import type { Visit } from '../../../node/api/api.ts'
-import { isViewer, stream } from '../../api/client.ts'
+import { isViewer, streamEvents } from '../../api/client.ts'
 import { peers, status } from '../../api/live.ts'
 
 const HOPS = 2
@@ -45,7 +45,7 @@ export function useTwoHopPeers(isShown: boolean): readonly Visit[] {
 /** @param self - this node's peer id, used as the search text because no file has that name */
 async function traceVisits(self: string, signal: AbortSignal): Promise<readonly Visit[]> {
   const query = { text: self, ttl: HOPS, strategy: 'flood', trace: true } as const
-  for await (const { data } of stream('GET /search', { query, signal }))
+  for await (const { data } of streamEvents('GET /search', { query, signal }))
     if (data.type === 'done') return data.stages.find(({ stage }) => stage === 'flood')?.visits ?? []
   return []
 }

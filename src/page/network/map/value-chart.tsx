@@ -5,7 +5,7 @@ import { useMemo } from 'preact/hooks'
 import type { AggregateAnswer } from '../../../node/api/api.ts'
 import { peerDisplayName, peers, status } from '../../api/live.ts'
 import { floods } from '../../search/floods.ts'
-import { HopRingChart, useSize, widthOf } from './chart.tsx'
+import { HopRingChart, labelWidth, useSize } from './chart.tsx'
 import { nicknames } from './flood-chart.tsx'
 import { inferRoutes } from './infer-routes.ts'
 import { withoutOverlaps } from './labels.ts'
@@ -38,7 +38,7 @@ export function ValueChart({ answer }: { answer: AggregateAnswer | undefined }) 
     const name = isNarrow ? '' : shortName(names.get(peer) ?? '')
     return hops === 1 ? { name, rest: valueAt(peer) } : undefined
   }
-  const labels = labelsFor(layout, size, textOf, widthOf)
+  const labels = labelsFor(layout, size, textOf, labelWidth)
   const lines = layout.marks.flatMap(mark =>
     mark.parent === undefined ? [] : [{ from: mark.parent, to: mark }]
   )
@@ -48,7 +48,7 @@ export function ValueChart({ answer }: { answer: AggregateAnswer | undefined }) 
   const texts = withoutOverlaps(
     layout.marks
       .filter(({ hops, count }) => hops > 1 || count > 1)
-      .map(mark => ({ ...mark, width: widthOf({ name: textAt(mark), rest: '' }) }))
+      .map(mark => ({ ...mark, width: labelWidth({ name: textAt(mark), rest: '' }) }))
   )
   const isText = new Set(texts.map(({ peer }) => peer))
   return (

@@ -2,9 +2,9 @@
  * The strings that only the map uses, in all languages. They are loaded with the map.
  */
 import { computed } from '@preact/signals'
-import { language, words } from '../../words/words.ts'
+import { language, uiStrings } from '../../words/ui-strings.ts'
 
-const number = (n: number): string => words.value.f.number(n)
+const number = (n: number): string => uiStrings.value.f.number(n)
 const computers = (n: number): string => (n === 1 ? '1 computer' : `${number(n)} computers`)
 const equipos = (n: number): string => (n === 1 ? '1 equipo' : `${number(n)} equipos`)
 
@@ -124,4 +124,4 @@ const es: typeof en = {
 
 const LANGUAGES: Readonly<Record<string, typeof en>> = { en, es }
 
-export const mapStrings = computed(() => ({ ...words.value, map: LANGUAGES[language.value] ?? en }))
+export const mapStrings = computed(() => ({ ...uiStrings.value, map: LANGUAGES[language.value] ?? en }))

@@ -4,9 +4,9 @@ import fs, { readdir, readFile, stat } from 'node:fs/promises'
 import { syncBuiltinESMExports } from 'node:module'
 import { z } from 'zod'
 import {
+  JsonSavedSearchStore,
   JsonShareStore,
   JsonValueStore,
-  JsonWantStore,
   SeqFile
 } from '../../../../src/adapters/files/index.ts'
 import type { SavedShare } from '../../../../src/node/share/share-ports.ts'
@@ -65,7 +65,7 @@ describe('A state file', () => {
       good: { name: 'a', value: '1' },
       bad: { name: 'a', value: '1e9' }
     },
-    { what: 'want', Store: JsonWantStore, good: WANT, bad: null }
+    { what: 'want', Store: JsonSavedSearchStore, good: WANT, bad: null }
   ]
   for (const { what, Store, good, bad } of lists) {
     it(`with one invalid ${what} loads the valid records, and is set aside once`, async () => {

@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict'
 import { hash } from 'node:crypto'
 import fs from 'node:fs'
-import { move, remove, replace } from '../../../../src/adapters/files/download/change-file.ts'
-import { stampOf } from '../../../../src/adapters/files/download/stamp.ts'
+import {
+  move,
+  removeIfUnchanged,
+  replaceIfUnchanged
+} from '../../../../src/adapters/files/download/change-file.ts'
+import { fileStampOf } from '../../../../src/adapters/files/download/stamp.ts'
 import { fileSwapperIn } from '../../../../src/adapters/os/swap-files.ts'
 import type { ReplacedFile } from '../../../../src/node/download/download-ports.ts'
 import { replaceBuiltin, stopPretending } from '../../../support/pretend.ts'
@@ -11,11 +15,11 @@ import { type TemporaryFolder, temporaryFolder } from '../temporary.ts'
 
 const NFS = 0x6969
 const CHANGES: Record<string, (path: string, old: ReplacedFile) => unknown> = {
-  replaced: (path, old) => replace(`${path}.new`, path, old),
+  replaced: (path, old) => replaceIfUnchanged(`${path}.new`, path, old),
   'replaced by a moved file': (path, replaces) => move(`${path}.new`, path, { replaces }),
   moved: (path, expected) => move(path, `${path}.moved`, { expected }),
-  trashed: (path, old) => remove(path, old, old.trashed),
-  deleted: (path, old) => remove(path, old)
+  trashed: (path, old) => removeIfUnchanged(path, old, old.trashed),
+  deleted: (path, old) => removeIfUnchanged(path, old)
 }
 
 async function examined(folder: TemporaryFolder): Promise<[string, ReplacedFile]> {
@@ -23,7 +27,7 @@ async function examined(folder: TemporaryFolder): Promise<[string, ReplacedFile]
   await folder.write('a.new', 'new')
   fs.utimesSync(path, 1e9, 1e9)
   const digests = hash('sha256', 'old', 'buffer')
-  return [path, { stamp: stampOf(fs.lstatSync(path)), size: 3, digests, trashed: folder.join('trashed') }]
+  return [path, { stamp: fileStampOf(fs.lstatSync(path)), size: 3, digests, trashed: folder.join('trashed') }]
 }
 
 const contents = (folder: TemporaryFolder) =>
@@ -92,7 +96,7 @@ describe('A file that the user saves between any two system calls of an update',
         if (from === `${path}.new`) edit(path)
         renameSync(from, to)
       })
-      assert.equal(replace(`${path}.new`, path, old), 'a' in expected ? `${path} (2)` : undefined)
+      assert.equal(replaceIfUnchanged(`${path}.new`, path, old), 'a' in expected ? `${path} (2)` : undefined)
       assert.deepEqual(contents(folder), expected)
     })
 
@@ -119,7 +123,7 @@ describe('A file that the user saves between any two system calls of an update',
       fs.renameSync(path, `${path}~`)
       linkSync(from, to)
     })
-    assert.equal(replace(`${path}.new`, path, old), undefined)
+    assert.equal(replaceIfUnchanged(`${path}.new`, path, old), undefined)
     assert.deepEqual(contents(folder), { 'a~': 'old', 'a.new': 'new' })
   })
 
@@ -127,7 +131,7 @@ describe('A file that the user saves between any two system calls of an update',
     await using folder = await temporaryFolder()
     const [path, old] = await examined(folder)
     fs.utimesSync(path, 2e9, 2e9)
-    assert.equal(replace(`${path}.new`, path, old), path)
+    assert.equal(replaceIfUnchanged(`${path}.new`, path, old), path)
     assert.deepEqual(contents(folder), { a: 'new', trashed: 'old' })
   })
 })

@@ -3,9 +3,9 @@ import fs from 'node:fs'
 import { open, readdir, readFile, writeFile } from 'node:fs/promises'
 import { syncBuiltinESMExports } from 'node:module'
 import { basename } from 'node:path'
-import { DiskPartFile, deleteStrayParts } from '../../../../src/adapters/files/download/part-file.ts'
+import { DiskPartFile, deleteOrphanedPartFiles } from '../../../../src/adapters/files/download/part-file.ts'
 import { WriteThread } from '../../../../src/adapters/files/download/write-thread.ts'
-import { deletePart, openPartFile, partPath } from '../../../../src/adapters/files/index.ts'
+import { deletePartFile, openPartFile, partPath } from '../../../../src/adapters/files/index.ts'
 import { sha256 } from '../../../../src/content/index.ts'
 import type { OnExists } from '../../../../src/node/api/api.ts'
 import { NodeError } from '../../../../src/node/api/errors.ts'
@@ -50,9 +50,9 @@ describe('part files that belong to no download', () => {
     for (const name of [...deleted, ...kept]) await folder.write(name)
     await folder.write('folder.01234567_zBHj.part/a')
     const ids = () => ['89abcdef0123_zBHj']
-    await deleteStrayParts({ folder: folder.path, self, ids })
+    await deleteOrphanedPartFiles({ folder: folder.path, self, ids })
     assert.deepEqual((await readdir(folder.path)).sort(), [...kept, 'folder.01234567_zBHj.part'].sort())
-    await deleteStrayParts({ folder: folder.join('missing'), self, ids })
+    await deleteOrphanedPartFiles({ folder: folder.join('missing'), self, ids })
   })
 })
 
@@ -201,7 +201,7 @@ describe('DiskPartFile', () => {
     const part = await opened({ target: folder.join('é'.repeat(127)), id: ID })
     assert.ok(Buffer.byteLength(basename(part.path)) <= 255)
     await part.close()
-    await deletePart(part.path)
+    await deletePartFile(part.path)
     assert.deepEqual(await readdir(folder.path), [])
   })
 })

@@ -2,7 +2,10 @@ import assert from 'node:assert/strict'
 import { on } from 'node:events'
 import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { Worker } from 'node:worker_threads'
-import type { FileToPlace, PlaceResponse } from '../../../../src/adapters/files/download/write-worker.ts'
+import type {
+  FileToFinalize,
+  FinalizeResponse
+} from '../../../../src/adapters/files/download/write-worker.ts'
 import { diskPartFiles, partPath } from '../../../../src/adapters/files/index.ts'
 import type { OnExists } from '../../../../src/node/api/api.ts'
 import { NodeError } from '../../../../src/node/api/errors.ts'
@@ -21,12 +24,13 @@ describe('small files', () => {
     content: string,
     onExists: OnExists = 'rename'
   ): SmallFile => ({ id: ID, target: folder.join(path), onExists, bytes: Buffer.from(content) })
-  const place = async (...file: Parameters<typeof small>) => (await files.place([small(...file)]))[0]
+  const place = async (...file: Parameters<typeof small>) =>
+    (await files.finalizeSmallFiles([small(...file)]))[0]
 
   it('are all written to their targets in a large batch, with no extra files left', async () => {
     await using folder = await temporaryFolder()
     const names = Array.from({ length: 200 }, (_, i) => `${String(i).padStart(3, '0')}.txt`)
-    const placed = await files.place(names.map(name => small(folder, `sub/${name}`, name)))
+    const placed = await files.finalizeSmallFiles(names.map(name => small(folder, `sub/${name}`, name)))
     assert.deepEqual(
       placed,
       names.map(name => ({ path: folder.join('sub', name), placed: true }))
@@ -55,7 +59,7 @@ describe('small files', () => {
     await using folder = await temporaryFolder()
     await folder.write('a.txt', 'old')
     await folder.write('file')
-    const [taken, inFile, fine] = await files.place([
+    const [taken, inFile, fine] = await files.finalizeSmallFiles([
       small(folder, 'a.txt', 'new', 'fail'),
       small(folder, 'file/b', 'new'),
       small(folder, 'c.txt', 'new')
@@ -77,14 +81,16 @@ describe('small files', () => {
   it('fail when the node stops', async () => {
     await using folder = await temporaryFolder()
     const stopped = diskPartFiles()
-    const placing = stopped.place([small(folder, 'a', 'x', 'fail')])
+    const placing = stopped.finalizeSmallFiles([small(folder, 'a', 'x', 'fail')])
     await stopped.stop()
     assert.ok(isFault('disk')((await placing)[0]))
   })
 })
 
 /** Finalizes files in a worker, and returns its file system calls, in order, and its responses. */
-async function placeInWorker(files: FileToPlace[]): Promise<{ calls: string[]; results: PlaceResponse[] }> {
+async function placeInWorker(
+  files: FileToFinalize[]
+): Promise<{ calls: string[]; results: FinalizeResponse[] }> {
   const script = new URL('../../../../src/adapters/files/download/write-worker.ts', import.meta.url)
   const recorder = new URL('small-write-calls.ts', import.meta.url)
   const worker = new Worker(script, { execArgv: ['--import', recorder.href] })

@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict'
-import { AddressWatch } from '../../../../src/adapters/libp2p/rendezvous/address-watch.ts'
 import {
-  AnnounceSchedule,
-  type RoundOutcome
+  type AnnounceRoundOutcome,
+  AnnounceSchedule
 } from '../../../../src/adapters/libp2p/rendezvous/announce-schedule.ts'
+import { PublicAddressMonitor } from '../../../../src/adapters/libp2p/rendezvous/public-address-monitor.ts'
 
 const nodes = [1, 2, 3, 4].map(port => ({ host: '192.0.2.1', port }))
 /** Builds the replies of DHT nodes that observe these ports. A port of 0 means that the node does not reply. */
 const pongs = (ports: readonly number[], host = '203.0.113.1') =>
   ports.flatMap((port, i) => (port === 0 ? [] : { from: nodes[i]!, to: { host, port } }))
 
-describe('AddressWatch', () => {
+describe('PublicAddressMonitor', () => {
   const started = (beatMs?: number) => {
-    const watch = new AddressWatch(beatMs)
+    const watch = new PublicAddressMonitor(beatMs)
     watch.nodesToPing(nodes)
     assert.equal(watch.classify(pongs([7, 8, 9]), 0), 'unchanged')
     return watch
@@ -53,7 +53,7 @@ describe('AddressWatch', () => {
 })
 
 describe('AnnounceSchedule', () => {
-  const seconds = (pace: AnnounceSchedule, outcome: RoundOutcome, length: number) =>
+  const seconds = (pace: AnnounceSchedule, outcome: AnnounceRoundOutcome, length: number) =>
     Array.from({ length }, () => pace.nextDelayMs(outcome) / 1_000)
 
   it('announces at short intervals after a start or restart, and then only at the renewal interval', () => {

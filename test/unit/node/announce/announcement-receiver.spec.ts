@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { HeadOpener, KnownCatalog } from '../../../../src/catalog/index.ts'
+import { HeadVerifier, RemoteCatalogs } from '../../../../src/catalog/index.ts'
 import { AnnouncementReceiver } from '../../../../src/node/announce/announcement-receiver.ts'
 import { completeClock } from '../../../../src/node/timing/system-clock.ts'
 import { decodeAnnouncement, encodeAnnouncement } from '../../../../src/wire/announcement.ts'
@@ -12,12 +12,12 @@ const [SELF, ANA, BOB] = [peer('self'), peer('ana'), peer('bob')]
 function receiver() {
   let now = NOW
   const clock = completeClock({ now: () => now })
-  const known = new KnownCatalog({ self: SELF, store: new MemoryEntryStore(), now: NOW })
+  const known = new RemoteCatalogs({ self: SELF, store: new MemoryEntryStore(), now: NOW })
   const verdicts: string[] = []
   const hints: string[] = []
   const heads = new AnnouncementReceiver({
     known,
-    opener: new HeadOpener(fakeSeal(SELF)),
+    opener: new HeadVerifier(fakeSeal(SELF)),
     clock,
     onVerdict: verdict => verdicts.push(verdict.kind),
     onHints: (_provider, added) => hints.push(...added.map(({ path }) => path))

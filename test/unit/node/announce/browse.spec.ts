@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { type CatalogLinks, HeadOpener, KnownCatalog } from '../../../../src/catalog/index.ts'
+import { type CatalogLinks, HeadVerifier, RemoteCatalogs } from '../../../../src/catalog/index.ts'
 import { browse, type PageReader, readPages, sortByPath } from '../../../../src/node/announce/browse.ts'
 import { CatalogResponder } from '../../../../src/node/announce/catalog-responder.ts'
 import { completeClock } from '../../../../src/node/timing/system-clock.ts'
@@ -18,7 +18,7 @@ async function servedCatalog(count: number) {
   const own = ownCatalog('ana')
   own.change(entries(count, 'ana'), [])
   await publishAll(own, now)
-  const known = new KnownCatalog({ self: ANA, store: new MemoryEntryStore(), now })
+  const known = new RemoteCatalogs({ self: ANA, store: new MemoryEntryStore(), now })
   const responder = new CatalogResponder({ self: ANA, own, known, clock: completeClock({ now: () => now }) })
   const requests: CatalogMessage['type'][] = []
   const links: CatalogLinks = {
@@ -43,7 +43,7 @@ async function servedCatalog(count: number) {
 }
 
 function browsing(links: CatalogLinks): AsyncGenerator<{ path: string }> {
-  const opener = new HeadOpener(fakeSeal(SELF))
+  const opener = new HeadVerifier(fakeSeal(SELF))
   return browse(ANA, { links, opener, clock: completeClock({ now: () => NOW }) }, AbortSignal.timeout(30_000))
 }
 
@@ -118,7 +118,7 @@ describe('readPages', () => {
     readPages(
       ANA,
       reader,
-      { links, opener: new HeadOpener(fakeSeal(SELF)), clock: completeClock({ now: () => NOW }) },
+      { links, opener: new HeadVerifier(fakeSeal(SELF)), clock: completeClock({ now: () => NOW }) },
       AbortSignal.timeout(30_000)
     )
 

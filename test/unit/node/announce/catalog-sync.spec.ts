@@ -221,7 +221,7 @@ describe('CatalogSync', () => {
       await node.become('whole', 5_000)
       assert.deepEqual(await node.listings(), [])
       await node.become('scanning', 5_000)
-      assert.deepEqual(node.sync.ownSummary(), { files: 0, listing: 'scanning' })
+      assert.deepEqual(node.sync.ownCatalogSummary(), { files: 0, listing: 'scanning' })
       await node.become('whole', 5_000)
       assert.deepEqual(await node.listings(), ['0 scanning', '0 whole'])
     })
@@ -229,9 +229,9 @@ describe('CatalogSync', () => {
     it('builds its pages once for a scan in which every batch is slow', async () => {
       await using node = await withShares('scanning')
       await node.clock.advance(500)
-      const update = node.pages.update.bind(node.pages)
+      const update = node.pages.rebuildPages.bind(node.pages)
       let builds = 0
-      node.pages.update = keep => {
+      node.pages.rebuildPages = keep => {
         builds++
         return update(keep)
       }
@@ -276,7 +276,7 @@ describe('CatalogSync', () => {
       await node.clock.advance(5_000)
       await node.become('partial', 5_000)
       assert.deepEqual((await node.listings()).slice(-2), ['2 whole', '2 partial'])
-      assert.deepEqual(node.sync.ownSummary(), { files: 1, listing: 'partial' })
+      assert.deepEqual(node.sync.ownCatalogSummary(), { files: 1, listing: 'partial' })
     })
 
     it('renews a head without entries while its listing is unfinished', async () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import { deletionSeriesAfter } from '../../../../src/node/download/placing/decide.ts'
-import type { DeletionSeries } from '../../../../src/node/placed/downloaded-file-index.ts'
+import { accumulateDeletions } from '../../../../src/node/download/saving/decide.ts'
+import type { DeletionSeries } from '../../../../src/node/downloaded-files/downloaded-file-index.ts'
 
 const MINUTE_MS = 60_000
 
@@ -17,7 +17,7 @@ function firstConfirmation(losses: number[], gapMs: number): number {
   let series: DeletionSeries | undefined
   let total = 100
   return losses.findIndex((lost, i) => {
-    series = deletionSeriesAfter(series, update(total, lost), i * gapMs)
+    series = accumulateDeletions(series, update(total, lost), i * gapMs)
     total -= lost
     return series?.until === null
   })
@@ -40,22 +40,22 @@ describe('a series of deletions', () => {
 
   it('does not expire while it needs confirmation', () => {
     const pending = { from: 100, until: null, lost: 40 }
-    assert.deepEqual(deletionSeriesAfter(pending, update(60, 20), 1e12), pending)
+    assert.deepEqual(accumulateDeletions(pending, update(60, 20), 1e12), pending)
   })
 
   it('still needs confirmation after the author has added other files', () => {
     const pending = { from: 100, until: null, lost: 40 }
-    assert.deepEqual(deletionSeriesAfter(pending, { ...update(60, 20), added: 30 }, 0), pending)
-    assert.deepEqual(deletionSeriesAfter(pending, update(200, 20), 0), pending)
+    assert.deepEqual(accumulateDeletions(pending, { ...update(60, 20), added: 30 }, 0), pending)
+    assert.deepEqual(accumulateDeletions(pending, update(200, 20), 0), pending)
   })
 
   it('needs confirmation for any deletion in the ten minutes after a decline', () => {
-    const declined = deletionSeriesAfter(
+    const declined = accumulateDeletions(
       { from: 100, until: null },
       { ...update(100, 0), keepsDeleted: true },
       0
     )
-    assert.equal(deletionSeriesAfter(declined, update(100, 1), 9 * MINUTE_MS)?.until, null)
-    assert.equal(deletionSeriesAfter(declined, update(100, 1), 11 * MINUTE_MS)?.until, 21 * MINUTE_MS)
+    assert.equal(accumulateDeletions(declined, update(100, 1), 9 * MINUTE_MS)?.until, null)
+    assert.equal(accumulateDeletions(declined, update(100, 1), 11 * MINUTE_MS)?.until, 21 * MINUTE_MS)
   })
 })

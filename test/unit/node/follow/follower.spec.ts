@@ -27,7 +27,7 @@ describe('A follow with a failing disk and an offline author', () => {
         loops: { trace: async () => 'unreachable' },
         peerChanges: new ChangeSignal(),
         neighbours: () => [],
-        exclusionOf: () => undefined,
+        exclusionReasonOf: () => undefined,
         nicknameOf: () => undefined,
         onUpdated: () => undefined,
         onError: () => undefined

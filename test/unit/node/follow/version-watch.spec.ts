@@ -39,7 +39,7 @@ async function pollWith(envelope: Uint8Array, follow: Partial<SavedFollow> = {})
       }
     },
     seal: new EnvelopeSigner(mallory, FOLDER_VERSION_ENVELOPE),
-    exclusionOf: () => undefined,
+    exclusionReasonOf: () => undefined,
     neighbours: () => ['neighbour'],
     peerChanges: new ChangeSignal(),
     clock: completeClock({ now: () => 9_000 }),

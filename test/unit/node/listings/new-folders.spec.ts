@@ -34,7 +34,7 @@ describe('New folders', () => {
             yield page([item(`${peer}/1`, peer === 'ahead' ? 'audio/mpeg' : 'application/pdf')])
           }
         },
-        heldCids: () => new Set(),
+        localCids: () => new Set(),
         clock,
         stopped: signal,
         onError: assert.ifError

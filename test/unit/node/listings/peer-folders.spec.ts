@@ -15,13 +15,13 @@ function browse(...responses: LibraryMessage[]): Promise<string[]> {
   const folders = new PeerFolders({
     clock: systemClock,
     self: 'self',
-    ownPage: () => assert.fail(),
+    localFolderPage: () => assert.fail(),
     connect: async () => undefined,
     request: async (_peer, request) =>
       'depth' in request && request.depth === 'item'
         ? page(false)
         : (responses.shift() ?? assert.fail('disconnected')),
-    async *completeList() {
+    async *allEntries() {
       for (const path of ['Music/b', 'Other/c', 'Music/a']) yield { ...FILE, path }
     },
     restrictedCids: { add: async () => {} },

@@ -1,17 +1,21 @@
 import assert from 'node:assert/strict'
-import { outboundLinkWins, refusalOf, SIMULTANEOUS_OPEN_MS } from '../../../../src/node/peers/link-rules.ts'
+import {
+  linkRefusalReason,
+  outboundLinkWins,
+  SIMULTANEOUS_OPEN_MS
+} from '../../../../src/node/peers/link-rules.ts'
 
 describe('the neighbour link rules', () => {
   const state = { isStruckOut: false, isNeighbour: false, neighbours: 0, maxNeighbours: 2 }
 
   it('accept any peer while there is capacity, except a banned peer', () => {
-    assert.equal(refusalOf(state), undefined)
-    assert.equal(refusalOf({ ...state, neighbours: 2 }), 'full')
-    assert.equal(refusalOf({ ...state, isStruckOut: true }), 'blocked')
+    assert.equal(linkRefusalReason(state), undefined)
+    assert.equal(linkRefusalReason({ ...state, neighbours: 2 }), 'full')
+    assert.equal(linkRefusalReason({ ...state, isStruckOut: true }), 'blocked')
   })
 
   it('let an existing neighbour reopen its link at full capacity', () => {
-    assert.equal(refusalOf({ ...state, neighbours: 2, isNeighbour: true }), undefined)
+    assert.equal(linkRefusalReason({ ...state, neighbours: 2, isNeighbour: true }), undefined)
   })
 
   it('keep exactly one of two simultaneously opened links', () => {

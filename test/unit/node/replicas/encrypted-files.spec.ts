@@ -20,7 +20,7 @@ describe('an encrypted file', () => {
       close: () => undefined
     }
     const link = formatEncryptedLink({ cid: CID_TEXT, key, name: 'film.mp4', addresses: [] })
-    const ports = { mimeOf: (name: string) => `type of ${name}`, remember: async () => undefined }
+    const ports = { mimeOf: (name: string) => `type of ${name}`, recordAddresses: async () => undefined }
     const film = await new EncryptedFiles(ports as unknown as EncryptedFilesPorts).open(
       { target: link },
       async ({ target }) => {

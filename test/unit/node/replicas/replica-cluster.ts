@@ -4,11 +4,15 @@
  */
 
 import { seededRandom } from '../../../../src/base/random.ts'
-import type { OrderSigner, ReplicaServer, ReplicatedFileStore } from '../../../../src/node/replicas/ports.ts'
+import type {
+  ReplicaOrderSigner,
+  ReplicaServer,
+  ReplicatedFileStore
+} from '../../../../src/node/replicas/ports.ts'
 import { ReplicaService, type ReplicaServicePorts } from '../../../../src/node/replicas/replica-service.ts'
 import type { ReplicaFiles } from '../../../../src/node/replicas/replica-storage.ts'
 import { systemClock } from '../../../../src/node/timing/system-clock.ts'
-import { keyOf, type ReplicatedFile } from '../../../../src/replicas/index.ts'
+import { type ReplicatedFile, replicaOrderKeyOf } from '../../../../src/replicas/index.ts'
 import { eventually } from '../../../../src/testnet/eventually.ts'
 import { cidFromBytes, peerFromBytes } from '../../../../src/wire/ids.ts'
 import type { ReplicaMessage } from '../../../../src/wire/replica-message.ts'
@@ -50,16 +54,16 @@ export class ReplicaCluster implements AsyncDisposable {
     const store: ReplicatedFileStore = {
       load: async () => structuredClone(saved),
       update: async (changed, removed) => {
-        const stale = new Set([...removed, ...changed.map(({ order }) => keyOf(order))])
+        const stale = new Set([...removed, ...changed.map(({ order }) => replicaOrderKeyOf(order))])
         node.saved = [
-          ...node.saved.filter(({ order }) => !stale.has(keyOf(order))),
+          ...node.saved.filter(({ order }) => !stale.has(replicaOrderKeyOf(order))),
           ...structuredClone(changed)
         ]
       },
       compact: async () => undefined
     }
     // A fake signature: the envelope is prefixed with the signer's peer id.
-    const seal: OrderSigner = {
+    const seal: ReplicaOrderSigner = {
       sign: async payload => new Uint8Array([...Buffer.from(peer), ...payload]),
       open: async envelope => ({
         signer: Buffer.from(envelope.subarray(0, peer.length)).toString(),
@@ -149,13 +153,13 @@ export class ReplicaCluster implements AsyncDisposable {
         if (response === undefined) throw new Error('no answer')
         return response
       },
-      candidates: async () =>
+      holderCandidates: async () =>
         [...servers.keys()].flatMap(peer =>
           peer !== self && this.#nodes.get(peer)?.isOnline ? [{ peer, group: groupOf(peer) }] : []
         ),
       onCandidate: () => new DisposableStack(),
       isConnected: peer => this.#nodes.get(peer)?.isOnline === true,
-      classify: peer => ({ isNear: groupOf(peer) === undefined, group: groupOf(peer) }),
+      proximityOf: peer => ({ isNear: groupOf(peer) === undefined, group: groupOf(peer) }),
       contactOf: async peer => ({ peer, addresses: [] }),
       recordContact: async () => undefined
     }

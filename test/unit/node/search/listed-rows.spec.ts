@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict'
 import { MAX_LISTED_ROWS } from '../../../../src/node/api/limits.ts'
-import type { RowStore, SavedRow } from '../../../../src/node/node-ports.ts'
+import type { ResultRowStore, SavedResultRow } from '../../../../src/node/node-ports.ts'
 import { ListedRows } from '../../../../src/node/search/listed-rows.ts'
 
-const row = (name: string): SavedRow => ({ cid: `cid of ${name}`, name, size: 1 })
+const row = (name: string): SavedResultRow => ({ cid: `cid of ${name}`, name, size: 1 })
 
 describe('ListedRows', () => {
-  let saved: SavedRow[]
+  let saved: SavedResultRow[]
   let rows: ListedRows
-  const store: RowStore = {
+  const store: ResultRowStore = {
     load: async () => saved,
     save: async all => {
       saved = [...all]
@@ -86,7 +86,7 @@ describe('ListedRows', () => {
   it('saves only the latest of the lists that finish during a pending write', async () => {
     const disk = Promise.withResolvers<void>()
     const written: string[] = []
-    const save = async (all: readonly SavedRow[]): Promise<void> => {
+    const save = async (all: readonly SavedResultRow[]): Promise<void> => {
       await disk.promise
       written.push(...all.map(({ name }) => name))
     }

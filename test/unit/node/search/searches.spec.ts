@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import type { SearchRequest } from '../../../../src/node/api/api.ts'
 import { NodeError } from '../../../../src/node/api/errors.ts'
 import { MAX_RUNNING_SEARCHES, type SearchesOptions } from '../../../../src/node/search/searches.ts'
-import type { IndexRun } from '../../../../src/node/word-index/index-run.ts'
+import type { IndexQueryRunner } from '../../../../src/node/word-index/index-query-runner.ts'
 import type { IndexHit } from '../../../../src/wire/index-message.ts'
 import { hitOf, line, peerId } from '../../search/flood/virtual-network.ts'
 import { VirtualSearches } from './virtual-searches.ts'
@@ -234,7 +234,7 @@ describe('Searches', () => {
             }
             handlers.onDone(holders)
           }
-          return { tick } as IndexRun
+          return { tick } as IndexQueryRunner
         }
       }
       return { index, done }
@@ -319,7 +319,7 @@ describe('Searches', () => {
       isNeeded: true,
       canLookUp: ({ text }: { text: string }) => text === 'bad',
       localHits: () => [],
-      lookUp: () => ({ tick: throwing }) as unknown as IndexRun,
+      lookUp: () => ({ tick: throwing }) as unknown as IndexQueryRunner,
       request: throwing
     }
     let isBroken = false

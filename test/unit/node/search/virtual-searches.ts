@@ -16,7 +16,7 @@ import {
   type SearchesOptions
 } from '../../../../src/node/search/searches.ts'
 import { systemClock } from '../../../../src/node/timing/system-clock.ts'
-import type { FindResponse, ProviderCensus, SearchDone } from '../../../../src/search/index.ts'
+import type { FindResponse, ProvidersToSearch, SearchDoneEvent } from '../../../../src/search/index.ts'
 import { EventHeap } from '../../../../src/sim/event-heap.ts'
 import type { Entry } from '../../../../src/wire/entry.ts'
 import {
@@ -51,7 +51,7 @@ export interface VirtualSearchesOptions {
 export interface Searched {
   events: SearchEvent[]
   hits: Hit[]
-  done: SearchDone
+  done: SearchDoneEvent
 }
 
 export interface SentFind extends FindRequest {
@@ -103,7 +103,7 @@ export class VirtualNode {
     this.budget = new UnmeasuredBudget(now)
   }
 
-  get own(): ProviderCensus['own'] {
+  get own(): ProvidersToSearch['own'] {
     return { files: this.entries.length, listing: this.listing }
   }
 
@@ -239,7 +239,7 @@ export class VirtualSearches implements AsyncDisposable {
     const { signal } = new AbortController()
     const events = await Array.fromAsync(this.node(0).searches.search(request, { signal, ...options }))
     const hits = events.filter(event => event.type === 'hit')
-    return { events, hits, done: events.at(-1) as SearchDone }
+    return { events, hits, done: events.at(-1) as SearchDoneEvent }
   }
 
   /** The queries that node 0 has sent, deduplicated by id. */
@@ -270,7 +270,7 @@ export class VirtualSearches implements AsyncDisposable {
       nicknameOf: () => undefined,
       store: node.store,
       catalog: {
-        ownSummary: () => node.own,
+        ownCatalogSummary: () => node.own,
         census: () => ({ ...node, own: node.own, providers: [...node.heads.values()] }),
         readPages: async (peer, { selectPages, onPage }) => {
           onPage(selectPages(['page'])[0] as string, this.node(this.#numberOf(peer)).entries)

@@ -4,7 +4,7 @@ import type { SendStream } from '../../../../src/node/send/send-ports.ts'
 import { MAX_RESPONDERS, SenderSearch } from '../../../../src/node/send/sender-search.ts'
 import { ChangeSignal } from '../../../../src/node/timing/change-signal.ts'
 import { completeClock } from '../../../../src/node/timing/system-clock.ts'
-import { CodeGuard, EXAMPLE_CODE, parseSendCode } from '../../../../src/send/index.ts'
+import { EXAMPLE_CODE, ExchangeResponder, parseSendCode } from '../../../../src/send/index.ts'
 import type { SendMessage } from '../../../../src/wire/send-message.ts'
 
 const random = seededRandom(3)
@@ -12,7 +12,7 @@ const never = new AbortController().signal
 
 /** Returns a stream to a malicious peer that claims every rendezvous address but does not know the code. */
 function streamToImpostor(peer: string, onTag: () => void): SendStream {
-  const guard = new CodeGuard({ secret: 'fox-fox', self: peer, keep: true, endsAt: 1, random }, 0)
+  const guard = new ExchangeResponder({ secret: 'fox-fox', self: peer, keep: true, endsAt: 1, random }, 0)
   const responses: SendMessage[] = []
   return {
     read: async () => responses.shift(),

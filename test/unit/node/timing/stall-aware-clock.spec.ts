@@ -29,7 +29,7 @@ describe('StallAwareClock', () => {
   it('keeps running while no timer is expected', () => {
     const stallAware = clock()
     stallAware.expectTick(25)
-    stallAware.stopExpecting()
+    stallAware.stopExpectingTick()
     real += 5_000
     stallAware.expectTick(25)
     assert.equal(stallAware.now(), real)

@@ -17,7 +17,7 @@ function sourceInfo({
   return {
     self: 'me',
     store: { byCid: () => announcers.map(provider => ({ provider }) as ProviderEntry) },
-    uploads: { onFetching: () => undefined, fetchersOf: () => ['cleo'] },
+    uploads: { recordFetcher: () => undefined, fetchersOf: () => ['cleo'] },
     downloads: { find: async () => (maySee ? FILE : undefined), sourcesOf: () => ['bob'] },
     own: { find: async () => undefined },
     contacts: {

@@ -125,7 +125,7 @@ class TestLinks implements AggregateLinks {
     this.#onMessage = handler
   }
 
-  onBroken(): void {}
+  onLinkBroken(): void {}
 
   onJoin(handler: (peer: string) => void): void {
     this.#onJoin = handler

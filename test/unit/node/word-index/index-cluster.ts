@@ -109,7 +109,7 @@ export class IndexCluster {
     let sent = 0
     const handlers: LookupHandlers = {
       now: () => this.now,
-      hasEnough: () => false,
+      hasEnoughResults: () => false,
       isLiar: peer => liars.includes(peer),
       onSent: () => void sent++,
       onHits: (_from: string, hits: IndexHit[]) => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { seededRandom } from '../../../../src/base/random.ts'
 import {
   FLOOD_LIMITS,
-  MAX_OPEN_ROUNDS,
+  MAX_PENDING_FLOOD_ROUNDS,
   type SearchAction,
   SearchEngine
 } from '../../../../src/search/index.ts'
@@ -87,7 +87,7 @@ describe('SearchEngine: drops', () => {
     const first = query()
     node.onMessage(1, first, 0)
     let closed: SearchMessage[] = []
-    for (let i = 0; i < MAX_OPEN_ROUNDS; i++) closed = sentTo(node.onMessage(1, query(), 0), 1)
+    for (let i = 0; i < MAX_PENDING_FLOOD_ROUNDS; i++) closed = sentTo(node.onMessage(1, query(), 0), 1)
     assert.equal(node.drops.get('rounds-full'), 1)
     assert.deepEqual(
       closed.map(message => message.type === 'report' && message.id),

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { seededRandom } from '../../../../src/base/random.ts'
 import { canSweep } from '../../../../src/search/flood/sweep.ts'
-import { isFeeder, type SearchAction, SearchEngine } from '../../../../src/search/index.ts'
+import { isSweepUpstream, type SearchAction, SearchEngine } from '../../../../src/search/index.ts'
 import type { SearchReceipt } from '../../../../src/wire/receipt.ts'
 import { type QueryMessage, query, strikes } from './engine-fixture.ts'
 import { peerId, sizeOf } from './virtual-network.ts'
@@ -80,7 +80,7 @@ describe('A sweep', () => {
 describe('Feeders', () => {
   it('are the four neighbours with the lowest `lot` among those that forward sweeps', () => {
     const links = [5, 1, 7, 3, 6, 4, 2].map(lot => ({ lot, wantsSweeps: lot === 2 ? undefined : false }))
-    const feeders = links.filter(link => link.wantsSweeps !== undefined && isFeeder(link, links))
+    const feeders = links.filter(link => link.wantsSweeps !== undefined && isSweepUpstream(link, links))
     assert.deepEqual(feeders.map(({ lot }) => lot).sort(), [1, 3, 4, 5])
   })
 

@@ -7,10 +7,10 @@ import {
   MAX_OWN_QUERIES,
   MAX_SEEN_QUERIES,
   QUERY_RATE,
-  SEEN_QUERY_MS,
+  SEEN_QUERY_TTL_MS,
   type SearchAction,
   type SearchEngine,
-  STRIKE_FACTOR
+  STRIKE_RATE_MULTIPLIER
 } from '../../../../src/search/index.ts'
 import {
   engine as engineWith,
@@ -49,16 +49,16 @@ describe('SearchEngine: remembered query ids', () => {
   it('expire after two to four minutes', () => {
     const node = engine(2)
     const first = query()
-    const seenAt = SEEN_QUERY_MS - 1
+    const seenAt = SEEN_QUERY_TTL_MS - 1
     const fillUntil = (from: number, to: number): void => {
-      for (let now = from; now <= to; now += SEEN_QUERY_MS / 4) fill(node, 1, now)
+      for (let now = from; now <= to; now += SEEN_QUERY_TTL_MS / 4) fill(node, 1, now)
     }
     fillUntil(0, seenAt)
     assert.ok(isForwarded(node, first, seenAt))
-    fillUntil(SEEN_QUERY_MS, seenAt + SEEN_QUERY_MS)
-    assert.ok(!isForwarded(node, first, seenAt + SEEN_QUERY_MS))
-    fillUntil(2 * SEEN_QUERY_MS, seenAt + 2 * SEEN_QUERY_MS)
-    assert.ok(isForwarded(node, first, seenAt + 2 * SEEN_QUERY_MS))
+    fillUntil(SEEN_QUERY_TTL_MS, seenAt + SEEN_QUERY_TTL_MS)
+    assert.ok(!isForwarded(node, first, seenAt + SEEN_QUERY_TTL_MS))
+    fillUntil(2 * SEEN_QUERY_TTL_MS, seenAt + 2 * SEEN_QUERY_TTL_MS)
+    assert.ok(isForwarded(node, first, seenAt + 2 * SEEN_QUERY_TTL_MS))
   })
 })
 
@@ -245,7 +245,7 @@ describe('SearchEngine: a neighbour that repeats a query', () => {
     for (let left = QUERY_RATE.burst - 501; left >= 501; left--) assert.ok(isDropped('duplicate'))
     assert.ok(isDropped('over-rate'))
     const noted = QUERY_RATE.burst + 501
-    const most = STRIKE_FACTOR * QUERY_RATE.perSecond * 10
+    const most = STRIKE_RATE_MULTIPLIER * QUERY_RATE.perSecond * 10
     let sent = 0
     while (strikes(node.onMessage(1, again, 0)) === 0) assert.ok(++sent < 100)
     assert.equal(sent, Math.floor((most - noted + 500) / 501))

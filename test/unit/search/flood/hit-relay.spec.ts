@@ -3,7 +3,7 @@ import { Counters } from '../../../../src/base/counters.ts'
 import {
   MAX_BUFFERED_HIT_BYTES,
   MAX_BUFFERED_HITS,
-  MAX_MERGE_KEYS,
+  MAX_HIT_DEDUP_KEYS,
   MAX_TOTAL_BUFFERED_HIT_BYTES
 } from '../../../../src/search/constants.ts'
 import { HitRelay, type HitRelayResult } from '../../../../src/search/flood/hit-relay.ts'
@@ -29,14 +29,14 @@ function take(
   hits: WireHit[],
   { sources = 1, bytes = 10, room = Number.POSITIVE_INFINITY } = {}
 ): object {
-  return counts(relay.take(source, hits, sources, room, () => bytes))
+  return counts(relay.acceptHits(source, hits, sources, room, () => bytes))
 }
 
 describe('HitRelay', () => {
   it('holds nothing back from a single source, which may use the entire limit', () => {
     const relay = new HitRelay<string>()
     assert.deepEqual(take(relay, 'a', many(1, 210)), { passed: MAX_QUERY_HITS, repeated: 0, dropped: 10 })
-    assert.equal(relay.heldBytes, 0)
+    assert.equal(relay.bufferedBytes, 0)
   })
 
   it('relays at most 64 KiB per query, however few hits that is', () => {
@@ -61,7 +61,7 @@ describe('HitRelay', () => {
       const count = passed + kept + 7
       const taken = take(relay, 'a', many(1, count), { sources: 4, ...given })
       assert.deepEqual(taken, { passed, repeated: 0, dropped: 7 })
-      assert.equal(relay.heldBytes, kept * (given.bytes ?? 10))
+      assert.equal(relay.bufferedBytes, kept * (given.bytes ?? 10))
     })
   }
 
@@ -69,24 +69,24 @@ describe('HitRelay', () => {
     const relay = new HitRelay<string>()
     take(relay, 'a', many(1, 450), { sources: 4 })
     take(relay, 'b', many(2, 50), { sources: 4 })
-    assert.deepEqual(counts(relay.release()), { passed: 100, repeated: 0, dropped: 300 })
-    assert.equal(relay.heldBytes, 0)
-    assert.deepEqual(counts(relay.release()), { passed: 0, repeated: 0, dropped: 0 })
+    assert.deepEqual(counts(relay.flush()), { passed: 100, repeated: 0, dropped: 300 })
+    assert.equal(relay.bufferedBytes, 0)
+    assert.deepEqual(counts(relay.flush()), { passed: 0, repeated: 0, dropped: 0 })
   })
 
   it('relays hits that arrive after the release immediately, within the limit', () => {
     const relay = new HitRelay<string>()
     take(relay, 'a', many(1, 40), { sources: 4 })
-    relay.release()
+    relay.flush()
     const late = take(relay, 'b', many(2, 200), { sources: 4 })
     assert.deepEqual(late, { passed: 160, repeated: 0, dropped: 40 })
-    assert.equal(relay.heldBytes, 0)
+    assert.equal(relay.bufferedBytes, 0)
   })
 
   it('deduplicates up to 1,600 file-provider pairs', () => {
     const relay = new HitRelay<string>()
     const providers = Array.from({ length: 8 }, (_, i) => hitOf(100 + i).providers).flat()
-    const hits = many(1, MAX_MERGE_KEYS / 8 + 1).map(({ entry }) => ({ entry, providers }))
+    const hits = many(1, MAX_HIT_DEDUP_KEYS / 8 + 1).map(({ entry }) => ({ entry, providers }))
     assert.deepEqual(take(relay, 'a', hits), { passed: 200, repeated: 0, dropped: 1 })
     assert.deepEqual(take(relay, 'b', hits), { passed: 0, repeated: 200, dropped: 1 })
   })
@@ -108,21 +108,21 @@ describe('HitRouter', () => {
         ours: false
       })
       query.parents = [1]
-      for (const child of [2, 3, 4]) query.link(child).sentTtl = 1
+      for (const child of [2, 3, 4]) query.linkTo(child).sentTtl = 1
       back.forward(query, 2, hits, undefined)
       return query
     }
     const each = 131 * 1_000
     const full = Math.floor(MAX_TOTAL_BUFFERED_HIT_BYTES / each)
     const queries = Array.from({ length: full + 1 }, (_, i) => queryWithHits(i))
-    assert.equal(queries[full - 1]?.heldBytes, each)
+    assert.equal(queries[full - 1]?.bufferedHitBytes, each)
     const left = Math.floor((MAX_TOTAL_BUFFERED_HIT_BYTES - full * each) / 1_000)
-    assert.equal(queries[full]?.heldBytes, left * 1_000)
-    assert.equal(queryWithHits(-1).heldBytes, 0)
-    back.discard(queries[0] as QueryState<number>)
-    back.release(queries[1] as QueryState<number>, undefined)
-    assert.equal(queryWithHits(-2).heldBytes, each)
-    assert.equal(queryWithHits(-3).heldBytes, each)
-    assert.equal(queryWithHits(-4).heldBytes, 0)
+    assert.equal(queries[full]?.bufferedHitBytes, left * 1_000)
+    assert.equal(queryWithHits(-1).bufferedHitBytes, 0)
+    back.discardBufferedHits(queries[0] as QueryState<number>)
+    back.flushBufferedHits(queries[1] as QueryState<number>, undefined)
+    assert.equal(queryWithHits(-2).bufferedHitBytes, each)
+    assert.equal(queryWithHits(-3).bufferedHitBytes, each)
+    assert.equal(queryWithHits(-4).bufferedHitBytes, 0)
   })
 })

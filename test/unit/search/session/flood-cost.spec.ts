@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { peersByHop, recordFloodExtent } from '../../../../src/search/session/flood-cost.ts'
-import type { StageReport } from '../../../../src/search/session/stages.ts'
+import type { StageReport } from '../../../../src/search/session/search-stage-tracker.ts'
 import type { FloodReport, Visit } from '../../../../src/wire/search-message.ts'
 
 const visit = (peer: string, hops: number, again = false): Visit => ({

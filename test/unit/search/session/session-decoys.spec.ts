@@ -69,7 +69,7 @@ describe('SearchSession: decoys', () => {
     const search = session()
     search.begin(withIndex)
     for (let i = 0; i < 8; i++) search.hits(hitsFrom(5, `liar ${i}`), 10, 50)
-    assert.deepEqual([search.hasEnough, search.isClosing], [false, false])
+    assert.deepEqual([search.hasEnoughResults, search.isClosing], [false, false])
     search.onIndexEnded(1, 100)
     const steps = [search.tick(200)]
     for (const step of steps) {

@@ -42,7 +42,7 @@ export function hitOf(
 export const hitsFrom = (count: number, from: string): Hit[] =>
   Array.from({ length: count }, (_, i) => hitOf(`${from}-${i}`, from))
 
-/** Senders that have just passed a decoy test and are trusted. Untested senders are covered in hit-trust.spec.ts. */
+/** Senders that have just passed a decoy test and are trusted. Untested senders are covered in hit-verifier.spec.ts. */
 const TESTED_PEERS = ['ann', 'bob', 'teller', 'holder', 'a', 'b', 'c', 'd', 'e']
 
 export function optionsOf(given: Partial<SearchSessionOptions> = {}): SearchSessionOptions {
@@ -63,7 +63,12 @@ export function optionsOf(given: Partial<SearchSessionOptions> = {}): SearchSess
 
 /** A network view in which no catalog head is known. */
 export const NETWORK_VIEW: NetworkView = {
-  census: () => ({ own: { files: 0, listing: 'whole' }, providers: [], isJoining: false, hasHorizon: false }),
+  providersToSearch: () => ({
+    own: { files: 0, listing: 'whole' },
+    providers: [],
+    isJoining: false,
+    hasHorizon: false
+  }),
   neighbours: () => [],
   restrictedProviders: () => [],
   nicknameOf: peer => peer,

@@ -72,7 +72,7 @@ describe('SearchSession: sweeps', () => {
     const absences = new MissingProviders()
     const { session, flood } = page(
       { absences },
-      { census: () => ({ ...SWEEP_NETWORK.census(), providers }) }
+      { providersToSearch: () => ({ ...SWEEP_NETWORK.providersToSearch(), providers }) }
     )
     session.onQuerySent(flood, { queries: 1, bytes: 50 })
     assert.deepEqual(

@@ -215,7 +215,7 @@ describe('SearchSession: the word index', () => {
     search.begin(withIndex())
     for (const from of ['a', 'b', 'c', 'd', 'e']) search.onIndexHits(hitsFrom(8, from), 10, 5)
     assert.equal(search.isDone, false)
-    assert.equal(search.hasEnough, false)
+    assert.equal(search.hasEnoughResults, false)
     search.onIndexHits(hitsFrom(5, 'ann'), 10, 6)
     assert.equal(search.isDone, true)
   })

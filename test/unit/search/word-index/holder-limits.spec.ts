@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { matches, parseQuery } from '../../../../src/catalog/index.ts'
 import {
-  FIND_RATE,
+  FIND_REQUEST_RATE,
   type HolderLimits,
   IndexHolder,
-  MAX_FULL_KEYS,
+  MAX_KEYS_MARKED_FULL,
   MAX_RATE_LIMITED_PEERS,
   MAX_RECORD_BYTES,
   MAX_RECORDS,
@@ -38,7 +38,7 @@ function newHolder(given: Partial<HolderLimits> = { storeRate: ANY_RATE }) {
       matches
     }),
     limits: given,
-    rankOf: () => 0
+    countCloserServers: () => 0
   })
   /** Stores the items, and returns the number of items per verdict. */
   const put = (from: string, items: Entry[], key = 'k'): Partial<Record<StoreVerdict, number>> => {
@@ -140,9 +140,9 @@ describe('IndexHolder: the full flag', () => {
     const { put, find } = newHolder({ records: 1 })
     put('ann', files(1, 'a'), 'other')
     put('ann', files(1, 'b'))
-    for (let i = 1; i < MAX_FULL_KEYS; i++) put(`p${i}`, files(1, 'c'), `k${i}`)
+    for (let i = 1; i < MAX_KEYS_MARKED_FULL; i++) put(`p${i}`, files(1, 'c'), `k${i}`)
     assert.deepEqual(find(), { hits: [], full: true })
-    put('ann', files(1, 'c'), `k${MAX_FULL_KEYS}`)
+    put('ann', files(1, 'c'), `k${MAX_KEYS_MARKED_FULL}`)
     assert.deepEqual(find(), { hits: [], full: false })
   })
 
@@ -168,7 +168,7 @@ describe('IndexHolder: rates', () => {
 
   it('are tracked for 4,096 peers, evicting the least recently active', () => {
     const { find } = newHolder()
-    for (const peer of ['ann', 'bob']) for (let i = 0; i < FIND_RATE.burst; i++) find(peer, 0, 0)
+    for (const peer of ['ann', 'bob']) for (let i = 0; i < FIND_REQUEST_RATE.burst; i++) find(peer, 0, 0)
     for (let i = 0; i < MAX_RATE_LIMITED_PEERS - 2; i++) find(`peer ${i}`, 0, 0)
     // Ann sends another request, so Bob is evicted for the next peer.
     assert.equal(find('ann', 0, 0), 'over-rate')

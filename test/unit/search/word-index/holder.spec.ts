@@ -35,7 +35,7 @@ function newHolder(given: Partial<HolderLimits> = {}, rank = 0) {
   const holder = new IndexHolder({
     store,
     limits: given,
-    rankOf: () => rank,
+    countCloserServers: () => rank,
     onRateAbuse: peer => flooders.push(peer)
   })
   const put = (from: string, items: Entry[], { key = 'k', lifeMs = HOUR, now = 0 } = {}) =>

@@ -62,7 +62,7 @@ export class PublisherHarness {
       const words = command.words.join('+')
       if (command.kind === 'locate') {
         this.located.push(words)
-        this.#perform(this.publisher.onLocated(command.key, this.holders, this.now))
+        this.#perform(this.publisher.onServersLocated(command.key, this.holders, this.now))
       } else if (command.kind === 'withdraw') {
         this.withdrawn.push({ words, to: command.to, items: command.items.map(({ id }) => id) })
       } else {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import {
   MAX_PUBLISHED_ITEMS,
   MAX_PUBLISHED_KEYS,
-  MAX_PUBLISHED_PAIRS,
+  MAX_PUBLISHED_WORD_PAIRS,
   MAX_REMEMBERED_HOLDERS
 } from '../../../../src/search/word-index/index.ts'
 import {
@@ -318,7 +318,7 @@ describe('IndexPublisher', () => {
     const [locate] = publisher.tick(0, PUBLISH_CONDITIONS) as [Command]
     assert.equal(locate.kind, 'locate')
     const key = locate.key
-    publisher.onLocated(key, [1], 0)
+    publisher.onServersLocated(key, [1], 0)
     harness.add(item(key, 'three'))
     publisher.onStored(key, 1, { verdicts: ['stored'], closer: [] }, 10)
     harness.now = 1_000
@@ -365,7 +365,7 @@ describe('IndexPublisher', () => {
     harness.run(10 * MINUTE)
     assert.deepEqual(harness.publisher.sizes, {
       words: 204,
-      pairs: MAX_PUBLISHED_PAIRS,
+      pairs: MAX_PUBLISHED_WORD_PAIRS,
       items: 17,
       full: 204
     })

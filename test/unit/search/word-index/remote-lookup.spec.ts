@@ -13,7 +13,7 @@ function lookup(
   known = servers.peers.slice(0, 10),
   hasEnough = false
 ): RemoteLookup<number, number> {
-  return new RemoteLookup({ keys, space, known, timeoutMs: () => 1_500, hasEnough: () => hasEnough })
+  return new RemoteLookup({ keys, space, known, timeoutMs: () => 1_500, hasEnoughResults: () => hasEnough })
 }
 
 function run(servers: VirtualServers, search: RemoteLookup<number, number>): void {
@@ -43,7 +43,7 @@ describe('RemoteLookup', () => {
     for (const peer of servers.nearest(WORD, 3)) servers.set(peer, answer({ found: 2 }))
     const search = lookup(servers)
     run(servers, search)
-    assert.equal(search.completeHolderCount, 3)
+    assert.equal(search.completeResponseCount, 3)
     assert.ok(servers.asked.every(({ key }) => key === WORD))
   })
 
@@ -54,11 +54,11 @@ describe('RemoteLookup', () => {
       space,
       known: servers.peers,
       timeoutMs: () => 1_500,
-      hasEnough: () => false
+      hasEnoughResults: () => false
     })
     run(servers, search)
     assert.deepEqual(servers.asked.map(({ peer }) => peer).sort(), servers.nearest(WORD, 5).sort())
-    assert.equal(search.completeHolderCount, 3)
+    assert.equal(search.completeResponseCount, 3)
   })
 
   it('queries the word pair if the rarest word is full', () => {
@@ -70,7 +70,7 @@ describe('RemoteLookup', () => {
     const ofPair = queriedFor(servers, PAIR)
     for (const peer of servers.nearest(PAIR, 3)) assert.ok(ofPair.includes(peer))
     // An empty result for the pair is inconclusive, because the file may be stored under the other word.
-    assert.equal(search.completeHolderCount, 0)
+    assert.equal(search.completeResponseCount, 0)
   })
 
   it('queries the second word after the pair, because a word that is not full has no pairs', () => {
@@ -81,7 +81,7 @@ describe('RemoteLookup', () => {
     const ofNext = queriedFor(servers, NEXT)
     for (const peer of servers.nearest(NEXT, 3)) assert.ok(ofNext.includes(peer))
     assert.ok(queriedFor(servers, PAIR).length > 0)
-    assert.equal(search.completeHolderCount, 3)
+    assert.equal(search.completeResponseCount, 3)
   })
 
   it('accepts an empty result for the pair as conclusive if both words are full', () => {
@@ -91,7 +91,7 @@ describe('RemoteLookup', () => {
     const search = lookup(servers, KEYS, servers.peers)
     run(servers, search)
     assert.ok(queriedFor(servers, NEXT).length > 0)
-    assert.equal(search.completeHolderCount, 3)
+    assert.equal(search.completeResponseCount, 3)
   })
 
   it('counts no holder as conclusive if all of them are full, because they may have omitted a match', () => {
@@ -99,7 +99,7 @@ describe('RemoteLookup', () => {
     for (const peer of servers.peers) servers.set(peer, answer({ full: true }))
     const search = lookup(servers)
     run(servers, search)
-    assert.equal(search.completeHolderCount, 0)
+    assert.equal(search.completeResponseCount, 0)
   })
 
   it('counts the holders that are not full as conclusive, even if another holder is full', () => {
@@ -107,7 +107,7 @@ describe('RemoteLookup', () => {
     servers.set(servers.nearest(WORD, 1)[0] as number, answer({ found: 2, full: true }))
     const search = lookup(servers, [WORD])
     run(servers, search)
-    assert.equal(search.completeHolderCount, 2)
+    assert.equal(search.completeResponseCount, 2)
   })
 
   const single = [
@@ -140,7 +140,7 @@ describe('RemoteLookup', () => {
     for (const peer of servers.peers) servers.set(peer, { kind: 'silent' })
     const search = lookup(servers)
     run(servers, search)
-    assert.equal(search.completeHolderCount, 0)
+    assert.equal(search.completeResponseCount, 0)
   })
 })
 

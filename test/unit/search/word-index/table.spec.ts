@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { BUCKET_PEERS, MAX_SUSPECTS, ServerTable } from '../../../../src/search/word-index/index.ts'
+import { MAX_FAILED_SERVERS, PEERS_PER_BUCKET, ServerTable } from '../../../../src/search/word-index/index.ts'
 import { sharedBits, sortedBy, space } from './virtual-servers.ts'
 
 const table = (self = 0): ServerTable<number, number> =>
-  new ServerTable({ self, space, sharedBits: sharedBits(self) })
+  new ServerTable({ self, space, commonPrefixBits: sharedBits(self) })
 const knows = (known: ServerTable<number, number>, peer: number) => [...known.peers()].includes(peer)
 const proven = { isProven: true }
 const referred = { isProven: false }
@@ -38,21 +38,21 @@ describe('ServerTable', () => {
 
   it('keeps the oldest peers when a bucket is full', () => {
     const known = table()
-    for (const peer of far(BUCKET_PEERS)) known.add(peer, proven)
+    for (const peer of far(PEERS_PER_BUCKET)) known.add(peer, proven)
     known.add(0xffff_ffff, proven)
     assert.equal(knows(known, 0xffff_ffff), false)
     known.add(0x4000_0000, proven)
-    assert.equal(known.size, BUCKET_PEERS + 1)
+    assert.equal(known.size, PEERS_PER_BUCKET + 1)
   })
 
   it('replaces an unproven peer with a proven one when a bucket is full', () => {
     const known = table()
-    for (const peer of far(BUCKET_PEERS)) known.add(peer, referred)
+    for (const peer of far(PEERS_PER_BUCKET)) known.add(peer, referred)
     known.add(0xffff_ffff, referred)
     assert.equal(knows(known, 0xffff_ffff), false)
     known.add(0xffff_ffff, proven)
     assert.equal(knows(known, 0xffff_ffff), true)
-    assert.equal(known.size, BUCKET_PEERS)
+    assert.equal(known.size, PEERS_PER_BUCKET)
   })
 
   it('removes an unproven peer after one failure, and a proven peer after two in a row', () => {
@@ -74,18 +74,18 @@ describe('ServerTable', () => {
     const known = table()
     known.onFailed(5)
     known.add(5, referred)
-    assert.deepEqual([knows(known, 5), known.isSuspect(5)], [false, true])
+    assert.deepEqual([knows(known, 5), known.hasFailedRecently(5)], [false, true])
     known.add(5, proven)
-    assert.deepEqual([knows(known, 5), known.isSuspect(5)], [true, false])
+    assert.deepEqual([knows(known, 5), known.hasFailedRecently(5)], [true, false])
   })
 
   it('remembers the last 512 failed peers', () => {
     const known = table()
-    for (let peer = 1; peer <= MAX_SUSPECTS; peer++) known.onFailed(peer)
-    assert.ok(known.isSuspect(1))
-    known.onFailed(MAX_SUSPECTS + 1)
+    for (let peer = 1; peer <= MAX_FAILED_SERVERS; peer++) known.onFailed(peer)
+    assert.ok(known.hasFailedRecently(1))
+    known.onFailed(MAX_FAILED_SERVERS + 1)
     assert.deepEqual(
-      [1, 2, MAX_SUSPECTS + 1].map(peer => known.isSuspect(peer)),
+      [1, 2, MAX_FAILED_SERVERS + 1].map(peer => known.hasFailedRecently(peer)),
       [false, true, true]
     )
     known.add(1, referred)
@@ -94,7 +94,7 @@ describe('ServerTable', () => {
 
   it('replaces a peer whose last request failed with a proven one, if the bucket has no unproven peer', () => {
     const known = table()
-    for (const peer of far(BUCKET_PEERS)) known.add(peer, proven)
+    for (const peer of far(PEERS_PER_BUCKET)) known.add(peer, proven)
     const [silent] = far(1, 7) as [number]
     known.onFailed(silent)
     known.add(0xffff_ffff, referred)
@@ -106,7 +106,7 @@ describe('ServerTable', () => {
   it('stays bounded however many peers are referred', () => {
     const known = table()
     for (let i = 1; i < 20_000; i++) known.add((i * 2_654_435_761) >>> 0, referred)
-    assert.ok(known.size <= 32 * BUCKET_PEERS)
+    assert.ok(known.size <= 32 * PEERS_PER_BUCKET)
     known.remove([...known.peers()][0] as number)
   })
 })

@@ -2,9 +2,9 @@
  * Index servers in virtual time. Positions are 32-bit numbers, and each server knows its closest peers and some random ones.
  */
 import { seededRandom } from '../../../../src/base/random.ts'
-import type { IndexSpace } from '../../../../src/search/word-index/index.ts'
+import type { DistanceMetric } from '../../../../src/search/word-index/index.ts'
 
-export const space: IndexSpace<number, number> = {
+export const space: DistanceMetric<number, number> = {
   compare: (key, a, b) => ((a ^ key) >>> 0) - ((b ^ key) >>> 0)
 }
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import {
-  HEDGE_MS,
+  HEDGE_DELAY_MS,
   IndexWalk,
   MAX_WALK_CANDIDATES,
   type WalkOptions
@@ -86,13 +86,13 @@ describe('IndexWalk', () => {
       [slow, ...others.slice(0, 2)]
     )
     for (const peer of others.slice(0, 2)) walk.onResponse(peer, { found: 1, closer: [] })
-    assert.deepEqual(walk.next(HEDGE_MS - 1), [])
+    assert.deepEqual(walk.next(HEDGE_DELAY_MS - 1), [])
     assert.deepEqual(
-      walk.next(HEDGE_MS).map(({ peer }) => peer),
+      walk.next(HEDGE_DELAY_MS).map(({ peer }) => peer),
       others.slice(2)
     )
     walk.onResponse(others[2] as number, { found: 1, closer: [] })
-    walk.next(HEDGE_MS + 100)
+    walk.next(HEDGE_DELAY_MS + 100)
     assert.equal(walk.isDone, false)
     walk.onResponse(slow, { found: 1, closer: [] })
     walk.next(1_000)

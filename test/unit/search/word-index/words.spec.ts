@@ -9,7 +9,7 @@ import {
   peerPosition,
   rarestFirst,
   refreshIntervalMs,
-  SessionMedian,
+  SessionLengthEstimator,
   wordKey,
   XorSpace
 } from '../../../../src/search/word-index/index.ts'
@@ -110,12 +110,12 @@ describe('index keys', () => {
       expected
     )
     assert.equal(space.selfKey, hash('sha256', peerToBytes(PEER)))
-    assert.equal(space.sharedBits(PEER), 256)
+    assert.equal(space.commonPrefixBits(PEER), 256)
     for (const peer of peers.filter(other => other !== PEER)) {
       const shared =
         256 -
         (BigInt(`0x${space.selfKey}`) ^ BigInt(`0x${hash('sha256', peerToBytes(peer))}`)).toString(2).length
-      assert.equal(space.sharedBits(peer), shared)
+      assert.equal(space.commonPrefixBits(peer), shared)
     }
   })
 })
@@ -134,7 +134,7 @@ describe('the republish interval', () => {
   })
 
   it('assumes one-hour sessions at first, then learns from ended sessions and long ongoing ones', () => {
-    const sessions = new SessionMedian()
+    const sessions = new SessionLengthEstimator()
     assert.equal(sessions.medianMs(), HOUR)
     for (let i = 0; i < 9; i++) sessions.add(10 * MINUTE)
     assert.equal(sessions.medianMs(), 10 * MINUTE)
@@ -143,7 +143,7 @@ describe('the republish interval', () => {
   })
 
   it('learns from the last 64 sessions only', () => {
-    const sessions = new SessionMedian()
+    const sessions = new SessionLengthEstimator()
     for (let i = 0; i < 200; i++) sessions.add(10 * MINUTE)
     for (let i = 0; i < 31; i++) sessions.add(3 * HOUR)
     assert.equal(sessions.medianMs(), 10 * MINUTE)

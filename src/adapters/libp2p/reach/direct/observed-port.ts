@@ -11,7 +11,7 @@ import type { IpEndpoint } from '../../../../reach/dial-back-limits.ts'
 import type { RelayEndpoint } from '../circuits.ts'
 import { connectFrom, resetSocket, tcpEndpointOf } from './tcp-socket.ts'
 
-export interface PunchComponents {
+export interface HolePunchComponents {
   privateKey: PrivateKey
   upgrader: Upgrader
   logger: ComponentLogger
@@ -26,7 +26,7 @@ export interface ObservedPort {
 
 /** Returns a fresh local port and its public address as the relay sees it. The port is free again when this resolves. */
 export async function observePort(
-  { privateKey, upgrader, logger }: PunchComponents,
+  { privateKey, upgrader, logger }: HolePunchComponents,
   relay: RelayEndpoint,
   signal: AbortSignal
 ): Promise<ObservedPort> {

@@ -3,7 +3,7 @@
  */
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram'
 import { once } from 'node:events'
-import { PeerRates } from '../../../../base/peer-buckets.ts'
+import { PeerRateLimiters } from '../../../../base/peer-token-buckets.ts'
 import type { Clock } from '../../../../base/ports.ts'
 import { TokenBucket } from '../../../../base/token-bucket.ts'
 
@@ -42,7 +42,7 @@ export function stunResponse(request: Uint8Array, address: string, port: number)
 
 export class StunServer {
   readonly #clock: Pick<Clock, 'now'>
-  readonly #rates = new PeerRates<TokenBucket, string>(
+  readonly #rates = new PeerRateLimiters<TokenBucket, string>(
     now => new TokenBucket(RESPONSE_RATE, now),
     MAX_ADDRESSES
   )

@@ -42,8 +42,8 @@ export interface Router {
   /** Whether the router identifies mappings by their internal port, so that a new mapping replaces the previous one. */
   replacesMappings: boolean
   /** Maps an external port to the port of this node. @throws RouterRefusedError */
-  add(protocol: MappedProtocol, port: number, signal: AbortSignal): Promise<PortLease>
-  remove(protocol: MappedProtocol, port: number, signal: AbortSignal): Promise<void>
+  addMapping(protocol: MappedProtocol, port: number, signal: AbortSignal): Promise<PortLease>
+  removeMapping(protocol: MappedProtocol, port: number, signal: AbortSignal): Promise<void>
 }
 
 /** @throws when the router does not support the protocol */
@@ -74,7 +74,7 @@ export class NoPublicAddressError extends Error {
 }
 
 /** Whether a gateway has a private (RFC 1918) address and so may be a home router. */
-export function isHomeRouter(gateway: string): boolean {
+export function isPrivateGateway(gateway: string): boolean {
   return HOME_NETWORKS.check(gateway)
 }
 

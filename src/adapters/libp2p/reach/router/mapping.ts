@@ -31,7 +31,7 @@ export async function mapPort(
 ): Promise<Mapping> {
   for (let attempt = 1, port = request.port; ; attempt++, port = randomInt(FIRST_UNPRIVILEGED_PORT, 65_536)) {
     const isLast = attempt === MAX_PORTS
-    const tcp = await router.add('TCP', port, signal).catch((error: unknown) => {
+    const tcp = await router.addMapping('TCP', port, signal).catch((error: unknown) => {
       if (isLast || !(error instanceof PortTakenError)) throw error
       request.onDebug(error, 'TCP port mapping')
     })
@@ -43,7 +43,7 @@ export async function mapPort(
       request.onDebug(error, 'UDP port mapping')
       const isKnown = request.isRenewal && tcp.port === request.port
       if (isLast || isKnown || !(error instanceof PortTakenError)) return { ...tcp, router, hasUdp: false }
-      await router.remove('TCP', tcp.port, signal)
+      await router.removeMapping('TCP', tcp.port, signal)
     }
   }
 }
@@ -51,13 +51,15 @@ export async function mapPort(
 /** Removes the TCP and UDP mappings. UDP is removed even without `hasUdp`, because an earlier request may have mapped it. */
 export async function releaseMapping({ router, port }: Mapping, signal: AbortSignal): Promise<void> {
   const protocols: MappedProtocol[] = ['TCP', 'UDP']
-  const results = await Promise.allSettled(protocols.map(protocol => router.remove(protocol, port, signal)))
+  const results = await Promise.allSettled(
+    protocols.map(protocol => router.removeMapping(protocol, port, signal))
+  )
   for (const result of results) if (result.status === 'rejected') throw result.reason
 }
 
 async function addUdp(router: Router, port: number, signal: AbortSignal): Promise<PortLease> {
-  const lease = await router.add('UDP', port, signal)
+  const lease = await router.addMapping('UDP', port, signal)
   if (lease.port === port) return lease
-  await router.remove('UDP', lease.port, signal)
+  await router.removeMapping('UDP', lease.port, signal)
   throw new PortTakenError()
 }

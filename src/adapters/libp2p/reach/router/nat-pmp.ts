@@ -26,19 +26,19 @@ const RESPONSE_BIT = 128
 const HEADER_BYTES = 8
 const RESULT_OFFSET = 2
 
-export async function findNatPmp(home: Gateway, signal: AbortSignal): Promise<Router> {
+export async function findNatPmpRouter(home: Gateway, signal: AbortSignal): Promise<Router> {
   const address = await sendRequest(home, Buffer.from([0, ADDRESS]), 4, signal)
   return {
     ip: address.subarray(0, 4).join('.'),
     replacesMappings: true,
-    add: async (protocol, port, signal) => {
+    addMapping: async (protocol, port, signal) => {
       const granted = await sendRequest(home, mapRequest(protocol, home.port, port, LEASE_SECONDS), 8, signal)
       const lease = { port: granted.readUInt16BE(2), leaseS: granted.readUInt32BE(4) }
       if (lease.port === 0 || lease.leaseS === 0)
         throw new RouterRefusedError('NAT-PMP returned a mapping with a port or lifetime of 0')
       return lease
     },
-    remove: async (protocol, _, signal) => {
+    removeMapping: async (protocol, _, signal) => {
       await sendRequest(home, mapRequest(protocol, home.port, 0, 0), 8, signal)
     }
   }

@@ -40,7 +40,7 @@ interface Service {
   url: URL
 }
 
-export async function findUpnp(
+export async function findUpnpRouter(
   home: Gateway,
   signal: AbortSignal,
   onDebug: (error: unknown, what: string) => void
@@ -55,8 +55,8 @@ export async function findUpnp(
       const router: Router = {
         ip,
         replacesMappings: false,
-        add: (protocol, port, signal) => add(service, home, protocol, port, signal),
-        remove: (protocol, port, signal) => remove(service, home, protocol, port, signal)
+        addMapping: (protocol, port, signal) => add(service, home, protocol, port, signal),
+        removeMapping: (protocol, port, signal) => remove(service, home, protocol, port, signal)
       }
       if (isIPv4(ip) && scopeOfIp(ip) === 'public') return router
       routers.push(router)

@@ -108,7 +108,7 @@ class Laptop {
     })
     await this.lan.start()
     await this.watch.start()
-    await this.lan.markUsed()
+    await this.lan.markLanInUse()
     this.connect()
     await this.pass(0)
     return this

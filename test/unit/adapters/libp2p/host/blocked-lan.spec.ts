@@ -7,7 +7,7 @@ import type { Socket } from 'node:dgram'
 import { EventEmitter } from 'node:events'
 import type { InterfaceAddress } from '../../../../../src/adapters/libp2p/host/addresses.ts'
 import { userFacingDialError } from '../../../../../src/adapters/libp2p/host/dial-failure.ts'
-import { LAN_SERVICE, LanDiscovery } from '../../../../../src/adapters/libp2p/host/lan-discovery.ts'
+import { LanDiscovery, MDNS_SERVICE_NAME } from '../../../../../src/adapters/libp2p/host/lan-discovery.ts'
 import { eventually } from '../../../../../src/testnet/eventually.ts'
 import { PEER } from '../../../wire/samples.ts'
 
@@ -85,7 +85,7 @@ async function discover(
   }
   const discovery = new LanDiscovery({
     self: PEER,
-    service: LAN_SERVICE,
+    service: MDNS_SERVICE_NAME,
     random: { next: () => 0 } as never,
     addresses: () => [],
     onPeer: () => {},

@@ -34,7 +34,7 @@ describe('DialPolicy', () => {
   for (const dial of [true, false]) {
     it(`dials the addresses of a /dnsaddr that the user specified${dial ? '' : ', also with --no-dial'}`, async () => {
       const policy = new DialPolicy({ dial })
-      policy.allowExplicit(NAME)
+      policy.allowUserSpecified(NAME)
       assert.deepEqual(await dialled(policy), [PRIVATE_ADDRESS])
     })
   }

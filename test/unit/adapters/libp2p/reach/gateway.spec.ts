@@ -5,7 +5,7 @@ import {
   parseDefaultGateway,
   sortDefaultRouteFirst
 } from '../../../../../src/adapters/libp2p/host/default-route.ts'
-import { isHomeRouter } from '../../../../../src/adapters/libp2p/reach/router/gateway.ts'
+import { isPrivateGateway } from '../../../../../src/adapters/libp2p/reach/router/gateway.ts'
 
 const LINUX = `Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask
 tun0\t00000000\t00000000\t0001\t0\t0\t0\t00000080
@@ -57,5 +57,5 @@ it('only a gateway with an RFC 1918 address counts as a home router for port map
     '100.64.0.1',
     '8.8.8.8'
   ]
-  assert.deepEqual(gateways.filter(isHomeRouter), gateways.slice(0, 3))
+  assert.deepEqual(gateways.filter(isPrivateGateway), gateways.slice(0, 3))
 })

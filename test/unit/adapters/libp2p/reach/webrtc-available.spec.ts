@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdir, mkdtempDisposable, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { isWebRtcAvailable } from '../../../../../src/adapters/libp2p/reach/direct/direct-paths.ts'
+import { isWebRtcAvailable } from '../../../../../src/adapters/libp2p/reach/direct/webrtc-hole-puncher.ts'
 
 it('node-datachannel counts as installed only with its binary', async () => {
   const binary = `@node-datachannel/${process.platform}-${process.arch}`

@@ -51,7 +51,7 @@ async function requestNodes(folder: ServedFile, slots?: number[]): Promise<unkno
     innerNodes: file => cache.innerNodesOf(file),
     directoryNode: (file, path) => cache.directoryNodeAt(file, path),
     knownSources: async () => [],
-    onRejected: () => assert.fail(),
+    onBlockRejected: () => assert.fail(),
     drops: new Counters(),
     onFailure: error => assert.ifError(error)
   }).run(stop.signal)

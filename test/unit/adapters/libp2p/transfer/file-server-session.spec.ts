@@ -39,7 +39,7 @@ async function session() {
     innerNodes: async () => [],
     directoryNode: async () => undefined,
     knownSources: async () => [],
-    onRejected: () => assert.fail(),
+    onBlockRejected: () => assert.fail(),
     drops,
     onFailure: error => assert.ok(!isMalformed(error))
   })
@@ -91,7 +91,7 @@ describe('FileServerSession timeouts', () => {
     await pass(31_000)
     assert.deepEqual(drops.toJSON(), { idle: 1 })
     assert.equal(client.status, 'reset')
-    await running.ended
+    await running.whenEnded
   })
 
   it('end the session 30 seconds after the client stops reading in the middle of a response', async () => {
@@ -102,6 +102,6 @@ describe('FileServerSession timeouts', () => {
     assert.deepEqual(drops.toJSON(), {})
     await pass(2_000)
     assert.deepEqual(drops.toJSON(), { timeout: 1 })
-    await running.ended
+    await running.whenEnded
   })
 })

@@ -4,7 +4,7 @@ import {
   type RequestedBlock,
   SendBufferPool
 } from '../../../../../src/adapters/libp2p/transfer/send-buffer-pool.ts'
-import { BLOCK_BYTES, MAX_STREAM_BYTES } from '../../../../../src/wire/limits.ts'
+import { BLOCK_BYTES, MAX_STREAM_IN_FLIGHT_BYTES } from '../../../../../src/wire/limits.ts'
 
 const HEADROOM = 64
 
@@ -25,7 +25,7 @@ class Stream {
 
   request(bytes: number): void {
     const open = [...this.#open.values()].reduce((sum, each) => sum + each, 0)
-    if (open + bytes > MAX_STREAM_BYTES || this.#open.size >= 16) return
+    if (open + bytes > MAX_STREAM_IN_FLIGHT_BYTES || this.#open.size >= 16) return
     const id = this.#nextId++
     this.#open.set(id, bytes)
     this.#clientMessages.push({ id, bytes })

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { numberedName, safeName } from '../../../../../src/adapters/files/index.ts'
 import { parseCid } from '../../../../../src/content/index.ts'
 import { type LocalVersion, listFolder } from '../../../../../src/node/download/jobs/folder-listing.ts'
-import { newRow } from '../../../../../src/node/placed/downloaded-file-index.ts'
+import { newRow } from '../../../../../src/node/downloaded-files/downloaded-file-index.ts'
 
 const ROOT = 'bafybeihdwdcefgh4dqkjv67uzcmw7ojee6xedzdetojuzjevtenxquvyku'
 const { digest } = parseCid(ROOT)
@@ -46,8 +46,8 @@ describe('listFolder', () => {
     it(`does not give a file the numbered name of another file that ${what}`, async () => {
       const rows = [{ ...newRow('a (2)', 'a (2)'), ...state }]
       const base: LocalVersion = {
-        row: source => rows.find(row => row.source === source),
-        rowsAt: path => rows.filter(row => row.path === path)
+        rowBySourcePath: source => rows.find(row => row.source === source),
+        rowsByLocalPath: path => rows.filter(row => row.path === path)
       }
       assert.deepEqual(await pathsOf(['A', 'a (2)', 'a'], undefined, base), ['A', 'a (2)', 'a (3)'])
     })

@@ -6,8 +6,8 @@ import { join } from 'node:path'
 import type { Random } from '../../../../../src/base/ports.ts'
 import {
   type Permit,
-  type Requester,
-  RequestGate
+  RequestGate,
+  type RequestGateHandle
 } from '../../../../../src/node/download/scheduling/request-gate.ts'
 import { type Schedule, schedule } from '../../../../../src/node/download/scheduling/scheduler.ts'
 import type {
@@ -48,7 +48,7 @@ export interface Download
   diskId: number
   /** Whether disk space is reserved for the download. Undefined until the download is planned. */
   isReserved: boolean | undefined
-  requester: Requester
+  requester: RequestGateHandle
 }
 
 export interface Request {

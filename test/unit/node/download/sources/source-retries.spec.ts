@@ -20,7 +20,7 @@ describe('SourceRetries', () => {
     const retries = new SourceRetries()
     for (let i = 0; i < 5; i++) retries.onLeft('ann', 'closed', true, 0)
     assert.equal(retries.mayTry('ann', 1_000), false)
-    retries.onBlock('ann')
+    retries.onBlockDelivered('ann')
     retries.onLeft('ann', 'closed', true, 1_000)
     assert.ok(retries.mayTry('ann', 1_250))
   })

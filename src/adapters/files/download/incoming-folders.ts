@@ -1,0 +1,90 @@
+/**
+ * The folders that hold uploaded files.
+ */
+
+import { basename, dirname, join } from 'node:path'
+import { numberedName } from '../../../content/safe-name.ts'
+import type { IncomingFolders } from '../../../node/receive/incoming-files.ts'
+import { KeyedTaskQueue } from '../../../node/timing/keyed-task-queue.ts'
+import { retryWhileFileInUse } from '../../os/rename.ts'
+import {
+  exists,
+  lstat,
+  mkdir,
+  open,
+  readdir,
+  realpath,
+  removeTree,
+  rename,
+  writeFile
+} from '../../os/user-fs.ts'
+import { diskError, errorCode } from '../common/disk-error.ts'
+import { ensureFolder } from '../common/sync-folder.ts'
+import type { MountedDisks } from './mounted-disks.ts'
+
+const EXCLUDE_ALL =
+  '# Added by p2pnode: these files are shared one by one, never with a folder above them.\n*\n'
+
+export function diskIncomingFolders(disks: MountedDisks): IncomingFolders {
+  // Moves into a folder are serialised, so that two uploads cannot take the same name.
+  const moves = new KeyedTaskQueue(1)
+  const writingIn = async <T>(folder: string, work: () => Promise<T>): Promise<T> => {
+    try {
+      await disks.checkMounted(folder)
+      await ensureFolder(folder)
+      return await work()
+    } catch (error) {
+      throw diskError(error, 'write', folder)
+    }
+  }
+  return {
+    createEmpty: path =>
+      writingIn(dirname(path), async () => {
+        if (await createNew(path)) return true
+        return (await lstat(path)).isDirectory() && (await readdir(path)).length === 0
+      }),
+    createPrivate: path =>
+      writingIn(dirname(path), async () => {
+        await mkdir(path, { recursive: true, mode: 0o700 })
+        // An enclosing share may have a rule that includes hidden folders.
+        await writeFile(join(path, '.p2pignore'), '*\n')
+        return await realpath(path)
+      }),
+    excludeFromShares: path =>
+      writingIn(path, async () => {
+        // Appends, because the file may hold the owner's rules. The last rule wins.
+        await using file = await open(join(path, '.p2pignore'), 'a+')
+        const rules = await file.readFile('utf8')
+        if (rules.endsWith(EXCLUDE_ALL)) return
+        await file.appendFile(rules === '' ? EXCLUDE_ALL : `\n${EXCLUDE_ALL}`)
+        await file.sync()
+      }),
+    move: (from, folder, reserved) =>
+      writingIn(folder, async () => {
+        const real = await realpath(folder)
+        return await moves.run(real, () => retryWhileFileInUse(() => move(from, real, reserved)))
+      }),
+    remove: removeTree
+  }
+}
+
+async function move(from: string, folder: string, reserved: ReadonlySet<string>): Promise<string> {
+  const name = basename(from)
+  for (let number = 1; ; number++) {
+    const path = join(folder, number === 1 ? name : numberedName(name, number))
+    if (reserved.has(path) || (await exists(path))) continue
+    await rename(from, path)
+    return path
+  }
+}
+
+/** Creates a folder. Returns false if the name is already in use. */
+async function createNew(path: string): Promise<boolean> {
+  try {
+    await mkdir(path)
+    return true
+  } catch (error) {
+    if (errorCode(error) === 'EEXIST') return false
+    throw error
+  }
+}

@@ -1,0 +1,70 @@
+/**
+ * ZIP archives of the files selected in a listing. A selection is too long for a URL, so it is stored under a short target
+ * string.
+ */
+import { randomBytes } from 'node:crypto'
+import { setMostRecent } from '../../../base/set-most-recent.ts'
+import type { Content, GuestApi } from '../../../node/api/api.ts'
+import { NodeError } from '../../../node/api/errors.ts'
+import type { SelectedFile, Selection } from '../../../node/api/listing-shapes.ts'
+import type { WebSendItem } from '../../../node/send/send-ports.ts'
+import { BLOCK_BYTES } from '../../../wire/limits.ts'
+import { zipOf } from './zip.ts'
+
+const PREFIX = 'zip:'
+const MAX_SELECTIONS = 32
+const FILE_MODE = 0o644
+
+export class ZipSelections {
+  readonly #selections = new Map<string, Selection>()
+
+  /** @returns the target of the archive */
+  add(selection: Selection): string {
+    const target = PREFIX + randomBytes(16).toString('hex')
+    setMostRecent(this.#selections, target, selection, MAX_SELECTIONS)
+    return target
+  }
+
+  /**
+   * Opens an archive, listing and reading its files with the permissions of `node`.
+   *
+   * @returns undefined if `target` is not an archive target
+   */
+  async open(target: string, node: GuestApi, signal: AbortSignal): Promise<Content | undefined> {
+    if (!target.startsWith(PREFIX)) return undefined
+    const selection = this.#selections.get(target)
+    if (selection === undefined)
+      throw new NodeError({ code: 'not-found', message: 'this archive has expired; select the files again' })
+    const items = (await node.selectFiles(selection, { signal })).map(file => itemOf(file, node, signal))
+    const { path = '', names = [] } = selection
+    const download = node.downloads().find(({ id }) => selection.place === `download:${id}`)
+    const name =
+      (names.length === 1 ? names[0]?.split('/').at(-1) : path.split('/').at(-1)) || download?.name || 'files'
+    const isLocal =
+      selection.place === 'shares' || download !== undefined || selection.place.startsWith('group-folder:')
+    // A peer's file arrives block by block, so waiting for the checksum of one block adds no delay.
+    const archive = await zipOf(items, name, Date.now(), isLocal ? undefined : BLOCK_BYTES)
+    return { ...archive, mime: 'application/zip', close: () => undefined }
+  }
+}
+
+function itemOf(
+  { cid, path, size, modified, target }: SelectedFile,
+  node: GuestApi,
+  signal: AbortSignal
+): WebSendItem {
+  async function* read(range?: { start?: number; end?: number }): AsyncGenerator<Uint8Array> {
+    const content = await node.openContent({ target, preview: true }, { signal })
+    try {
+      if (content.size !== size)
+        throw new NodeError({
+          code: 'bad-content',
+          message: `${path} does not match its listed size`
+        })
+      yield* content.read(range)
+    } finally {
+      content.close()
+    }
+  }
+  return { path, mode: FILE_MODE, modified, content: { cid, name: path, size, read } }
+}

@@ -1,0 +1,428 @@
+/**
+ * The records of the privacy ledger, and the detection of their loss.
+ */
+import { existsSync } from 'node:fs'
+import { sep } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { debuglog } from 'node:util'
+import type {
+  DataFolderCopy,
+  FileLocation,
+  LegacyPrivacyLedger,
+  PrivacyLedgerEvidence,
+  PrivacyLedgerGap,
+  PrivacyLedgerRecords,
+  PrivacyLedgerStore,
+  PrivateContentArrival,
+  PrivateFile,
+  PrivatePath
+} from '../../node/share/privacy/ports.ts'
+import { containsRealPath } from '../../node/share/share-refusals.ts'
+import { dataPath } from '../../node/stored-state.ts'
+import { mountOf } from '../os/disks.ts'
+import { connect } from './connection.ts'
+import { isBusy, isCorruptionError } from './database.ts'
+import { PrivacyLedgerDatabase, type PrivacyLedgerState } from './privacy-ledger-database.ts'
+
+/**
+ * Retry limits for reading the privacy ledger of the outside node (the temporary node for transfers outside a group), which locks
+ * it while recording a download.
+ */
+const OUTSIDE_BUSY = { attempts: 1_200, ms: 50 }
+
+const FILES = 'select inode, born, cid, at, allowed, is_undated from files'
+const PATHS = 'select key, json from paths'
+const LOCATIONS = 'select path, id, number, modified, at, is_lost, name from places'
+
+type FileRow = [
+  inode: string,
+  born: string,
+  cid: string,
+  at: number,
+  allowed: string | null,
+  isUndated: number
+]
+type PathRow = [key: string, json: string]
+type LocationRow = [
+  path: string,
+  id: string,
+  number: string,
+  modified: string,
+  at: number,
+  isLost: number,
+  name: string | null
+]
+type Read = <Row extends unknown[]>(sql: string) => Row[]
+
+const debug = debuglog('p2pnode')
+
+export class SqlitePrivacyLedgerStore implements PrivacyLedgerStore {
+  readonly #data: string
+  readonly #database: PrivacyLedgerDatabase
+  readonly #evidence: PrivacyLedgerEvidence
+  readonly #onCorrupt: (path: string, error: unknown) => void
+  /** The legacy ledger that has been imported, until the import is durable. */
+  #imported: LegacyPrivacyLedger | undefined
+  #disks: string[] | undefined
+  /** The next flush, which collects the changes made until it starts. */
+  #next: Promise<void> | undefined
+  #last: Promise<unknown> = Promise.resolve()
+
+  constructor(
+    data: string,
+    evidence: PrivacyLedgerEvidence,
+    onCorrupt: (path: string, error: unknown) => void
+  ) {
+    this.#data = data
+    this.#onCorrupt = onCorrupt
+    this.#database = new PrivacyLedgerDatabase(data, onCorrupt)
+    this.#evidence = evidence
+  }
+
+  get revision(): string {
+    return this.#database.state.revision
+  }
+
+  get gap(): PrivacyLedgerGap | undefined {
+    return this.#database.state.doubt
+  }
+
+  get hasPaths(): boolean {
+    return this.#database.state.hasPaths
+  }
+
+  async open(): Promise<void> {
+    const database = this.#database
+    const commits = await this.#evidence.expectedCommits()
+    database.open()
+    if (database.state.commits < commits) database.updateState({ commits, doubt: 'damaged' })
+    const json = this.#evidence.legacyPrivacyLedgerIn(this.#data)
+    if (json.fileStamp() !== '') {
+      const { doubt, hasPaths, ...records } = json.read()
+      this.importRecords(records)
+      if (doubt !== undefined) this.setGap(doubt)
+      database.updateState({ hasPaths: hasPaths || this.hasPaths })
+      this.#imported = json
+    }
+    // If the disk is full, the next start repeats these steps.
+    await this.flush().catch(error => debug('cannot store the private ledger: %s', error))
+  }
+
+  flush(): Promise<void> {
+    this.#next ??= this.#last.then(async () => {
+      this.#next = undefined
+      const { isDirty } = this.#database
+      this.#database.commit()
+      if (isDirty) await this.#onDurable()
+    })
+    // The caller receives the error through `#next`.
+    this.#last = Promise.allSettled([this.#next])
+    return this.#next
+  }
+
+  async #onDurable(): Promise<void> {
+    try {
+      await this.#evidence.setExpectedCommits(this.#database.state.commits)
+      await this.#imported?.remove(this.#onCorrupt)
+      this.#imported = undefined
+    } catch (error) {
+      debug('cannot update the files beside the private ledger: %s', error)
+    }
+  }
+
+  async close(): Promise<void> {
+    await this.flush().finally(() => this.#database.close())
+  }
+
+  async detectDataFolderCopy(): Promise<DataFolderCopy | undefined> {
+    return this.#evidence.detectDataFolderCopy()
+  }
+
+  /** Records why the ledger may lack records. `restored` never replaces `damaged`. */
+  setGap(doubt: PrivacyLedgerGap): void {
+    if (this.gap !== 'damaged') this.#database.updateState({ doubt })
+  }
+
+  async clearGap(): Promise<void> {
+    const { gap } = this
+    try {
+      if (gap !== undefined) this.#database.updateState({ doubt: undefined })
+      await this.flush()
+      this.#evidence.markDataFolderOriginal()
+    } catch (error) {
+      if (gap !== undefined) this.setGap(gap)
+      throw error
+    }
+  }
+
+  markPathsImported(): void {
+    const { state } = this.#database
+    if (!state.hasPaths && state.revision !== '') this.#database.updateState()
+    state.hasPaths = true
+  }
+
+  /** Returns all records, for a backup. */
+  records(): PrivacyLedgerRecords {
+    return recordsIn(sql => this.#database.read(sql))
+  }
+
+  importRecords({ files, paths, places = [] }: PrivacyLedgerRecords): void {
+    for (const record of files) this.#writeFile('insert or ignore', record)
+    for (const location of places) this.#writeLocation(location, false)
+    for (const { expected = [], ...record } of paths) {
+      const { kind, path, at, download = '' } = record
+      const isNew = this.#database.write('insert or ignore into paths values (?, ?, ?)', pathRow(record))
+      if (isNew && kind === 'file') this.#writeLocation({ path, id: '', number: '', modified: '', at }, false)
+      this.expectCids(download, expected)
+    }
+  }
+
+  async importOutsideRecords(signal: AbortSignal): Promise<void> {
+    const folder = dataPath(this.#data, 'outside')
+    if (!existsSync(folder)) return
+    for (let attempt = 1; !signal.aborted; attempt++) {
+      try {
+        this.#adoptFrom(folder)
+        return this.#database.isDirty ? await this.flush() : undefined
+      } catch (error) {
+        if (!isBusy(error) || attempt === OUTSIDE_BUSY.attempts) throw error
+        await sleep(OUTSIDE_BUSY.ms)
+      }
+    }
+  }
+
+  /**
+   * Imports the outside node's records. Its JSON files are read first, because that node removes them after importing them into
+   * its database at its next start.
+   */
+  #adoptFrom(folder: string): void {
+    const [jsonStamp = '', revision = ''] = this.#database.state.outside ?? []
+    const adopt = ({ paths, ...records }: PrivacyLedgerRecords): void =>
+      this.importRecords({ ...records, paths: paths.filter(({ kind }) => kind === 'file') })
+    const json = this.#evidence.legacyPrivacyLedgerIn(folder)
+    const seen: [string, string] = [json.fileStamp(), '']
+    if (seen[0] !== jsonStamp) adopt(json.read())
+    const path = dataPath(folder, 'private.db')
+    try {
+      if (existsSync(path)) {
+        using connection = connect(path)
+        // Exclusive locking needs no shared memory.
+        connection.exec('pragma locking_mode = exclusive')
+        const read: Read = sql => connection.prepare(sql, { returnArrays: true }).all() as never
+        const [[state] = []] = read<[number]>('pragma user_version')[0]?.[0]
+          ? read<[string]>('select json from state')
+          : []
+        seen[1] = state === undefined ? '' : (JSON.parse(state) as PrivacyLedgerState).revision
+        if (seen[1] !== '' && seen[1] !== revision) adopt(recordsIn(read))
+      }
+    } catch (error) {
+      if (!isCorruptionError(error)) throw error
+      debug('cannot read %s: %s', path, error)
+      seen[1] = 'damaged'
+      if (revision !== 'damaged') this.setGap('damaged')
+    }
+    if (seen[0] !== jsonStamp || seen[1] !== revision) this.#database.updateState({ outside: seen })
+  }
+
+  hasRecordFor(inode: string, cid: string, path: string): boolean {
+    if (!this.#database.state.hasRecords) return false
+    const sql = `select 1 from files where inode = ?1
+      union all select 1 from files where cid = ?2 and cid <> ''
+      union all select 1 from expected where cid = ?2
+      union all select 1 from paths where key = ?3 limit 1`
+    return this.#database.read(sql, inode, cid, path.normalize()).length > 0
+  }
+
+  filesWithInode(inode: string): PrivateFile[] {
+    return this.#database.read<FileRow>(`${FILES} where inode = ? order by rowid`, inode).map(fileOf)
+  }
+
+  earliestArrivalsOf(cid: string): PrivateContentArrival[] {
+    const sql = `select min(at), allowed from files where cid = ? and cid <> '' group by allowed`
+    return this.#database.read<[number, string | null]>(sql, cid).map(row => receiptOf(...row))
+  }
+
+  putFile(record: PrivateFile): void {
+    this.#writeFile('replace', record)
+  }
+
+  #writeFile(verb: string, { inode, born, cid = '', at, allowedIn, isUndated }: PrivateFile): void {
+    const values = [inode, born, cid, at, allowedIn ? JSON.stringify(allowedIn) : null, isUndated ? 1 : 0]
+    this.#database.write(`${verb} into files values (?, ?, ?, ?, ?, ?)`, values)
+  }
+
+  deleteFile({ inode, born, cid = '' }: PrivateFile): void {
+    this.#database.write('delete from files where inode = ? and born = ? and cid = ?', [inode, born, cid])
+  }
+
+  retireInode(inode: string, born: string): void {
+    const retire = (where: string, ...values: string[]): boolean =>
+      this.#database.write(
+        `update or replace files set inode = '' where rowid = (select rowid from files where ${where} limit 1)`,
+        values
+      )
+    // The length test excludes the id of a `FileLocation`, which is longer than any inode number.
+    if (!retire('inode = ? and born = ?', inode, born))
+      retire('born = ? and is_undated and length(inode) between 1 and 20', born)
+  }
+
+  pathRecordAt(path: string): PrivatePath | undefined {
+    return this.#database
+      .read<PathRow>(`${PATHS} where key = ? and owner = 'file'`, path.normalize())
+      .map(pathOf)[0]
+  }
+
+  pathRecordsWithin(folder: string): PrivatePath[] {
+    const key = folder.normalize()
+    const end = (key.endsWith(sep) ? key.slice(0, -1) : key) + String.fromCharCode(sep.charCodeAt(0) + 1)
+    return this.#database
+      .read<PathRow>(`${PATHS} where key >= ? and key < ? and owner = 'file'`, key, end)
+      .map(pathOf)
+      .filter(({ path }) => containsRealPath(folder, path))
+  }
+
+  activeDownloadPaths(): PrivatePath[] {
+    return this.#database.read<PathRow>(`${PATHS} indexed by writers where owner <> 'file'`).map(pathOf)
+  }
+
+  putPath(record: PrivatePath): void {
+    const sql = 'insert into paths values (?1, ?2, ?3) on conflict do update set json = ?3 where json <> ?3'
+    this.#database.write(sql, pathRow(record))
+  }
+
+  deletePath(record: PrivatePath): void {
+    this.#database.write('delete from paths where key = ? and owner = ?', pathRow(record).slice(0, 2))
+  }
+
+  downloadsOf(cid: string): string[] {
+    return this.#database.read<[string]>('select download from expected where cid = ?', cid).flat()
+  }
+
+  expectedCidsOf(download: string): string[] {
+    return this.#database.read<[string]>('select cid from expected where download = ?', download).flat()
+  }
+
+  expectCids(download: string, cids: readonly string[]): void {
+    for (const cid of cids)
+      this.#database.write('insert or ignore into expected values (?, ?)', [cid, download])
+  }
+
+  forgetExpectedCids(download: string): void {
+    this.#database.write('delete from expected where download = ?', [download])
+  }
+
+  arrivalTimeOf(cid: string): number | undefined {
+    const [begun] = this.#database.read<[number]>('select number from arrivals where cid = ?', cid)[0] ?? []
+    // Earlier releases recorded no arrival times. Without a recorded time, any file that lacks a birth time makes the result 0
+    // (unknown).
+    const sql = `select min(iif(is_undated or born = '0', ?, cast(born as integer) / 1000000)) from files where cid = ? and cid <> ''`
+    const born = this.#database.read<[number | null]>(sql, begun ?? 0, cid)[0]?.[0] ?? begun
+    return born && Math.min(born, begun ?? born)
+  }
+
+  addArrivals(cids: readonly string[], at: number): void {
+    for (const cid of cids) this.#database.write('replace into arrivals values (?, ?)', [cid, at])
+  }
+
+  diskOf(path: string): string {
+    return mountOf(path)
+  }
+
+  disks(): string[] {
+    // Lists the distinct disks by seeking from one to the next in the index, without reading every row.
+    const sql = `with recursive found(name) as (
+        select min(disk) from places
+        union all select (select min(disk) from places where disk > name) from found where name is not null
+      ) select name from found where name is not null`
+    this.#disks ??= this.#database.read<[string]>(sql).flat()
+    return this.#disks
+  }
+
+  hasUnexaminedFiles(disk: string): boolean {
+    const sql = `select 1 from places indexed by unexamined where disk = ? and id = '' limit 1`
+    return this.#database.read(sql, disk).length > 0
+  }
+
+  locationAt(path: string): FileLocation | undefined {
+    return this.#database.read<LocationRow>(`${LOCATIONS} where path = ?`, path).map(locationOf)[0]
+  }
+
+  findLocations(path: string, number: string, name: string): FileLocation[] {
+    return this.#database
+      .read<LocationRow>(`${LOCATIONS} where path = ? or number = ? or name = ?`, path, number, name)
+      .map(locationOf)
+  }
+
+  locationsOn(disk: string, limit = -1): FileLocation[] {
+    const sql = `${LOCATIONS} where disk = ? order by is_lost, cast(number as integer) desc limit ?`
+    return this.#database.read<LocationRow>(sql, disk, limit).map(locationOf)
+  }
+
+  putLocation(location: FileLocation): void {
+    this.#writeLocation(location, true)
+  }
+
+  /** Writes a file location. If the file is lost, the row keeps its recorded disk, because that disk may only be unmounted. */
+  #writeLocation({ path, id, number, modified, at, isLost, name }: FileLocation, replaces: boolean): void {
+    const update = `update set disk = iif(?7, disk, ?2), id = ?3, number = ?4, modified = ?5, at = ?6, is_lost = ?7, name = ?8
+      where (disk, id, number, modified, is_lost, name) is not (iif(?7, disk, ?2), ?3, ?4, ?5, ?7, ?8)`
+    const sql = `insert into places values (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8) on conflict do ${replaces ? update : 'nothing'}`
+    const values = [path, mountOf(path), id, number, modified, at, isLost ? 1 : 0, name ?? null]
+    if (this.#database.write(sql, values, false)) this.#disks = undefined
+  }
+
+  deleteLocation(path: string): void {
+    if (this.#database.write('delete from places where path = ?', [path], false)) this.#disks = undefined
+  }
+}
+
+function recordsIn(read: Read): PrivacyLedgerRecords {
+  return {
+    files: read<FileRow>(`${FILES} order by rowid`).map(fileOf),
+    paths: read<PathRow>(PATHS).map(pathOf),
+    places: read<LocationRow>(LOCATIONS).map(locationOf)
+  }
+}
+
+function receiptOf(at: number, allowed: string | null): PrivateContentArrival {
+  return allowed === null ? { at } : { at, allowedIn: JSON.parse(allowed) }
+}
+
+function fileOf([inode, born, cid, at, allowed, isUndated]: FileRow): PrivateFile {
+  return {
+    inode,
+    born,
+    ...(isUndated === 1 && { isUndated: true }),
+    ...(cid !== '' && { cid }),
+    ...receiptOf(at, allowed)
+  }
+}
+
+function pathRow({ kind, path, download, shared, at, allowedIn }: PrivatePath): string[] {
+  const key = path.normalize()
+  const json = JSON.stringify({
+    kind,
+    path: path === key ? undefined : path,
+    download,
+    shared,
+    at,
+    allowedIn
+  })
+  return [key, download ?? kind, json]
+}
+
+function pathOf([key, json]: PathRow): PrivatePath {
+  return { path: key, ...JSON.parse(json) }
+}
+
+function locationOf([path, id, number, modified, at, isLost, name]: LocationRow): FileLocation {
+  return {
+    path,
+    id,
+    number,
+    modified,
+    at,
+    ...(isLost === 1 && { isLost: true }),
+    ...(name !== null && { name })
+  }
+}

@@ -1,0 +1,173 @@
+/**
+ * The summary printed when a node is ready: its identity, its shares, how to join it and how to stop it.
+ */
+
+import { networkInterfaces } from 'node:os'
+import { formatBytes } from '../../base/format-bytes.ts'
+import { addressesForJoining } from '../../base/join-addresses.ts'
+import type { DaemonOptions, RunningDaemon } from '../../daemon.ts'
+import type { Group, Share } from '../../node/api/api.ts'
+import { peerName } from '../../typed/peer-name.ts'
+import { commandLineFor, programInvocation } from '../invocation.ts'
+import type { ProcessContext } from '../process-context.ts'
+import { networkName } from './network-name.ts'
+import { displayWidth } from './safe-text.ts'
+import { formatPairs } from './table.ts'
+
+/** The width of a standard terminal. */
+const COLUMNS = 80
+/** The width of the row labels, including the gap after them. */
+const LABEL_COLUMNS = 'downloads  '.length
+/** The maximum number of shares listed; the `shares` command lists all. */
+const MAX_LISTED_SHARES = 5
+
+export interface StartupInfo {
+  ready: RunningDaemon['ready']
+  shares: readonly Share[]
+  group?: Group | null | undefined
+  /** The path of the log file, if the node runs without a terminal. */
+  log?: string | undefined
+}
+
+export function startupBanner(
+  { ready, shares, group, log }: StartupInfo,
+  options: DaemonOptions,
+  proc: ProcessContext
+): string {
+  const { peerId, nickname, addresses, api, data } = ready
+  const command = (words: string): string => commandLineFor(proc, data, words)
+  const paths = shares.slice(0, MAX_LISTED_SHARES).map(({ path }) => path)
+  const more =
+    shares.length > MAX_LISTED_SHARES
+      ? [`${shares.length - MAX_LISTED_SHARES} more, see: ${command('shares')}`]
+      : []
+  const rows: [name: string, parts: string[]][] = [
+    [
+      'node',
+      [
+        peerName({ peerId, nickname }),
+        ...(options.name === undefined ? ['the host name, visible to peers (--name)'] : [])
+      ]
+    ],
+    ['id', [peerId]],
+    ['network', [networkName(group)]],
+    ['LAN', options.lan ? lanAddresses(addresses) : ['discovery off (--no-lan)']],
+    ['page', [command('open'), 'opens the web interface']],
+    ['API', [api]],
+    ['data', [data]],
+    ...(log === undefined ? [] : [['log', [log]] as [string, string[]]]),
+    [
+      'shares',
+      shares.length > 0 ? [...paths, ...more] : ['nothing yet', `share a folder: ${command('share FOLDER')}`]
+    ],
+    [
+      'downloads',
+      [options.downloads, options.reshare ? 'reshared (disable with --no-reshare)' : 'not reshared']
+    ],
+    ...(options.pledge === undefined ? [] : [pledgeRow(options.pledge, group)]),
+    ...(group
+      ? [
+          group.isFounder
+            ? `by invitation: ${command('group invite LABEL')}`
+            : 'by invitation from the founder'
+        ]
+      : joinLines(addresses, proc)
+    ).map((line, i): [string, string[]] => [i === 0 ? 'join it' : '', [line]]),
+    ['stop it', [log === undefined && proc.stdout.isTTY === true ? 'Ctrl-C' : command('stop')]]
+  ]
+  return formatPairs(
+    rows.flatMap(([name, parts]) => wrapParts(parts).map((line, i) => [i === 0 ? name : '', line] as const))
+  )
+}
+
+function pledgeRow(
+  { size, forAll, peers }: NonNullable<DaemonOptions['pledge']>,
+  group: StartupInfo['group']
+): [string, string[]] {
+  const audience = group
+    ? 'members of the group'
+    : forAll
+      ? 'everybody'
+      : peers.length > 0
+        ? 'trusted LANs and the peers you named'
+        : 'trusted LANs'
+  return [
+    'room',
+    [`${formatBytes(size)} for storing other nodes' copies, available to ${audience} (--pledge-for)`]
+  ]
+}
+
+/** Joins the parts into as few lines as fit. An overlong part is never split, because the user may want to copy it. */
+function wrapParts(parts: readonly string[]): string[] {
+  const lines: string[] = []
+  for (const part of parts) {
+    const longer = `${lines.at(-1)}, ${part}`
+    if (lines.length > 0 && displayWidth(longer) <= COLUMNS - LABEL_COLUMNS) lines[lines.length - 1] = longer
+    else lines.push(part)
+  }
+  return lines
+}
+
+/** Lists the LAN addresses in the order of the node's addresses, which begin with the interface that has the default route. */
+function lanAddresses(addresses: readonly string[]): string[] {
+  const rankOf = (ip: string): number => {
+    const index = addresses.findIndex(address => address.startsWith(`/ip4/${ip}/`))
+    return index < 0 ? addresses.length : index
+  }
+  const found = Object.entries(networkInterfaces())
+    .flatMap(([name, all = []]) => all.map(it => ({ ...it, name })))
+    .filter(({ internal, family }) => !internal && family === 'IPv4')
+    .sort((a, b) => rankOf(a.address) - rankOf(b.address))
+  return found.length > 0 ? found.map(({ address, name }) => `${address} (${name})`) : ['none']
+}
+
+/** Returns the join hint for a public address that the node obtained after startup, e.g. from a port mapping. */
+export function newAddressJoinHint(
+  known: readonly string[],
+  current: readonly string[],
+  proc: ProcessContext
+): string | undefined {
+  const { elsewhere } = addressesForJoining(
+    current.filter(address => !known.includes(address) && isDirect(address))
+  )
+  return (
+    elsewhere && `join this node from other networks: ${programInvocation(proc)} --bootstrap ${elsewhere}`
+  )
+}
+
+function isDirect(address: string): boolean {
+  return !address.includes('/p2p-circuit')
+}
+
+/** Returns the public IPv6 address of a dual-stack node, unless it equals `shown`. */
+function overIPv6(addresses: readonly string[], shown: string): string[] {
+  const { elsewhere } = addressesForJoining(
+    addresses.filter(address => address.startsWith('/ip6/') && isDirect(address))
+  )
+  return elsewhere === undefined || elsewhere === shown ? [] : [elsewhere]
+}
+
+/** Returns the commands for joining this node, with a note on where each works. */
+function joinLines(addresses: readonly string[], proc: ProcessContext): string[] {
+  const { elsewhere, lan, loopback } = addressesForJoining(addresses)
+  // A server's private addresses are usually bridges, and are listed after its public one.
+  const isServer = addressesForJoining(addresses.slice(0, 1)).elsewhere !== undefined
+  const address = (isServer ? elsewhere : lan) ?? elsewhere ?? loopback
+  if (address === undefined) return ['unavailable: the node is not listening on any address']
+  const image = proc.env.P2PNODE_IMAGE
+  if (!image) {
+    const command = (to: string): string => `${programInvocation(proc)} --bootstrap ${to}`
+    if (address === elsewhere)
+      return [command(address), ...overIPv6(addresses, address).map(to => `over IPv6: ${command(to)}`)]
+    if (address === loopback)
+      return [command(address), 'from this machine only: the node listens only on loopback']
+    return elsewhere === undefined
+      ? [command(address), 'from this LAN only; for other networks, see the "doctor" command']
+      : [command(address), `from other networks: ${command(elsewhere)}`]
+  }
+  const port = /(?::|\/tcp\/)(\d+)/.exec(address)?.[1]
+  return [
+    `docker run ${image} --bootstrap ${address}`,
+    `from other machines: use the host's address, with docker run -p ${port}:${port}`
+  ]
+}

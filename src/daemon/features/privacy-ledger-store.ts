@@ -1,0 +1,41 @@
+import { detectDataFolderCopy, markDataFolderAsOriginal } from '../../adapters/files/common/copy-detection.ts'
+import { DataLossMarker } from '../../adapters/files/common/data-loss-marker.ts'
+import { diskError } from '../../adapters/files/common/disk-error.ts'
+import { JsonPrivacyLedger } from '../../adapters/files/index.ts'
+import { SqlitePrivacyLedgerStore } from '../../adapters/sqlite/index.ts'
+import { hadPrivacyLedger, writeFormatVersion } from '../../adapters/system/data-format.ts'
+import type { PrivacyLedgerEvidence } from '../../node/share/privacy/ports.ts'
+import { dataPath } from '../../node/stored-state.ts'
+
+/** Creates the store for a data folder's privacy ledger. The caller must hold the folder's lock. */
+export function createPrivacyLedgerStore(
+  data: string,
+  onCorrupt: (path: string, error: unknown) => void
+): SqlitePrivacyLedgerStore {
+  const lossMarker = DataLossMarker.forFile(dataPath(data, 'private.db')) as DataLossMarker
+  let isInFormatFile = false
+  const evidence: PrivacyLedgerEvidence = {
+    async expectedCommits() {
+      isInFormatFile = await hadPrivacyLedger(data)
+      return Math.max(lossMarker.expectedBytes(), Number(isInFormatFile))
+    },
+    async setExpectedCommits(commits) {
+      await lossMarker.setExpectedBytes(commits)
+      if (!isInFormatFile) await writeFormatVersion(data, true)
+      isInFormatFile = true
+      // Rewrite the marker file that identifies the original data folder, because earlier backups now lack a privacy ledger commit.
+      // A copied data folder keeps its old marker until the user confirms the copy.
+      if (detectDataFolderCopy(data) === undefined) markDataFolderAsOriginal(data)
+    },
+    detectDataFolderCopy: () => detectDataFolderCopy(data),
+    markDataFolderOriginal() {
+      try {
+        markDataFolderAsOriginal(data)
+      } catch (error) {
+        throw diskError(error, 'write', dataPath(data, 'witnesses'))
+      }
+    },
+    legacyPrivacyLedgerIn: folder => new JsonPrivacyLedger(folder)
+  }
+  return new SqlitePrivacyLedgerStore(data, evidence, onCorrupt)
+}

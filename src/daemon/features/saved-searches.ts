@@ -1,0 +1,139 @@
+/**
+ * Wires saved searches and the downloads that they start.
+ */
+
+import { setImmediate as yieldToOthers } from 'node:timers/promises'
+import { JsonSavedSearchStore } from '../../adapters/files/index.ts'
+import type { PeerKey } from '../../base/ports.ts'
+import { matches, matchingEntries, type ParsedQuery, type ProviderEntry } from '../../catalog/index.ts'
+import { PeerTasks } from '../../node/restricted/peer-tasks.ts'
+import { SavedSearchCoverage } from '../../node/search/saved-search-coverage.ts'
+import { fetchMatchedFile } from '../../node/search/saved-search-fetches.ts'
+import { SavedSearchPageReader } from '../../node/search/saved-search-page-reader.ts'
+import { SavedSearchRunner } from '../../node/search/saved-search-runner.ts'
+import { SavedSearches } from '../../node/search/saved-searches.ts'
+import { linkToCidQuery } from '../../node/search/search-request.ts'
+import type { Entry } from '../../wire/entry.ts'
+import type { Feature } from '../core/feature.ts'
+import { temporaryNodeError } from '../core/temporary-node.ts'
+import type { FeatureBase } from './downloads.ts'
+
+export function createSavedSearchFeature({
+  context,
+  network,
+  catalog,
+  search: { searches },
+  restricted
+}: FeatureBase): Feature & { wants: SavedSearches } {
+  const { links, access } = network
+  const { streams, listings } = restricted
+  const { self, dataPath, events, clock, random, log, onCorrupt, gated, signal } = context
+  const onError = (err: unknown): void => log.debug({ err }, 'wants')
+  const matching: PeerTasks = new PeerTasks(
+    clock,
+    async (peer, signal) => {
+      if (wants.records().length === 0) return
+      for await (const page of listings.pages(peer, signal, { tags: true })) wants.onEntries(peer, page)
+    },
+    onError
+  )
+  const matchAll = (): void => {
+    for (const peer of streams.providers()) matching.schedule(peer)
+  }
+  const visible = (provider: PeerKey, entries: readonly Entry[]): Entry[] =>
+    entries.filter(({ cid }) => !access.isHidden({ provider, cid }))
+  const pages = new SavedSearchPageReader({
+    clock,
+    catalog: catalog.sync,
+    finds: searches.finds,
+    isNeighbour: peer => links.isNeighbour(peer),
+    onEntries: (provider, entries) => wants.onEntries(provider, visible(provider, entries)),
+    onError
+  })
+  const coverage: SavedSearchCoverage = new SavedSearchCoverage({
+    clock,
+    savedSearches: () => wants.records(),
+    census: () => catalog.sync.census(),
+    dependsOnTags: ({ id }) => wants.dependsOnTags(id),
+    peersAwaitingMatch: () =>
+      new Map([...matching.pendingPeers()].map(peer => [peer, links.nickname(peer) ?? ''])),
+    pages,
+    searches: new SavedSearchRunner({
+      searches,
+      providers: () => catalog.sync.census().providers,
+      clock,
+      onHit: ({ id }, hit) => {
+        for (const { peerId, denied } of hit.providers) if (!denied) wants.onFound(id, peerId, hit)
+      },
+      onError
+    })
+  })
+  const searchKnown = async (query: ParsedQuery, limit: number): Promise<ProviderEntry[]> => {
+    const cachedMatches: ProviderEntry[] = []
+    for (const provider of catalog.sync.providers()) {
+      if (cachedMatches.length === limit || catalog.store.count(provider) === 0) continue
+      cachedMatches.push(
+        ...matchingEntries(catalog.store, query, { limit: limit - cachedMatches.length, provider }).matches
+      )
+      await yieldToOthers()
+    }
+    // Add recent search results from providers that the cache does not fully cover.
+    const cached = new Set(
+      catalog.sync
+        .census()
+        .providers.flatMap(({ peer, cacheStamp, listing, hasTags }) =>
+          cacheStamp === undefined || listing === 'scanning' || hasTags ? [] : peer
+        )
+    )
+    const isKnown = (peer: PeerKey): boolean =>
+      links.isNeighbour(peer) || catalog.sync.fileCountOf(peer) !== undefined
+    const recentResults = searches.found
+      .values()
+      .filter(({ provider, entry }) => !cached.has(provider) && isKnown(provider) && matches(query, entry))
+    return [
+      ...cachedMatches,
+      ...recentResults
+        .filter(({ provider, entry }) => visible(provider, [entry]).length > 0)
+        .take(limit - cachedMatches.length)
+    ]
+  }
+  const wants: SavedSearches = new SavedSearches({
+    store: new JsonSavedSearchStore(dataPath('wants.json'), { onCorrupt }),
+    search: searchKnown,
+    coverageGapsOf: want => coverage.gapsOf(want),
+    self,
+    clock,
+    random,
+    emit: event => events.emit(event),
+    fetch: context.options.temporary
+      ? () => Promise.reject(temporaryNodeError())
+      : async (cid, account) => {
+          if (catalog.library.entriesWithCid(account === undefined ? 'owner' : 'account', cid).length > 0)
+            return
+          await fetchMatchedFile(account === undefined ? gated : gated.asGuest(account), cid, signal)
+        },
+    onAdded: want => {
+      matchAll()
+      return coverage.onAdded(want)
+    },
+    onRestrictedMatch: match => void listings.cids.add([match.peerId], [match]),
+    onError: err => log.warn({ err }, 'wants')
+  })
+  return {
+    wants,
+    api: {
+      wants: () => wants.list(),
+      addWant: (text, options) => wants.add(linkToCidQuery(text), options),
+      removeWant: id => wants.remove(id)
+    },
+    on: {
+      onEntriesReceived: (provider, entries) => wants.onEntries(provider, entries),
+      onUnsignedEntries(provider, entries) {
+        const fresh = visible(provider, entries).filter(entry => wants.isNewMatch(provider, entry))
+        pages.onUnverifiedEntries(provider, fresh)
+      },
+      onRestrictedNotice: peer => matching.schedule(peer)
+    },
+    services: { work: [wants, coverage, matching, { start: matchAll }] }
+  }
+}

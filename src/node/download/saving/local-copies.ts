@@ -1,0 +1,102 @@
+/**
+ * Selects the local copy that a download writes to, and drops unused local copies from the index.
+ */
+
+import { basename, dirname, resolve } from 'node:path'
+import { type LocalCopy, newRow, UNKNOWN_SHARE } from '../../downloaded-files/downloaded-file-index.ts'
+import type { DownloadsOptions } from '../download-ports.ts'
+import type { DownloadRecord } from '../download-record.ts'
+import { LocalCopyUpdater, type LocalCopyUpdaterPorts } from './local-copy-updater.ts'
+import { inheritedUnsharedState } from './unshared.ts'
+
+/** The `source` of the only index row of a single-file download. */
+export const SINGLE_FILE_SOURCE = '.'
+
+/**
+ * Returns the local copy for a download. An update continues the local copy named in its record; any other download gets its own.
+ * @param isNew - whether the folder has just been created
+ */
+export function openCopy(
+  record: DownloadRecord,
+  { placed, reshares }: Pick<DownloadsOptions, 'placed' | 'reshares'>,
+  folder?: string,
+  isNew = false
+): LocalCopy {
+  const isFolder = folder !== undefined
+  const root = resolve(folder ?? dirname(record.target))
+  const matches = (copy: LocalCopy | undefined): copy is LocalCopy =>
+    copy?.isFolder === isFolder && copy.root === root
+  const known = [record.copy ?? record.id, record.id].map(id => placed.localCopy(id)).find(matches)
+  const isLost = record.copy !== undefined && record.copy !== record.id && !placed.localCopy(record.copy)
+  if (known !== undefined) return known
+  // Unrelated content may reuse the name of a deleted download.
+  const isEarlier = (each: LocalCopy): boolean => {
+    if (each.target === '' && each.root === record.target && !isFolder) return true
+    if (each.isFolder ? each.root !== root : each.target !== record.target) return false
+    const isInPlace = each.isFolder ? !isNew : record.update !== undefined || record.onExists === 'overwrite'
+    return (
+      isInPlace ||
+      each.cid === record.cid ||
+      (each.identity !== undefined && each.identity === record.identity)
+    )
+  }
+  const share = isLost
+    ? { id: UNKNOWN_SHARE, real: root }
+    : inheritedUnsharedState(root, isEarlier, { placed, reshares })
+  const copy = { id: record.id, target: record.target, root, isFolder, identity: record.identity, share }
+  placed.drop(copy.id)
+  placed.create(copy)
+  return copy
+}
+
+/** Plans the download of a single file. @param size - null for at most one block */
+export async function planSingleFile(
+  record: DownloadRecord,
+  copy: LocalCopy,
+  size: number | null,
+  ports: LocalCopyUpdaterPorts,
+  signal: AbortSignal
+): Promise<LocalCopyUpdater> {
+  const row =
+    ports.placed.row(copy.id, SINGLE_FILE_SOURCE) ?? newRow(SINGLE_FILE_SOURCE, basename(record.target))
+  const placement = new LocalCopyUpdater(record, copy, ports, signal)
+  await placement.begin({ rows: [{ ...row, wanted: { cid: record.cid, size: size ?? 0 } }] })
+  return placement
+}
+
+/** Records the origin of a cancelled download's files, so that another folder with the same name is not merged with them. */
+export function recordOrigin(
+  { id, root, identity }: LocalCopy,
+  { placed }: Pick<DownloadsOptions, 'placed'>
+): void {
+  if (identity === undefined || placed.localCopy(id) !== undefined) return
+  for (const other of placed.copies()) if (isOrigin(other) && other.root === root) placed.drop(other.id)
+  placed.create({ id, target: '', root, isFolder: true, identity })
+}
+
+/** Whether this is a placeholder without rows, created by `recordOrigin`. */
+function isOrigin({ target, share, identity, cid }: LocalCopy): boolean {
+  return target === '' && share === undefined && cid === undefined && identity !== undefined
+}
+
+/** Drops from the index each of `copies` that no download, follow or share refers to. */
+export function dropUnusedCopies(
+  copies: readonly LocalCopy[],
+  records: Iterable<DownloadRecord>,
+  { placed, destinations, reshares }: Pick<DownloadsOptions, 'placed' | 'destinations' | 'reshares'>
+): void {
+  const used = new Set([...records].map(({ copy, id }) => copy ?? id))
+  for (const copy of copies) {
+    const { id, target, follow, root, isFolder, share } = copy
+    if (used.has(id) || isOrigin(copy) || (follow !== undefined && destinations.follows.has(target))) continue
+    const isUnshared = isFolder && reshares?.isUnshared(id) === true
+    if (reshares?.usesCopy(copy) === true) {
+      // The files are still reshared, but no download or follow owns their folder.
+      if (target !== '') placed.write(id, { copy: { target: '' } })
+    } else if (!isUnshared || target !== '' || copy.hasFinished) {
+      placed.drop(id)
+      // Retain only the user's decision to unshare.
+      if (isUnshared) placed.create({ id, target: '', root, isFolder, share })
+    }
+  }
+}

@@ -1,0 +1,46 @@
+/**
+ * Applies the user's decision to unshare a download to later downloads to the same destination.
+ */
+import {
+  type LocalCopy,
+  type ShareLink,
+  UNKNOWN_SHARE
+} from '../../downloaded-files/downloaded-file-index.ts'
+import { foldersAbove } from '../../share/published-paths.ts'
+import { containsRealPath, pathInside } from '../../share/share-refusals.ts'
+import type { DownloadsOptions } from '../download-ports.ts'
+
+type Ports = Pick<DownloadsOptions, 'placed' | 'reshares'>
+
+/** Whether the user has unshared the local copy. False if its reshare is only dormant, e.g. while the node is on another network. */
+function wasUnshared(copy: LocalCopy, { reshares }: Ports): boolean {
+  return reshares?.isUnshared(copy.id) === true && !reshares.usesCopy(copy)
+}
+
+/**
+ * Returns the `share` for a new local copy in the folder `root`, if the latest download to that destination or to a parent folder
+ * was unshared.
+ *
+ * @param isEarlier - whether a local copy that is not a parent folder of `root` counts as such a download
+ */
+export function inheritedUnsharedState(
+  root: string,
+  isEarlier: (copy: LocalCopy) => boolean,
+  ports: Ports
+): ShareLink | undefined {
+  const isAncestor = (copy: LocalCopy): boolean =>
+    copy.isFolder && copy.root !== root && containsRealPath(copy.root, root)
+  const last = ports.placed.copies().findLast(copy => copy.share && (isAncestor(copy) || isEarlier(copy)))
+  return last && wasUnshared(last, ports) ? { id: UNKNOWN_SHARE, real: root } : undefined
+}
+
+/** Returns a function that tests whether a path inside the folder belongs to a nested download that was unshared. */
+export function unsharedPathMatcher({ root, isFolder }: LocalCopy, ports: Ports): (path: string) => boolean {
+  const paths = new Set<string>()
+  for (const copy of isFolder ? ports.placed.copies() : []) {
+    const destination = copy.isFolder ? copy.root : copy.target
+    if (copy.share === undefined || destination === root || !containsRealPath(root, destination)) continue
+    paths[wasUnshared(copy, ports) ? 'add' : 'delete'](pathInside(root, destination))
+  }
+  return path => paths.size > 0 && [path, ...foldersAbove(path)].some(at => paths.has(at))
+}

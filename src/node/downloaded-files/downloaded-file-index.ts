@@ -1,0 +1,254 @@
+/**
+ * The authoritative record of the files that downloads and follows have written to disk. It determines which files may be
+ * replaced, removed, reused and reshared.
+ */
+import type { FolderNodes } from '../local-content/ports.ts'
+
+/** The files written by one download (including its updates) or one follow. */
+export interface LocalCopy {
+  id: string
+  /** The requested path. Empty for a reshare whose download is unknown. */
+  target: string
+  /** The folder that row paths are relative to: the downloaded folder, or the parent of a single file. */
+  root: string
+  isFolder: boolean
+  /** The cid of the version that the rows' `wanted` fields describe. */
+  cid?: string | undefined
+  /** The origin of the version in `cid`. */
+  origin?: FileOrigin | undefined
+  /** Whether a download run has completed, so that the next run may skip unchanged files. */
+  hasFinished?: boolean | undefined
+  /** The `--only` patterns, as the user typed them and relative to the folder. */
+  only?: { typed: string[]; inside: string[] } | undefined
+  /** Whether the last run listed only selected files, so that the rows and nodes do not describe the complete version. */
+  isSelection?: boolean | undefined
+  /** Identifies the source by author, share and path, if they are known. */
+  identity?: string | undefined
+  /** Set if this local copy belongs, or once belonged, to a follow. */
+  follow?: FollowSettings | undefined
+  shrinking?: DeletionSeries | undefined
+  /**
+   * The share or reshare that serves these files, and the real path of `root`. It is retained after `unshare`, so that updates do
+   * not share the files again.
+   */
+  share?: ShareLink | undefined
+}
+
+export interface ShareLink {
+  id: string
+  real: string
+  /** The path of the downloaded file or folder within the share, if the share is a tree of downloads. */
+  branch?: string | undefined
+}
+
+/**
+ * The share id of a local copy whose record was lost. The user may have unshared the local copy, so it is served only by a
+ * reshare that is still in the share list.
+ */
+export const UNKNOWN_SHARE = 'unknown'
+
+/** A series of updates that remove files from a followed folder. One deletion by its author may arrive as many versions. */
+export interface DeletionSeries {
+  /** The largest number of files that the folder has had during the series. */
+  from: number
+  /**
+   * The time at which the series ends unless more files are removed, in ms since the epoch. Null while the series awaits
+   * confirmation.
+   */
+  until: number | null
+  /** The number of files removed before the series needed confirmation. Set only while it awaits confirmation. */
+  lost?: number | undefined
+  /** Whether the user has declined part of the series, so that every further deletion needs confirmation. */
+  isDeclined?: boolean | undefined
+}
+
+export interface FollowSettings {
+  /** The id of the follow. */
+  id: string
+  /** The version that `marks` belong to. */
+  cid: string
+  /** Hashes of the paths that the author has, but cannot currently serve. */
+  marks: string[]
+  keepsDeleted: boolean
+  /**
+   * Whether the author's node was restored from a backup. Files that the version lacks or replaces are then retained, with the
+   * note RESTORED.
+   */
+  isDiverged?: boolean | undefined
+  /** Whether the follow adopts existing files that are identical to the author's. */
+  isAdopting: boolean
+}
+
+/**
+ * The peers to which this node may reveal that it has a file's content.
+ *
+ * - `public`: any peer
+ * - `from PEER…`: the peers that sent the file privately
+ * - `local`: no peer
+ * - `changed`: no peer; an earlier p2pnode version found that the public file was edited
+ */
+export type FileOrigin = 'public' | 'local' | 'changed' | `from ${string}`
+
+/**
+ * The reason why a local file differs from the author's version.
+ *
+ * - `pending`: the next run will process the file; `waiting`: the last run could not, and `note` gives the reason
+ * - `edited`: changed locally only; `conflict`: changed on both sides; `orphan`: changed locally, and deleted by the author
+ * - `skipped`: updates never write to this path
+ * - `unavailable`: the author cannot currently serve the file; `kept`: the author deleted it, but this local copy retains deleted
+ *   files
+ */
+export type RowState =
+  | 'pending'
+  | 'waiting'
+  | 'edited'
+  | 'conflict'
+  | 'orphan'
+  | 'skipped'
+  | 'unavailable'
+  | 'kept'
+
+/** Content on disk, and how to recognise it without hashing. */
+export interface WrittenContent {
+  /** Empty for a file written by p2pnode 0.1.0, until the file is hashed. */
+  cid: string
+  size: number
+  /** The file stamp; see `TargetStats.stamp`. Null while a write could still leave the stamp unchanged. */
+  stamp: string | null
+  /** The concatenated block digests. Null for a single-block file. */
+  digests: Uint8Array | null
+}
+
+export interface DownloadedFileRow {
+  /** The author's path. A folder's path ends in `/`, and the root's path is empty. */
+  source: string
+  /** The local path relative to the root, with `/` separators. It never changes while the row exists. */
+  path: string
+  /** Whether the last segment of `path` differs from the author's file name. */
+  isRenamed: boolean
+  /** The path at which the author's file was saved, if another file occupies `path`. */
+  savedAs: string | null
+  /** The content in the target version. Null if that version does not have the file. */
+  wanted: { cid: string; size: number } | null
+  /** The content that was last written to disk. */
+  written: WrittenContent | null
+  /** The cid of a file that is being finalized, and may already have replaced `written`. */
+  placing: string | null
+  origin: FileOrigin
+  /** Whether the file existed before the download, in which case it is never replaced or removed. */
+  isUsers: boolean
+  state: RowState | null
+  note: string | null
+}
+
+/** A directory node. @param slots - the names of the shard links that lead to it, joined with `/`; empty for a folder's root node */
+export interface StoredNode {
+  folder: string
+  slots: string
+  /** Null deletes the node. */
+  bytes: Uint8Array | null
+}
+
+export interface IndexChange {
+  copy?: Partial<LocalCopy>
+  rows?: Iterable<DownloadedFileRow>
+  /** Existing rows of which only `placing` has changed. */
+  placing?: Iterable<Pick<DownloadedFileRow, 'source' | 'placing'>>
+  /** The `source` of each row to delete. */
+  dropped?: Iterable<string>
+  /** Folders whose nodes are deleted before `nodes` are written. */
+  cleared?: Iterable<string>
+  nodes?: Iterable<StoredNode>
+  /** Whether this change and all earlier ones must survive a power failure. */
+  isDurable?: boolean
+}
+
+/** Paths are compared without regard to case and Unicode form. Every method may throw NodeError `disk`. */
+export interface DownloadedFileIndex {
+  localCopy(id: string): LocalCopy | undefined
+  /** Returns the matching local copies, oldest first. */
+  copies(of?: { target: string } | { share: string }): LocalCopy[]
+  create(copy: LocalCopy): void
+  /** Applies the change in one transaction. */
+  write(id: string, change: IndexChange): void
+  /** Makes all changes durable. Concurrent calls share one write. */
+  sync(): Promise<void>
+  drop(id: string): void
+  /** Returns the number and total size of the wanted files, and the number of written files. */
+  totals(id: string): { files: number; bytes: number; written: number }
+  row(id: string, source: string): DownloadedFileRow | undefined
+  /** Returns the rows whose file is saved at a path (`savedAs` if set, otherwise `path`). */
+  rowsAt(id: string, path: string): DownloadedFileRow[]
+  /** Like `rowsAt`, but returns the rows of everything inside a folder. */
+  rowsBelow(id: string, path: string): Iterable<DownloadedFileRow>
+  /** Returns the rows whose source begins with `prefix`. */
+  rows(id: string, prefix?: string): Iterable<DownloadedFileRow>
+  rowRanges(id: string): Iterable<RowRange>
+  rowsIn(id: string, block: RowRange): DownloadedFileRow[]
+  rowsWithCid(id: string, cid: string): DownloadedFileRow[]
+  rowsWithState(id: string, states: readonly RowState[], limit?: number): DownloadedFileRow[]
+  renamedRows(id: string, limit?: number): DownloadedFileRow[]
+  /** Returns the rows of the folders that have stored directory nodes. */
+  folders(id: string): DownloadedFileRow[]
+  node(id: string, folder: string, slots: string): Uint8Array | undefined
+  /** Returns a folder's directory nodes in breadth-first order. */
+  nodes(id: string, folder: string): Uint8Array[]
+  /** Returns the directory nodes of all folders, starting with the root. */
+  allNodes(id: string): FolderNodes
+}
+
+export function newRow(source: string, path: string): DownloadedFileRow {
+  return {
+    source,
+    path,
+    isRenamed: false,
+    savedAs: null,
+    wanted: null,
+    written: null,
+    placing: null,
+    origin: 'local',
+    isUsers: false,
+    state: null,
+    note: null
+  }
+}
+
+/** The note of a `waiting` row whose change needs the user's confirmation. */
+export const AWAITING_CONFIRMATION = 'held'
+export const LOST_IN_RESTORE_NOTE = 'restored'
+
+/** Whether the author lost the file when restoring a backup, so that it may exist only on this node. */
+export function isLostByAuthor({ note }: DownloadedFileRow): boolean {
+  return note === LOST_IN_RESTORE_NOTE
+}
+
+export function isFolderRow({ source }: Pick<DownloadedFileRow, 'source'>): boolean {
+  return source === '' || source.endsWith('/')
+}
+
+/** Whether the file came from a public source and is still in the author's version. */
+export function isPublicFile(row: DownloadedFileRow): boolean {
+  const isPublic = row.origin === 'public' || row.origin === 'changed'
+  return isPublic && row.written !== null && row.wanted !== null && !isFolderRow(row)
+}
+
+/** Whether the latest version of a local copy is not public. Some of its files may have been public earlier. */
+export function isPrivateCopy({ origin = 'public' }: LocalCopy): boolean {
+  return origin !== 'public'
+}
+
+/** Returns the local path of the author's file. */
+export function savedPathOf({ savedAs, path }: DownloadedFileRow): string {
+  return savedAs ?? path
+}
+
+/** Returns a key that is equal for paths that some file systems cannot distinguish. */
+export function pathKey(path: string): string {
+  return path.normalize().toLowerCase()
+}
+
+/** A range of rows of one local copy. The object is replaced whenever a row in the range is added or changed. */
+export interface RowRange {
+  first: number
+  last: number
+}

@@ -1,0 +1,109 @@
+import type { ListedEntry } from '../wire/entry.ts'
+import type { AskOptions, Content, GetEvent, GetRequest } from './api/api.ts'
+import { badInputError, type NodeError } from './api/errors.ts'
+import type { ReadRequest } from './api/requests.ts'
+import { openContent } from './download/content-reader.ts'
+import type { PartFiles } from './download/download-ports.ts'
+import type { DownloadTarget } from './download/download-record.ts'
+import type { Downloads } from './download/downloads.ts'
+import type { DownloadedFiles } from './listings/downloaded-files.ts'
+import type { PeerFolders } from './listings/peer-folders.ts'
+import type { LocalContentRegistry } from './local-content/local-content-registry.ts'
+import type { Previews } from './previews.ts'
+import { EncryptedFiles } from './replicas/encrypted-files.ts'
+import { isInside } from './share/share-refusals.ts'
+import { parseTargetOrThrow, type ResolveOptions, type Targets } from './targets.ts'
+
+export interface GetRequestHandlerPorts {
+  self: string
+  data: string
+  downloadsFolder: string
+  targets: Targets
+  holdings: LocalContentRegistry
+  downloads: Downloads
+  previews: Previews
+  downloaded: Pick<DownloadedFiles, 'open'>
+  files: Pick<PartFiles, 'safeName' | 'stat' | 'readBlock'>
+  peerFolders: Pick<PeerFolders, 'entries'>
+  mimeOf(name: string): string
+  onUserWaits?(): void
+}
+
+export class GetRequestHandler {
+  readonly #ports: GetRequestHandlerPorts
+
+  constructor(ports: GetRequestHandlerPorts) {
+    this.#ports = ports
+  }
+
+  async *get(request: GetRequest, options: AskOptions & ResolveOptions): AsyncGenerator<GetEvent> {
+    const { downloads } = this.#ports
+    this.validate(request)
+    const { kind, text } = parseTargetOrThrow(request.target)
+    if (kind === 'encrypted') return yield* this.#encrypted.get({ ...request, target: text }, options.signal)
+    const { gaps, ...target } = await this.#ports.targets.resolve(request.target, {
+      ...options,
+      findsName: true,
+      ifShown: request.ifShown,
+      mayWait: request.update !== true
+    })
+    if (request.names !== undefined && !mayBeFolder(target)) throw namesNeedFolderError()
+    if (options.publicOnly && target.place) target.place.publicOnly = true
+    const entriesOf = (peer: string, path: string): AsyncIterable<ListedEntry> =>
+      this.#ports.peerFolders.entries(peer, path, { signal: options.signal })
+    for await (const event of downloads.get({ ...request, target, entriesOf }, options))
+      yield gaps ? { ...event, gaps } : event
+  }
+
+  async openContent(request: ReadRequest, { signal, terminal, publicOnly }: AskOptions): Promise<Content> {
+    const { holdings: own, self, mimeOf, downloads, previews } = this.#ports
+    const typed = parseTargetOrThrow(request.target)
+    const read = { ...request, target: typed.text }
+    if (typed.kind === 'download') return await this.#ports.downloaded.open(typed, publicOnly === true)
+    if (typed.kind === 'encrypted')
+      return await this.#encrypted.open(read, inner => this.openContent(inner, { signal }))
+    const target = await this.#ports.targets.resolve(request.target, { terminal, signal })
+    const ports = {
+      own,
+      self,
+      mimeOf,
+      onRead: () => this.#ports.onUserWaits?.(),
+      download: request.preview
+        ? (request.sparse ? previews.readSparsely : previews.read).bind(previews)
+        : downloads.read.bind(downloads)
+    }
+    return await openContent({ ...request, target }, ports, signal)
+  }
+
+  /** Validates a request without contacting any peer. @throws NodeError `bad-input` */
+  validate({ target, output, names, only, update }: GetRequest): void {
+    if (names !== undefined) {
+      if (only !== undefined || update)
+        throw badInputError('names', 'names cannot be combined with only or update')
+      if (names.length === 0 || names.some(name => name.includes('/')))
+        throw badInputError('names', 'names must be one or more file names, without slashes')
+      if (['code', 'encrypted'].includes(parseTargetOrThrow(target).kind)) throw namesNeedFolderError()
+    }
+    const { data, downloadsFolder } = this.#ports
+    // With `overwrite`, a download into the data folder could replace the node's key.
+    if (output !== undefined && isInside(data, output) && !isInside(downloadsFolder, output)) {
+      const message = `${output} is inside the data folder of this node`
+      throw badInputError('output', message, 'data-folder')
+    }
+  }
+
+  get #encrypted(): EncryptedFiles {
+    const recordAddresses = async (link: string): Promise<void> =>
+      void (await this.#ports.targets.resolve(link))
+    return new EncryptedFiles({ ...this.#ports, recordAddresses })
+  }
+}
+
+/** Whether a target may be a folder. While a path's owner is offline, its cid is empty and its type is unknown. */
+function mayBeFolder({ cid, place }: DownloadTarget): boolean {
+  return cid === '' || place?.isFolder === true
+}
+
+function namesNeedFolderError(): NodeError {
+  return badInputError('names', 'names requires a target that is a folder of a peer, such as PEER/PATH')
+}

@@ -1,4 +1,0 @@
-/** Returns real time in ms, only for measuring how long work holds the CPU. All other code uses the `Clock`. */
-export function workTime(): number {
-  return performance.now()
-}

@@ -1,0 +1,181 @@
+import assert from 'node:assert/strict'
+import type { OwnCatalog, RemoteCatalogs } from '../../../../src/catalog/index.ts'
+import { HeadPusher } from '../../../../src/node/announce/head-pusher.ts'
+import type { CatalogMessage } from '../../../../src/wire/catalog-message.ts'
+import { ManualClock } from '../../../support/manual-clock.ts'
+
+const HEADS = 250
+
+/**
+ * Creates a node with many heads of other providers, and one neighbour that can reconnect. `mesh` lists the peers that the topic
+ * reaches.
+ */
+function pusher(mesh: string[] = [], { hasLibrary = false, count = HEADS } = {}) {
+  const clock = new ManualClock()
+  let isConnected = true
+  let version = 1
+  const pushed: number[] = []
+  /** The 1-based positions of the messages that were marked `last`. */
+  const lasts: number[] = []
+  const forwardedFlags: boolean[] = []
+  const heads = Array.from({ length: count }, () => ({ envelope: Uint8Array.of(1), hops: 1 }))
+  const own = { currentHead: { head: { seq: 7 }, envelope: Uint8Array.of(2) } }
+  const pushes = new HeadPusher({
+    own: own as unknown as OwnCatalog,
+    known: {
+      headNotices: (
+        _peer: string,
+        sentVersion: number,
+        _now: number,
+        { hasForwarded }: { hasForwarded: boolean }
+      ) => {
+        forwardedFlags.push(hasForwarded)
+        return {
+          heads: sentVersion === 0 ? [...heads] : heads.slice(0, Math.min(1, version - sentVersion)),
+          version
+        }
+      }
+    } as unknown as RemoteCatalogs,
+    links: {
+      neighbours: () => (isConnected ? ['ann'] : []),
+      servesLibraryProtocol: () => hasLibrary,
+      push: async (_peer: string, message: CatalogMessage) => {
+        pushed.push(message.type === 'heads' ? message.heads.length : 0)
+        if (message.type === 'heads' && message.last) lasts.push(pushed.length)
+      },
+      request: () => assert.fail('nothing is pulled here'),
+      serve: () => {}
+    },
+    topic: { mesh: () => mesh, publish: async () => mesh, onAnnouncement: () => {} },
+    clock,
+    onError: error => assert.fail(String(error))
+  })
+  const stopping = new AbortController()
+  return {
+    clock,
+    pushes,
+    pushed,
+    lasts,
+    asked: forwardedFlags,
+    own,
+    stopping,
+    /** Simulates a change to another provider's head. */
+    change() {
+      version++
+      pushes.schedulePush()
+    },
+    /** Simulates the neighbour disconnecting and reconnecting. */
+    async comeBack() {
+      isConnected = false
+      pushes.forget('ann')
+      isConnected = true
+      pushed.length = 0
+      pushes.pushNow()
+      await clock.advance(0)
+    }
+  }
+}
+
+describe('HeadPusher', () => {
+  it('pushes all heads to a neighbour in batches of 100', async () => {
+    const { clock, pushes, pushed, stopping } = pusher()
+    pushes.start(stopping.signal)
+    await clock.advance(0)
+    assert.deepEqual(pushed, [100, 100, HEADS + 1 - 200])
+    stopping.abort()
+    await pushes.stop()
+  })
+
+  for (const { name, options, messages } of [
+    { name: 'marks the end of the first exchange once', options: { hasLibrary: true }, messages: [3] },
+    { name: 'ends a first exchange without heads', options: { hasLibrary: true, count: 0 }, messages: [1] },
+    { name: 'sends no end marker to a legacy neighbour', options: {}, messages: [] }
+  ]) {
+    it(name, async () => {
+      const { clock, pushes, lasts, own, stopping, change } = pusher([], options)
+      Object.assign(own, { currentHead: undefined })
+      pushes.start(stopping.signal)
+      await clock.advance(0)
+      change()
+      await clock.advance(50)
+      assert.deepEqual(lasts, messages)
+      stopping.abort()
+      await pushes.stop()
+    })
+  }
+
+  it('pushes occasional changes immediately, and continuous changes every two seconds', async () => {
+    const { clock, pushes, pushed, stopping, change } = pusher()
+    pushes.start(stopping.signal)
+    await clock.advance(0)
+    pushed.length = 0
+    for (let sentVersion = 1; sentVersion <= 20; sentVersion++) {
+      change()
+      await clock.advance(50)
+      assert.equal(pushed.length, sentVersion)
+    }
+    for (let i = 0; i < 5; i++) change()
+    // The first of the twenty changes was pushed 950 ms ago.
+    await clock.advance(1_000)
+    assert.equal(pushed.length, 20)
+    await clock.advance(100)
+    assert.deepEqual(pushed.slice(20), [1])
+    stopping.abort()
+    await pushes.stop()
+  })
+
+  it('skips heads that the topic delivers, except in the first push to a new neighbour', async () => {
+    const { clock, pushes, pushed, asked: forwardedFlags, own, stopping, change } = pusher(['ann'])
+    pushes.start(stopping.signal)
+    await clock.advance(0)
+    assert.equal(forwardedFlags[0], false)
+    assert.equal(forwardedFlags.at(-1), true)
+    pushed.length = 0
+    own.currentHead.head.seq = 8
+    pushes.onPublished(8, ['ann'])
+    change()
+    await clock.advance(50)
+    // Only the other provider's change is pushed, without this node's own head.
+    assert.deepEqual(pushed, [1])
+    stopping.abort()
+    await pushes.stop()
+  })
+
+  it('pushes its first head directly even if the topic delivers it, and leaves later heads to the topic', async () => {
+    const { clock, pushes, pushed, own, stopping, change } = pusher(['ann'])
+    const current = own.currentHead
+    Object.assign(own, { currentHead: undefined })
+    pushes.start(stopping.signal)
+    await clock.advance(0)
+    own.currentHead = current
+    for (const seq of [7, 8]) {
+      current.head.seq = seq
+      pushes.onPublished(seq, ['ann'])
+      pushes.pushNow()
+      await clock.advance(0)
+      assert.equal(pushed.length, 4)
+    }
+    change()
+    await clock.advance(50)
+    assert.deepEqual(pushed, [100, 100, HEADS - 200, 1, 1])
+    stopping.abort()
+    await pushes.stop()
+  })
+
+  it('pushes only its own head to a neighbour that keeps reconnecting, and the other heads after a delay', async () => {
+    const { clock, pushes, pushed, lasts, stopping, comeBack } = pusher([], { hasLibrary: true })
+    pushes.start(stopping.signal)
+    await clock.advance(0)
+    for (let i = 0; i < 3; i++) {
+      await comeBack()
+      assert.equal(pushed.length, 3)
+    }
+    lasts.length = 0
+    await comeBack()
+    assert.deepEqual([pushed, lasts], [[1], []])
+    await clock.advance(15_000)
+    assert.deepEqual([pushed, lasts], [[1, 100, 100, HEADS - 200], [4]])
+    stopping.abort()
+    await pushes.stop()
+  })
+})
