@@ -30,7 +30,7 @@ export function entryStoreContract(
     const find = (store: EntryStore, text: string): string[] =>
       allMatches(store, text).map(match => `${match.provider}:${match.entry.path}`)
 
-    it('finds an entry as soon as its page is stored, and not after the page is dropped', () => {
+    it('finds an entry as soon as its catalog page is stored, and not after the page is dropped', () => {
       const store = open()
       store.putPage('ana', '01', [entry('docs/red apple.txt'), entry('docs/green pear.txt')])
       assert.deepEqual(find(store, 'apple'), ['ana:docs/red apple.txt'])
@@ -39,7 +39,7 @@ export function entryStoreContract(
       assert.equal(store.count(), 0)
     })
 
-    it('stores the same page separately for two providers', () => {
+    it('stores the same catalog page separately for two providers', () => {
       const store = open()
       store.putPage('ana', '01', [entry('apple')])
       store.putPage('bob', '01', [entry('apple')])
@@ -55,7 +55,7 @@ export function entryStoreContract(
       )
     })
 
-    it('does not duplicate entries when a page is stored again', () => {
+    it('does not duplicate entries when a catalog page is stored again', () => {
       const store = open()
       store.putPage('ana', '01', [entry('apple')])
       store.putPage('ana', '01', [entry('apple')])
@@ -136,7 +136,7 @@ export function entryStoreContract(
       assert.deepEqual(found(`cid:${cid} cid:${other}`, { limit: 9_000 }), paths(pages.flat()))
     })
 
-    it('returns each unchanged match once, however pages change between two steps of a search', () => {
+    it('returns each unchanged match once, no matter how catalog pages change between two steps of a search', () => {
       const store = open()
       const [kept, removed] = [entries(20, 'apple'), entries(10, 'old apple')]
       store.putPage('ana', '0', kept.slice(0, 10))
@@ -182,7 +182,7 @@ export function entryStoreContract(
         assert.equal([...searchSteps(store, 'apple', { limit: 9, cursor })].flat().length, 3, cursor)
     })
 
-    it('returns a page exactly as it was stored', () => {
+    it('returns a catalog page exactly as it was stored', () => {
       const store = open()
       const page = [entry('b', { mime: 'video/mp4' }), entry('x/a', { size: 0 })]
       store.putPage('ana', '01', page)
@@ -191,7 +191,7 @@ export function entryStoreContract(
       assert.equal(store.page('bob', '01'), undefined)
     })
 
-    it('drops all pages of a provider and nothing else', () => {
+    it('drops all catalog pages of a provider and nothing else', () => {
       const store = open()
       store.putPage('ana', '01', [entry('apple 1')])
       store.putPage('ana', '02', [entry('apple 2')])
@@ -201,7 +201,7 @@ export function entryStoreContract(
       assert.deepEqual([store.count('ana'), store.count('bob'), store.count()], [0, 1, 1])
     })
 
-    it('ignores the removal of an unknown page or provider', () => {
+    it('ignores the removal of an unknown catalog page or provider', () => {
       const store = open()
       store.dropPage('ana', '01')
       store.dropProvider('ana')
@@ -251,7 +251,7 @@ export function entryStoreContract(
       assert.deepEqual(find(store, `cid:${cidOf('a.pdf')}`), ['ana:a.pdf'])
     })
 
-    it('counts an entry in two pages once, and keeps it when the first page is dropped', () => {
+    it('counts an entry once if it is in two catalog pages, and keeps it when the first page is dropped', () => {
       const store = open()
       const [stays, moves] = [entry('red apple'), entry('green apple')]
       store.putPage('ana', '01', [stays, moves])
@@ -264,7 +264,7 @@ export function entryStoreContract(
       assert.deepEqual([store.count('ana'), store.count()], [2, 2])
     })
 
-    it('deduplicates entries that were read from one page and stored in another', () => {
+    it('deduplicates entries that were read from one catalog page and stored in another', () => {
       const store = open()
       store.putPage('ana', '01', [entry('red apple'), entry('green apple')])
       store.putPage('ana', '02', (store.page('ana', '01') as Entry[]).slice(1))
@@ -273,7 +273,7 @@ export function entryStoreContract(
       assert.deepEqual(find(store, 'apple'), ['ana:green apple'])
     })
 
-    it('replaces the entries of a page that is stored again, and keeps those in both versions', () => {
+    it('replaces the entries of a catalog page that is stored again, and keeps the entries common to the old and new page', () => {
       const store = open()
       const [a, b, c] = [entry('apple a'), entry('apple b'), entry('apple c')]
       store.putPage('ana', '01', [a, b])
@@ -293,7 +293,7 @@ export function entryStoreContract(
       assert.deepEqual([...searchSteps(store, 'apple', { limit: 10, provider: 'cho' })], [[]])
     })
 
-    it('returns the metadata of pages without their entries', () => {
+    it('returns the metadata of catalog pages without their entries', () => {
       const store = open()
       const [a, b] = [entry('a', { size: 5 }), entry('b', { size: 7 })]
       store.putPage('ana', '01', [a, b])
@@ -325,7 +325,7 @@ export function entryStoreContract(
         assert.deepEqual(find(store, text), ['ana:apple film'], text)
     })
 
-    it('agrees with the reference matcher after any sequence of stored and dropped pages @slow', () => {
+    it('agrees with the reference matcher after any sequence of stored and dropped catalog pages @slow', () => {
       const word = fc.constantFrom('red', 'green', 'Äpple', '東京塔', 'x_y')
       const path = fc.array(word, { minLength: 1, maxLength: 4 }).map(words => words.join(' '))
       const step = fc.record({

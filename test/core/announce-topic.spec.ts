@@ -50,7 +50,7 @@ async function startMembers(resources: AsyncDisposableStack, validators: Validat
 const accept: Validator = () => 'accept'
 
 describe('the announcement topic', () => {
-  it('accepts a message that it left unread when another neighbour delivers it again', async () => {
+  it('accepts a message from a second neighbour if the validator left the first delivery unread', async () => {
     await using resources = new AsyncDisposableStack()
     let deliveries = 0
     const validate: Validator = () => (++deliveries === 1 ? 'unread' : 'accept')

@@ -52,7 +52,7 @@ describe('catalogs of real nodes', () => {
     )
   })
 
-  it('report a provider that is too large to cache to a late joiner, without pulling its pages', async () => {
+  it('tell a late joiner of a provider whose catalog is too large to cache, without a pull of the catalog pages', async () => {
     await using ana = await startCatalogNode('ana')
     await using bob = await startCatalogNode('bob', { maxProviderEntries: 10 })
     await using cleo = await startCatalogNode('cleo')
@@ -143,7 +143,7 @@ describe('catalogs of real nodes', () => {
     await evil.stop()
   })
 
-  it('strike a host that sends garbage or an oversized frame', async () => {
+  it('record a strike against a host that sends garbage or an oversized frame', async () => {
     await using bob = await startCatalogNode('bob')
     const evil = await startBareHost(await generateKeyPair('Ed25519'))
     const frames: Uint8Array[] = [new Uint8Array([9, 9, 9]), new Uint8Array(256 * 1024 + 1)]

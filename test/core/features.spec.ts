@@ -37,7 +37,7 @@ describe('A node assembled from features', () => {
   })
   afterEach(() => nodes[Symbol.asyncDispose]())
 
-  it('discovers, announces, floods and fetches with only the core, shares and downloads features', async () => {
+  it('discovers peers, announces files, floods queries and downloads with only the core, shares and downloads features', async () => {
     await using ana = await startCore('ana')
     await using ben = await startCore('ben', ana)
     await using cy = await startCore('cy', ben)

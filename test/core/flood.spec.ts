@@ -90,7 +90,7 @@ describe('a classic flood', () => {
     })
   })
 
-  it('reaches every node of a ring once, with duplicates on the far side', async () => {
+  it('reaches every node of a ring once, with duplicate queries on the far side', async () => {
     await using net = await flooded(6, ring)
     const { found, nodes, duplicates, truncated } = await flood(net, 0, 7)
     assert.deepEqual(found, [0, 1, 2, 3, 4, 5])
@@ -113,7 +113,7 @@ describe('a classic flood', () => {
   describe('in a fully connected network', () => {
     const net = shared(5, complete)
 
-    it("crosses every link in both directions, except the requester's links", async () => {
+    it("crosses every search link in both directions, except the requester's links", async () => {
       const { found, nodes, duplicates = 0 } = await flood(net(), 0, 7)
       assert.deepEqual(found, [0, 1, 2, 3, 4])
       assert.equal(nodes, 4)

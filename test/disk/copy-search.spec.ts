@@ -45,7 +45,7 @@ function follow(
 }
 
 describe('A search of followed folders', () => {
-  it('rereads only the rows that may match or have changed', async () => {
+  it('rereads only the index rows that may match or have changed', async () => {
     await using net = await ShareFixture.start()
     const find = follow(net)
     for (const name of ['scan n70', 'old will', 'new will']) await net.folder.write(name, 'x')
@@ -55,7 +55,7 @@ describe('A search of followed folders', () => {
     assert.deepEqual((await find('will')).sort(), [['new will'], ['old will']])
   })
 
-  it('waits for a hung disk once, and then lists the recorded files', async () => {
+  it('times out only once on a hung disk, and then lists the files recorded in the index', async () => {
     await using net = await ShareFixture.start()
     const clock = new ManualClock()
     const found = follow(net, { clock, files: { ...net.files, lstat: () => new Promise(() => {}) } })('scan')

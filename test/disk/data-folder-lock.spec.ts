@@ -34,7 +34,7 @@ async function inWorker(code: string): Promise<string> {
 }
 
 describe('The lock on a data folder', () => {
-  it('survives refused attempts from the same process', async () => {
+  it('survives refused locking attempts from the same process', async () => {
     await using folder = await temporaryFolder()
     const data = folder.join('data')
     const first = await openDataFolder(data)
@@ -61,7 +61,7 @@ describe('The lock on a data folder', () => {
     assert.equal(opened.length, 1)
   })
 
-  it('survives a backup made by the same process, and does not cover the backup', async function () {
+  it('survives a backup of the folder by the same process, and leaves the backup unlocked', async function () {
     if (process.platform !== 'linux') this.skip()
     await using folder = await temporaryFolder()
     const first = await openDataFolder(folder.join('data'))

@@ -48,7 +48,7 @@ describe('LocalContentRegistry', () => {
     return new LocalContentRegistry('me', reader)
   }
 
-  it('keeps the audiences of two holdings of one path apart', async () => {
+  it('keeps separate audiences for two registrations of the same path', async () => {
     await using folder = await temporaryFolder()
     const { root } = manifestOf(Buffer.from('x'))
     const file = await currentMetadata(await folder.write('a', 'x'))
@@ -65,7 +65,7 @@ describe('LocalContentRegistry', () => {
     assert.deepEqual(await restricted(), [undefined, undefined, undefined])
   })
 
-  it('serves the blocks and inner nodes of a file in place', async () => {
+  it('serves the blocks and inner DAG nodes of a file in place', async () => {
     await using folder = await temporaryFolder()
     const manifest = manifestOf(BIG)
     const file = await currentMetadata(await folder.write('big.bin', BIG))
@@ -85,7 +85,7 @@ describe('LocalContentRegistry', () => {
     await assert.rejects(served.read(3), RangeError)
   })
 
-  it('reports the private flag of a sent file that a restricted share also holds', async () => {
+  it('reports the private flag of a sent file that is also in a restricted share', async () => {
     await using folder = await temporaryFolder()
     const { root: cid } = manifestOf(Buffer.from('x'))
     const file = await currentMetadata(await folder.write('a', 'x'))
@@ -213,7 +213,7 @@ describe('LocalContentRegistry', () => {
     )
   })
 
-  it('refuses to build inner nodes from digests that do not match the cid', async () => {
+  it('refuses to build inner DAG nodes from digests that do not match the cid', async () => {
     await using folder = await temporaryFolder()
     const manifest = manifestOf(BIG)
     const files = holdings(new Uint8Array(96))

@@ -12,7 +12,7 @@ import { newRow } from '../../src/node/downloaded-files/downloaded-file-index.ts
 import { systemClock } from '../../src/node/timing/system-clock.ts'
 import { cidOf, ShareFixture } from './share-fixture.ts'
 
-describe('An update that follows a killed update', () => {
+describe('A folder update after the previous update was killed', () => {
   const { signal } = new AbortController()
   const content = (text: string) => ({ cid: cidOf(text), size: text.length, stamp: null, digests: null })
   let net: ShareFixture
@@ -78,7 +78,7 @@ describe('An update that follows a killed update', () => {
       )
     })
 
-  it("leaves the user's own numbered copy alone", async () => {
+  it("leaves the user's own file with a numbered name unchanged", async () => {
     leaveKilledUpdate({ a: 'edited', 'a (2)': 'v2' })
     await assertWritesTo('a (3)')
   })
@@ -97,7 +97,7 @@ describe('An update that follows a killed update', () => {
     await assertWritesTo('a')
   })
 
-  it("does not list part files as the user's", async () => {
+  it("does not list part files as the user's own files", async () => {
     leaveKilledUpdate({ a: 'v1', [partPath('a', '0123456789ab_Jz5d')]: 'v', 'own.part': 'own' })
     const { copy, ports } = nextRun()
     assert.deepEqual(await Array.fromAsync(unindexedFiles(copy, '', ports)), ['own.part'])

@@ -149,7 +149,7 @@ describe('The database of the privacy ledger', () => {
     assert.deepEqual(await jsonFiles(), [])
   })
 
-  it('imports the JSON files of the node for transfers outside the group once, and does not delete them', async () => {
+  it('imports the JSON files of the second node (used for transfers outside the group) once, and does not delete them', async () => {
     await reopen(() => writeTree(join(data, 'outside'), JSON_LEDGER))
     await store.importOutsideRecords(AbortSignal.timeout(30_000))
     const { revision } = store
@@ -159,7 +159,7 @@ describe('The database of the privacy ledger', () => {
     assert.equal((await jsonFiles()).length, 6)
   })
 
-  it('imports the records of the node for transfers outside the group while that node is writing', async () => {
+  it('imports the records of the second node (used for transfers outside the group) while that node is writing', async () => {
     const program = `
       const store = (await import('${STORE}')).createPrivacyLedgerStore(process.argv[1], () => {})
       await store.open()
@@ -232,7 +232,7 @@ describe('The database of the privacy ledger', () => {
 
 describe('A data folder of format 4', () => {
   for (const name of ['datastore', 'group-datastore'])
-    it(`is upgraded only when no old node has ${name} open, and then locks out old versions`, async () => {
+    it(`is upgraded only when no old node has ${name} open, and then locks out old program versions`, async () => {
       await using folder = await temporaryFolder()
       await folder.write('format.json', '{"format":4}')
       if (name === 'group-datastore') await writeFile(folder.join('datastore'), '')

@@ -66,7 +66,7 @@ describe('Listing the file index', () => {
     await fc.assert(property, { seed: 1, numRuns: 30 })
   })
 
-  it('looks up no more files per request than fit in a page', async () => {
+  it('looks up no more files per request than fit in a result page', async () => {
     const share = await shareOf(
       'Flat',
       Array.from({ length: 5_000 }, (_, i) => `${i}.txt`)
@@ -77,7 +77,7 @@ describe('Listing the file index', () => {
     assert.ok(lookups < 5_050, `${lookups} looks`)
   })
 
-  it('splits a list of long paths into pages that fit a frame', async () => {
+  it('splits a list of long paths into result pages that fit a frame', async () => {
     const deep = `${'é'.repeat(120)}/`.repeat(16)
     const share = await shareOf(
       'Deep',

@@ -142,7 +142,7 @@ describe('Shares as folders', () => {
     await assert.rejects(net.shares.locate(net.folder.join('elsewhere')), /not shared/)
   })
 
-  it('report errors only for the downloaded files of a downloaded folder, or for an unreadable .p2pignore', async function () {
+  it('report an unreadable .p2pignore in a reshared folder, but no errors for paths that were not downloaded', async function () {
     requires(this, 'symbolic links')
     await using net = await ShareFixture.start()
     const placed = await net.folder.write('f/sub/a', Buffer.alloc(5))

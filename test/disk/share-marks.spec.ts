@@ -14,7 +14,7 @@ import { ManualClock } from '../support/manual-clock.ts'
 import { requires } from '../support/platform.ts'
 import { cidOf, onlyShare, ShareFixture } from './share-fixture.ts'
 
-describe('A share with unavailable published paths', () => {
+describe('A share whose published files become unavailable', () => {
   let net: ShareFixture
   let root: string
   let pool: HashPool
@@ -112,7 +112,7 @@ describe('A share with unavailable published paths', () => {
     assert.deepEqual([marks(), net.paths.length, onlyShare(net).waiting], [[], 4, undefined])
   })
 
-  it('marks the files missing from a replaced top folder as unavailable, until each is restored or the owner confirms', async () => {
+  it('marks the files missing from a replaced top folder as unavailable, until each is restored or the owner confirms the deletions', async () => {
     await share({ a: '1', b: '2', 'sub/c': '3' })
     await restart(async () => {
       await rm(root, { recursive: true })
@@ -130,7 +130,7 @@ describe('A share with unavailable published paths', () => {
     await eventually(() => assert.deepEqual([marks(), onlyShare(net).warning], [[], null]))
   })
 
-  it('publishes an empty version only if the top folder is the directory that held the files', async () => {
+  it('publishes an empty folder version if its top folder was emptied, but not if that folder was replaced', async () => {
     await share({ a: '1' })
     await restart(() => rm(join(root, 'a')))
     assert.deepEqual(marks(), [])
@@ -156,7 +156,7 @@ describe('A share with unavailable published paths', () => {
     assert.deepEqual(version(), before)
   })
 
-  it('publishes a version without waiting for a large file, but waits for every small file', async () => {
+  it('publishes a folder version without waiting for a large file, but waits for every small file', async () => {
     const advance = await restartWithManualTimers()
     await share({ film: 'a', small: 'b' })
     const small = Promise.withResolvers<void>()
@@ -220,7 +220,7 @@ describe('A share with unavailable published paths', () => {
     assert.deepEqual(marks(), ['locked'])
   })
 
-  it('marks a missing disk as unavailable until it is remounted or forgotten', async () => {
+  it('marks a missing disk as unavailable until it is remounted or forgetDisk is called', async () => {
     disks = ['a/usb']
     await share({ 'a/usb/one': '1', 'a/usb/sub/two': '2', kept: 'b' })
     const [mount, elsewhere] = [join(root, 'a/usb'), net.folder.join('usb')]
@@ -242,7 +242,7 @@ describe('A share with unavailable published paths', () => {
     assert.deepEqual(marks(), [])
   })
 
-  it('keeps withholding the files of a disk that was unmounted when the owner confirmed', async () => {
+  it('keeps withholding the files of a disk that was unmounted when the owner ran `shares --confirm`', async () => {
     disks = ['usb']
     await share({ 'usb/one': '1', kept: 'b' })
     const [mount, elsewhere] = [join(root, 'usb'), net.folder.join('usb')]
@@ -265,7 +265,7 @@ describe('A share with unavailable published paths', () => {
     assert.deepEqual([net.paths.length, onlyShare(net).remarks], [3, []])
   })
 
-  it('keeps its warning after a confirmation if its disk was unmounted since the last scan', async () => {
+  it('keeps its warning about a damaged privacy ledger after `shares --confirm` if its disk was unmounted since the last scan', async () => {
     disks = ['usb']
     await share({ 'usb/one': '1' })
     await restart(() => net.folder.write('data/private-files.damaged', ''))

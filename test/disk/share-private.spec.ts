@@ -114,7 +114,7 @@ describe('Private downloads in a share', () => {
     assert.deepEqual(net.shares.list(), [])
   })
 
-  it('stay withheld when the privacy ledger is damaged, along with all new files, until the owner confirms', async () => {
+  it('stay withheld when the privacy ledger is damaged, along with all new files, until the owner runs `shares --confirm`', async () => {
     await share()
     await writeFile(join(root, 'upload.part'), 'passport')
     await net.ledger.markPrivate(join(root, 'upload.part'), cidOf('passport'))
@@ -133,7 +133,7 @@ describe('Private downloads in a share', () => {
     assert.deepEqual(net.ledger.warnings(), [])
   })
 
-  it('are reported as withheld because the ledger is damaged, and as published by a confirmation during the first scan', async () => {
+  it('are reported as withheld because the privacy ledger is damaged, and as published if `shares --confirm` runs during the first scan', async () => {
     await share()
     await receive(join(root, 'passport'), 'passport')
     await net.scan()
@@ -151,7 +151,7 @@ describe('Private downloads in a share', () => {
     assert.partialDeepStrictEqual(errors, [{ path: 'passport', reason: 'private-list-damaged' }])
   })
 
-  it('stay withheld if a confirmation is cancelled, or cannot check them because hashing is paused', async () => {
+  it('stay withheld if `shares --confirm` is cancelled, or cannot check them because hashing is paused', async () => {
     await share()
     await receive(net.folder.join('passport'), 'passport')
     await restart(() => rm(net.folder.join('data/private.db')))
@@ -191,7 +191,7 @@ describe('Private downloads in a share', () => {
       assert.deepEqual(await shared(), ['album/fresh', 'album/moved', 'album/own'])
     })
 
-  it('do not cause new files to be withheld after a chmod, or after a restore that loses no records', async function () {
+  it('do not cause new files to be withheld after a chmod, or after a restore that loses no privacy ledger records', async function () {
     requires(this, 'Linux')
     const shell = async (line: string) => execFileSync('sh', ['-c', line], { cwd: net.folder.path })
     await share()
@@ -216,7 +216,7 @@ describe('Private downloads in a share', () => {
     assert.equal(withheldWarnings(net.shares.list()).length, 1)
   })
 
-  it('stay withheld in a share that was missing when the owner confirmed', async () => {
+  it('stay withheld in a share that was missing when the owner ran `shares --confirm`', async () => {
     await share()
     await receive(join(root, 'passport'), 'passport')
     await restart(async () => {
@@ -232,7 +232,7 @@ describe('Private downloads in a share', () => {
     assert.deepEqual(await shared(), ['album/fresh', 'album/own'])
   })
 
-  it('stay withheld when a share that was missing at the confirmation is shared again under another name', async () => {
+  it('stay withheld when a share that was missing during `shares --confirm` is shared again under another name', async () => {
     await share()
     await writeTree(net.folder.join('renamed'), { fresh: 'fresh' })
     await receive(join(root, 'passport'), 'passport')
@@ -299,7 +299,7 @@ describe('Private downloads in a share', () => {
     assert.deepEqual([await shared(), net.ledger.gap], [['album/fresh', 'album/own'], undefined])
   })
 
-  it('have a ledger revision that changes only when the ledger does', async () => {
+  it('are recorded in a privacy ledger whose revision changes only when its records do', async () => {
     const seen = new Set([net.ledger.revision])
     const assertNew = (): void => {
       assert.ok(!seen.has(net.ledger.revision))
@@ -341,7 +341,7 @@ describe('Private downloads in a share', () => {
     assert.deepEqual(await shared(), ['album/never', 'album/note', 'album/own'])
   })
 
-  it('of a restricted follow cause no scan of the share and no rewrite of its record', async () => {
+  it('cause no full scan and no rewrite of the share record when they arrive through a restricted follow', async () => {
     const seen = { scans: 0, saves: 0 }
     const scanner = new (class extends Scanner {
       override scan(...[path, options]: Parameters<Scanner['scan']>): ReturnType<Scanner['scan']> {

@@ -99,7 +99,7 @@ describe('A private download on an exFAT disk', function () {
     assert.deepEqual(await shared(), ['public/menu'])
   })
 
-  it('is found by its path if an earlier version recorded it', async () => {
+  it('is found by its path if an earlier release recorded it', async () => {
     await restart(async () => {
       const { ino, mtimeNs } = await stat(at('got/salary'), { bigint: true })
       const record = { inode: String(ino), born: String(mtimeNs), isUndated: true, at: Date.now() }

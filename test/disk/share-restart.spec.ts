@@ -62,7 +62,7 @@ describe('Shares after a restart', () => {
     assert.equal(net.pool.bytesHashed, 0)
   })
 
-  it('serve their files before the scan, which then removes the deleted files', async () => {
+  it('serve their files before the first scan, which then removes the deleted files', async () => {
     const folder = await stoppedWith('s/a/kept', 's/deleted')
     await rm(folder.join('s/deleted'))
     assert.deepEqual(await servedAroundScan(folder, 's/a/kept'), [
@@ -90,13 +90,13 @@ describe('Shares after a restart', () => {
       ])
     })
 
-  it('serve nothing before the scan if the privacy ledger is damaged', async () => {
+  it('serve nothing before the first scan if the privacy ledger is damaged', async () => {
     const folder = await stoppedWith('s/a')
     await folder.write('data/private.db', 'this is no database'.repeat(300))
     assert.deepEqual((await servedAroundScan(folder, 's/a'))[0], { paths: [], isServed: false })
   })
 
-  it('have the same cid when the index was lost', async () => {
+  it('have the same cid when the file index was lost', async () => {
     const folder = await stoppedWith('s/a', 's/b/c')
     const before = await ShareFixture.start({ folder })
     await before.scan()

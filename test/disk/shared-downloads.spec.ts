@@ -214,7 +214,7 @@ describe('Resharing a finished download', () => {
     assert.deepEqual([net.paths, net.folders.size], [[], 0])
   })
 
-  it('shares downloads that an earlier version recorded without a cid, unless they have changed since', async () => {
+  it('shares downloads that an earlier release recorded without a cid, unless they have changed since', async () => {
     const before = await ShareFixture.start()
     const { folder } = before
     const write = async (path: string, size: number) => {
@@ -274,7 +274,7 @@ describe('Resharing a finished download', () => {
     assert.equal(net.shares.list().length, 2)
   })
 
-  it('lists an album from the indexes, even if two local copies use the same subfolder', async () => {
+  it('lists a group folder without scanning it, even if two local copies use the same subfolder', async () => {
     await using net = await ShareFixture.start()
     const path = net.folder.join('album/ben')
     for (const copy of ['old', 'new']) {

@@ -44,7 +44,7 @@ describe('Shares', () => {
     assert.equal(onlyShare(net).cid, cidOf('x'))
   })
 
-  it('serves the announced files, including their inner nodes', async () => {
+  it('serves the announced files, including their inner DAG nodes', async () => {
     await using net = await ShareFixture.start()
     const size = 2 * BLOCK_BYTES + 1
     await net.shares.share(await net.folder.write('zeros', Buffer.alloc(size)))
@@ -204,7 +204,7 @@ describe('Shares', () => {
     assert.deepEqual(net.events.at(-1), { type: 'share:removed', id: share.id, path: net.folder.join('s') })
   })
 
-  it('reports paths that are too long to announce as remarks, not errors', async () => {
+  it('reports a notice, not an error, for a path that is too long to announce', async () => {
     await using net = await ShareFixture.start()
     const deep = `s/${`${'x'.repeat(240)}/`.repeat(4)}`
     for (let i = 0; i < 103; i++) await net.folder.write(deep + i)
@@ -280,7 +280,7 @@ describe('Shares', () => {
     })
   })
 
-  it('continues, and reports the error, when a check of the root throws', async () => {
+  it('continues, and reports the error, when a check of the root folder throws', async () => {
     const reported = Promise.withResolvers<void>()
     const onError = (): void => reported.resolve()
     const throws = (message: string) => (): never => {

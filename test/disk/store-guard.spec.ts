@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { lockStore } from '../../src/adapters/system/store-guard.ts'
 import { requires } from '../support/platform.ts'
 
-describe('The guard of a store', function () {
+describe('The lock on a datastore', function () {
   requires(this, 'Linux')
 
   it("is acquired even if the previous owner's process id now belongs to a thread of this process", () => {

@@ -291,7 +291,7 @@ describe('Saved searches', () => {
     assert.deepEqual(wants.list(), [])
   })
 
-  it('preserve a saved search from another version that this version cannot parse', async () => {
+  it('preserve a saved search from another release that this release cannot parse', async () => {
     const store = new MemoryWantStore()
     const { wants: first } = await start(store)
     await first.add('summer')

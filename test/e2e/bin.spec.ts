@@ -116,7 +116,7 @@ describe('bin/p2pnode', () => {
     assert.equal(JSON.parse(err).code, 'not-running')
   })
 
-  it('restarts with a limited young generation for `start`, but not for other commands', async function () {
+  it('restarts with a limited V8 young generation for `start`, but not for other commands', async function () {
     requires(this, 'POSIX signals')
     const report = join(folder, 'report.cjs')
     await writeFile(report, "process.on('exit', () => console.error(process.execArgv.join(' ')))")

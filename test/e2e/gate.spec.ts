@@ -50,7 +50,7 @@ describe(`the CI script${hasTimeout ? '' : ' [skipped: needs GNU timeout]'}`, fu
     return stdout.trimEnd().split('\n')
   }
 
-  it('installs missing tools as root on Debian, and passes if tests are skipped for other reasons', async () => {
+  it('installs missing tools as root on Debian, and passes if tests are skipped for reasons other than a missing tool', async () => {
     await command('id', 'echo 0')
     await command('apt-get', 'exit 0')
     const lines = await gate()
@@ -58,7 +58,7 @@ describe(`the CI script${hasTimeout ? '' : ' [skipped: needs GNU timeout]'}`, fu
     assert.equal(lines.at(-1), '5 passed, 0 failed, 1 skipped')
   })
 
-  it('fails if a tool cannot be installed, unless no test is skipped', async () => {
+  it('fails if a tool cannot be installed and any test is skipped', async () => {
     await command('id', 'echo 0')
     await command('apt-get', 'case "$*" in *chromium) echo "E: no room"; exit 100; esac')
     await assert.rejects(gate(), {

@@ -72,7 +72,7 @@ describe('Data folders written by version 0.2.0', function () {
     assert.equal(await text('follower-downloads', 'album', 'notes.txt'), 'my own notes')
   })
 
-  it('keep the group, its invitations and its removals', async () => {
+  it('keep the group, its invitations and its list of removed members', async () => {
     const member = await start('member')
     const founder = await start('founder', member)
     assert.deepEqual(

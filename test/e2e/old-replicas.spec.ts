@@ -15,7 +15,7 @@ const WITHIN = { within: 30_000 }
 
 type Started = TestApi & { address: string; url: string }
 
-describe('Data folders of an author and a holder, written by a version before 0.2.0', function () {
+describe('Data folders of an author and a replica holder, written by a version before 0.2.0', function () {
   requires(this, 'POSIX paths')
   let resources: AsyncDisposableStack
   let folder: string
@@ -76,7 +76,7 @@ describe('Data folders of an author and a holder, written by a version before 0.
     assert.equal(await readFile(diary.path, 'utf8'), 'dear diary\n')
   })
 
-  it('pass the next audit, with nothing set aside', async () => {
+  it('pass the next replica audit, with no file set aside as damaged', async () => {
     const begun = Date.now()
     await author.connect(holder.address)
     await eventually(async () => {

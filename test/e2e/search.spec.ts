@@ -24,7 +24,7 @@ describe('p2pnode search --svg', function () {
 
   after(async () => await net[Symbol.asyncDispose]())
 
-  it('draws every node and link that a flood reached', async () => {
+  it('draws every node and search link that a flood reached', async () => {
     const file = join(searcher.folder, 'flood.svg')
     const { code, objects, stderr } = await searcher.cli(
       'search',

@@ -25,7 +25,7 @@ describe('Secrets', function () {
     await eventually(check, { within: 30_000, what: `${pattern} in ${folder}: ${arePresent}` })
   }
 
-  it('are refused as searches, saved searches and DHT keys, and cause no event', async () => {
+  it('such as send codes and encrypted links are refused as searches, saved searches and DHT keys, and cause no search event', async () => {
     const { nodes, hub } = commands
     const { code } = await send(hub, [await nodes.write('note', 'note')])
     const link = formatEncryptedLink({

@@ -16,7 +16,7 @@ const WITHIN_MS = 30_000
 /** Exceeds the number of tab stops in any view. */
 const MAX_TABS = 60
 
-describe('the web page, used by keyboard', () => {
+describe('the web UI, used by keyboard', () => {
   const test = perTest()
 
   it('finds and downloads a file, and shows every view without accessibility violations', async function () {

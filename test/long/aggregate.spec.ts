@@ -6,11 +6,11 @@ import { IS_SOAK } from './soak.ts'
 const NODES = IS_SOAK ? 60 : 24
 
 describe(`an aggregate query over ${NODES} nodes`, () => {
-  it('returns the exact sum with two messages per link, in a line, a ring, and a ring with chords', () =>
+  it('returns the exact sum with two messages per neighbour link, in a line, a ring, and a ring with chords', () =>
     assertSumsAsLinksAreAdded(NODES, 120_000))
 
   // The most messages that a network of this size can cause.
-  it('returns the exact sum with two messages per link, in a full mesh @alone', async () => {
+  it('returns the exact sum with two messages per neighbour link, in a full mesh @alone', async () => {
     await using net = await Testnet.start({
       nodes: NODES,
       topology: complete,

@@ -22,7 +22,7 @@ const chromium = await findChromium()
 const hasHevc = String(spawnSync('ffmpeg', ['-encoders']).stdout).includes('libx265')
 const AXE = await readFile(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8')
 
-describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, () => {
+describe(`the web UI for albums${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, () => {
   const resources = new AsyncDisposableStack()
   const faults: string[] = []
   let browser: Browser
@@ -218,7 +218,7 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
     await audit(spanish, 'album-es')
   })
 
-  it('shows a pupil which files the teacher has received, and hands in a withheld file', async () => {
+  it('shows a pupil which files the teacher has received, and lets the pupil hand in a file that was withheld as private', async () => {
     await using net = await Testnet.start({ nodes: 2, topology: line, isolation: 'process' })
     const [teacher, pupil] = net.nodes as [ProcessNode, ProcessNode]
     await post(teacher, '/group', { name: 'class' })

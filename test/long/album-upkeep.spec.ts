@@ -25,7 +25,7 @@ import { perTest } from '../support/per-test.ts'
 const chromium = await findChromium()
 const signal = new AbortController().signal
 
-describe(`managing folders in the web page${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, function () {
+describe(`the web UI for managing folders${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, function () {
   this.timeout(180_000)
   const test = perTest()
   let net: Awaited<ReturnType<typeof laptops>>
@@ -83,7 +83,7 @@ describe(`managing folders in the web page${chromium === undefined ? ' [skipped:
     await shows(page, '2.png', 'ben.png')
   })
 
-  it('declines a large deletion, locates a moved album, and hides a device', async () => {
+  it('lets the user decline a bulk deletion, locate a moved album, and hide a device', async () => {
     const { ana, ben, atAna, atBen } = await net.family()
     const paths = Array.from({ length: 120 }, (_, i) => `Ben/${i}.txt`)
     await writeFiles(atBen, Object.fromEntries(paths.map(path => [path, path])))
@@ -161,7 +161,7 @@ describe(`managing folders in the web page${chromium === undefined ? ' [skipped:
     await eventually(async () => (await readdir(join(atAna, 'Ana'))).includes('new.txt'), SOON)
   })
 
-  it('locates a moved share, and confirms the deletions of only one of two replaced folders', async () => {
+  it('lets the user locate a moved share, and confirm the deletions in only one of two replaced folders', async () => {
     const ana = await net.start('ana', 'Ana')
     const scan = () => ana.node.scan(undefined, { signal })
     for (const name of ['Letters', 'Notes']) {

@@ -13,7 +13,7 @@ describe('replica audits', () => {
 
   afterEach(async () => await net[Symbol.asyncDispose]())
 
-  it('repair a corrupt block and a deleted file in a folder, without the original', async function () {
+  it('repair a corrupt block and a deleted file in a folder replica, without the original folder', async function () {
     requires(this, 'POSIX tools')
     const ben = await net.start('ben', { ...HOLDER, ...FAST })
     const cem = await net.start('cem', { ...HOLDER, ...FAST })

@@ -103,7 +103,7 @@ describe('restoring and dropping replicas', () => {
     assert.equal((await ana.cli('replicas', '--restore', net.path('back'))).code, 0)
   })
 
-  it('notifies an offline holder of a drop after both nodes have restarted', async () => {
+  it('notifies an offline replica holder of a dropped put after both nodes have restarted', async () => {
     const ben = await net.start('ben', HOLDER)
     let ana = await net.start('ana')
     const { cid } = await ana.backUp(await net.write('mistake.txt'))
@@ -117,7 +117,7 @@ describe('restoring and dropping replicas', () => {
     assert.match(err, /is offline; it deletes its copy when it reconnects/)
   })
 
-  it('propagates a dropped put between holders and to an author that lost its disk, until the file is put again', async () => {
+  it('propagates the drop of a put between replica holders and to an author that lost its disk, until the file is put again', async () => {
     const holder = { ...HOLDER, replicaTimes: { ...FAST.replicaTimes, repairAfterMs: 5_000 } }
     let ben = await net.start('ben', holder)
     const cem = await net.start('cem', holder)

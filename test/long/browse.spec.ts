@@ -15,7 +15,7 @@ const TRACKS = ['1 tide.wav', '2 tide.wav', '10 tide.wav']
 const HOSTILE = '<img src=x onerror=alert(1)> #?&%2f'
 const chromium = await findChromium()
 
-describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, function () {
+describe(`the web UI for browsing${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, function () {
   this.timeout(120_000)
   const resources = new AsyncDisposableStack()
   const faults: string[] = []
@@ -153,7 +153,7 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
     await expectTexts('.items .name', ['IMG_1.png', 'IMG_2.png', 'IMG_10.png', 'notes.txt'])
   })
 
-  it('names a failed ZIP download after the archive', async () => {
+  it('keeps the file name of a ZIP archive even if its download fails', async () => {
     await browse('node0', 'Pictures', 'Lisbon')
     await page.getByRole('heading', { name: 'Lisbon' }).waitFor()
     const json = { path: `/api/v1/content/zip:${'0'.repeat(32)}` }

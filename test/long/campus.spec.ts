@@ -27,7 +27,7 @@ describe(`A network that allows only a proxy${skipReason ? ` (skipped: ${skipRea
   })
   afterEach(() => resources.disposeAsync())
 
-  it('lets a member join, fetch and serve, reconnect, and stay connected while idle', async () => {
+  it('lets a member join, fetch and serve files, reconnect, and stay connected while idle', async () => {
     const { server } = campus
     const [ana, ben] = await Promise.all([campus.onCampus('ana'), campus.atHome('ben')])
     await server.group.create('class')
@@ -50,7 +50,7 @@ describe(`A network that allows only a proxy${skipReason ? ` (skipped: ${skipRea
     assert.match((await connectionOf(await campus.atHome('ben'))).address, /tls\/ws/)
   })
 
-  it('downloads by link in both directions without a bootstrap address', async () => {
+  it('allows downloads by share link in both directions without a bootstrap address', async () => {
     const authors = [
       await campus.onCampus('ana', { bootstrap: [ADDRESS] }),
       await campus.atHome('ben', { bootstrap: ['nas'] })
@@ -65,7 +65,7 @@ describe(`A network that allows only a proxy${skipReason ? ` (skipped: ${skipRea
     }
   })
 
-  it('relays between a campus machine with a public address and a public TCP node', async () => {
+  it('allows relaying between a campus machine with a public address and a public TCP node', async () => {
     await campus.runOnCampus('ip', 'address', 'add', '11.9.0.2/32', 'dev', 'eth0')
     await campus.runOnCampus(
       'nft',

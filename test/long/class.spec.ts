@@ -75,7 +75,7 @@ interface PupilStatus {
   warnings: string[]
 }
 
-describe(`a class behind routers${ifRouters}`, () => {
+describe(`a classroom of nodes behind NAT routers${ifRouters}`, () => {
   skipWithoutRouters()
 
   for (const layout of ['one address', 'an address each'])

@@ -202,7 +202,7 @@ describe(`p2pnode console at a terminal${skipNote}`, function () {
   }
 
   for (const [language, words] of Object.entries(LANGUAGES)) {
-    it(`sums, shares, searches, downloads and exits with 0 in ${language}`, async () => {
+    it(`sums values, shares, finds and downloads files, and exits with 0, in ${language}`, async () => {
       await using terminal = open(words.env)
       await runSession(words, terminal, words.rivers[0])
       terminal.type(`${words.begun}\t`)
@@ -214,7 +214,7 @@ describe(`p2pnode console at a terminal${skipNote}`, function () {
       assert.equal(await terminal.ends(), 0)
     })
 
-    it(`runs the same session on a dumb terminal without printing control characters, in ${language}`, async () => {
+    it(`runs a complete session on a dumb terminal without printing control characters, in ${language}`, async () => {
       await using terminal = open({ ...words.env, TERM: 'dumb' })
       await runSession(words, terminal, words.rivers[1])
       terminal.type('0\n')

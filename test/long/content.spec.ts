@@ -106,7 +106,7 @@ describe('reading content', () => {
     reading.close()
   })
 
-  it('pauses the download after the reader leaves, and resumes it for the next reader', async () => {
+  it('pauses the download after the reader closes, and resumes it for the next reader', async () => {
     const file = content(24 * MIB)
     const gate = new BlockGate(4)
     await using seed = await startSeed([gate.guard(served(file))])
@@ -127,7 +127,7 @@ describe('reading content', () => {
     assert.ok(sent <= 28 * MIB, `${sent} bytes were sent: what had come was kept`)
   })
 
-  it('removes the download and its files if the reader leaves before any block arrives', async () => {
+  it('removes the download and its files if the reader closes before any block arrives', async () => {
     const file = content(4 * MIB)
     await using seed = await startSeed([served(file, { read: () => new Promise(() => undefined) })])
     await using getter = await startGetter([seed])
@@ -142,7 +142,7 @@ describe('reading content', () => {
     await eventually(assertCleanedUp)
   })
 
-  it('continues an explicitly requested download after its reader leaves', async () => {
+  it('continues an explicitly requested download after its reader closes', async () => {
     const file = content(12 * MIB)
     await using seed = await startSeed([served(file, { has: block => block !== 11 })])
     await using getter = await startGetter([seed])
@@ -221,7 +221,7 @@ describe('reading content', () => {
     assert.ok((await bytesOf(await waiting, 0, 100)).equals(last.bytes))
   })
 
-  it('aborts a pending read immediately when the reader leaves', async () => {
+  it('aborts a pending read immediately when the reader closes', async () => {
     const file = content(4 * MIB)
     await using seed = await startSeed([served(file, { has: () => false })])
     await using getter = await startGetter([seed])

@@ -34,7 +34,7 @@ const see = (page: Page, text: string) => page.getByText(text).first().waitFor()
 describe(`a family album${chromium === undefined ? ' [skipped: no chromium in PATH]' : ifDht}`, () => {
   const dht = useDht()
 
-  it('is filled from three nodes behind separate routers, from the first run to the removal of a member', async function () {
+  it('is filled from three nodes behind separate routers, from the first start to the removal of a member', async function () {
     if (chromium === undefined) return this.skip()
     await using resources = new AsyncDisposableStack()
     const root = await realpath(await mkdtemp(join(tmpdir(), 'p2pnode-family-')))

@@ -8,7 +8,7 @@ import { picture, writeFiles } from '../support/page-samples.ts'
 const chromium = await findChromium()
 
 describe(`the web UI of a new group${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, () => {
-  it('creates the group, invites, joins, follows a folder, shows a new photo, and resolves conflicts', async function () {
+  it('lets users create the group, invite a member, join, follow a folder, see a new photo, and resolve conflicts', async function () {
     if (chromium === undefined) return this.skip()
     await using resources = new AsyncDisposableStack()
     const pages = await GroupPages.start(chromium, resources)

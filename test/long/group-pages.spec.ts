@@ -40,7 +40,7 @@ describe(`the web UI for groups and follows${chromium === undefined ? ' [skipped
     assert.deepEqual(await pages.net.node(0).shares(), [])
   })
 
-  it('asks for confirmation before removing the holder of a last replica, and shows the removal as unconfirmed', async function () {
+  it('asks for confirmation before removing a member that stores the last replica of a folder, and shows the removal as unconfirmed', async function () {
     if (chromium === undefined) return this.skip()
     await using resources = new AsyncDisposableStack()
     const pages = await GroupPages.start(chromium, resources)
@@ -63,7 +63,7 @@ describe(`the web UI for groups and follows${chromium === undefined ? ' [skipped
     pages.assertClean()
   })
 
-  it('restores a last replica before its holder is removed', async function () {
+  it('restores content from its last replica before the member that stores the replica is removed', async function () {
     if (chromium === undefined) return this.skip()
     await using resources = new AsyncDisposableStack()
     const pages = await GroupPages.start(chromium, resources)

@@ -83,7 +83,7 @@ describe('the catalog with hostile providers', () => {
     })
   }
 
-  it('does not restore entries from a head that its provider has superseded', async () => {
+  it('does not restore entries from a catalog head that its provider has superseded', async () => {
     const hostile = await provider()
     const old = await hostile.signStatement([PAGE])
     await hostile.announce(old)
@@ -101,7 +101,7 @@ describe('the catalog with hostile providers', () => {
     await assertOnlyRealEntries()
   })
 
-  it('keeps the first of two heads with the same sequence number', async () => {
+  it('keeps the first of two catalog heads with the same sequence number', async () => {
     const hostile = await provider()
     const first = await hostile.signStatement([PAGE])
     await hostile.push([first.envelope])
@@ -113,7 +113,7 @@ describe('the catalog with hostile providers', () => {
     await hostile.withdraw()
   })
 
-  it('pulls the pages if an announced delta does not match the head', async () => {
+  it('pulls the catalog pages if an announced delta does not match the catalog head', async () => {
     const hostile = await provider()
     const base = await hostile.signStatement([PAGE])
     await hostile.push([base.envelope])
@@ -128,7 +128,7 @@ describe('the catalog with hostile providers', () => {
     await hostile.withdraw()
   })
 
-  it("ignores replays of the node's own heads", async () => {
+  it("ignores replays of the node's own catalog heads", async () => {
     const hostile = await provider()
     const old = await fetchHead(hostile, siege.node.peerId)
     const more = join(siege.node.folder, 'more.txt')
@@ -146,7 +146,7 @@ describe('the catalog with hostile providers', () => {
     await eventually(async () => (await siege.honest.status()).catalogue.entries === 2)
   })
 
-  it("keeps the honest neighbour's entries when an attacker replays its old head", async () => {
+  it("keeps the honest neighbour's entries when an attacker replays that neighbour's old catalog head", async () => {
     const hostile = await provider()
     const old = await fetchHead(hostile, siege.honest.peerId)
     const more = join(siege.honest.folder, 'more.txt')
@@ -159,7 +159,7 @@ describe('the catalog with hostile providers', () => {
     await eventually(async () => (await siege.node.status()).catalogue.entries === 2)
   })
 
-  it('stores one head and one set of entries for a provider that announces continuously', async () => {
+  it('stores one catalog head and one set of entries for a provider that announces continuously', async () => {
     const hostile = await provider()
     const before = await siege.counts('catalogue')
     await siege.expectCounts('catalogue', { heads: 1 }, async () => {
@@ -183,7 +183,7 @@ describe('the catalog with hostile providers', () => {
     await hostile.withdraw()
   })
 
-  it('pulls from an honest provider while many other providers stall', async () => {
+  it('pulls catalog pages from an honest provider while many other providers stall', async () => {
     const host = await siege.attacker()
     const stalling = await HostileProvider.on(host)
     stalling.onList = () => new Promise(() => {})
@@ -204,7 +204,7 @@ describe('the catalog with hostile providers', () => {
     await honest.withdraw()
   })
 
-  it('resets excess streams from a peer that requests pages and never reads, and recovers afterwards', async () => {
+  it('resets excess streams from a peer that requests catalog pages and never reads, and recovers afterwards', async () => {
     const host = await siege.attacker()
     const streams = []
     const { hashes } = await fetchHead(await HostileProvider.on(host), siege.node.peerId)

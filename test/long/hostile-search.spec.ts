@@ -77,7 +77,7 @@ describe('a search link with a hostile peer', () => {
     assert.ok(await siege.isNeighbour(host))
   })
 
-  it('drops unsolicited hits, reports and cancels', async () => {
+  it('drops unsolicited hits, flood reports and cancel messages', async () => {
     const { host, link } = await siege.neighbour()
     const id = 'ab'.repeat(16)
     const emptyReport = { nodes: 1, queries: 0, answers: 1, bytes: 1, duplicates: 0, truncated: false }
@@ -165,7 +165,7 @@ describe('a search link with a hostile peer', () => {
     assert.deepEqual(droppedBy(await outcome), { 'not-matching': 1, own: 1 })
   })
 
-  it("accepts one report per neighbour, and caps its counts at the query's budget", async () => {
+  it("accepts one flood report per neighbour, and caps its counts at the query's budget", async () => {
     const { link } = await siege.neighbour()
     const outcome = siege.node.search({ text: 'nowhere', wide: true })
     let asked = await nextOf(link, 'query')
@@ -270,7 +270,7 @@ describe('a search link with a hostile peer', () => {
   })
 })
 
-describe("a node's peer bans and neighbour limit", () => {
+describe("a node that enforces peer bans and a neighbour limit", () => {
   let siege: Siege
   let laterMs = 0
   before(async () => {

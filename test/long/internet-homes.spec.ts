@@ -137,7 +137,7 @@ describe(`nodes behind NAT routers without a public node${whyNoHomes ? ` (skippe
     )
   })
 
-  it('form a group of three, search and follow, and recover after a restart and after new public addresses', async () => {
+  it('form a group of three, search for files, follow a folder, and recover after a restart and after new public addresses', async () => {
     await using homes = await internetHomes('plain', 'plain', 'random-ports')
     let ana = await homes.start(0, 'ana')
     const others = [await homes.start(1, 'ben'), await homes.start(2, 'carla')]

@@ -17,7 +17,7 @@ const visit = (page: Page, name: string) => page.getByRole('link', { name }).fir
 const see = (page: Page, text: string) => page.getByText(text).first().waitFor()
 const link = (page: Page) => page.getByRole('dialog').getByLabel(en.group.link).inputValue()
 
-describe(`Internet features in the web UI${chromium === undefined ? ' [skipped: no chromium in PATH]' : ifDht}`, () => {
+describe(`the web UI for Internet features${chromium === undefined ? ' [skipped: no chromium in PATH]' : ifDht}`, () => {
   const dht = useDht()
 
   it('creates a group with the Internet option, sends files to a non-member, and joins by invitation', async function () {
@@ -96,7 +96,7 @@ describe(`Internet features in the web UI${chromium === undefined ? ' [skipped: 
     pages.assertClean()
   })
 
-  it('replaces a local-only invitation, asks members for consent, and lists members that are not connected', async function () {
+  it('replaces a local-only invitation, asks members for consent to use the Internet, and lists members that are not connected', async function () {
     if (chromium === undefined) return this.skip()
     await using resources = new AsyncDisposableStack()
     const rendezvous = [dht.address]

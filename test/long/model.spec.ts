@@ -29,7 +29,7 @@ describe('random user actions and faults', function () {
 describe('random everyday actions', function () {
   this.timeout(20 * 60_000)
 
-  it('never hold back a change or ask for confirmation, and leave followers identical to the author', async () => {
+  it('never cause a deferred change or a confirmation prompt, and leave followers with the same files as the author', async () => {
     const why = (await unavailableSteps()).get('fullDisk')
     if (why !== undefined) console.log(`      skipped remount: ${why}`)
     const end = performance.now() + (IS_SOAK ? 10 * 60_000 : 0)

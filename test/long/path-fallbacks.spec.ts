@@ -17,7 +17,7 @@ import { sha256Of, writeNoise } from '../support/noise-file.ts'
 const RELAY_BYTES = 2_000_000
 const FILE_BYTES = 3_000_000
 
-describe(`two homes behind routers${ifRouters}`, function () {
+describe(`two nodes behind separate NAT routers${ifRouters}`, function () {
   this.timeout(180_000)
   skipWithoutRouters()
 
@@ -34,7 +34,7 @@ describe(`two homes behind routers${ifRouters}`, function () {
     assert.match((await ben.peers()).find(({ peerId }) => peerId === ana.peerId)?.address ?? '', /webrtc/)
   })
 
-  it('fetch by a link that has only a LAN address, although both LANs use the same private range', async () => {
+  it('fetch by a share link that has only a LAN address, although both LANs use the same private range', async () => {
     await using net = await HomeNodes.create({ homes: ['plain', 'plain'], servers: 1 })
     const server = await net.start({ server: 0 }, 'server')
     const offline = await net.start({ home: 0 }, 'ana')

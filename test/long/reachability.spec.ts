@@ -110,7 +110,7 @@ describe(`nodes behind NAT routers${ifRouters}`, () => {
     assert.equal((await ana.status()).reach.test?.succeeded, true)
   })
 
-  it('do not treat an inbound connection to another address as proof of the announced address', async () => {
+  it('do not treat an inbound connection to another address as proof that the announced address is reachable', async () => {
     await using net = await HomeNodes.create({ homes: ['forwarding', 'plain'], servers: 0 })
     const ana = await net.start({ home: 0 }, 'ana', undefined, { announce: ['/ip4/11.2.0.9/tcp/4801'] })
     const bootstrap = [`/ip4/11.2.0.1/tcp/4801/p2p/${ana.peerId}`]

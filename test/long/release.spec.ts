@@ -34,7 +34,7 @@ function targetsOf(bytes: Buffer): string[] {
 
 const missing = ['tar', 'zip', 'unzip'].filter(tool => spawnSync(tool, ['--help']).error !== undefined)
 
-describe(`the archive${missing.length > 0 ? ` (skipped: needs ${missing})` : ''}`, () => {
+describe(`the release archive${missing.length > 0 ? ` (skipped: needs ${missing})` : ''}`, () => {
   let folder: string
 
   before(function () {

@@ -30,7 +30,7 @@ describe('replicated files', () => {
     assert.equal(await sha256Of((await other.get({ target: put.cid })).path), hash)
   })
 
-  it('are readable only with the link if they are encrypted', async () => {
+  it('are readable only with their share link if they are encrypted', async () => {
     const net = test.use(await Testnet.start({ nodes: 3, node: { pledge: PLEDGE, replicaTimes: TIMES } }))
     const path = join(net.node(0).folder, 'diary.txt')
     await writeFile(path, 'dear diary, '.repeat(200_000))
@@ -118,7 +118,7 @@ describe('replicated files', () => {
     for (const cid of [...replicatedCids].slice(0, 5)) await others[0]?.get({ target: cid })
   })
 
-  it('reach a new holder before its space reservation expires, even if the holder it should fetch from is dead', async () => {
+  it('reach a new holder before its space reservation expires, even if the holder named as the source is dead', async () => {
     // With the default polling interval, the author has not yet noticed that the holder is dead.
     const node = { pledge: PLEDGE, replicaTimes: { reserveMs: 20_000 } }
     const net = test.use(await Testnet.start({ nodes: 2, node }))

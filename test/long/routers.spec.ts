@@ -82,7 +82,7 @@ describe(`routers of a test network${why === undefined ? '' : ` (skipped: ${why}
     assert.match(await dial(server, FIRST_HOME), /^11\.1\.0\.1 /)
   })
 
-  it(`add latency to a link${whyNotSlow === undefined ? '' : ` (skipped: ${whyNotSlow})`}`, async function () {
+  it(`add latency to a network link${whyNotSlow === undefined ? '' : ` (skipped: ${whyNotSlow})`}`, async function () {
     if (whyNotSlow !== undefined) this.skip()
     await using internet = await Internet.create({ homes: ['plain', 'plain'], servers: 1 })
     const [home, server] = [internet.homes[0], internet.servers[0]] as [LanHost, LanHost]

@@ -42,7 +42,7 @@ describe('a download', () => {
   const start = async () => test.use(await Testnet.start({ nodes: 2 }))
 
   for (const isInShare of [false, true]) {
-    it(`keeps the cid of a folder with renamed files, and withdraws it after an edit, ${isInShare ? 'inside a share' : 'by itself'}`, async function () {
+    it(`keeps the cid of a folder with renamed files, and withdraws that cid after an edit, ${isInShare ? 'inside a share' : 'by itself'}`, async function () {
       requires(this, 'POSIX file names')
       const net = await start()
       const { link, cid } = await shared(net.node(0), 'songs', ODD)
@@ -109,7 +109,7 @@ describe('a download', () => {
     assert.equal((await readTree((await net.node(1).get({ target })).path)).small, 'x')
   })
 
-  it('retries a source immediately when the user requests it again', async () => {
+  it('retries a source immediately when the user requests the download again', async () => {
     let stoppedAt: number | undefined
     const clock = { now: () => stoppedAt ?? Date.now() }
     const net = test.use(await Testnet.start({ nodes: 2, node: { clock } }))
@@ -199,7 +199,7 @@ describe('a download', () => {
     await eventually(async () => (await replica())?.state === 'safe')
   })
 
-  it('waits for its disk instead of writing under the mount point', async function () {
+  it('waits for its unmounted disk instead of writing under the mount point', async function () {
     const skipReason = await smallDiskSkipReason()
     if (skipReason !== undefined) {
       this.test!.title += ` [skipped: ${skipReason}]`

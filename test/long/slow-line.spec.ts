@@ -4,7 +4,7 @@ import { eventually } from '../../src/testnet/index.ts'
 import { BackupNodes, WITHIN } from '../network/backup-nodes.ts'
 import { SlowLink } from '../support/slow-link.ts'
 
-describe('a 128 kbit/s link', () => {
+describe('a 128 kbit/s network link', () => {
   it('carries a folder download without reconnecting, and a dead peer is still detected', async () => {
     await using net = await BackupNodes.create()
     await net.write('album/large.bin', randomBytes(1_100_000))

@@ -152,7 +152,7 @@ describe('p2pnode start', function () {
     })
   })
 
-  describe('on a data folder', () => {
+  describe('when it opens a data folder', () => {
     it('refuses a second node and reports the process id of the first, which keeps running', async () => {
       const { run, cli } = await start('ann')
       const { code, error } = await refused(launch('ann', LOOPBACK))

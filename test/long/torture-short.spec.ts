@@ -28,7 +28,7 @@ describe('a transfer under random faults', () => {
     })
   }
 
-  it('was tested with full and read-only disks by the seeds above', function () {
+  it('encounters both full and read-only disks across the tested seeds', function () {
     if (diskSkipReason === undefined)
       return assert.deepEqual([...diskFaults].sort(), ['full', 'full-before', 'none', 'read-only'])
     ;(this.test as { title: string }).title += ` [skipped: ${diskSkipReason}]`

@@ -112,12 +112,12 @@ describe('accounts', () => {
       assert.equal((await user.call('GET', `content/${link}${query}`)).status, 404)
   })
 
-  it('get no more rights from a ticket than from their role', async () => {
+  it('get no more rights from a content ticket than from their role', async () => {
     const ticket = contentTicket(createHash('sha256').update(viewer.token).digest('base64url'), publicCid)
     assert.equal((await viewer.call('GET', `content/${publicCid}?ticket=${ticket}`)).status, 403)
   })
 
-  it("cannot use the owner's result rows, saved searches or private downloads", async () => {
+  it("cannot use the owner's search result rows, saved searches or private downloads", async () => {
     const guest = await owner.account('eva', 'user')
     await owner.call('GET', 'search?text=public&timeoutMs=50')
     assert.equal((await guest.call('GET', 'content/1')).status, 400)
@@ -127,7 +127,7 @@ describe('accounts', () => {
     assert.equal((await guest.call('GET', 'content/1')).text, 'text of public.txt')
   })
 
-  it('can change only the downloads that they started, and receive an event on their removal', async () => {
+  it('can change only the downloads that they started, and receive an event when one of those downloads is removed', async () => {
     const [owners, own] = [await share(ben, 'owners.txt', 'all'), await share(ben, 'own.txt', 'all')]
     const { id } = await getSent(ana, (await ben.node.link(owners)).link)
     const joined = await user.call('POST', 'downloads', { target: (await ben.node.link(owners)).link })

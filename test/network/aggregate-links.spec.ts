@@ -88,7 +88,7 @@ class Pair implements AsyncDisposable {
 }
 
 describe('aggregate streams', () => {
-  it('open with the first message, and then carry both directions', async () => {
+  it('open with the first message, and then carry messages in both directions', async () => {
     await using pair = await Pair.start()
     assert.equal(pair.streams(), 0)
     assert.ok(pair.send(0, QUESTION))

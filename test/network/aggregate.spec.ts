@@ -18,7 +18,7 @@ const AMPLE_MS = 120_000
 const onTcp = { listen: ['/ip4/127.0.0.1/tcp/0'] }
 
 describe('an aggregate query to the whole network', () => {
-  it('returns the exact sum from any node, with two messages per link, as links are added', () =>
+  it('returns the exact sum from any node, with two messages per neighbour link, as links are added', () =>
     assertSumsAsLinksAreAdded(10, AMPLE_MS))
 })
 

@@ -153,7 +153,7 @@ describe('publishing through the API', () => {
     assert.deepEqual(json.alreadyPublic, ['cafe/map.txt', 'menu.txt'])
   })
 
-  it('reports the uploads of a removed account that are still shared', async () => {
+  it('reports which uploads of a removed account are still shared', async () => {
     const eva = await api.account('eva', 'user')
     await drop(['owner.txt'], 'all')
     const [kept, withdrawn] = (await drop(['a.txt', 'b.txt'], 'all', eva)).json.paths
@@ -179,7 +179,7 @@ describe('publishing through the API', () => {
     assert.deepEqual(await announced(), ['song.txt'])
   })
 
-  it('neither lists, shares nor retains a preview, but shares the file once it is downloaded', async () => {
+  it('neither lists, shares nor retains a previewed file, but shares the file once it is downloaded', async () => {
     const { id, path } = await ben.node.share(await nodes.write('film.txt', 'film'.repeat(600_000)))
     await ben.node.scan(id, { signal })
     const { link: target } = await ben.node.link(path)
@@ -198,7 +198,7 @@ describe('publishing through the API', () => {
     assert.equal((await nodes.start('cem')).node.downloads().length, 1)
   })
 
-  it('needs a confirmation for the home folder on every route', async () => {
+  it('refuses on every route to publish the home folder unless the caller confirms', async () => {
     const path = dirname(await nodes.write('home/letter.txt', 'letter'))
     using restore = new DisposableStack()
     const name = IS_WINDOWS ? 'USERPROFILE' : 'HOME'

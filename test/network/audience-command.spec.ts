@@ -87,7 +87,7 @@ describe('share --to for an existing share', () => {
     await eventually(() => existsSync(join(path, 'next.txt')), SOON)
   })
 
-  it('is refused for a subfolder, without --to, for the same audience and by POST /shares', async () => {
+  it('is refused for a subfolder, a missing --to or an unchanged audience, and through POST /shares', async () => {
     for (const words of [[join(notes, 'old'), '--to', 'all'], [notes], [notes, '--to', ben]]) {
       const { code, err } = await ana.command('share', ...words, '--yes')
       assert.equal(code, 2)

@@ -49,7 +49,7 @@ describe('Files never reach an unintended audience', () => {
   })
   afterEach(() => nodes[Symbol.asyncDispose]())
 
-  it('when a share is created above an edited private download', async () => {
+  it('when a share is created in a folder above an edited private download', async () => {
     const path = await receive()
     await restart(() => saveOver(path))
     await ana.node.share(dirname(path))
@@ -84,7 +84,7 @@ describe('Files never reach an unintended audience', () => {
     assert.deepEqual(await publishedNames(), ['menu.txt'])
   })
 
-  it('when the node for transfers outside the group has received them', async () => {
+  it('when the second node (used for transfers outside the group) has received them', async () => {
     await copyFile(
       await receive(await nodes.start('outside', [], { data: inData('outside') })),
       join(papers, 'copy.txt')
@@ -184,7 +184,7 @@ describe('Files never reach an unintended audience', () => {
     assert.deepEqual(await publishedNames(), ['beach.jpg', 'essay.txt', 'menu.txt'])
   })
 
-  it('when a group backup has an ordinary name, or an earlier version has published it', async () => {
+  it('when a group backup has an ordinary name, or an earlier release has published it', async () => {
     const backup = join(nodes.folder, 'family.key')
     await ana.node.group.create('family')
     await ana.node.group.backup(backup)

@@ -6,7 +6,7 @@ import { eventually } from '../../src/testnet/index.ts'
 import { requires } from '../support/platform.ts'
 import { BackupNodes, HOLDER, WITHIN } from './backup-nodes.ts'
 
-describe('leave', () => {
+describe('the leave command', () => {
   let net: BackupNodes
 
   beforeEach(async () => {
@@ -18,7 +18,7 @@ describe('leave', () => {
   const namesIn = (out: string): string[] =>
     (JSON.parse(out) as { leftOut: LeftOut[] }).leftOut.map(({ path }) => basename(path)).sort()
 
-  it('counts neither a dead holder nor a corrupt replica, and hands over the replicas held for other nodes', async function () {
+  it('counts no replica that is corrupt or on a dead peer, and hands over the replicas stored for other nodes', async function () {
     requires(this, 'POSIX tools')
     const ben = await net.start('ben', HOLDER)
     const ana = await net.start('ana')
@@ -37,7 +37,7 @@ describe('leave', () => {
     assert.equal(await readFile(dan.held()[0] as string, 'utf8'), 'thesis.txt')
   })
 
-  it('keeps folder links working, and reports the paths that it cannot or will not hand over', async () => {
+  it('keeps share links to folders working, and reports the paths that it cannot or will not hand over', async () => {
     const ben = await net.start('ben', HOLDER)
     const ana = await net.start('ana')
     for (const name of ['album/cd1/track.mp3', 'album/cd2/track.mp3', 'album/.hidden', 'private/a', 'usb/b'])
@@ -65,7 +65,7 @@ describe('leave', () => {
     ])
   })
 
-  it('counts another provider only if its file is verified, and replicates single files of a folder that fits on no holder', async function () {
+  it('counts another provider as a replica only if its file is verified, and replicates single files of a folder too large for any peer', async function () {
     requires(this, 'POSIX tools')
     const ben = await net.start('ben', { pledge: { ...HOLDER.pledge, size: 100 } })
     const ana = await net.start('ana')
@@ -86,7 +86,7 @@ describe('leave', () => {
     assert.equal(ben.held('small.txt').length, 1)
   })
 
-  it('neither reports an encrypted put as left out nor replicates it twice', async () => {
+  it('neither reports an encrypted put as left out of the handover nor replicates it twice', async () => {
     const ben = await net.start('ben', HOLDER)
     const ana = await net.start('ana')
     await ana.backUp(await net.write('diary.txt'), { encrypt: true })

@@ -40,7 +40,7 @@ describe('put', () => {
     await assert.rejects(ana.backUp(net.path('music/x.part')), /left out of the share/)
   })
 
-  it('reports added and edited files in a reshared download as left out', async () => {
+  it('reports added and edited files in a reshared download as left out of the replica', async () => {
     for (const name of ['10:30.txt', 'plain.txt', 'edited.txt']) await net.write(`notes/${name}`)
     await ben.share(net.path('notes'))
     const { link } = await eventually(() => ben.link(net.path('notes')), WITHIN)
@@ -69,7 +69,7 @@ describe('put', () => {
     assert.match(err, /1 more copy is needed.*--pledge/)
   })
 
-  it('lists versions with dates, and marks a version as old once no path has its content', async () => {
+  it('lists the replicated versions of a file with dates, and marks a version as old once no path has its content', async () => {
     const versions = async (...puts: PutDone[]): Promise<unknown[]> =>
       await Promise.all(puts.map(async ({ cid }) => (await ana.replica(cid))?.isOld))
     const monday = await ana.backUp(await net.write('db/dump.sql', 'monday'))

@@ -75,7 +75,7 @@ describe('blocking and withdrawing', () => {
     await before.connect(ana.address)
   })
 
-  it('resets and logs a stream on a connection that is no longer admitted', async () => {
+  it('resets and logs a stream on a connection whose peer is no longer admitted', async () => {
     await using server = await HostileHost.start()
     await using client = await HostileHost.start()
     const failures: string[] = []

@@ -15,7 +15,7 @@ async function queriesReceived(node: TestNode): Promise<number> {
   return (search['query-answered'] ?? 0) + (search['query-unreadable'] ?? 0)
 }
 
-describe('a bystander', () => {
+describe('a peer that is not involved in a download', () => {
   let net: Testnet
   let ann: TestNode
   let bob: TestNode

@@ -73,7 +73,7 @@ describe('A node whose clock is changed', () => {
     await eventually(() => asOf() <= Date.now(), SOON)
   })
 
-  it('replaces a stalled update with a newer version after the clock is set back', async () => {
+  it('replaces a stalled follow update with a newer folder version after the clock is set back', async () => {
     await using nodes = await SendNodes.create()
     const { ana, ben, clock, link } = await startPair(nodes, { rates: { upload: 1e6 } })
     const film = await nodes.write('Trip/film', randomBytes(20e6))

@@ -183,7 +183,7 @@ describe('the course-project endpoints', function () {
     )
   })
 
-  it('connect by HOST:PORT, and by ip and port', async () => {
+  it('connect to a peer by HOST:PORT, and by separate ip and port fields', async () => {
     const port = running[1]!.node.status().addresses[0]!.split('/')[4]!
     const forms: Record<string, string>[] = [{ address: `127.0.0.1:${port}` }, { ip: '127.0.0.1', port }]
     for (const fields of forms)

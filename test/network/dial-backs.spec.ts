@@ -45,7 +45,7 @@ async function startHost(resources: AsyncDisposableStack): Promise<Host> {
   return host
 }
 
-it('refuses to dial back private addresses', async () => {
+it('a node refuses to dial back private addresses', async () => {
   await using resources = new AsyncDisposableStack()
   const [ann, bob] = [await startHost(resources), await startHost(resources)]
   const strikes: string[] = []

@@ -79,7 +79,7 @@ describe('TLS directly on the socket handle', () => {
     assert.ok(buffers.some(({ detached }) => detached))
   })
 
-  it('lets Traffic count the bytes on the wire', async () => {
+  it('lets the Traffic class count the bytes on the wire', async () => {
     await using ann = await start('direct')
     await using bob = await start('stock')
     const traffic = new TrafficMeter()
@@ -354,7 +354,7 @@ describe('TLS directly on the socket handle', () => {
     })
   }
 
-  it('presents a certificate that the library accepts when its clock is hours or years behind', async () => {
+  it('presents a certificate that the libp2p TLS library accepts on a peer whose clock is hours or years behind', async () => {
     const key = await generateKeyPair('Ed25519')
     const { raw } = new X509Certificate((await createNodeCertificate(key)).cert)
     for (const now of [Date.now() - DAY_MS / 12, Date.now() - DAY_MS, 60_000]) {

@@ -84,7 +84,7 @@ describe('a batch of downloads', () => {
     assert.deepEqual(names(await ben.downloads()), ['b', 'a'])
   })
 
-  it('resolves all row numbers against the list as it was at the time of the request', async () => {
+  it('resolves all row numbers against the result list as it was at the time of the request', async () => {
     const lectures = Array.from({ length: 40 }, (_, i) => `lectures/${10 + i}.txt`)
     await share(ana, 'Files', [...lectures, ...lectures.map(path => path.replace('lectures/', 'films/f'))])
     await browse(ben.api, 'Files/lectures')
@@ -97,7 +97,7 @@ describe('a batch of downloads', () => {
     )
   })
 
-  it('keeps a running `get` on its original rows when another list replaces them', async () => {
+  it('keeps a running `get` on its original result rows when a new search replaces them', async () => {
     await share(ana, 'Files', ['lectures/1.txt', 'lectures/2.txt', 'films/x.txt', 'films/y.txt'])
     await share(ben, 'Own', ['films/x.txt', 'films/y.txt'])
     await browse(ben.api, 'Files/lectures')
@@ -123,7 +123,7 @@ describe('a batch of downloads', () => {
     assert.match(err, /there is no row 99: the last list ends at row/)
   })
 
-  it('lets `get` time out on rows without a source, which stay queued', async () => {
+  it('lets `get` time out on items without a source, and leaves their downloads queued', async () => {
     await share(ana, 'Music', JAZZ)
     await browse(ben.api, 'Music/Queen/Jazz')
     await ana.kill()
@@ -175,7 +175,7 @@ describe('a batch of downloads', () => {
     assert.match(await refused.text(), /at most 20000 items can be queued at once/)
   })
 
-  it('gives an account its own rows and downloads, and no restricted content', async () => {
+  it('gives an account its own result rows and downloads, and no restricted content', async () => {
     await using cleo = await startWithAccount()
     await share(ana, 'Music', JAZZ)
     await share(ana, 'Diary', ['secret.txt'], [cleo.peerId])
@@ -194,7 +194,7 @@ describe('a batch of downloads', () => {
     await assert.rejects(lastOf(kim.watchDownload(id, {}, { signal })), { code: 'not-found' })
   })
 
-  it('records the account of a download, which no request can choose', async () => {
+  it('records which account started a download, and ignores an account named in the request', async () => {
     await share(ana, 'Music', ['1.txt', '2.txt', '3.txt', '4.txt'])
     await using cleo = await startWithAccount()
     const item = (n: number) => ({ target: `${ana.peerId}/Music/${n}.txt`, account: 'eve' })
@@ -239,7 +239,7 @@ describe('a batch of downloads', () => {
   })
 
   describe('with files of one folder', () => {
-    it('combines them into one download', async () => {
+    it('combines the files into one download', async () => {
       await share(ana, 'Music', JAZZ)
       const items = (await selection('Music/Queen/Jazz')).slice(0, 2)
       const { results, downloads } = await ben.api.getBatch(items, { signal })
@@ -249,7 +249,7 @@ describe('a batch of downloads', () => {
       assert.deepEqual(results, [{ id: downloads[0]?.id }, { id: downloads[0]?.id }])
     })
 
-    it('saves only those files, at the same paths as single downloads', async () => {
+    it('saves only the selected files, at the same paths as single downloads', async () => {
       await share(ana, 'Music', [...JAZZ, 'Queen/Jazz/Scans/1.txt'])
       const files = (await selection('Music/Queen/Jazz')).filter(({ listedAt }) => listedAt?.endsWith('.txt'))
       await finish(await ben.api.getBatch(files.slice(0, 2), { signal }))
@@ -258,7 +258,7 @@ describe('a batch of downloads', () => {
       assert.deepEqual(await saved(), JAZZ)
     })
 
-    it('saves them separately from an unrelated folder, and saves a later single file in the same directory', async () => {
+    it('saves the files separately from an unrelated folder, and saves a later single file in the same directory', async () => {
       await share(ana, 'Music', JAZZ)
       await share(await net.start('cleo'), 'Songs', ['Queen/Jazz/other.txt'])
       await ben.get({ target: 'cleo/Songs/Queen/Jazz', parents: true })
@@ -284,7 +284,7 @@ describe('a batch of downloads', () => {
       )
     })
 
-    it('combines them at the top of a share too, but not in a restricted share', async () => {
+    it('combines the files into one download at the top level of a share too, but not in a restricted share', async () => {
       await share(ana, 'Music', ['1.txt', '2.txt'])
       await share(ana, 'Diary', ['May/a.txt', 'May/b.txt'], [ben.peerId])
       const items = [...(await selection('Music')), ...(await selection('Diary/May'))]
@@ -294,7 +294,7 @@ describe('a batch of downloads', () => {
       assert.deepEqual(await saved(), ['May/a.txt', 'May/b.txt', 'Music/1.txt', 'Music/2.txt'])
     })
 
-    it('gets them from the right one of two shares with the same name', async () => {
+    it('gets the files from the correct share when two shares have the same name', async () => {
       await share(ana, 'one/Music', ['Live/1.txt', 'Live/2.txt'])
       await share(ana, 'two/Music', ['Live/3.txt', 'Live/4.txt'])
       const hits = await eventually(async () => {
@@ -312,7 +312,7 @@ describe('a batch of downloads', () => {
       assert.deepEqual(await saved(), ['Live/3.txt', 'Live/4.txt'])
     })
 
-    it('gets them from another peer while their owner is offline', async () => {
+    it('gets the files from another peer while their owner is offline', async () => {
       await share(ana, 'Music', JAZZ)
       const items = await selection('Music/Queen/Jazz')
       await ana.kill()

@@ -62,7 +62,7 @@ describe('A folder that changes during its download', () => {
     ])
   })
 
-  it('moves the outdated files of each version to the trash, and reports the trash after a restart', async () => {
+  it('moves the outdated files of each folder version to the trash, and reports the trash after a restart', async () => {
     await using net = await BackupNodes.create()
     const { ana, ben, id } = await beginBarn(net, ['1.txt'])
     for (const label of ['second', 'third']) {

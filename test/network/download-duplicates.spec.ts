@@ -6,7 +6,7 @@ import { startOwner, tracks } from './saving-nodes.ts'
 const ALBUM = tracks('cd', 'Larks/Hits')
 
 describe('A file that is already at its destination', () => {
-  it('is not saved again by a download of its album or artist, in any order', async () => {
+  it('is not saved again by a download of its album folder or artist folder, in any order', async () => {
     await using net = await BackupNodes.create()
     await startOwner(net, 'ana', ALBUM)
     const ben = await net.start('ben')

@@ -40,7 +40,7 @@ describe('A folder download that overlaps an earlier download', () => {
       ])
     })
 
-    it(`merges two collections of an artist, and reshares both rips, ${how}`, async () => {
+    it(`merges two collections of an artist, and reshares both rips of an album, ${how}`, async () => {
       await using net = await BackupNodes.create()
       const { ana, ben, cleo, saved } = await startPeers(net)
       for (const owner of ['ana', 'cleo']) await ben.get({ target: `${owner}/Music/Larks`, parents })
@@ -55,7 +55,7 @@ describe('A folder download that overlaps an earlier download', () => {
       assert.deepEqual(await net.read('dan/downloads'), CLEO)
     })
 
-    it(`finds the same directories for a repeated get, an update, an album and a track, ${how}`, async () => {
+    it(`reuses its directories for a repeated get, an update, and a get of one album or track, ${how}`, async () => {
       await using net = await BackupNodes.create()
       const { ana, ben, cleo, saved } = await startPeers(net)
       const target = 'cleo/Music/Larks'
@@ -108,7 +108,7 @@ describe('A folder download that overlaps an earlier download', () => {
       assert.deepEqual(await saved(), expected)
     })
 
-  it('renames the deepest conflicting folder, but a multi-disc album as a unit', async () => {
+  it('renames the deepest conflicting folder, but renames a multi-disc album instead of its disc folders', async () => {
     await using net = await BackupNodes.create()
     const albums = ['Pop/Larks/Hits', 'Pop/Owls/Live/CD1', 'Pop/Owls/Live/CD2']
     const { ben, saved } = await startPeers(net, tracks('cd', ...albums), tracks('vinyl', ...albums))

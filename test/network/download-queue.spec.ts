@@ -272,7 +272,7 @@ describe('The download queue', function () {
     assert.deepEqual([await getHits('Wrens'), await getHits('Larks')], ['Hits', 'Hits (Larks)'])
   })
 
-  it('keeps another folder apart from the files of a cancelled download, also after a restart', async () => {
+  it('saves another folder separately from the files of a cancelled download, also after a restart', async () => {
     await using net = await BackupNodes.create()
     const [ana, cleo] = [await net.start('ana', SLOW), await net.start('cleo')]
     let ben = await net.start('ben')
@@ -323,7 +323,7 @@ describe('The download queue', function () {
     )
   })
 
-  it('does not fetch a wanted file that is in a share already', async () => {
+  it('does not fetch a match of a saved search if the file is already in a local share', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana'), await net.start('ben')]
     await share(net, ben, 'Mine', ['lark 1.txt'])

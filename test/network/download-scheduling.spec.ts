@@ -45,7 +45,7 @@ const hasListed = (node: BackupNode, words: string, providers: number) =>
 describe('The download scheduler, with real nodes', function () {
   this.timeout(90_000)
 
-  it('finishes the albums of a slow peer one after the other', async () => {
+  it('finishes the album downloads from a slow peer one after the other', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana', uploading(2_000_000)), await net.start('ben')]
     await share(net, ana, 'Music', {
@@ -130,7 +130,7 @@ describe('The download scheduler, with real nodes', function () {
       assert.deepEqual(await net.read(`ben/downloads/${name}`), await net.read(`Music/${name}`))
   })
 
-  it('finishes a listed album from a peer that comes online after its owner has left', async () => {
+  it('finishes a queued album download from a peer that comes online after the original source has left', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana', uploading(200_000)), await net.start('ben')]
     await share(net, ana, 'Music', {
@@ -148,7 +148,7 @@ describe('The download scheduler, with real nodes', function () {
     await becomes(meadow, DONE)
   })
 
-  it('adds a peer that comes online with some files of a running album', async () => {
+  it('adds a source to a running album download when a peer with some of the files comes online', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana', uploading(20_000)), await net.start('ben')]
     await share(net, ana, 'Music', album('Meadow', 8, 500_000))
@@ -176,7 +176,7 @@ describe('The download scheduler, with real nodes', function () {
     assert.deepEqual(await cleo.uploads(), [])
   })
 
-  it('saves each track once when an artist, its album and a track are queued together', async () => {
+  it('saves each track once when an artist folder, one of its albums and a track are queued together', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana', uploading(1_000_000)), await net.start('ben')]
     await share(net, ana, 'Music', { ...album('Larks/Meadow', 6, 300_000), 'Larks/Harbour/1.mp3': TRACK })
@@ -192,7 +192,7 @@ describe('The download scheduler, with real nodes', function () {
       assert.equal((await ben.get({ target: `ana/Music/${path}`, parents: true })).alreadySaved, true)
   })
 
-  it('starts only the films that fit on the disk together, and the rest when space is freed', async function () {
+  it('starts only the film downloads that fit on the disk together, and the rest when space is freed', async function () {
     const why = await smallDiskSkipReason()
     if (why !== undefined) {
       ;(this.test as Mocha.Test).title += ` [skipped: ${why}]`
@@ -243,7 +243,7 @@ describe('The download scheduler, with real nodes', function () {
     assert.match((await ben.cli('get', 'ana/Music/A', 'ana/Music/B')).err, /get one path at a time/)
   })
 
-  it('holds back other downloads while a reader lacks its next blocks', async () => {
+  it('delays other downloads while a streaming reader lacks its next blocks', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana', uploading(2_000_000)), await net.start('ben')]
     await share(net, ana, 'Media', { ...album('Films', 4, ENDLESS / 4), 'track.flac': 8 * BLOCK_BYTES })

@@ -44,7 +44,7 @@ describe('A download of named files of a folder', () => {
       await assert.rejects(ben.get(selection(['Live', 'typo'])), /none of the selected files/)
     })
 
-  it('uses the same directory as other selections and the complete folder, separate from a different rip', async () => {
+  it('uses the same directory as other partial or complete downloads of the folder, but not as a different rip of the album', async () => {
     await using net = await BackupNodes.create()
     await startOwner(net, 'ana', BARN)
     await startOwner(net, 'cleo', tracks('vinyl', 'Larks/Barn'))

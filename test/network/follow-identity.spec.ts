@@ -20,7 +20,7 @@ function withoutFolder(text: string, cid?: string): string {
   return formatLink({ ...link, cid: cid ?? link.cid })
 }
 
-describe("A follow's target folder", function () {
+describe("The remote folder of a follow", function () {
   this.timeout(90_000)
   let nodes: SendNodes
   let ana: RunningNode
@@ -47,7 +47,7 @@ describe("A follow's target folder", function () {
   })
   afterEach(() => nodes[Symbol.asyncDispose]())
 
-  it('is resolved from an outdated link, even without a share id and after a restart', async () => {
+  it('is resolved from an outdated share link, even without a share id and after a restart', async () => {
     const link = await linkTo('Work/Photos')
     assert.deepEqual(parsePastedLink(link).folder, { share: ana.node.shares()[0]!.id, path: 'Photos' })
     await change({ 'Work/Photos/later': 'later' })

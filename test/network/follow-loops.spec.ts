@@ -61,7 +61,7 @@ describe('Follows that form a loop', function () {
     await assert.rejects(follow('ben/Docs', 'ana/Docs'), LOOP)
   })
 
-  it('are refused when the loop runs through a third node, which may still follow a local copy', async () => {
+  it('are refused when the loop runs through a third node, although a chain of follows without a loop is allowed', async () => {
     await start('cy')
     await follow('ana/Docs', 'ben/Docs')
     await follow('ben/Docs', 'cy/Docs')
@@ -76,7 +76,7 @@ describe('Follows that form a loop', function () {
   })
 
   for (const into of ['Docs', 'Docs/in'])
-    it(`pause when files return to ${into} and peers do not support loop traces, as in version 0.3.0`, async () => {
+    it(`pause when files return to ${into} and peers do not support loop detection, as in version 0.3.0`, async () => {
       using undo = new DisposableStack()
       const { respond } = LoopDetector.prototype
       undo.defer(() => void Object.assign(LoopDetector.prototype, { respond }))
@@ -91,7 +91,7 @@ describe('Follows that form a loop', function () {
       )
     })
 
-  it('pause if the loop was closed while an author was offline, and resume when it is broken', async () => {
+  it('pause if the loop formed while an author was offline, and resume when the loop is broken', async () => {
     await follow('ana/Docs', 'ben/Docs')
     const target = await link('ben/Docs')
     await all.get('ben')!.stop()

@@ -60,7 +60,7 @@ describe('A follow that is fetching a large file', () => {
     assert.deepEqual(await readdir(join(copy, 'films')), [part])
   })
 
-  it('serves nothing after unshare, during an update or a first download', async () => {
+  it('serves nothing once its local copy is unshared, whether during an update or a first download', async () => {
     const cai = await nodes.start('cai', [ana, ben], SLOW)
     const first = await cai.node.follows.add({ target: (await ana.node.link(folder)).plainLink })
     await eventually(() => (cai.node.downloads()[0]?.bytesDone ?? 0) > BLOCK_BYTES, SOON)
@@ -85,7 +85,7 @@ describe('A follow that is fetching a large file', () => {
     for (const { node } of [ben, cai]) assert.deepEqual((await node.served()).downloads, [])
   })
 
-  it('stays paused across a restart and a newer version, and resumes with that version', async () => {
+  it('stays paused across a restart and a newer folder version, and resumes with that version', async () => {
     const { id, cid } = await ben.node.pause(update().id)
     await ben.stop()
     ben = await nodes.start('ben', [ana], SLOW)

@@ -7,7 +7,7 @@ import { SendNodes } from './send-nodes.ts'
 const SOON = { within: 20_000 }
 const { signal } = new AbortController()
 
-describe('An author that cannot store its version number', () => {
+describe('An author that cannot store the version number of a followed folder', () => {
   it('reports the folder as unavailable, and publishes it once the disk is writable', async () => {
     await using nodes = await SendNodes.create()
     const ana = await nodes.start('ana')

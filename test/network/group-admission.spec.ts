@@ -49,7 +49,7 @@ describe('admission to a group', () => {
     ['TLS', tls()],
     ['Noise', noise()]
   ] as [string, Encrypter][])
-    it(`allows streams over ${name} only for the owner of a ticket`, async () => {
+    it(`allows streams over ${name} only for the owner of a membership ticket`, async () => {
       const key = await generateKeyPair('Ed25519')
       const withTicket = new GroupAdmission(await membershipOf(key, link)).wrap(encrypter)
       const withoutTicket = (components: unknown): ConnectionEncrypter => {
@@ -62,7 +62,7 @@ describe('admission to a group', () => {
       assert.equal(await streamsOf(withTicket, key), GROUP_PROTOCOLS.length)
     })
 
-  it('gates connections that skip the encrypters, as WebRTC does', async () => {
+  it('refuses non-members on connections that bypass the libp2p encrypters, as WebRTC does', async () => {
     const [own, member, nonMember] = await Promise.all([1, 2, 3].map(() => generateKeyPair('Ed25519')))
     const group = await membershipOf(own!, link)
     await group.admit(peerIdFromPrivateKey(member!).toString(), (await membershipOf(member!, link)).ticket)
@@ -84,7 +84,7 @@ describe('admission to a group', () => {
       )
   })
 
-  it('ignores an old or foreign removal list, and merges lists that have diverged', async () => {
+  it('ignores a member removal list that is outdated or not signed by the founder, and merges lists that have diverged', async () => {
     const { founder } = (await new GroupFile(join(net.node(0).folder, 'data', 'group.json')).load())!
     const [a = '', b = '', c = '', d = ''] = await Promise.all(
       [1, 2, 3, 4].map(() => GROUP_SIGNER.publicIdOf(GROUP_SIGNER.newSecret()))

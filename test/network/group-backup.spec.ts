@@ -17,7 +17,7 @@ const SOON = { within: 30_000 }
 const log = pino({ level: 'silent' })
 const { signal } = new AbortController()
 
-describe('a founder on a new machine', function () {
+describe('a group founder on a new machine', function () {
   this.timeout(60_000)
   let nodes: SendNodes
   let ana: RunningNode
@@ -87,7 +87,7 @@ describe('a founder on a new machine', function () {
     assert.equal((await restoreDataFolder(dataOf('new'), file, { moved }, log)).shares[0]?.path, to)
   })
 
-  it('learns of later removals, and can remove later members, after an old backup is restored into a running node', async () => {
+  it('learns of members removed since its backup, and can remove members added since, after a restore into a running node', async () => {
     const ben = await member('ben')
     await ana.node.group.backup(file)
     const cy = await member('cy')
@@ -111,7 +111,7 @@ describe('a founder on a new machine', function () {
     assert.ok(Buffer.from(saved.removals[0]!).includes(Buffer.from(peerToBytes(dee))))
   })
 
-  it('keeps later invitations, removals and unshares when its own backup is restored', async () => {
+  it('keeps the invitations, member removals and unshares made since its backup when that backup is restored', async () => {
     const photos = await sharePhotos()
     await ana.node.group.backup(file)
     await ana.node.unshare(photos)

@@ -442,7 +442,7 @@ describe('a group folder', function () {
   })
 
   for (const age of ['older', 'newer'])
-    it(`withdraws the receipts of a teacher who restores a backup ${age} than the inbox, without its files`, async () => {
+    it(`withdraws the received status of handed-in files when the teacher loses them and restores a backup ${age} than the inbox`, async () => {
       await using net = await SendNodes.create()
       const { ana, member } = await family(net)
       const ben = await member('ben')
@@ -463,7 +463,7 @@ describe('a group folder', function () {
       await shows('received')
     })
 
-  it('needs a group', async () => {
+  it('requires the node to be in a group', async () => {
     await using net = await SendNodes.create()
     const { node } = await net.start('ana')
     assert.deepEqual(await node.groupFolders.list(), [])

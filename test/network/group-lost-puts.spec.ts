@@ -3,7 +3,7 @@ import { eventually } from '../../src/testnet/index.ts'
 import { requires } from '../support/platform.ts'
 import { type BackupNode, BackupNodes, FAST, HOLDER, WITHIN } from './backup-nodes.ts'
 
-describe('a put without its original, in a group', () => {
+describe('a put by a group member that has unshared the original file', () => {
   let net: BackupNodes
   let ana: BackupNode
   let ben: BackupNode
@@ -23,7 +23,7 @@ describe('a put without its original, in a group', () => {
   })
   afterEach(() => net[Symbol.asyncDispose]())
 
-  it('blocks neither a removal nor leaving when its only replica is damaged', async function () {
+  it('blocks neither removing a member nor leaving the group when its only replica is damaged', async function () {
     requires(this, 'POSIX tools')
     await ben.kill()
     net.rot(ben.held()[0])
@@ -33,7 +33,7 @@ describe('a put without its original, in a group', () => {
     await ana.api.group.leave()
   })
 
-  it('does not block leaving when its only holder was removed', async () => {
+  it('does not block leaving the group when its only replica holder was removed', async () => {
     await ana.api.group.remove('ben', { force: true })
     await untilLost()
     await eventually(async () =>
@@ -42,7 +42,7 @@ describe('a put without its original, in a group', () => {
     await ana.api.group.leave()
   })
 
-  it('names the holder to wait for when that holder is only offline', async () => {
+  it('names the replica holder to wait for when that holder is offline but still a member', async () => {
     await ben.kill()
     await untilLost()
     const refusal = { field: 'force', message: new RegExp(`~${ben.peerId.slice(-4)} cannot be reached now`) }

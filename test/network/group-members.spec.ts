@@ -29,7 +29,7 @@ async function expectRemovalError({ node }: RunningNode): Promise<void> {
 }
 
 describe('the members of a group', () => {
-  it('are listed by name with their presence, whether or not they are connected', async () => {
+  it('are listed by name with their online status, whether or not they are connected', async () => {
     await using net = await SendNodes.create()
     const ana = await net.start('ana')
     await ana.node.group.create('family')

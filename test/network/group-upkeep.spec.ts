@@ -29,7 +29,7 @@ describe('the trash of a group folder', () => {
     ])
   })
 
-  it("deletes nothing unless every path is a file in this member's own subfolder", async () => {
+  it("deletes nothing unless every given path is a file in this member's own subfolder", async () => {
     await using net = await SendNodes.create()
     const { trash, root, read } = await album(net, {
       'ana/a.jpg': 'a',
@@ -45,7 +45,7 @@ describe('the trash of a group folder', () => {
   })
 })
 
-describe('a hidden device', () => {
+describe('a device that the user has hidden', () => {
   it('stays hidden after a restart, until it is online again', async function () {
     this.timeout(90_000)
     await using net = await SendNodes.create()

@@ -5,7 +5,7 @@ import { setImmediate as turn } from 'node:timers/promises'
 import { DiskGate } from '../../../src/adapters/os/disk-gate.ts'
 import { replaceBuiltin, stopPretending } from '../../support/pretend.ts'
 
-describe('The gate of a network disk', () => {
+describe('The limiter for file system calls to a network disk', () => {
   let gate: DiskGate
   let response: PromiseWithResolvers<string>
 

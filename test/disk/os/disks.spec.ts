@@ -21,7 +21,7 @@ describe('A disk', () => {
   let disks = 0
   afterEach(stopPretending)
 
-  it('has its free space counted in fragments, where the system reports them', async () => {
+  it('has its free space counted in units of the fragment size (frsize), if statfs reports that size', async () => {
     await using folder = await temporaryFolder()
     const space = { bavail: 100_000, bsize: 1_048_576, frsize: 4_096 }
     replaceBuiltin(fs.promises, 'statfs', async () => space)

@@ -105,7 +105,7 @@ describe('A file that another program has open', () => {
     assert.equal(fs.readFileSync(target, 'utf8'), 'edited')
   })
 
-  it('is not assumed to cause EPERM on other systems, or when the target is a folder', async () => {
+  it('is not assumed to cause EPERM on systems other than Windows, or when the target is a folder', async () => {
     await using folder = await temporaryFolder()
     const part = await folder.write('part')
     const renames = refuseRenames(Infinity, 'EPERM')

@@ -59,7 +59,7 @@ describe('SqliteEntryStore', () => {
     return row.n
   }
 
-  it('ignores a cursor from an earlier run', async () => {
+  it('ignores a cursor from before a restart', async () => {
     const first = open()
     first.putPage('ana', '01', entries(3, 'apple'))
     const { cursor } = first.search(parseQuery('apple', NOW), { limit: 2 })
@@ -81,7 +81,7 @@ describe('SqliteEntryStore', () => {
     })
   })
 
-  it('counts an entry that is in two pages once, even after falling back to memory', () => {
+  it('counts an entry that is in two catalog pages once, even after falling back to memory', () => {
     const store = open()
     const page = entries(3, 'apple')
     store.putPage('ana', 'waiting 1', page)
@@ -105,7 +105,7 @@ describe('SqliteEntryStore', () => {
     assert.equal(open({ onCorrupt: aside => assert.fail(aside) }).count(), 0)
   })
 
-  it('deletes the entries of dropped pages during maintenance, but never an entry that moved to another page', () => {
+  it('deletes the entries of dropped catalog pages during maintenance, but never an entry that moved to another page', () => {
     const store = open()
     const moves = entry('moving apple')
     store.putPage('ana', '01', [...entries(200, 'apple'), moves])
@@ -219,7 +219,7 @@ describe('SqliteEntryStore', () => {
     database.close()
   })
 
-  it('deletes providers that have no pages left', () => {
+  it('deletes providers that have no catalog pages left', () => {
     const store = open()
     for (let i = 0; i < 1_500; i++) {
       store.putPage(`peer ${i}`, '01', [])

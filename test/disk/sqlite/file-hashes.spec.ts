@@ -83,7 +83,7 @@ describe('The hashes in the file index', () => {
     assert.equal(index.cidOf({ ...smallFile, status: '3 b' }), small.root)
   })
 
-  it('follow a renamed file, even if its row is removed first, but are uncertain if its ctime has changed', async () => {
+  it('follow a renamed file, even if its index row is removed first, but are uncertain if its ctime has changed', async () => {
     await using index = await filled()
     await index.write(section, [], ['large'])
     const renamed = { ...largeFile, absolute: '/s/other' }
@@ -119,7 +119,7 @@ describe('The hashes in the file index', () => {
     ])
   })
 
-  it('are pruned a day after their row is removed, unless they are still needed', async () => {
+  it('are pruned a day after the index row of their file is removed, unless they are still needed', async () => {
     let now = 0
     await using index = await filled(undefined, { now: () => now })
     await index.write(section, [], ['small', 'large'])

@@ -50,7 +50,7 @@ function search(index: SqliteFileIndex, text: string, sections: string[], limit 
 }
 
 describe('The file index', () => {
-  it('builds the same pages as a peer builds from the same entries, after any changes @slow', async () => {
+  it('builds the same catalog pages as a peer builds from the same entries, after any changes @slow', async () => {
     const step = fc.record({
       section: fc.constantFrom(a, b),
       from: fc.nat(600),
@@ -78,7 +78,7 @@ describe('The file index', () => {
     await fc.assert(property, { seed: 1, numRuns: 12 })
   })
 
-  it('retains a replaced page only while its hash is listed in `keep`', async () => {
+  it('retains a replaced catalog page only while its hash is listed in `keep`', async () => {
     await using index = openIndex()
     await index.write(a, [rowOf(a, '1')], [])
     const update = (keep: string[]) => index.updatePages({ sections: ['a'], blocked: [], keep })
@@ -91,7 +91,7 @@ describe('The file index', () => {
     assert.equal(index.page(hash), undefined)
   })
 
-  it('computes the same folder cids and nodes as an in-memory tree, with and without shards @slow', async () => {
+  it('computes the same folder cids and DAG nodes as an in-memory tree, with and without shards @slow', async () => {
     await using index = openIndex()
     const paths = new Set<string>()
     const pathOf = (i: number): string => `in/${'n'.repeat(200)}${i}${i % 50 === 0 ? '/file' : ''}`
@@ -125,7 +125,7 @@ describe('The file index', () => {
     assert.equal(shardCounts.size, 2)
   })
 
-  it('finds each match once, the newest first, and only in the given sections', async () => {
+  it('finds each match once, the newest first, and only in the given index sections', async () => {
     await using index = openIndex()
     for (const section of [a, b])
       await index.write(
@@ -142,7 +142,7 @@ describe('The file index', () => {
     assert.deepEqual([...index.rowsWithCid(cidOf('red 1'))].map(({ section }) => section).sort(), ['a', 'b'])
   })
 
-  it('finds a row that is added to a section the search has already passed', async () => {
+  it('finds a file that is added to an index section that the search has already passed', async () => {
     await using index = openIndex()
     await index.write(a, [rowOf(a, 'song 1'), rowOf(a, 'song 2')], [])
     await index.write(b, [rowOf(b, 'other')], [])
@@ -161,7 +161,7 @@ describe('The file index', () => {
     assert.deepEqual([step(cursor, 9), paths], [undefined, ['a/song 2', 'b/song 1']])
   })
 
-  it('hides a dropped section immediately, and deletes its rows in the background', async () => {
+  it('hides a dropped index section immediately, and deletes its rows in the background', async () => {
     await using folder = await temporaryFolder()
     await using index = openIndex(folder.join('files.db'))
     const rows = range(0, 1_000).map(i => rowOf(a, `song ${i}`))

@@ -7,7 +7,7 @@ import { parseQuery } from '../../../src/catalog/index.ts'
 import { openIndex, rowOf, sectionOf } from '../index-fixture.ts'
 
 describe('A file index with the first schema', () => {
-  it('is reindexed with the current word rules, and its tags are marked for rereading', async () => {
+  it('is reindexed with the current tokenisation rules, and its music tags are marked for rereading', async () => {
     await using stack = new AsyncDisposableStack()
     const path = join(
       stack.adopt(await mkdtemp(join(tmpdir(), 'p2pnode-')), folder => rm(folder, { recursive: true })),

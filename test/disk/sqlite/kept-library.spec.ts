@@ -19,8 +19,8 @@ const NEAR = [
   'notes'
 ]
 
-describe('The stored library of an offline member', () => {
-  it('lists the folders of one member from the disk, excluding pages that were dropped @slow', async () => {
+describe('The stored catalog of an offline group member', () => {
+  it('lists the folders of one member from the disk, excluding catalog pages that were dropped @slow', async () => {
     await using folder = await temporaryFolder()
     const open = () => new SqliteEntryStore(folder.join('kept.db'), { isKept: true, tidy: false })
     const first = open()

@@ -6,7 +6,7 @@ import { DatabaseSync } from 'node:sqlite'
 import { indexDatabase, TAGS_UNREAD } from '../../../src/adapters/sqlite/files/schema.ts'
 import { unpackFixture } from '../../support/old-data.ts'
 
-describe('the tags stored by version 0.5.0', () => {
+describe('the music tags stored by version 0.5.0', () => {
   it('are marked to be read again, and their files keep their cids', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'p2pnode-stored-tags-'))
     const path = join(folder, 'ana/files.db')

@@ -104,7 +104,7 @@ describe('A state file', () => {
     assert.deepEqual(schema.parse(JSON.parse(await readFile(path, 'utf8'))), [{ name: 'a', value: '1' }])
   })
 
-  it('is saved durably: the draft is synced and renamed, and then the folder is synced', async () => {
+  it('is saved durably: a temporary file is synced and renamed, and then the folder is synced', async () => {
     await using folder = await temporaryFolder()
     const calls: string[] = []
     const [{ rename }, { fsync }] = [fs, callbackFs]

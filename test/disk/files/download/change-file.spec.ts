@@ -35,7 +35,7 @@ const contents = (folder: TemporaryFolder) =>
     fs.readdirSync(folder.path).map(name => [name, fs.readFileSync(folder.join(name), 'utf8')])
   )
 
-describe('A file that the user saves between any two system calls of an update', () => {
+describe('A file that the user saves between any two system calls of a folder update', () => {
   afterEach(stopPretending)
 
   for (const [disk, hasLinks, isLocal] of [
@@ -84,7 +84,7 @@ describe('A file that the user saves between any two system calls of an update',
       { 'a~': 'old', 'a.new': 'new' }
     ]
   ] as const)
-    it(`${what} after the last check`, async function () {
+    it(`${what} after the last check for local edits`, async function () {
       await using folder = await temporaryFolder()
       if (fileSwapperIn(folder.path) === undefined) {
         this.test!.title += ' [skipped: this disk cannot swap files]'

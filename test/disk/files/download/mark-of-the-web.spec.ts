@@ -5,7 +5,7 @@ import { diskPartFiles } from '../../../../src/adapters/files/index.ts'
 import { IS_WINDOWS } from '../../../support/platform.ts'
 import { temporaryFolder } from '../temporary.ts'
 
-describe('the origin mark of a download', () => {
+describe('the Mark of the Web on a downloaded file', () => {
   it('is the Internet zone on Windows', async () => {
     await using folder = await temporaryFolder()
     const path = await folder.write('a.exe')
@@ -13,7 +13,7 @@ describe('the origin mark of a download', () => {
     assert.equal(await readFile(`${path}:Zone.Identifier`, 'utf8'), '[ZoneTransfer]\r\nZoneId=3\r\n')
   })
 
-  it('leaves no extra file on a file system without streams', async () => {
+  it('leaves no extra file on a file system without alternate data streams', async () => {
     await using folder = await temporaryFolder()
     const paths = [await folder.write('a'), await folder.write('b')]
     const failures = new MarkOfTheWeb({

@@ -103,7 +103,7 @@ describe('DiskPartFile', () => {
     await assert.rejects(opening, /cannot write .*: a part of its path is not a folder$/)
   })
 
-  it('reuses the data of an earlier run, and truncates the excess', async () => {
+  it('reuses the data of an existing part file, and truncates any bytes beyond the file size', async () => {
     await using folder = await temporaryFolder()
     const target = folder.join('a.txt')
     await writeFile(partPath(target, ID), 'abcdef')

@@ -14,7 +14,7 @@ import { type TemporaryFolder, temporaryFolder } from '../temporary.ts'
 
 const ID = '0123456789abcdef'
 
-describe('small files', () => {
+describe('small downloaded files', () => {
   const files = diskPartFiles()
   after(() => files.stop())
 
@@ -70,7 +70,7 @@ describe('small files', () => {
     assert.deepEqual((await readdir(folder.path)).sort(), ['a.txt', 'c.txt', 'file'])
   })
 
-  it('are written correctly over a longer part file left by an earlier run', async () => {
+  it('are written correctly over a longer leftover part file', async () => {
     await using folder = await temporaryFolder()
     await writeFile(partPath(folder.join('a.txt'), ID), 'a rest of an earlier run')
     await place(folder, 'a.txt', 'new')

@@ -41,7 +41,7 @@ describe('files with the hidden attribute', () => {
     assert.deepEqual(await files(scanner, folder.join('closed')), ['deep/a'])
   })
 
-  it('are listed by a bounded number of processes', async () => {
+  it('are listed by a bounded number of child processes', async () => {
     await using folder = await temporaryFolder()
     const names = Array.from({ length: 30 }, (_, i) => `${i}/file`)
     for (const name of names) await folder.write(name)
@@ -61,7 +61,7 @@ describe('files with the hidden attribute', () => {
     assert.equal(listings, 1 + 9)
   })
 
-  it('are shared, with a remark, when the listing fails', async () => {
+  it('are shared, with a notice, when the command that lists hidden files fails', async () => {
     await using folder = await temporaryFolder()
     await folder.write('a')
     const found = await files(new Scanner(() => Promise.reject(new Error('no cmd'))), folder.path)

@@ -163,7 +163,7 @@ describe('Ignore files', () => {
   })
 })
 
-describe('Remarks on ignore files', () => {
+describe('Notices about ignore files', () => {
   async function remarks(folder: TemporaryFolder): Promise<string[]> {
     const found = await Array.fromAsync(new Scanner().scan(folder.path, { signal }))
     return found.flatMap(item => (item.kind === 'remark' ? item.message : []))

@@ -38,7 +38,7 @@ describe('Scanner', () => {
     })
   })
 
-  it('with `everything`, excludes only .p2pignore matches and secrets, and reports each', async function () {
+  it('excludes only .p2pignore matches and secrets when `everything` is set, and reports each excluded path', async function () {
     requires(this, 'symbolic links')
     await using folder = await temporaryFolder()
     const kept = ['.env.example', '.git/HEAD', 'Thumbs.db', 'gear.part', 'venv/.env/python']

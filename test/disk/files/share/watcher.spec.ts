@@ -173,7 +173,7 @@ describe('Watcher', () => {
 describe('a watched folder that is deleted on Windows', () => {
   afterEach(stopPretending)
 
-  it('ends its watch, is reported once, and gets a new watch when it returns', () => {
+  it('is no longer watched, is reported once, and is watched again when it is recreated', () => {
     const open = new Set<EventEmitter>()
     replaceBuiltin(fs, 'watch', () => {
       const watcher: EventEmitter = Object.assign(new EventEmitter(), { close: () => open.delete(watcher) })
