@@ -269,7 +269,7 @@ describe('an aggregate query among hostile peers', () => {
     })
   })
 
-  it('is declined as over-rate after a burst of 50 from one neighbour', async () => {
+  it('is declined with `over-rate` after a burst of 50 queries from one neighbour', async () => {
     const { host } = await siege.neighbour()
     const stream = await host.open(AGGREGATE_PROTOCOL)
     for (let i = 0; i < 60; i++) stream.sendFrame(aQuestion())

@@ -98,7 +98,7 @@ describe('the word index with a hostile peer', () => {
     })
 
   for (const { name, bytes } of MALFORMED) {
-    it(`resets a stream that carries ${name}, and gives a strike`, async () => {
+    it(`resets a stream that carries ${name}, and gives the sender a strike`, async () => {
       const host = await siege.attacker()
       const stream = await host.open(INDEX)
       await siege.expectCounts('links', { 'strike-malformed': 1 }, async () => stream.send(bytes()))
@@ -106,7 +106,7 @@ describe('the word index with a hostile peer', () => {
     })
   }
 
-  it('responds to a burst of 60 finds, and declines further ones', async () => {
+  it('responds to a burst of 60 find requests, and declines further ones', async () => {
     const host = await siege.attacker()
     const responses: IndexMessage[] = []
     const find = () => sendRequest(host, { type: 'find', key: KEY, text: '' })
@@ -134,7 +134,7 @@ describe('the word index with a hostile peer', () => {
     assert.deepEqual(await sendRequest(host, { type: 'hand-over' }), { type: 'taken', records: 0 })
   })
 
-  it("hides a holder's invented hits that do not match the query", async () => {
+  it("hides an index server's invented hits that do not match the query", async () => {
     const fakeHits = [...hitsOf(3, 'casino'), ...hitsOf(2, 'quagga')]
     await serverResponding(() =>
       message({ type: 'found', hits: fakeHits, full: false, closer: [], providers: [] })
@@ -147,7 +147,7 @@ describe('the word index with a hostile peer', () => {
     assert.equal((await siege.counts('search'))['index-hit-not-matching'], 3)
   })
 
-  it('finds the honest file while one holder returns many fake hits', async () => {
+  it('finds the real file while one index server returns many fake hits', async () => {
     await serverResponding(() =>
       message({ type: 'found', hits: hitsOf(60, 'honest'), full: false, closer: [], providers: [] })
     )
@@ -156,7 +156,7 @@ describe('the word index with a hostile peer', () => {
     assert.ok(hits.length > 5)
   })
 
-  it('ends a search without waiting for a silent holder', async () => {
+  it('ends a search without waiting for a silent index server', async () => {
     await server(async stream => void (await stream.ended))
     // The search timeout is longer than the test's timeout.
     await siege.node.search({ text: 'nowhere', strategy: 'index', timeoutMs: 120_000 })
@@ -175,7 +175,7 @@ describe('the word index with a hostile peer', () => {
     }
   ]
   for (const { name, bytes } of answers) {
-    it(`strikes a holder that responds with ${name}, and completes the search without it`, async () => {
+    it(`strikes an index server that responds with ${name}, and completes the search without that server`, async () => {
       const strikes = async () => (await siege.counts('links'))['strike-malformed'] ?? 0
       const before = await strikes()
       await serverResponding(bytes)

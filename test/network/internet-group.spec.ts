@@ -106,7 +106,7 @@ describe(`a group with the Internet option${ifDht}`, () => {
     assert.equal(mallory.node.group.current(), null)
   })
 
-  it('asks an existing member for consent once, sends nothing to the DHT without it, and can be switched off for all members', async () => {
+  it('asks an existing member for consent once, sends nothing to the DHT without consent, and lets the option be switched off for all members', async () => {
     await using net = await SendNodes.create()
     await using watched = createSocket('udp4').bind(0, '127.0.0.1')
     await once(watched, 'listening')

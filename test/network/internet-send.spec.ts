@@ -51,7 +51,7 @@ describe(`an Internet code${ifDht}`, () => {
     assert.ok(ben.node.entries().every(({ name }) => name !== 'lake.jpg'))
   })
 
-  it('resumes after a restart of the receiver, in the DHT that the request named', async () => {
+  it('resumes its download after the receiver restarts, using the DHT that the `get` request specified', async () => {
     await using net = await SendNodes.create()
     const ana = await dht.start(net, 'ana')
     const slow = await dht.start(net, 'ben', { rendezvous: [], rates: { download: 500_000 } })
@@ -77,7 +77,7 @@ describe(`an Internet code${ifDht}`, () => {
     assert.equal(await readFile((await download(ben, sent.code)).path, 'utf8'), 'a')
   })
 
-  it('fails with the cause when the DHT cannot be used, and never falls back to the public one', async () => {
+  it('fails with the cause when the DHT cannot be used, and never falls back to the public DHT', async () => {
     await using net = await SendNodes.create()
     const ana = await dht.start(net, 'ana', { rendezvous: [] })
     const request = { paths: [await net.write('a.txt', 'a')], internet: true }

@@ -9,7 +9,7 @@ import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
 const { signal } = new AbortController()
 const MEADOW = { '01 Dawn.mp3': 'd'.repeat(BLOCK_BYTES + 1), '02 Noon.mp3': 'noon' }
 
-describe('The stored file lists of offline group members', () => {
+describe('The stored catalogs of offline group members', () => {
   let net: BackupNodes
   let ana: BackupNode
   let ben: BackupNode
@@ -94,7 +94,7 @@ describe('The stored file lists of offline group members', () => {
     assert.deepEqual(await net.read('cleo/downloads/Harbour'), { '01 Tide.mp3': 'tide' })
   })
 
-  it('complete a partly downloaded album in its existing folder', async () => {
+  it('let a member complete a partly downloaded album in its existing folder', async () => {
     const album = Object.fromEntries([1, 2, 3, 4].map(i => [`${i}.mp3`, `track ${i}`]))
     const cleo = await admit('cleo', await invite('cleo'), ben)
     await share(ana, 'Music', inside('Larks/Meadow', album))
@@ -109,7 +109,7 @@ describe('The stored file lists of offline group members', () => {
     assert.deepEqual(await net.read('cleo/downloads'), inside('Meadow', album))
   })
 
-  it('name the owner that a folder waits for, after another member has sent some of its files', async () => {
+  it('let a folder download name the offline owner that it waits for, after another member has sent some files', async () => {
     const album = Object.fromEntries([1, 2, 3, 4].map(i => [`${i}.mp3`, `${i}`.repeat(BLOCK_BYTES + 1)]))
     const cleo = await admit('cleo', await invite('cleo'), ben)
     await share(ana, 'Music', inside('Larks/Meadow', album))
@@ -134,7 +134,7 @@ describe('The stored file lists of offline group members', () => {
     await waiting
   })
 
-  it('pull one page for a changed file, and nothing after a restart', async () => {
+  it('are updated by pulling only the changed catalog pages, even after a restart', async () => {
     const files = Object.fromEntries(Array.from({ length: 600 }, (_, i) => [`${i % 7}/${i}`, `${i}`]))
     await share(ana, 'Music', files)
     await expectKeptEntries(ben, 601)
@@ -150,7 +150,7 @@ describe('The stored file lists of offline group members', () => {
     assert.ok((await served()) - before <= 3)
   })
 
-  it('never restore a withdrawn share, even if another member serves the older list', async () => {
+  it('never restore a withdrawn share, even if another member serves the older catalog', async () => {
     let cleo = await admit('cleo', await invite('cleo'), ben)
     await share(ana, 'Music', { dawn: 'dawn' })
     await share(ana, 'Diary', { secret: 'secret' })

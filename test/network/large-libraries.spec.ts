@@ -49,10 +49,10 @@ async function untilFilesKnown(node: TestNode, files: number): Promise<void> {
   }, SOON)
 }
 
-describe('A library that is too large to cache', function () {
+describe('A file library whose catalog is too large for peers to cache', function () {
   this.timeout(90_000)
 
-  describe('three hops away, without dialling,', () => {
+  describe('three hops from a requester that does not dial', () => {
     const FILES = 325
     let net: Testnet
     let requester: TestNode
@@ -119,7 +119,7 @@ describe('A library that is too large to cache', function () {
       )
     })
 
-    it('is not sent a text that resembles a secret, unless the user allows it', async () => {
+    it('is not queried with search text that resembles a secret, unless the user allows it', async () => {
       const since = performance.now()
       const { hits, done } = await requester.search('banana-waffle')
       assert.deepEqual([hits, reasonsOf(done)], [[], [['withheld', 'node3']]])
@@ -134,7 +134,7 @@ describe('A library that is too large to cache', function () {
       )
     })
 
-    it('lets a peer download by name, by cid and by a row of an earlier result page', async () => {
+    it('lets a peer download by name, by cid and by a row number of an earlier result page', async () => {
       const neighbour = net.node(2)
       await assert.rejects(neighbour.get({ target: 'cover.jpg' }), /2 different files are named/)
       const { cid } = await owner.link(join(owner.folder, 'music', 'nocturne.txt'))
@@ -214,7 +214,7 @@ describe('A library that is too large to cache', function () {
     )
   })
 
-  it('can be paged further after its owner restarts, but not after the requester restarts', async () => {
+  it('returns further result pages after its owner restarts, but not after the requester restarts', async () => {
     await using net = await start({ nodes: 2 })
     await share(net.node(1), names(300, 'waltz'))
     await untilFilesKnown(net.node(0), 300)
@@ -229,7 +229,7 @@ describe('A library that is too large to cache', function () {
     await assert.rejects((await net.restart(0)).search({ after: first.done.next }), /expired/)
   })
 
-  it('keeps the files that move to another share between two pages, and drops the hits of a blocked peer', async () => {
+  it('still returns files that move to another share between two result pages, but no hits once its owner is blocked', async () => {
     await using net = await start({ nodes: 2 })
     const [requester, owner] = net.nodes as [TestNode, TestNode]
     await share(owner, names(500, 'old/waltz'))
@@ -246,7 +246,7 @@ describe('A library that is too large to cache', function () {
     assert.deepEqual((await requester.search({ after: first.done.next })).hits, [])
   })
 
-  it('is reached by a flood over five slow links', async () => {
+  it('is reached by a flood over five slow connections', async () => {
     await using net = await start({ nodes: 6 })
     await net.shareFile(5, 'distant.txt')
     for (let i = 0; i < 5; i++) net.setLink(i, i + 1, { delayMs: 200 })

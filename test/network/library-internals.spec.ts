@@ -108,13 +108,13 @@ describe('private members of the libp2p packages', () => {
     }
   })
 
-  it('own-address-monitor, stale-connection-pruner, data-channel-connection, plain-socket: the socket of a connection', () => {
+  it('that own-address-monitor, stale-connection-pruner, data-channel-connection and plain-socket use expose the socket of a connection', () => {
     const socket = member(connection, 'maConn.socket')
     assert.ok(socket instanceof Socket)
     assert.equal(socket.listenerCount('data'), 1)
   })
 
-  it('lan-tcp, tcp-socket: the server of a listener, and dial options that reach net.connect', async () => {
+  it('that lan-tcp and tcp-socket use expose the server of a listener, and pass dial options to net.connect', async () => {
     assert.ok(member(transportsOf(bob).getListeners()[0], 'server') instanceof Server)
     const [, port] = /\/tcp\/(\d+)/.exec(`${bob.getMultiaddrs()[0]}`) ?? []
     const options = {
@@ -128,7 +128,7 @@ describe('private members of the libp2p packages', () => {
     raw.abort(new Error('done'))
   })
 
-  it('paced-connection: the pings and streams of yamux', async () => {
+  it('that paced-connection uses expose the pings and streams of yamux', async () => {
     const muxer = member(connection, 'muxer')
     const pingMuxer = member<() => Promise<number>>(muxer, 'ping').bind(muxer)
     // Joins the keep-alive ping, if one is in flight.
@@ -151,14 +151,14 @@ describe('private members of the libp2p packages', () => {
     assert.ok(member<number>(stream, 'recvWindowCapacity') <= member<number>(stream, 'recvWindow'))
   })
 
-  it('traffic: a stream delivers its data through dispatchEvent', async () => {
+  it('that the traffic module uses deliver the data of a stream through dispatchEvent', async () => {
     const stream = await connection.newStream(ECHO)
     const events = spy(stream, 'dispatchEvent')
     await echo(stream)
     assert.ok(events.some(([event]) => member<string>(event, 'type') === 'message'))
   })
 
-  it('peer-store-writes, recent-peers: what libp2p merges into the peer store', async () => {
+  it('that peer-store-writes and recent-peers use record dial successes and failures in the peer store', async () => {
     const host = await startStockHost(resources)
     const merges = spy(host.peerStore, 'merge')
     const merged = (): string[] =>
@@ -172,7 +172,7 @@ describe('private members of the libp2p packages', () => {
     assert.ok(merged().includes('metadata last-dial-failure'), `${merged()}`)
   })
 
-  it('dht-view: the buckets of the routing table', () => {
+  it('that dht-view uses expose the buckets of the routing table', () => {
     const buckets = member<{ toIterable(): Iterable<unknown> }>(ann.services.dht, 'routingTable.kb')
     assert.deepEqual(
       Array.from(buckets.toIterable(), peer => `${member(peer, 'peerId')}`),
@@ -180,7 +180,7 @@ describe('private members of the libp2p packages', () => {
     )
   })
 
-  it('address-filtering-dht, record-quota, dht-records: the traced request, the request handler and the keys of records', async () => {
+  it('that address-filtering-dht, record-quota and dht-records use expose DHT requests, their handler and the record keys', async () => {
     assert.ok(traced.includes('libp2p.kadDHT.sendRequest'))
     assert.equal(typeof member(ann.services.dht, 'addEventListener'), 'function')
     const requests = spy(member(bob.services.dht, 'rpc'), 'handleMessage')
@@ -197,7 +197,7 @@ describe('private members of the libp2p packages', () => {
     assert.ok(deletes.some(([expired]) => `${expired}` === key))
   })
 
-  it('announce-topic: the mesh, the cache of seen messages and floodPublish', async () => {
+  it('that announce-topic uses expose the mesh, the cache of seen messages and floodPublish', async () => {
     const { pubsub } = ann.services
     for (const host of [ann, bob]) host.services.pubsub.subscribe('topic')
     const mesh = member<(topic: string) => string[]>(pubsub, 'getMeshPeers').bind(pubsub)
@@ -219,7 +219,7 @@ describe('private members of the libp2p packages', () => {
     assert.equal(member<Map<string, unknown>>(pubsub, 'seenCache.entries').size, 1)
   })
 
-  it('relay-server, relay-reservations: the reservation stores and stopHop', async () => {
+  it('that relay-server and relay-reservations use expose the reservation stores and stopHop', async () => {
     const relay = await startStockHost(resources, { services: { relay: circuitRelayServer() } })
     const circuit = `${relay.getMultiaddrs()[0]}/p2p-circuit`
     const transports = () => [tcp(), circuitRelayTransport()]

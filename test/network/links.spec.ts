@@ -6,8 +6,8 @@ import { eventually, Testnet, type Topology } from '../../src/testnet/index.ts'
 /** A topology without connections, because a neighbour would find the file without the address in the link. */
 const unconnected: Topology = () => []
 
-describe('Links between nodes that do not know each other', () => {
-  it('resolve to the only source, even when truncated after its address or quoted in an email', async () => {
+describe('Share links passed between nodes that do not know each other', () => {
+  it('resolve to the only source, even when truncated after the source address or quoted in an email', async () => {
     await using net = await Testnet.start({ nodes: 4, topology: unconnected })
     const [ann, ...others] = net.nodes
     assert.ok(ann !== undefined)

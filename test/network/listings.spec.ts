@@ -93,24 +93,24 @@ describe('Folders of a peer', function () {
     assert.deepEqual(await browse('2'), [undefined, ...TRACKS.toSorted(), 'cover.jpg'])
   })
 
-  it('have a row of their own in a search', async () => {
+  it('have their own row in search results', async () => {
     const { out } = await ben.command('search', 'ferry', 'ext:mp3')
     assert.deepEqual(out.match(/\d+ \w+\.mp3/g), TRACKS)
     assert.deepEqual(await get(rowOf(out, 'Night Ferry (2019)/')), [...TRACKS, 'cover.jpg'].sort())
   })
 
-  it('have a row of their own in browse, and stay private when they are restricted', async () => {
+  it('have their own row in the output of `browse`, and stay private when they are restricted', async () => {
     const { out } = await ben.command('browse', 'ana')
     assert.deepEqual(await get(out.match(/(\d+) .* Tax\/2025\/$/m)![1]!), ['return.txt'])
     assert.equal(ben.node.downloads().at(-1)?.restricted, true)
   })
 
-  it('are filtered by a path as browse prints it', async () => {
+  it('are filtered by `get --only` with a path in the form that `browse` prints', async () => {
     assert.deepEqual(await get('ana/Music', '--only', `${ALBUM}/2 tide.mp3`), ['2 tide.mp3'])
     assert.deepEqual(await get(`${ana.peerId}/${ALBUM}`, '--only', `${ALBUM}/*.jpg`), ['cover.jpg'])
   })
 
-  it('are downloaded by a range of rows, or not at all if the range exceeds the list', async () => {
+  it('are downloaded by a range of result rows, or not at all if the range exceeds the list', async () => {
     await ben.command('search', 'ferry', 'ext:mp3')
     const before = ben.node.downloads().length
     assert.equal((await ben.command('get', '1-99')).code, 2)
@@ -179,7 +179,7 @@ describe('Folders of a peer', function () {
     await eventually(async () => assert.deepEqual(await names({ place: `download:${id}` }), TRACKS))
   })
 
-  it('are previewed from the peer when an earlier download of the file was edited', async () => {
+  it('have a file previewed from the peer if its downloaded copy was edited', async () => {
     await get('holidays.txt')
     const { cid, path, size } = ben.node.downloads().at(-1)!
     await writeFile(path, 'x'.repeat(size!))
@@ -218,7 +218,7 @@ describe('Folders of a peer', function () {
     assert.deepEqual((await ben.command('browse', `ana/${ALBUM}`)).out.match(/Music.*\/$/gm), [`${ALBUM}/`])
   })
 
-  it('are marked as incomplete if they change between two pages, and are withdrawn immediately when their audience changes', async () => {
+  it('are marked as incomplete if they change between two pages of a listing, and are withdrawn immediately when their audience changes', async () => {
     const many = join(folder, 'Many')
     await writeTree(
       many,
@@ -309,7 +309,7 @@ describe('Folders of a peer', function () {
     })
   })
 
-  it('that are restricted are hidden from an account', async () => {
+  it('are hidden from a non-admin account if they are restricted', async () => {
     await get(`${ana.peerId}/Tax`)
     const place = `download:${ben.node.downloads().at(-1)!.id}`
     const credentials = { password: 'correct horse battery' }

@@ -39,7 +39,7 @@ describe('A shared file whose block digests were lost', () => {
     assert.ok(bytes.equals(await readFile(join(path, 'film'))))
   })
 
-  it('makes a follow report a stall until it is served', async () => {
+  it('makes a follow report a stall until the file is rehashed and served', async () => {
     await using nodes = await SendNodes.create()
     const { ana, ben, clock, folder } = await shareFilm(nodes)
     ana.node.pauseHashing()

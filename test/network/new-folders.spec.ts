@@ -6,7 +6,7 @@ import { eventually } from '../../src/testnet/index.ts'
 import { perTest } from '../support/per-test.ts'
 import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
 
-describe('the new folders of peers', function () {
+describe('the folders that peers have recently added', function () {
   this.timeout(90_000)
   const test = perTest()
   const options = { signal: new AbortController().signal }
@@ -75,7 +75,7 @@ describe('the new folders of peers', function () {
     await expectFolders(ana.api)
   })
 
-  it('hide a restricted folder from other peers and from accounts, also among the uploads', async () => {
+  it('are hidden from guests and from peers outside the audience if restricted, and from guests in the upload list too', async () => {
     const cleo = await nodes.start('cleo')
     await nodes.write('Tax/2025/return.txt')
     await ana.share(nodes.path('Tax'), { to: [ben.peerId] })

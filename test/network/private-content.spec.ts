@@ -41,7 +41,7 @@ describe('private content', () => {
     await assert.rejects(get((await victim()).getter, { target: FOLDER }), NO_SOURCE)
   })
 
-  it('is not copied into a replica, from this node or from a peer that restricts it', async () => {
+  it('is not copied into a replica, whether its source is this node or a peer that restricts it', async () => {
     const { getter } = await victim([served(SECRET, { restricted: true })])
     await assert.rejects(get(getter, { target, owner: 'replica' }), NO_SOURCE)
   })

@@ -129,7 +129,7 @@ describe('receiving from a browser', () => {
     assert.deepEqual(await readdir(folder), [])
   })
 
-  it('accepts no new upload after its address expires, and ends when the running one is saved', async () => {
+  it('accepts no new upload after its URL expires, and ends when the running upload is saved', async () => {
     const clock = new SkippingClock()
     const bob = await nodes.start('bob', [], { clock })
     await assert.rejects(Array.fromAsync(bob.node.receive({ expiresInMs: 0 }, never)), /expiresInMs/)

@@ -82,7 +82,7 @@ class Pair implements AsyncDisposable {
   }
 }
 
-describe('a reservation', () => {
+describe('a relay reservation', () => {
   for (const hours of [-24, 3]) {
     it(`is made and renewed when the clock of the relay differs by ${hours} hours`, async () => {
       await using pair = new Pair()

@@ -98,7 +98,7 @@ describe('A local copy of a folder', () => {
     await eventually(async () => (await hits(dan.node, 'map'))[0]?.providers[0]?.peerId === dan.peerId)
   })
 
-  it('is unshared together with its enclosing share, with a remark to the user', async () => {
+  it('is unshared together with its enclosing share, with a notice to the user', async () => {
     const parent = join(copy, '..')
     await writeTree(parent, { own: 'own' })
     await ben.node.share(parent)
@@ -121,7 +121,7 @@ describe('A local copy of a folder', () => {
     assert.deepEqual(sharedFileCounts(), [])
   })
 
-  it('reports an error if its download is paused but that state cannot be saved', async () => {
+  it('reports an error if its download is paused but the paused state cannot be saved', async () => {
     const target = await link()
     await ana.stop()
     await assert.rejects(Array.fromAsync(ben.node.get({ target, timeoutMs: 1 }, never)))
@@ -131,7 +131,7 @@ describe('A local copy of a folder', () => {
     await assert.rejects(ben.node.pause(ben.node.downloads()[0]!.id), /paused only until the node restarts/)
   })
 
-  it('is withheld if it is newer than a restored data folder, until the user confirms', async () => {
+  it('is withheld from peers if it is newer than a restored data folder, until the user confirms the shares', async () => {
     const [data, backup] = [join(nodes.folder, 'ben/data'), join(nodes.folder, 'backup')]
     await ben.stop()
     // Lets time pass, because file timestamps distinguish a restored data folder from the original.
@@ -152,7 +152,7 @@ describe('A local copy of a folder', () => {
     await eventually(() => assert.deepEqual(sharedFileCounts(), [3]))
   })
 
-  it('keeps the files of a declined deletion when a later one is confirmed', async () => {
+  it('keeps files whose deletion the user declined when the user confirms a later deletion', async () => {
     await writeTree(folder, Object.fromEntries(Array.from({ length: 30 }, (_, i) => [`old/${i}`, `${i}`])))
     await ana.node.scan(undefined, never)
     await follow()
@@ -176,7 +176,7 @@ describe('A local copy of a folder', () => {
     await eventually(() => assert.deepEqual(sharedFileCounts(), [3]))
   })
 
-  it('is reshared after the loss of the index only if it was reshared before', async () => {
+  it('is reshared after the index of downloaded files is lost only if it was reshared before', async () => {
     await follow()
     for (const isShared of [true, false]) {
       if (!isShared) await ben.node.unshare(copy)

@@ -96,7 +96,7 @@ describe('A restarted node', function () {
     assert.ok(again.node.status().warnings.some(warning => warning.includes('files.db.corrupt-1')))
   })
 
-  it('refuses calls on the stopped node, which would overwrite the state of its successor', async () => {
+  it('is protected from calls on its stopped predecessor, which would overwrite its saved data', async () => {
     const first = await start()
     const { node } = first
     const { access } = node
@@ -121,7 +121,7 @@ describe('A restarted node', function () {
     )
   })
 
-  it('ends its event stream and unlocks the data folder when it leaves, also during a restart', async () => {
+  it('ends its event stream and unlocks the data folder on leave(), also during a restart', async () => {
     const { node } = await start()
     const events = Array.fromAsync(node.events({ signal: new AbortController().signal }))
     await Promise.all([node.restart(), node.leave()])

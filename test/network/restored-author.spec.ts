@@ -6,7 +6,7 @@ import { eventually } from '../../src/testnet/index.ts'
 import { writeTree } from '../support/file-tree.ts'
 import { SendNodes } from './send-nodes.ts'
 
-describe('An album whose member restores a backup', function () {
+describe('Restoring a group member from a backup', function () {
   this.timeout(180_000)
   let nodes: SendNodes
   let ana: RunningNode
@@ -61,7 +61,7 @@ describe('An album whose member restores a backup', function () {
   afterEach(() => nodes[Symbol.asyncDispose]())
 
   for (const kind of ['group backup', 'copy of the data folder'])
-    it(`keeps the newer files after a ${kind} is restored, through later versions, until they are discarded`, async () => {
+    it(`leaves newer files on a follower after a ${kind} is restored, through later folder versions, until the user discards them`, async () => {
       await ben.node.group.backup(at('group.key'))
       await ben.stop()
       await replace('ben', 'stick')
@@ -83,7 +83,7 @@ describe('An album whose member restores a backup', function () {
       assert.equal(kept(), undefined)
     })
 
-  it('reports to the author which files a follower has retained, and recovers the unedited ones without overwriting', async () => {
+  it('reports to the author which files a follower has retained, and recovers the unedited files without overwriting', async () => {
     await ben.node.group.backup(at('group.key'))
     await replace(OWN, 'stick')
     await assert.rejects(ben.node.recoverShare(ownShare().id), /no follower has reported/)
@@ -107,7 +107,7 @@ describe('An album whose member restores a backup', function () {
     await eventually(() => assert.equal(ana.node.shares().find(({ path }) => path === at(COPY))?.files, 3))
   })
 
-  it('recovers a missing subfolder on joining, but not deleted files that an outdated member still has', async () => {
+  it('recovers a missing subfolder when the member rejoins the album, but not deleted files that an outdated member still has', async () => {
     const join = (await ana.node.group.invite('cai')).link
     let cai = await nodes.start('cai', [], { dial: true, join })
     await eventually(() => cai.node.groupFolders.join('Trip'))
@@ -187,7 +187,7 @@ describe('An album whose member restores a backup', function () {
     assert.deepEqual(strays, [at('new/downloads/Essays/ben')])
   })
 
-  it('resumes inboxes, both as a contributor and as their creator', async () => {
+  it('resumes the inboxes that the member created or contributes to', async () => {
     await ana.node.groupFolders.create('Essays', { inbox: true })
     await ben.node.groupFolders.create('Forms', { inbox: true })
     await eventually(() => ben.node.groupFolders.join('Essays'))
@@ -207,7 +207,7 @@ describe('An album whose member restores a backup', function () {
     await eventually(() => assert.equal(ownShare('new/downloads/Essays/ben').files, 1))
   })
 
-  it('withholds recovered files whose audience was narrower than the restored one', async () => {
+  it('withholds recovered files whose audience was narrower than the audience in the backup', async () => {
     await writeTree(at('notes'), { open: 'open' })
     const { id } = await ben.node.share(at('notes'))
     await ben.node.group.backup(at('group.key'))
@@ -234,7 +234,7 @@ describe('An album whose member restores a backup', function () {
     assert.ok(!isPublished())
   })
 
-  it('recovers files while another file waits for confirmation', async () => {
+  it('recovers lost files while a file that is not in the backup stays unshared, pending confirmation', async () => {
     await writeTree(at('notes'), { old: 'old' })
     const { id } = await ben.node.share(at('notes'))
     await eventually(() => ana.node.follows.add({ target: 'ben/notes' }))

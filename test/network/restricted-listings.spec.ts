@@ -86,7 +86,7 @@ describe('A restricted share', function () {
     owner.node.resumeHashing()
   })
 
-  it('is fetched by a saved search or an unlisted cid without a query, and is not reshared', async () => {
+  it('is downloaded through a saved search or by an unlisted cid without querying peers outside its audience, and is not reshared', async () => {
     const before = queriesAtOutsider()
     const { path } = await getSent(friend, await share(await nodes.write('will.txt', 'will')))
     assert.equal(await readFile(path, 'utf8'), 'will')
@@ -115,7 +115,7 @@ describe('A restricted share', function () {
     await owner.node.unshare(path)
   })
 
-  it('is left out for a caller that may see public files only', async () => {
+  it('is left out of the results for a caller that may see public files only', async () => {
     const options = { signal, publicOnly: true }
     assert.deepEqual(await Array.fromAsync(friend.node.browse(owner.peerId, options)), [])
     const events = await Array.fromAsync(friend.node.search({ text: 'passport' }, options))

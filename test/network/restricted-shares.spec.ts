@@ -88,7 +88,7 @@ describe('A download from a restricted share', () => {
   }
 })
 
-describe('A link to a restricted share', () => {
+describe('A share link to a restricted share', () => {
   it('still leads to its source after a restart', async () => {
     await using net = await Testnet.start({ nodes: 2 })
     const path = join(net.node(0).folder, 'diary')

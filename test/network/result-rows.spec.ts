@@ -26,7 +26,7 @@ const LIBRARIES = {
   ben: [...tracks('Unsorted/b', 'barn', 4), 'Unsorted/rain1.mp3']
 }
 
-describe('Results from overlapping libraries', function () {
+describe('Search results from peers with overlapping files', function () {
   this.timeout(90_000)
   let net: BackupNodes
   let ben: BackupNode
@@ -100,7 +100,7 @@ describe('Results from overlapping libraries', function () {
     )
   })
 
-  it('keep row number 1 for the first result after the next page is shown', async () => {
+  it('keep row number 1 for the first result after the next result page is shown', async () => {
     const [first] = await terminal('meadow', 'ext:mp3,flac', '--limit', '1')
     assert.match(first ?? '', /^1 /)
     assert.match((await terminal('--more'))[0] ?? '', /^2 /)

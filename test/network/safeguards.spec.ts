@@ -80,7 +80,7 @@ describe('A node that guards against data loss and exposure', () => {
     return id
   }
 
-  it('holds back only a large deletion and the changes that depend on it, however many files are added', async () => {
+  it('defers only a large deletion and the changes that depend on it, however many files are added', async () => {
     const [good, bad, added] = [numbered('good', 10), numbered('bad/', 15), numbered('new', 20)]
     await follow([...good, ...bad])
     move('Photos/bad', 'bad')
@@ -97,7 +97,7 @@ describe('A node that guards against data loss and exposure', () => {
     await waitForFiles(COPY, [...good, 'bad', ...added, 'last'])
   })
 
-  it('holds back a replacement that would overflow the trash, but no addition', async function () {
+  it('defers replacing a file if the trash would overflow, but still adds new files', async function () {
     // The trash is filled with a sparse file.
     requires(this, 'Linux')
     await follow(['a', 'b'])
@@ -138,7 +138,7 @@ describe('A node that guards against data loss and exposure', () => {
     assert.doesNotMatch(listing, /oops/)
   })
 
-  it('keeps a download unshared through another get, a follow and a rename', async () => {
+  it('keeps a download unshared after another `get`, a follow and a rename', async () => {
     await share('Photos', ['a'])
     await run(ben, 'get', await linkOf('Photos'))
     await run(ben, 'unshare', net.path(COPY))
@@ -207,7 +207,7 @@ describe('A node that guards against data loss and exposure', () => {
     assert.match(err, /only ana/)
   })
 
-  it('keeps a restricted share out of a public one, even after it is unshared', async () => {
+  it('keeps a restricted share out of a public share, even after the restricted share is unshared', async () => {
     await share('Documents', ['flyer'])
     await share('Taxes', ['2025/payslip'], '--to', 'ben')
     move('Taxes', 'Documents/Old')
@@ -291,7 +291,7 @@ describe('A node that guards against data loss and exposure', () => {
     assert.partialDeepStrictEqual(ben.api.status().warningDetails, [{ reason: 'files-withheld' }])
   })
 
-  it('ignores a chmod in the data folder, and withholds new files after that folder is copied, until each share is confirmed', async () => {
+  it('ignores a chmod in the data folder, and withholds new files after the data folder is copied, until the user confirms each share', async () => {
     for (const root of ['ana/downloads/A', 'ana/downloads/B', 'Photos']) await share(root, ['old', 'x', 'y'])
     await ana.kill()
     // Longer than the tolerance for coarse timestamps.

@@ -25,7 +25,7 @@ describe('Saved settings', function () {
     assert.match((await config('set', 'upload-rate', '3MB')).err, /set by --upload-rate/)
   })
 
-  it('reject invalid values, and keep the saved ones', async () => {
+  it('reject invalid values, and keep the saved values', async () => {
     await using ana = await startDaemon(folder)
     const before = ana.node.settings.list()
     const wrong = {
@@ -45,7 +45,7 @@ describe('Saved settings', function () {
     assert.deepEqual(ana.node.settings.list(), before)
   })
 
-  it('apply immediately or after a restart, which keeps the address and does not restore removed shares', async () => {
+  it('apply immediately or after a restart, which keeps the listen address and does not restore removed shares', async () => {
     const music = join(folder, 'music')
     await mkdir(music)
     await using ana = await startDaemon(join(folder, 'ana'), { share: [music] })

@@ -20,7 +20,7 @@ async function startScan(nodes: BackupNodes): Promise<BackupNode> {
 
 const names = async (node: BackupNode) => (await node.browse('ana')).map(({ name }) => name).sort()
 
-describe('A peer that is still scanning', () => {
+describe('A peer that is still scanning a share', () => {
   it('is reported as scanning in listings and errors, and serves no partial ZIP', async () => {
     await using nodes = await BackupNodes.create()
     await startScan(nodes)
@@ -36,7 +36,7 @@ describe('A peer that is still scanning', () => {
   })
 })
 
-describe('get of a folder that its owner is still scanning', () => {
+describe('A download of a folder that its owner is still scanning', () => {
   for (const target of ['ana/Trip', 'ana/Trip/day'])
     it(`waits for all files of ${target}`, async () => {
       await using nodes = await BackupNodes.create()

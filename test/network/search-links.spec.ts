@@ -16,7 +16,7 @@ const timeoutSignal = () => AbortSignal.timeout(30_000)
 const hits = (events: SearchEvent[]) => events.flatMap(event => (event.type === 'hit' ? [event] : []))
 const done = (events: SearchEvent[]) => events.flatMap(event => (event.type === 'done' ? [event] : []))[0]
 
-describe('searching over real links', () => {
+describe('searching over real connections', () => {
   const floods: Array<{
     name: string
     nodes: number
@@ -49,7 +49,7 @@ describe('searching over real links', () => {
     })
   }
 
-  it('finds a file of a neighbour whose head is unknown, confirmed and with its nickname', async () => {
+  it('finds a file of a neighbour whose catalog head is unknown, and lists that neighbour by nickname as a confirmed provider', async () => {
     await using net = await SearchNet.start(2, line(2))
     net.node(1).share(3)
     const events = await net.node(0).search({ text: 'file 3' })
@@ -76,7 +76,7 @@ describe('searching over real links', () => {
   })
 })
 
-describe('links to neighbours', () => {
+describe('search links to neighbours', () => {
   it('measure their round-trip time immediately, and exchange nicknames', async () => {
     await using net = await SearchNet.start(2, line(2))
     const [ana, bob] = [net.node(0), net.node(1)]
@@ -135,7 +135,7 @@ describe('links to neighbours', () => {
     )
   })
 
-  it('are refused with referrals when all slots are taken', async () => {
+  it('are refused with referrals to other peers when all neighbour slots are taken', async () => {
     const other = '/ip4/192.0.2.1/tcp/4801/p2p/12D3KooWGC6TvWhfapngX6wvJHMYvKpDMXPb3ZnCZ6dMoaMtimQ5'
     await using full = await startSearchNode('full', {
       maxNeighbours: 1,

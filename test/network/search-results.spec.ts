@@ -166,7 +166,7 @@ describe('Search results', function () {
       })
     })
 
-  it("select the most complete online version of a folder, under its provider's path", async () => {
+  it("select the most complete copy of a folder among online providers, under its provider's path", async () => {
     await using net = await BackupNodes.create()
     const [ana, ben, cleo] = [
       await net.start('ana'),

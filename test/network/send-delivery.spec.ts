@@ -99,7 +99,7 @@ describe('the delivery of a send', () => {
     assert.equal(await readFile(join(path, 'x (3).txt'), 'utf8'), 'twins/b/x.txt')
   })
 
-  it('keeps private files and folders private, also while they are written', async function () {
+  it('preserves the owner-only permissions of files and folders, also while the receiver writes them', async function () {
     requires(this, 'POSIX file modes')
     const folder = await tree('modes', ['open', 'diary', 'vault/inside'])
     await nodes.write('modes/a-twin', 'modes/diary')

@@ -92,7 +92,7 @@ describe('a send to a device', () => {
     await sent.ended
   })
 
-  it('is accepted automatically after `always`, without overwriting, until that is revoked or the sender is blocked', async () => {
+  it('is accepted automatically, without overwriting files, until the receiver revokes its `always` choice or blocks the sender', async () => {
     await using net = await SendNodes.create()
     const { ana, ben, offer, downloads } = await family(net)
     const acceptAlways = async ({ node }: RunningNode): Promise<void> => {
@@ -130,7 +130,7 @@ describe('a send to a device', () => {
     )
   })
 
-  it('is addressed to exactly one current member, and pending offers are limited', async () => {
+  it('is addressed to exactly one current group member, and pending offers are limited', async () => {
     await using net = await SendNodes.create()
     const { ana, ben, member, file, offer } = await family(net)
     const namesake = await member('carla', { name: 'Ben' })

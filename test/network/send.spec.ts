@@ -160,7 +160,7 @@ describe('a send with a code', function () {
   })
 })
 
-describe('a code', function () {
+describe('a transfer code', function () {
   this.timeout(60_000)
 
   it('is revoked after five wrong guesses, and both sides report the reason', async () => {

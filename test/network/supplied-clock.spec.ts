@@ -13,7 +13,7 @@ const CLOCKS: Record<string, PartialClock> = {
   'without timers': { now: () => START }
 }
 
-describe('A supplied clock that never advances', () => {
+describe('An injected clock that never advances', () => {
   for (const [kind, clock] of Object.entries(CLOCKS))
     it(`does not stall hashing, searches or downloads, ${kind}`, async () => {
       const signal = AbortSignal.timeout(30_000)

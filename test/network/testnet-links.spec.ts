@@ -7,7 +7,7 @@ import { perTest } from '../support/per-test.ts'
 const MIB = 1024 * 1024
 const sum = (messages: TracedMessage[]) => messages.reduce((total, { bytes }) => total + bytes, 0)
 
-describe('the links of a Testnet', () => {
+describe('the simulated network links of a Testnet', () => {
   const test = perTest()
 
   it('delay each hop, in both directions', async () => {
@@ -55,7 +55,7 @@ describe('the links of a Testnet', () => {
     assert.equal(sum(files), (await net.node(0).stats()).traffic?.['sent /p2pnode/file/1.0.0'])
   })
 
-  it('buffer all traffic while they are cut, and resume on the same connection after a short cut', async () => {
+  it('buffer all traffic while they are cut, and resume on the same connection after a short outage', async () => {
     const net = test.use(await Testnet.start({ nodes: 3 }))
     const since = performance.now()
     net.cut(0, 1)

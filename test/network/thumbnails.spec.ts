@@ -95,7 +95,7 @@ describe('thumbnails', () => {
       assert.equal(await sizeOf(ben.api, { target }), name === 'whole.jpg' ? '320x240' : undefined, name)
   })
 
-  it('are served only to viewers who may read the file, also from the cache and as a cover', async () => {
+  it('are served only to viewers who may read the file, even when cached or used as a folder cover', async () => {
     const { 'cover.png': target } = await share('Album', { 'cover.png': picture(8) })
     const viewers = {
       ben: ben.api,

@@ -7,7 +7,7 @@ import { writeTree } from '../support/file-tree.ts'
 const WITHIN = { within: 30_000 }
 const TITLES = ['...And Quiet/...Dawn.txt', 'Harbour ~Second Season~/01.txt']
 
-describe('Titles that begin with an ellipsis or end with a tilde', function () {
+describe('Files and folders whose names begin with an ellipsis or end with a tilde', function () {
   this.timeout(120_000)
 
   it('are downloaded, reshared and followed under their own names', async () => {

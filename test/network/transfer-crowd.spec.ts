@@ -43,7 +43,7 @@ describe('A downloader in a swarm', () => {
     ['file', FILE.manifest.root, FILE],
     ['folder', FOLDER.cid, PHOTOS['1.bin']!]
   ] as const)
-    it(`serves a finished ${kind} until its reshare takes over`, async () => {
+    it(`keeps serving a downloaded ${kind} until it has been added as a reshare`, async () => {
       const files = [FILE, ...Object.values(PHOTOS)].map(each => served(each))
       const seed = test.use(await startSeed([servedFolder(FOLDER), ...files]))
       const find = (cid: string) => getter.downloads.find(cid, seed.peer)

@@ -19,7 +19,7 @@ describe('a failing download', () => {
   const file = content(6 * MIB)
   const target = `p2p:${file.manifest.root}?name=log.txt`
 
-  it('reports that the file has changed if its source reports that, rather than that no source was reachable', async () => {
+  it('reports a changed file, not an unreachable source, if the source responds that the file has changed', async () => {
     const files = [served(file)]
     const changed = served(file, {
       read: async block => {

@@ -52,7 +52,7 @@ describe('a folder download', () => {
     await disk.stop()
   })
 
-  it('reads each small file once, and does not request its inner nodes', async () => {
+  it('reads each small file once, and does not request the inner nodes of its hash tree', async () => {
     const files = Object.fromEntries([1, 2, 3].map(n => [`${n}.bin`, content(1_000 * n, n)]))
     const folder = folderOf(files)
     const requested: string[] = []
@@ -167,7 +167,7 @@ describe('a folder download', () => {
     })
   })
 
-  it('does not cause a concurrent download to lose their common source', async () => {
+  it('does not cause a concurrent download to lose a source that both use', async () => {
     const files = numbered(3, 1_000)
     const folder = folderOf(files)
     const large = content(3_000_000)
@@ -273,7 +273,7 @@ describe('a folder download', () => {
     assert.equal(getter.downloads.list()[0]!.size, 3_001_000)
   })
 
-  it('is recorded as a folder on disk while it runs, for recovery after a crash', async () => {
+  it('is marked as a folder in its saved record while it runs, for recovery after a crash', async () => {
     const files = numbered(2, 3_000_000)
     const folder = folderOf(files)
     const gate = new BlockGate(1)

@@ -203,14 +203,14 @@ describe('a hostile client', () => {
     }
   }
 
-  it('is reset when it requests more than 2 MiB at a time', async () => {
+  it('has its stream reset when it requests more than 2 MiB at a time', async () => {
     const drops = await attack(frames =>
       frames.write(encodeFileMessage({ type: 'get-blocks', id: 1, root, blocks: [0, 1, 2] }))
     )
     assert.deepEqual(drops, { 'too-much-asked': 1 })
   })
 
-  it('is reset when it uses the id of an open request', async () => {
+  it('has its stream reset when it uses the id of an open request', async () => {
     const drops = await attack(async frames => {
       await frames.write(encodeFileMessage({ type: 'get-blocks', id: 1, root, blocks: [0, 1] }))
       await frames.write(encodeFileMessage({ type: 'get-blocks', id: 1, root, blocks: [2] }))
@@ -218,17 +218,17 @@ describe('a hostile client', () => {
     assert.deepEqual(drops, { 'id-in-use': 1 })
   })
 
-  it('is reset when it sends garbage', async () => {
+  it('has its stream reset when it sends garbage', async () => {
     const drops = await attack(frames => frames.writeRaw([new Uint8Array([3, 0xff, 0xff, 0xff])]))
     assert.deepEqual(drops, { malformed: 1 })
   })
 
-  it('is reset when it sends a frame that is too long', async () => {
+  it('has its stream reset when it sends a frame that is too long', async () => {
     const drops = await attack(frames => frames.writeRaw([new Uint8Array([0xff, 0xff, 0x7f])]))
     assert.deepEqual(drops, { 'frame-too-long': 1 })
   })
 
-  it('is reset when it sends a response instead of a request', async () => {
+  it('has its stream reset when it sends a response instead of a request', async () => {
     const drops = await attack(frames => frames.write(encodeFileMessage({ type: 'end', id: 1 })))
     assert.deepEqual(drops, { malformed: 1 })
   })

@@ -88,7 +88,7 @@ describe('the rate of a transfer', () => {
 })
 
 describe('the upload queue', () => {
-  it('is reported on both sides, with positions', async () => {
+  it('is reported on both sides, with queue positions', async () => {
     const files = [content(3 * MIB, 1), content(MIB, 2), content(MIB, 3)]
     const gate = new BlockGate(1)
     await using seed = await startSeed(
@@ -115,7 +115,7 @@ describe('the upload queue', () => {
 })
 
 describe('the sources of a download', () => {
-  it('are retried soon after a broken connection, even if there is only one', async () => {
+  it('are retried soon after a broken connection, even if there is only one source', async () => {
     const file = content(8 * MIB)
     const gate = new BlockGate(2)
     await using seed = await startSeed([gate.guard(served(file))])

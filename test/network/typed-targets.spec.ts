@@ -15,7 +15,7 @@ import { aProcessContext } from '../support/cli-context.ts'
 import { type Daemon, startDaemon } from '../support/running-daemon.ts'
 import { type Meaning, typedInputs } from '../support/typed-inputs.ts'
 
-describe('typed and pasted targets', () => {
+describe('typed and pasted download targets', () => {
   const resources = new AsyncDisposableStack()
   const stopped = new AbortController()
   const { signal } = stopped
@@ -113,7 +113,7 @@ describe('typed and pasted targets', () => {
         assert.equal((await attempt(text)).code, 'bad-input', text)
     })
 
-    it(`are recognised as a code through the ${name}`, async () => {
+    it(`are recognised as a transfer code through the ${name}`, async () => {
       const results = await Promise.all(
         textsOf('code').map(async text => [text, await attempt(text)] as const)
       )
@@ -185,7 +185,7 @@ describe('typed and pasted targets', () => {
     }
   })
 
-  it('fail with a list of the candidates if several peers have the nickname', async () => {
+  it('fail with a list of the candidates if several peers have the given nickname', async () => {
     await mkdir(join(folder, 'twin'))
     await using twin = await startDaemon(join(folder, 'twin'), { name: 'ben', bootstrap: [ana.address] })
     await eventually(() => ana.node.peers().filter(({ nickname }) => nickname === 'ben').length === 2)

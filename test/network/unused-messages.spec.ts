@@ -89,7 +89,7 @@ describe('the DHT server', () => {
     }
   })
 
-  it('keeps the newest provider records within its limit, and all of its own', async () => {
+  it('keeps the newest provider records within its limit, and all records of its own node', async () => {
     await using resources = new AsyncDisposableStack()
     const datastore = await openDatastore(resources)
     const server = await startStockHost(resources, {
@@ -117,7 +117,7 @@ describe('the DHT server', () => {
     assert.deepEqual(owners.sort(), [host.peerId, host.peerId, server.peerId].map(String).sort())
   })
 
-  it('counts provider records from an earlier run towards its limit, but not deleted ones', async () => {
+  it('counts provider records stored before a restart towards its limit, but not deleted ones', async () => {
     await using resources = new AsyncDisposableStack()
     const datastore = await openDatastore(resources)
     const key = (hash: string, peer = 'other'): Key => new Key(`${PROVIDER_KEY_PREFIX}/${hash}/${peer}`)

@@ -85,7 +85,7 @@ describe('The download that an update replaces', function () {
     assert.deepEqual(await texts(), ['a', 'a2', 'b', 'b1'])
   })
 
-  it('is never a download of another path or author, even if that is the only one', async () => {
+  it('is never a download of another path or author, even if no other download exists', async () => {
     const cy = await nodes.start('cy', [ben])
     await publish({ 'Disc/c': 'c' }, 'Disc', cy)
     await get(await link(BETA))
@@ -94,7 +94,7 @@ describe('The download that an update replaces', function () {
     assert.deepEqual(await texts(), ['a', 'a1', 'b', 'b1', 'c'])
   })
 
-  it('is a download of another share with the same name only after confirmation', async () => {
+  it('may come from another share with the same name only if the user confirms the update', async () => {
     for (const name of ['x', 'y']) await publish({ [`${name}/Disc/${name}`]: name }, `${name}/Disc`)
     await get(await link('x/Disc'))
     await assert.rejects(get(await link('y/Disc'), { update: true }), /same name.*--yes/)

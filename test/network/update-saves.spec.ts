@@ -56,7 +56,7 @@ async function assertKept(
     assert.ok(readFileSync(join(root, `${name} (2)`)).equals(bytes))
 }
 
-describe('A file that is saved during an update', () => {
+describe('A file that the user saves while its download is being updated', () => {
   for (const how of SAVES)
     it(`becomes a conflict when saved ${how}`, () => assertKept(path => void save(path, TEXT, how)))
 

@@ -14,7 +14,7 @@ describe('the warnings of a node', () => {
     await eventually(() => assert.deepEqual(api.status().warnings, []), WITHIN)
   })
 
-  it('are summarised as a count beyond the first 20, and are cleared when a configured path is shared', async () => {
+  it('are summarised as a count beyond the first 20, and are cleared when the missing path that they report is shared', async () => {
     await using nodes = await BackupNodes.create()
     const { api } = await nodes.start('ana', {
       shares: Array.from({ length: 22 }, (_, i) => nodes.path(`missing ${i}`))

@@ -50,7 +50,7 @@ describe('A WebSocket listener', function () {
   })
   afterEach(() => nodes[Symbol.asyncDispose]())
 
-  it('serves public files, but gives LAN shares and pledged space only to a TCP peer', async () => {
+  it('serves public files, but unlike a TCP listener offers neither LAN shares nor replica storage', async () => {
     const { server, tcp, port } = await startServer({ pledge: '10MB' })
     const film = 'frame'.repeat(1_000_000)
     await writeTree(nodes.folder, { film, diary: 'diary', note: 'note' })
@@ -159,7 +159,7 @@ describe('A WebSocket listener', function () {
   })
 })
 
-describe('Proxy variables', () => {
+describe('Proxy environment variables', () => {
   const via = (host: string, NO_PROXY = '', HTTPS_PROXY = 'proxy:3128') =>
     proxyFor({ host, port: 443 }, { HTTPS_PROXY, NO_PROXY })?.href
 
@@ -199,7 +199,7 @@ describe('Proxy variables', () => {
     await assert.rejects(open(), /certificate of the proxy localhost:\d+ is not trusted/)
   })
 
-  it('are refused without quoting the password', () => {
+  it('are refused if unusable, with an error that omits the password', () => {
     for (const text of ['socks5://a:1234@proxy', 'http://a:1234#5@proxy'])
       assert.throws(
         () => via('example.org', '', text),

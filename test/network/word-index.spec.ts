@@ -82,7 +82,7 @@ describe('the word index of real nodes', function () {
     )
   }
 
-  it('finds a file by one word for a node that has no neighbours and has received no head', async () => {
+  it('finds a file by one word for a node that has no neighbours and has received no catalog head', async () => {
     await findInIndex('zanzibar')
     // The head can be published later than the words, and a node that receives it pulls the file list. In that case, the test
     // retries with a new node.
@@ -116,7 +116,7 @@ describe('the word index of real nodes', function () {
     assert.equal(await readFile(path, 'utf8'), 'sunny')
   })
 
-  it('finds the provider of a link, although neither the node nor a neighbour knows the cid', async () => {
+  it('finds the provider of a share link, although neither the node nor a neighbour knows the cid', async () => {
     const { hit } = await findInIndex('zanzibar')
     const isolated = await net.add([NODES - 1], { maxNeighbours: 0 })
     // After this, the node knows index servers, but nothing about the linked file.
@@ -145,7 +145,7 @@ describe('the word index of real nodes', function () {
     }
   })
 
-  it('ends a search without a flood when its holders have no matching records', async () => {
+  it('ends a search without a flood when the index servers have no matching records', async () => {
     const { hits, done } = await far().search('unheard-of')
     assert.deepEqual(hits, [])
     assert.deepEqual(
@@ -162,7 +162,7 @@ describe('the word index of real nodes', function () {
     )
   })
 
-  it('still finds a file after two holders have crashed', async () => {
+  it('still finds a file after two index servers have crashed', async () => {
     const holders: TestNode[] = []
     for (const node of net.nodes.slice(1, -1)) {
       if (((await node.stats()).index?.records ?? 0) > 0) holders.push(node)

@@ -88,7 +88,7 @@ describe("a node's API gate", () => {
     }
   }
 
-  it('runs, defers or refuses each method according to its rule during a join, for every role', async () => {
+  it('runs, defers or refuses each method as its gate rule specifies while the node joins a group, for every role', async () => {
     const guest = daemon.node.asGuest('kim')
     assert.deepEqual(
       Object.keys(guest).sort(),
@@ -120,7 +120,7 @@ describe("a node's API gate", () => {
     assert.deepEqual([daemon.node.shares(), daemon.node.wants(), guest.downloads()], [[], [], []])
   })
 
-  it('refuses the requests of every account during a join, and still reports the state', async () => {
+  it('refuses searches and uploads from accounts while the node joins a group, but still lists the shares', async () => {
     const tokens = []
     for (const role of ['admin', 'user', 'viewer']) {
       await daemon.request('POST', '/users', { name: role, password: 'blue danube', role })
@@ -145,7 +145,7 @@ describe("a node's API gate", () => {
     await joining.finish()
   })
 
-  it('serves nothing to the old network once a join has begun', async () => {
+  it('serves nothing to the old network once a group join has begun', async () => {
     const album = join(folder, 'album')
     await mkdir(album)
     await writeFile(join(album, 'old.txt'), 'old')
@@ -201,7 +201,7 @@ describe("a node's API gate", () => {
     assert.match(err, /has stopped: .*the change is saved, and the node will start in the open network/)
   })
 
-  it('shows a join in progress', async () => {
+  it('shows a group join in progress', async () => {
     const joining = await beginJoin()
     assert.equal((await daemon.command('group')).out, 'open network (a change of network is in progress)\n')
     assert.equal(JSON.parse((await daemon.command('group', '--json')).out).isSwitching, true)
@@ -236,7 +236,7 @@ describe("a node's API gate", () => {
       await refuses('leave')
     })
 
-    it('reports the cause and the current network when the disk fills up during a join', async () => {
+    it('reports the cause and the current network when the disk fills up during a group join', async () => {
       const joining = await beginJoin()
       await disk.fill()
       await assert.rejects(joining.finish(), {

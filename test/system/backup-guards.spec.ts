@@ -90,7 +90,7 @@ async function scriptedPeer(
   }
 }
 
-describe('replica guards', () => {
+describe('replica safeguards', () => {
   const test = perTest()
   let net: BackupNodes
 
@@ -100,7 +100,7 @@ describe('replica guards', () => {
 
   afterEach(async () => await net[Symbol.asyncDispose]())
 
-  it('do not count a holder that serves wrong bytes, and replace it', async () => {
+  it('do not count a replica holder that serves wrong bytes, and replace it', async () => {
     const ana = await net.start('ana')
     const file = content(1_000)
     test.use(
@@ -113,7 +113,7 @@ describe('replica guards', () => {
     assert.equal(ben.held().length, 1)
   })
 
-  it('make a holder that cannot rehash download a damaged replica again, but only while an intact source exists', async function () {
+  it('make a replica holder download a damaged replica again if it cannot rehash, but only while an intact source exists', async function () {
     requires(this, 'POSIX tools')
     const ana = await net.start('ana', FAST)
     const file = content(1_100_000)
@@ -179,7 +179,7 @@ describe('replica guards', () => {
   })
 })
 
-describe(`a pledge for the LAN${ifRouters}`, () => {
+describe(`storage pledged to the LAN${ifRouters}`, () => {
   const test = perTest()
   skipWithoutRouters()
 

@@ -38,7 +38,7 @@ describe('p2pnode cat', function () {
   this.timeout(60_000)
   const test = perTest()
 
-  it('prints a remote file by cid, link or result row, and exits with 4 if it has no provider', async () => {
+  it('prints a remote file by cid, share link or result row number, and exits with 4 if it has no provider', async () => {
     const net = test.use(await Testnet.start({ nodes: 2, isolation: 'process' }))
     const [sharer, reader] = net.nodes as [ProcessNode, ProcessNode]
     const path = join(sharer.folder, 'film.mp4')

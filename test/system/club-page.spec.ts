@@ -40,7 +40,7 @@ const NEW_ALBUM = {
   'Meadowlark/Björk Covers/CD2/1 Dusk.mp3': taggedMp3({ artist: 'Meadowlark', title: 'Dusk' }, 9_000)
 }
 
-describe(`a club's page${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, function () {
+describe(`the web interface of a node among music-sharing peers${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, function () {
   this.timeout(120_000)
   const resources = new AsyncDisposableStack()
   const faults: string[] = []
@@ -104,7 +104,7 @@ describe(`a club's page${chromium === undefined ? ' [skipped: no chromium in PAT
   }
   const saved = (...path: string[]) => readdir(join(ben.folder, 'downloads', ...path))
 
-  it('shows a new album on Home, and links a saved search to its matches', async () => {
+  it('shows a new album on the Home page, and links a saved search to its matches', async () => {
     await searchFor(page, 'meadowlark')
     await button(page, 'Notify me').click()
     await page.getByText('This page will notify you').waitFor()
@@ -116,7 +116,7 @@ describe(`a club's page${chromium === undefined ? ' [skipped: no chromium in PAT
     await row(page, 'Meadowlark').waitFor()
   })
 
-  it('corrects a typo, and plays an album with its subfolders in every view', async () => {
+  it('corrects a typo in a search, and plays an album with its subfolders in every view', async () => {
     await page.evaluate(`window.keys = {}
       navigator.mediaSession.setActionHandler = function (name, handler) {
         keys[name] = handler

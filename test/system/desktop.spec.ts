@@ -31,7 +31,7 @@ describe('on a desktop', function () {
   const p2pnode = from(ROOT)
   const status = async () => JSON.parse((await p2pnode('status', '--json')).out)
 
-  it('two double clicks start one node and open its page, while --print and --json start none', async () => {
+  it('two double clicks start one node and open its web interface, while --print and --json start none', async () => {
     for (const flag of ['--print', '--json']) assert.equal((await p2pnode('open', flag)).code, 7)
     const both = await Promise.all([p2pnode('open', '--desktop'), p2pnode('open', '--desktop')])
     for (const { code, err } of both) assert.equal(code, 0, err)
@@ -79,7 +79,7 @@ describe('on a desktop', function () {
     return old
   }
 
-  it('a node whose program has moved is reported, and restarts from the new folder', async () => {
+  it('`status` reports that the program of a running node has moved, and `restart` uses the new location', async () => {
     const [old, moved] = [await installed(packageVersion()), join(desktop.home, 'moved')]
     await from(old)('start', '--background', '--name', 'ana')
     await rename(old, moved)

@@ -136,7 +136,7 @@ describe('A followed folder', function () {
   })
 
   for (const answer of ['confirm', 'decline'] as const)
-    it(`counts the deletions of successive versions together, across a restart, until the user chooses to ${answer}`, async () => {
+    it(`counts the deletions of successive folder versions together, across a restart, until the user chooses to ${answer}`, async () => {
       await follow(Object.fromEntries(Array.from({ length: 30 }, (_, i) => [`part${i % 3}/${i}`, `${i}`])))
       await rename(join(original, 'part0'), join(nodes.folder, 'part0'))
       await becomes()
@@ -155,7 +155,7 @@ describe('A followed folder', function () {
       await becomes(rest)
     })
 
-  it('lets the user decline a deletion while a newer version is being examined', async () => {
+  it('lets the user decline a deletion while a newer folder version is being examined', async () => {
     await follow(
       Object.fromEntries(Array.from({ length: 32 }, (_, i) => [i < 2 ? `${i}` : `old/${i}`, `${i}`]))
     )
@@ -205,7 +205,7 @@ describe('A followed folder', function () {
     }
   )
 
-  it('restores a deleted file and reports an edited one without a new version', async () => {
+  it('restores a locally deleted file and reports a locally edited file, although the author has published no change', async () => {
     await follow({ 'a.txt': 'a', 'b.txt': 'b' })
     await rm(join(localCopy, 'b.txt'))
     await ben.node.restart()
@@ -216,7 +216,7 @@ describe('A followed folder', function () {
     assert.deepEqual([stateOf(ben).edited, stateOf(ben).conflicts], [[join(localCopy, 'a.txt')], []])
   })
 
-  it('keeps only the latest conflict file, until the user chooses either version', async () => {
+  it('keeps only the latest conflict file, until the user chooses the local or the remote file', async () => {
     await follow({ 'a.txt': 'a', 'b.txt': 'b' })
     await writeTree(localCopy, { 'a.txt': 'my a', 'b.txt': 'my b', 'own.txt': 'own' })
     await reaches(ben, {
@@ -484,7 +484,7 @@ describe('A followed folder', function () {
     assert.deepEqual(await filesIn(localCopy), { 'a.txt': 'a' })
   })
 
-  it('reuses its numbered folder, and does not overwrite outdated files in an unrelated local copy', async () => {
+  it('reuses its output folder with a number suffix, and does not overwrite outdated files in an unrelated local copy', async () => {
     await follow({ 'a.txt': 'a', 'b.txt': 'b' })
     const carried = join(nodes.folder, 'Photos from a disk', 'Photos')
     await cp(localCopy, carried, { recursive: true })
@@ -498,7 +498,7 @@ describe('A followed folder', function () {
     await becomes({ 'a.txt': 'a', 'a (2).txt': 'changed', 'b.txt': 'b' })
   })
 
-  it('renumbers a retained file whose name a new folder needs, and keeps retained files after keepDeleted is turned off', async () => {
+  it('adds a number to the name of a retained file if a new folder needs that name, and keeps retained files after keepDeleted is turned off', async () => {
     const target = await share({ a: 'a', b: 'b', c: 'c', d: 'd' })
     localCopy = (await ben.node.follows.add({ target, keepDeleted: true })).path
     await becomes()
@@ -517,7 +517,7 @@ describe('A followed folder', function () {
     )
   })
 
-  it('makes the author report a second name that differs only in its Unicode form', async function () {
+  it('makes the author report an error if two file names differ only in Unicode normalisation', async function () {
     if (process.platform === 'darwin') this.skip()
     await share({ 'caf\u00e9': 'first' })
     await writeTree(original, { 'cafe\u0301': 'second' })
@@ -550,7 +550,7 @@ describe('A followed folder', function () {
     await becomes({ 'a.txt': 'own', 'a (2).txt': 'new' })
   })
 
-  it('can be a subfolder or a filtered selection, and can be added with an outdated link', async () => {
+  it('can be a subfolder or a filtered selection, and can be added with an outdated share link', async () => {
     const target = await share({ '2025/a.jpg': 'a', '2026/b.jpg': 'b', '2026/c.txt': 'c' })
     await eventually(
       () => ben.node.follows.add({ target: `${ana.peerId}/Photos/2026`, only: ['*.jpg'] }),
@@ -579,7 +579,7 @@ describe('A followed folder', function () {
     assert.equal(stateOf(carla).obstacle, 'author-unreachable')
   })
 
-  it('accepts no version by a blocked author from another follower, and resumes after unblock', async () => {
+  it('accepts no folder version of a blocked author from another follower, and resumes when the author is unblocked', async () => {
     const target = await follow({ 'a.txt': 'a' })
     const carla = await nodes.start('carla', [ana, ben])
     await carla.node.follows.add({ target })
@@ -635,7 +635,7 @@ describe('A followed folder', function () {
     await reaches(ben, { obstacle: 'not-shared' })
   })
 
-  it("is refused for a file, a code, the node's own share and an unusable output folder", async () => {
+  it("is refused for a file, a transfer code, the node's own share and an unusable output folder", async () => {
     const target = await follow({ 'a.txt': 'a' })
     await writeFile(join(nodes.folder, 'file'), '')
     const { link } = await ana.node.link(join(original, 'a.txt'))

@@ -4,10 +4,10 @@ import { join } from 'node:path'
 import { eventually, type ProcessNode, Testnet } from '../../src/testnet/index.ts'
 import { requires } from '../support/platform.ts'
 
-describe('A folder result', function () {
+describe('A folder in search results', function () {
   requires(this, 'POSIX signals')
 
-  it('ranks a reachable holder first while the holder with the most files is unresponsive', async () => {
+  it('ranks a reachable provider first while the provider with the most files is unresponsive', async () => {
     await using net = await Testnet.start({ nodes: 3, isolation: 'process' })
     const [ana, ben, cleo] = net.nodes as [ProcessNode, ProcessNode, ProcessNode]
     for (const [node, count] of [

@@ -35,7 +35,7 @@ async function finds(node: TestNode, text: string): Promise<boolean> {
   return (await node.search({ text, timeoutMs: 300 })).hits.length > 0
 }
 
-describe('groups', () => {
+describe('a node in a group', () => {
   for (const [transport, options] of [
     ['memory', {}],
     ['TCP', TCP]
@@ -142,7 +142,7 @@ describe('groups', () => {
     await other.connect(removed.address)
   })
 
-  it('reports a replaced invitation, and explains how a founder can remove the invitation that it joined with', async () => {
+  it('reports that a join replaced its invitation, and explains how a founder can remove the invitation that it joined with', async () => {
     await using net = await startGroup(1, 0)
     const founder = net.node(0)
     const { link } = await founder.group.invite('bea')
@@ -183,7 +183,7 @@ describe('groups', () => {
     assert.equal((await node.group.join(odd)).isReached, false)
   })
 
-  it('serves nothing after leaving, even with the same --share, and keeps the group key', async () => {
+  it('serves nothing after leaving the group, even with the same --share, and keeps the group key', async () => {
     await using net = await startGroup(2, 0)
     const outsider = net.node(1)
     const folder = join(net.node(0).folder, 'photos')
@@ -254,7 +254,7 @@ describe('groups', () => {
     assert.deepEqual((await holder.replicas()).replicas, [])
   })
 
-  it('counts the members that have confirmed a removal', async () => {
+  it('counts the members that have confirmed the removal of another member', async () => {
     await using net = await startGroup(4, 3)
     const { group } = net.node(0)
     await net.node(3).stop()
@@ -264,7 +264,7 @@ describe('groups', () => {
     await eventually(async () => (await group.members())[2]?.confirmations?.confirmed === 1)
   })
 
-  it('refuses to remove the holder of a last replica until the file is restored, then stops counting that replica', async () => {
+  it('refuses to remove the member that stores the last replica of a file until the file is restored, then stops counting that replica', async () => {
     await using nodes = await SendNodes.create()
     const { node } = await nodes.start('ana', [], { dial: true })
     const ben = await nodes.start('ben', [], { dial: true, pledge: '1MB' })
@@ -313,7 +313,7 @@ describe('groups', () => {
     await assert.rejects(openDataFolder(data), /another node/)
   })
 
-  it('does not start with a damaged or missing group file, and completes an interrupted switch', async () => {
+  it('does not start with a damaged or missing group file, and completes an interrupted network switch', async () => {
     await using net = await startGroup(1, 0)
     const data = join(net.node(0).folder, 'data')
     await shareText(net.node(0), 'private.txt')

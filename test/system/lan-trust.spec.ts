@@ -4,7 +4,7 @@ import { ifLan, LanNodes, skipWithoutLan, untilNeighbours } from '../network/lan
 import { perTest } from '../support/per-test.ts'
 import { rights, warnings } from './lan-rights.ts'
 
-describe(`trusted networks${ifLan}`, function () {
+describe(`LAN trust${ifLan}`, function () {
   this.timeout(300_000)
   const test = perTest()
   skipWithoutLan()

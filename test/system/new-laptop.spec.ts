@@ -34,7 +34,7 @@ async function dropPhoto(page: Page, number: number): Promise<void> {
   await page.locator('.tile', { hasText: `${number}.png` }).waitFor()
 }
 
-describe(`a new laptop${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, () => {
+describe(`a node restored from a backup on a new laptop${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, () => {
   it('recovers the photos that were added after the backup, and can delete one', async function () {
     if (chromium === undefined) return this.skip()
     this.timeout(180_000)

@@ -43,7 +43,7 @@ describe(`the setting port-mapping${whyNot === undefined ? '' : ` (skipped: ${wh
     return node
   }
 
-  it('stops all requests to the router, but not LAN discovery', async () => {
+  it('stops all requests to the router when it is off, but not LAN discovery', async () => {
     const lan = test.use(await Lan.create({ hosts: 2, addresses: host => [`192.168.1.${host + 2}/24`] }))
     const [quiet, usual] = lan.hosts as [LanHost, LanHost]
     for (const host of [0, 1]) await lan.ip(host, 'route', 'replace', 'default', 'via', '192.168.1.1')

@@ -25,7 +25,7 @@ const LIBRARIES = {
   cleo: { ...tracks('Larks - Meadow (2020)', 'meadow'), ...tracks('Larks - Tides [V0]', 'tides v0') }
 }
 
-describe(`an offline member's library on the page${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, function () {
+describe(`an offline member's library in the web interface${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, function () {
   this.timeout(120_000)
   const resources = new AsyncDisposableStack()
   let pages: GroupPages
@@ -64,7 +64,7 @@ describe(`an offline member's library on the page${chromium === undefined ? ' [s
     await inspect(page, 'offline-results')
   })
 
-  it('lists its folders, and queues one until the member returns', async () => {
+  it('lists its folders, and queues a folder download until the member returns', async () => {
     await row('Harbour').getByRole('link', { name: 'Harbour' }).click()
     await button(page, 'Get later: CD2').waitFor()
     await inspect(page, 'offline-folder')

@@ -25,7 +25,7 @@ const HOSTILE = [
 const SCRIPT_IN_SVG =
   '<svg xmlns="http://www.w3.org/2000/svg" onload="alert(1)"><script>alert(1)</script></svg>'
 
-describe('the page', () => {
+describe('the web interface', () => {
   const test = perTest()
   const resources = new AsyncDisposableStack()
   let browser: Browser

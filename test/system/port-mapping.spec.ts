@@ -285,7 +285,7 @@ describe(`port mapping${process.platform === 'linux' ? '' : ' (skipped: needs 12
     assert.equal(keeper.obstacle, undefined)
   })
 
-  it('keeps TCP when the router refuses UDP', async () => {
+  it('keeps the TCP mapping when the router refuses UDP', async () => {
     router.refuse = ({ protocol }) => (protocol === 'UDP' ? 606 : undefined)
     await refresh(0)
     assert.deepEqual([keeper.obstacle, router.own()], [{ kind: 'tcp-only' }, ['TCP 4801']])
@@ -299,7 +299,7 @@ describe(`port mapping${process.platform === 'linux' ? '' : ' (skipped: needs 12
     assert.deepEqual(keeper.obstacle, { kind: 'double-nat', ip: '100.64.0.7' })
   })
 
-  it('keeps the address after unanswered renewals until the lease ends', async () => {
+  it('keeps the mapped address after unanswered renewals until the lease ends', async () => {
     await refresh(0)
     router.isDown = true
     await refresh(10)

@@ -82,7 +82,7 @@ describe('Publishing from the command line', function () {
       .sort()
   }
 
-  it('needs --yes for the home folder in settings, put and send', async function () {
+  it('needs --yes to publish the home folder through a setting, `put` or `send`', async function () {
     requires(this, 'symbolic links')
     const link = join(nodes.folder, 'link')
     await symlink(home, link)
@@ -194,7 +194,7 @@ describe('Publishing from the command line', function () {
     assert.match(await output('share', moved, '--with-private', '--wait'), /pub2 +4 /)
   })
 
-  it('reports which content stays public after put, and withholds duplicates of decrypted downloads', async () => {
+  it('reports which content stays public after `put`, and withholds duplicates of decrypted downloads', async () => {
     const [listed, put] = [await nodes.write('listed', 'listed'), await nodes.write('put', 'put')]
     await using _node = await started(['start', '--config', await nodes.write('l.yaml', 'share: [listed]')])
     await output('scan')
@@ -239,7 +239,7 @@ describe('Publishing from the command line', function () {
     }
   })
 
-  it('reports that a restricted share stays restricted at start, and that a cid is blocked', async () => {
+  it('reports at start that a restricted share stays restricted, and in `link` that a cid is blocked', async () => {
     const earlier = await nodes.start(user)
     const { path } = await earlier.node.share(await nodes.write('few', 'few'), { to: [other.peerId] })
     await earlier.stop()

@@ -14,7 +14,7 @@ import { writeFiles } from '../support/page-samples.ts'
 const chromium = await findChromium()
 const NOTES = Array.from({ length: 60 }, (_, i) => `note ${i}.txt`)
 
-describe(`a selection on the page${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, function () {
+describe(`a file selection in the web interface${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, function () {
   this.timeout(120_000)
   const resources = new AsyncDisposableStack()
   const faults: string[] = []
@@ -64,7 +64,7 @@ describe(`a selection on the page${chromium === undefined ? ' [skipped: no chrom
     assert.deepEqual(await saved('Films'), ['1.bin', '3.bin'])
   })
 
-  it('is downloaded completely even if the page is closed immediately', async () => {
+  it('is downloaded completely even if the browser tab is closed immediately', async () => {
     const page = await openPage(browser, ben, faults)
     await page.goto(`${ben.api}/#/browse?at=${ana.peerId}&path=Files`)
     await page.getByLabel('Select note 0.txt').check()

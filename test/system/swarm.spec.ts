@@ -85,7 +85,7 @@ describe('transfers between real nodes', () => {
     })
   })
 
-  describe('over a slow link', () => {
+  describe('over a slow connection', () => {
     async function connectSlowly(bytesPerSecond: number, content: Uint8Array, holdAfter?: number) {
       const ana = await net.start('ana')
       await net.write('film.bin', content)

@@ -55,7 +55,7 @@ describe('Testnet', () => {
     await net.caughtUp(1)
   })
 
-  it('restarts a node on its port, or on a new one when that is taken', async () => {
+  it('restarts a node on its port, or on a new port when the old port is taken', async () => {
     const net = test.use(await Testnet.start({ nodes: 1, node: { listen: '127.0.0.1:0' } }))
     const { address } = net.node(0)
     assert.equal((await net.restart(0)).address, address)
@@ -65,7 +65,7 @@ describe('Testnet', () => {
     assert.notEqual((await net.restart(0)).address, address)
   })
 
-  it('applies maxNeighbours to a process node', async () => {
+  it('applies maxNeighbours to a node in its own process', async () => {
     const net = test.use(await Testnet.start({ nodes: 1, isolation: 'process', node: { maxNeighbours: 0 } }))
     const added = await net.add([], { maxNeighbours: 1 })
     await added.connect(net.node(0).address)
@@ -75,7 +75,7 @@ describe('Testnet', () => {
     )
   })
 
-  it('relearns the files of a distant peer after it is unblocked', async () => {
+  it('lets a node rediscover the files of a peer two hops away after unblocking that peer', async () => {
     const net = test.use(await Testnet.start({ nodes: 3, topology: line }))
     const { cid } = await net.shareFile(0, 'note.txt')
     await net.known(cid)

@@ -98,7 +98,7 @@ describe('a folder download on disk', () => {
     await getting
   })
 
-  it('removes the leftover part file of a file that a killed run had already completed', async () => {
+  it('removes the leftover part file of a file that a killed process had already completed', async () => {
     const files = numbered(2, 3_000_000)
     const folder = folderOf(files)
     const gate = new BlockGate(1)

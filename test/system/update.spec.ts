@@ -13,7 +13,7 @@ import { itUnprivileged } from '../support/unprivileged.ts'
 
 const MIB = 1024 * 1024
 
-describe('a new version of a download', () => {
+describe('updating a download', () => {
   const test = perTest()
   let net: BackupNodes
   let ana: BackupNode
@@ -189,7 +189,7 @@ describe('a new version of a download', () => {
     assert.deepEqual((await saved()).files, { f0: '0' })
   })
 
-  it('returns to an older version of the same size when that is requested again', async () => {
+  it('returns to an older version of the same size when that version is requested again', async () => {
     for (const text of ['one', 'two', 'one']) await update(await publish('a.txt', text))
     assert.deepEqual(await saved(''), { files: { 'a.txt': 'one' }, trash: ['one', 'two'] })
   })
@@ -222,7 +222,7 @@ describe('a new version of a download', () => {
     assert.deepEqual([(await saved()).files, (await stat(path)).mode & 0o777], [{ 'a.txt': 'a3' }, 0o600])
   })
 
-  it('times out and removes the download if the version has no provider', async () => {
+  it('times out and removes the download if the requested version has no provider', async () => {
     const gone = await publish('album', { a: 'a1' })
     await ana.kill()
     assert.equal((await update(gone, '--timeout', '1s')).code, 4)
@@ -253,7 +253,7 @@ describe('a new version of a download', () => {
       assert.deepEqual((await saved()).files, { a: 'a3' }, err)
     })
 
-  it('fetches only the changed block of a file, and nothing of a renamed one', async () => {
+  it('fetches only the changed block of a file, and nothing of a renamed file', async () => {
     const [disk, photo] = [randomBytes(4 * MIB), randomBytes(100_000)]
     await ben.get({ target: await publish('album', { disk, 'photo.jpg': photo }) })
     const changed = Buffer.concat([disk.subarray(0, MIB), randomBytes(MIB), disk.subarray(2 * MIB)])

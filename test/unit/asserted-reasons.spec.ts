@@ -57,7 +57,7 @@ describe('assertions of reason codes @slow', () => {
     assert.ok(Object.keys(EXEMPT).length <= MAX_EXEMPT)
   })
 
-  it('exclude comments, samples, other fields and negative assertions', () => {
+  it('exclude comments, sample data, other fields and negative assertions', () => {
     const source = `
       // assert.equal(error.reason, 'wrong-code')
       const sample = { reason: 'code-used' }

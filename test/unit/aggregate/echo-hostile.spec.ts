@@ -153,7 +153,7 @@ describe('an aggregate query (echo algorithm) with malicious nodes', () => {
     ]
   ]
   for (const [name, reason, forge] of refused) {
-    it(`refuses a contribution ${name}, strikes the sender and reports the link`, () => {
+    it(`refuses a contribution ${name}, strikes the sender and reports the connection as failed`, () => {
       const { net, outcome } = runWithForgery(forge)
       assert.deepEqual([outcome.nodes, sumOf(outcome)], [2, '1'])
       assert.deepEqual(net.failures(outcome), [[1, 2, 'bad']])
@@ -239,7 +239,7 @@ describe('an aggregate query (echo algorithm) with malicious nodes', () => {
     assert.deepEqual(net.engine(0).drops.toJSON(), { 'unasked-answer': 1, 'unknown-question': 1 })
   })
 
-  it('ignores reported link failures that lead to counted nodes', () => {
+  it('ignores reports of failed connections to nodes that were counted', () => {
     const { net, outcome } = runWithForgery((answer, { keys }) => {
       const [a, b, c] = [keys[0], keys[1], keys[3]] as [string, string, string]
       const failed = [
@@ -253,7 +253,7 @@ describe('an aggregate query (echo algorithm) with malicious nodes', () => {
     assert.deepEqual(net.strikes, [])
   })
 
-  it('lists a limited number of failed links, and counts the rest', () => {
+  it('lists a limited number of failed connections, and counts the rest', () => {
     const unknownPeers = Array.from({ length: 64 }, (_, i) => peerId(1_000 + i))
     const { outcome } = runWithForgery((answer, { keys }) => {
       const failed = unknownPeers.map(to => ({ from: keys[2] as string, to, reason: 'silent' as const }))
@@ -331,7 +331,7 @@ describe('an aggregate query (echo algorithm) with malicious nodes', () => {
     assert.equal(net.engine(0).drops.get('not-neighbour'), 1)
   })
 
-  it('reports the link to a node that declined', () => {
+  it('reports the connection to a node that declined the query as failed', () => {
     const net: EchoNetwork = new EchoNetwork({
       nodes: 3,
       edges: line(3),
@@ -364,7 +364,7 @@ describe('an aggregate query (echo algorithm) with malicious nodes', () => {
     assert.deepEqual(net.failures(outcome), [[0, 1, 'silent']])
   })
 
-  it('reports a link as failed if sending the query fails', () => {
+  it('reports a connection as failed if sending the query fails', () => {
     const net = new EchoNetwork({ nodes: 3, edges: line(3) })
     const { id, actions } = net.engine(0).query({ names: ['value'], timeMs: 1_000 }, 0)
     for (const action of actions) {

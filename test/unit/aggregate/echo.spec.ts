@@ -73,7 +73,7 @@ describe('an aggregate query (echo algorithm)', () => {
     }
   }
 
-  it('is exact for any values in any network, with two messages per link @slow', () => {
+  it('is exact for any values in any network, with two messages per connection @slow', () => {
     const values = fc.array(
       fc
         .tuple(fc.constantFrom('', '-'), fc.nat(), fc.nat())
@@ -151,7 +151,7 @@ describe('an aggregate query (echo algorithm)', () => {
     assert.equal(net.sent.length, 50 * 2 * edges.length)
   })
 
-  it('can run 50 times concurrently from one initiator, and the 51st is reported as unsent', () => {
+  it('can run 50 times concurrently from one initiator, and the 51st query is reported as unsent', () => {
     const net = new EchoNetwork({ nodes: 3, edges: line(3) })
     const ids = Array.from({ length: 51 }, (_, i) => {
       assert.equal(net.engine(0).rateLimitWaitMs(0) > 0, i === 50)
@@ -170,14 +170,14 @@ describe('an aggregate query (echo algorithm)', () => {
     assert.equal(net.runQuestion(0).at, 90)
   })
 
-  it('travels at most 64 hops, and reports the link where it stopped @slow', () => {
+  it('travels at most 64 hops, and reports the connection where it stopped @slow', () => {
     const net = new EchoNetwork({ nodes: 70, edges: line(70), latency: () => 1 })
     const outcome = net.runQuestion(0, ['value'], 60_000)
     assert.equal(outcome.nodes, 65)
     assert.deepEqual(net.failures(outcome), [[64, 65, 'too-far']])
   })
 
-  it('does not report a link beyond the hop limit if its far node is counted by another route @slow', () => {
+  it('does not report a connection beyond the hop limit if its far node is counted by another route @slow', () => {
     const net = new EchoNetwork({ nodes: 129, edges: ring(129), latency: () => 1 })
     const outcome = net.runQuestion(0, ['value'], 60_000)
     assert.deepEqual([outcome.nodes, outcome.failed], [129, []])
@@ -212,7 +212,7 @@ describe('an aggregate query (echo algorithm)', () => {
     assert.ok(outcome.trusted > 0)
   })
 
-  it('does not report a link as unsent if the same query later arrives over it', () => {
+  it('does not report a connection as failed if the query could not be sent over it but later arrives over it', () => {
     const names = Array.from({ length: 8 }, (_, i) => `name ${i}`)
     // The values are so long that three contributions become a subtotal, which hides the identity of node 2.
     const values = () => ['9'.repeat(1_000)]
@@ -226,7 +226,7 @@ describe('an aggregate query (echo algorithm)', () => {
     assert.deepEqual([outcome.nodes, outcome.failed], [6, []])
   })
 
-  it('omits a node that joins while it runs, and the next query counts that node', () => {
+  it('omits a node that joins during the query, and the next query counts that node', () => {
     const net = new EchoNetwork({ nodes: 5, edges: line(4) })
     const first = net.startQuestion(0)
     net.run(15)
@@ -268,7 +268,7 @@ describe('an aggregate query (echo algorithm)', () => {
     }
   })
 
-  it('is not forwarded when it has no time left, and reports that link', () => {
+  it('is not forwarded when it has no time left, and reports the skipped connection', () => {
     const net = new EchoNetwork({ nodes: 4, edges: line(4), latency: () => 100 })
     const outcome = net.runQuestion(0, ['value'], 600)
     assert.deepEqual([outcome.nodes, net.failures(outcome)], [3, [[2, 3, 'no-time']]])
@@ -276,7 +276,7 @@ describe('an aggregate query (echo algorithm)', () => {
 })
 
 describe('an aggregate query (echo algorithm) when nodes die', () => {
-  it('reports both links of a dead node in a ring, and counts all other nodes', () => {
+  it('reports both connections of a dead node in a ring, and counts all other nodes', () => {
     const net = new EchoNetwork({ nodes: 6, edges: ring(6), latency: () => 10 })
     const id = net.startQuestion(0)
     net.at(25, () => net.kill(3))
@@ -291,7 +291,7 @@ describe('an aggregate query (echo algorithm) when nodes die', () => {
     assert.ok((outcome?.at ?? 0) < 200, 'nobody waits for the dead')
   })
 
-  it('reports only the first broken link of a chain, because the nodes behind it are unknown', () => {
+  it('reports only the first broken connection of a chain, because the nodes behind it are unknown', () => {
     const net = new EchoNetwork({ nodes: 6, edges: line(6), latency: () => 10 })
     const id = net.startQuestion(0)
     net.at(35, () => net.kill(2))
@@ -300,7 +300,7 @@ describe('an aggregate query (echo algorithm) when nodes die', () => {
     assert.equal(net.outcomeOf(id)?.nodes, 2)
   })
 
-  it('is complete when a link breaks between two counted nodes', () => {
+  it('is complete when a connection breaks between two counted nodes', () => {
     const net = new EchoNetwork({
       nodes: 4,
       edges: ring(4),
@@ -314,7 +314,7 @@ describe('an aggregate query (echo algorithm) when nodes die', () => {
     assert.deepEqual([outcome?.nodes, outcome?.failed], [4, []])
   })
 
-  it('sums exactly the counted nodes, and reports a failed link if any node is missing @slow', () => {
+  it('sums exactly the counted nodes, and reports a failed connection if any node is missing @slow', () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 4, max: 20 }),

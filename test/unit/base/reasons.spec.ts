@@ -13,7 +13,7 @@ const systemError = (code: string, syscall = 'open'): Error =>
   Object.assign(new Error(code), { code, syscall })
 
 describe('reason codes', () => {
-  it('are all documented, in the same order', async () => {
+  it('are all documented in errors.md, in the order of REASONS', async () => {
     const page = await readFile(new URL('../../../docs/reference/errors.md', import.meta.url), 'utf8')
     const table = page.slice(page.indexOf('## Reasons'))
     const documented = table.matchAll(/^\| `([a-z-]+)` \|/gm).map(([, reason]) => reason)
@@ -26,14 +26,14 @@ describe('reason codes', () => {
     assert.equal(reasonOf(systemError('ENOENT', 'spawn systemctl')), undefined)
   })
 
-  it('exclude values that are not in the list', () => {
+  it('exclude values that are not in REASONS', () => {
     assert.deepEqual(problemOf({ message: 'text', reason: 'toString', code: 'constructor' }), {
       message: 'text'
     })
     assert.deepEqual([problemOf('text'), problemOf(null)], [{ message: 'text' }, { message: 'null' }])
   })
 
-  it('are inherited from the cause by an error without its own', () => {
+  it('are inherited from the cause by an error that has no reason code', () => {
     const cause = systemError('EACCES')
     assert.equal(reasonOf(new Error('cannot read', { cause })), 'permission-denied')
     assert.equal(errorReport(new CliError('disk', 'cannot read', { cause })).reason, 'permission-denied')

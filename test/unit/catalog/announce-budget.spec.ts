@@ -5,14 +5,14 @@ import { AnnounceBudget } from '../../../src/catalog/announce-budget.ts'
 const KIB = 1_024
 
 describe('AnnounceBudget', () => {
-  it('limits one neighbour to half of the burst', () => {
+  it('limits one neighbour to half of the burst allowance', () => {
     const budget = new AnnounceBudget(0)
     assert.equal(budget.take('ana', 128 * KIB, 0), 'forward')
     assert.equal(budget.take('ana', 1, 0), 'over-neighbour-share')
     assert.equal(budget.take('bob', 128 * KIB, 0), 'forward')
   })
 
-  it('forwards no more than its burst across all senders', () => {
+  it('forwards no more than its burst allowance across all senders', () => {
     const budget = new AnnounceBudget(0)
     const verdicts = ['a', 'b', 'c', 'd', 'e'].map(from => budget.take(from, 64 * KIB, 0))
     assert.deepEqual(verdicts, ['forward', 'forward', 'forward', 'forward', 'over-budget'])

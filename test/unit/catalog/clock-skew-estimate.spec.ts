@@ -46,7 +46,7 @@ describe('ClockSkewEstimate', () => {
     })
   }
 
-  it('does not treat a possibly old head as evidence of a slow clock', () => {
+  it('does not treat a possibly old catalog head as evidence of a slow clock', () => {
     const clocks = new ClockSkewEstimate()
     clocks.onHead('ana', NOW - 11 * MINUTE_MS, NOW, false)
     assert.equal(clocks.differenceMs(['ana']), 0)
@@ -54,7 +54,7 @@ describe('ClockSkewEstimate', () => {
     assert.equal(clocks.differenceMs(['ana']), 11 * MINUTE_MS)
   })
 
-  it('uses the latest head of each peer, and discards all samples on forget()', () => {
+  it('uses the latest catalog head of each peer, and discards all samples on forget()', () => {
     const clocks = new ClockSkewEstimate()
     clocks.onHead('ana', NOW + 11 * MINUTE_MS, NOW, true)
     clocks.onHead('ana', NOW, NOW, true)

@@ -147,7 +147,7 @@ function distances(net: Neighbourhood): Map<number, number> {
   return found
 }
 
-describe('the distance of a provider', () => {
+describe('the hop count to a provider', () => {
   const NODES = 7
   /** Random connected graphs: each node links to an earlier node, plus a few extra links. */
   const topologies = fc
@@ -170,7 +170,7 @@ describe('the distance of a provider', () => {
     { maxLength: 60 }
   )
 
-  it('eventually reaches every node, in any order of heads, hop counts and pages @slow', async () => {
+  it('is eventually correct on every node, in whatever order catalog heads, hop counts and catalog pages arrive @slow', async () => {
     await fc.assert(
       fc.asyncProperty(topologies, events, fc.boolean(), async (links, order, hasLibrary) => {
         const net = new Neighbourhood(links, hasLibrary)

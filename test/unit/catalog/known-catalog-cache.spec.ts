@@ -20,7 +20,7 @@ import {
 
 describe('RemoteCatalogs', () => {
   describe('with a full cache', () => {
-    it('does not pull a provider that is too large, and counts it as uncached', async () => {
+    it('does not pull a catalog that is too large, and counts its provider as uncached', async () => {
       const { store, catalogue } = known({ maxProviderEntries: 50 })
       const [ana, eve] = [await publishedProvider('ana', 51), await publishedProvider('eve', 50)]
       for (const { currentHead } of [ana, eve]) catalogue.onHead(currentHead as SignedHead, 1, NEIGHBOUR, NOW)
@@ -30,7 +30,7 @@ describe('RemoteCatalogs', () => {
       assert.deepEqual([catalogue.isComplete(), catalogue.stats().partial], [false, 1])
     })
 
-    it('pulls a provider only if it fits or is nearer than a cached one, and reconsiders when space is freed', async () => {
+    it('pulls a catalog only if it fits or its provider is fewer hops away than a cached provider, and reconsiders when space is freed', async () => {
       const { catalogue } = known({ maxEntries: 100 })
       const receiveHead = async (name: string, count: number, hops: number) => {
         const own = await publishedProvider(name, count)
@@ -46,7 +46,7 @@ describe('RemoteCatalogs', () => {
       assert.deepEqual(wantedOf(catalogue), ['near', 'equal', 'small'].map(peer))
     })
 
-    it('drops a provider whose delta does not fit, and reports the change', async () => {
+    it('drops a catalog whose delta does not fit, and reports the change', async () => {
       const { store, catalogue } = known({ maxBytes: 800 })
       const ana = await publishedProvider('ana', 3)
       catalogue.onHead(ana.currentHead as SignedHead, 0, peer('ana'), NOW)
@@ -57,7 +57,7 @@ describe('RemoteCatalogs', () => {
       assert.equal(store.count(), 0)
     })
 
-    it('evicts the farthest provider, and does not cache a new provider that is itself the farthest', async () => {
+    it('evicts the catalog of the provider that is most hops away, and does not cache a new provider that is itself the farthest', async () => {
       const { store, catalogue } = known({ maxEntries: 800 })
       const add = async (name: string, hops: number) => {
         const own = await publishedProvider(name, 190)
@@ -78,7 +78,7 @@ describe('RemoteCatalogs', () => {
       assert.deepEqual([store.count(peer('f')), store.count()], [0, 760])
     })
 
-    it('limits page lists whose pages never arrive, and evicts them for real pages @slow', async () => {
+    it('limits the space for page lists whose catalog pages never arrive, and evicts those lists for pages that do arrive @slow', async () => {
       const { store, catalogue } = known({ maxBytes: 4_100_000 })
       const list = (name: string) => {
         const hashes = Array.from({ length: MAX_PAGES }, (_, i) =>

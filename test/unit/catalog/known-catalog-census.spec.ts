@@ -4,7 +4,7 @@ import { entry, headOver, peer, publishAll } from './fixtures.ts'
 import { announce, known, NEIGHBOUR, NOW, provider, publishedProvider, pull } from './known-providers.ts'
 
 describe('RemoteCatalogs', () => {
-  describe('census', () => {
+  describe('when it summarises providers', () => {
     it('counts the files of a provider, excluding folders', async () => {
       const { catalogue } = known()
       const ana = await publishedProvider('ana', 3)
@@ -35,7 +35,7 @@ describe('RemoteCatalogs', () => {
       )
     })
 
-    it('lists a provider without files only while it is scanning', async () => {
+    it('lists a provider without files only while that provider is scanning its shares', async () => {
       const { catalogue } = known()
       const ana = provider('ana')
       announce(catalogue, await ana.publish(NOW, 'scanning'))
@@ -44,7 +44,7 @@ describe('RemoteCatalogs', () => {
       assert.deepEqual(catalogue.providersToSearch(), [])
     })
 
-    it('gives a provider a cacheStamp only while it is fully cached, and a new cacheStamp whenever its entries are replaced', async () => {
+    it('gives a provider a cacheStamp only while its catalog is fully cached, and a new cacheStamp whenever its entries are replaced', async () => {
       const { catalogue } = known()
       const ana = await publishedProvider('ana', 3)
       const stamp = () => catalogue.providersToSearch()[0]?.cacheStamp

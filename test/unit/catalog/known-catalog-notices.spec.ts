@@ -19,8 +19,8 @@ const IN_MESH = { hasForwarded: true }
 const WITH_LIBRARY = { hasLibrary: true }
 
 describe('RemoteCatalogs', () => {
-  describe('notices', () => {
-    it('sends each head once, with its distance, but not to its sender or its provider', async () => {
+  describe('when it exchanges catalog heads with neighbours', () => {
+    it('sends each head once, with its hop count, but not to its sender or its provider', async () => {
       const { catalogue } = known()
       const { signed } = await publishAll(provider('ana'), NOW)
       catalogue.onHead(signed, 1, NEIGHBOUR, NOW)
@@ -31,7 +31,7 @@ describe('RemoteCatalogs', () => {
       assert.deepEqual(catalogue.headNotices(peer('ana'), 0, NOW).heads, [])
     })
 
-    it('sends a reconnected neighbour the heads that were originally received from it', async () => {
+    it('sends a reconnected neighbour the heads that were originally received from that neighbour', async () => {
       const { catalogue } = known()
       const { signed } = await publishAll(provider('ana'), NOW)
       catalogue.onHead(signed, 1, NEIGHBOUR, NOW)
@@ -39,7 +39,7 @@ describe('RemoteCatalogs', () => {
       assert.equal(catalogue.headNotices(NEIGHBOUR, 0, NOW).heads.length, 1)
     })
 
-    it('resends a head when its distance decreases', async () => {
+    it('resends a head when its hop count decreases', async () => {
       const { catalogue } = known()
       const { signed } = await publishAll(provider('ana'), NOW)
       catalogue.onHead(signed, 3, NEIGHBOUR, NOW)
@@ -50,7 +50,7 @@ describe('RemoteCatalogs', () => {
       ])
     })
 
-    it('sends a head to a legacy neighbour only once its pages are cached, and does not pull from a peer that only forwarded it', async () => {
+    it('sends a head to a legacy neighbour only once its pages are cached, and does not pull from a peer that only forwarded the head', async () => {
       const { catalogue } = known()
       const ana = provider('ana')
       ana.change(entries(3, 'ana'), [])
@@ -67,7 +67,7 @@ describe('RemoteCatalogs', () => {
       assert.deepEqual(heads, [{ envelope: published.signed.envelope, hops: 2 }])
     })
 
-    it('pulls from the forwarder of a delta that does not apply to the cached pages', async () => {
+    it('pulls pages from the forwarder of a delta that does not apply to the cached pages', async () => {
       const { catalogue } = known()
       const ana = await publishedProvider('ana', 3)
       ana.change([entry('late')], [])
@@ -75,7 +75,7 @@ describe('RemoteCatalogs', () => {
       assert.deepEqual([...catalogue.pendingPulls()][0]?.senders, [NEIGHBOUR])
     })
 
-    it('sends a head that the topic forwarded only to neighbours outside the mesh, until the head changes', async () => {
+    it('skips gossip mesh neighbours for a head that gossip already forwarded, until the head changes', async () => {
       const { catalogue } = known()
       const ana = provider('ana')
       catalogue.onHead((await publishAll(ana, NOW)).signed, 1, NEIGHBOUR, NOW)
@@ -88,7 +88,7 @@ describe('RemoteCatalogs', () => {
       assert.equal(catalogue.headNotices(peer('bob'), version, NOW, IN_MESH).heads.length, 1)
     })
 
-    it("sends a provider's distance once, and again when it decreases, even if the topic forwarded the head", async () => {
+    it("sends a provider's hop count once, and again when it decreases, even if gossip forwarded the head", async () => {
       const { catalogue } = known()
       const ana = provider('ana')
       let version = 0
@@ -105,7 +105,7 @@ describe('RemoteCatalogs', () => {
       assert.deepEqual(await sentHops(1), [])
     })
 
-    it("sends a provider's distance once its pages are cached, even if the topic forwarded a newer head first", async () => {
+    it("sends a provider's hop count once its pages are cached, even if gossip forwarded a newer head first", async () => {
       const { catalogue } = known()
       const ana = await publishedProvider('ana', 3)
       catalogue.onHead(ana.currentHead as SignedHead, 0, peer('ana'), NOW)
@@ -121,7 +121,7 @@ describe('RemoteCatalogs', () => {
       ])
     })
 
-    it("learns a provider's distance from a head that is older than the one from the topic", async () => {
+    it("learns a provider's hop count from a head that is older than the head received by gossip", async () => {
       const { catalogue } = known()
       const ana = await publishedProvider('ana', 3)
       const first = ana.currentHead as SignedHead
@@ -134,7 +134,7 @@ describe('RemoteCatalogs', () => {
       assert.deepEqual(catalogue.onHead(first, 1, peer('bob'), NOW), { kind: 'refused', reason: 'old-seq' })
     })
 
-    it("sends a provider's distance to a neighbour that forwarded its head on the topic, which carries no distance", async () => {
+    it("sends a provider's hop count to a neighbour that forwarded the head by gossip, which carries no hop count", async () => {
       const { catalogue } = known()
       const ana = await publishedProvider('ana', 3)
       catalogue.onHead(ana.currentHead as SignedHead, 0, peer('ana'), NOW)
@@ -160,7 +160,7 @@ describe('RemoteCatalogs', () => {
       assert.deepEqual([agesAfter(10), agesAfter(TTL_S / 4)], [[TTL_S / 4 + 10], []])
     })
 
-    it('does not send a head that is known only from the topic, or is past half of its lifetime', async () => {
+    it('does not send a head that was received only by gossip, or is past half of its lifetime', async () => {
       const { catalogue } = known()
       const published = await publishAll(provider('ana'), NOW)
       announce(catalogue, published)
@@ -171,14 +171,14 @@ describe('RemoteCatalogs', () => {
     })
   })
 
-  describe('heads without pages', () => {
+  describe('catalog heads whose sender has not cached their pages', () => {
     /** Returns the nicknames of the providers whose heads a new neighbour receives after `version`. */
     const sentNicknames = (catalogue: RemoteCatalogs, version = 0): string[] =>
       catalogue
         .headNotices(peer('bob'), version, NOW, WITH_LIBRARY)
         .heads.map(({ envelope }) => decodeHead(envelope.subarray(2 + (envelope[1] as number))).nickname)
 
-    it('go only to neighbours with the library protocol, and are resent once the pages are cached', async () => {
+    it('go only to neighbours that support the library protocol, and are resent once the pages are cached', async () => {
       const { catalogue } = known()
       const ana = await publishedProvider('ana', 3)
       const { envelope } = ana.currentHead as SignedHead
@@ -192,7 +192,7 @@ describe('RemoteCatalogs', () => {
       ])
     })
 
-    it('are not pulled from their sender, which is notified once the pages are cached', async () => {
+    it('cause no page pull from their sender, which is notified once the pages are cached', async () => {
       const { catalogue } = known()
       const ana = await publishedProvider('ana', 3)
       catalogue.onHead(ana.currentHead as SignedHead, 1, NEIGHBOUR, NOW, true)
@@ -223,7 +223,7 @@ describe('RemoteCatalogs', () => {
       ])
     })
 
-    it('are sent for an evicted provider', async () => {
+    it('are sent for a provider whose catalog was evicted', async () => {
       const { catalogue } = known({ maxEntries: 5 })
       const [far, near] = [await publishedProvider('far', 3), await publishedProvider('near', 3)]
       catalogue.onHead(far.currentHead as SignedHead, 2, NEIGHBOUR, NOW)
@@ -241,7 +241,7 @@ describe('RemoteCatalogs', () => {
       )
     })
 
-    it('are sent to a reconnected neighbour, even if it previously advertised the pages', async () => {
+    it('are sent to a reconnected neighbour, even if that neighbour previously advertised the pages', async () => {
       const { catalogue } = known({ maxProviderEntries: 2 })
       catalogue.onHead((await publishedProvider('ana', 3)).currentHead as SignedHead, 1, peer('bob'), NOW)
       assert.deepEqual(sentNicknames(catalogue), [])
@@ -249,7 +249,7 @@ describe('RemoteCatalogs', () => {
       assert.deepEqual(sentNicknames(catalogue), ['ana'])
     })
 
-    it('are chosen by provider size, round-robin across senders, and refilled when a slot is freed', async () => {
+    it('are selected for sending by file count, round-robin across senders, and again when a slot is freed', async () => {
       const { catalogue } = known({ maxUncachedHeads: 3 })
       for (const [name, files, sender] of [
         ['a', 7, 'liar'],
@@ -270,7 +270,7 @@ describe('RemoteCatalogs', () => {
       assert.deepEqual(sentNicknames(catalogue, version), ['a'])
     })
 
-    it('include goodbye heads only if they displace no provider with files', async () => {
+    it('include the empty heads of departing providers only if they displace no provider with files', async () => {
       const { catalogue } = known({ maxUncachedHeads: 2 })
       const receiveHead = async (name: string, files: number, sender: string) =>
         catalogue.onHead(

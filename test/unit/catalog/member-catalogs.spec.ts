@@ -61,8 +61,8 @@ function keeper(init: Partial<MemberCatalogsInit> = {}) {
   }
 }
 
-describe('MemberCatalogs, which stores the file lists of offline members', () => {
-  it('shows only pages of the newest list that it has received, in any order and across restarts @slow', async () => {
+describe('MemberCatalogs, which stores the catalogs of offline members', () => {
+  it('shows only pages of the newest catalog that it has received, in any arrival order and across restarts @slow', async () => {
     const lists = await Promise.all(
       [300, 520, 290, 0].map((count, i) => listOf(ANA, entries(count), NOW + 10 * i))
     )
@@ -90,7 +90,7 @@ describe('MemberCatalogs, which stores the file lists of offline members', () =>
     )
   })
 
-  it('does not retain the list of a legacy member, an expired list, or the list of a former member', async () => {
+  it('does not retain an expired catalog, or the catalog of a legacy or former member', async () => {
     const members = new Set([ANA])
     const node = keeper({ isMember: each => members.has(each) })
     node.offer(await listOf(ANA, entries(3), NOW, false))
@@ -112,7 +112,7 @@ describe('MemberCatalogs, which stores the file lists of offline members', () =>
     )
   })
 
-  it('reports which lists are incomplete or do not fit', async () => {
+  it('reports which catalogs are incomplete or exceed the storage limit', async () => {
     let hasRoom = true
     const node = keeper({ limits: { memberEntries: 400, entries: 500 }, hasSpace: () => hasRoom })
     const stateAfter = async (name: string, count: number, maxPages?: number) => {
@@ -127,7 +127,7 @@ describe('MemberCatalogs, which stores the file lists of offline members', () =>
     assert.equal(await stateAfter('full disk', 10), 'no-room')
   })
 
-  it('drops a list that has more entries than its head declares', async () => {
+  it('drops a catalog that has more entries than its head declares', async () => {
     const node = keeper()
     const { signed, pages } = await listOf(ANA, entries(300), NOW)
     node.offer({ pages, signed: { ...signed, head: { ...signed.head, files: 200 } } })

@@ -18,7 +18,7 @@ describe('OwnCatalog', () => {
     assert.equal((await publishAll(catalogue, NOW)).signed.head.folders, 1)
   })
 
-  it('stops serving the pages of a withdrawn share with the next head', async () => {
+  it('stops serving the pages of a withdrawn share once the next head is published', async () => {
     const { catalogue } = own()
     catalogue.change(entries(2), [])
     await publishAll(catalogue, NOW)
@@ -60,7 +60,7 @@ describe('OwnCatalog', () => {
     assert.deepEqual(removed.map(({ path }) => path).sort(), ['share/file 0.txt'])
   })
 
-  it('announces the head alone when the delta is too long for the topic @slow', async () => {
+  it('announces the head alone when the delta is too long for a gossip message @slow', async () => {
     const { catalogue } = own()
     await publishAll(catalogue, NOW)
     catalogue.change(entries(1_500, 'x'.repeat(100)), [])
@@ -70,14 +70,14 @@ describe('OwnCatalog', () => {
     assert.deepEqual([baseSeq, added], [0, []])
   })
 
-  it('increments seq even if the clock stalls or goes back', async () => {
+  it('increments its sequence number even if the clock stalls or goes back', async () => {
     const { catalogue } = own(NOW + 100)
     const seqs: number[] = []
     for (const now of [NOW, NOW, NOW - 1_000]) seqs.push((await publishAll(catalogue, now)).signed.head.seq)
     assert.deepEqual(seqs, [NOW + 101, NOW + 102, NOW + 103])
   })
 
-  it('refreshes with an empty delta', async () => {
+  it('announces an empty delta when it republishes an unchanged catalog', async () => {
     const { catalogue } = own()
     catalogue.change(entries(2), [])
     await publishAll(catalogue, NOW)
@@ -87,7 +87,7 @@ describe('OwnCatalog', () => {
     assert.equal(signed.head.seq, NOW + 1)
   })
 
-  it('publishes an empty head as its goodbye', async () => {
+  it('publishes an empty head to announce that the node is leaving', async () => {
     const { catalogue } = own()
     catalogue.change(entries(2), [])
     await publishAll(catalogue, NOW)

@@ -17,7 +17,7 @@ import {
 } from './known-providers.ts'
 
 describe('RemoteCatalogs', () => {
-  it('lists the pages of a new head as wanted, and stores its entries once they arrive', async () => {
+  it('marks the catalog pages of a new head for pulling, and stores their entries once they arrive', async () => {
     const { store, catalogue } = known()
     const ana = await publishedProvider('ana', 600)
     const signed = ana.currentHead as PublishedHead['signed']
@@ -112,7 +112,7 @@ describe('RemoteCatalogs', () => {
     assert.deepEqual(verdict, { ...ANA_UPDATED, changed: false })
   })
 
-  it('drops the entries on a goodbye, and refuses an older head even after the goodbye has expired', async () => {
+  it('drops the entries of a provider that announces its departure, and refuses an older head even after that announcement has expired', async () => {
     const { store, catalogue } = known()
     const ana = await publishedProvider('ana', 3)
     const old = ana.currentHead as PublishedHead['signed']
@@ -153,7 +153,7 @@ describe('RemoteCatalogs', () => {
     assert.deepEqual(catalogue.expire(NOW + lifeMs), [peer('ana')])
   })
 
-  it('confirms the local clock if a provider has recently created a head', async () => {
+  it('reports whether any provider has created a head recently, according to the local clock', async () => {
     const { catalogue } = known()
     assert.equal(catalogue.hasRecentHead(NOW), false)
     catalogue.onHead(
@@ -221,7 +221,7 @@ describe('RemoteCatalogs', () => {
       assert.equal(catalogue.onHead(signed, 1, NEIGHBOUR, NOW).kind, 'known')
     })
 
-    it('a different head with the same seq', async () => {
+    it('a different head with the same sequence number', async () => {
       const { catalogue } = known()
       const ana = provider('ana')
       const other = provider('ana')
@@ -231,7 +231,7 @@ describe('RemoteCatalogs', () => {
       assert.deepEqual(verdict, { kind: 'refused', reason: 'old-seq' })
     })
 
-    it('more providers from one neighbour than a quarter of the table', async () => {
+    it('to let one neighbour fill more than a quarter of the provider table', async () => {
       const { catalogue } = known({ maxHeads: 8 })
       const reasons: string[] = []
       for (const name of ['a', 'b', 'c']) {
@@ -241,7 +241,7 @@ describe('RemoteCatalogs', () => {
       assert.deepEqual(reasons, ['learned', 'learned', 'teller-share'])
     })
 
-    it('a distant provider when the table is full, but lets a nearer one replace the farthest', async () => {
+    it('a distant provider when the provider table is full, but lets a provider fewer hops away replace the farthest', async () => {
       const { catalogue } = known({ maxHeads: 4 })
       const receiveHead = async (name: string, hops: number) =>
         catalogue.onHead((await publishAll(provider(name), NOW)).signed, hops, peer(`teller of ${name}`), NOW)

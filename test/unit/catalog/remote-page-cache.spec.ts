@@ -76,7 +76,7 @@ describe('RemotePageCache', () => {
     assert.deepEqual([isCached([all]), isCached(all.map(one => [one]))], [true, false])
   })
 
-  it('drops a provider whose entries exceed the byte limit, and does not pull its next head', () => {
+  it('drops a catalog whose entries exceed the byte limit, and does not pull the pages of its next head', () => {
     const { store, pages } = foreign({ maxBytes: 10_000 })
     const sets = [entries(10), entries(10, `${'a'.repeat(100)}/`.repeat(20))]
     assert.deepEqual(deliver(pages, headOf('ana', 1, sets), sets), NO_ROOM)
@@ -84,7 +84,7 @@ describe('RemotePageCache', () => {
     assert.deepEqual([store.count(), pages.providersToPull()], [0, []])
   })
 
-  it('drops a provider that outgrows its limit, and pulls it again when it shrinks', () => {
+  it('drops a catalog that outgrows the per-provider entry limit, and pulls it again when it shrinks', () => {
     const { store, pages } = foreign({ maxProviderEntries: 10 })
     const [few, more] = [entries(10), entries(1, 'more')]
     deliver(pages, headOf('ana', 1, [few]), [few])
@@ -112,7 +112,7 @@ describe('RemotePageCache', () => {
       assert.deepEqual([store.count(), pages.isComplete(ANA)], [0, false])
     })
 
-    it('counts old pages against the limit until the pages of a smaller head replace them', () => {
+    it('counts old pages against the entry limit until the pages of a newer, smaller catalog replace them', () => {
       const { store, pages } = foreign({ maxEntries: 15 })
       const one = [entries(1)]
       deliver(pages, headOf('ana', 1, sets), sets)

@@ -17,7 +17,7 @@ const LIBRARY = [
   ...entries(500, 'songs/about love')
 ]
 
-describe('Suggestions', () => {
+describe('Search suggestions', () => {
   const store = new MemoryEntryStore()
   store.putPage('ana', 'page', LIBRARY)
   const suggested = (text: string) => {

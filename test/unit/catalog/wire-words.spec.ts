@@ -39,7 +39,7 @@ describe('protocolTokensOf', () => {
     })
   }
 
-  it('counts consecutive Chinese characters as one run', () => {
+  it('treats consecutive Chinese characters as one unbroken sequence', () => {
     assert.deepEqual(wordRunsOf('東京大学 map'), ['東京大学', 'map'])
   })
 

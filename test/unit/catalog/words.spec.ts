@@ -150,7 +150,7 @@ describe('a query', () => {
 })
 
 describe('wordsOf', () => {
-  it('returns only the query words for plain text', () => {
+  it('returns the same words as queryWordsOf for plain text', () => {
     assert.deepEqual(
       wordsOf('Music/Summer Tour/Live at the Beach 2.mp3'),
       queryWordsOf('music summer tour live at the beach 2 mp3')

@@ -114,7 +114,7 @@ describe('p2pnode console', () => {
     assert.deepEqual(node.calls[1], ['scan', 's1'])
   })
 
-  it('lists the failed links of an incomplete aggregate', async () => {
+  it('lists the failed connections of an incomplete aggregate', async () => {
     assert.match((await runPiped(['sum broken'])).err, /incomplete: 1 link failed\n {2}gone: 12D3/)
     const { err } = await runPiped(['suma broken'], ['--lang', 'es'])
     assert.match(err, /incompleto: 1 enlace con fallos\n {2}se fue: 12D3\w+, a quien preguntó 12D3/)

@@ -29,7 +29,7 @@ describe('the teaching commands', () => {
     assert.equal(JSON.parse((await cli.command('ring --json')).out).successor.peerId, PEER)
   })
 
-  it('add numbers from a file, and refuse ambiguous formats', async () => {
+  it('store values from a file, and refuse ambiguous formats', async () => {
     const cases: [string, string[]][] = [
       ['12\n-3.5\r\n\n7\n', ['12', '-3.5', '7']],
       ['12-7-30', ['12', '7', '30']],
@@ -71,7 +71,7 @@ describe('the teaching commands', () => {
     }
   })
 
-  it('add 10,000 numbers from one file', async () => {
+  it('store 10,000 values from one file', async () => {
     const path = join(folder, 'numbers.txt')
     await writeFile(path, '1234567890\n'.repeat(10_000))
     assert.equal((await cli.command(`value add --file ${path}`)).code, 0)

@@ -34,7 +34,7 @@ const waiting = WAITS.map(([fields], i) =>
 )
 
 describe('the list of downloads', () => {
-  it('fits 80 columns, with the name first and the reason for each wait', async () => {
+  it('fits 80 columns, with the name first and the reason why each download waits', async () => {
     await using cli = await startCliNode()
     cli.node.running = waiting
     const [heading, ...lines] = (await cli.command('downloads', {}, TERMINAL)).out.trimEnd().split('\n')
@@ -45,7 +45,7 @@ describe('the list of downloads', () => {
     }
   })
 
-  it('distinguishes two folders with the same name, and accepts the displayed name', async () => {
+  it('shows two folders of the same name under distinct names, which `pause` accepts', async () => {
     await using cli = await startCliNode()
     cli.node.running = ['Jazz', 'Jazz (Queen)'].map((saved, i) =>
       aDownload({ id: `d${i}`, name: 'Jazz', path: `/got/${saved}` })
@@ -76,7 +76,7 @@ describe('the list of downloads', () => {
     assert.match((await cli.command('cancel bbbbbb')).err, /several ids begin with bbbbbb/)
   })
 
-  it('describes a wait with the same text as the web page and the progress line', () => {
+  it('describes a waiting download with the same text as the web interface and the progress line', () => {
     for (const download of waiting)
       for (const [language, words] of [['en', en] as const, ['es', es] as const]) {
         const text = inLanguage(language, () => stateText(download))

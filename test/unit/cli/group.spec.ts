@@ -3,7 +3,7 @@ import { inLanguage } from '../../../src/cli/language/language.ts'
 import { type CliNode, startCliNode } from '../../support/cli-node.ts'
 import { fakeGroup } from '../../support/fake-group.ts'
 
-describe('groups on the command line', () => {
+describe('the `group` command', () => {
   let cli: CliNode
   before(async () => {
     cli = await startCliNode()
@@ -61,7 +61,7 @@ describe('groups on the command line', () => {
     assert.match((await again.command('group remove ana')).err, /seen 2 devices with that invitation/)
   })
 
-  it('reports the confirmations of a removal, and files whose last replica was on that member', async () => {
+  it('reports how many members confirmed a removal, and files whose last replica was on the removed member', async () => {
     await using again = await startCliNode()
     const lastCopies = [{ cid: 'c', name: 'will.txt', hasOriginal: false }]
     const remove = async (label: string, { force = false }) => ({
@@ -77,7 +77,7 @@ describe('groups on the command line', () => {
     )
   })
 
-  it('warns about the limits of a backup, and lists the shares that a restore skipped', async () => {
+  it('warns that a backup is unencrypted and omits some data, and lists the shares that a restore skipped', async () => {
     await using again = await startCliNode()
     assert.match((await again.command('group backup family.key')).err, /not encrypted.*does not contain/s)
     const shares = [{ name: 'Photos', path: 'Photos', to: 'all', isMissing: true }]

@@ -169,7 +169,7 @@ describe('the LaunchAgent', function () {
 
   const PROXY = { https_proxy: 'http://ana:s%40"$\\<&@proxy:3128', NO_PROXY: 'a, b' }
 
-  it('stores proxy variables in the profile on Windows, until it is removed', async () => {
+  it('stores proxy variables in the profile on Windows, until the service is removed', async () => {
     await writeFile(join(home, 'reg'), '#!/bin/sh\n', { mode: 0o755 })
     const service = new LoginService(contextOf(undefined, { NO_PROXY: 'c' }, 'win32'))
     await service.manager.write(args, PROXY)
@@ -183,7 +183,7 @@ describe('the LaunchAgent', function () {
     ['darwin', 'Library/LaunchAgents/p2pnode.plist'],
     ['linux', '.config/systemd/user/p2pnode.env']
   ] as const)
-    it(`stores proxy variables in a private file that survives upgrades, until it is removed (${platform})`, async () => {
+    it(`stores proxy variables in a private file that survives upgrades, until the service is removed (${platform})`, async () => {
       await writeFile(join(home, 'systemctl'), '#!/bin/sh\n', { mode: 0o755 })
       const from = (env = {}) => new LoginService(contextOf(undefined, env, platform))
       const { manager } = from()
@@ -248,7 +248,7 @@ describe('the desktop entry', () => {
   })
 })
 
-describe('the Run key', () => {
+describe('the Windows Run registry key', () => {
   it('recognises an entry that Task Manager has disabled', () => {
     const disabled = ['00', '02', '03', '06', '07'].filter(byte =>
       isDisabled(`    p2pnode    REG_BINARY    ${byte}0000001B`)

@@ -21,7 +21,7 @@ const DESCRIPTION = {
   }
 }
 
-describe('commands for a running node of an older version', () => {
+describe('commands for a running node of an older program version', () => {
   let cli: CliNode
   let proxy: Server
   let access: ApiAccess
@@ -98,7 +98,7 @@ describe('commands for a running node of an older version', () => {
     assert.match(err, /does not record all its flags.*add --yes/)
   })
 
-  it('are not checked for a node of this version', async () => {
+  it('skip the compatibility check if the node runs the current program version', async () => {
     await writeApiFile(cli.data, access)
     assert.equal((await cli.command('downloads clear')).code, 0)
     assert.ok(!requests.includes('GET /openapi.json'))

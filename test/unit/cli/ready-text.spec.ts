@@ -36,7 +36,7 @@ function row(
   return lines.slice(first, first + 1 + after).map(line => line.slice('downloads  '.length))
 }
 
-describe('the output of start', () => {
+describe('the output of `start`', () => {
   it('lists the shared paths, wrapped at 80 columns', () => {
     assert.deepEqual(row('shares', { paths: ['/home/ana/Music', '/home/ana/books.zip'] }), [
       '/home/ana/Music, /home/ana/books.zip'
@@ -54,7 +54,7 @@ describe('the output of start', () => {
     assert.deepEqual(row('shares'), ['nothing yet, share a folder: bin/p2pnode share FOLDER'])
   })
 
-  it('states whether downloads are reshared, and how to disable it', () => {
+  it('states whether downloads are reshared, and how to disable resharing', () => {
     assert.match(row('downloads').join(' '), /p2pnode,? reshared \(disable with --no-reshare\)$/)
     assert.deepEqual(row('downloads', { env: { P2PNODE_RESHARE: 'off' } }), [`${DOWNLOADS}, not reshared`])
   })

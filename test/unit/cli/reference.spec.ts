@@ -39,7 +39,7 @@ const SHELLS = {
   ]
 }
 
-describe('completion', () => {
+describe('shell completion', () => {
   for (const [shell, lineFor] of Object.entries(SHELLS)) {
     it(`suggests the commands and flags that are valid at the cursor, in ${shell}`, async function () {
       if (spawnSync(shell, ['-c', 'true']).status !== 0) {

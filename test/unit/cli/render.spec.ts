@@ -18,7 +18,7 @@ import { aDownload, aHit, PEER } from '../../support/api-samples.ts'
 const text = fc.string({ unit: 'binary', maxLength: 30 })
 const UNSAFE_CHARACTER = /[\p{Cc}\p{Zl}\p{Zp}\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/u
 
-describe('safe text', () => {
+describe('terminal-safe text formatting', () => {
   it('escapes control and bidirectional characters', () => {
     assert.equal(
       escapeForTerminal('a\x1b[2Jb\u202ecod.exe\nc\u009b'),
@@ -146,7 +146,7 @@ describe('rendering', () => {
     assert.match(line, /^ {2}3 .*12 B {2}a\\u\{202e\}\.txt .*1 of 2 reachable .*ana~.* docs$/)
   })
 
-  it('marks a hit as not available if all its providers deny it', () => {
+  it('marks a hit as not available if all its providers deny having the file', () => {
     const denied = (nickname: string) =>
       ({ peerId: PEER, nickname, how: 'index', confirmed: false, denied: true }) as const
     const unsure = { peerId: PEER, nickname: 'cid', how: 'index', confirmed: false } as const

@@ -242,7 +242,7 @@ describe('the HTTP API', () => {
     assert.equal(done.type, 'done')
   })
 
-  it('sorts collected hits by row, with hits that all their providers deny last', async () => {
+  it('sorts collected hits by row number, but puts a hit last if all its providers deny having the file', async () => {
     node.hits = hitsToOrder()
     const { hits } = (await request('GET', '/api/v1/search?text=a')).json()
     assert.deepEqual(hits, [node.hits[1], node.hits[2], node.hits[0]])
@@ -325,7 +325,7 @@ describe('the HTTP API', () => {
     assert.equal((await api.inject({ method: 'PUT', url: '/api/v1/shares' })).statusCode, 401)
   })
 
-  it('connects and disconnects', async () => {
+  it('connects to and disconnects from a peer', async () => {
     const address = '/ip4/10.0.0.1/tcp/1'
     assert.deepEqual((await request('POST', '/api/v1/peers', { payload: { address } })).json(), {
       peerId: PEER,
@@ -335,7 +335,7 @@ describe('the HTTP API', () => {
     assert.deepEqual(node.calls.at(-1), ['disconnect', 'ana~7f3k'])
   })
 
-  it('responds with 202 to a request to leave', async () => {
+  it('responds with 202 to a request to stop the node', async () => {
     assert.equal((await request('POST', '/api/v1/leave')).status, 202)
   })
 

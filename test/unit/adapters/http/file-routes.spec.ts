@@ -38,7 +38,7 @@ describe('the file routes', () => {
     assert.deepEqual([response.json().replica.name, response.json().replica.wanted], ['lake.jpg', 2])
   })
 
-  it('let only an administrator add to a group folder, and refuse replicas for that file', async () => {
+  it('let only an administrator upload to a group folder, and refuse the replicas parameter for group folder uploads', async () => {
     const sessions = new Sessions({ load: async () => [], save: async () => undefined })
     await api.close()
     api = buildApi({ node, token: 'a-token', sessions })

@@ -15,7 +15,7 @@ import { IS_WINDOWS } from '../../../support/platform.ts'
 
 const TOKEN = 'a-token'
 
-describe('sessions of the page', () => {
+describe('web interface sessions', () => {
   let now: number
   let sessions: Sessions
   let api: Api

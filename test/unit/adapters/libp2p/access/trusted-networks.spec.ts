@@ -166,7 +166,7 @@ describe('LAN trust on macOS', () => {
       assert.doesNotMatch(warnings, /lan trust/)
     })
 
-    it('accepts any, a wider or narrower subnet, and the IPv6 prefix of an interface', async () => {
+    it('accepts the value `any`, a wider or narrower subnet, and the IPv6 prefix of an interface', async () => {
       const laptop = new Laptop({ router: HOME })
       listInterfaces(() => ({
         en0: [EN0, { ...EN0, address: 'fd00::5', cidr: 'fd00::5/64', family: 'IPv6' }]
@@ -224,7 +224,7 @@ describe('LAN trust on macOS', () => {
       assert.deepEqual(laptop.saved?.networks, [])
     })
 
-    it('becomes permanent once the router is known', async () => {
+    it('becomes permanent once the router is identified', async () => {
       const laptop = await new Laptop({}).start()
       laptop.router = HOME
       await laptop.pass(30)
@@ -270,7 +270,7 @@ describe('LAN trust on macOS', () => {
       assert.equal(laptop.trustsPeer, router === HOME)
     })
 
-  it('holds new connections in the gater until one shared read of the route and ARP tables completes', async () => {
+  it('delays new connections in the connection gater until one shared read of the route and ARP tables completes', async () => {
     const laptop = await new Laptop({ router: HOME }).start()
     await laptop.pass(1_000)
     const before = laptop.processes

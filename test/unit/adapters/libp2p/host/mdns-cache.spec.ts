@@ -40,7 +40,7 @@ describe('MdnsCache', () => {
     assert.equal(receive('there', 61 * SECOND), true)
   })
 
-  it('admits a burst of 100 new nodes, then one per second, and does not list rejected nodes as known', () => {
+  it('admits a burst of 100 new nodes, then one per second, and does not list rejected nodes as known answers', () => {
     const cache = newCache()
     const admitted = Array.from({ length: 2_500 }, (_, i) => `made up ${i}`).filter(name =>
       cache.onResponse({ name, ttl: TTL, text: name }, 0)

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { RecordQuota } from '../../../../../src/adapters/libp2p/host/record-quota.ts'
 
 describe('the quota of provider records', () => {
-  it('evicts the oldest record of the network that holds the most', () => {
+  it('evicts the oldest record of the network that has the most records', () => {
     const quota = new RecordQuota(3)
     assert.equal(quota.add('home', 'small'), undefined)
     const evicted = ['a', 'b', 'c', 'd'].map(record => quota.add(record, 'large'))

@@ -13,7 +13,7 @@ const iceParameters = (...addresses: string[]) => ({
   addresses
 })
 
-describe('a session description', () => {
+describe('a WebRTC session description', () => {
   it('yields the ICE parameters and public addresses, without LAN addresses', () => {
     const ips = ['192.168.1.2', '11.2.0.1', 'fe80::1', '2a00:1::2', '2a00:1::3']
     const text = sessionDescriptionOf(

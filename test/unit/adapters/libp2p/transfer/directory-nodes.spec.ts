@@ -79,7 +79,7 @@ describe('requests for single directory nodes', () => {
     assert.deepEqual(await requestNodes(sharded, [0, 255]), ['lower'])
   })
 
-  it('get all nodes if they have no path, or if the content cannot serve single nodes', async () => {
+  it('get all directory nodes if they specify no path, or if the folder cannot be served node by node', async () => {
     assert.deepEqual(await requestNodes(sharded), Object.values(NODES))
     assert.deepEqual(await requestNodes(unsharded, [0]), Object.values(NODES))
   })
@@ -93,7 +93,7 @@ describe('requests for single directory nodes', () => {
     )
   })
 
-  it('reject a slot path that is too long or has a slot above 255', () => {
+  it('are rejected if their shard path is too long or has a slot number above 255', () => {
     const slots = new Uint8Array(MAX_SHARD_PATH_DEPTH + 1)
     const long = pb.FileMessage.encode({ getManifest: { id: 1, root: cidToBytes(ROOT, 'root'), slots } })
     assert.throws(() => decodeFileMessage(long), /slots/)

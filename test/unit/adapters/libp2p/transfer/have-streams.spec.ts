@@ -9,7 +9,7 @@ import { closePairs, MAX_FRAME_BYTES, pair } from '../stream-pair.ts'
 const ROOT = 'bafkreidgvpkjawlxz6sffxzwgooowe5yt7i6wsyg236mfoks77nywkptdq'
 const { signal } = new AbortController()
 
-describe('the have protocol', () => {
+describe('the `have` protocol', () => {
   afterEach(closePairs)
 
   async function watch(log: PieceLog, onPieces: (runs: readonly PieceRun[]) => void) {

@@ -20,7 +20,7 @@ function fileOf(root: string, bytes: number, built: string[], fails = false): Se
 }
 
 describe('InnerNodeCache', () => {
-  it('builds the nodes of a file once for concurrent requests, one file at a time', async () => {
+  it('builds the hash tree nodes of a file once for concurrent requests, one file at a time', async () => {
     const [cache, built] = [new InnerNodeCache(100), [] as string[]]
     const requests = ['a', 'b', 'a', 'b', 'a'].map(root => cache.innerNodesOf(fileOf(root, 10, built)))
     assert.deepEqual(built, [])

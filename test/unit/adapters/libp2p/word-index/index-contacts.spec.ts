@@ -62,7 +62,7 @@ describe('IndexContacts', () => {
     assert.deepEqual(known.dialableAddresses(PEER), [])
   })
 
-  it('accepts loopback and LAN addresses only from a peer in that scope', () => {
+  it('accepts loopback and LAN addresses only from a peer that is itself connected over loopback or the LAN', () => {
     const viaInternet = contacts({ [REQUESTER]: '/ip4/9.9.9.9/tcp/1' })
     viaInternet.addReportedAddresses({ peer: PEER, addresses: [LOOPBACK, PRIVATE, PUBLIC] }, REQUESTER)
     assert.deepEqual(viaInternet.dialableAddresses(PEER).map(String), [`${PUBLIC}/p2p/${PEER}`])
@@ -79,7 +79,7 @@ describe('IndexContacts', () => {
     assert.equal(known.subnetOf(PEER), '8.8.8')
   })
 
-  it('assigns no group to LAN peers and unknown peers', () => {
+  it('assigns no subnet group to LAN peers and unknown peers', () => {
     const known = contacts()
     known.add(PEER, [PRIVATE, LOOPBACK])
     assert.deepEqual([known.subnetOf(PEER), known.subnetOf(REQUESTER)], [undefined, undefined])
