@@ -250,7 +250,7 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
   const events = new EventLog(clock)
   const requestStop = (): void => void stop().catch(err => given.log?.error({ err }, 'stopping'))
   const restart: LongLivedContext['restart'] = async between => {
-    // Another restart may be in progress, and its host has no addresses yet.
+    // Another restart may be in progress, and its libp2p host has no addresses yet.
     if (runs.pendingRestart() === undefined)
       listenedOn = listenAddresses(runs.components.network.host).map(String)
     try {

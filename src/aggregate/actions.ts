@@ -1,5 +1,6 @@
 /**
- * The inputs of the echo engine, which runs aggregate queries, the actions that it returns to its caller, and its drop reasons.
+ * Types for the engine that runs aggregate queries: its inputs, the actions that it returns, and its reasons for dropping
+ * messages.
  */
 import type { PeerKey, Random } from '../base/ports.ts'
 import type {
@@ -14,7 +15,7 @@ export interface AggregationContext<Peer> {
   self: PeerKey
   /** Returns the key that identifies a neighbour in messages. */
   keyOf(peer: Peer): PeerKey
-  /** Returns the link's round-trip time, or null if it has not been measured yet. */
+  /** Returns the round-trip time to a neighbour, or null if it has not been measured yet. */
   rttMs(peer: Peer): number | null
   /** Returns this node's current value summary for each of `names`. */
   summaries(names: readonly string[]): ValueSummary[]
@@ -47,9 +48,12 @@ export interface AggregateOutcome {
   trusted: number
   /** The individually verified contributions of the counted nodes that are not in `trusted`, this node's own first. */
   contributions: NodeSummaries[]
-  /** The links over which no valid answer arrived, so that nodes behind them may be uncounted. Empty if the result is complete. */
+  /**
+   * The neighbour connections over which no valid answer arrived, so that nodes behind them may be uncounted. Empty if the result
+   * is complete.
+   */
   failed: FailedLink[]
-  /** The number of further failed links that are not listed. */
+  /** The number of failed neighbour connections beyond those listed in `failed`. */
   moreFailed: number
 }
 

@@ -20,7 +20,7 @@ import { MAX_CONTROL_FRAME_BYTES, MAX_SIGNED_CONTRIBUTIONS, MAX_SUBTOTAL_NODES }
 import type { NodeSummaries } from './actions.ts'
 import { addSummaryLists } from './value-summary.ts'
 
-/** A child's answer, with its statements decoded. */
+/** The answer of a neighbour to which the query was forwarded, with its signed contributions decoded. */
 export interface ParsedAnswer {
   signed: Signed[]
   subtotal: Subtotal | null
@@ -69,7 +69,7 @@ export class AnswerAccumulator {
    * exceed MAX_SUBTOTAL_NODES.
    */
   parse(child: PeerKey, { contributions, subtotal }: SubtreeAnswer): ParsedAnswer | 'bad' | 'too-many' {
-    // An answer must include its sender.
+    // An answer must count the node that sent it.
     if (subtotal === null && !contributions.some(({ peer }) => peer === child)) return 'bad'
     if (subtotal !== null && subtotal.figures.length !== this.#names) return 'bad'
     const signed: Signed[] = []
@@ -93,7 +93,7 @@ export class AnswerAccumulator {
     const fits =
       this.#retained + signed.length <= MAX_OTHERS && this.#retainedBytes + bytes <= MAX_CONTROL_FRAME_BYTES
     if (this.#isCollapsed || !fits) {
-      this.#collapse()
+      this.#collapseIntoSubtotal()
       return false
     }
     this.#retained += signed.length
@@ -101,7 +101,7 @@ export class AnswerAccumulator {
     return true
   }
 
-  /** Adds a child's answer, skipping nodes that were already counted. Returns the number of skipped duplicates. */
+  /** Adds a neighbour's answer, skipping nodes that were already counted. Returns the number of skipped duplicates. */
   merge({ signed, subtotal }: ParsedAnswer): number {
     const fresh = signed.filter(({ peer }) => !this.counted.has(peer))
     for (const one of fresh) {
@@ -114,8 +114,8 @@ export class AnswerAccumulator {
   }
 
   /**
-   * Builds the answer for the parent: the signed contributions including `own` if they are still retained and fit in a frame,
-   * otherwise only a subtotal.
+   * Builds the answer for the neighbour that sent the query: the signed contributions including `own` if they are still retained
+   * and fit in a frame, otherwise only a subtotal.
    */
   buildAnswer(
     own: { peer: PeerKey; figures: ValueSummary[]; sign: (statement: Uint8Array) => Uint8Array },
@@ -131,12 +131,12 @@ export class AnswerAccumulator {
         return { contributions, subtotal: this.#subtotal }
       }
     }
-    this.#collapse()
+    this.#collapseIntoSubtotal()
     this.#add({ nodes: 1, figures: own.figures })
     return { contributions: [], subtotal: this.#subtotal }
   }
 
-  #collapse(): void {
+  #collapseIntoSubtotal(): void {
     this.#isCollapsed = true
     this.#retained = 0
     for (const { figures } of this.#signed.splice(0)) this.#add({ nodes: 1, figures })

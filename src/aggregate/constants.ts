@@ -36,6 +36,6 @@ export const SEEN_QUERY_TTL_MS = MAX_AGGREGATE_WAIT_MS
 /** Maximum aggregate queries in progress on this node. Each may hold one frame's worth of contributions. */
 export const MAX_PENDING_QUERIES = 256
 
-/** Maximum disconnected neighbours whose rate limits are retained, because reconnecting must not refill a bucket. */
+/** Maximum disconnected neighbours whose rate limits are retained, because reconnecting must not reset a rate limit. */
 export const MAX_DEPARTED_PEERS = 256
 export const DEPARTED_PEER_TTL_MS = 60_000

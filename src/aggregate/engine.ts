@@ -134,8 +134,8 @@ export class AggregationEngine<Peer extends string | number> {
   onLinkBroken(peer: Peer): AggregationAction<Peer>[] {
     for (const question of [...this.#open.values()]) {
       const wasPending = question.waiting.delete(peer) || question.checking.delete(peer)
-      if (wasPending) this.#fail(question, peer, 'gone')
-      if (wasPending) this.#settle(question)
+      if (wasPending) this.#recordFailedLink(question, peer, 'gone')
+      if (wasPending) this.#answerIfComplete(question)
     }
     return this.#takeActions()
   }
@@ -145,7 +145,7 @@ export class AggregationEngine<Peer extends string | number> {
     const nonce = this.#context.random.bytes(QUERY_ID_BYTES)
     const id = aggregateQueryId(nonce, names)
     const init = { id, names, nonce, parent: undefined, hops: 0, endsAt: now + timeMs }
-    this.#begin(init, this.#remember(id, now), now)
+    this.#openQuestion(init, this.#markQuestionSeen(id, now), now)
     return { id, actions: this.#takeActions() }
   }
 
@@ -166,9 +166,9 @@ export class AggregationEngine<Peer extends string | number> {
       return this.#takeActions()
     }
     question.checking.delete(from)
-    if (areValid) this.#count(question, checked.answer, checked.reading)
-    else this.#refuse(question, from, 'bad-signature')
-    this.#settle(question)
+    if (areValid) this.#mergeAnswer(question, checked.answer, checked.reading)
+    else this.#rejectInvalidAnswer(question, from, 'bad-signature')
+    this.#answerIfComplete(question)
     return this.#takeActions()
   }
 
@@ -178,8 +178,8 @@ export class AggregationEngine<Peer extends string | number> {
     const question = message.type === 'question' ? this.#open.get(message.id) : undefined
     if (question?.waiting.delete(to)) {
       this.#neighbours.get(to)?.sent.refund(1, now)
-      this.#fail(question, to, 'gone')
-      this.#settle(question)
+      this.#recordFailedLink(question, to, 'gone')
+      this.#answerIfComplete(question)
     }
     return this.#takeActions()
   }
@@ -189,32 +189,32 @@ export class AggregationEngine<Peer extends string | number> {
     for (const question of [...this.#open.values()]) {
       if (now < question.endsAt) continue
       for (const peer of [...question.waiting, ...question.checking.keys()]) {
-        this.#fail(question, peer, 'silent')
+        this.#recordFailedLink(question, peer, 'silent')
       }
       question.waiting.clear()
       question.checking.clear()
-      this.#settle(question)
+      this.#answerIfComplete(question)
     }
     return this.#takeActions()
   }
 
   #onQuestion(from: Peer, question: WireAggregateQuery, now: number): void {
     const { id, names, nonce, hops, timeLeftMs } = question
-    const seen = this.#seen.get(id) ?? this.#remember(id, now)
+    const seen = this.#seen.get(id) ?? this.#markQuestionSeen(id, now)
     if (seen.isParticipating) {
       this.#onDuplicateQuestion(from, id, seen, now)
     } else if (seen.informed.has(from)) {
-      this.#reject(from, 'repeated', now)
+      this.#rejectMessage(from, 'repeated', now)
     } else {
       seen.informed.add(from)
       if (!this.#neighbours.get(from)?.received.take(1, now)) {
-        this.#reject(from, 'over-rate', now)
+        this.#rejectMessage(from, 'over-rate', now)
         this.#decline(from, id, 'over-rate')
       } else if (this.#open.size >= MAX_PENDING_QUERIES) {
         this.drops.add('busy')
         this.#decline(from, id, 'busy')
       } else {
-        this.#begin({ id, names, nonce, parent: from, hops: hops + 1, endsAt: now + timeLeftMs }, seen, now)
+        this.#openQuestion({ id, names, nonce, parent: from, hops: hops + 1, endsAt: now + timeLeftMs }, seen, now)
       }
     }
   }
@@ -226,9 +226,9 @@ export class AggregationEngine<Peer extends string | number> {
   #onDuplicateQuestion(from: Peer, id: string, { informed }: SeenQuestion<Peer>, now: number): void {
     const question = this.#open.get(id)
     if (question?.waiting.delete(from)) {
-      this.#settle(question)
+      this.#answerIfComplete(question)
     } else if (informed.has(from)) {
-      this.#reject(from, 'repeated', now)
+      this.#rejectMessage(from, 'repeated', now)
     } else {
       informed.add(from)
       question?.failed.remove(this.#context.self, this.#context.keyOf(from))
@@ -236,13 +236,13 @@ export class AggregationEngine<Peer extends string | number> {
     }
   }
 
-  #remember(id: string, now: number): SeenQuestion<Peer> {
+  #markQuestionSeen(id: string, now: number): SeenQuestion<Peer> {
     const seen = { isParticipating: false, informed: new Set<Peer>() }
     this.#seen.set(id, seen, now)
     return seen
   }
 
-  #begin(init: QuestionInit<Peer>, seen: SeenQuestion<Peer>, now: number): void {
+  #openQuestion(init: QuestionInit<Peer>, seen: SeenQuestion<Peer>, now: number): void {
     seen.isParticipating = true
     const question: OpenQuestion<Peer> = {
       ...init,
@@ -256,7 +256,7 @@ export class AggregationEngine<Peer extends string | number> {
     for (const [peer, rates] of this.#neighbours) {
       if (!seen.informed.has(peer) && this.#forwardTo(question, peer, rates, now)) seen.informed.add(peer)
     }
-    this.#settle(question)
+    this.#answerIfComplete(question)
   }
 
   /** Forwards the aggregate query to a neighbour and returns true, or records the link as failed and returns false. */
@@ -264,9 +264,9 @@ export class AggregationEngine<Peer extends string | number> {
     const { id, names, nonce, hops, endsAt } = question
     const rttMs = this.#context.rttMs(peer) ?? DEFAULT_RTT_MS
     const timeLeftMs = Math.floor(endsAt - now - rttMs - PER_HOP_MARGIN_MS)
-    if (hops >= MAX_AGGREGATE_HOPS) this.#fail(question, peer, 'too-far')
-    else if (timeLeftMs < 1) this.#fail(question, peer, 'no-time')
-    else if (!rates.sent.take(1, now)) this.#fail(question, peer, 'unsent')
+    if (hops >= MAX_AGGREGATE_HOPS) this.#recordFailedLink(question, peer, 'too-far')
+    else if (timeLeftMs < 1) this.#recordFailedLink(question, peer, 'no-time')
+    else if (!rates.sent.take(1, now)) this.#recordFailedLink(question, peer, 'unsent')
     else {
       question.waiting.add(peer)
       this.#send(peer, { type: 'question', id, nonce, names: [...names], hops, timeLeftMs })
@@ -280,25 +280,25 @@ export class AggregationEngine<Peer extends string | number> {
     if (question === undefined) return
     const reading = question.tally.parse(this.#context.keyOf(from), answer)
     if (reading === 'bad') {
-      this.#refuse(question, from, 'bad-answer')
+      this.#rejectInvalidAnswer(question, from, 'bad-answer')
     } else if (reading === 'too-many') {
-      // No strike: some node has inflated its count, but each answer is plausible on its own.
+      // The sender is not penalised: some node has inflated its count, but each answer is plausible on its own.
       this.drops.add('too-many')
-      this.#fail(question, from, 'bad')
+      this.#recordFailedLink(question, from, 'bad')
     } else if (question.tally.reserveSpaceFor(reading) && reading.signed.length > 0) {
       question.checking.set(from, { answer, reading })
       this.#actions.push({ kind: 'check', id: answer.id, from, contributions: answer.contributions })
     } else {
-      this.#count(question, answer, reading)
+      this.#mergeAnswer(question, answer, reading)
     }
-    this.#settle(question)
+    this.#answerIfComplete(question)
   }
 
   #onDeclined(from: Peer, id: string, reason: DeclinedReason, now: number): void {
     const question = this.#takePending(from, id, now)
     if (question === undefined) return
-    if (reason !== 'counted') this.#fail(question, from, 'declined')
-    this.#settle(question)
+    if (reason !== 'counted') this.#recordFailedLink(question, from, 'declined')
+    this.#answerIfComplete(question)
   }
 
   /** Returns the aggregate query if it awaits an answer from `from`, and stops waiting for that answer. Otherwise drops the message. */
@@ -308,35 +308,35 @@ export class AggregationEngine<Peer extends string | number> {
     const seen = this.#seen.get(id)
     const reason =
       seen === undefined ? 'unknown-question' : seen.informed.has(from) ? 'late-answer' : 'unasked-answer'
-    this.#reject(from, reason, now)
+    this.#rejectMessage(from, reason, now)
     return undefined
   }
 
-  #count({ tally, failed }: OpenQuestion<Peer>, answer: SubtreeAnswer, reading: ParsedAnswer): void {
+  #mergeAnswer({ tally, failed }: OpenQuestion<Peer>, answer: SubtreeAnswer, reading: ParsedAnswer): void {
     const duplicates = tally.merge(reading)
     if (duplicates > 0) this.drops.add('counted-twice', duplicates)
     for (const link of answer.failed) failed.add(link)
     failed.addOmitted(answer.moreFailed)
   }
 
-  #refuse(question: OpenQuestion<Peer>, from: Peer, reason: 'bad-answer' | 'bad-signature'): void {
+  #rejectInvalidAnswer(question: OpenQuestion<Peer>, from: Peer, reason: 'bad-answer' | 'bad-signature'): void {
     this.drops.add(reason)
     this.#strike(from, reason)
-    this.#fail(question, from, 'bad')
+    this.#recordFailedLink(question, from, 'bad')
   }
 
-  #fail({ failed }: OpenQuestion<Peer>, peer: Peer, reason: LinkFailure): void {
+  #recordFailedLink({ failed }: OpenQuestion<Peer>, peer: Peer, reason: LinkFailure): void {
     const { self, keyOf } = this.#context
     failed.add({ from: self, to: keyOf(peer), reason })
   }
 
   /** Answers the aggregate query once no answers or signature checks are pending. */
-  #settle(question: OpenQuestion<Peer>): void {
+  #answerIfComplete(question: OpenQuestion<Peer>): void {
     const { id, parent, waiting, checking, tally, failed, own } = question
     if (waiting.size > 0 || checking.size > 0 || !this.#open.delete(id)) return
     const links = failed.linksToUncountedPeers(tally.counted)
     if (parent === undefined) {
-      this.#actions.push({ kind: 'answered', id, outcome: this.#outcome(question) })
+      this.#actions.push({ kind: 'answered', id, outcome: this.#buildOutcome(question) })
       return
     }
     const { self, sign } = this.#context
@@ -349,7 +349,7 @@ export class AggregationEngine<Peer extends string | number> {
     this.#send(parent, { type: 'answer', id, ...counted, failed: links, moreFailed: failed.omittedCount })
   }
 
-  #outcome({ tally, failed, own }: OpenQuestion<Peer>): AggregateOutcome {
+  #buildOutcome({ tally, failed, own }: OpenQuestion<Peer>): AggregateOutcome {
     const contributions = [
       { peer: this.#context.self, figures: own },
       ...tally.signedSummaries.map(({ peer, figures }) => ({ peer, figures }))
@@ -370,7 +370,7 @@ export class AggregationEngine<Peer extends string | number> {
     this.#send(to, { type: 'declined', id, reason })
   }
 
-  #reject(from: Peer, reason: AggregateDropReason, now: number): void {
+  #rejectMessage(from: Peer, reason: AggregateDropReason, now: number): void {
     this.drops.add(reason)
     if (this.#neighbours.get(from)?.unwelcome.record(1, now)) this.#strike(from, 'flooding')
   }

@@ -31,8 +31,8 @@ export class FailedLinks {
   }
 
   /**
-   * Returns the links, except those to a counted node. A counted node has reported its own failed links, so nothing is missing
-   * behind it.
+   * Returns the failed links, except those to a counted node. A counted node has reported its own failed links, so nothing is
+   * missing behind it.
    */
   linksToUncountedPeers(counted: ReadonlySet<PeerKey>): FailedLink[] {
     return [...this.#links.values()].filter(({ to }) => !counted.has(to))

@@ -75,7 +75,7 @@ function childrenOf(asker: string, visits: readonly QueryDelivery[]): Children {
   const known = new Set([asker, ...first.map(({ peer }) => peer)])
   const children = new Map<string, QueryDelivery[]>()
   for (const visit of first) {
-    // If a lost report leaves a node without a known parent, the node is attached to the originator.
+    // If a lost query delivery report leaves a node without a known parent, the node is attached to the originator.
     const from = known.has(visit.from) ? visit.from : asker
     children.set(from, [...(children.get(from) ?? []), visit])
   }

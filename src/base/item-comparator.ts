@@ -1,5 +1,5 @@
 /**
- * Sort orders for lists of files and folders, shared by the node and the web page.
+ * Sort orders for lists of files and folders, shared by the node and the web interface.
  */
 import { compareNames } from './hit-folders.ts'
 

@@ -39,6 +39,6 @@ export function freeBuffer(buffer: ArrayBuffer): void {
   try {
     buffer.transfer(0)
   } catch {
-    // Node has marked it as untransferable, so V8 frees it later.
+    // Node has marked the buffer as untransferable, so V8 frees it later.
   }
 }

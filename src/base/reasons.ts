@@ -3,7 +3,7 @@
  * and translations depend on these instead. A released reason is never renamed or removed.
  */
 export const REASONS = [
-  // Codes and links
+  // Transfer codes and share links
   'wrong-code',
   'misspelled-code',
   'incomplete-code',
@@ -137,7 +137,7 @@ const SYSTEM_REASONS: ReadonlyMap<unknown, Reason> = new Map([
   ['EFBIG', 'file-too-large']
 ])
 
-/** Returns `value` if it is a known reason. Undefined otherwise, e.g. for a reason from a newer version. */
+/** Returns `value` if it is a known reason. Undefined otherwise, e.g. for a reason from a newer release. */
 export function asReason(value: unknown): Reason | undefined {
   return REASONS.find(reason => reason === value)
 }

@@ -2,7 +2,8 @@
  * Limits what this node forwards on the announcement topic to a constant total rate, regardless of the number of publishers.
  *
  * Every valid announcement is processed, but only those within the budget are forwarded. So in a small network an announcement
- * reaches every node, and in a large one it reaches only nearby nodes: the more announcements there are, the fewer.
+ * reaches every node, and in a large one it reaches only nearby nodes: the more announcements there are, the fewer nodes each one
+ * reaches.
  */
 
 import { SharedBudget } from '../base/shared-budget.ts'

@@ -1,6 +1,6 @@
 /**
- * Estimates this machine's clock skew from the timestamps of received heads. Each neighbour gets one vote, regardless of whose
- * heads it sends, because providers can be faked.
+ * Estimates this machine's clock skew from the timestamps of received catalog heads. Each neighbour gets one vote, regardless of
+ * whose heads it sends, because providers can be faked.
  *
  * If the clock is more than 10 minutes off, this node rejects every new head, or all peers reject this node's heads. Files are
  * then not found, with no other sign of the cause.
@@ -11,7 +11,7 @@ import { MAX_CLOCK_AHEAD_MS } from '../wire/limits.ts'
 
 /** The number of sampled neighbours needed for an estimate. If there are fewer neighbours, all of them are needed. */
 const MIN_SAMPLES = 3
-/** Maximum peers whose latest sample is retained: twice the number of neighbours, because other peers send heads too. */
+/** Maximum peers whose latest sample is retained: twice the number of neighbours, because other peers send catalog heads too. */
 const MAX_SAMPLES = 64
 
 export class ClockSkewEstimate {

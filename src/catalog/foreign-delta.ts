@@ -11,8 +11,8 @@ import { type KeyedChange, keyedChanges, PageTree, type TreeChange } from './pag
 import type { EntryStore } from './ports.ts'
 
 /**
- * Maximum pages that a delta may touch. Each takes 3 ms to decode and re-encode synchronously, and the remote peer controls their
- * number.
+ * Maximum catalog pages that a delta may touch. Each takes 3 ms to decode and re-encode synchronously, and the remote peer
+ * controls their number.
  */
 export const MAX_DELTA_PAGES = 16
 

@@ -1,5 +1,5 @@
 /**
- * The newest accepted head of each other provider, with its expiry time, its senders and its distance in hops.
+ * The newest accepted catalog head of each other provider, with its expiry time, its senders and its distance in hops.
  *
  * The caller verifies signatures. A head is accepted only if its `seq` exceeds that of every earlier head of its provider, so a
  * replay cannot restore withdrawn entries. Rules: ../wire/SPEC.md, "Head".
@@ -9,9 +9,12 @@ import { SeenTable } from '../base/seen-table.ts'
 import type { SignedHead } from '../wire/head.ts'
 import { MAX_CLOCK_AHEAD_MS, MAX_HEAD_AGE_MS, MAX_HEAD_TTL_S } from '../wire/limits.ts'
 
-/** Maximum providers whose head is tracked, with or without entries. */
+/** Maximum providers whose catalog head is tracked, with or without entries. */
 export const MAX_HEADS = 20_000
-/** The fraction of the table that one neighbour may introduce, so that it cannot fill the table with fake providers. */
+/**
+ * The fraction of the catalog head table that one neighbour may fill, so that it cannot flood the table with fake
+ * providers.
+ */
 const MAX_SENDER_SHARE = 1 / 4
 /** Maximum senders remembered per head: enough to pull from another peer when one fails. */
 const MAX_SENDERS = 8
@@ -29,12 +32,12 @@ export type HeadRefusal =
   | 'full'
   | 'teller-share'
 
-/** A peer that has sent a head. */
+/** A peer that has sent a catalog head. */
 export interface HeadSender {
   peer: PeerKey
   /**
-   * The hops that the peer claims between itself and the provider. MAX_HEAD_HOPS if it forwarded the head on the topic, which
-   * carries no hop count.
+   * The hops that the peer claims between itself and the provider. MAX_HEAD_HOPS if it forwarded the head on the pubsub topic,
+   * which carries no hop count.
    */
   hops: number
   /** Whether the peer can serve the head's pages. */
@@ -43,7 +46,7 @@ export interface HeadSender {
 
 export interface KnownHead {
   signed: SignedHead
-  /** The hops to the provider. MAX_HEAD_HOPS if the head was only forwarded on the topic, which carries no hop count. */
+  /** The hops to the provider. MAX_HEAD_HOPS if the head was only forwarded on the pubsub topic, which carries no hop count. */
   hops: number
   expiresAt: number
   /** The time until which the head is forwarded to other peers, in ms. */
@@ -51,16 +54,16 @@ export interface KnownHead {
   /** The peers that sent this head: those with pages first, then most recent first. */
   senders: HeadSender[]
   introducedBy: PeerKey
-  /** The table version of this head's last change that neighbours must be notified of. */
+  /** The value of `KnownHeads.version` at this head's last change that neighbours must be notified of. */
   version: number
-  /** The table version at which the provider's distance could first be reported to neighbours, or last decreased. */
+  /** The value of `KnownHeads.version` when the provider's hop count could first be reported to neighbours, or last decreased. */
   locatedVersion: number
   /**
-   * Whether the head was withheld from a neighbour, e.g. because its pages were not cached. That neighbour may not know the
-   * provider's distance.
+   * Whether the head was withheld from a neighbour, e.g. because its pages were not cached. That neighbour may not know its hop
+   * count to the provider.
    */
   wasWithheld: boolean
-  /** Whether this node forwarded the latest change on the topic. */
+  /** Whether this node forwarded the provider's latest announcement on the pubsub topic. */
   forwarded: boolean
 }
 
@@ -128,7 +131,8 @@ export class KnownHeads {
     const { signed, distance, from } = received
     const known = this.#heads.get(signed.head.provider)
     const refusal = this.#refusalReason(received, known, now)
-    // An outdated head can still give the provider's distance, if a newer head arrived first via the topic.
+    // An outdated head can still give the hop count to the provider, if a newer head arrived first via pubsub, which carries no
+    // hop count.
     if (refusal === 'old-seq' && known != null && this.#reduceHops(known, distance)) {
       return { kind: 'known', newSender: false }
     }
@@ -142,13 +146,13 @@ export class KnownHeads {
         return { kind: 'refused', reason: 'teller-share' }
       }
       if (this.#heads.size >= this.#maxHeads) {
-        evicted = this.#fartherThan(distance)
+        evicted = this.#findProviderFartherThan(distance)
         if (evicted == null) return { kind: 'refused', reason: 'full' }
         this.drop(evicted, now)
       }
       this.#countIntroduced(from, 1)
     }
-    this.#put(received, known, now)
+    this.#storeHead(received, known, now)
     return { kind: 'learned', isNew: known == null, evicted }
   }
 
@@ -211,7 +215,7 @@ export class KnownHeads {
     return undefined
   }
 
-  #put(
+  #storeHead(
     { signed, distance, from, sender, ageS = 0 }: ReceivedHead,
     before: KnownHead | undefined,
     now: number
@@ -238,7 +242,7 @@ export class KnownHeads {
     })
   }
 
-  /** Records the sender and distance of a known head. Returns whether the sender is a new source of its pages. */
+  /** Records the sender and hop count of a known head. Returns whether the sender is a new source of its pages. */
   #onDuplicate(known: KnownHead, { distance, sender }: ReceivedHead): boolean {
     const before = known.senders.find(({ peer }) => peer === sender.peer)
     const isNewSource = sender.hasPages === true && before?.hasPages !== true
@@ -257,7 +261,7 @@ export class KnownHeads {
     return true
   }
 
-  #fartherThan(distance: number): PeerKey | undefined {
+  #findProviderFartherThan(distance: number): PeerKey | undefined {
     let farthest: [PeerKey, KnownHead] | undefined
     for (const item of this.#heads) if (item[1].hops > (farthest?.[1].hops ?? distance)) farthest = item
     return farthest?.[0]

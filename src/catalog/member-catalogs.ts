@@ -21,8 +21,8 @@ export const MEMBER_CATALOG_TTL_MS = 90 * 24 * 3_600_000
 const MAX_PROVIDERS = 8_000
 
 /**
- * `partial`: pages are missing, or the provider could not list all its files. `no-room`: the list does not fit, and is not
- * stored.
+ * `partial`: pages are missing, or the provider could not list all its files. `no-room`: the member catalog does not fit, and is
+ * not stored.
  */
 export type MemberCatalogState = 'whole' | 'partial' | 'no-room'
 
@@ -40,11 +40,13 @@ interface Member {
   newest: SignedHead
   /** The catalog head whose pages this node stores. It may be older than `newest`. */
   kept: SignedHead | undefined
-  /** All page hashes of `kept`, once they are known. The store then has no other pages of this member. */
+  /**
+   * All page hashes of the stored catalog head (`kept`), once they are known. The store then has no other pages of this member.
+   */
   hashes: string[] | undefined
-  /** Whether the member's pages contradict `kept`. */
+  /** Whether the member's pages contradict the stored catalog head (`kept`). */
   isMalformed: boolean
-  /** Peers that have pages of `kept`. */
+  /** Peers that have pages of the stored catalog head (`kept`). */
   senders: Set<PeerKey>
   /** The value of `MemberCatalogs.version` at this member's last change that neighbours must be notified of. */
   version: number
@@ -77,7 +79,7 @@ export class MemberCatalogs {
 
   /** Returns the provider's catalog head whose pages this node stores. */
   head(provider: PeerKey): SignedHead | undefined {
-    return this.#member(provider)?.kept
+    return this.#findMember(provider)?.kept
   }
 
   /**
@@ -93,12 +95,12 @@ export class MemberCatalogs {
     const isNewer = seq > (known?.newest.head.seq ?? 0)
     // Copied, because the envelope may be a view into a large frame.
     const copy = { head: signed.head, envelope: signed.envelope.slice() }
-    const member = known ?? this.#add(copy)
+    const member = known ?? this.#addMember(copy)
     if (member === undefined) return false
     if (isNewer) member.newest = copy
     const before = member.kept
     const kept = [before, copy].find(each => each && shouldKeep(member.newest.head, each.head, now))
-    if (kept !== before) this.#setKept(member, kept)
+    if (kept !== before) this.#setStoredHead(member, kept)
     if (isNewer || kept !== before) this.#onChanged(member)
     if (sender !== undefined && kept?.head.seq === seq) member.senders.add(sender)
     return isNewer || kept !== before
@@ -116,17 +118,17 @@ export class MemberCatalogs {
     for (const [provider, member] of [...this.#members]) {
       const senders = [...member.senders].reverse()
       if (member.kept === undefined || member.isMalformed || this.hasAllPagesOf(provider)) continue
-      if (!this.#init.isMember(provider) || !this.#fits(member.kept.head) || skip(provider, senders)) continue
-      yield { provider, seq: member.kept.head.seq, pages: this.#missing(member), senders }
+      if (!this.#init.isMember(provider) || !this.#hasCapacityFor(member.kept.head) || skip(provider, senders)) continue
+      yield { provider, seq: member.kept.head.seq, pages: this.#listMissingPages(member), senders }
     }
   }
 
   onPageList(provider: PeerKey, seq: number, hashes: readonly string[]): PageListVerdict {
-    const member = this.#member(provider)
+    const member = this.#findMember(provider)
     const head = member?.kept?.head
     if (member === undefined || head?.seq !== seq) return { kind: 'reject', reason: 'other-head' }
     if (!isRootOf(head, hashes)) return { kind: 'reject', reason: 'wrong-root' }
-    if (!this.#fits(head)) return { kind: 'uncached', reason: 'no-room' }
+    if (!this.#hasCapacityFor(head)) return { kind: 'uncached', reason: 'no-room' }
     if (member.hashes === undefined) {
       const listed = new Set(hashes)
       const others = this.#store.pageSummaries(provider).filter(({ hash }) => !listed.has(hash))
@@ -136,13 +138,13 @@ export class MemberCatalogs {
       member.hashes = [...hashes]
       this.#onChanged(member)
     }
-    const missing = this.#missing(member) ?? []
+    const missing = this.#listMissingPages(member) ?? []
     if (missing.length > 0) return { kind: 'pull', missing }
     return this.hasAllPagesOf(provider) ? { kind: 'complete' } : this.#onMalformed(member)
   }
 
   onPage(provider: PeerKey, bytes: Uint8Array): PageVerdict {
-    const member = this.#member(provider)
+    const member = this.#findMember(provider)
     const hash = pageHash(bytes)
     if (!member?.kept || !member.hashes?.includes(hash) || this.#store.hasPage(provider, hash))
       return { kind: 'reject', reason: 'unasked' }
@@ -150,7 +152,7 @@ export class MemberCatalogs {
     const before = this.#store.count(provider)
     if (entries === undefined || before + entries.length > member.kept.head.files)
       return this.#onMalformed(member)
-    if (!this.#fits(member.kept.head)) return { kind: 'uncached', reason: 'no-room' }
+    if (!this.#hasCapacityFor(member.kept.head)) return { kind: 'uncached', reason: 'no-room' }
     this.#store.putPage(provider, hash, entries)
     const complete = this.hasAllPagesOf(provider)
     if (complete || before === 0) this.#onChanged(member)
@@ -165,7 +167,7 @@ export class MemberCatalogs {
 
   /** Whether the store's pages of a provider all belong to the head of its member catalog. */
   hasConsistentPages(provider: PeerKey): boolean {
-    return this.#member(provider)?.hashes !== undefined
+    return this.#findMember(provider)?.hashes !== undefined
   }
 
   /** Returns the providers that have visible entries. */
@@ -177,15 +179,15 @@ export class MemberCatalogs {
 
   /** Returns the state of a provider's member catalog, or undefined if the provider has no catalog that members should store. */
   stateOf(provider: PeerKey, now: number): MemberCatalogState | undefined {
-    const member = this.#member(provider)
+    const member = this.#findMember(provider)
     const head = member?.kept?.head
-    if (head === undefined) return this.#isKeeping(provider, now) && member ? 'partial' : undefined
+    if (head === undefined) return this.#retainsCatalogOf(provider, now) && member ? 'partial' : undefined
     if (this.hasAllPagesOf(provider)) return (head.listing ?? 'whole') === 'whole' ? 'whole' : 'partial'
-    return this.#store.count(provider) > 0 || this.#fits(head) ? 'partial' : 'no-room'
+    return this.#store.count(provider) > 0 || this.#hasCapacityFor(head) ? 'partial' : 'no-room'
   }
 
   pageList(provider: PeerKey): PageList | undefined {
-    const { kept, hashes } = this.#member(provider) ?? {}
+    const { kept, hashes } = this.#findMember(provider) ?? {}
     return kept && hashes && { envelope: kept.envelope, hashes }
   }
 
@@ -196,7 +198,7 @@ export class MemberCatalogs {
 
   /**
    * Returns the heads that have changed since `version`. The neighbour's own head is included only once all its pages are stored,
-   * as a confirmation of that.
+   * which confirms to the neighbour that this node stores its catalog.
    */
   headNotices(neighbour: PeerKey, version: number): HeadNotice[] {
     return [...this.#members].flatMap(([provider, member]) => {
@@ -225,21 +227,21 @@ export class MemberCatalogs {
   sweep(stored: readonly PeerKey[], now: number): void {
     for (const member of this.#members.values())
       if (member.kept && !shouldKeep(member.newest.head, member.kept.head, now))
-        this.#setKept(member, undefined)
+        this.#setStoredHead(member, undefined)
     for (const provider of stored)
-      if (!this.#init.isMember(provider) || !this.#isKeeping(provider, now)) this.#dropPages(provider)
+      if (!this.#init.isMember(provider) || !this.#retainsCatalogOf(provider, now)) this.#dropPages(provider)
   }
 
-  #isKeeping(provider: PeerKey, now: number): boolean {
+  #retainsCatalogOf(provider: PeerKey, now: number): boolean {
     const { kept, newest } = this.#members.get(provider) ?? {}
     return kept !== undefined || (newest?.head.keepsSeq ?? 0) > now - MEMBER_CATALOG_TTL_MS
   }
 
-  #member(provider: PeerKey): Member | undefined {
+  #findMember(provider: PeerKey): Member | undefined {
     return this.#init.isMember(provider) ? this.#members.get(provider) : undefined
   }
 
-  #add(newest: SignedHead): Member | undefined {
+  #addMember(newest: SignedHead): Member | undefined {
     if (this.#members.size >= MAX_PROVIDERS) {
       const nonMember = this.#members.keys().find(peer => !this.#init.isMember(peer))
       if (nonMember === undefined) return undefined
@@ -255,13 +257,13 @@ export class MemberCatalogs {
    * Sets the head whose pages are stored. The previous head's pages usually stay in the store, hidden, because the next head
    * reuses most of them.
    */
-  #setKept(member: Member, kept: SignedHead | undefined): void {
+  #setStoredHead(member: Member, kept: SignedHead | undefined): void {
     const { provider, keepsSeq } = member.newest.head
     const before = member.hashes ?? this.#storedHashes(provider)
     Object.assign(member, { kept, hashes: undefined, isMalformed: false })
     member.senders.clear()
     if (kept !== undefined && isRootOf(kept.head, before)) member.hashes = before
-    else if (kept === undefined ? keepsSeq === undefined : !this.#fits(kept.head)) this.#dropPages(provider)
+    else if (kept === undefined ? keepsSeq === undefined : !this.#hasCapacityFor(kept.head)) this.#dropPages(provider)
   }
 
   #storedHashes(provider: PeerKey): string[] {
@@ -271,12 +273,12 @@ export class MemberCatalogs {
       .map(({ hash }) => hash)
   }
 
-  #missing({ newest, hashes }: Member): string[] | undefined {
+  #listMissingPages({ newest, hashes }: Member): string[] | undefined {
     return hashes?.filter(hash => !this.#store.hasPage(newest.head.provider, hash))
   }
 
   /** Whether a member catalog fits within the limits and on the disk. Other catalogs that are being pulled count at their full size. */
-  #fits({ provider, files }: Head): boolean {
+  #hasCapacityFor({ provider, files }: Head): boolean {
     const { limits = MEMBER_CATALOG_LIMITS, hasSpace } = this.#init
     let entries = files
     for (const [other, { kept, hashes }] of this.#members)

@@ -15,7 +15,7 @@ type Level = 'file' | 'title' | 'parent' | 'above'
 const MAX_CACHED_FOLDERS = 4_096
 /** Only this many leading tokens of a query are used to look up partial names. */
 const MAX_PARTIAL_PIECES = 8
-/** Maximum tokens of a name that are indexed as pairs. A name that is a hash has dozens. */
+/** Maximum tokens of a name that are indexed in two-token terms. A name that is a hash has dozens. */
 const MAX_PAIRED_PIECES = 16
 
 const folderTermCache = new Map<string, string>()

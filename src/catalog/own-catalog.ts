@@ -1,6 +1,6 @@
 /**
- * Creates and signs the heads for this node's pages. Peers learn of a change from the next head: call `publish` after a change or
- * before the head expires, and `publishGoodbye` before leaving.
+ * Creates and signs the heads for this node's catalog pages. Peers learn of a change from the next head: call `publish` after a
+ * change or before the head expires, and `publishGoodbye` before leaving.
  */
 import type { PeerKey } from '../base/ports.ts'
 import { encodeAnnouncement } from '../wire/announcement.ts'
@@ -30,7 +30,7 @@ export const SUPERSEDED_PAGE_TTL_MS = 60_000
 /** The size of an encoded entry without its cid, path and media type: two numbers, field tags and lengths. */
 const ENTRY_FRAME_BYTES = 32
 
-/** Whether 256 entries of this size fit in a page. Only paths of about 900 bytes or more are too long. */
+/** Whether 256 entries of this size fit in a catalog page. Only paths of about 900 bytes or more are too long. */
 export function fitsPage({ path, mime }: Pick<Entry, 'path' | 'mime'>): boolean {
   const bytes = Buffer.byteLength(path) + mime.length + MAX_CID_BYTES + ENTRY_FRAME_BYTES
   return bytes <= MAX_PAGE_BYTES / MAX_PAGE_ENTRIES
@@ -69,7 +69,7 @@ type Content = Pick<Head, 'listing' | 'hasTags' | 'isKept' | 'keepsSeq'>
 
 export class OwnCatalog {
   readonly #init: OwnCatalogInit
-  /** The pages as of the last `buildPages`. */
+  /** The catalog pages as of the last `buildPages`. */
   #pages: PageSet | undefined
   #isTruncated = false
   #pendingChanges = 0
@@ -90,7 +90,7 @@ export class OwnCatalog {
     this.#seq = init.lastSeq
   }
 
-  /** Whether anything has changed since the last head. */
+  /** Whether the catalog has changed since the last head was published. */
   get dirty(): boolean {
     return this.#dirty || this.#pendingChanges > 0
   }
@@ -105,12 +105,12 @@ export class OwnCatalog {
     return this.#seq
   }
 
-  /** The number of entries in the pages. */
+  /** The number of entries in the catalog pages. */
   get entryCount(): number {
     return sumOf(this.#pages ?? [], 'files')
   }
 
-  /** The number of entries in the pages that are folders. */
+  /** The number of folder entries in the catalog pages. */
   get folderCount(): number {
     return sumOf(this.#pages ?? [], 'folders')
   }
@@ -120,7 +120,7 @@ export class OwnCatalog {
     return this.#isTruncated
   }
 
-  /** The number of changes that are not in the pages yet, and so not visible to peers. */
+  /** The number of changes that are not in the catalog pages yet, and so not visible to peers. */
   get pendingChanges(): number {
     return this.#pendingChanges
   }
@@ -130,7 +130,7 @@ export class OwnCatalog {
     return this.#withdrawal.isWaiting || this.#withdrawal.isSettled
   }
 
-  /** Whether there are entries or changes to announce, or a head from an earlier run to supersede. */
+  /** Whether there are entries or changes to announce, or a head from before the node's restart to supersede. */
   get needsHead(): boolean {
     return this.dirty || this.entryCount > 0 || (this.#published == null && this.#seq > 0)
   }
@@ -150,7 +150,7 @@ export class OwnCatalog {
     this.#withdrawal.isWaiting ||= isWithdrawal
   }
 
-  /** Brings the pages up to date. */
+  /** Brings the catalog pages up to date. */
   buildPages(): Promise<void> {
     return this.#enqueue(() => this.#buildPages())
   }
@@ -189,7 +189,7 @@ export class OwnCatalog {
   /**
    * Creates a head without entries. Does not wait for pages that are being built.
    *
-   * @param keepsSeq - see `Head`
+   * @param keepsSeq - the `seq` of the head whose pages the group members continue to store
    */
   async publishGoodbye(now: number, keepsSeq?: number): Promise<PublishedHead> {
     this.#hasBase = false
@@ -316,7 +316,7 @@ function encodeWithDelta(head: Uint8Array, baseSeq: number, delta: Delta | undef
     return encodeAnnouncement({ head, baseSeq, added: [], removed: [], ...delta })
   } catch (error) {
     if (!(error instanceof WireError) || baseSeq === 0) throw error
-    // The delta is too large for the topic, so only the head is announced, and peers pull the pages.
+    // The delta is too large for a pubsub message, so only the head is announced, and peers pull the pages.
     return encodeAnnouncement({ head, baseSeq: 0, added: [], removed: [] })
   }
 }

@@ -19,7 +19,7 @@ export interface SearchRange {
   provider?: PeerKey | undefined
   /** The providers to search if `provider` is not set. */
   among?: readonly PeerKey[] | undefined
-  /** The cursor from the previous result. A cursor from an earlier run of the store restarts the search. */
+  /** The cursor from the previous result. A cursor from before the store was reopened restarts the search. */
   cursor?: string | undefined
   /** Whether this node's own entries also match by their tags, and are returned with them. */
   usesTags?: boolean | undefined
@@ -41,7 +41,7 @@ export interface CachedFolder {
   cids(limit: number): string[]
 }
 
-/** The metadata of a page, without its entries. */
+/** The metadata of a catalog page, without its entries. */
 export interface PageSummary {
   hash: string
   count: number
@@ -104,14 +104,14 @@ export interface MemberCatalogStore extends EntryStore {
 /** Pages in the order of their keys. `files`: all entries; `folders`: those that are folders; `bytes`: the sum of their sizes. */
 export type PageSet = ReadonlyArray<{ hash: string; files: number; bytes: number; folders: number }>
 
-/** This node's public entries, in pages. */
+/** This node's public entries, divided into catalog pages. */
 export interface OwnCatalogPages {
   /** Builds the pages that have changed. @param keep - hashes of earlier pages that must stay readable */
   rebuildPages(keep: string[]): Promise<PageSet>
   page(hash: string): Uint8Array | undefined
 }
 
-/** Signs and verifies heads. The adapter uses libp2p's signed envelopes. */
+/** Signs and verifies catalog heads. The adapter uses libp2p's signed envelopes. */
 export interface HeadSigner {
   /** Envelope of `payload` signed by this node. */
   sign(payload: Uint8Array): Promise<Uint8Array>
@@ -121,7 +121,7 @@ export interface HeadSigner {
 
 /** The streams of the catalog exchange protocol. It never dials a peer that is not connected. */
 export interface CatalogLinks {
-  /** Returns the peers to which heads are sent. */
+  /** Returns the peers to which catalog heads are sent. */
   neighbours(): PeerKey[]
   /** Whether a neighbour serves the library protocol, and so understands `noPages` and sends `last`. */
   servesLibraryProtocol(neighbour: PeerKey): boolean
@@ -141,7 +141,7 @@ export interface CatalogServer {
 }
 
 /**
- * The validation result for a topic message. `accept` forwards it, `ignore` drops it, and `reject` also penalises its sender.
+ * The validation result for a pubsub message. `accept` forwards it, `ignore` drops it, and `reject` also penalises its sender.
  * `unread` drops it unvalidated, so that it can still be accepted from another neighbour.
  */
 export type TopicVerdict = 'accept' | 'ignore' | 'unread' | 'reject'

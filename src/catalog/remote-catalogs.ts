@@ -1,5 +1,6 @@
 /**
- * The newest heads and cached pages of other providers. Decides which pages to pull and which heads to send to neighbours.
+ * The newest catalog heads and cached pages of other providers. Decides which pages to pull and which heads to send to
+ * neighbours.
  */
 import { Counters } from '../base/counters.ts'
 import type { PeerKey } from '../base/ports.ts'
@@ -26,7 +27,7 @@ export interface KnownProvider {
   /** The number of files, excluding folders if the head counts them separately. */
   files: number
   listing: ListingState
-  /** Whether it runs a legacy version, which neither serves the library protocol nor signs receipts. */
+  /** Whether the provider runs a legacy release, which neither serves the library protocol nor signs search receipts. */
   isLegacy: boolean
   hops: number
   /** The neighbour that first sent a head of this provider. */
@@ -91,7 +92,7 @@ export class RemoteCatalogs {
   readonly #store: EntryStore
   readonly #maxUncachedHeads: number
   readonly #counts = new Counters()
-  /** Which providers' heads are forwarded without pages, cached for one version of the known heads. */
+  /** Which providers' heads are forwarded without pages, cached for one value of `KnownHeads.version`. */
   #pageless = { version: -1, heads: 0, chosen: new Set<PeerKey>(), leftOut: new Set<PeerKey>() }
 
   constructor({ self, store, now, limits = {}, onEntries }: RemoteCatalogsInit) {
@@ -117,7 +118,7 @@ export class RemoteCatalogs {
     return Array.from(this.#heads, ([provider]) => provider)
   }
 
-  /** Returns the number of hops to a provider: MAX_HEAD_HOPS if the distance is unknown, undefined if the provider is. */
+  /** Returns the number of hops to a provider: MAX_HEAD_HOPS if the hop count is unknown, undefined for an unknown provider. */
   hops(provider: PeerKey): number | undefined {
     return this.#heads.get(provider)?.hops
   }
@@ -144,7 +145,7 @@ export class RemoteCatalogs {
     return providers
   }
 
-  /** Handles a head that a peer pushed. `hops` is the distance that the peer claims between itself and the provider. */
+  /** Handles a head that a peer pushed. `hops` is the hop count that the peer claims between itself and the provider. */
   onHead(
     signed: SignedHead,
     hops: number,
@@ -153,14 +154,14 @@ export class RemoteCatalogs {
     noPages = false,
     ageS = 0
   ): HeadVerdict {
-    // Only the provider is at distance 0, so any other sender counts as at least one hop from it.
+    // Only the provider itself is at 0 hops, so any other sender counts as at least one hop from it.
     const reportedDistance = from === signed.head.provider ? 1 : Math.max(hops, 1) + 1
     if (reportedDistance > MAX_HEAD_HOPS && !noPages) return this.#refuse('too-far')
-    // A head without pages may travel any distance; beyond the maximum, its known hop count or the maximum is recorded.
+    // A head without pages may travel any number of hops; beyond the maximum, its known hop count or the maximum is recorded.
     const distance =
       reportedDistance > MAX_HEAD_HOPS ? (this.hops(signed.head.provider) ?? MAX_HEAD_HOPS) : reportedDistance
     this.clocks.onHead(from, signed.head.seq, now, false)
-    return this.#learn(
+    return this.#receiveHead(
       {
         signed,
         distance,
@@ -173,7 +174,7 @@ export class RemoteCatalogs {
   }
 
   /**
-   * Handles an announcement from the topic. `from` is the neighbour that delivered it, not necessarily its author.
+   * Handles an announcement from the pubsub topic. `from` is the neighbour that delivered it, not necessarily its author.
    *
    * @param charge - the budget for applying its delta; if that runs out, the pages are pulled instead
    */
@@ -197,7 +198,7 @@ export class RemoteCatalogs {
     // Only the author's own announcement shows its clock: the topic delivers heads within seconds, whereas a pushed head may be
     // hours old.
     this.clocks.onHead(from, signed.head.seq, now, isAuthor)
-    const verdict = this.#learn({ signed, distance, from, sender }, now)
+    const verdict = this.#receiveHead({ signed, distance, from, sender }, now)
     if (verdict.kind === 'refused' || verdict.complete || announcement.baseSeq === 0) return verdict
     const delta = this.#pages.onDelta(provider, announcement, charge)
     this.#counts.add(`delta-${delta}`)
@@ -216,7 +217,7 @@ export class RemoteCatalogs {
     return verdict
   }
 
-  /** Handles a requested page. */
+  /** Handles a catalog page that this node requested. */
   onPage(provider: PeerKey, bytes: Uint8Array): PageVerdict {
     const verdict = this.#pages.onPage(provider, bytes)
     if (verdict.kind !== 'kept') this.#counts.add(`page-${verdict.reason}`)
@@ -234,11 +235,11 @@ export class RemoteCatalogs {
   ): Generator<PendingPull> {
     const byHops = Map.groupBy(this.#pages.providersToPull(), provider => this.#heads.get(provider)?.hops)
     const distances = Array.from({ length: MAX_HEAD_HOPS }, (_, i) => byHops.get(i + 1) ?? [])
-    return this.#wantedOf(distances, skip)
+    return this.#generatePendingPulls(distances, skip)
   }
 
   /**
-   * Returns the heads to send to a neighbour that changed after `version` (0 for all), and the version to pass next time.
+   * Returns the heads that changed after `version` (0 for all), for sending to a neighbour, and the version to pass next time.
    *
    * Omits heads that the neighbour itself sent, and heads in the second half of their lifetime. A live provider renews long
    * before that, and a dead provider's head would otherwise survive by passing from one new node to the next. A legacy neighbour
@@ -253,7 +254,7 @@ export class RemoteCatalogs {
     now: number,
     about: { hasForwarded?: boolean; hasLibrary?: boolean } = {}
   ): { heads: HeadNotice[]; version: number } {
-    const pageless = about.hasLibrary === true ? this.#choosePageless() : undefined
+    const pageless = about.hasLibrary === true ? this.#chooseHeadsWithoutPages() : undefined
     const heads: HeadNotice[] = []
     for (const [provider, known] of this.#heads) {
       if (known.version <= version || provider === neighbour) continue
@@ -355,7 +356,7 @@ export class RemoteCatalogs {
     }
   }
 
-  #learn(received: ReceivedHead, now: number): HeadVerdict {
+  #receiveHead(received: ReceivedHead, now: number): HeadVerdict {
     const { head } = received.signed
     const outcome = this.#heads.receive(received, now)
     const { provider } = head
@@ -370,7 +371,7 @@ export class RemoteCatalogs {
     return { kind: 'learned', provider, changed, complete, isNew: outcome.isNew }
   }
 
-  *#wantedOf(
+  *#generatePendingPulls(
     distances: PeerKey[][],
     skip: (provider: PeerKey, senders: readonly PeerKey[]) => boolean
   ): Generator<PendingPull> {
@@ -392,14 +393,14 @@ export class RemoteCatalogs {
    * Chooses the heads to forward without pages: the largest providers whose pages this node cannot serve. File counts are
    * unverified, so the choice is round-robin over the neighbours that introduced them.
    */
-  #choosePageless(): ReadonlySet<PeerKey> {
+  #chooseHeadsWithoutPages(): ReadonlySet<PeerKey> {
     const before = this.#pageless
     if (before.version === this.#heads.version && before.heads === this.#heads.size) return before.chosen
     const largestFirst = [...this.#heads]
       .filter(([provider, known]) => !this.#canServe(provider, known))
       .sort(([, a], [, b]) => b.signed.head.files - a.signed.head.files)
     const ranked = Array.from(roundRobin(largestFirst, ([, { introducedBy }]) => introducedBy))
-      // Heads without files go last: receivers do not count them as providers, so they could not detect that such a head has
+      // Heads without files go last: receivers do not count them as providers, so they could not detect that an empty head has
       // displaced a real provider.
       .sort(([, a], [, b]) => Number(isEmpty(a.signed.head)) - Number(isEmpty(b.signed.head)))
       .map(([provider]) => provider)

@@ -107,7 +107,7 @@ export class RemotePageCache {
    * many, or a wrong count.
    */
   onHead(head: Head): { changed: boolean } {
-    const content = this.#contents.get(head.provider) ?? this.#begin(head)
+    const content = this.#contents.get(head.provider) ?? this.#createProviderCache(head)
     const before = content.pages.size
     const earlier = before > 0 ? sizeOf(content) : NO_USAGE
     Object.assign(content, { head, list: undefined, earlier, isMalformed: false })
@@ -115,12 +115,12 @@ export class RemotePageCache {
     this.#incomplete.add(head.provider)
     if (head.pageCount === 0) {
       this.#clear(content)
-      this.#finish(content, [])
+      this.#markComplete(content, [])
     } else if (content.base != null && equal(content.base.root, head.pagesRoot)) {
       const { hashes } = content.base
-      if (this.#admit(content, hashes, new Map()) === undefined) this.#finish(content, hashes)
+      if (this.#checkPages(content, hashes, new Map()) === undefined) this.#markComplete(content, hashes)
     } else if (before === 0) this.#allocator.release(head.provider)
-    else if (!this.#reserve(content)) this.#uncache(content, 'no-room')
+    else if (!this.#reserveCapacity(content)) this.#uncache(content, 'no-room')
     return { changed: content.pages.size !== before }
   }
 
@@ -149,10 +149,10 @@ export class RemotePageCache {
     const changed = applyDeltaToPages(this.#store, content.head, content.base.hashes, delta, charge)
     if (changed.kind !== 'fits') return changed.kind
     const fresh = new Map(changed.put.map(({ hash, entries }) => [hash, entries]))
-    if (this.#admit(content, changed.hashes, fresh) !== undefined) return 'no-room'
+    if (this.#checkPages(content, changed.hashes, fresh) !== undefined) return 'no-room'
     this.#store.batch(() => {
-      for (const [hash, entries] of fresh) this.#put(content, hash, entries)
-      this.#finish(content, changed.hashes)
+      for (const [hash, entries] of fresh) this.#storePage(content, hash, entries)
+      this.#markComplete(content, changed.hashes)
     })
     return 'applied'
   }
@@ -167,11 +167,11 @@ export class RemotePageCache {
     }
     // A provider's pages are disjoint and non-empty, so their hashes must be distinct.
     if (new Set(hashes).size < hashes.length) return this.#uncache(content, 'malformed')
-    const refusal = this.#admit(content, hashes, new Map())
+    const refusal = this.#checkPages(content, hashes, new Map())
     if (refusal !== undefined) return refusal
     const missing = hashes.filter(hash => !content.pages.has(hash))
     if (missing.length === 0) {
-      this.#finish(content, [...hashes])
+      this.#markComplete(content, [...hashes])
       return { kind: 'complete' }
     }
     this.#dropAllBut(content, [...hashes, ...(content.base?.hashes ?? [])])
@@ -186,14 +186,14 @@ export class RemotePageCache {
     const hash = pageHash(bytes)
     if (content?.list == null || !content.missing.has(hash)) return { kind: 'reject', reason: 'unasked' }
     const entries = tryDecodePage(bytes)
-    // The hash is in the signed list, so the provider itself created the undecodable page.
+    // The hash is in the signed page list, so the provider itself created the undecodable page.
     if (entries == null) return this.#uncache(content, 'malformed')
-    const refusal = this.#admit(content, content.list, new Map([[hash, entries]]))
+    const refusal = this.#checkPages(content, content.list, new Map([[hash, entries]]))
     if (refusal !== undefined) return refusal
-    this.#put(content, hash, entries)
+    this.#storePage(content, hash, entries)
     content.missing.delete(hash)
     const complete = content.missing.size === 0
-    if (complete) this.#finish(content, content.list)
+    if (complete) this.#markComplete(content, content.list)
     return { kind: 'kept', entries: entries.length, complete }
   }
 
@@ -227,7 +227,7 @@ export class RemotePageCache {
     }
   }
 
-  #begin(head: Head): ProviderCache {
+  #createProviderCache(head: Head): ProviderCache {
     const content: ProviderCache = {
       head,
       base: undefined,
@@ -246,7 +246,7 @@ export class RemotePageCache {
    * Checks the pages of `hashes` that are cached or in `fresh` against the head and the limits. Returns undefined if they are
    * accepted.
    */
-  #admit(
+  #checkPages(
     content: ProviderCache,
     hashes: readonly string[],
     fresh: ReadonlyMap<string, readonly Entry[]>
@@ -266,11 +266,11 @@ export class RemotePageCache {
     if (hashes.length !== pageCount || (unseen > 0 ? seen.entries + unseen > files : seen.entries !== files))
       return this.#uncache(content, 'malformed')
     if (seen.entries > 0) content.entryBytes = seen.bytes / seen.entries
-    return this.#reserve(content) ? undefined : this.#uncache(content, 'no-room')
+    return this.#reserveCapacity(content) ? undefined : this.#uncache(content, 'no-room')
   }
 
   /** Reserves capacity for all entries of the head, evicting more distant providers if necessary. */
-  #reserve(content: ProviderCache): boolean {
+  #reserveCapacity(content: ProviderCache): boolean {
     const evicted = this.#allocator.reserve(content.head.provider, sizeOf(content))
     for (const provider of evicted ?? [])
       this.#uncache(this.#contents.get(provider) as ProviderCache, 'no-room')
@@ -285,7 +285,7 @@ export class RemotePageCache {
     return { kind: 'uncached', reason }
   }
 
-  #finish(content: ProviderCache, hashes: string[]): void {
+  #markComplete(content: ProviderCache, hashes: string[]): void {
     const { provider, seq, pagesRoot: root } = content.head
     this.#dropAllBut(content, hashes)
     const stamp = content.base?.hashes === hashes ? content.base.stamp : ++this.#stamps
@@ -294,11 +294,11 @@ export class RemotePageCache {
     content.missing.clear()
     content.earlier = NO_USAGE
     // Cannot fail, because the new reservation is no larger than the previous one.
-    if (hashes.length > 0) this.#reserve(content)
+    if (hashes.length > 0) this.#reserveCapacity(content)
     this.#incomplete.delete(provider)
   }
 
-  #put(content: ProviderCache, hash: string, entries: readonly Entry[]): void {
+  #storePage(content: ProviderCache, hash: string, entries: readonly Entry[]): void {
     const { provider } = content.head
     // A delta can produce a page that has just been pulled.
     if (content.pages.has(hash)) return

@@ -12,8 +12,8 @@ export interface IdRange {
 /**
  * Runs one step of a search. Returns the cursor for the next step, or undefined if the search is complete.
  *
- * @param store.run - changes whenever row ids are invalidated; a cursor from another run restarts the search
- * @param store.nextId - never decreases within a run
+ * @param store.run - changes whenever row ids are invalidated; a cursor with a different `run` value restarts the search
+ * @param store.nextId - never decreases while `store.run` is unchanged
  * @param examine - reads the highest ids of a range, and returns the `below` of the unread remainder
  */
 export function stepSearch(

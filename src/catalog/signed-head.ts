@@ -1,6 +1,6 @@
 /**
- * Signs this node's heads and verifies the signed envelopes of other nodes' heads. Verified envelopes are cached, so a duplicate
- * needs no signature check.
+ * Signs this node's catalog heads and verifies the signed envelopes of other nodes' heads. Verified envelopes are cached, so a
+ * duplicate needs no signature check.
  */
 import { hash } from 'node:crypto'
 import type { PeerKey } from '../base/ports.ts'
@@ -30,7 +30,7 @@ export class HeadVerifier {
     this.#seal = seal
   }
 
-  /** Whether this envelope is cached, so that opening it needs no signature check. */
+  /** Whether this envelope is cached, so that `verify` needs no signature check. */
   isCached(envelope: Uint8Array): boolean {
     return this.#verified.has(hash('sha256', envelope, 'hex'))
   }
@@ -47,12 +47,12 @@ export class HeadVerifier {
     if (head == null) return { kind: 'bad', reason: 'bad-head' }
     if (head.provider !== opened.signer) return { kind: 'bad', reason: 'not-the-provider' }
 
-    this.#remember(id, head)
+    this.#cacheVerifiedHead(id, head)
     return { kind: 'open', signed: { head, envelope } }
   }
 
-  #remember(id: string, head: Head): void {
-    // Two callers may have opened the same envelope concurrently.
+  #cacheVerifiedHead(id: string, head: Head): void {
+    // Two callers may have verified the same envelope concurrently.
     if (this.#verified.has(id)) return
     const ids = [id, ...(this.#hashesByProvider.get(head.provider) ?? [])]
     for (const old of ids.splice(LAST_HEADS)) this.#verified.delete(old)

@@ -10,7 +10,7 @@ import { asciiWords, bigramsOf, foldText, ONLY_ASCII, protocolTokensOf } from '.
 
 /** Scripts written without spaces. `UNSPACED_SCRIPT_CHARS` adds the kana long-vowel sign and voicing marks, which belong to none of them. */
 const SCRIPTS = ['Han', 'Hiragana', 'Katakana', 'Hangul', 'Thai', 'Lao', 'Khmer', 'Myanmar']
-/** The characters of those scripts, as the body of a regex character class. */
+/** The characters of the scripts written without spaces, as the body of a regex character class. */
 export const UNSPACED_SCRIPT_CHARS = `${SCRIPTS.map(script => `\\p{Script=${script}}`).join('')}\\u30fc\\u3099\\u309a`
 const RUN = new RegExp(
   `[${UNSPACED_SCRIPT_CHARS}]+|[[\\p{L}\\p{N}]--[${UNSPACED_SCRIPT_CHARS}]][[\\p{L}\\p{N}\\p{M}]--[${UNSPACED_SCRIPT_CHARS}]]*`,

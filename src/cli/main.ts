@@ -14,7 +14,7 @@ import { currentProcessContext, type ProcessContext } from './process-context.ts
 import { buildProgram } from './program.ts'
 
 /**
- * The delay after the first signal from which another signal forces an exit, in ms. The terminal and a parent process may both
+ * A second signal forces an exit only if it arrives this long after the first, in ms. The terminal and a parent process may both
  * deliver the first one.
  */
 const SECOND_SIGNAL_AFTER_MS = 1_000

@@ -115,7 +115,7 @@ export async function nodeForSend(context: Context, flags: CommandNodeFlags): Pr
     return await start(context, { ...options, ...setup.overrides, data: folder.path }, folder)
   }
   const node = await nodeOfDataFolder(context, flags)
-  // In a group, the other command's node is used, because a second node's throwaway identity would have no ticket.
+  // In a group, the other command's node is used, because a second node's throwaway identity would have no membership ticket.
   if (node.owner === 'other-command' && !(await isInGroup(context, node.client)))
     return await startSecondNode(context, flags, node.client)
   if (node.owner !== 'this-command') await applyFlags(context, flags, node.client)

@@ -11,7 +11,7 @@ import { escapeForTerminal } from './render/safe-text.ts'
 /** The minimum size of a relayed download that gets a note. By default a relay forwards only 64 MiB a day per IPv4 address or IPv6 /48. */
 const LARGE_BYTES = 16 * 1024 * 1024
 
-/** Warns a user who is about to hand out a link if it does not work from other networks. */
+/** Warns if the share link that the user is about to hand out does not work from other networks. */
 export async function warnIfLanOnly(
   node: ApiClient,
   out: Output,

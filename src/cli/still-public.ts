@@ -47,7 +47,7 @@ export async function warnOfUnencryptedReplicas(
   return puts.length > 0
 }
 
-/** Warns if no group member has yet received the withdrawal of a share's files. */
+/** Warns if no group member has yet been notified that a share's files were withdrawn. */
 export function warnIfWithdrawalPending({ out }: Context, { isStillListed }: Share): void {
   if (isStillListed)
     out.warn(

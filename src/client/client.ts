@@ -53,7 +53,7 @@ export class ApiClient {
 
   /**
    * @param advice - the error message used when the node is unreachable
-   * @param terminal - identifies the terminal whose last search gives row numbers their meaning; empty for none
+   * @param terminal - identifies the terminal whose last search the result numbers refer to; empty for none
    */
   constructor(access: ApiAccess, advice: string, signal: AbortSignal, terminal = '') {
     this.#access = access
@@ -73,7 +73,7 @@ export class ApiClient {
 
   /** Whether the node supports the operation and the given query parameter; an older node may not. */
   async supports(name: OperationName, parameter?: string): Promise<boolean> {
-    const description = await this.#olderApi(name)
+    const description = await this.#fetchApiDescriptionIfOlder(name)
     if (description === undefined) return true
     const route = routeOf(description, name)
     return parameter === undefined
@@ -82,7 +82,7 @@ export class ApiClient {
   }
 
   /** Fetches the node's OpenAPI document if the node may be too old for the operation; otherwise returns undefined. */
-  async #olderApi(name: string): Promise<ApiDescription | undefined> {
+  async #fetchApiDescriptionIfOlder(name: string): Promise<ApiDescription | undefined> {
     const { version } = this.#access
     if (UNIVERSAL.has(name) || (version !== undefined && !isOlderVersion(version))) return undefined
     this.#description ??= (await this.request('GET /openapi.json')) as ApiDescription
@@ -95,7 +95,7 @@ export class ApiClient {
     ...[call]: CallArguments<OperationInput<Name>>
   ): Promise<OperationOutput<Name>> {
     const response = await this.#send(name, 'application/json', call)
-    return JSON.parse(await this.#text(response))
+    return JSON.parse(await this.#readBodyText(response))
   }
 
   /** @throws CliError the node's error, before or during the stream, or `not-running` if the connection is lost */
@@ -162,7 +162,7 @@ export class ApiClient {
     call: HttpCall = {},
     extraHeaders: Readonly<Record<string, string>> = {}
   ): Promise<IncomingMessage> {
-    const older = await this.#olderApi(name)
+    const older = await this.#fetchApiDescriptionIfOlder(name)
     const { body, ...parts } = older === undefined ? call : downgradeCall(older, name, call)
     const url = new URL(`/api/v1${operationUrl(name, parts)}`, this.#access.url)
     const [method] = splitOperation(name)
@@ -185,13 +185,13 @@ export class ApiClient {
       // Aborting after the response has started also emits an error on the request; the response's own error reports it.
       outgoing.on('error', () => undefined)
       if ((response.statusCode ?? 500) < 400) return response
-      throw errorOf(await this.#text(response), response.statusCode)
+      throw errorOf(await this.#readBodyText(response), response.statusCode)
     } catch (error) {
       throw this.#translateError(error)
     }
   }
 
-  async #text(response: IncomingMessage): Promise<string> {
+  async #readBodyText(response: IncomingMessage): Promise<string> {
     const chunks: Buffer[] = []
     try {
       for await (const chunk of response) chunks.push(chunk as Buffer)

@@ -21,7 +21,7 @@ const MURMUR3 = 0x22
 const MIN_SLOTS = 8
 const MAX_SLOTS = 1024
 
-/** A named link to a file or folder. */
+/** A named DAG link to a file or folder. */
 export interface DirectoryLink {
   name: string
   codec: Codec

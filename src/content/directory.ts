@@ -59,7 +59,7 @@ export class DirectoryBuilder {
       const { digest, dagSize } = yield* this.#shards.build(source.entry)
       return { cid: cidText('dag-pb', digest), digest, dagSize }
     }
-    const { node, dagSize } = yield* this.#flat(source)
+    const { node, dagSize } = yield* this.#encodeUnshardedNode(source)
     const digest = sha256(node)
     return { cid: cidText('dag-pb', digest), digest, dagSize }
   }
@@ -67,16 +67,16 @@ export class DirectoryBuilder {
   /** Encodes the shard at the path `slots`, or the root node if `slots` is empty. The folder must be built. */
   *node(source: DirectorySource, slots: readonly number[]): Generator<void, Uint8Array | undefined> {
     if (this.#shards !== undefined) return this.#shards.node(slots, source.entry)
-    return slots.length === 0 ? (yield* this.#flat(source)).node : undefined
+    return slots.length === 0 ? (yield* this.#encodeUnshardedNode(source)).node : undefined
   }
 
   /** Encodes all nodes, breadth first from the root. The folder must be built. */
   *nodes(source: DirectorySource): Generator<void, Uint8Array[]> {
     if (this.#shards !== undefined) return yield* this.#shards.nodes(source.entry)
-    return [(yield* this.#flat(source)).node]
+    return [(yield* this.#encodeUnshardedNode(source)).node]
   }
 
-  *#flat(source: DirectorySource): Generator<void, { node: Uint8Array; dagSize: number }> {
+  *#encodeUnshardedNode(source: DirectorySource): Generator<void, { node: Uint8Array; dagSize: number }> {
     const entries: DirectoryEntry[] = []
     for (const name of source.names()) if (entries.push(source.entry(name)) % LINKS_PER_YIELD === 0) yield
     const node = encodeFlatDirectory(entries)

@@ -21,7 +21,7 @@ const KEY_TYPE = 0x08
 const KEY_FILE_SIZE = 0x18
 const KEY_BLOCK_SIZE = 0x20
 
-/** A link of an inner node. */
+/** A DAG link from an inner node to a child. */
 export interface NodeLink {
   codec: Codec
   digest: Uint8Array

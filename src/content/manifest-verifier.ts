@@ -13,14 +13,14 @@ import { buildManifest, type Manifest } from './manifest.ts'
 
 export class ManifestVerifier {
   readonly #root: string
-  /** The level being received, where 1 is directly above the leaves. Provisional until the root node arrives. */
+  /** The DAG level being received, where 1 is directly above the leaves. Provisional until the root node arrives. */
   #level = 0
   /** The file size in bytes, from the root node. */
   #size: number | null = null
   /** The expected hashes of the current level, of which `#next` have been received. On level 0 they are the leaf hashes. */
   #expected: PackedDigests
   #next = 0
-  /** The hashes of the level below, collected from the links received so far. */
+  /** The hashes of the level below, collected from the DAG links received so far. */
   #below = new PackedDigests()
   #manifest: Manifest | undefined
 

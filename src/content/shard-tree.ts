@@ -5,7 +5,7 @@ import { murmur364 } from '@multiformats/murmur3'
 import { sha256 } from './cid.ts'
 import { type DirectoryLink, encodeShard } from './directory-node.ts'
 
-/** The number of links encoded between yields; about a millisecond of work. */
+/** The number of DAG links encoded between yields; about a millisecond of work. */
 export const LINKS_PER_YIELD = 250
 const HASH_LEVELS = 8
 const PREFIXES = Array.from({ length: 256 }, (_, slot) => slot.toString(16).toUpperCase().padStart(2, '0'))

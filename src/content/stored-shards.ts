@@ -12,7 +12,7 @@ export interface ShardStore {
   set(path: string, bytes: Uint8Array | undefined): void
 }
 
-/** The new links, keyed by name. An undefined value removes the name. */
+/** The new DAG links, keyed by name. An undefined value removes the name. */
 type Changes = ReadonlyMap<string, DirectoryLink | undefined>
 
 /** The content of a slot. A link to a shard has an empty name. */

@@ -11,8 +11,8 @@ import type { MaintenanceEvent, MaintenanceRequest } from './maintenance-worker.
 const WRITES_PER_RUN = 64
 const MAX_DELAY_MS = 60_000
 /**
- * Maintenance is requested immediately when this many entries of dropped pages remain in the index, because they slow down
- * searches.
+ * Maintenance is requested immediately when this many entries of dropped catalog pages remain in the index, because they slow
+ * down searches.
  */
 const MAX_DROPPED_ENTRIES = 200
 /** Idle time after which the thread ends, in ms. */
@@ -21,7 +21,7 @@ const IDLE_MS = 30_000
 interface Database {
   path: string
   opening: OpenOptions
-  /** Called when all entries of a dropped page have been deleted. */
+  /** Called when all entries of a dropped catalog page have been deleted. */
   onPagePurged(page: number): void
 }
 
@@ -34,11 +34,11 @@ class MaintenanceThread {
   maintain(database: Database): void {
     clearTimeout(this.#idleTimer)
     this.#databases.set(database.path, database)
-    this.#worker ??= this.#start()
+    this.#worker ??= this.#startWorker()
     this.#send({ kind: 'maintain', path: database.path, opening: database.opening })
   }
 
-  /** Resolves when the thread has closed the file. */
+  /** Resolves when the maintenance thread has closed the database file. */
   async close(path: string): Promise<void> {
     if (!this.#databases.delete(path) || this.#worker === undefined) return
     const { promise, resolve } = Promise.withResolvers<void>()
@@ -57,7 +57,7 @@ class MaintenanceThread {
     else if (message.kind === 'closed') this.#onClosed(message.path)
     else {
       clearTimeout(this.#idleTimer)
-      this.#idleTimer = setTimeout(() => this.#end(), IDLE_MS).unref()
+      this.#idleTimer = setTimeout(() => this.#endWorker(), IDLE_MS).unref()
     }
   }
 
@@ -65,16 +65,16 @@ class MaintenanceThread {
     this.#closing.get(path)?.resolve()
     this.#closing.delete(path)
     if (this.#closing.size === 0) this.#worker?.unref()
-    if (this.#databases.size === 0 && this.#closing.size === 0) this.#end()
+    if (this.#databases.size === 0 && this.#closing.size === 0) this.#endWorker()
   }
 
-  #end(): void {
+  #endWorker(): void {
     clearTimeout(this.#idleTimer)
     this.#send({ kind: 'end' })
     this.#worker = undefined
   }
 
-  #start(): Worker {
+  #startWorker(): Worker {
     const worker = startWorker(workerScript('maintenance-worker', import.meta))
     worker.unref()
     worker.on('message', message => this.#onMessage(message))
@@ -103,7 +103,7 @@ export class MaintenanceSchedule {
   /**
    * Records a write.
    *
-   * @param dropped - the number of entries of dropped pages that are still in the index
+   * @param dropped - the number of entries of dropped catalog pages that are still in the index
    */
   recordWrite(dropped: number): void {
     if (++this.#writes >= WRITES_PER_RUN || dropped >= MAX_DROPPED_ENTRIES) this.#requestRun()

@@ -82,7 +82,7 @@ function closeDatabase(path: string): void {
     // Checkpoints here, because otherwise the last connection to close would do it and block its own thread.
     database.maintenance.checkpoint()
   } catch {
-    // The data then stays in the log, where readers still find it.
+    // After a failed checkpoint the data stays in the write-ahead log, where readers still find it.
   }
   database.close()
 }

@@ -7,7 +7,7 @@ import { inTransaction } from './database.ts'
 
 /** Entries deleted in one transaction: 30 us each on a busy machine. */
 const SLICE_ENTRIES = 64
-/** Pages of 4 KiB that one merge writes. */
+/** The number of 4 KiB database pages that one merge of the full-text index writes. */
 const SLICE_MERGE_PAGES = 32
 
 export class DatabaseMaintenance {
@@ -21,7 +21,7 @@ export class DatabaseMaintenance {
   readonly #onSwept: (page: number) => void
   #sweeping: { page: number; entries: Uint32Array; at: number } | undefined
 
-  /** @param onSwept - called when all entries of a dropped page have been deleted */
+  /** @param onSwept - called when all entries of a dropped catalog page have been deleted */
   constructor(database: DatabaseSync, onSwept: (page: number) => void) {
     this.#database = database
     this.#onSwept = onSwept
@@ -33,7 +33,7 @@ export class DatabaseMaintenance {
     this.#changes = database.prepare('select total_changes() as n')
   }
 
-  /** Deletes one slice of the entries of dropped pages. Returns false if no dropped page is left. */
+  /** Deletes one slice of the entries of dropped catalog pages. Returns false if no dropped page is left. */
   purgeDroppedPages(): boolean {
     this.#sweeping ??= this.#next()
     const sweeping = this.#sweeping
@@ -61,7 +61,7 @@ export class DatabaseMaintenance {
     return (this.#changes.get()?.n as number) - before >= 2
   }
 
-  /** Checkpoints as much of the log as readers allow. Waits for the disk. */
+  /** Checkpoints as much of the write-ahead log as readers allow. Waits for the disk. */
   checkpoint(): void {
     this.#database.exec('pragma wal_checkpoint(passive)')
   }

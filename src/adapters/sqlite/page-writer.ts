@@ -1,5 +1,5 @@
 /**
- * Inserts pages into the tables, and drops them. An entry that only moves to another page keeps its row.
+ * Inserts catalog pages into the tables, and drops them. An entry that only moves to another page keeps its row.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
@@ -11,7 +11,10 @@ import type { PageIndex, PageRecord } from './page-index.ts'
 import { entryIndexTerms, providerTerm } from './row-words.ts'
 import type { PreparedStatements } from './statements.ts'
 
-/** Providers without pages are deleted when the provider count reaches this number plus twice the count after the last cleanup. */
+/**
+ * Providers without catalog pages are deleted when the provider count reaches this number plus twice the count after the last
+ * cleanup.
+ */
 const PROVIDER_SLACK = 1_000
 /** The number of entries whose index terms are cached. When many peers download the same content, they all announce the same paths. */
 const MAX_RECENT_WORDS = 1_024
@@ -45,8 +48,8 @@ export class PageWriter {
   }
 
   put(provider: PeerKey, hash: string, entries: readonly Entry[]): void {
-    const number = this.#numberOf(provider)
-    const { id, moved } = this.#move(entries)
+    const number = this.#providerRowIdOf(provider)
+    const { id, moved } = this.#moveEntriesToNewPage(entries)
     const ids = entries.map(entry => {
       const known = this.ids.get(entry)
       return known !== undefined && moved.has(known) ? known : this.#addEntry(entry, id, number)
@@ -65,7 +68,7 @@ export class PageWriter {
   }
 
   /** Assigns an id to a new page, and moves into it those of its entries that are stored in another page. */
-  #move(entries: readonly Entry[]): { id: number; moved: ReadonlySet<number> } {
+  #moveEntriesToNewPage(entries: readonly Entry[]): { id: number; moved: ReadonlySet<number> } {
     const known = new Set(entries.map(entry => this.ids.get(entry)).filter(id => id !== undefined))
     const fresh = this.#nextPage++
     if (known.size === 0) return { id: fresh, moved: known }
@@ -108,7 +111,7 @@ export class PageWriter {
     }
   }
 
-  #numberOf(provider: PeerKey): number {
+  #providerRowIdOf(provider: PeerKey): number {
     const known = this.numbers.get(provider)
     if (known !== undefined) return known
     if (this.numbers.size >= this.#maxProviders) {

@@ -12,7 +12,7 @@ const MAX_COMPLETIONS = 24
 const MAX_PREFIXES = 4
 const LAST_CHARACTER = '\u{10ffff}'
 
-/** Maps each prefix among `words` that the index can look up cheaply to the terms to look up for it. */
+/** Returns the index terms to look up for each prefix in `words`. Prefixes that are expensive to look up are omitted. */
 export function expandCheapPrefixes(
   sql: Pick<PreparedStatements, 'occurrence'>,
   words: readonly string[]

@@ -1,8 +1,8 @@
 /**
  * `private.db`: its schema, and changes that take effect immediately and become durable later.
  *
- * Changes accumulate in an open transaction. If the disk refuses it, they are replayed on an in-memory copy, which replaces the
- * file when there is free space again.
+ * Changes accumulate in an open transaction. If that cannot be written to disk, the changes are replayed on an in-memory copy,
+ * which replaces the file when there is free space again.
  */
 import { randomUUID } from 'node:crypto'
 import { existsSync, statSync } from 'node:fs'
@@ -19,7 +19,10 @@ import { DatabaseFile } from './database-file.ts'
 
 const PAGE_BYTES = 4_096
 
-/** `json` has the fields that no query needs. In `paths`, `key` is the path in NFC, and `owner` a download's id or the kind. */
+/**
+ * `json` has the fields that no query needs. In `paths`, `key` is the path in NFC, and `owner` is a download's id or the record's
+ * `kind`.
+ */
 const SCHEMA = `
   create table state (id integer primary key, json text not null);
   create table files (inode text not null, born text not null, cid text not null, at real not null, allowed text, is_undated integer not null);
@@ -55,7 +58,10 @@ export class PrivacyLedgerDatabase {
   /** The privacy ledger's state, which is stored with the next commit. */
   state: PrivacyLedgerState = { commits: 0, revision: '', hasRecords: false, hasPaths: false }
   readonly #file: DatabaseFile
-  /** Whether the file is locked only while in use. True in the outside node, whose ledger the main node reads, and after `close`. */
+  /**
+   * Whether the file is locked only while in use. True after `close`, and in the temporary node for transfers outside a group,
+   * whose ledger the main node reads.
+   */
   #locksBriefly: boolean
   readonly #run = randomUUID()
   #changes = 0
@@ -88,7 +94,7 @@ export class PrivacyLedgerDatabase {
     return this.#isChanged
   }
 
-  /** Loads the state. It creates no file. @throws NodeError `disk` */
+  /** Loads the privacy ledger's state, without creating the database file. @throws NodeError `disk` */
   open(): void {
     const { path } = this
     this.#wrapErrors('read', () => {
@@ -102,7 +108,7 @@ export class PrivacyLedgerDatabase {
       if (statSync(path).size % PAGE_BYTES !== 0 && !existsSync(`${path}-wal`))
         return this.#file.quarantine(new Error(`${path} is truncated`))
       try {
-        const [json] = this.#use(() => this.#file.arrayRowStatement('select json from state').all()).flat()
+        const [json] = this.#runAfterReplay(() => this.#file.arrayRowStatement('select json from state').all()).flat()
         if (json !== undefined) this.state = JSON.parse(json as unknown as string)
       } catch (error) {
         if (error instanceof SyntaxError) this.#file.quarantine(error)
@@ -120,11 +126,11 @@ export class PrivacyLedgerDatabase {
   read<Row extends unknown[]>(sql: string, ...values: SQLInputValue[]): Row[] {
     if (!this.state.hasRecords) return []
     return this.#wrapErrors('read', () =>
-      this.#use(() => this.#file.arrayRowStatement(sql).all(...values) as unknown as Row[])
+      this.#runAfterReplay(() => this.#file.arrayRowStatement(sql).all(...values) as unknown as Row[])
     )
   }
 
-  /** Updates the state and assigns a new revision. */
+  /** Updates the privacy ledger's state and assigns a new revision. */
   updateState(fields: Partial<PrivacyLedgerState> = {}): void {
     Object.assign(this.state, fields).revision = `${this.#run}-${++this.#changes}`
     this.#isChanged = true
@@ -182,16 +188,16 @@ export class PrivacyLedgerDatabase {
 
   #withMemoryFallback<Result>(run: () => Result): Result {
     try {
-      return this.#use(run)
+      return this.#runAfterReplay(run)
     } catch (error) {
       this.#file.recover(error)
-      return this.#use(run)
+      return this.#runAfterReplay(run)
     }
   }
 
   /** Calls `run`, after replaying the pending statements if an error has ended their transaction. */
-  #use<Result>(run: () => Result): Result {
-    if (this.#locksBriefly) this.#releasing ??= setImmediate(() => this.#release())
+  #runAfterReplay<Result>(run: () => Result): Result {
+    if (this.#locksBriefly) this.#releasing ??= setImmediate(() => this.#closeFileIfClean())
     return this.#file.runWithRecovery(() => {
       if (this.#pending.length > 0 && !this.#file.connection.isTransaction)
         for (const [sql, values] of this.#pending) this.#execute(sql, values)
@@ -199,7 +205,7 @@ export class PrivacyLedgerDatabase {
     })
   }
 
-  #release(): void {
+  #closeFileIfClean(): void {
     this.#releasing = undefined
     if (!this.isDirty) this.#file.close()
   }

@@ -61,7 +61,7 @@ export class SqlitePrivacyLedgerStore implements PrivacyLedgerStore {
   readonly #database: PrivacyLedgerDatabase
   readonly #evidence: PrivacyLedgerEvidence
   readonly #onCorrupt: (path: string, error: unknown) => void
-  /** The legacy ledger that has been imported, until the import is durable. */
+  /** The imported legacy ledger. Set only until the import is durable. */
   #imported: LegacyPrivacyLedger | undefined
   #disks: string[] | undefined
   /** The next flush, which collects the changes made until it starts. */
@@ -182,7 +182,7 @@ export class SqlitePrivacyLedgerStore implements PrivacyLedgerStore {
     if (!existsSync(folder)) return
     for (let attempt = 1; !signal.aborted; attempt++) {
       try {
-        this.#adoptFrom(folder)
+        this.#importOutsideRecords(folder)
         return this.#database.isDirty ? await this.flush() : undefined
       } catch (error) {
         if (!isBusy(error) || attempt === OUTSIDE_BUSY.attempts) throw error
@@ -192,10 +192,10 @@ export class SqlitePrivacyLedgerStore implements PrivacyLedgerStore {
   }
 
   /**
-   * Imports the outside node's records. Its JSON files are read first, because that node removes them after importing them into
-   * its database at its next start.
+   * Imports the records of the temporary node for transfers outside a group. Its JSON files are read first, because that node
+   * removes them after importing them into its database at its next start.
    */
-  #adoptFrom(folder: string): void {
+  #importOutsideRecords(folder: string): void {
     const [jsonStamp = '', revision = ''] = this.#database.state.outside ?? []
     const adopt = ({ paths, ...records }: PrivacyLedgerRecords): void =>
       this.importRecords({ ...records, paths: paths.filter(({ kind }) => kind === 'file') })

@@ -1,15 +1,15 @@
 /**
- * `published.db`: the paths that each share has published, and the folder that each linked cid referred to.
+ * `published.db`: the paths that each share has published, and the folder that the cid in each share link referred to.
  */
 import type { PublishedPathStore } from '../../node/share/share-ports.ts'
 import type { FolderId } from '../../wire/follow-message.ts'
 import { isTransientDiskError } from './database.ts'
 import { DatabaseFile } from './database-file.ts'
 
-/** Limit on the stored folder links. Beyond it, the oldest is deleted. */
+/** The maximum number of stored share links to folders. Beyond it, the oldest is deleted. */
 export const MAX_LINKED_FOLDERS = 10_000
 
-/** The log is kept short, so that many small changes do not grow the data folder. */
+/** The write-ahead log is kept short, so that many small changes do not grow the data folder. */
 const SETTINGS = 'pragma wal_autocheckpoint = 32; pragma journal_size_limit = 131072'
 
 const SCHEMA = `
@@ -25,7 +25,7 @@ const SCHEMA = `
 const CID_INDEX = 'create index if not exists published_by_cid on published (share, cid)'
 
 export interface PublishedPathStoreOptions {
-  /** The file is on a network disk. */
+  /** Whether the database file is on a network disk. */
   onNetwork?: boolean
   /** Receives the path to which a damaged database was moved. */
   onCorrupt?: (path: string, error: unknown) => void

@@ -1,5 +1,6 @@
 /**
- * Divides the rows of each local copy in `placed.db` into blocks by rowid, and tracks which blocks change.
+ * Divides the `placed.db` rows of each local copy (the files that a download or follow wrote) into rowid ranges, and tracks which
+ * ranges change.
  */
 import type { DatabaseSync } from 'node:sqlite'
 import { ENTRIES_PER_FILTER } from '../../catalog/index.ts'
@@ -7,13 +8,15 @@ import type { RowRange } from '../../node/downloaded-files/downloaded-file-index
 
 export class RowRanges {
   readonly #database: DatabaseSync
-  /** The blocks by local copy number, then by first rowid. Covers only local copies that were passed to `rangesOf`. */
+  /**
+   * The rowid ranges by the id of their local copy, then by first rowid. Covers only local copies that were passed to `rangesOf`.
+   */
   readonly #blocks = new Map<number, Map<number, RowRange>>()
 
   constructor(database: DatabaseSync) {
     this.#database = database
     database.function('row_changed', (copy, rowid) => {
-      this.#renew(copy as number, rowid as number)
+      this.#replaceRange(copy as number, rowid as number)
       return null
     })
     for (const change of ['insert', 'update'])
@@ -27,7 +30,7 @@ export class RowRanges {
       const sql = `select distinct rowid - rowid % ${ENTRIES_PER_FILTER} as first from files where copy = ?`
       const rows = this.#database.prepare(sql).all(copy)
       this.#blocks.set(copy, new Map())
-      for (const { first } of rows) this.#renew(copy, first as number)
+      for (const { first } of rows) this.#replaceRange(copy, first as number)
     }
     return this.#blocks.get(copy)?.values() ?? []
   }
@@ -36,7 +39,7 @@ export class RowRanges {
     this.#blocks.delete(copy)
   }
 
-  #renew(copy: number, rowid: number): void {
+  #replaceRange(copy: number, rowid: number): void {
     const first = rowid - (rowid % ENTRIES_PER_FILTER)
     this.#blocks.get(copy)?.set(first, { first, last: first + ENTRIES_PER_FILTER - 1 })
   }

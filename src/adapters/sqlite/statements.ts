@@ -14,7 +14,7 @@ const ENTRY = 'e.id, e.page, e.cid, e.path, e.size, e.mime, e.modified'
 const BELOW = `from entry_words w cross join entry e on e.id = w.rowid cross join page p on p.id = e.page
   where entry_words match ? and e.path > ? and e.path < ? and p.gone = 0 and e.mime <> 'inode/directory'`
 
-/** The entries of one owner in a range of paths. */
+/** SQL fragment for the entries with a given `owner` in a range of paths. */
 const BETWEEN = `from entry e where e.owner = ? and e.path >= ? and e.path < ?
   and e.page not in (select id from page where gone = 1)`
 

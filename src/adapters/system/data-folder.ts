@@ -93,8 +93,9 @@ interface Store {
 }
 
 /**
- * Moves the peer store of an earlier release to `peers`, and replaces both old stores with downgrade barrier files. Opening a
- * store takes the locks that every release uses, so this fails while an older node runs. Each step is safe to repeat.
+ * Moves the peer store of an earlier release to `peers`, and replaces both old stores with plain files that stop older releases
+ * from starting. Opening a store takes the locks that every release uses, so this fails while an older node runs. Each step is
+ * safe to repeat.
  */
 async function retireOldStores(path: string): Promise<DataFolder['damage']> {
   const stores = OLD_STORES.map(name => dataPath(path, name))
@@ -133,7 +134,7 @@ function writeBarrier(path: string): void {
     // Another node has just created its store at this path.
     if (isFolder(path)) throw new StoreInUseError(undefined)
     if (!existsSync(path)) throw error
-    // On a full disk the barrier file may stay empty, which is enough to stop older versions.
+    // On a full disk the file that replaces the old store may stay empty, which still stops older releases from starting.
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') debug('cannot write %s: %s', path, error)
   }
 }

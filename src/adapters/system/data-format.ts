@@ -8,11 +8,11 @@ import { dataPath } from '../../node/stored-state.ts'
 import { writeAtomically } from '../os/atomic-write.ts'
 import { packageVersion } from './version.ts'
 
-/** The current format number. Increment it when an earlier version would misread the folder: docs/reference/data-folder.md. */
+/** The current format number. Increment it when an earlier release would misread the folder: docs/reference/data-folder.md. */
 export const DATA_FORMAT_VERSION = 5
 
 /**
- * @returns whether the current number is stored. Releases up to 0.2.0 stored none.
+ * @returns whether the current format number is stored. Releases up to 0.2.0 stored none.
  * @throws NodeError `conflictError` for a newer format; `disk` if the number cannot be read
  */
 export async function checkFormatVersion(folder: string): Promise<boolean> {

@@ -61,7 +61,7 @@ export function lockStore(store: string): Disposable {
   try {
     writeFileSync(ownerFile, `${process.pid}\n`)
   } catch {
-    // The lock works without the owner file, and a node must start on a full disk.
+    // The lock works without the file that records its owner's pid, and a node must start on a full disk.
   }
   return guard.move()
 }

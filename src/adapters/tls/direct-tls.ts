@@ -63,14 +63,14 @@ class DirectTls implements ConnectionEncrypter {
   }
 
   secureInbound(connection: MessageStream, options?: SecureConnectionOptions): Promise<SecuredConnection> {
-    return this.#secure(connection, true, options)
+    return this.#secureConnection(connection, true, options)
   }
 
   secureOutbound(connection: MessageStream, options?: SecureConnectionOptions): Promise<SecuredConnection> {
-    return this.#secure(connection, false, options)
+    return this.#secureConnection(connection, false, options)
   }
 
-  async #secure(
+  async #secureConnection(
     connection: MessageStream,
     isServer: boolean,
     options: SecureConnectionOptions = {}
@@ -79,13 +79,13 @@ class DirectTls implements ConnectionEncrypter {
     if (socket !== undefined) this.#options.onSocketDetached?.(socket)
     let secured: TLSSocket | undefined
     try {
-      const secureContext = await this.#contextOnce()
+      const secureContext = await this.#getSecureContext()
       options.signal?.throwIfAborted()
       if (connection.status !== 'open') throw new InvalidCryptoExchangeError('the connection has ended')
-      const muxers = options.skipStreamMuxerNegotiation === true ? [] : this.#muxers()
+      const muxers = options.skipStreamMuxerNegotiation === true ? [] : this.#listMuxerNames()
       const chosen: { muxer?: StreamMuxerFactory } = {}
       const transport = socket ?? toNodeDuplex(connection).on('error', error => secured?.emit('error', error))
-      secured = this.#wrap(transport, secureContext, isServer, muxers, chosen)
+      secured = this.#createTlsSocket(transport, secureContext, isServer, muxers, chosen)
       // Errors after the handshake end the connection; without a listener they would end the process.
       secured.on('error', error => connection.abort(error))
       await handshake(secured, options.signal)
@@ -105,12 +105,12 @@ class DirectTls implements ConnectionEncrypter {
     }
   }
 
-  #muxers(): string[] {
+  #listMuxerNames(): string[] {
     return [...this.#components.upgrader.getStreamMuxers().keys()]
   }
 
   /** Returns the cached secure context. If creating it fails, the next connection retries. */
-  #contextOnce(): Promise<SecureContext> {
+  #getSecureContext(): Promise<SecureContext> {
     if (this.#context === undefined) {
       this.#context = this.#makeContext()
       this.#context.catch(() => {
@@ -133,7 +133,7 @@ class DirectTls implements ConnectionEncrypter {
     })
   }
 
-  #wrap(
+  #createTlsSocket(
     socket: Duplex,
     secureContext: SecureContext,
     isServer: boolean,

@@ -63,7 +63,7 @@ async function* bytesOf(
   const isSecret = query.confirm === false
   let named = target
   const onTag = (etag = ''): void => {
-    // Resumes by cid, because a row number or name may refer to another file by the second request.
+    // Resumes by cid, because a search result number or name may refer to another file by the second request.
     if (!isSecret && !/^(p2pe?|download):/i.test(target)) named = /^"(\w+)"$/.exec(etag)?.[1] ?? named
   }
   for (let at = start, before = -1; ; ) {

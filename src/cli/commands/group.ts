@@ -228,7 +228,10 @@ async function join(context: Context, words: string[], { force }: SwitchFlags): 
   await notePaused(context)
 }
 
-/** Awaits a request that changes the network. Ctrl-C ends only the wait, because the node does not abandon the change. */
+/**
+ * Awaits a request that switches the node to another network. Ctrl-C ends only the wait, because the node does not abandon the
+ * change.
+ */
 async function awaitNetworkChange<T>({ out, signal }: Context, request: Promise<T>): Promise<T> {
   try {
     return await request
@@ -239,7 +242,7 @@ async function awaitNetworkChange<T>({ out, signal }: Context, request: Promise<
   }
 }
 
-/** Reads one line from a terminal, or all input from a pipe, where the link may be wrapped. */
+/** Reads one line from a terminal, or all input from a pipe, where the invitation link may be wrapped. */
 async function readLink({ proc, out }: Context): Promise<string> {
   const { readPaste } = await import('../input/pasted.ts')
   if (proc.stdin.isTTY) out.note(t`paste the invitation, then press Enter`)

@@ -50,7 +50,7 @@ async function link({ client, out, proc }: Context, typed: string) {
   else out.note('the terminal is too small for a QR code of this link')
 }
 
-/** Refuses a code, key or invitation without echoing it, unless a shared file or folder has that name. */
+/** Refuses a transfer code, key or invitation without echoing it, unless a shared file or folder has that name. */
 async function refuseUnsharedSecret(node: ApiClient, target: string, proc: ProcessContext): Promise<void> {
   const { parseQueryOrTarget } = await import('../../typed/parse-target.ts')
   if (!['code', 'encrypted', 'invitation', 'fragment'].includes(parseQueryOrTarget(target).kind)) return

@@ -84,8 +84,8 @@ async function startNode(context: Context, flags: OpenFlags): Promise<void> {
   const options = daemonOptions({}, dataFolder, proc)
   const args = entry?.args ?? startArguments(options)
   const variables = startEnvVariables(options)
-  // The launchd agent's file does not include `variables`, so the agent is used only if there are none. If it fails, the start
-  // below reports why.
+  // The launchd agent's file does not include `variables`, so the agent is used only if there are none. If the agent fails, the
+  // ordinary start below reports why.
   if (flags.desktop && proc.platform === 'darwin' && Object.keys(variables).length === 0)
     await startSessionAgent(context, args, () => runningNode(context)).catch((error: Error) =>
       out.warn(`launchd did not start the node: ${escapeForTerminal(error.message)}`)

@@ -63,7 +63,7 @@ async function receive(context: Context, dir: string | undefined, flags: Command
   context.out.note(t`files received: ${totals.files} (${formatBytes(totals.bytes)})`)
 }
 
-/** Receives uploads until Ctrl-C. Throws if that interrupts an upload. */
+/** Receives uploads until Ctrl-C. Throws if Ctrl-C interrupts an upload. */
 async function receiveUploads(
   context: Context,
   { client }: CommandNode,

@@ -138,7 +138,9 @@ function nameOf({ name, path, isEncrypted }: Replica): string {
   return isEncrypted === true ? `${basename(path ?? name)} (encrypted)` : name
 }
 
-/** Formats the local time at which `put` stored this version, and the version's status, e.g. `2026-03-01 14:05:09 old`. */
+/**
+ * Formats when `put` stored a replica (local time) and whether its content is outdated, e.g. `2026-03-01 14:05:09 old`.
+ */
 function versionOf({ putAt, isOld, hasChanged }: Replica): string {
   if (putAt === undefined) return ''
   // The Swedish locale formats dates in ISO order.

@@ -59,7 +59,7 @@ async function remove({ client, out }: Context, id: string) {
 }
 
 function noteGaps(out: Context['out'], wants: readonly Want[]): void {
-  // A node of an earlier version reports no coverage gaps.
+  // A node of an earlier release does not report what a saved search may have missed.
   for (const { id, gaps = [] } of wants) for (const gap of gaps) out.note(`${id}: ${savedSearchGapLine(gap)}`)
 }
 

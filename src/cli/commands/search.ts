@@ -170,7 +170,7 @@ async function explainEnd(context: Context, request: SearchQuery, done: SearchDo
     out.note(
       t`--ttl limits only the flood; announced files are found at any distance. To limit results by hops, add --strategy flood`
     )
-  // A node of an earlier version reports no coverage.
+  // A node of an earlier release does not report the search's coverage.
   if ('coverage' in done) out.note(searchCoverageLine(similar ?? done, request))
 }
 
@@ -263,7 +263,7 @@ async function* printHits(
 }
 
 /**
- * Saves a diagram of the flood as SVG.
+ * Saves a diagram of the query flood as SVG.
  *
  * @throws CliError if there was no flood, or the file cannot be written
  */

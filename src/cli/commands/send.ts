@@ -1,5 +1,5 @@
 /**
- * send: transfers files, folders or text to a receiver who has the code, or to a group member.
+ * send: transfers files, folders or text to a receiver who has the transfer code, or to a group member.
  */
 
 import { isUtf8 } from 'node:buffer'

@@ -465,11 +465,14 @@ async function shares(context: Context, flags: SharesFlags) {
 
 type Confirmed = NonNullable<Share['confirmed']>
 
-/** Confirms the withheld changes, and returns the absolute paths that were published or deleted. */
+/**
+ * Publishes the share changes that were awaiting the user's confirmation, and returns the absolute paths that were published or
+ * deleted.
+ */
 async function confirm(node: ApiClient, scope: true | string, proc: ProcessContext): Promise<Confirmed> {
   const body = scope === true ? undefined : { share: await resolveSharePath(node, scope, proc) }
   const { shares } = await node.request('POST /shares/confirm', { body })
-  // Until its next scan, a share still lists those files as withheld.
+  // Until its next scan, a share still lists the newly published files as withheld.
   for (const { id, confirmed } of shares)
     if (confirmed?.published.length) await node.request('POST /shares/scan', { body: { id } })
   const all = (list: keyof Confirmed): string[] =>
@@ -559,7 +562,7 @@ async function withProgress<Result>(
       else if (names.length > 0) out.note(t`scanning ${escapeForTerminal(names.join(', '))}`)
     }
   }
-  // `report` rejects when the scan ends or the node stops; `request` reports the latter.
+  // `report` rejects when the scan ends or the node stops; `request` reports a stopped node.
   const reported = Promise.allSettled([report()])
   return await request.finally(async () => {
     finished.abort()

@@ -18,7 +18,7 @@ const TOPOLOGIES = { ring, line, star, complete }
 const SHAPES = Object.keys(TOPOLOGIES) as (keyof typeof TOPOLOGIES)[]
 /** Each node uses about 130 MB of memory, and the centre of a star accepts 32 neighbours. */
 const MAX_NODES = 32
-/** In a complete network, the last node opens a link to every other one. */
+/** In a fully connected network, the last node must choose every other node as a neighbour. */
 const MAX_COMPLETE = TARGET_NEIGHBOURS + 1
 
 interface ListedNode {

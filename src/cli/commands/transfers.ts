@@ -163,7 +163,7 @@ async function get(context: Context, words: string[], flags: GetFlags): Promise<
   if (rows !== undefined) return await getRows(context, rows, flags)
   const { target, isSent } = await targetOf(words, context, flags)
   if (isSent && flags.output === '-') {
-    // Errors must not be mixed into the file.
+    // Errors must not be mixed into the file content on stdout.
     context.out.streaming = false
     return await cat(context, { target, isSent }, flags)
   }
@@ -171,7 +171,7 @@ async function get(context: Context, words: string[], flags: GetFlags): Promise<
     ...buildGetRequest(target, flags, context.proc),
     ...(flags.isInternet && rendezvousOptionsOf(context, flags))
   }
-  // A code or restricted link is given to one person, who may not be running a node.
+  // A transfer code or a link to a restricted share is given to one person, who may not be running a node.
   if (isSent || RESTRICTED_LINK.test(target))
     return await withNode(
       context,
@@ -193,7 +193,7 @@ async function get(context: Context, words: string[], flags: GetFlags): Promise<
 /** Queues the selected search result rows in one batch, then watches each download by its id. A failed download does not stop the rest. */
 async function getRows(context: Context, rows: SelectedRow[], flags: GetFlags): Promise<number> {
   const { out, signal, proc } = context
-  // Two rows may have the same name, and the second would replace the first.
+  // Two search results may have the same name, and the second would replace the first.
   if (flags.update || flags.onExists === 'overwrite')
     throw new CliError('usage', 'specify a single row when using --update or --on-exists overwrite')
   const client = await context.client()
@@ -332,7 +332,7 @@ async function download(
 /** Prints how the result differs from the request or from a plain download. */
 function noteResult({ out, proc }: Pick<Context, 'out' | 'proc'>, body: GetRequest, result: Download): void {
   const { name, path, isFolder, renamed, skipped, unmatched, updated } = result
-  // An update reports its own outcome.
+  // `get --update` reports its own outcome.
   const isRepeated = result.alreadySaved === true && updated === undefined
   const notes = finishedDownloadNotes(isRepeated ? { skipped, unmatched } : result)
   if (!out.json) for (const line of notes) proc.stderr.write(out.rewriteCommandHints(`${line}\n`))

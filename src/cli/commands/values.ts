@@ -149,7 +149,7 @@ async function queryAggregates(
   )
 }
 
-/** Returns sanitised lines that report how many nodes an answer covers and which links failed. */
+/** Returns sanitised lines that report how many nodes an answer covers and which connections between nodes failed. */
 function remarks(answer: AggregateAnswer): string[] {
   const { nodes, trusted, exact, complete, failedLinks, moreFailedLinks, elapsedMs, ageMs } = answer
   const parts = [

@@ -1,5 +1,5 @@
 /**
- * Tab completion in the console: menu commands, paths, rows of the last search and value names.
+ * Tab completion in the console: menu commands, paths, result numbers of the last search and value names.
  */
 import { readdir } from 'node:fs/promises'
 import { type PathContext, parsePathInput } from '../input/paths.ts'

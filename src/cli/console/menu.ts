@@ -141,7 +141,7 @@ export function parseLine(line: string, language: Language, shell: readonly stri
   return { kind: 'ambiguous', word, words: matches.map(({ word }) => word) }
 }
 
-/** Recognises a code, link or invitation that was pasted without a command. */
+/** Recognises a transfer code, share link or invitation that was pasted without a command. */
 function parsePasted(line: string): ParsedLine | undefined {
   const { kind } = parseQueryOrTarget(line)
   if (kind === 'invitation') return { kind: 'shell', args: ['group', 'join', '--', line] }

@@ -1,5 +1,5 @@
 /**
- * Reads a link, code or name that was given as arguments or pasted at a prompt.
+ * Reads a share link, transfer code or name that was given as arguments or pasted at a prompt.
  */
 import { abortable } from '../../base/abort.ts'
 import { CliError } from '../../client/errors.ts'
@@ -41,7 +41,8 @@ export async function readTargetInput(
   const target = parseTarget(text)
   const [first = '', ...rest] = words
   const isRows = /^[\d ]+$/.test(text)
-  // An argument after a complete link or row may be a destination without `-o`, and must not be dropped silently.
+  // An argument after a complete share link or search result number may be a destination without `-o`, and must not be dropped
+  // silently.
   if (rest.length > 0 && (isRows || (target.kind !== 'code' && parseTarget(first).text === target.text))) {
     const shown = target.kind === 'link' || isRows ? ` '${rest.join(' ')}'` : ''
     const advice = isRows ? `; to download several rows, use: get ${words.join(',')}` : ''

@@ -1,5 +1,6 @@
 /**
- * Spanish, by the English sentences in which the code speaks. `{}` stands for what is put in, in the same order.
+ * Spanish translations, keyed by the English message. Each `{}` is a placeholder; values are inserted in the same order in both
+ * languages.
  */
 export const SPANISH: Readonly<Record<string, string>> = {
   // The console
@@ -23,7 +24,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'words> ': 'palabras> ',
   'row> ': 'fila> ',
 
-  // Counted things
+  // Nouns with a count
   '{} node': '{} nodo',
   '{} nodes': '{} nodos',
   '{} peer': '{} par',
@@ -218,7 +219,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'the audience was not changed': 'no se ha cambiado el público',
   '--with-secrets has no effect on an existing share': '--with-secrets no afecta a lo que ya se comparte',
 
-  // Codes
+  // Transfer codes
   'a node is already running, so --listen, --no-lan and --relay have no effect':
     'ya hay un nodo en marcha: --listen, --no-lan y --relay no cambian nada',
   'code: ': 'código: ',
@@ -592,7 +593,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'left the group; the node will start in the open network, with nothing shared':
     'este nodo salió del grupo; se iniciará en la red abierta, sin compartir nada',
 
-  // Reasons, by the code of an error
+  // Error descriptions, by error code
   usage: 'orden incorrecta',
   'bad-input': 'dato incorrecto',
   'not-found': 'no existe',

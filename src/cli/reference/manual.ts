@@ -22,7 +22,7 @@ export const EXIT_MEANINGS: ReadonlyArray<[code: number, meaning: string]> = Obj
   ([name, code]) => [code, MEANINGS[name as keyof typeof EXIT_CODES]]
 )
 
-/** @param date - the date of this version, e.g. 2026-01-31 */
+/** @param date - the date of this release, e.g. 2026-01-31 */
 export function manualPage(program: CommandInfo, version: string, date: string): string {
   const commands = descendantCommandsOf(program).flatMap(([path, command]) => [
     `.SS ${bold(`p2pnode${path}`)} ${escapeRoff(command.usage)}`,

@@ -11,7 +11,7 @@ const NOTICE =
 const SETTINGS = SETTING_ROWS.filter(({ help }) => help !== '')
 const SETTING_FLAGS = new Set(SETTINGS.map(flagOf))
 
-/** Maps each option or note to the command under which the page first printed it. */
+/** Maps each option or note to the command under which the reference page first printed it. */
 type Described = Map<string, string>
 
 /** @returns the text of each page, by its path in the repository */

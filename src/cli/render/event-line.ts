@@ -61,7 +61,7 @@ function text(event: NodeEvent): string {
     case 'node:leaving':
       return 'leaving the network'
     default:
-      // A newer node may emit event types that this version does not know.
+      // A newer node may emit event types that this release does not know.
       return (event as { type: string }).type
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Renders a flood as an SVG image: rings are hops, lines are forwarded queries, and dashed lines are duplicates.
+ * Renders a query flood as an SVG image: rings are hops, lines are forwarded queries, and dashed lines are duplicates.
  */
 import { type FloodLayout, layOutFlood, type NodePosition } from '../../base/flood-layout.ts'
 import type { Visit } from '../../node/api/api.ts'

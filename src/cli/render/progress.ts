@@ -123,7 +123,10 @@ export function stateText({ state, waitReason, reason, waitingFor = [] }: Downlo
   }
 }
 
-/** Describes the state for scripts: `queued at ana~7f3k` if that peer is busy, and `waiting for ana~7f3k` if it is offline. */
+/**
+ * Describes a download's state for scripts: `queued at ana~7f3k` if that peer is busy, and `waiting for ana~7f3k` if it is
+ * offline.
+ */
 export function pipedStateText({ state, waitingFor = [] }: Download): string {
   const peers = waitingFor.map(peer => escapeForTerminal(peerName(peer))).join(', ')
   if (peers === '') return t(state)

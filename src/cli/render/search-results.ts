@@ -105,7 +105,7 @@ export function terminalLines(rows: readonly ResultRow[], view: TerminalView): s
 }
 
 /**
- * Renders the details of folder rows in aligned columns. To leave space for names, drops all holders but one, and then the file
+ * Renders the details of folder rows in aligned columns. To leave space for names, drops all providers but one, and then the file
  * counts.
  */
 function folderDetails(
@@ -149,7 +149,7 @@ function locationLine(file: ResultRow, maxWidth: number, view: TerminalView): st
     : `${titleOf(folder, Math.max(MIN_NAME_COLUMNS, maxWidth - displayWidth(holderText) - 2))}  ${holderText}`
 }
 
-/** Lists a row's holders. A heading row names only the peer from which its folder would be downloaded. */
+/** Lists the providers of a search result row. A heading row names only the peer from which its folder would be downloaded. */
 function holdersOf({ kind, holders, restricted }: ResultRow, max: number, { offline }: TerminalView): string {
   const others = holders.filter(({ isOwn, denied }) => !isOwn && !denied)
   const shown = kind === 'heading' || others.length === 0 ? holders.slice(0, 1) : others

@@ -43,7 +43,9 @@ interface SizedColumn extends Pick<Column<never>, 'right' | 'spare' | 'cut'> {
   columns: number
 }
 
-/** Fits the columns into `maxWidth`, as far as needed: drops empty columns, then spare ones, then narrows the widest. */
+/**
+ * Fits the columns into `maxWidth`, as far as needed: drops empty columns, then those marked `spare`, then narrows the widest.
+ */
 function fitColumns(all: readonly SizedColumn[], maxWidth: number): readonly SizedColumn[] {
   const isTooWide = (some: readonly SizedColumn[]) =>
     some.reduce((sum, { columns }) => sum + columns + GAP, -GAP) > maxWidth

@@ -32,7 +32,7 @@ export class LaunchdJob {
 
   async isDisabled(): Promise<boolean> {
     const text = (await this.#launchctl('print-disabled', this.#domain)) ?? ''
-    // Older versions of macOS print `true`.
+    // Older versions of macOS print `true` instead of `disabled`.
     return ['disabled', 'true'].some(word => text.includes(`"${this.#label}" => ${word}`))
   }
 

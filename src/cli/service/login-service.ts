@@ -87,7 +87,7 @@ export class LoginService {
     }
   }
 
-  /** Points the entry to this program if the program that it references has moved or is older. */
+  /** Points the login entry to this program if the program that it references has moved or is older. */
   async repair(): Promise<void> {
     const entry = await this.entryForDataFolder()
     if (entry === undefined) return

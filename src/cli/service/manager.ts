@@ -32,7 +32,7 @@ export interface ServiceState {
 }
 
 export interface ServiceManager {
-  /** The file path or registry key where the entry is stored. */
+  /** The file path or registry key where the login entry is stored. */
   readonly location: string
   /** Returns the log location for this data folder's node: a path or a command. */
   logLocation(dataFolder: string): string
@@ -44,14 +44,14 @@ export interface ServiceManager {
   envVariables(): Promise<EnvVariables>
   /** @throws CliError `no-systemd` */
   state(): Promise<ServiceState>
-  /** Points the entry to this program. Does not start the node or enable a disabled entry. */
+  /** Points the login entry to this program. Does not start the node or enable a disabled entry. */
   write(args: readonly string[], variables: EnvVariables): Promise<void>
-  /** Makes the entry start at login, even if the user had disabled it. */
+  /** Enables the login entry, even if the user had disabled it. */
   enable(): Promise<void>
   /** Starts or restarts the node, without necessarily waiting until it is ready. */
   start(): Promise<void>
   stop(): Promise<void>
-  /** Removes the entry without stopping a running node. */
+  /** Removes the login entry without stopping a running node. */
   remove(): Promise<void>
 }
 

@@ -67,7 +67,7 @@ export class ApiGate {
     return call()
   }
 
-  /** A stream starts its work when it is first read, so the gate is checked at that point. */
+  /** A stream starts its work when it is first read, so the node's availability is checked at that point. */
   async *#stream(
     rule: ApiGateRule,
     call: () => unknown,
@@ -118,7 +118,7 @@ export class ApiGate {
     throw new NodeError({ code: 'conflict', field: 'network', reason: 'switching-networks', message })
   }
 
-  /** Adds the cause to a `stopping` error, because a run's components know only that they are stopping, not why. */
+  /** Adds the cause to a `stopping` error, because the node's components know only that they are stopping, not why. */
   #withStopCause(error: unknown): unknown {
     if (!hasErrorCode(error, 'stopping')) return error
     const failure = this.#state.failure()

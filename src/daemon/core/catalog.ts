@@ -33,8 +33,8 @@ export interface CatalogFeature extends Feature {
   store: CombinedEntries
   sync: CatalogSync
   /**
-   * The member catalogs (the stored file lists of group members); undefined outside a group. Its `store` also includes the entries
-   * of offline members.
+   * The member catalogs (the stored file lists of group members); undefined outside a group. `kept.store` also includes the
+   * entries of offline members.
    */
   kept: { library: OfflineMemberLibrary; store: CombinedEntries } | undefined
 }

@@ -1,8 +1,8 @@
 /**
  * Switches a data folder between the open network and a group.
  *
- * One atomic write commits each switch: `group.json` to enter, `group-leaving.json` to leave. The other steps are idempotent, and
- * every start completes them before it builds a host.
+ * One atomic write commits each network switch: `group.json` to enter, `group-leaving.json` to leave. The other steps are
+ * idempotent, and every start completes them before it builds a host.
  */
 
 import { existsSync } from 'node:fs'
@@ -34,7 +34,10 @@ import type { Log } from './options.ts'
 
 const LEAVING = 'group-leaving.json'
 const ARCHIVE = 'left-groups'
-/** The free space required for a switch, in MiB. With less, the node may be unable to reopen its databases. */
+/**
+ * The free space required for a switch between the open network and a group, in MiB. With less, the node may be unable to reopen
+ * its databases.
+ */
 const SWITCH_MIB = 2
 
 /**
@@ -66,7 +69,7 @@ export class GroupStorage {
     return existsSync(this.#pathOf(LEAVING))
   }
 
-  /** @throws NodeError `disk` when the disk is too full for a switch */
+  /** @throws NodeError `disk` when the disk is too full for a network switch */
   async checkSpace(log: Log): Promise<void> {
     const space = await statfs(this.#path).catch(err => void log.debug({ err }, 'free space'))
     // Some network disks report no size.
@@ -75,14 +78,17 @@ export class GroupStorage {
     throw new NodeError({ code: 'disk', reason: 'disk-full', message })
   }
 
-  /** Commits a switch, which the next start completes. The node must be stopped. */
+  /** Commits a network switch, which the next start completes. The node must be stopped. */
   async switchTo(state: GroupState | undefined): Promise<void> {
     if (state !== undefined)
       return await this.file.save({ ...state, isEntering: !existsSync(this.file.path) })
     await this.#leavingFile({}).save(String(Date.now()))
   }
 
-  /** Returns the state archived when this data folder last left `group`, including its removals and the founder's key. */
+  /**
+   * Returns the state archived when this data folder last left `group`, including its list of removed members and the founder's
+   * key.
+   */
   async archivedState(group: PeerKey, log: Log): Promise<GroupState | undefined> {
     const names = existsSync(this.#pathOf(ARCHIVE)) ? await readdir(this.#pathOf(ARCHIVE)) : []
     for (const name of names.sort().reverse()) {
@@ -94,7 +100,7 @@ export class GroupStorage {
   }
 
   /**
-   * Completes any pending switch, and returns the data folder's group.
+   * Completes any pending network switch, and returns the data folder's group.
    *
    * @param configured - the `shares` option
    * @throws NodeError `disk` if the folder belongs to a group whose file is missing or damaged
@@ -138,8 +144,8 @@ export class GroupStorage {
     const edits: Record<StateNameIn<'edited'>, () => Promise<void>> = {
       peers: () => data.peers.clear(),
       downloads: () => this.#pauseDownloads(move, files),
-      'placed.db': async () => (move === 'leave' ? this.#keepPlacedPrivate(files) : undefined),
-      'wants.json': () => this.#forgetMatches(files)
+      'placed.db': async () => (move === 'leave' ? this.#keepDownloadedFilesPrivate(files) : undefined),
+      'wants.json': () => this.#clearSavedSearchMatches(files)
     }
     for (const edit of Object.values(edits)) await edit()
     for (const name of stateNamesIn('learned')) await this.#delete(name)
@@ -171,7 +177,7 @@ export class GroupStorage {
   }
 
   /** Sets the origin of the files downloaded in the group to `local`, so that they are neither reshared nor reused in the open network. */
-  #keepPlacedPrivate({ onCorrupt }: Required<Pick<StateFileOptions, 'onCorrupt'>>): void {
+  #keepDownloadedFilesPrivate({ onCorrupt }: Required<Pick<StateFileOptions, 'onCorrupt'>>): void {
     const placed = new SqliteDownloadedFileIndex(this.#pathOf('placed.db'), onCorrupt)
     try {
       for (const { id } of placed.copies()) {
@@ -183,7 +189,7 @@ export class GroupStorage {
     }
   }
 
-  async #forgetMatches(files: StateFileOptions): Promise<void> {
+  async #clearSavedSearchMatches(files: StateFileOptions): Promise<void> {
     const wants = new JsonSavedSearchStore(this.#pathOf('wants.json'), files)
     const saved = await wants.load()
     if (saved.length > 0) await wants.save(saved.map(want => ({ ...want, matches: [] })))
@@ -214,7 +220,7 @@ export class GroupStorage {
     await syncFolder(this.#path)
   }
 
-  /** Returns the marker file of a pending leave, which holds the name of the archive folder. */
+  /** Returns the marker file of an unfinished `group leave`, which holds the name of the archive folder. */
   #leavingFile(options: StateFileOptions): JsonFile<string> {
     return new JsonFile(this.#pathOf(LEAVING), { schema: z.string().regex(/^\d+$/), empty: '' }, options)
   }

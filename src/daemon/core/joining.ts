@@ -17,7 +17,7 @@ import { GroupStorage } from './group-storage.ts'
 import { isMemberAddress, openIdentity } from './identity.ts'
 import type { Log, ParsedOptions } from './options.ts'
 
-/** Large enough for an email that contains the longest link. */
+/** Large enough for an email that contains the longest invitation link. */
 const MAX_FILE_BYTES = 64 * 1024
 
 const statements = new GroupStatements(GROUP_SIGNER)

@@ -70,8 +70,8 @@ export interface MembersFeature extends Feature {
 }
 
 /**
- * Returns the group's DHT bootstrap nodes plus those of the `rendezvous` setting, in case the group's nodes have changed their
- * addresses.
+ * Returns the group's DHT bootstrap nodes plus those of the `rendezvous` setting, in case the group's bootstrap nodes have
+ * changed their addresses.
  */
 export function dhtBootstrapNodes(ofGroup: readonly string[], { rendezvous = [] }: ParsedOptions): string[] {
   return [...new Set([...ofGroup, ...rendezvous])]
@@ -242,7 +242,7 @@ export function createMembersFeature(
     on: { onEvent, onMembershipChanged: onChange },
     services: {
       protocols: [
-        // Stops after the host, so that the host's connections are closed cleanly first.
+        // Stops after the libp2p host, so that the host's connections are closed cleanly first.
         { stop: () => setRunning(false) },
         {
           start: async signal => {

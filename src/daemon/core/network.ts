@@ -1,5 +1,5 @@
 /**
- * The network layer that other components use: the host, its contacts and neighbours, and dialling.
+ * The network layer that other components use: the libp2p host, its contacts and neighbours, and dialling.
  */
 
 import { peerIdFromString } from '@libp2p/peer-id'
@@ -54,7 +54,7 @@ export interface Network extends Feature {
   policy: DialPolicy
   access: AccessPolicy
   protocols: Protocols
-  /** The persistent store of the host and its services. */
+  /** The persistent store of the libp2p host and its services. */
   datastore: Datastore
   links: Libp2pSearchLinks
   contacts: HostContacts
@@ -236,7 +236,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     neighbours,
     stopExchanges: () => {
       lastNeighbours = neighbours()
-      // Not awaited, because it waits for dials that are aborted only when the run ends.
+      // Not awaited, because it waits for dials that are aborted only when the node stops or restarts.
       supervisor.stop().catch(err => log.debug({ err }, 'supervisor'))
       const unlinked = links.stop()
       for (const stream of host.getConnections().flatMap(({ streams }) => streams))

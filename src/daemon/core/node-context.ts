@@ -17,7 +17,7 @@ import type { SavedSettings } from './saved-settings.ts'
 /** The dependencies that are available before the network is created, and are used to create it. */
 export interface HostContext {
   options: ParsedOptions
-  /** The listen addresses of the previous run in this process; undefined unless this is a restart. */
+  /** The listen addresses before an in-process restart; undefined on the first start. */
   listenedOn?: readonly string[] | undefined
   nickname: string
   privateKey: PrivateKey
@@ -35,9 +35,9 @@ export interface LongLivedContext {
   folder: DataFolder
   settings: SavedSettings
   events: EventLog
-  /** Returns the API of the current run, bypassing the gate. */
+  /** Returns the API of the node's current components, without checking whether the node is stopped or restarting. */
   node(): NodeApi
-  /** The gated API, for work that the node starts on behalf of a user. */
+  /** The API that checks whether the node is stopped or restarting. Used for work that the node starts on behalf of a user. */
   gated: NodeApi
   /** Rebuilds all features with the current settings. @param between - runs while the features are stopped */
   restart(between?: () => Promise<void>): Promise<void>

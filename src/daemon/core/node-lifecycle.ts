@@ -31,7 +31,7 @@ export class NodeLifecycle<Parts extends { features: readonly Feature[] }> {
     return this.#failure
   }
 
-  /** The components of the most recently started run. */
+  /** The components built by the most recent start or restart. */
   get components(): Parts {
     if (this.#parts === undefined) throw new Error('the node has not started')
     return this.#parts

@@ -24,7 +24,7 @@ export type PassThroughSettings = Omit<
 >
 
 export interface GroupedOptions {
-  /** Paths to share at startup, in addition to those shared in earlier runs. */
+  /** Paths to share at startup, in addition to those shared before the node last stopped. */
   shares: string[]
   /** Limits in bytes/s; null is unlimited. */
   rates: Partial<TransferRates>
@@ -47,9 +47,9 @@ export interface ProgrammaticOptions {
   protectedHome?: string | undefined
   /** Whether the node exits with the command that started it, and serves only sends. */
   temporary?: boolean
-  /** The flag, variable or config line that sets each setting. If omitted, every given option counts as fixed. */
+  /** The flag, variable or config line that sets each setting. If omitted, every given option overrides the saved settings. */
   fixedBy?: Partial<Record<SettingKey, string>> | undefined
-  /** Replaces the transport for `/memory/` addresses. Test networks use it to emulate links. */
+  /** Replaces the transport for `/memory/` addresses. Test networks use it to emulate network connections. */
   memoryTransport?: ReturnType<typeof memory>
   clock?: PartialClock
   random?: Random
@@ -74,7 +74,7 @@ export interface RunningNode extends AsyncDisposable {
   closed: Promise<void>
   /** Returns the error if the node stopped by itself, because it could not start again after a restart or a network switch. */
   failure(): NodeError | undefined
-  /** Stops the node without notifying peers, which keep its cached state until that expires. Safe to call twice. */
+  /** Stops the node without notifying peers, which keep its cached catalog until that expires. Safe to call twice. */
   stop(): Promise<void>
 }
 

@@ -22,8 +22,8 @@ const FILE = 'settings.json'
 const TEXTS = z.record(z.string(), z.union([z.string(), z.array(z.string())]))
 const ROWS = SETTING_ROWS.filter(({ savedAs }) => savedAs !== undefined)
 /**
- * The settings used after the file was damaged. Resharing may have been off, and corruption must not cause anything to be
- * published.
+ * The settings used after the saved settings file was damaged. Resharing may have been off, and corruption must not cause
+ * anything to be published.
  */
 const AFTER_DAMAGE = { reshare: 'off', 'port-mapping': 'off' }
 const UNSET_VALUE = /^(none|off|unlimited|0)?$/i

@@ -63,8 +63,8 @@ export function createSearch(
     isInUse: connection => guard.isInUse(connection),
     protocols: network.protocols
   })
-  // Index queries from any peer and searches from neighbours share one CPU budget, so together they use no more than either may
-  // alone.
+  // Word index queries from any peer and searches from neighbours share one CPU budget, so together they use no more than either
+  // may alone.
   const responseBudget = new ResponseCpuBudget(clock.now())
   const index = new WordIndex({
     self,
@@ -83,8 +83,8 @@ export function createSearch(
   network.view.onDhtRole(role => index.setRole(role))
   const { dht: kademlia } = host.services
   /**
-   * Looks up a peer's addresses. DHT results are filtered like those from the index, so an untrusted peer cannot make this node
-   * dial a machine on its LAN.
+   * Looks up a peer's addresses. DHT results are filtered like addresses from the word index, so an untrusted peer cannot make
+   * this node dial a machine on its LAN.
    */
   const locate = async (peer: string, signal: AbortSignal): Promise<void> => {
     if ((await indexExchange.loadAddresses(peer)) || kademlia === undefined) return
@@ -149,12 +149,13 @@ export function createSearch(
       routing: dht,
       sharedCids: () =>
         contentSources.collect(source => source.openRoots?.()).filter(cid => !network.access.isBlocked(cid)),
-      // With dialling disabled, no records are published, but those left by an earlier run are still withdrawn.
+      // With dialling disabled, no provider records are published, but those from before the last restart are still withdrawn.
       isNeeded: () => dial && index.needsProviderRecords,
       clock,
       onError: err => log.warn({ err }, 'provider record')
     })
-  // A temporary node loads no shares. Without this call, the DHT would keep renewing the provider records of those shares.
+  // A temporary node loads no shares. Without this call, the DHT would keep renewing the provider records of the data folder's
+  // shares.
   if (options.temporary) records?.onSharesScanned()
   const finder = new ProviderFinder({
     clock,

@@ -300,7 +300,7 @@ function parseProxy(field: string, text: string): string {
   throw badValueError(field, text, 'an IP address or a subnet', '127.0.0.1')
 }
 
-/** Rejects an empty link, because an unset shell variable would otherwise start the node in the open network. */
+/** Rejects an empty invitation link, because an unset shell variable would otherwise start the node in the open network. */
 function parseJoin(field: string, link: string): string {
   if (link.trim() === '')
     throw badValueError(field, link, 'an invitation link', 'the output of p2pnode group invite')

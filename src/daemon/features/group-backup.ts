@@ -111,7 +111,7 @@ export class GroupBackups {
     const addresses = [...new Set([...group.state.addresses, ...(await memberAddresses(group, self, peers))])]
     const ledger = live?.ledgerStore.records() ?? (await this.#withLedger(store => store.records()))
     const paths = [...shares.flatMap(privatePathsOfShare), ...ledger.paths]
-    using stored = this.#published()
+    using stored = this.#openPublishedPathStore()
     const backup: Backup = {
       createdAt: Date.now(),
       key: privateKeyToProtobuf(key),
@@ -124,17 +124,17 @@ export class GroupBackups {
       groupFolders: (await this.#folderFile().load()).filter(
         each => each.isJoined && each.group === group.view().id
       ),
-      follows: await this.#follows(id, savedShares),
+      follows: await this.#readFollowsToBackUp(id, savedShares),
       name: live?.name ?? (await loadOrSaveNodeName(this.#data)),
       // Accounts are not part of a backup.
       wants: (await this.#wantFile().load()).filter(({ account }) => account === undefined),
-      putKeys: await this.#putKeys()
+      putKeys: await this.#readPutKeys()
     }
     await writeBackup(real, backup, replace)
     return { ...group.view(), path, peerId: self }
   }
 
-  async #follows(network: string, savedShares: readonly SavedShare[]): Promise<SavedFollow[]> {
+  async #readFollowsToBackUp(network: string, savedShares: readonly SavedShare[]): Promise<SavedFollow[]> {
     const follows = (await this.#followFile().load()).filter(each => each.network === network)
     for (const follow of follows.filter(({ groupFolder, isNew }) => !groupFolder && !isNew)) {
       const real = await this.#realPath(follow.path)
@@ -146,7 +146,7 @@ export class GroupBackups {
   /** Validates a restore without changing anything. @throws NodeError */
   async planRestore(path: string, options: RestoreOptions): Promise<RestorePlan> {
     const backup = await readBackup(path)
-    const { self, group } = await this.#open(backup).catch(err => {
+    const { self, group } = await this.#openBackupIdentity(backup).catch(err => {
       this.#log.debug({ err }, 'backup')
       throw damagedBackupError(path)
     })
@@ -155,7 +155,7 @@ export class GroupBackups {
       throw conflictError(
         `this backup is for the group ${backup.group.name}, but this node is in another group, ${current.name}; leave the current group first (p2pnode group leave), or use another data folder (--data)`
       )
-    const isSelf = (await this.#identity()) === self
+    const isSelf = (await this.#readPeerId()) === self
     const wasInGroup = current !== undefined || (isSelf && (await isGroupIdentity(this.#pathOf('key'))))
     const isSameNode = isSelf && wasInGroup
     if (!isSameNode && options.force !== true) await this.#refuseIfReplicasWouldBeLost()
@@ -170,10 +170,10 @@ export class GroupBackups {
     const staying = existing.filter(({ id }) => !ended.some(({ share }) => share === id))
     const { moved = [] } = options
     checkMoves(backup, moved)
-    const { shares, skipped } = await this.#sharesAfter(staying, backup, addsShares, moved)
+    const { shares, skipped } = await this.#planRestoredShares(staying, backup, addsShares, moved)
     await this.#refuseShared(path, shares, 'move it')
     const apply = async (): Promise<RestoredGroup> => {
-      const replaced = !isSelf || current === undefined ? await this.#archive(isSelf) : undefined
+      const replaced = !isSelf || current === undefined ? await this.#archiveReplacedFiles(isSelf) : undefined
       await this.#withLedger(ledger => {
         ledger.importRecords({ files: backup.privateFiles, paths: [] })
         if (!hasNewerState) ledger.setGap('restored')
@@ -181,7 +181,7 @@ export class GroupBackups {
       await this.#addRecords(backup)
       await new VersionHistoryFile(this.#data).save(EMPTY_VERSION_HISTORY)
       if (!hasNewerState) this.#limitToPublished(backup, shares, existing)
-      const state = await this.#merged(
+      const state = await this.#mergeGroupState(
         group,
         self,
         current ?? (await this.#folder.archivedState(backup.group.id, this.#log))
@@ -219,27 +219,27 @@ export class GroupBackups {
     return { apply }
   }
 
-  async #open(backup: Backup): Promise<{ self: PeerKey; group: Membership }> {
+  async #openBackupIdentity(backup: Backup): Promise<{ self: PeerKey; group: Membership }> {
     const key = privateKeyFromProtobuf(backup.key)
     const self = peerIdFromPrivateKey(key).toString()
-    return { self, group: await this.#membership(backup.group, self) }
+    return { self, group: await this.#openMembership(backup.group, self) }
   }
 
-  #membership(state: GroupState, self: PeerKey): Promise<Membership> {
+  #openMembership(state: GroupState, self: PeerKey): Promise<Membership> {
     const onError = (err: unknown): void => this.#log.debug({ err }, 'group')
     return Membership.open(state, { self, statements, save: async () => {}, onError })
   }
 
   /**
-   * Merges the backup's group state with the data folder's state of the same group, which may have later invitations, removals
-   * and a later ticket.
+   * Merges the backup's group state with the data folder's state of the same group, which may have later invitations, member
+   * removals and a later membership ticket.
    */
-  async #merged({ state }: Membership, self: PeerKey, local: SavedGroup | undefined): Promise<Membership> {
-    if (local === undefined) return await this.#membership(state, self)
+  async #mergeGroupState({ state }: Membership, self: PeerKey, local: SavedGroup | undefined): Promise<Membership> {
+    if (local === undefined) return await this.#openMembership(state, self)
     const isOwnTicket = (await statements.invitationOf(local.ticket, state.id, self)) !== undefined
     const founder = state.founder ?? local.founder
     const invitations = [state, local].flatMap(each => each.founder?.invitations ?? [])
-    const merged = await this.#membership(
+    const merged = await this.#openMembership(
       {
         ...state,
         ticket: isOwnTicket ? local.ticket : state.ticket,
@@ -264,7 +264,7 @@ export class GroupBackups {
    * Returns the share list after the restore. Followers identify a share by its id, so a folder that is already shared locally
    * takes the id from the backup.
    */
-  async #sharesAfter(
+  async #planRestoredShares(
     existing: readonly SavedShare[],
     backup: Backup,
     addsShares: boolean,
@@ -313,11 +313,11 @@ export class GroupBackups {
   }
 
   /**
-   * Refuses a restore that would cut the node off from its replicas, because holders identify a replica by its author's PeerId,
-   * within one network.
+   * Refuses a restore that would cut the node off from its replicas, because the peers that store them identify a replica by its
+   * author's PeerId, within one network.
    */
   async #refuseIfReplicasWouldBeLost(): Promise<void> {
-    const self = await this.#identity()
+    const self = await this.#readPeerId()
     const files = await new JsonReplicaStore(this.#pathOf('replicas.json'), this.#files).load()
     const names = files.flatMap(({ order, copy }) =>
       copy !== undefined || order.author === self ? order.name : []
@@ -331,7 +331,7 @@ export class GroupBackups {
   }
 
   /** Archives the files that a restore replaces. @returns the archive folder, or undefined if there was nothing to archive */
-  async #archive(keepsKey: boolean): Promise<string | undefined> {
+  async #archiveReplacedFiles(keepsKey: boolean): Promise<string | undefined> {
     const replaced: StateName[] = keepsKey ? ['group.json'] : ['group.json', 'key']
     const names = replaced.filter(name => existsSync(this.#pathOf(name)))
     if (names.length === 0) return undefined
@@ -361,7 +361,7 @@ export class GroupBackups {
     shares: readonly SavedShare[],
     existing: readonly SavedShare[]
   ): void {
-    using store = this.#published()
+    using store = this.#openPublishedPathStore()
     for (const { id, path } of shares) {
       const local = store.load(existing.find(share => share.path === path)?.id ?? id)
       store.update(id, new Map([...(published[id] ?? []), ...local]))
@@ -399,8 +399,8 @@ export class GroupBackups {
   }
 
   /**
-   * Restores the follows. Each starts as a new follow of the version that it last applied, so that the files copied from the old
-   * machine are recognised.
+   * Restores the follows. Each starts as a new follow of the folder version that it last applied, so that the files copied from
+   * the old machine are recognised.
    */
   async #addFollows(
     backup: Backup,
@@ -425,7 +425,7 @@ export class GroupBackups {
         path,
         cid: applied ?? follow.cid,
         isNew: true,
-        // Without `folder`, only the version identifies the followed share.
+        // Without `folder`, only the folder version identifies the followed share.
         version: follow.folder ? undefined : follow.version,
         listed: undefined,
         forgotten: undefined,
@@ -463,7 +463,7 @@ export class GroupBackups {
     await writeAtomically(this.#pathOf('key'), key, { durable: true })
   }
 
-  async #putKeys(): Promise<Backup['putKeys']> {
+  async #readPutKeys(): Promise<Backup['putKeys']> {
     const folder = this.#pathOf('put-keys')
     const keys = new PutKeyFiles(folder, this.#files)
     const found: Backup['putKeys'] = []
@@ -476,7 +476,7 @@ export class GroupBackups {
   }
 
   /** Returns the data folder's peer id, or undefined if the key is missing or damaged. */
-  async #identity(): Promise<PeerKey | undefined> {
+  async #readPeerId(): Promise<PeerKey | undefined> {
     if (!existsSync(this.#pathOf('key'))) return undefined
     const key = await loadIdentity(this.#pathOf('key')).catch(
       err => void this.#log.debug({ err }, 'identity')
@@ -497,7 +497,7 @@ export class GroupBackups {
     return use(store)
   }
 
-  #published(): SqlitePublishedPathStore {
+  #openPublishedPathStore(): SqlitePublishedPathStore {
     return new SqlitePublishedPathStore(this.#pathOf('published.db'), {
       ...this.#files,
       onNetwork: isOnNetworkDisk(this.#data)

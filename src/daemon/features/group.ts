@@ -83,7 +83,7 @@ export async function restoreDataFolder(
   const data = await openDataFolder(dataFolder)
   try {
     const folder = new GroupStorage(dataFolder)
-    // Complete a pending leave first, because completing it later would undo the restore.
+    // Complete an unfinished `group leave` first, because completing it later would undo the restore.
     if (folder.isLeaving()) await folder.completeGroupSwitch(data, [], log)
     const restored = await (await new GroupBackups(dataFolder, log).planRestore(path, options)).apply()
     await folder.completeGroupSwitch(data, [], log)

@@ -77,7 +77,7 @@ export function createSavedSearchFeature({
       )
       await yieldToOthers()
     }
-    // Add recent search results from providers that the cache does not fully cover.
+    // Add recent search results from providers that the cache of remote catalogs does not fully cover.
     const cached = new Set(
       catalog.sync
         .census()

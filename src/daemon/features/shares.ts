@@ -129,8 +129,8 @@ export function createShares({
         shares.scan(id, { signal }).catch(err => log.debug({ err }, 'scan of a disk that has returned'))
   }
   /**
-   * Deletes the legacy catalog database. LAN trust takes its presence to mean that the node has run before, so it is retained
-   * until LAN trust has saved its upgraded state.
+   * Deletes the legacy catalog database. The migration of the trusted LAN list takes that file as evidence that the node has run
+   * before, so it is retained until the migration is saved.
    */
   const endUpgrade = async (): Promise<void> => {
     if (await access.lan.finishMigration()) deleteDatabase(dataPath('catalogue.db'))

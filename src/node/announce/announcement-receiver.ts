@@ -1,5 +1,5 @@
 /**
- * Handles incoming heads and announcements: applies rate limits, verifies signatures, then passes them to the catalog.
+ * Handles incoming catalog heads and announcements: applies rate limits, verifies signatures, then passes them to the catalog.
  */
 
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
@@ -22,8 +22,8 @@ import type { SignedHead } from '../../wire/head.ts'
 import { MAX_ANNOUNCEMENT_BYTES } from '../../wire/limits.ts'
 
 /**
- * The rate limit for verifying one peer's heads. The burst covers a full table when the peer joins; the rate covers later
- * changes.
+ * The rate limit for verifying one peer's heads. The burst covers a full table of catalog heads when the peer joins; the rate
+ * covers later changes.
  */
 const HEAD_RATE = { burst: 20_000, perSecond: 100 }
 /** The rate limit for verifying one neighbour's announcements. 200 constantly changing nodes produce 400/s over 12 links. */
@@ -46,10 +46,13 @@ export interface AnnouncementReceiverInit {
   /**
    * Called for every verified head, before the catalog receives it.
    * @param source - a peer that has the head's pages: its provider, or a peer that stores them in a member catalog
-   * @returns false if the cache must ignore the head
+   * @returns false if the cache of remote catalogs must ignore the head
    */
   onVerified?: ((signed: SignedHead, from: PeerKey, source: PeerKey | undefined) => boolean) | undefined
-  /** Reports the catalog's verdict on a head that it did not refuse. `forwarded`: whether the head is forwarded on the topic. */
+  /**
+   * Reports the catalog's verdict on a head that it did not refuse. `forwarded`: whether the head is forwarded on the pubsub
+   * topic.
+   */
   onVerdict(verdict: Exclude<HeadVerdict, { kind: 'refused' }>, forwarded: boolean): void
   /** Reports the entries that an announcement adds for an uncached provider. No signature covers them. */
   onHints?: ((provider: PeerKey, entries: readonly Entry[]) => void) | undefined
@@ -61,7 +64,10 @@ export class AnnouncementReceiver {
   readonly #headRates = new PeerTokenBuckets(HEAD_RATE, MAX_SENDERS)
   readonly #announcementRates = new PeerTokenBuckets(ANNOUNCEMENT_RATE, MAX_SENDERS)
   readonly #changeRates = new PeerTokenBuckets(CHANGE_RATE, MAX_SENDERS)
-  /** Counts, by reason, the heads and announcements that were dropped before reaching the catalog, forwarded or not forwarded. */
+  /**
+   * Counts catalog heads and announcements by outcome: dropped before reaching the catalog (per reason), forwarded, or not
+   * forwarded.
+   */
   readonly counts = new Counters()
 
   constructor(init: AnnouncementReceiverInit) {
@@ -93,19 +99,19 @@ export class AnnouncementReceiver {
     }
   }
 
-  /** Handles an announcement from the topic. It is forwarded only while the channel's budget allows. */
+  /** Handles an announcement from the pubsub topic. It is forwarded only while this node's forwarding budget allows. */
   async onAnnouncement(bytes: Uint8Array, from: PeerKey): Promise<TopicVerdict> {
     const { known, opener, clock, onVerdict } = this.#init
     if (!this.#announcementRates.forPeer(from, clock.now()).take(1, clock.now())) {
-      return this.#count('announcement-over-rate', 'unread')
+      return this.#countVerdict('announcement-over-rate', 'unread')
     }
-    if (bytes.length > MAX_ANNOUNCEMENT_BYTES) return this.#count('announcement-too-long', 'reject')
+    if (bytes.length > MAX_ANNOUNCEMENT_BYTES) return this.#countVerdict('announcement-too-long', 'reject')
     const announcement = tryOrUndefined(WireError, () => decodeAnnouncement(bytes))
-    if (announcement == null) return this.#count('announcement-malformed', 'reject')
+    if (announcement == null) return this.#countVerdict('announcement-malformed', 'reject')
     const opened = await opener.verify(announcement.head)
-    if (opened.kind === 'bad') return this.#count(`announcement-${opened.reason}`, 'reject')
+    if (opened.kind === 'bad') return this.#countVerdict(`announcement-${opened.reason}`, 'reject')
     if (this.#init.isBlocked?.(opened.signed.head.provider))
-      return this.#count('announcement-blocked', 'ignore')
+      return this.#countVerdict('announcement-blocked', 'ignore')
     if (!this.#isCurrent(opened.signed, from, false)) return 'ignore'
 
     const now = clock.now()
@@ -125,9 +131,9 @@ export class AnnouncementReceiver {
       if (!verdict.complete && announcement.added.length > 0)
         this.#init.onHints?.(verdict.provider, announcement.added)
     }
-    if (forward !== 'forward') return this.#count(`announcement-${forward}`, 'ignore')
+    if (forward !== 'forward') return this.#countVerdict(`announcement-${forward}`, 'ignore')
     this.counts.add('forwarded-bytes', bytes.length)
-    return this.#count('forwarded', 'accept')
+    return this.#countVerdict('forwarded', 'accept')
   }
 
   #isCurrent(signed: SignedHead, from: PeerKey, hasKeptPages: boolean): boolean {
@@ -135,7 +141,7 @@ export class AnnouncementReceiver {
     return this.#init.onVerified?.(signed, from, source) !== false
   }
 
-  #count(reason: string, verdict: TopicVerdict): TopicVerdict {
+  #countVerdict(reason: string, verdict: TopicVerdict): TopicVerdict {
     this.counts.add(reason)
     return verdict
   }

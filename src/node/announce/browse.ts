@@ -9,8 +9,8 @@ import { comparePageKeys, decodePage, pageHash, pageKey, pagesRoot } from '../..
 import { badContentError, NodeError, notFoundError, unreachableError } from '../api/errors.ts'
 
 /**
- * The number of pages per request. Small, so that the first entries arrive quickly and little is wasted if the caller stops
- * reading.
+ * The number of catalog pages per request. Small, so that the first entries arrive quickly and little is wasted if the caller
+ * stops reading.
  */
 const PAGES_PER_REQUEST = 8
 /** The maximum number of times that the page list is fetched, if the peer keeps changing unread pages. */
@@ -62,7 +62,7 @@ export interface PageReader {
 }
 
 /**
- * Reads the pages of `peer` that `reader` chooses.
+ * Reads the catalog pages of `peer` that `reader` chooses.
  * @returns the peer's head, if any, and whether the peer still had every chosen page
  * @throws NodeError in the same cases as `browse`
  */

@@ -20,14 +20,14 @@ const MAX_PULLS = 32
 /** The maximum number of concurrent pulls from one source, so that a stalling peer cannot occupy all slots. */
 const MAX_PULLS_PER_SOURCE = 4
 /**
- * The minimum number of single-page providers at one source for a batch request. Without batches, a superpeer would serve two
- * streams for each pair of clients.
+ * The minimum number of single-page catalogs to pull from one source before they are requested as a batch. Without batches, a
+ * superpeer would serve two streams for each pair of clients.
  */
 const MIN_BATCH = 4
-/** The maximum number of wanted providers that are examined for batches. */
+/** The maximum number of pending pulls that are examined when forming batch requests. */
 const MAX_EXAMINED = 1_024
 const BATCH_TIMEOUT_MS = 60_000
-/** The number of pages per request, about 1 MB. A new head or a disconnect wastes no more than that. */
+/** The number of catalog pages per request, about 1 MB. A new head or a disconnect wastes no more than that. */
 const PAGES_PER_REQUEST = 24
 /**
  * The delay before a pull. An announcement, which takes a different route than the head, may still arrive and make the pull
@@ -39,7 +39,10 @@ const PULL_DELAY_MS = 50
  * duration. Limits selection to a tenth of a core; it takes 3 ms with 15,000 providers.
  */
 const SELECTION_DELAY_FACTOR = 10
-/** The upper bound of the delay before a selection, in ms, because the measured duration may include unrelated work. */
+/**
+ * The upper bound of the delay before the next providers to pull are selected, in ms, because the measured duration may include
+ * unrelated work.
+ */
 const MAX_SELECTION_DELAY_MS = 50
 /** The initial backoff after no source could complete a pull; it doubles after each failure. */
 const INITIAL_BACKOFF_MS = 500
@@ -66,31 +69,36 @@ export class CatalogPuller {
   readonly #active = new Map<PeerKey, Promise<void>>()
   /** The number of pulls in flight to each source. */
   readonly #inFlight = new Map<PeerKey, number>()
-  /** The backoff state of providers whose pull failed. Pruned on every pump, so it never has more entries than there are heads. */
+  /**
+   * The backoff state of providers whose pull failed. Pruned whenever pulls are scheduled, so it never has more entries than
+   * there are heads.
+   */
   readonly #backoffs = new Map<PeerKey, { tries: number; until: number }>()
-  /** The running batches, by source. */
+  /** The running batch requests, by source. */
   readonly #batches = new Map<PeerKey, Promise<void>>()
-  /** Providers that a batch is fetching (true), or that a finished batch has left to an individual pull (false). */
+  /**
+   * Providers whose catalog a batch request is fetching (true), or that a finished batch has left to an individual pull (false).
+   */
   readonly #batched = new Map<PeerKey, boolean>()
   readonly #pump: DelayedTask
-  /** The duration of the last selection of pulls, in ms. */
+  /** How long it last took to select the providers to pull, in ms. */
   #selectionMs = 0
   #signal = AbortSignal.abort()
   readonly counts = new Counters<PullOutcome | 'teller-failed' | 'batches'>()
 
   constructor(init: CatalogPullerInit) {
     this.#init = init
-    this.#pump = new DelayedTask(init.clock, () => this.#start(), init.onError)
+    this.#pump = new DelayedTask(init.clock, () => this.#schedulePulls(), init.onError)
   }
 
-  /** Starts pulling wanted providers. `signal` aborts all pulls. */
+  /** Starts pulling the catalogs that have missing pages. `signal` aborts all pulls. */
   start(signal: AbortSignal): void {
     this.#signal = signal
     this.wake()
   }
 
   /**
-   * Schedules a check for wanted providers.
+   * Schedules a check for catalogs that need pulling.
    * @param provider - a provider whose backoff is cleared, because it has a new head or source
    */
   wake(provider?: PeerKey): void {
@@ -105,7 +113,7 @@ export class CatalogPuller {
     await Promise.all([...this.#active.values(), ...this.#batches.values()])
   }
 
-  #start(): void {
+  #schedulePulls(): void {
     if (this.#signal.aborted) return
     const now = this.#init.clock.steadyNow()
     if (this.#active.size < MAX_PULLS) this.#startPulls(now)
@@ -135,12 +143,12 @@ export class CatalogPuller {
     this.#selectionMs = realTimeMs() - start
     for (const want of wanted) {
       // Each pull takes a slot at its first source, so the next pull may have to wait.
-      this.#active.set(want.provider, this.#run(want))
+      this.#active.set(want.provider, this.#pullAndRecordOutcome(want))
       if (this.#active.size === MAX_PULLS) break
     }
   }
 
-  /** @returns the providers that are waiting for their source's next batch */
+  /** @returns the providers that are waiting for their source's next batch request */
   #startBatches(isTaken: (provider: PeerKey) => boolean): Set<PeerKey> {
     const { known, onError } = this.#init
     const small = known
@@ -167,15 +175,15 @@ export class CatalogPuller {
   }
 
   /**
-   * Pulls single-page providers in one request. No page list is needed, because the head's root covers the page's hash. A legacy
-   * source ignores `single` and sends no page.
+   * Pulls several single-page catalogs in one request. No page list is needed, because the head's root covers the page's hash. A
+   * legacy source ignores `single` and sends no page.
    */
   async #pullBatch(source: PeerKey, batch: readonly PendingPull[]): Promise<void> {
     const { known, links, onChange } = this.#init
     const hex = (bytes: Uint8Array = new Uint8Array()): string => Buffer.from(bytes).toString('hex')
     const byRoot = Map.groupBy(batch, ({ provider }) => hex(known.head(provider)?.head.pagesRoot))
     const single = [...byRoot.values()].map(([first]) => (first as PendingPull).provider)
-    // The message must contain a page hash, so a root is sent as a placeholder that matches no page.
+    // The message must contain a page hash, so a head's root hash is sent as a placeholder that matches no page.
     const request = { provider: single[0] as PeerKey, hashes: [...byRoot.keys().take(1)], single }
     using limit = timeLimit(this.#init.clock, BATCH_TIMEOUT_MS, this.#signal)
     this.counts.add('batches')
@@ -194,12 +202,12 @@ export class CatalogPuller {
     }
   }
 
-  async #run(want: PendingPull): Promise<void> {
+  async #pullAndRecordOutcome(want: PendingPull): Promise<void> {
     const { provider } = want
     const { clock, onChange, onError } = this.#init
     let outcome: PullOutcome = 'failed'
     try {
-      outcome = await this.#pull(want)
+      outcome = await this.#pullFromAnySource(want)
     } catch (error) {
       onError(error)
     }
@@ -217,7 +225,7 @@ export class CatalogPuller {
       this.#pump.scheduleWithin(Math.min(SELECTION_DELAY_FACTOR * this.#selectionMs, MAX_SELECTION_DELAY_MS))
   }
 
-  async #pull(want: PendingPull): Promise<PullOutcome> {
+  async #pullFromAnySource(want: PendingPull): Promise<PullOutcome> {
     using limit = timeLimit(this.#init.clock, PULL_TIMEOUT_MS, this.#signal)
     for (const source of want.senders) {
       if (this.#isOutdated(want)) return 'outdated'
@@ -238,7 +246,7 @@ export class CatalogPuller {
   }
 
   async #pullFrom(source: PeerKey, want: PendingPull, signal: AbortSignal): Promise<PullOutcome> {
-    const listed = await this.#pullList(source, want, signal)
+    const listed = await this.#pullPageList(source, want, signal)
     if (listed.kind !== 'pull') return listed.kind
     for (let i = 0; i < listed.missing.length; i += PAGES_PER_REQUEST) {
       const outcome = await this.#pullPages(
@@ -252,12 +260,12 @@ export class CatalogPuller {
       if (this.#isOutdated(want)) return 'outdated'
     }
     // A source that has since received a later head has dropped pages of this head.
-    const again = await this.#pullList(source, want, signal)
+    const again = await this.#pullPageList(source, want, signal)
     if (again.kind !== 'pull') return again.kind
     return this.#isOutdated(want) ? 'outdated' : 'failed'
   }
 
-  async #pullList(
+  async #pullPageList(
     source: PeerKey,
     { provider, seq }: PendingPull,
     signal: AbortSignal

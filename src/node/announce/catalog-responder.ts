@@ -47,10 +47,10 @@ export class CatalogResponder {
     const others = 'kept' in request && request.kept ? this.#init.kept : this.#init.known
     switch (request.type) {
       case 'get-page-list':
-        yield await this.#pageList(from, this.#listOf(request.provider, others), signal)
+        yield await this.#buildPageListResponse(from, this.#findPageList(request.provider, others), signal)
         break
       case 'get-pages':
-        for (const [provider, hash] of this.#requested(request, others)) {
+        for (const [provider, hash] of this.#listRequestedPages(request, others)) {
           const bytes = this.#pageBytes(provider, hash, others)
           if (bytes == null) continue
           await this.#throttle(from, bytes.length, signal)
@@ -66,23 +66,23 @@ export class CatalogResponder {
     }
   }
 
-  *#requested(
+  *#listRequestedPages(
     { provider, hashes, single }: Extract<CatalogMessage, { type: 'get-pages' }>,
     others: OtherCatalogs
   ): Generator<[PeerKey, string]> {
     for (const hash of new Set(hashes)) yield [provider, hash]
     for (const other of new Set(single)) {
-      const [only, second] = this.#listOf(other, others)?.hashes ?? []
+      const [only, second] = this.#findPageList(other, others)?.hashes ?? []
       if (only !== undefined && second === undefined) yield [other, only]
     }
   }
 
-  #listOf(provider: PeerKey, others: OtherCatalogs): PageList | undefined {
+  #findPageList(provider: PeerKey, others: OtherCatalogs): PageList | undefined {
     const { self, own } = this.#init
     return provider === self ? own.pageList() : others?.pageList(provider)
   }
 
-  async #pageList(from: PeerKey, list: PageList | undefined, signal: AbortSignal): Promise<CatalogMessage> {
+  async #buildPageListResponse(from: PeerKey, list: PageList | undefined, signal: AbortSignal): Promise<CatalogMessage> {
     if (list == null) {
       this.counts.add('unknown')
       return { type: 'unknown' }

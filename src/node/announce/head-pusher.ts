@@ -1,5 +1,5 @@
 /**
- * Pushes the heads that this node knows to its neighbours: all heads once, then only changes.
+ * Pushes the catalog heads that this node knows to its neighbours: all heads once, then only changes.
  */
 
 import { Counters } from '../../base/counters.ts'
@@ -16,13 +16,16 @@ import { timeLimit } from '../timing/time-limit.ts'
 const PUSH_RATE = { burst: 20, perSecond: 1 / 2 }
 /** The delay before a push, in ms, so that changes that arrive close together or by another route are batched. */
 const GATHER_MS = 50
-/** The delay before a head forwarded on the topic is pushed to neighbours outside the mesh, in ms. Most have it by then. */
+/**
+ * The delay before a head forwarded on the pubsub topic is pushed to neighbours outside the gossip mesh, in ms. Most have it by
+ * then.
+ */
 const TOPIC_MS = 5_000
 /** Delay before pushing a head whose pages are not cached, ms. If they arrive in time, one push is enough. */
 const PULL_MS = 500
 /**
  * The rate limit for pushing all heads to one peer, if they need more than one message. A peer that keeps rejoining must not make
- * this node send megabytes each time. A limited push is only delayed.
+ * this node send megabytes each time. A push over the limit is only delayed.
  */
 const FULL_PUSH_RATE = { burst: 4, perSecond: 1 / 15 }
 /** The maximum number of peers with a token bucket; the least recently used bucket is evicted. */
@@ -83,14 +86,14 @@ export class HeadPusher {
     this.#scheduleWithin(PULL_MS)
   }
 
-  /** Schedules a push for a changed head that is also forwarded on the topic. */
+  /** Schedules a push for a changed head that is also forwarded on the pubsub topic. */
   pushAfterGossip(): void {
     this.#scheduleWithin(TOPIC_MS)
   }
 
   /**
-   * Records that the topic has delivered this node's head to these peers. The topic carries no hop count, so each neighbour still
-   * gets one direct push.
+   * Records that the pubsub topic has delivered this node's head to these peers. The topic carries no hop count, so each
+   * neighbour still gets one direct push.
    */
   onPublished(seq: number, reached: readonly PeerKey[]): void {
     for (const peer of reached) {
@@ -176,7 +179,7 @@ export class HeadPusher {
     state: PushState
   ): { heads: HeadNotice[]; ownSeq: number; version: number; isAll: boolean } {
     const { own, known, topic, links, clock } = this.#init
-    // A new neighbour has missed the heads that were forwarded on the topic before it joined.
+    // A new neighbour has missed the heads that were forwarded on the pubsub topic before it joined.
     const hasForwarded = state.version > 0 && topic.mesh().includes(peer)
     const about = { hasForwarded, hasLibrary: links.servesLibraryProtocol(peer) }
     const pending = known.headNotices(peer, state.version, clock.now(), about)

@@ -1,5 +1,5 @@
 /**
- * Tracks whether this node has received its neighbours' initial lists of heads. Pure.
+ * Tracks whether this node has received its neighbours' initial lists of catalog heads. Pure.
  */
 import type { PeerKey } from '../../base/ports.ts'
 
@@ -8,13 +8,15 @@ import type { PeerKey } from '../../base/ports.ts'
  * heads.
  */
 const LEGACY_MS = 1_000
-/** How long to wait for a neighbour's initial heads, in ms: FIRST_MS until any neighbour has finished, then FURTHER_MS. */
+/**
+ * How long to wait for a neighbour's initial heads, in ms: FIRST_MS until any neighbour has sent all its heads, then FURTHER_MS.
+ */
 const FURTHER_MS = 2_000
 const FIRST_MS = 30_000
 
 export class InitialHeadExchange {
   readonly #linkedAt = new Map<PeerKey, { at: number; hasLibrary: boolean }>()
-  /** The peers whose last message of heads has arrived, which can happen before the link is established locally. */
+  /** The peers whose last message of heads has arrived, which can happen before this node registers the peer as a neighbour. */
   readonly #finished = new Set<PeerKey>()
 
   onJoined(neighbour: PeerKey, hasLibrary: boolean, now: number): void {

@@ -27,7 +27,7 @@ const ENTRY_BYTES = 700
 const PUSH_MS = 500
 const RETRY_MS = 5_000
 const PUSH_TIMEOUT_MS = 10_000
-/** How often expired lists and the free space are checked. */
+/** How often to check for expired member catalogs and for free disk space. */
 const SWEEP_MS = 10_000
 
 export interface MemberCatalogSyncPorts extends Pick<MemberCatalogsInit, 'isMember' | 'limits'> {
@@ -35,13 +35,16 @@ export interface MemberCatalogSyncPorts extends Pick<MemberCatalogsInit, 'isMemb
   heads: { load(): Promise<Uint8Array[]>; save(envelopes: Uint8Array[]): Promise<void> }
   /** Called when the entries of a provider have changed. */
   onChange(provider: PeerKey): void
-  /** Limits heap growth while pages arrive. A long list produces much garbage, and the heap would not shrink afterwards. */
+  /**
+   * Limits heap growth while catalog pages arrive. A large catalog produces much garbage, and the heap would not shrink
+   * afterwards.
+   */
   limitHeapGrowth?(): Disposable
 }
 
 export interface MemberCatalogSyncInit extends MemberCatalogSyncPorts {
   self: PeerKey
-  /** The cache of the online providers. Pages that are already cached are not pulled again. */
+  /** The cached catalogs of online providers. Pages that are already cached are not pulled again. */
   known: RemoteCatalogs
   responder(): CatalogResponder
   opener: HeadVerifier
@@ -50,7 +53,10 @@ export interface MemberCatalogSyncInit extends MemberCatalogSyncPorts {
   onError(error: unknown): void
 }
 
-/** A neighbour that keeps lists. `version` is the catalog version last pushed to it; undefined until the initial push is complete. */
+/**
+ * A neighbour that stores member catalogs. `version` is the `MemberCatalogs.version` last pushed to it; undefined until the
+ * initial push is complete.
+ */
 interface Keeper {
   version: number | undefined
   isBusy: boolean
@@ -82,7 +88,7 @@ export class MemberCatalogSync {
     })
     this.catalog = catalog
     this.#init = init
-    this.#saving = new DelayedTask(clock, () => this.#save(), onError)
+    this.#saving = new DelayedTask(clock, () => this.#saveHeads(), onError)
     this.#pushing = new DelayedTask(clock, () => this.#pushAll(), onError)
     this.#pulls = new CatalogPuller({
       ...init,
@@ -91,7 +97,7 @@ export class MemberCatalogSync {
         hasAllPagesOf: provider => catalog.hasAllPagesOf(provider),
         onPageList: (...list) => catalog.onPageList(...list),
         onPage: (...page) => catalog.onPage(...page),
-        pendingPulls: skip => this.#wanted(skip)
+        pendingPulls: skip => this.#generatePendingPulls(skip)
       },
       links: { request: (...request) => this.#request(...request) },
       onNewerHead: (signed, source) => this.onHead(signed, source === init.self ? undefined : source),
@@ -117,7 +123,7 @@ export class MemberCatalogSync {
   async stop(): Promise<void> {
     this.#stopSweeping?.()
     await Promise.all([this.#pulls.stop(), this.#pushing.cancel(), this.#saving.cancel()])
-    await this.#save().catch(this.#init.onError)
+    await this.#saveHeads().catch(this.#init.onError)
   }
 
   /** Handles a verified head, regardless of how it arrived. @param source - a peer that has the head's pages */
@@ -138,7 +144,7 @@ export class MemberCatalogSync {
     if (!this.catalog.hasAllPagesOf(provider)) this.#pulls.wake(provider)
   }
 
-  /** Called when the cache has gained or lost the pages of a provider. */
+  /** Called when the cache of remote catalogs has gained or lost the pages of a provider. */
   onCachedPagesChanged(provider: PeerKey): void {
     if (this.catalog.head(provider) !== undefined) this.#pulls.wake(provider)
   }
@@ -165,13 +171,16 @@ export class MemberCatalogSync {
     this.catalog.removeSender(peer)
   }
 
-  /** Resolves when a neighbour has all pages of this node's head, when no neighbour keeps lists, or when `signal` aborts. */
+  /**
+   * Resolves when a neighbour has all pages of this node's head, when no neighbour stores member catalogs, or when `signal`
+   * aborts.
+   */
   async waitUntilNeighbourHasCatalog(seq: number, signal: AbortSignal): Promise<void> {
     while (this.#keepers.size > 0 && this.#receiptSeq < seq && !signal.aborted)
       await this.#receipts.waitForChange(this.#receipts.count, signal)
   }
 
-  /** Re-evaluates which lists to keep. Call it when the group's members or the blocklist have changed. */
+  /** Re-evaluates which member catalogs to store. Call it when the group's members or the blocklist have changed. */
   sweep(): void {
     const { store, clock, isMember, onChange, onError } = this.#init
     if (this.#signal.aborted) return
@@ -192,7 +201,7 @@ export class MemberCatalogSync {
     this.#pushing.scheduleWithin(PUSH_MS)
   }
 
-  *#wanted(skip: Parameters<MemberCatalogs['pendingPulls']>[0]): Generator<PendingPull> {
+  *#generatePendingPulls(skip: Parameters<MemberCatalogs['pendingPulls']>[0]): Generator<PendingPull> {
     const { self, known } = this.#init
     let pulled: Set<PeerKey> | undefined
     for (const want of this.catalog.pendingPulls()) {
@@ -230,12 +239,12 @@ export class MemberCatalogSync {
   #onChanged(provider: PeerKey): void {
     this.#init.onChange(provider)
     if (this.#signal.aborted) return
-    // A provider that is stopping waits for this push as confirmation that its list is stored.
+    // A provider that is stopping waits for this push as confirmation that this node stores its catalog.
     if (this.catalog.hasAllPagesOf(provider)) void this.#pushTo(provider)
     this.#pushing.scheduleWithin(PUSH_MS)
   }
 
-  async #save(): Promise<void> {
+  async #saveHeads(): Promise<void> {
     if (!this.#isUnsaved) return
     this.#isUnsaved = false
     await this.#init.heads.save(this.catalog.heads().map(({ envelope }) => envelope)).catch(error => {

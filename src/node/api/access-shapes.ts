@@ -38,7 +38,7 @@ export type Lan = z.infer<typeof lanSchema>
 /** A change is durable once its promise resolves. All methods may throw NodeError. */
 export interface AccessApi {
   blocks(): Block[]
-  /** @param target - a PeerId, the name of a known peer, an IP address, a subnet, a cid or a link */
+  /** @param target - a PeerId, the name of a known peer, an IP address, a subnet, a cid or a share link */
   block(target: string): Promise<Block>
   unblock(target: string): Promise<Block>
   lan(): Promise<Lan>

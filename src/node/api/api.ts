@@ -170,11 +170,14 @@ export type {
 export type { FileResult, FolderResult, ResultRow, SearchEvent, SelectedFile, SettingsApi }
 
 export interface ContentRequest {
-  /** A cid, a link, a code, an IPFS path such as `/ipfs/CID`, a row number of the last search, `PEER/PATH` or a name. */
+  /**
+   * A cid, a share link, a transfer code, an IPFS path such as `/ipfs/CID`, a row number of the last search, `PEER/PATH` or a
+   * name.
+   */
   target: string
   /** How long to wait for a source, in ms, both initially and whenever the download has no source. */
   timeoutMs?: number | undefined
-  /** If the file has to be fetched, it is neither kept nor shared. */
+  /** If the file has to be fetched, it is neither saved nor shared. */
   preview?: boolean | undefined
   /** With `preview`: fetches only the blocks that are read, if a known provider serves them immediately. */
   sparse?: boolean | undefined
@@ -190,7 +193,7 @@ export interface Content {
   mime: string
   /** Yields the verified bytes from `start` up to `end`, in order, waiting for any that have not been fetched yet. */
   read(range?: { start?: number; end?: number }): AsyncIterable<Uint8Array>
-  /** Ends reading, and pauses a download that was started only for readers. Safe to call twice. */
+  /** Ends reading, and pauses a download that was started only to read this content. Safe to call twice. */
   close(): void
 }
 
@@ -217,7 +220,7 @@ export interface NumberedEvent {
   event: NodeEvent
 }
 
-/** Options of a request that lists numbered rows or may refer to a row. */
+/** Options of a request that lists numbered results, or may refer to a result by its number. */
 export interface AskOptions {
   signal: AbortSignal
   /**
@@ -267,24 +270,29 @@ export interface ReplicasApi {
   list(cid?: string, options?: { isOwner?: boolean }): Promise<Replicas>
   /** Drops replicas and returns them. `target`: a cid, the PeerId of an author, or `all` for every replica stored for other nodes. */
   drop(target: string): Promise<Replica[]>
-  /** Stores replicas on other nodes of the content that would be lost when this node leaves permanently. */
+  /** Replicates to other nodes the content that would be lost when this node leaves permanently. */
   handOver(request: HandOverRequest, options: { signal: AbortSignal }): AsyncIterable<HandOverEvent>
-  /** Recovers the list of this node's puts from the holders, and downloads all of them. */
+  /**
+   * Queries the peers that store this node's replicas for everything that it stored with `put`, and downloads all of it.
+   */
   restore(request: RestoreRequest, options: { signal: AbortSignal }): AsyncIterable<RestoreEvent>
 }
 
 export interface DropShareOptions {
   to: Audience
-  /** The account that dropped the files. */
+  /** The account that uploaded the files. */
   account?: string | undefined
   signal: AbortSignal
 }
 
 /** Uploaded files that stay private until they are shared or sent. */
 export interface DropsApi {
-  /** Yields the id of a new drop. When `signal` aborts, its unshared files are deleted. */
+  /** Yields the id of a new drop (a private set of uploaded files). When `signal` aborts, its unshared files are deleted. */
   open(options: { signal: AbortSignal }, resume?: string): AsyncIterable<DropEvent>
-  /** Adds a file to a drop. In the result, `item` is the path of the top-level file or folder, for `send`. */
+  /**
+   * Adds a file to a drop (a private set of uploaded files). In the result, `item` is the path of the top-level file or folder,
+   * for `send`.
+   */
   add(id: string, file: FileToAdd, options: { signal: AbortSignal }): Promise<AddedFile & { item: string }>
   /** Makes a share of each top-level file or folder. */
   share(id: string, options: DropShareOptions): Promise<SharedDrop>
@@ -349,8 +357,8 @@ export interface NodeApi {
   /**
    * Adds a share, or throws NodeError `bad-input` with the reason. Resolves before hashing is done. `secrets`: includes files
    * that look like secrets, such as private keys. `withPrivate`: includes private downloads; inside an existing share, it
-   * releases those at `path`. `includeReceived`: whether the share, new or existing, publishes the files that are received from
-   * now on. `tags`: whether its music is also searchable by artist, album and title.
+   * publishes the private downloads at `path`. `includeReceived`: whether the share, new or existing, publishes the files that
+   * are received from now on. `tags`: whether its music is also searchable by artist, album and title.
    */
   share(
     path: string,
@@ -397,8 +405,8 @@ export interface NodeApi {
   pauseHashing(): Share[]
   resumeHashing(): Share[]
   /**
-   * Creates a link. `target`: a cid, or a shared path. Throws NodeError `not-found`, or `conflict` if the target is not hashed
-   * yet.
+   * Creates a share link. `target`: a cid, or a shared path. Throws NodeError `not-found`, or `conflict` if the target is not
+   * hashed yet.
    */
   link(target: string): Promise<LinkView>
   /** Returns every public entry in the catalog that has this cid. A search reports only one of their names. */
@@ -408,9 +416,9 @@ export interface NodeApi {
   /** Saves a file in the downloads folder and shares it. The file is saved completely or not at all. */
   addFile(file: FileToAdd, options: { signal: AbortSignal }): Promise<AddedFile>
   /**
-   * Sends files and folders to the receiver that presents the code from the first event. Runs until they are delivered or
-   * `signal` aborts. Nothing is announced, and no other peer can fetch them. With `to`, they are offered only to that device of
-   * the group.
+   * Sends files and folders to the receiver that presents the transfer code from the first event. Runs until they are delivered
+   * or `signal` aborts. Nothing is announced, and no other peer can fetch them. With `to`, they are offered only to that device
+   * of the group.
    */
   send(request: SendRequest, options: { signal: AbortSignal }): AsyncIterable<SendEvent>
   /** Opens an unencrypted upload page for browsers on the LAN, until `signal` aborts. The files are not shared. */
@@ -421,7 +429,7 @@ export interface NodeApi {
   search(request: SearchQuery, options: SearchOptions): AsyncIterable<SearchEvent>
   /** Lists a peer's shared files, sorted by path. `peer` may also be `PEER/PATH`, or any other target that names a folder. */
   browse(peer: string, options: BrowseOptions): AsyncIterable<ListedEntry>
-  /** Lists one page of a folder in a peer's shares, this node's shares, or a finished download. */
+  /** Lists one result page of a folder in a peer's shares, this node's shares, or a finished download. */
   list(request: ListingRequest, options: AskOptions): Promise<Listing>
   /** Returns every file at or below the selected items of a folder that `list` can show. */
   selectFiles(selection: Selection, options: AskOptions): Promise<SelectedFile[]>

@@ -10,7 +10,7 @@ type Category =
   | { code: 'bad-input'; field: string; message: string }
   | { code: 'not-found'; message: string }
   | { code: 'forbidden'; message: string }
-  /** `missing`: the paths in a folder that have not arrived. */
+  /** `missing`: for a folder download, the paths that have not been received. */
   | { code: 'no-source'; message: string; missing?: string[] }
   | { code: 'bad-content'; message: string }
   /**
@@ -175,5 +175,5 @@ export function formatPathList(paths: readonly string[], total = paths.length): 
   return shown.join(', ') + (total > shown.length ? ` and ${total - shown.length} more` : '')
 }
 
-/** Part of the message for a name that was not found, when the search had gaps. */
+/** Part of the message for a name that was not found, when the search was incomplete. */
 export const INCOMPLETE_SEARCH_SUFFIX = ', but not every node could be searched'
