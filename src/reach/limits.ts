@@ -13,8 +13,8 @@ export const MAX_RESERVATIONS = 256
  */
 export const RESERVATIONS_PER_CLIENT = 3
 /**
- * The time after which a refused peer may retry a full node, in seconds. Other public nodes that the refusal lists are tried
- * immediately.
+ * The time after which a refused peer may retry a node that had no free slot, in seconds. Other public nodes that the refusal
+ * lists are tried immediately.
  */
 export const RETRY_AFTER_S = 30
 /** The rate at which a client accepts relayed connections from unknown peers. The burst is large enough for a school class. */

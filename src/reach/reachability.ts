@@ -9,7 +9,7 @@ import { SAME_IP_DIAL_INTERVAL_MS } from './dial-back-limits.ts'
 
 /** How long an inbound connection counts as proof of reachability, in ms. */
 const PROOF_MS = 30 * 60_000
-/** The minimum interval between requests to one tester, just above the tester's own limit per address, in ms. */
+/** The minimum interval between dial-back requests to one peer, just above that peer's own limit per address, in ms. */
 const SAME_TESTER_MS = SAME_IP_DIAL_INTERVAL_MS + 1_000
 /** The backoff between tests of an unreachable address doubles from the minimum to the maximum, in ms. */
 const MIN_BACKOFF_MS = 5_000
@@ -24,17 +24,17 @@ export interface DialBackObservation {
 
 export interface DialBackPeer {
   peer: PeerKey
-  /** The tester's network. Testers in one network fail together, so they count as one. */
+  /** The subnet of the peer that dials back. Peers in one subnet fail together, so they count as one. */
   network: string
 }
 
 export class Reachability {
   #last: DialBackObservation | undefined
   #failures = 0
-  /** The time of the last test request to each network. Entries expire. */
+  /** The time of the last dial-back request to each subnet. Entries expire. */
   readonly #requestedAt = new Map<string, number>()
 
-  /** The result of the tests so far. `doubtful` means that one test has failed. */
+  /** The result of the dial-back tests so far. `doubtful` means that one test has failed. */
   get verdict(): 'untested' | 'reachable' | 'doubtful' | 'unreachable' {
     if (this.#last === undefined) return 'untested'
     return this.#last.succeeded ? 'reachable' : this.#failures < FAILURES_NEEDED ? 'doubtful' : 'unreachable'
@@ -50,7 +50,10 @@ export class Reachability {
     this.#failures = 0
   }
 
-  /** Records a failed test. @param requestedAt - when the test began; an inbound connection since then overrides the failure */
+  /**
+   * Records a failed dial-back test.
+   * @param requestedAt - when the test began; an inbound connection since then overrides the failure
+   */
   onDialBackFailed(by: PeerKey, requestedAt: number): void {
     if (this.#last?.succeeded && this.#last.at >= requestedAt) return
     this.#last = { by, at: requestedAt, succeeded: false }

@@ -6,21 +6,21 @@ import type { PeerKey } from '../base/ports.ts'
 import { fairEvictions } from './fair-share.ts'
 
 export const MAX_CIRCUITS = 512
-/** High enough for a school class to download from one peer. */
+/** The maximum number of circuits to one peer. High enough for a school class to download from one peer. */
 export const MAX_CIRCUITS_TO_PEER = 128
 export const MAX_CIRCUITS_FROM_PEER = 16
 /** The idle time after which a circuit can be evicted. Longer than a download waits for a direct path before it uses its circuit. */
 const IDLE_MS = 5_000
 /**
- * The idle time required for eviction if the circuit's network holds fewer circuits than the new dialler's. Longer than the gap
- * between a queued download's requests.
+ * The idle time required for eviction if the circuit's subnet has fewer circuits than the new dialler's subnet. Longer than the
+ * gap between a queued download's requests.
  */
 const UNUSED_MS = 20_000
 
 export interface Circuit {
   /** The dialler, and the peer that it dials. */
   ends: readonly [PeerKey, PeerKey]
-  /** The dialler's network. */
+  /** The dialler's network: an IPv4 address or an IPv6 /48. */
   network: string
   /** The time at which the circuit last carried data. */
   usedAt: number

@@ -8,7 +8,7 @@ import { PeerRateLimiters } from '../base/peer-token-buckets.ts'
 import { TokenBucket } from '../base/token-bucket.ts'
 
 const DAY_S = 24 * 60 * 60
-/** One network gets this fraction of the daily total, but at least `MIN_NETWORK_BYTES`. */
+/** One network (an IPv4 address or an IPv6 /48) gets this fraction of the daily total, but at least `MIN_NETWORK_BYTES`. */
 const NETWORK_SHARE = 1 / 16
 const MIN_NETWORK_BYTES = 64 * 1024 * 1024
 /** The maximum number of networks tracked. The least recently active one is evicted. */
@@ -53,13 +53,13 @@ export class RelayQuota {
 
   /** Returns the allowance for a new circuit between two networks. */
   grant(networks: readonly string[], now: number): CircuitAllowance {
-    const bytes = Math.floor(Math.min(...this.#buckets(networks, now).map(each => each.available(now))))
+    const bytes = Math.floor(Math.min(...this.#bucketsFor(networks, now).map(each => each.available(now))))
     return bytes > MIN_CIRCUIT_BYTES ? { bytes } : { bytes: MIN_CIRCUIT_BYTES, ms: MIN_CIRCUIT_MS }
   }
 
   /** Charges relayed bytes. Returns false if the total quota or that of either network is used up. */
   spend(networks: readonly string[], bytes: number, now: number): boolean {
-    const buckets = this.#buckets(networks, now)
+    const buckets = this.#bucketsFor(networks, now)
     for (const bucket of buckets) bucket.charge(bytes, now)
     return buckets.every(bucket => bucket.available(now) > 0)
   }
@@ -75,7 +75,7 @@ export class RelayQuota {
     }
   }
 
-  #buckets(networks: readonly string[], now: number): TokenBucket[] {
+  #bucketsFor(networks: readonly string[], now: number): TokenBucket[] {
     return [this.#all, ...[...new Set(networks)].map(network => this.#networks.forPeer(network, now))]
   }
 }

@@ -28,7 +28,7 @@ export interface Audit {
 }
 
 export interface BlockRef {
-  /** The cid of a file, or of a folder whose nodes are missing. */
+  /** The cid of a file, or of a folder whose directory nodes are missing. */
   cid: string
   block: number
 }
@@ -40,9 +40,9 @@ export interface AuditSample {
 }
 
 export const AUDIT_SAMPLE_SIZES = {
-  /** One block that is not empty. */
+  /** A sample of one non-empty block. */
   spot: { bytes: 1, requests: 256 },
-  /** The sample for holders that do not rehash. */
+  /** The larger sample for holders that do not rehash their replica on request. */
   wide: { bytes: 16 * BLOCK_BYTES, requests: 1_024 },
   all: { bytes: Infinity, requests: Infinity }
 } as const satisfies Record<string, AuditSample>

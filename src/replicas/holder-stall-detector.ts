@@ -1,5 +1,5 @@
 /**
- * Detects holders whose fetches never finish. Their replicas would otherwise be counted, but never audited.
+ * Detects replica holders that never finish downloading. Their replicas would otherwise be counted, but never audited.
  */
 import type { PeerKey } from '../base/ports.ts'
 import { BLOCK_BYTES } from '../wire/limits.ts'

@@ -6,9 +6,9 @@ const HOUR_MS = 60 * MINUTE_MS
 const DAY_MS = 24 * HOUR_MS
 
 export interface ReplicaOptions {
-  /** The interval between polls of a file's holders, in ms. */
+  /** The interval between polls of a file's replica holders, in ms. */
   pollMs: number
-  /** A holder that has not responded for this long is considered lost and is replaced, in ms. */
+  /** A replica holder that has not responded for this long is considered lost and is replaced, in ms. */
   repairAfterMs: number
   /** A holder must keep a replica for this long after another node has relied on it, in ms. */
   leaseMs: number

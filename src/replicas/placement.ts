@@ -1,6 +1,6 @@
 /**
- * Chooses the holders of a file by rendezvous hashing. All nodes that know the same candidates compute the same ranking, and when
- * one holder leaves, the other holders keep their replicas.
+ * Chooses the replica holders of a file by rendezvous hashing. All nodes that know the same candidates compute the same ranking,
+ * and when one holder leaves, the other holders keep their replicas.
  *
  * Thaler and Ravishankar, "Using Name-Based Mappings to Increase Hit Rates" (1998).
  */
@@ -14,7 +14,7 @@ export interface HolderCandidate {
   group: string | undefined
 }
 
-/** Sorts peers in order of preference as holders of a file. */
+/** Sorts peers in order of preference as replica holders of a file. */
 export function inPlacementOrder<Peer extends { peer: PeerKey }>(
   peers: readonly Peer[],
   { cid, salt }: Pick<ReplicaOrder, 'cid' | 'salt'>

@@ -11,7 +11,7 @@ import type { Audit, BlockRef } from './audit.ts'
 import type { ReplicaOptions } from './options.ts'
 import { inPlacementOrder } from './placement.ts'
 
-/** Another node that holds the file, or has agreed to. */
+/** Another node that stores a replica of the file, or has agreed to. */
 export interface Holder {
   peer: PeerKey
   /** The time at which the peer was added as a holder, in ms since the epoch. */
@@ -31,10 +31,10 @@ export interface Holder {
   badBlock?: BlockRef | undefined
   /** When the last audit ended, whatever its verdict. */
   auditedAt?: number | undefined
-  /** Whether the holder can only be sampled, because it does not rehash its replica on request. */
+  /** Whether audits can only verify sample blocks, because the holder does not rehash its replica on request. */
   isSampledOnly?: boolean | undefined
 
-  // The remaining fields are not stored.
+  // The remaining fields are not persisted.
   /** This node's uptime at the last poll, in ms. Undefined before the first poll, when the holder's state is not yet trusted. */
   polledAt?: number | undefined
   audit?: Audit | undefined
@@ -48,8 +48,8 @@ export interface Holder {
 export interface OwnReplica {
   hasAll: boolean
   /**
-   * Whether the replica may have been complete before. Its remains may be the last replica, so a failed fetch must not delete
-   * them.
+   * Whether the replica may have been complete before. Its remaining blocks may exist nowhere else, so a failed fetch must not
+   * delete them.
    */
   isRepair?: boolean | undefined
   /** The time at which the replica last passed a rehash. */
@@ -85,7 +85,7 @@ export interface ReplicatedFile {
 const FORGET_AFTER_REPAIRS = 7 * 24
 
 export interface RepairPlan {
-  /** Whether this node is responsible for finding new holders. */
+  /** Whether this node is responsible for finding new replica holders. */
   isResponsible: boolean
   /** The number of replicas that are complete or being fetched, not counting the author's original. */
   alive: number
@@ -143,7 +143,7 @@ export function isVerified({ hasAll, awayMs, verdict }: Holder): boolean {
   return hasAll && awayMs === 0 && verdict === 'passed'
 }
 
-/** Whether a holder is responding and its replica is being fetched or awaits its verdict. */
+/** Whether a holder is responding and its replica is being fetched or awaits its audit result. */
 export function isReplicaPending({ awayMs, verdict }: Holder): boolean {
   return awayMs === 0 && verdict === undefined
 }
@@ -166,7 +166,7 @@ export function applyPollResponse(
 ): void {
   const holder = file.holders.find(each => each.peer === peer)
   if (holder === undefined) return
-  // A replica that was damaged, or has been repaired, needs a new verdict.
+  // A replica that was damaged, or has been repaired, must be audited again.
   if (holder.hasAll !== (state === 'here')) holder.verdict = undefined
   if (holder.hasAll && state !== 'here') holder.audit = undefined
   if (state === 'gone') file.holders = file.holders.filter(each => each !== holder)
@@ -183,7 +183,7 @@ export function recordMissedPoll(
   const holder = file.holders.find(each => each.peer === peer)
   if (holder === undefined) return
   holder.awayMs += elapsedMs
-  // A holder releases reserved space if no data arrives, so one with an incomplete replica will not return as a holder.
+  // A holder releases reserved space if no data arrives, so an offline holder's incomplete replica will be gone when it returns.
   const canForget = !holder.hasAll || holder.awayMs > FORGET_AFTER_REPAIRS * repairAfterMs
   if (holder.awayMs >= repairAfterMs && canForget) file.holders = file.holders.filter(each => each !== holder)
 }
@@ -201,7 +201,7 @@ export function expiryReasonOf(
 
 /**
  * Whether this node's replica may be surplus: its lease has expired, and the requested number of other holders report complete
- * replicas. Each of them must prove that before this replica is deleted.
+ * replicas. Each of those holders must prove that it has the file before this replica is deleted.
  */
 export function isReplicaSurplus({ copy, order, holders }: ReplicatedFile, now: number): boolean {
   if (copy === undefined || !copy.hasAll || copy.leaseUntil > now) return false

@@ -25,21 +25,21 @@ export interface CpaceInputs {
   sid: Uint8Array
 }
 
-/** The public values of a party: its share, which is an encoded point, and its associated data. */
+/** The public values of a party: its key share, which is an encoded point, and its associated data. */
 export interface CpaceParty {
   share: Uint8Array
   data: Uint8Array
 }
 
-/** Thrown for an invalid share. The run must be aborted. */
+/** Thrown for an invalid key share. The key exchange must be aborted. */
 export class CpaceError extends Error {
   override readonly name = 'CpaceError'
 }
 
-/** Returns a random secret scalar for one run. */
+/** Returns a random secret scalar for one key exchange. */
 export function sampleScalar(random: Random): Uint8Array {
   const scalar = Uint8Array.from(random.bytes(32))
-  // Below 2^252, and so below the order of the group.
+  // Keeps the scalar below 2^252, and so below the order of the group.
   scalar[31] = (scalar[31] as number) & 0x0f
   return scalar
 }

@@ -20,7 +20,7 @@ import {
   sessionKey
 } from './cpace.ts'
 
-/** The number of wrong tags that invalidate a code. An attacker can therefore test five of 1,680,000 secrets. */
+/** The number of wrong key confirmation tags that invalidate a code. An attacker can therefore test five of 1,680,000 secrets. */
 export const MAX_WRONG_CODE_ATTEMPTS = 5
 /** The rate limit for exchange requests from all peers together. Each takes a few milliseconds of CPU time. */
 const REQUEST_RATE: Readonly<BucketRate> = { perSecond: 2, burst: 20 }
@@ -59,7 +59,7 @@ export class ExchangeInitiator {
     this.request = { sid, share: publicShareOf(this.#scalar, inputs(secret, sid)) }
   }
 
-  /** Takes the sender's share, and returns the initiator's tag. @throws CpaceError if the share is invalid */
+  /** Takes the sender's key share, and returns the initiator's confirmation tag. @throws CpaceError if the share is invalid */
   prove(share: Uint8Array): Uint8Array {
     const { sid } = this.request
     const [initiator, sender] = parties(this.#parties, this.request.share, share)
@@ -68,14 +68,14 @@ export class ExchangeInitiator {
     return confirmationTagOf(initiator, key, sid)
   }
 
-  /** Whether the sender's tag proves that it also knows the code. */
+  /** Whether the sender's confirmation tag proves that it also knows the code. */
   isValidSenderTag(tag: Uint8Array): boolean {
     return this.#expected !== undefined && isSameTag(this.#expected, tag)
   }
 }
 
 interface Run {
-  /** The tag expected from an initiator that knows the code. `ours` is the sender's tag. */
+  /** The confirmation tag expected from an initiator that knows the code. `ours` is the sender's tag. */
   expected: Uint8Array
   ours: Uint8Array
 }
@@ -94,7 +94,9 @@ export interface ExchangeResponderOptions {
 export class ExchangeResponder {
   readonly #options: ExchangeResponderOptions
   readonly #rate: TokenBucket
-  /** The runs that are waiting for the initiator's tag. Each reserves an attempt. */
+  /**
+   * The key exchanges that are waiting for the initiator's confirmation tag. Each reserves one of the code's limited attempts.
+   */
   readonly #runs = new Map<PeerKey, Run>()
   readonly #receivers = new Set<PeerKey>()
   #wrongTags = 0
@@ -112,7 +114,10 @@ export class ExchangeResponder {
     return this.#wrongTags >= MAX_WRONG_CODE_ATTEMPTS
   }
 
-  /** Reserves an attempt, and returns the sender's share. @throws CpaceError if the initiator's share is invalid */
+  /**
+   * Reserves one of the code's limited attempts, and returns the sender's key share.
+   * @throws CpaceError if the initiator's share is invalid
+   */
   onRequest(initiator: PeerKey, { sid, share }: ExchangeRequest, now: number): Uint8Array | ExchangeRefusal {
     const { secret, self, keep, endsAt, random } = this.#options
     if (this.hasTooManyWrongTags || now >= endsAt) return 'over'
@@ -132,7 +137,10 @@ export class ExchangeResponder {
     return ours
   }
 
-  /** Verifies the initiator's tag. If it is correct, grants the peer access to the transfer and returns the sender's tag. */
+  /**
+   * Verifies the initiator's confirmation tag. If it is correct, grants the peer access to the transfer and returns the sender's
+   * tag.
+   */
   onTag(initiator: PeerKey, tag: Uint8Array): Uint8Array | ExchangeRefusal {
     const run = this.#runs.get(initiator)
     if (!this.#runs.delete(initiator) || run === undefined) return 'busy'
@@ -140,13 +148,13 @@ export class ExchangeResponder {
       this.#wrongTags++
       return 'wrong'
     }
-    // A concurrent run by another peer finished first.
+    // A concurrent key exchange by another peer finished first.
     if (!this.#options.keep && this.#receivers.size > 0 && !this.#receivers.has(initiator)) return 'used'
     this.#receivers.add(initiator)
     return run.ours
   }
 
-  /** Releases the peer's attempt, if it has one, because its tag will not arrive. */
+  /** Releases the attempt reserved for the peer, if any, because its confirmation tag will not arrive. */
   onAbort(initiator: PeerKey): void {
     this.#runs.delete(initiator)
   }

@@ -7,8 +7,8 @@ import type { DeliveryReceipt } from '../wire/send-message.ts'
  * The state of a delivery.
  *
  * - `partial`: the receiver finished, but chose not to save some files
- * - `no-empty-folders`: the receiver saved every file, but its version drops empty folders
- * - `unverified`: the receiver's version also reports a skipped file as received
+ * - `no-empty-folders`: the receiver saved every file, but its p2pnode version drops empty folders
+ * - `unverified`: the receiver's p2pnode version also reports a skipped file as received
  */
 export type DeliveryVerdict =
   | 'receiving'

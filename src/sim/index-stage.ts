@@ -25,7 +25,7 @@ export interface IndexStageOptions {
   signal: AbortSignal
 }
 
-/** The number of servers that a walk starts with, as in the real node. */
+/** The number of servers that an index lookup starts with, as in the real node. */
 const KNOWN_SERVERS = MAX_WALK_CANDIDATES / 2
 
 export class IndexStage {

@@ -77,10 +77,10 @@ export class KeySpace implements DistanceMetric<number, number> {
     if (bits === 0) return this.#order
     const shift = PREFIX_BITS - bits
     const from = (prefix >>> shift) * 2 ** shift
-    return this.#order.subarray(this.#firstFrom(from), this.#firstFrom(from + 2 ** shift))
+    return this.#order.subarray(this.#firstIndexAtOrAfter(from), this.#firstIndexAtOrAfter(from + 2 ** shift))
   }
 
-  #firstFrom(position: number): number {
+  #firstIndexAtOrAfter(position: number): number {
     return binarySearchFirst(this.#sorted.length, i => (this.#sorted[i] as number) >= position)
   }
 }

@@ -74,7 +74,7 @@ export class KnownProviders {
     const smallest = this.#providers().at(-1)
     const entries = smallest === undefined ? Infinity : this.#options.entriesOf(smallest)
     if (entries > this.limits.maxProviderEntries) return []
-    return this.#nearby(node, entries).flatMap(({ provider, isCached }) => (isCached ? provider : []))
+    return this.#findNearbyProviders(node, entries).flatMap(({ provider, isCached }) => (isCached ? provider : []))
   }
 
   /** Returns the providers that `node` knows of: its neighbours, the cached providers, and the largest of the others. */
@@ -82,7 +82,7 @@ export class KnownProviders {
     const { graph } = this.#options
     // In a large network the traversal stops once the cache is full, and the remaining providers count as distant.
     const minFree = this.#providers().length > this.limits.maxUncachedHeads ? 1 : 0
-    const nearby = new Map(this.#nearby(node, minFree).map(head => [head.provider, head]))
+    const nearby = new Map(this.#findNearbyProviders(node, minFree).map(head => [head.provider, head]))
     const near = [...nearby.values()].filter(({ isCached, hops }) => isCached || hops === 1)
     const taken = new Set([node, ...near.map(({ provider }) => provider)])
     const neighbours = graph.neighboursOf(node)
@@ -121,10 +121,10 @@ export class KnownProviders {
   }
 
   /**
-   * Returns providers by distance, up to `MAX_HEAD_HOPS` or until the cache has space for fewer than `minFree` entries. Providers
-   * at equal distance are shuffled differently for each node.
+   * Returns providers by hop count, up to `MAX_HEAD_HOPS` or until the cache has space for fewer than `minFree` entries.
+   * Providers at equal distance are shuffled differently for each node.
    */
-  #nearby(node: number, minFree = 0): SimulatedHead[] {
+  #findNearbyProviders(node: number, minFree = 0): SimulatedHead[] {
     const { graph, seed, entriesOf } = this.#options
     const walk = ++this.#walk
     const heads: SimulatedHead[] = []

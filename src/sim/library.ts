@@ -123,10 +123,10 @@ export class SimLibrary {
       const has = this.wordsOf(file)
       if (words.every(word => has.includes(word))) found.push(file)
     }
-    return this.scale === 1 ? found : [...found, ...this.#generate(words)]
+    return this.scale === 1 ? found : [...found, ...this.#generateFiles(words)]
   }
 
-  #generate(words: readonly number[]): number[] {
+  #generateFiles(words: readonly number[]): number[] {
     const key = String(words)
     const known = this.#generatedFor.get(key)
     if (known !== undefined) return known

@@ -42,7 +42,7 @@ export class NatNetwork {
     this.#reservations = all.map(() => [])
     // An evicted node is appended to the queue, and tries again.
     const joining = [...this.publicNodes, ...this.natNodes]
-    for (const node of joining) joining.push(...this.#link(node))
+    for (const node of joining) joining.push(...this.#connectToNeighbours(node))
     const reserving = [...this.natNodes]
     for (const client of reserving) reserving.push(...this.#reserve(client))
     const edges = this.#neighbours.flatMap((peers, node) =>
@@ -57,7 +57,7 @@ export class NatNetwork {
   }
 
   /** Connects a node to public neighbours. @returns the nodes that were evicted */
-  #link(node: number): number[] {
+  #connectToNeighbours(node: number): number[] {
     const neighbours = this.#neighbours[node] as number[]
     const dialled = this.#dialled[node] as number[]
     const referred: number[] = []

@@ -1,7 +1,7 @@
 /**
  * The load on each index server when few nodes are servers: the records of every word, on the servers nearest to it.
  *
- * Records under pairs of words are not counted, nor those that former holders still store.
+ * Records under two-word keys are not counted, nor those left on servers that are no longer the nearest.
  */
 import { HOLDER_LIMITS, MemoryRecordStore } from '../search/word-index/index.ts'
 import type { Entry } from '../wire/entry.ts'
@@ -60,7 +60,7 @@ export function computeServerLoads(
   return loads
 }
 
-/** Returns how many records of this size fit in a holder's store, under both its count and its byte limit. */
+/** Returns how many records of this size fit in an index server's store, under both its count and its byte limit. */
 function capacityFor(item: Entry): number {
   const store = new MemoryRecordStore<number, number, Entry>({
     idOf: ({ cid }) => cid,

@@ -20,7 +20,7 @@ export interface SimReport {
   droppers: number
   spammers: number
   gang: boolean
-  /** Only present if NAT is modelled. */
+  /** The NAT statistics. Only present if NAT is modelled. */
   nat?: NatReport
   strategies: StrategyReport[]
 }
@@ -50,12 +50,12 @@ export interface PublicNodeLoad {
 
 /** The download outcomes, as fractions of all queries of a class. `none` includes the files that were not found. */
 export interface FetchReport extends Record<ConnectionPath, number> {
-  /** The fraction that can be fetched, directly or through a relay. */
+  /** The fraction of queries whose file can be fetched, directly or through a relay. */
   fetchable: number
   fetchableInterval: [low: number, high: number]
-  /** The fraction whose result a provider confirmed during the search. */
+  /** The fraction of queries for which a provider confirmed during the search that it has the file. */
   confirmed: number
-  /** The fraction that can be fetched although no index server returned an address for a reachable provider. */
+  /** The fraction of queries whose file can be fetched although no index server returned an address for a reachable provider. */
   needsDht: number
 }
 
@@ -108,7 +108,7 @@ export interface QueryClassReport {
   fakesShown: number
   /** The number of queries whose search reported being truncated. */
   truncated: number
-  /** Only present if NAT is modelled and the queries have a target. */
+  /** The download outcomes. Only present if NAT is modelled and the queries have a target. */
   fetch?: FetchReport
 }
 

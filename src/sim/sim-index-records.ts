@@ -21,7 +21,7 @@ import type { QueryMatches } from './query-matches.ts'
 import { computeServerLoads, NO_LOAD, type ServerLoad } from './record-load.ts'
 import type { World } from './world.ts'
 
-/** The number of servers around a key that may have been its holders. */
+/** The number of servers around a key that may have stored its records. */
 const NEAR_SERVERS = 4 * HOLDERS_PER_KEY
 /** The number of most recent peers whose addresses a server remembers: the limit of the libp2p adapter's `IndexContacts`. */
 const REMEMBERED_ADDRESSES = 8_192
@@ -30,7 +30,7 @@ interface KeyStats {
   words: readonly number[]
   /** The online servers around the key, nearest first. */
   near: number[]
-  /** The number of records published under the key. If there are too many, each holder accepts only some. */
+  /** The number of records published under the key. If there are too many, each index server accepts only some. */
   offered: number
 }
 
@@ -65,7 +65,7 @@ export class SimIndexRecords {
   loadOf(server: number): ServerLoad {
     if (this.#world.nat === undefined) return NO_LOAD
     this.#loads ??= computeServerLoads(this.#world, word =>
-      this.#near(this.#keySpace.keyOf([word]), HOLDERS_PER_KEY)
+      this.#findNearestServers(this.#keySpace.keyOf([word]), HOLDERS_PER_KEY)
     )
     return this.#loads.get(server) ?? NO_LOAD
   }
@@ -97,7 +97,7 @@ export class SimIndexRecords {
       if (providers.length > 0) hits.push({ item: file, providers })
       if (hits.length === MAX_RESPONSE_HITS) break
     }
-    // If more records are published under a word than its limit allows, every holder refuses some.
+    // If more records are published under a word than its limit allows, every index server refuses some.
     const hasRefused = stats.offered > HOLDER_LIMITS.perKey || this.loadOf(node).accepted < 1
     return { hits, full: hasRefused || hits.length === MAX_RESPONSE_HITS }
   }
@@ -111,7 +111,7 @@ export class SimIndexRecords {
     const first = Math.floor(uniform(this.#seed, key, file) * holders.length)
     for (let i = 0; i < holders.length && providers.length < HOLDER_LIMITS.providersPerCid; i++) {
       const provider = holders[(first + i) % holders.length] as number
-      // Whether a server has capacity depends on when the record arrives, which is the same time at all holders.
+      // Whether a server has capacity depends on when the record arrives, which is the same time at all index servers.
       if (accepted < 1 && uniform(this.#seed ^ ~file, key, provider) >= accepted) continue
       if (
         this.#isPublishedUnder(provider, key, stats, file) &&
@@ -126,7 +126,7 @@ export class SimIndexRecords {
   #isPublishedUnder(provider: number, key: number, { words, offered }: KeyStats, file: number): boolean {
     if (!words.every(word => this.#published.has(provider, word, file))) return false
     if (words.length === 1) return this.#isAccepted(provider, key, offered, file)
-    // A file is published under a pair only if the holders of both words refused records of its provider.
+    // A file is published under a two-word key only if the index servers of both words refused records of its provider.
     return words.every(word => {
       const name = `${word} ${provider}`
       if (!this.#refusals.has(name)) this.#refusals.set(name, this.#wasRefused(provider, word))
@@ -138,7 +138,10 @@ export class SimIndexRecords {
     return uniform(this.#seed ^ file, key, provider) * offered < HOLDER_LIMITS.perKey
   }
 
-  /** Whether the holders of a word refused any file of a provider, which then publishes all its files with that word under pairs. */
+  /**
+   * Whether the index servers of a word refused any file of a provider, which then publishes all its files with that word under
+   * two-word keys.
+   */
   #wasRefused(provider: number, word: number): boolean {
     const key = this.#keySpace.keyOf([word])
     const { offered } = this.#statsOf(key, [word])
@@ -161,8 +164,8 @@ export class SimIndexRecords {
   }
 
   /**
-   * Yields the online holders of the recent publications. A holder displaced by a nearer server keeps its records until they
-   * expire.
+   * Yields the online index servers of the recent publications. A server displaced by a nearer server keeps its records until
+   * they expire.
    */
   *#survivingHolders(
     key: number,
@@ -200,7 +203,7 @@ export class SimIndexRecords {
     if (stats === undefined) {
       stats = {
         words,
-        near: this.#near(key, NEAR_SERVERS),
+        near: this.#findNearestServers(key, NEAR_SERVERS),
         offered: words.length === 1 ? this.#publishedCount(words[0] as number) : 0
       }
       this.#stats.set(key, stats)
@@ -224,7 +227,7 @@ export class SimIndexRecords {
     return offered
   }
 
-  #near(key: number, count: number): number[] {
+  #findNearestServers(key: number, count: number): number[] {
     for (let bits = 24; ; bits--) {
       const members = this.#keySpace.serversWithPrefix(this.#keySpace.keyPrefix(key), bits)
       if (members.length < count && bits > 0) continue

@@ -39,7 +39,7 @@ export interface SimProgress {
   of: number
 }
 
-/** The number of top rows that a user is assumed to read. */
+/** The number of top results that a user is assumed to read. */
 const SHOWN_ROWS = 10
 /**
  * The default number of flood queries per class, for a ttl of up to `FEW_HOPS`. Floods with a higher ttl reach every node and

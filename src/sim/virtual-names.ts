@@ -55,15 +55,15 @@ export class VirtualNames {
 
   /** Returns the entry of a file. @param words - the word numbers of the file's name */
   entryOf(file: number, words: ArrayLike<number>): Entry {
-    return this.#entry(`file ${file}`, Array.from(words, wordFromId).join(' '), file)
+    return this.#buildEntry(`file ${file}`, Array.from(words, wordFromId).join(' '), file)
   }
 
   /** Returns a fake entry, as sent by a spammer. */
   fakeEntry(liar: number, index: number, name: string): Entry {
-    return this.#entry(`fake ${liar} ${index}`, name, hash32(this.#seed, liar, index))
+    return this.#buildEntry(`fake ${liar} ${index}`, name, hash32(this.#seed, liar, index))
   }
 
-  #entry(content: string, name: string, number: number): Entry {
+  #buildEntry(content: string, name: string, number: number): Entry {
     const digest = hash('sha256', `${this.#seed} ${content}`, 'buffer')
     return {
       cid: CID.createV1(RAW_CODEC, Digest.create(SHA2_256, digest)).toString(),

@@ -121,7 +121,10 @@ export class BlockTable {
     entry.held = true
   }
 
-  /** Removes the request to `peer`. The block becomes missing again if it is neither held nor requested from another peer. */
+  /**
+   * Removes the request to `peer`. The block becomes missing again if it is neither being verified nor requested from another
+   * peer.
+   */
   release(block: number, peer: PeerKey): void {
     const entry = this.#inFlight.get(block)
     if (entry === undefined) return
@@ -129,7 +132,7 @@ export class BlockTable {
     if (!entry.held) this.#requeueIfUnrequested(block, entry)
   }
 
-  /** Discards a held block, because it was corrupt or could not be stored. */
+  /** Discards a received block, because it was corrupt or could not be stored. */
   reject(block: number): void {
     const entry = this.#inFlight.get(block)
     if (entry === undefined) return

@@ -38,14 +38,20 @@ export const END_GAME_TIMEOUT_MS = 1_000
 export const MAX_END_GAME_SOURCES = 2
 /** A source is dropped after this many refusals of blocks that it claimed to have. */
 export const MAX_REFUSALS = 2
-/** The delay before retrying a busy source, in ms: per position in its queue, and if it reported no position. */
+/**
+ * The delay before retrying a busy source, in ms, per position in its upload queue. BUSY_RETRY_MS applies if it reported no
+ * position.
+ */
 export const BUSY_RETRY_PER_POSITION_MS = 500
 export const BUSY_RETRY_MS = 5_000
 export const MAX_BUSY_RETRY_MS = 15_000
 
-/** The delay before blocks that other peers have are requested again from a source that refused with `taken`, in ms. */
+/**
+ * After a source refuses a block with `taken`, only blocks that no other downloader has are requested from it for this long, in
+ * ms.
+ */
 export const BLOCK_SENT_ELSEWHERE_RETRY_MS = 500
-/** For this long, a new source is assumed to have many concurrent downloaders, because they are still being discovered, in ms. */
+/** How long a new source is assumed to have many concurrent downloaders while they are still being discovered, in ms. */
 export const DOWNLOADER_DISCOVERY_MS = 2_000
 /** With many concurrent downloaders, an uploader admits as many blocks of one file as its uplink can send in this time, in ms. */
 export const UPLOAD_BACKLOG_MS = 1_000
@@ -61,7 +67,7 @@ export const MAX_TRACKED_SENT_BLOCKS = 16_384
  * first is slow.
  */
 export const URGENT_READER_BLOCKS = 2
-/** The number of blocks ahead of each reader whose requests are not cancelled when a reader seeks. */
+/** The number of blocks ahead of each streaming reader whose requests are not cancelled when a reader seeks. */
 export const READ_AHEAD_BLOCKS = 8
 
 /** The limits on choosing one block to request: the candidate blocks compared to find the rarest, and the blocks examined. */
@@ -70,16 +76,16 @@ export const MAX_BLOCK_PICK_STEPS = 65_536
 
 /** The number of peers that are served blocks concurrently. */
 export const UPLOAD_SLOTS = 8
-/** The maximum number of peers waiting for a slot. */
+/** The maximum number of peers waiting for an upload slot. */
 export const MAX_UPLOAD_QUEUE = 256
-/** A slot is released if its peer neither sends requests nor reads responses for this long, in ms. */
+/** An upload slot is released if its peer neither sends requests nor reads responses for this long, in ms. */
 export const SLOT_IDLE_MS = 10_000
 /** A waiting peer is removed from the queue if it does not retry for this long, in ms: three times MAX_BUSY_RETRY_MS. */
 export const QUEUE_IDLE_MS = 45_000
 /**
- * A slot may be reassigned to a waiting peer once its current peer has had no outstanding requests for this long, in ms. Longer
- * than a round trip, or a peer that fetches small files one by one would lose its slot after each file.
+ * An upload slot may be reassigned to a waiting peer once its current peer has had no outstanding requests for this long, in ms.
+ * Longer than a round trip, or a peer that fetches small files one by one would lose its slot after each file.
  */
 export const SLOT_GRACE_MS = 250
-/** The time after which a peer loses its slot if other peers are waiting, in ms. About 30 blocks at 1 MiB/s. */
+/** The time after which a peer loses its upload slot if other peers are waiting, in ms. About 30 blocks at 1 MiB/s. */
 export const SLOT_TIME_SLICE_MS = 30_000

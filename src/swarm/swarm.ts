@@ -132,7 +132,7 @@ export class Swarm {
     return this.#table.missingCount === 0
   }
 
-  /** Whether the swarm has outstanding requests, unverified blocks or a reader. */
+  /** Whether the swarm has outstanding requests, unverified blocks or a streaming reader. */
   get isBusy(): boolean {
     return this.#table.inFlight.size + this.#readers.size > 0
   }
@@ -144,7 +144,7 @@ export class Swarm {
     return [...useful.map(({ peer }) => peer), ...expected.filter(peer => !this.#sources.has(peer))]
   }
 
-  /** Returns the sources that a reader is waiting on for one of its next blocks. */
+  /** Returns the sources that a streaming reader is waiting on for one of its next blocks. */
   peersBlockingReaders(): PeerKey[] {
     if (this.#readers.size === 0) return []
     const next = this.#urgentPositions()
@@ -215,7 +215,7 @@ export class Swarm {
     if (have.count === have.size) this.onHave(peer, 'all')
   }
 
-  /** Sets a reader's position. Until `endReading`, the blocks from `block` onwards are fetched first. */
+  /** Sets a streaming reader's position. Until `endReading`, the blocks from `block` onwards are fetched first. */
   setReaderPosition(reader: ReaderId, block: number): void {
     this.#readers.set(reader, block)
     if (typeof reader === 'symbol' && this.#table.isMissing(block)) this.#cancelQueuedRequests()
@@ -269,7 +269,7 @@ export class Swarm {
   onBadBlock(peer: PeerKey, block: number, now: number): void {
     this.onBlockReceived(peer, block, now)
     this.#table.reject(block)
-    this.#drop(peer, 'bad-block')
+    this.#dropSource(peer, 'bad-block')
   }
 
   /** Discards a received block that was incomplete or could not be stored, without penalising its sender. */
@@ -307,7 +307,7 @@ export class Swarm {
     if (this.#groupBytes !== undefined) return
     // A single-block file has no other block to request from this source.
     const shouldDrop = source.refusals >= MAX_REFUSALS || this.#table.size === 1
-    if (shouldDrop || reason !== 'not-found') this.#drop(peer, reason)
+    if (shouldDrop || reason !== 'not-found') this.#dropSource(peer, reason)
   }
 
   /**
@@ -327,9 +327,9 @@ export class Swarm {
       if (source.requested.size === 0 || now - source.lastActiveAt <= silenceTimeoutMs(source, timeouts, now))
         continue
       setMostRecent(this.#timeouts, source.peer, timeouts + 1, MAX_SOURCES)
-      this.#drop(source.peer, 'timeout')
+      this.#dropSource(source.peer, 'timeout')
     }
-    this.#request(now, maxRequests, admit)
+    this.#requestBlocks(now, maxRequests, admit)
     return this.#actions.splice(0)
   }
 
@@ -360,7 +360,7 @@ export class Swarm {
   }
 
   /** Requests blocks round-robin, one per source, so that a shared limit does not starve the last source. */
-  #request(now: number, maxRequests: number, admit: (wanted: PlannedBlockRequest) => boolean): void {
+  #requestBlocks(now: number, maxRequests: number, admit: (wanted: PlannedBlockRequest) => boolean): void {
     const requests = new Map<PeerKey, number[]>()
     const { inFlight } = this.#table
     const piecesPerBlock = BLOCK_BYTES / (this.#groupBytes ?? BLOCK_BYTES)
@@ -374,9 +374,9 @@ export class Swarm {
         const { peer, cursor } = source
         const block =
           left > 0 && source.requested.size < requestWindowOf(source, now)
-            ? this.#pick(source, capacity > 0, now)
+            ? this.#pickBlock(source, capacity > 0, now)
             : undefined
-        if (block === undefined || !admit(this.#wanted(peer, block))) {
+        if (block === undefined || !admit(this.#planRequest(peer, block))) {
           if (block !== undefined) source.cursor = cursor
           candidates.delete(source)
           continue
@@ -392,7 +392,7 @@ export class Swarm {
     for (const [peer, blocks] of requests) this.#actions.push({ kind: 'request', peer, blocks })
   }
 
-  #wanted(peer: PeerKey, block: number): PlannedBlockRequest {
+  #planRequest(peer: PeerKey, block: number): PlannedBlockRequest {
     return {
       peer,
       block,
@@ -410,7 +410,7 @@ export class Swarm {
     this.#table.request(block, source.peer, now)
   }
 
-  #pick(source: SwarmSource, mayBegin: boolean, now: number): number | undefined {
+  #pickBlock(source: SwarmSource, mayBegin: boolean, now: number): number | undefined {
     const block = this.#pickBest(source, mayBegin, now)
     const isDeferred = block !== undefined && source.takenUntil > now && this.#table.availabilityOf(block) > 0
     return isDeferred ? undefined : block
@@ -418,9 +418,9 @@ export class Swarm {
 
   #pickBest(source: SwarmSource, mayBegin: boolean, now: number): number | undefined {
     const isUrgent = (block: number): boolean => this.#isNeededByReader(block, URGENT_READER_BLOCKS)
-    const late = this.#readers.size === 0 ? undefined : this.#pickLate(source, now, isUrgent)
+    const late = this.#readers.size === 0 ? undefined : this.#pickSlowestBlock(source, now, isUrgent)
     if (late !== undefined) return late
-    if (this.#table.missingCount === 0) return this.#pickLate(source, now, () => true)
+    if (this.#table.missingCount === 0) return this.#pickSlowestBlock(source, now, () => true)
     if (!mayBegin) return undefined
     const next = this.#pickForReaders(source, false) ?? this.#pickForReaders(source, true)
     if (next !== undefined) return next
@@ -431,7 +431,7 @@ export class Swarm {
     return found.block
   }
 
-  /** Returns the missing block, among those that the source has, that a reader will reach soonest. */
+  /** Returns the missing block, among those that the source has, that a streaming reader will reach soonest. */
   #pickForReaders(source: SwarmSource, isAhead: boolean): number | undefined {
     let best: number | undefined
     let bestDistance = Number.POSITIVE_INFINITY
@@ -449,7 +449,7 @@ export class Swarm {
     return [...this.#readers].flatMap(([reader, position]) => (typeof reader === 'symbol' ? position : []))
   }
 
-  /** Whether `block` is among the next `count` blocks of a priority reader. */
+  /** Whether `block` is among the next `count` blocks of a streaming reader, not counting read-ahead readers. */
   #isNeededByReader(block: number, count: number): boolean {
     return (
       this.#readers.size > 0 &&
@@ -457,7 +457,10 @@ export class Swarm {
     )
   }
 
-  /** After a reader has seeked, cancels the requests that are queued at a source and are not just ahead of a reader. */
+  /**
+   * After a streaming reader seeks, cancels the requests queued at the sources, except for blocks just ahead of a reader's
+   * position.
+   */
   #cancelQueuedRequests(): void {
     for (const source of this.#sources.values()) {
       const [, ...waiting] = source.requested
@@ -478,10 +481,10 @@ export class Swarm {
   }
 
   /**
-   * Returns the block requested from another source that would arrive last, provided that this source can deliver it in half the
+   * Among the blocks requested from other sources, returns the one that would arrive last, if `source` can deliver it in half the
    * time.
    */
-  #pickLate(source: SwarmSource, now: number, isEligible: (block: number) => boolean): number | undefined {
+  #pickSlowestBlock(source: SwarmSource, now: number, isEligible: (block: number) => boolean): number | undefined {
     let worst: number | undefined
     let worstMs = 2 * etaMs(source, source.requested.size + 1, now)
     for (const [block, { requestedFrom, held }] of this.#table.inFlight) {
@@ -511,7 +514,7 @@ export class Swarm {
     }
   }
 
-  #drop(peer: PeerKey, reason: string): void {
+  #dropSource(peer: PeerKey, reason: string): void {
     if (!this.#sources.has(peer)) return
     this.drops.add(reason)
     this.removeSource(peer)

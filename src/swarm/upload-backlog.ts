@@ -27,7 +27,7 @@ export class UploadBacklog {
 
   /**
    * Whether `peer` may be sent a block of the file `root` now. Blocks already being sent to `peer` count against the limit only
-   * while other peers are being refused.
+   * while other peers' requests are being refused.
    */
   admits(peer: PeerKey, root: string, now: number): boolean {
     const isContended = now - this.#refusedAt < UPLINK_CONTENTION_TTL_MS

@@ -53,7 +53,7 @@ export class UploadSlots {
         return { kind: 'go' }
       }
       this.#active.delete(peer)
-    } else if (this.#tryFreeSlot(this.#position(peer), now)) {
+    } else if (this.#tryFreeSlot(this.#queuePositionOf(peer), now)) {
       this.#queue.delete(peer)
       this.#active.set(peer, { since: now, askedAt: now })
       return { kind: 'go' }
@@ -61,7 +61,7 @@ export class UploadSlots {
     if (!this.#queue.has(peer) && this.#queue.size >= MAX_UPLOAD_QUEUE)
       return { kind: 'busy', position: undefined }
     this.#queue.set(peer, now)
-    return { kind: 'busy', position: this.#position(peer) }
+    return { kind: 'busy', position: this.#queuePositionOf(peer) }
   }
 
   /** Marks the peer's slot as active while a block is being sent, however slow the connection is. */
@@ -99,7 +99,7 @@ export class UploadSlots {
   }
 
   /** Returns the peer's 1-based position in the queue, or the position that it would get if it is not queued. */
-  #position(peer: PeerKey): number {
+  #queuePositionOf(peer: PeerKey): number {
     let position = 1
     for (const waiting of this.#queue.keys()) {
       if (waiting === peer) return position

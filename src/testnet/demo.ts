@@ -20,7 +20,7 @@ export interface DemoOptions {
   signal: AbortSignal
 }
 
-/** Large enough that a source can be killed during the transfer. */
+/** The size of the demo file. Large enough that a source can be killed during the transfer. */
 const SONG_BYTES = 96 * 1024 * 1024
 /** Each node dials two earlier nodes. The fixed seed gives the same topology in every run. */
 export const DEMO_NETWORK = { topology: random(2), seed: 7 }
@@ -105,7 +105,7 @@ export function nodesDialledBy(edges: readonly Edge[], downloader: number): numb
 
 type StepReporter = (step: string, text: string, details?: Record<string, unknown>) => void
 
-/** Downloads from the holders. If there are several, kills the first one mid-transfer. */
+/** Downloads from the nodes that share the file. If there are several, kills the first one mid-transfer. */
 async function downloadAndKillSource(
   downloader: TestNode,
   cid: string,

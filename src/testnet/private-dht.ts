@@ -9,7 +9,7 @@ import type { LanHost } from './namespaces.ts'
 /** The default number of DHT nodes. Detecting the NAT type requires comparing the addresses that several nodes observe. */
 const NODES = 6
 
-/** Runs until its standard input ends. */
+/** A script that runs the DHT nodes until its standard input ends. */
 const SCRIPT = `
 const [from, host, count] = process.argv.slice(1)
 const DHT = require('node:module').createRequire(from)('hyperdht')

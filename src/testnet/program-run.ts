@@ -96,7 +96,7 @@ export class ProgramRun implements AsyncDisposable {
     const timeout = Promise.withResolvers<never>()
     using _timer = setTimeout(() => timeout.reject(new Error(`no matching line within ${within} ms`)), within)
     try {
-      return (await Promise.race([this.#first(isWanted), timeout.promise])) as T
+      return (await Promise.race([this.#findFirstLine(isWanted), timeout.promise])) as T
     } catch (cause) {
       throw new Error(`${(cause as Error).message}: ${this.stderr}`, { cause })
     }
@@ -114,7 +114,7 @@ export class ProgramRun implements AsyncDisposable {
     await this.end('SIGKILL')
   }
 
-  async #first(isWanted: (line: Printed) => boolean): Promise<Printed> {
+  async #findFirstLine(isWanted: (line: Printed) => boolean): Promise<Printed> {
     for await (const line of this.printed()) if (isWanted(line)) return line
     const { code, signal } = await this.ended
     throw new Error(`the program exited with ${signal ?? code} before printing a matching line`)

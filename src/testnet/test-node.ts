@@ -73,7 +73,7 @@ export interface TestApi {
   addValues(name: string | undefined, values: readonly string[]): Promise<NamedValue[]>
   removeValues(name: string | undefined, values: readonly string[] | 'all'): Promise<NamedValue[]>
   aggregate(request: AggregateRequest): Promise<AggregateAnswer>
-  /** Resolves with the last event. */
+  /** Requests replicas, and resolves with the last event. */
   put(request: PutRequest, onProgress?: (event: PutEvent) => void): Promise<PutEvent>
   replicas(): Promise<Replicas>
   /** Resolves with the last event. */
@@ -103,7 +103,7 @@ export async function collectSearch(events: AsyncIterable<SearchEvent>): Promise
   const hits = new Map<string, Hit>()
   for await (const event of events) {
     if (event.type === 'done') return { hits: [...hits.values()].sort((a, b) => a.row - b.row), done: event }
-    // An update may concern a row of an earlier page.
+    // An update may concern a hit on an earlier result page.
     if (event.type === 'hit' || hits.has(event.cid)) hits.set(event.cid, event)
   }
   throw new Error('the search ended without a `done` event')

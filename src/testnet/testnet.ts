@@ -25,7 +25,7 @@ export interface TestnetOptions {
   /** The random seed for the topology. Printed if the start fails. */
   seed?: number
   isolation?: Isolation
-  /** Conditions of every link between nodes in memory. Default: no delay, and no limit on the rate. */
+  /** Conditions of every link between in-memory nodes. Default: no delay, and no limit on the rate. */
   link?: LinkOptions
   /** Options for every node. Default: no LAN discovery, no DHT, and dialling only along the topology. */
   node?: StartOptions['node']
@@ -167,10 +167,10 @@ export class Testnet implements AsyncDisposable {
     for (const index of groups.flat()) this.node(index)
     this.#partition.set(groups)
     // Calls are serialised, because an earlier call that was not awaited may still be blocking peers.
-    const apply = (): Promise<void> => this.#applyPartition(this.#running)
+    const apply = (): Promise<void> => this.#applyPartition(this.#runningNodes)
     this.#partitioning = this.#partitioning.then(apply, apply)
     await this.#partitioning
-    await this.#onEach(this.#running, 'to have no connection to another group', {}, async node => {
+    await this.#waitForEachNode(this.#runningNodes, 'to have no connection to another group', {}, async node => {
       const peers = new Set((await node.peers()).map(({ peerId }) => peerId))
       const across = this.nodes.filter(
         ({ index, peerId }) => peers.has(peerId) && this.#partition.separates(node.index, index)
@@ -216,7 +216,7 @@ export class Testnet implements AsyncDisposable {
     return this.#links.trace.since(since)
   }
 
-  /** Ends the partition and all cuts, and waits until the links are established again. */
+  /** Ends the partition and restores all cut links, and waits until the links are established again. */
   async heal(options: WaitOptions = {}): Promise<void> {
     this.#checkRunning()
     if (typeof options === 'number')
@@ -246,7 +246,7 @@ export class Testnet implements AsyncDisposable {
   /** Waits until the catalog of every running node has `entries` entries, its own included. */
   async caughtUp(entries: number, within: number | WaitOptions = {}): Promise<void> {
     const options = typeof within === 'number' ? { within } : within
-    await this.#onEach(this.#running, `to have ${entries} catalog entries`, options, async node => {
+    await this.#waitForEachNode(this.#runningNodes, `to have ${entries} catalog entries`, options, async node => {
       const { catalogue } = await node.status()
       if (catalogue.entries !== entries) throw new Error(`the catalog has ${catalogue.entries}`)
     })
@@ -254,8 +254,8 @@ export class Testnet implements AsyncDisposable {
 
   /** Waits until a cid is in the catalog of `nodes`; by default, of every running node. */
   async known(cid: string, options: WaitOptions & { nodes?: readonly number[] } = {}): Promise<void> {
-    const nodes = options.nodes?.map(index => this.node(index)) ?? this.#running
-    await this.#onEach(nodes, `to have ${cid} in its catalog`, options, async node => {
+    const nodes = options.nodes?.map(index => this.node(index)) ?? this.#runningNodes
+    await this.#waitForEachNode(nodes, `to have ${cid} in its catalog`, options, async node => {
       // This strategy sends no query to the neighbours.
       const { hits } = await node.search({ text: `cid:${cid}`, strategy: 'index', limit: 1, timeoutMs: 1 })
       if (hits.some(({ stage }) => stage === 'catalogue')) return
@@ -275,7 +275,7 @@ export class Testnet implements AsyncDisposable {
       await rm(this.folder, { recursive: true, force: true, maxRetries: 5 })
   }
 
-  get #running(): TestNode[] {
+  get #runningNodes(): TestNode[] {
     return this.nodes.filter(({ index }) => !this.#stopped.has(index))
   }
 
@@ -294,7 +294,7 @@ export class Testnet implements AsyncDisposable {
     await Promise.all(nodes.map(node => this.#partition.apply(node, this.nodes)))
   }
 
-  async #onEach(
+  async #waitForEachNode(
     nodes: readonly TestNode[],
     expected: string,
     options: WaitOptions,

@@ -20,12 +20,12 @@ const MIN_UNSEPARATED_PAIR = 12
 /** The maximum number of candidates per text that are checked for typos, because each check takes a millisecond. */
 const MAX_CORRECTED = 32
 const GAP = '[^a-z\\d]{1,8}'
-/** A line may be wrapped after a hyphen. */
+/** Matches the optional line break and quote marks after a hyphen, where a mail program may wrap a code. */
 const WRAP = '(?:\\s[\\s>]{0,8})?'
 const COMPLETE_CODE = new RegExp(`(?<!\\d)(\\d{4})(?:${GAP})?([a-z]+)${GAP}([a-z]+)${GAP}([a-z]+)`, 'g')
 /**
- * A fourth word belongs to a code only if all four are joined by the same dash, or if the text contains nothing else. A word
- * that merely follows a LAN code must never turn it into one for the Internet.
+ * A fourth word belongs to a code only if all four are joined by the same dash, or if the text contains nothing else. A word that
+ * merely follows a LAN code must never turn it into an Internet code.
  */
 const DASHED_FOUR = new RegExp(
   `(?<!\\d)(\\d{4})(?:${GAP})?([a-z]+)(?<dash>\\p{Pd})${WRAP}([a-z]+)\\k<dash>${WRAP}([a-z]+)\\k<dash>${WRAP}([a-z]+)`,
@@ -112,7 +112,7 @@ function isMistyped(parts: readonly string[]): boolean {
   return parts.length === 4 && hasNumber(parts) && isDamaged(parts)
 }
 
-/** Whether a text consists of nothing but parts of a code: three of them, or two that no space separates. */
+/** Whether a text consists of nothing but parts of a code: at least three parts, or two if it contains no space. */
 function isExcerpt(parts: readonly string[], text: string): boolean {
   // A filter, a prefix or an excluded word marks a query, and camel case marks an identifier.
   if (/^[A-Za-z]*[a-z][A-Z][a-z]+$|\w:\S|\w\*(?:\s|$)|\s-\w/.test(text)) return false

@@ -3,11 +3,11 @@
  */
 
 const SCHEME = 'p2pnode-group:'
-/** Mail programs wrap and quote long lines, also at the hyphen. */
+/** Matches a pasted invitation, which a mail program may have wrapped and quoted, even at the hyphen in its prefix. */
 const PASTED = /p2pnode-[\s>]{0,8}group(?::|%(?:25)?3A)([\w\s>-]{0,8192})/i
-/** Matches an invitation that was copied without its prefix: a run longer than any file name. */
+/** Matches an invitation that was copied without its prefix: a base64url string longer than any file name. */
 const BODY = /(?<![\w-])[\w-]{256}[\w\s>-]{0,8192}|^[\s>]*(?:[\w-]{60,255}\s[\s>]*){4}[\w\s>-]{0,8192}/
-/** Also matches inside URLs, and never matches a quote or backslash, so JSON stays valid. */
+/** Matches an invitation in output, even inside a URL. Never matches a quote or backslash, so JSON stays valid. */
 const IN_OUTPUT = /(p2pnode-\s?group(?::|%3A))[\w-]+/gi
 
 /**

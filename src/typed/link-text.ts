@@ -1,11 +1,11 @@
 /**
- * Finds links and cids in text, as mail and chat deliver them: wrapped, quoted, escaped, and among other words.
+ * Finds share links and cids in text, as mail and chat deliver them: wrapped, quoted, escaped, and among other words.
  */
 
 const SCHEME = /(?<![a-z\d]|name=)p2pe?:(?=$|\S|[\s>]{1,8}(?:baf|Qm))/gi
-/** A link inside the URL of a mail filter or a redirect. */
+/** Matches a percent-encoded share link inside the URL of a mail filter or a redirect. */
 const ENCODED = /p2pe?%(?:25)?3A[\w%.~+*!()'-]*/gi
-/** `cid:` in a query is a filter, and a cid with an extension is a file name. */
+/** Matches the start of a cid or an IPFS address. Skips a `cid:` filter, and a cid with an extension, which is a file name. */
 const CID =
   /(?:ipfs:\/*|(?:https?:\/\/[^\s/?#]{1,255})?\/?\bipfs\/|https?:\/\/(?=\w{1,64}\.ipfs\.)|(?<![\w/.:=-])(?=(?:baf[ky][a-z2-7]{4}|BAF[KY][A-Z2-7]{4}|Qm\w{20})\w{0,64}(?!\w|\.\w)))/g
 /** Matches a search filter, which makes the text a query rather than a cid to download. */
@@ -15,7 +15,7 @@ const END = /["`“”„«»‹›‘’‚<]|(?<=[^\s>])>|\]\(|\s--[a-z]/
 const GAP = /[\s\p{Cc}][\s\p{Cc}>]*/u
 const PARAMETER = /[+&?](?:p|size|name|restricted|share|path|key|check)=/g
 const NAMED_PARAMETER = /^(?:p|size|name|restricted|share|path|key|check)=/
-/** Mail programs wrap between these widths. */
+/** The range of line lengths at which mail programs wrap text. */
 const MIN_LINE = 40
 const MAX_LINE = 100
 /** The maximum number of whitespace-separated pieces per link. The longest link is 32 KiB. */

@@ -5,18 +5,20 @@ import { codesIn, isCompleteCode, resemblesCode } from './code-text.ts'
 import { invitationIn } from './invitation-text.ts'
 import { linksIn } from './link-text.ts'
 
-/** Enough for an email containing the longest link. Text beyond this length is not searched. */
+/**
+ * The maximum number of characters that are scanned for links and secrets: enough for an email containing the longest share link.
+ */
 const MAX_CHARS = 64 * 1024
 /** The length of a 32-byte key in base64url. */
 const KEY_CHARS = 43
 const LONGEST_NAME = 256
 const PEER_ID = /^12D3KooW\w{44}$/
 const FLAG = /\s--(bootstrap|rendezvous)[\s=]+["']?([^\s"']+)/g
-/** Matches the remainder of a link whose beginning is missing, or any other URL. */
+/** Matches the remainder of a share link whose beginning is missing, or any other URL. */
 const LINK_PART =
   /(?:^|[\s+&?])(?:(?:key|check)(?:=|%3D)[\w-]{20}|p=\/?(?:ip[46]|dns)|restricted=1)|[+&](?:size|name)=|\w:\/\//i
 /**
- * Matches runs that may be key material. Below 24 characters, random text is indistinguishable from a name. A run with an
+ * Matches strings that may be key material. Below 24 characters, random text is indistinguishable from a name. A string with an
  * extension counts as a name, as does a short path segment.
  */
 const LONG_RUN = /(?<![\w-])(?:[\w-]{40,}|(?<![/\\])[\w-]{24,}(?![/\\]))(?![\w-]|\.\w)/g
@@ -61,7 +63,7 @@ export function parseQueryOrTarget(typed: string): Target {
   return secretIn(text.slice(0, MAX_CHARS)) ?? { kind: 'words', text, peer: peer.trim(), path }
 }
 
-/** Whether a text only resembles part of a code or key, as some ordinary names do. */
+/** Whether a text looks like part of a transfer code or key, but could also be an ordinary file name. */
 export function resemblesSecret(typed: string): boolean {
   const { kind, text } = parseQueryOrTarget(typed)
   if (kind === 'code') return !isCompleteCode(text) && !LINK_PART.test(typed)
@@ -69,7 +71,10 @@ export function resemblesSecret(typed: string): boolean {
   return keyMaterialIn(text).every(({ length }) => length !== KEY_CHARS && length < LONGEST_NAME)
 }
 
-/** Parses the text of a field that names something to fetch. Text that only resembles a code is treated as a mistyped code. */
+/**
+ * Parses the text of a field that names something to fetch. Text that looks like a transfer code but is not valid is treated as a
+ * mistyped code.
+ */
 export function parseTarget(typed: string): Target {
   const target = parseQueryOrTarget(typed)
   return target.kind === 'words' && resemblesCode(target.text)
@@ -109,7 +114,10 @@ function secretIn(text: string): Target | undefined {
   return LINK_PART.test(text) || keyMaterialIn(text).length > 0 ? { kind: 'fragment', text } : undefined
 }
 
-/** Returns the runs that look like base64url: they mix upper and lower case and, unlike names, are not mostly words and numbers. */
+/**
+ * Returns the substrings that look like base64url: they mix upper and lower case and, unlike names, are not mostly words and
+ * numbers.
+ */
 function keyMaterialIn(text: string): string[] {
   return (text.match(LONG_RUN) ?? []).filter(run => {
     const count = (pattern: RegExp): number => (run.match(pattern) ?? []).length / run.length

@@ -104,11 +104,11 @@ const STATEMENT_RULES: FrameRules<pb.Statement> = {
   lists: { figures: MAX_AGGREGATE_NAMES }
 }
 
-/** Encoded on the wire as the 1-based position in the list. */
+/** The link failures. Each is encoded on the wire as the 1-based position in the list. */
 const FAILURES = ['silent', 'gone', 'declined', 'bad', 'unsent', 'too-far', 'no-time'] as const
 const REASONS = ['counted', 'over-rate', 'busy'] as const
 
-/** A domain-separation prefix, so that no other signature by the same key is valid for a statement. */
+/** A domain-separation prefix, so that no other signature by the same key is valid for a node's value summaries. */
 const SIGNED_PREFIX = new TextEncoder().encode('/p2pnode/aggregate/1.0.0\n')
 
 const { queryId: id, peer } = form
@@ -183,7 +183,7 @@ export function encodeValueSummaries(figures: readonly ValueSummary[]): Uint8Arr
   return writeFrame(pb.Statement, wire, STATEMENT_RULES)
 }
 
-/** Decodes a statement. The caller must check that there is one value summary for each name. */
+/** Decodes a node's value summaries. The caller must check that there is one value summary for each name. */
 export function decodeValueSummaries(bytes: Uint8Array): ValueSummary[] {
   const { figures } = parseFrame(pb.Statement, bytes, STATEMENT_RULES)
   return figures.map(summary => summaryFromWire(summary, MAX_NODE_VALUES))

@@ -17,7 +17,7 @@ export interface HeadNotice {
   envelope: Uint8Array
   /** The number of hops between the sender and the provider; 0 for the sender's own head. */
   hops: number
-  /** The sender cannot serve this head's pages. */
+  /** Set if the sender cannot serve the catalog pages of this head. */
   noPages?: true
   /** How much of the head's lifetime has elapsed at the sender and at earlier hops, in seconds. */
   ageS?: number | undefined
@@ -28,7 +28,7 @@ export interface HeadNotice {
  * requests the heads of all of them.
  */
 export type CatalogMessage =
-  /** Unsolicited: heads that are new to the sender. Has no response. `last` ends the first exchange on a link. */
+  /** Unsolicited: catalog heads that are new to the sender. Has no response. `last` ends the first exchange on a link. */
   | { type: 'heads'; heads: HeadNotice[]; last?: true; kept?: true; wantsKept?: true }
   /** Request: the page list of a provider's newest head. Response: `page-list`, or `unknown`. */
   | { type: 'get-page-list'; provider: PeerKey; kept?: true }

@@ -8,7 +8,7 @@ import * as pb from './generated/twin.js'
 export const DUPLICATE_IDENTITY_NONCE_BYTES = 16
 export const MAX_DUPLICATE_IDENTITY_FRAME_BYTES = 512
 
-/** Encoded on the wire as the 1-based position in the list. */
+/** The message types. Each is encoded on the wire as the 1-based position in the list. */
 const TYPES = ['notice', 'ask', 'prove', 'answer'] as const
 const RULES: FrameRules<pb.TwinMessage> = { field: 'frame', maxBytes: MAX_DUPLICATE_IDENTITY_FRAME_BYTES }
 

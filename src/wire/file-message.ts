@@ -36,7 +36,10 @@ export interface KnownSource {
 export interface BlockCapabilities {
   /** The client accepts `packed` responses, for the rest of the stream. */
   zstd?: boolean | undefined
-  /** The client accepts the refusal `taken`, because it also downloads from other downloaders. */
+  /**
+   * The client accepts the refusal `taken` (the block was sent to another peer), because it also downloads from other
+   * downloaders.
+   */
   crowd?: boolean | undefined
 }
 
@@ -120,7 +123,7 @@ export type FileResponse =
 
 export type FileMessage = FileRequest | FileResponse
 
-/** Encoded on the wire as the 1-based position in the list. */
+/** The refusal reasons. Each is encoded on the wire as the 1-based position in the list. */
 const REFUSALS: readonly FileRefusal[] = [
   'not-found',
   'busy',

@@ -25,7 +25,7 @@ import {
   UNREADABLE_PATH_HASH_BYTES
 } from './limits.ts'
 
-/** Encoded on the wire as the 1-based position in the list. */
+/** The reasons for returning no folder version. Each is encoded on the wire as the 1-based position in the list. */
 const REASONS = ['current', 'unknown', 'unavailable', 'ambiguous'] as const
 export type NoNewerVersionReason = (typeof REASONS)[number]
 
@@ -39,7 +39,7 @@ export interface FolderIdWithAuthor extends FolderId {
   author: PeerKey
 }
 
-/** The folders that a node follows into the requested folder, i.e. whose files it writes there. */
+/** The remote folders that a node follows and whose files it writes into the requested folder. */
 export interface UpstreamFolders {
   folders: FolderIdWithAuthor[]
   isComplete: boolean
@@ -75,23 +75,29 @@ export interface FolderVersion extends FolderId {
    * deleted.
    */
   unreadable: string[]
-  /** The runs that have changed the share, newest first. Versions up to 0.3.0 send none. */
+  /**
+   * The runs of the author's node (from start to stop) that changed the share, newest first. Nodes of versions up to 0.3.0 send
+   * none.
+   */
   history?: RunCheckpoint[] | undefined
 }
 
 export interface VersionRequest {
   author: PeerKey
-  /** The folder. Until a first version is known, it is identified by the cid and name in its link. */
+  /** The folder. Until its first version is known, the folder is identified by the cid and name in its share link. */
   folder: FolderId | FolderByName
-  /** The sequence number of the version that the sender has; 0 for none. */
+  /** The sequence number of the folder version that the sender has; 0 for none. */
   after: number
-  /** The receiver may hold the request until there is a newer version. */
+  /** Whether the receiver may delay its response until there is a newer folder version. */
   wait: boolean
-  /** The signed envelope of version `after`, so that an author that has lost its sequence counter can continue above that number. */
+  /**
+   * The signed envelope of folder version `after`, so that an author that has lost its sequence counter can continue above that
+   * number.
+   */
   held?: Uint8Array | undefined
   /** The maximum number of `unreadable` hashes that the sender accepts. Default: DEFAULT_MAX_UNREADABLE_PATHS. */
   maxUnreadable?: number | undefined
-  /** Requests the folder's `UpstreamFolders` instead of a version. */
+  /** Requests the folder's `UpstreamFolders` instead of a folder version. */
   trace?: boolean | undefined
   /** Makes the message a receipt instead of a request: the concatenated hashes of the files that an inbox's creator has stored. */
   stored?: Uint8Array | undefined
@@ -99,7 +105,7 @@ export interface VersionRequest {
   kept?: number | undefined
   /**
    * Sent by the author to recover lost files. Requests this 1-based page of the cids that the receiver still has from its oldest
-   * version newer than `after`.
+   * folder version newer than `after`.
    */
   keptPage?: number | undefined
 }

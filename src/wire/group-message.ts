@@ -26,7 +26,10 @@ export const MAX_INVITATION_ADDRESSES = 8
 /** The maximum number of invitations that a founder can issue, and therefore the maximum length of a removal list. */
 export const MAX_INVITATIONS = 1_000
 export const MAX_REMOVAL_LIST_BYTES = 40 * 1024
-/** A group has more than one removal list only if the founder has signed from an older backup. */
+/**
+ * The maximum number of lists of removed members. A group has several only if its founder signed one after restoring an older
+ * backup.
+ */
 export const MAX_REMOVAL_LISTS = 4
 /** The limit for the first frame, which comes from a peer that has not yet proved its membership. */
 export const MAX_TICKET_FRAME_BYTES = 1024

@@ -20,13 +20,13 @@ export interface Head {
   pageCount: number
   /** sha2-256 over the page hashes, in order. */
   pagesRoot: Uint8Array
-  /** Undefined means `whole`. */
+  /** Whether every public file has a catalog entry. Undefined means `whole`. */
   listing?: ListingState | undefined
   /** How many of `files` are folders. Undefined if the provider is a legacy node without the library protocol. */
   folders?: number | undefined
-  /** Whether the provider's files also match by their tags, which are not in its pages. */
+  /** Whether the provider's files also match by their tags, which are not in its catalog pages. */
   hasTags?: true | undefined
-  /** Whether the members of the provider's group may retain its pages while it is offline. */
+  /** Whether the members of the provider's group may retain its catalog pages while the provider is offline. */
   isKept?: true | undefined
   /**
    * Only in a goodbye (an empty head, e.g. from a provider that stops): the `seq` of the head whose pages the group members

@@ -37,9 +37,12 @@ export function cidFromBytes(bytes: Uint8Array, field = 'cid'): string {
   return base32Encode(bytes)
 }
 
-/** Returns the 32 bytes that assign an entry to a page: the cid's digest, or sha2-256 of the cid if its digest has another length. */
+/**
+ * Returns the 32 bytes that assign an entry to a catalog page: the cid's digest, or sha2-256 of the cid if its digest has another
+ * length.
+ */
 export function cidSortKey(bytes: Uint8Array): Uint8Array {
-  // A view would make V8 move these few bytes off its heap.
+  // Copies the digest, because a `subarray` view would make V8 move these few bytes off its heap.
   if (isShortCid(bytes)) return bytes.slice(SHORT_CID_PREFIX_BYTES)
   const { digest } = CID.decode(bytes).multihash
   return digest.length === HASH_BYTES ? digest : hash('sha256', bytes, 'buffer')

@@ -60,7 +60,7 @@ export type IndexMessage =
   | { type: 'taken'; records: number }
   | { type: 'declined'; reason: 'over-rate' }
 
-/** Encoded on the wire as the 1-based position in the list. */
+/** The outcomes of storing an entry. Each is encoded on the wire as the 1-based position in the list. */
 const VERDICTS = ['stored', 'enough', 'full', 'refused'] as const
 const REASONS = ['over-rate'] as const
 

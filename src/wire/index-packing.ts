@@ -1,5 +1,5 @@
 /**
- * Packs as many of a holder's hits as fit into one response.
+ * Packs as many of an index server's hits as fit into one response.
  */
 import type { PeerKey } from '../base/ports.ts'
 import {

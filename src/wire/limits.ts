@@ -12,20 +12,26 @@ export const MAX_CATALOG_FRAME_BYTES = 256 * 1024
 /** The maximum size of an announcement, in bytes. Gossipsub forwards it about six times at every hop. */
 export const MAX_ANNOUNCEMENT_BYTES = 64 * 1024
 
-/** The maximum size of a head's signed envelope, in bytes. It takes 330 with an Ed25519 key, and 1,400 with a 4,096-bit RSA key. */
+/**
+ * The maximum size of a catalog head's signed envelope, in bytes. It takes 330 with an Ed25519 key, and 1,400 with a 4,096-bit
+ * RSA key.
+ */
 export const MAX_ENVELOPE_BYTES = 2 * 1024
-/** The maximum number of heads per frame. This many of the largest heads always fit. */
+/** The maximum number of catalog heads per frame. This many of the largest heads always fit. */
 export const MAX_HEADS_PER_FRAME = 100
-/** The maximum number of hops that a head travels from its provider. */
+/** The maximum number of hops that a catalog head travels from its provider. */
 export const MAX_HEAD_HOPS = 7
 /** The maximum number of entries added, and of entries removed, per announcement. No more fit in 64 KiB with sha2-256 cids. */
 export const MAX_DELTA_ENTRIES = 1_600
 
-/** The maximum size of an encoded page, in bytes: a catalog frame minus its own fields. */
+/** The maximum size of an encoded catalog page, in bytes: a catalog frame minus its own fields. */
 export const MAX_PAGE_BYTES = MAX_CATALOG_FRAME_BYTES - 1024
-/** The maximum number of entries per page. A change re-sends at most one page of about 40 KB to peers that missed the delta. */
+/**
+ * The maximum number of entries per catalog page. A change re-sends at most one page of about 40 KB to peers that missed the
+ * delta.
+ */
 export const MAX_PAGE_ENTRIES = 256
-/** The maximum number of pages per head: as many as one page list frame holds. */
+/** The maximum number of catalog pages per head: as many as one page list frame holds. */
 export const MAX_PAGES = 8_000
 /** Length of a sha2-256 digest, bytes. */
 export const HASH_BYTES = 32
@@ -66,9 +72,12 @@ export const MAX_HITS_PER_FRAME = 50
 export const MAX_HIT_PROVIDERS = 8
 /** The maximum number of other peers' addresses in the message that refuses a new neighbour. */
 export const MAX_PEER_REFERRALS = 3
-/** The maximum number of forwarded queries that a report lists. They fit into a frame even with two of the longest PeerIds each. */
+/**
+ * The maximum number of forwarded queries that a flood report lists. They fit into a frame even with two of the longest PeerIds
+ * each.
+ */
 export const MAX_REPORTED_VISITS = 400
-/** The maximum of a count in a report, a uint32. Larger counts saturate at this value. */
+/** The maximum of a count in a flood report, a uint32. Larger counts saturate at this value. */
 export const MAX_REPORT_COUNTER_VALUE = 0xffff_ffff
 /** The maximum time that a node waits for the reports of one query, in ms. */
 export const MAX_QUERY_WAIT_MS = 30_000
@@ -104,7 +113,7 @@ export const MAX_STREAM_IN_FLIGHT_BYTES = 2 * BLOCK_BYTES
 export const MAX_BLOCKS_PER_REQUEST = 64
 /** The maximum uncompressed size of the responses in one `packed` message: one block, or 64 small files, with their headers. */
 export const MAX_UNPACKED_BYTES = BLOCK_BYTES + 16 * 1024
-/** The maximum number of runs in one `pieces` message. */
+/** The maximum number of ranges of consecutive pieces in one `pieces` message. */
 export const MAX_PIECE_RUNS = 1_024
 /** Small files of a folder are grouped into pieces of up to this size. */
 export const SMALL_FILE_PIECE_BYTES = 256 * 1024
@@ -113,10 +122,10 @@ export const MAX_SOURCES = 20
 /** The maximum number of addresses per source. 20 sources fit into a frame even with the longest addresses. */
 export const MAX_SOURCE_ADDRESSES = 6
 
-/** How far ahead of our clock a head's `seq` may be, ms. */
+/** How far ahead of this node's clock the `seq` of a catalog head may be, in ms. */
 export const MAX_CLOCK_AHEAD_MS = 10 * 60_000
 export const MAX_HEAD_TTL_S = 24 * 60 * 60
-/** The maximum age of a head received from a peer other than its provider, in ms: one full lifetime at every hop. */
+/** The maximum age of a catalog head received from a peer other than its provider, in ms: one full lifetime at every hop. */
 export const MAX_HEAD_AGE_MS = MAX_HEAD_HOPS * MAX_HEAD_TTL_S * 1_000
 
 /** The maximum length of a value's name, in UTF-8 bytes. */
@@ -169,7 +178,7 @@ export const MAX_SEND_FRAME_BYTES = 1024
 export const MAX_OFFER_FRAME_BYTES = 16 * 1024
 /** The maximum number of file names that a transfer offer lists. */
 export const MAX_OFFER_FILE_NAMES = 10
-/** The lengths of the session id, share and tag of CPace with ristretto255 and SHA-512, in bytes. */
+/** The lengths of the session id, key share and confirmation tag of CPace with ristretto255 and SHA-512, in bytes. */
 export const CPACE_SESSION_ID_BYTES = 16
 export const CPACE_SHARE_BYTES = 32
 export const CPACE_TAG_BYTES = 64
@@ -183,8 +192,8 @@ export const MAX_DIAL_BACK_FRAME_BYTES = 2_048
 /** The maximum number of replicas that an author can request, and of holders listed for one file. */
 export const MAX_REPLICAS = 16
 /**
- * The maximum number of files in one request to a holder. With full holder lists they may exceed a frame, and are split across
- * requests.
+ * The maximum number of files in one request to a replica holder. With full holder lists they may exceed a frame, and are split
+ * across requests.
  */
 export const MAX_REPLICA_REQUEST_ITEMS = 100
 /** The length of a replica order's salt, in bytes. */
@@ -216,22 +225,25 @@ export const MAX_RESTRICTED_PAGE_ENTRIES = 100
 export const MAX_RESTRICTED_FRAME_BYTES = 512 * 1024
 /** The maximum number of entries in one listing: as many as a public catalog holds. */
 export const MAX_RESTRICTED_ENTRIES = MAX_PAGES * MAX_PAGE_ENTRIES
-/** The maximum number of single-page providers whose page is requested with one `get_pages`. */
+/** The maximum number of providers with a one-page catalog that one `get_pages` request can name. */
 export const MAX_SINGLE_PAGE_PROVIDERS = 64
 
 // Following a folder
 
 export const MAX_FOLLOW_FRAME_BYTES = 48 * 1024
-/** The maximum size of a version's envelope, in bytes. Nodes of version 0.2.0 accept only MAX_ENVELOPE_BYTES. */
+/** The maximum size of a folder version's envelope, in bytes. Nodes of version 0.2.0 accept only MAX_ENVELOPE_BYTES. */
 export const MAX_VERSION_ENVELOPE_BYTES = 44 * 1024
-/** The maximum length of a followed subfolder's path inside its share, in bytes. The version must fit into an envelope. */
+/**
+ * The maximum length of a followed subfolder's path inside its share, in bytes. The folder version, which includes the path, must
+ * fit into an envelope.
+ */
 export const MAX_FOLLOWED_PATH_BYTES = 1024
 /** The maximum number of upstream folders in the response to a `trace` request. With the longest paths, they still fit in a frame. */
 export const MAX_UPSTREAM_FOLDERS = 32
 export const MAX_SHARE_ID_BYTES = 32
 /** The maximum number of paths that a folder version may mark as unavailable. Beyond it, paths are replaced by their parent folders. */
 export const MAX_UNREADABLE_PATHS = 4_096
-/** The limit on unavailable paths for a follower that states none, such as version 0.2.0. */
+/** The limit on unavailable paths for a follower that specifies no limit, such as a node of version 0.2.0. */
 export const DEFAULT_MAX_UNREADABLE_PATHS = 64
 export const UNREADABLE_PATH_HASH_BYTES = 8
 

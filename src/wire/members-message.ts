@@ -25,7 +25,7 @@ export const MAX_DEVICE_STATES = 256
 export const MAX_DEVICE_RECORDS = 16
 export const MAX_DEVICE_ADDRESSES = 4
 export const MAX_MEMBERS_FRAME_BYTES = 96 * 1024
-/** The maximum total size of the records in one message. */
+/** The maximum total size of the member records in one message. */
 export const MAX_RECORDS_BYTES = 64 * 1024
 /** The maximum number of group folders that one device can join. */
 export const MAX_GROUP_FOLDERS = 32

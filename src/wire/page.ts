@@ -1,6 +1,6 @@
 /**
- * Pages: the canonical encoding of up to 256 entries of one provider. Equal entries give equal bytes, so two nodes can compare a
- * page by its hash. See SPEC.md, "Pages".
+ * Catalog pages: the canonical encoding of up to 256 entries of one provider. Equal entries give equal bytes, so two nodes can
+ * compare a page by its hash. See SPEC.md, "Pages".
  */
 
 import { hash } from 'node:crypto'

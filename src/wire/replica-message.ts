@@ -42,7 +42,7 @@ export interface ReplicaStatusResponse {
 }
 
 export interface ReplicaDropRequest extends ReplicaOrderKey {
-  /** Signed by the author, so that any peer can forward it. */
+  /** The revocation of the replica order. It is signed by the author, so that any peer can forward it. */
   revocation?: Uint8Array
 }
 
@@ -74,7 +74,7 @@ export type ReplicaMessage =
   /** The response to `keep`, in request order. */
   | { type: 'kept'; items: ReplicaStatusResponse[] }
 
-/** Encoded on the wire as the 1-based position in the list. */
+/** The states of a replica. Each is encoded on the wire as the 1-based position in the list. */
 const STATES = ['here', 'coming', 'gone'] as const
 const REHASH_STATES = ['none', 'running', 'passed'] as const
 const REFUSALS = ['full', 'unwilling', 'too-many', 'dropped', 'busy'] as const

@@ -25,7 +25,7 @@ export interface ReplicaOrder extends ReplicaOrderKey {
   size: number
   /** The number of replicas, not counting the author's original. */
   copies: number
-  /** Randomises placement, so that an attacker cannot pick a PeerId that attracts a given file. */
+  /** Randomises placement, so that an attacker cannot pick a PeerId that would be chosen to store a given file. */
   salt: Uint8Array
   /** The time of issue, in ms since the epoch. Increases with each replica order for one `ReplicaOrderKey`; absent counts as 0. */
   issuedAt?: number | undefined

@@ -48,7 +48,7 @@ const MESSAGE = form.oneOf<RestrictedMessage, pb.RestrictedMessage>({
   listed: {
     ...PAGE,
     fromWire(page, field) {
-      // Short pages could keep a listing open forever.
+      // Only the last page may be partly filled; otherwise a peer could keep a listing open forever.
       if (!page.last && page.entries.length < MAX_RESTRICTED_PAGE_ENTRIES)
         throw new WireError({ code: 'malformed', field: 'entries' })
       return PAGE.fromWire(page, field)

@@ -35,7 +35,10 @@ export type SendMessage =
   | { type: 'refused'; reason: SendRefusal; changed?: { paths: string[]; total: number } }
   | ({ type: 'received' } & DeliveryReceipt)
 
-/** Encoded on the wire as the 1-based position in the list. `unknown`: this node has no send with that address. */
+/**
+ * The refusal reasons. Each is encoded on the wire as the 1-based position in the list. `unknown`: this node has no send with
+ * that address.
+ */
 const REFUSALS = ['unknown', 'wrong', 'busy', 'used', 'over'] as const
 const OUTCOMES = ['saved', 'partial', 'failed', 'corrupt'] as const
 

@@ -66,7 +66,7 @@ addEventListener('dragover', event => event.preventDefault())
 addEventListener('drop', async event => {
   event.preventDefault()
   if (event.dataTransfer === null) return
-  // The browser invalidates the items after the first await.
+  // The browser invalidates the dropped items after the first await.
   const items = Array.from(event.dataTransfer.items)
     .filter(item => item.kind === 'file')
     .map(item => [item.webkitGetAsEntry?.(), item.getAsFile()] as const)
@@ -95,7 +95,7 @@ async function addEntry(rows: Rows, entry: FileSystemEntry, path: string): Promi
         path
       )
     const reader = (entry as FileSystemDirectoryEntry).createReader()
-    // Each call returns only some of the entries.
+    // Each `readEntries` call returns only some of the folder's entries.
     for (let isEmpty = true; ; isEmpty = false) {
       const entries = await new Promise<FileSystemEntry[]>((...ends) => reader.readEntries(...ends))
       if (entries.length === 0) return isEmpty ? omit(rows, path, words.emptyFolder) : undefined

@@ -1,5 +1,5 @@
 /**
- * Loads the current track into the audio element, prefetches the next one, and keeps the position through an outage.
+ * Loads the current track into the audio element, prefetches the next one, and keeps the playback position through an outage.
  */
 import { computed, effect, signal, untracked } from '@preact/signals'
 import { ApiError, callApi, requestPreviewUrl } from '../api/client.ts'
@@ -14,7 +14,7 @@ const RETRY_MS = 2_000
 
 /** Whether the user has paused playback. The audio element is also paused while it has no track. */
 export const isPaused = signal(false)
-/** What the current track waits for: the connection to the node, or the peer that has it. */
+/** What the current track waits for: the connection to the node, or the peer that has the track. */
 export const playbackOutage = signal<'node' | 'source' | undefined>(undefined)
 
 const nextTrack = computed(() => tracks.value[trackIndex.value + 1])
@@ -42,7 +42,7 @@ export class AudioController {
     const stops = [
       effect(() => {
         const current = currentTrack.value
-        return current && whileCurrent(signal => this.#load(current, signal))
+        return current && whileCurrent(signal => this.#loadTrack(current, signal))
       }),
       effect(() => {
         const ahead = [currentTrack.value, nextTrack.value]
@@ -77,14 +77,14 @@ export class AudioController {
     this.#element.currentTime = seconds
   }
 
-  #load(current: Track, signal: AbortSignal): void {
+  #loadTrack(current: Track, signal: AbortSignal): void {
     const element = this.#element
     const on = (type: string, listener: () => void): void =>
       element.addEventListener(type, listener, { signal })
     let position = 0
     /**
-     * The position of the last failure that no outage explains. A second failure at the same position means that the track is
-     * broken.
+     * The playback position of the last failure that no outage explains. A second failure at the same position means that the
+     * track is broken.
      */
     let failedAt: number | undefined
     let isRecovering = false

@@ -1,5 +1,5 @@
 /**
- * The player below every view.
+ * The music player, which is shown below every view.
  */
 
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
@@ -20,7 +20,7 @@ import type { Track } from './tracks.ts'
 export function Player() {
   const w = uiStrings.value
   const current = currentTrack.value
-  // One element plays all tracks, because phones let it continue without another tap.
+  // One audio element plays all tracks, because phones let it continue without another tap.
   const audio = useRef<HTMLAudioElement>(null)
   const [deck, setDeck] = useState<AudioController>()
   useLayoutEffect(() => {

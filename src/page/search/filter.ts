@@ -17,7 +17,7 @@ const TYPES: Partial<Record<ResultFilter['kind'], readonly string[]>> = {
   text: TEXT_TYPES
 }
 
-/** Adds the filter to a search query. The node applies it, so that it covers all matches and not just one page. */
+/** Adds the filter to a search query. The node applies it, so that it covers all matches and not just one result page. */
 export function filteredQuery(
   words: string,
   { kind, size, hideMine }: ResultFilter

@@ -1,5 +1,6 @@
 /**
- * The flood searches made while this page was open, with their traces. Keep this module small: the search views load it too.
+ * The flood searches made while the web interface was open, with their traces. Keep this module small: the search views load it
+ * too.
  */
 import { signal } from '@preact/signals'
 import type { Hit, SearchEvent, Visit } from '../../node/api/api.ts'

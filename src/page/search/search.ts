@@ -24,7 +24,7 @@ export const searchPhase = signal<SearchPhase>('none')
 /** Whether the results are shown instead of the Home view. */
 export const areResultsShown = computed(() => searchPhase.value === 'asking' || searchPhase.value === 'over')
 export const hits = signal<readonly Hit[]>([])
-/** The result rows of all pages. */
+/** The rows of all result pages. */
 export const rows = signal<readonly ResultRow[]>([])
 export const startedAt = signal(0)
 export const filter = signal(NO_FILTER)
@@ -35,14 +35,14 @@ export const fallbackQuery = signal('')
 export const suggestions = signal<readonly string[]>([])
 /** Whether the user stopped the search, in which case an empty list does not mean that nothing matches. */
 export const isStopped = signal(false)
-/** The `doneEvent` event of the last page. */
+/** The `done` event of the last result page. */
 export const doneEvent = signal<Extract<SearchEvent, { type: 'done' }> | undefined>(undefined)
 
-/** The pasted links by download id, so that a linked folder can be followed later. */
+/** The pasted share links by download id, so that a linked folder can be followed later. */
 export const pastedLinks = new Map<string, string>()
 
 let running: AbortController | undefined
-/** The highest row number in the completed pages. */
+/** The highest row number in the completed result pages. */
 let lastRow = 0
 let completedRows: readonly ResultRow[] = []
 let lastOptions: Parameters<typeof search>[1]
@@ -87,7 +87,7 @@ export async function search(
     await collect(words, options, signal)
     suggestions.value = doneEvent.value?.suggestions ?? []
     const prefixes = asPrefixQuery(words)
-    // If the text was withheld from the network, a prefix query would leak parts of it.
+    // If the search text was withheld from the network, a prefix query would leak parts of it.
     if (
       hits.value.length > 0 ||
       prefixes === undefined ||
@@ -105,7 +105,7 @@ export function applyFilter(next: ResultFilter): void {
   void search(queryText.value, lastOptions, next)
 }
 
-/** Adds the next page to the hits. */
+/** Adds the next result page to the hits. */
 export async function loadMore(): Promise<void> {
   const after = doneEvent.value?.next
   if (after === undefined || searchPhase.value !== 'over') return
@@ -126,9 +126,9 @@ async function finish(signal: AbortSignal, work: () => Promise<void>): Promise<v
   if (!signal.aborted) searchPhase.value = 'over'
 }
 
-/** Shows the hits of one page as they arrive. @throws when it fails or ends early */
+/** Shows the hits of one result page as they arrive. @throws when the search fails or ends early */
 async function collect(words: string, options: SearchQuery, signal: AbortSignal): Promise<void> {
-  // A page that was stopped is requested again, and may number its hits differently.
+  // A result page that was stopped is requested again, and may number its hits differently.
   const earlier = hits.value.filter(({ row }) => options.after !== undefined && row <= lastRow)
   const byRow = new Map(earlier.map(hit => [hit.row, hit]))
   let timer: ReturnType<typeof setTimeout> | undefined
@@ -167,7 +167,7 @@ async function collect(words: string, options: SearchQuery, signal: AbortSignal)
   }
 }
 
-/** Downloads the target of a code or link. Returns false if the download could not start. */
+/** Downloads the target of a transfer code or share link. Returns false if the download could not start. */
 export async function fetchTarget({ target, bootstrap, rendezvous }: FetchAction): Promise<boolean> {
   clear()
   const { signal } = begin('fetching')

@@ -9,7 +9,7 @@ import type { ResultFilter } from './filter.ts'
 const FEW_MATCHES = 4
 
 /**
- * @param results - the rows of all pages
+ * @param results - the rows of all result pages
  * @param listedAt - the time at which the search began
  */
 export function shownRows(

@@ -1,5 +1,5 @@
 /**
- * The buttons for sharing and sending: from the node's disk, from the device that shows the page, or as text.
+ * The buttons for sharing and sending: from the node's disk, from the device that shows the web interface, or as text.
  */
 
 import { useId, useState } from 'preact/hooks'

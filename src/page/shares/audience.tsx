@@ -52,7 +52,7 @@ interface AudienceDialogProps {
   onClose(): void
 }
 
-/** No audience is preselected, so that a hasty click or Enter publishes nothing. */
+/** A dialog for choosing a share's audience. No audience is preselected, so that a hasty click or Enter publishes nothing. */
 export function AudienceDialog({ name, holdsHome = false, onShare, onSend, onClose }: AudienceDialogProps) {
   const w = uiStrings.value
   const [chosen, setChosen] = useState<string>()
@@ -60,7 +60,7 @@ export function AudienceDialog({ name, holdsHome = false, onShare, onSend, onClo
   const [problem, attempt] = useErrorCapture()
   const network = status.value?.group?.id
   const [initialNetwork] = useState(network)
-  // Close if the network changes, because "Everyone" would then mean different people.
+  // Close the dialog if the network changes, because "Everyone" would then mean different people.
   useEffect(() => {
     if (network !== initialNetwork) onClose()
   }, [network])

@@ -109,7 +109,7 @@ export function BrowserUploadProgress() {
       : value.state === 'shared' && value.alreadyPublic.length + value.leftOut.length === 0
   const ms = value.state === 'uploading' ? undefined : isClean ? TOAST_MS : ERROR_TOAST_MS
   const close = (): void => {
-    // Closing the result of one drop must not cancel the next.
+    // Closing the toast of a finished upload must not cancel the next upload.
     if (value.state === 'uploading') stopUploads()
     else browserUploadStatus.value = undefined
   }

@@ -34,7 +34,7 @@ interface BrowserUpload {
 
 export const browserUploadStatus = signal<BrowserUploadStatus | undefined>(undefined)
 
-/** The drops whose audience the user has not chosen yet, oldest first. */
+/** The batches of dropped files whose audience the user has not chosen yet, oldest first. */
 export const pendingBrowserUploads = signal<ReadonlyArray<{ id: number; files: readonly DroppedFile[] }>>([])
 
 /** The group folder that is open, if this device can add to it. `audience` is a UI string that says who will see the files. */
@@ -71,7 +71,8 @@ export function addDroppedFiles(
   files: readonly DroppedFile[],
   { id, name }: { id: string; name: string }
 ): void {
-  // Refuse a drop with a `.p2pignore`: hidden files are not added, so the files that it excludes would be shared.
+  // Refuse dropped files that include a `.p2pignore`. It would be skipped as hidden, so the files that it excludes would be
+  // shared.
   if (files.some(({ file }) => /^\.p2pignore/i.test(file.name)))
     return void showBrowserUploadErrorText(uiStrings.value.dropRefused.ignoreFile)
   const visible = files.filter(({ path }) => !/(^|\/)\./.test(path))
@@ -148,7 +149,7 @@ async function uploadAll(files: readonly DroppedFile[], signal: AbortSignal): Pr
     const next = new AbortController()
     const events = streamEvents('POST /drops', { query: resume ? { resume } : {}, signal: next.signal })
     const { id }: DropEvent = (await events.next()).value.data
-    // Reading the stream keeps the drop open. If the stream breaks, the next request reports it.
+    // The node keeps the uploaded files while this event stream is open. If the stream breaks, the next request reports it.
     events.next().catch(error => next.signal.aborted || console.debug('the drop ended', error))
     close()
     open = next
@@ -161,11 +162,11 @@ async function uploadAll(files: readonly DroppedFile[], signal: AbortSignal): Pr
       const items = new Set<string>()
       for (const { file, path } of files)
         items.add((await uploadOne<{ item: string }>(route, file, { path }, signal, () => hold(id))).item)
-      // The stream may have broken without interrupting an upload.
+      // Reopen the event stream, which may have broken without interrupting an upload.
       return { id: await hold(id), items: [...items], close }
     } catch (error) {
       close()
-      // The node deletes a drop when it restarts, or when the connection breaks between two files.
+      // The node deletes the uploaded files when it restarts, or when the connection breaks between two files.
       if (!(error instanceof ApiError && error.code === 'not-found') || attempt === MAX_ATTEMPTS) throw error
     }
 }

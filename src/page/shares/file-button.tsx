@@ -9,7 +9,7 @@ interface FileButtonProps {
   onFiles(files: readonly DroppedFile[]): void
 }
 
-/** A button that picks files on the device that shows the page. */
+/** A button that picks files on the device that shows the web interface. */
 export function FileButton({ label, name, class: className, onFiles }: FileButtonProps) {
   const input = useRef<HTMLInputElement>(null)
   const onChosen = (chooser: HTMLInputElement): void => {

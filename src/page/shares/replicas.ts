@@ -7,11 +7,11 @@ import { callApi, streamEvents } from '../api/client.ts'
 import { latestResponseSetter } from '../api/latest-response.ts'
 import { replicasRevision } from '../api/live.ts'
 
-/** Shortest interval between two reads of the list, ms. */
+/** The minimum interval between two reloads of the replica list, in ms. */
 const REFRESH_MS = 500
 
 export const replicas = signal<Replicas>({ replicas: [], pledge: null })
-/** The files that were excluded from the replica orders made on this page, by cid. */
+/** The files that were excluded from the replica orders made in this browser tab, by cid. */
 export const excludedFilesByCid = signal<Readonly<Record<string, readonly LeftOut[]>>>({})
 
 let changesRead: number | undefined
@@ -22,7 +22,7 @@ async function refresh(): Promise<void> {
   set(replicas, await callApi('GET /replicas'))
 }
 
-/** Reads the list now and after each change, until the returned function is called. */
+/** Reads the replica list now and after each change, until the returned function is called. */
 export function watchReplicas(): () => void {
   return effect(() => {
     if (replicasRevision.value !== changesRead) void catchUp()
@@ -41,7 +41,9 @@ async function catchUp(): Promise<void> {
   isReading = false
 }
 
-/** Requests replicas of a path. Resolves once the replica order exists; the node then continues without the page. */
+/**
+ * Requests replicas of a path. Resolves once the replica order exists; the node then continues even if the browser tab is closed.
+ */
 export async function requestReplicas(path: string): Promise<void> {
   for await (const { data } of streamEvents('POST /replicas', { body: { path } })) {
     excludedFilesByCid.value = { ...excludedFilesByCid.value, [data.cid]: data.leftOut ?? [] }

@@ -34,7 +34,7 @@ export function SendPanel() {
       </section>
     )
   const { name, code, command, url, leftOut, progress, isOver, failure } = value
-  // The code alone does not identify a private DHT.
+  // With a private DHT the recipient needs the full command, because the code does not identify the DHT.
   const needsCommand = Boolean(value.rendezvous?.length)
   const isOffer = typeof value.to === 'object' && progress?.offer?.state !== 'needs-code'
   const size = progress?.size ?? null

@@ -1,5 +1,6 @@
 /**
- * The state of this page's send. The node sends only while the event stream is open, so closing the page ends the send.
+ * The state of the send started in this browser tab. The node sends only while the event stream is open, so closing the tab ends
+ * the send.
  */
 
 import { signal } from '@preact/signals'
@@ -56,7 +57,7 @@ export function consumeRecipientScope(): RecipientScope {
   return recipientScopeChoices().includes(chosen) ? chosen : 'network'
 }
 
-/** Whether a new send may start. A page runs one send at a time, so the user must confirm replacing a running one. */
+/** Whether a new send may start. A browser tab runs one send at a time, so the user must confirm replacing a running one. */
 export function confirmReplacingSend(): boolean {
   const w = uiStrings.value
   const { name, isOver, failure } = currentSend.value ?? { isOver: true }

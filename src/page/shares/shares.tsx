@@ -29,7 +29,7 @@ import { UnpublishedFiles } from './unpublished-files.tsx'
 
 /** The maximum number of files listed as not shared. */
 const MAX_ERRORS_SHOWN = 20
-/** Matches the path of a share that was made from files dropped on the page. */
+/** Matches the path of a share that was made from files dropped on the web interface. */
 const DROPPED = /[\\/]dropped[\\/][^\\/]+$/
 
 export function MyShares() {
@@ -319,7 +319,7 @@ function Audience({ share, onError }: { share: Share; onError(message: ErrorText
             body.to === 'lan' ? w.shareSure.lan(name) : w.shareSure.peer(name, peerNameOf(select.value)),
             share
           )
-    // Arrow keys select every option that they pass, so a change that may add readers is confirmed.
+    // Arrow keys select every option that they pass, so the user must confirm a change that may widen the audience.
     const isWanted = (to === 'all' && !hasPublicReplicas(share)) || confirm(question)
     // Reset the selection; an event from the node updates it once the new audience applies.
     select.value = current

@@ -1,5 +1,5 @@
 /**
- * Shows which of this member's files the creator of an inbox has received.
+ * Shows which of this member's files the creator of an inbox folder has received.
  */
 import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
 import { callApi } from '../api/client.ts'

@@ -1,5 +1,5 @@
 /**
- * Samples the download and upload rates of the last five minutes, while the page is open.
+ * Samples the download and upload rates of the last five minutes, while the web interface is open.
  */
 import { effect, signal } from '@preact/signals'
 import { activeTransferCount, connectionState, downloads, uploads } from '../api/live.ts'
@@ -13,16 +13,16 @@ export const rateSamples = signal<readonly RateSample[]>([])
 
 export const sumRates = (): { down: number; up: number } => ({
   down: downloads.value.reduce((sum, { rate }) => sum + rate, 0),
-  // The list is not reloaded after the last upload ends, so finished uploads have a stale rate.
+  // The upload list is not reloaded after the last upload ends, so finished uploads have a stale rate.
   up: uploads.value.reduce((sum, { rate, state }) => sum + (state === 'sending' ? rate : 0), 0)
 })
 
-/** The bytes that each download has received from its sources. Undefined until the list has been read. */
+/** The bytes that each download has received from its sources. Undefined until the download list has been read. */
 let fetched: Map<string, number> | undefined
 /** Bytes that no sample covers yet, and when they began to arrive. A download can end before it reports a rate. */
 let unsampled = 0
 let since = 0
-/** The time at which the page was hidden. A hidden page receives no events. */
+/** The time at which the browser tab was hidden. A hidden tab receives no events. */
 let hiddenAt: number | undefined
 
 document.addEventListener('visibilitychange', () => {
@@ -60,7 +60,7 @@ function takeSample(): void {
   const rates = sumRates()
   const down = Math.max(rates.down, (unsampled * 1_000) / spanMs)
   const last = rateSamples.peek().at(-1)
-  // Without a sample at its start, a short burst would have no width.
+  // Without a sample at its start, a short burst would have no width in the graph.
   if (unsampled > 0 && !last?.down) {
     const startAt = at - spanMs
     rateSamples.value = rateSamples.peek().filter(sample => sample.at <= startAt)

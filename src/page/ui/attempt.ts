@@ -1,5 +1,5 @@
 /**
- * Translates errors into the language of the page.
+ * Translates errors into the language of the web interface.
  */
 
 import { Fragment, h, type VNode } from 'preact'

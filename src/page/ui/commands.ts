@@ -1,10 +1,10 @@
 /**
- * Removes command-line advice from the node's messages, because the page has buttons instead. Pure.
+ * Removes command-line advice from the node's messages, because the web interface has buttons instead. Pure.
  */
 
 import { COMMAND_NAME_PATTERN } from '../../base/command-names.ts'
 
-/** A command or a flag, but not a path that contains the program's name. */
+/** Matches a command or a flag, but not a path that contains the program's name. */
 export const CLI_COMMAND_PATTERN = new RegExp(
   `(?<=^|[ (\`])(p2pnode ${COMMAND_NAME_PATTERN}|--[a-z]{2}|-o\\b)`
 )

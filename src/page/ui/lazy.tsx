@@ -1,5 +1,5 @@
 /**
- * Parts of the page that are loaded when they are first shown.
+ * Parts of the web interface that are loaded when they are first shown.
  */
 import { signal } from '@preact/signals'
 import type { ComponentChildren, FunctionComponent } from 'preact'

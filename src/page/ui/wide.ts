@@ -13,7 +13,7 @@ query.addEventListener('change', ({ matches }) => {
 
 const low = matchMedia('(min-width: 1000px) and (max-height: 939px)')
 
-/** Whether the window is wide but short, as on a laptop. The start page then makes more space for its actions. */
+/** Whether the window is wide but short, as on a laptop. The Home view then makes more space for its actions. */
 export const isShortViewport = signal(low.matches)
 
 low.addEventListener('change', ({ matches }) => {

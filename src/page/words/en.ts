@@ -1,11 +1,11 @@
 /**
- * All that the page says, in English. Other languages have the same names.
+ * The English strings of the web interface. Other languages use the same keys.
  */
 import { formatterFor } from './format.ts'
 
 const f = formatterFor('en')
 const files = (n: number): string => (n === 1 ? '1 file' : `${f.number(n)} files`)
-/** Peers announce one count for their files and shared folders. */
+/** Formats a count as "items", because peers announce one total for their files and shared folders. */
 const entries = (n: number): string => (n === 1 ? '1 item' : `${f.number(n)} items`)
 const folders = (n: number): string => (n === 1 ? '1 folder' : `${f.number(n)} folders`)
 const filesAndFolders = (n: number, m: number): string =>
@@ -93,7 +93,7 @@ export const en = {
   original: 'Details',
   remedies: { settings: 'Open the settings', myShares: 'Review the files', group: 'Open the group’s page' },
   newLink: 'New link',
-  /** By the code of the error. The node's own message follows. */
+  /** Error descriptions, keyed by error code. The node's own message is shown after the description. */
   errors: {
     'bad-input': 'Invalid input',
     'not-authorised': 'You are not logged in',
@@ -432,7 +432,7 @@ export const en = {
     strays: (n: number) => `${entries(n)} ${n === 1 ? 'is' : 'are'} outside your folder and not shared:`,
     move: 'Move into my folder',
     moved: (n: number) => `${entries(n)} moved into your folder.`,
-    /** By reason. */
+    /** Descriptions of a group folder's problems, keyed by reason code. */
     problems: {
       'own-subfolder-unshared':
         'Your folder was moved or is no longer shared, so other members do not receive your new files.',
@@ -724,7 +724,7 @@ export const en = {
   manage: {
     title: 'Settings',
     open: 'Settings and checks',
-    /** Label and hint, by the node's name for the setting. */
+    /** The label and hint of each setting, keyed by the setting's name. */
     settings: {
       name: ['Node name', 'The name shown to peers.'],
       downloads: ['Downloads folder', 'A folder on the computer that runs the node.'],
@@ -948,7 +948,7 @@ export const en = {
     because: (name: string, reason: string) => `${name} was left out because ${reason}.`,
     other: (name: string, message: string, _cause?: string) => `${name} was left out: ${message}`,
     secret: 'it looks like a secret',
-    /** By the node's term for the reason. */
+    /** Why a file was excluded, keyed by the node's reason code. */
     reasons: {
       hidden: 'it is hidden',
       'received-privately': 'it was received privately',

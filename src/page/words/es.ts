@@ -1,5 +1,5 @@
 /**
- * All that the page says, in Spanish.
+ * The Spanish strings of the web interface.
  */
 import type { UiStrings } from './en.ts'
 import { translateReason, translateShareRemark } from './es-causes.ts'

@@ -1,5 +1,5 @@
 /**
- * The language of the page: the user's choice, otherwise the browser's language, otherwise English.
+ * The language of the web interface: the user's choice, otherwise the browser's language, otherwise English.
  */
 import { computed, effect, signal } from '@preact/signals'
 import { en, type UiStrings } from './en.ts'

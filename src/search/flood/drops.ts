@@ -6,7 +6,10 @@ import type { SearchDropReason } from './actions.ts'
 /** The reasons why the engine does not deliver a hit, named as in its counters. */
 export type EngineHitDropReason = Extract<SearchDropReason, 'unasked-hits' | 'hit-limit' | 'cancelled'>
 
-/** The reasons why a received hit is not shown. `denied` instead applies to one of its providers, which is listed last. */
+/**
+ * The reasons why a received hit is not shown. `denied` is an exception: the hit is shown, and the provider that denied having
+ * the file is listed last.
+ */
 export type HitDropReason =
   | EngineHitDropReason
   /** The hit arrived after the stage that requested it had ended. */
@@ -14,9 +17,9 @@ export type HitDropReason =
   | 'not-matching'
   /** The hit's only provider is this node, whose own index is authoritative. */
   | 'own'
-  /** An existing row already has all of the hit's information. */
+  /** An existing result row already has all of the hit's information. */
   | 'repeated'
-  /** The hit's row already has the maximum number of providers. */
+  /** The hit's result row already has the maximum number of providers. */
   | 'row-full'
   /** The page was full. The hit is retained for the next page. */
   | 'limit'

@@ -1,5 +1,5 @@
 /**
- * Tracks each round of a forwarded query until all children have reported or timed out.
+ * Tracks each round of a forwarded query until all children (the neighbours that it was sent to) have reported or timed out.
  */
 import type { Counters } from '../../base/counters.ts'
 import type { FloodReport, SearchMessage } from '../../wire/search-message.ts'
@@ -25,7 +25,7 @@ export interface FloodRoundsOptions<Peer> {
 
 export class FloodRounds<Peer> {
   readonly #options: FloodRoundsOptions<Peer>
-  /** The open rounds, oldest first. */
+  /** The open forwarding rounds, oldest first. */
   readonly #open = new Set<FloodRound<Peer>>()
   /** A silence detector for each child that a round with `waitMs` has waited for. */
   readonly #silences = new Map<Peer, SilenceDetector>()
@@ -42,7 +42,7 @@ export class FloodRounds<Peer> {
   get nextDeadline(): number | undefined {
     let next: number | undefined
     for (const { endsAt, fixedEndsAt } of this.#open) next = Math.min(next ?? endsAt, endsAt, fixedEndsAt)
-    for (const [child, silence] of this.#watched())
+    for (const [child, silence] of this.#watchedChildren())
       next = Math.min(next ?? Infinity, silence.nextCheckAt(this.#options.neighbours.infoOf(child)))
     return next
   }
@@ -54,7 +54,7 @@ export class FloodRounds<Peer> {
 
   /** Waits for the reports of a round whose queries have been sent. Closes the oldest round if there are too many. */
   add(round: FloodRound<Peer>, now: number): void {
-    if (round.waitMs !== undefined) this.#watch(round, now)
+    if (round.waitMs !== undefined) this.#watchChildren(round, now)
     this.#open.add(round)
     this.closeIfDone(round, now)
     if (this.#open.size <= MAX_PENDING_FLOOD_ROUNDS) return
@@ -94,7 +94,7 @@ export class FloodRounds<Peer> {
     this.#silences.delete(peer)
     for (const round of [...this.#open]) {
       if (!round.waiting.has(peer)) continue
-      this.#giveUp(round, peer)
+      this.#abandonChild(round, peer)
       this.closeIfDone(round, now)
     }
   }
@@ -106,7 +106,7 @@ export class FloodRounds<Peer> {
       if (now >= round.endsAt) this.#close(round, now)
       else if (now >= round.fixedEndsAt) this.#onFixedDeadline(round, now)
     }
-    for (const [child, silence] of this.#watched()) {
+    for (const [child, silence] of this.#watchedChildren()) {
       const verdict = silence.check(neighbours.infoOf(child), now)
       if (verdict === 'ping') send(child, { type: 'ping', nonce: 0 })
       if (verdict !== 'silent') continue
@@ -115,7 +115,7 @@ export class FloodRounds<Peer> {
     }
   }
 
-  #watched(): Array<[Peer, SilenceDetector]> {
+  #watchedChildren(): Array<[Peer, SilenceDetector]> {
     if (this.#open.size === 0) return []
     return [...this.#silences].filter(([child]) => this.#isWatched(child))
   }
@@ -126,23 +126,26 @@ export class FloodRounds<Peer> {
   }
 
   /** Starts watching a round's children for silence. Must be called before the round is added to `#open`. */
-  #watch(round: FloodRound<Peer>, now: number): void {
+  #watchChildren(round: FloodRound<Peer>, now: number): void {
     for (const child of [...round.waiting.keys()]) {
       const silence = this.#silences.get(child)
-      if (this.#options.neighbours.frozen.has(child)) this.#giveUp(round, child)
+      if (this.#options.neighbours.frozen.has(child)) this.#abandonChild(round, child)
       else if (silence === undefined) this.#silences.set(child, new SilenceDetector(now))
       else if (!this.#isWatched(child)) silence.reset(now)
     }
   }
 
-  /** At the fixed deadline, keeps waiting only for children that honour `waitMs` and usually report, and releases the held hits. */
+  /**
+   * At the fixed deadline, keeps waiting only for children that honour `waitMs` and usually report, and releases the buffered
+   * hits.
+   */
   #onFixedDeadline(round: FloodRound<Peer>, now: number): void {
     const { neighbours, hits } = this.#options
     round.fixedEndsAt = Number.POSITIVE_INFINITY
     for (const child of [...round.waiting.keys()]) {
       if (neighbours.infoOf(child).hasLibrary && !neighbours.isDroppingQueries(child)) continue
       neighbours.recordReport(child, false)
-      this.#giveUp(round, child)
+      this.#abandonChild(round, child)
     }
     if (!round.query.ours) hits.flushBufferedHits(round.query, round)
     this.closeIfDone(round, now)
@@ -153,9 +156,9 @@ export class FloodRounds<Peer> {
     const { query, parent, totals } = round
     const hadTime = round.waitMs === undefined || round.fixedEndsAt === Number.POSITIVE_INFINITY
     for (const child of [...round.waiting.keys()]) {
-      // A short `waitMs` is not the child's fault.
+      // A missing report does not count against the child if the query's `waitMs` left it too little time.
       if (now >= round.endsAt && hadTime) neighbours.recordReport(child, false)
-      this.#giveUp(round, child)
+      this.#abandonChild(round, child)
     }
     this.remove(round)
     if (totals.truncated && round.isRateLimited) totals.busy = true
@@ -171,7 +174,7 @@ export class FloodRounds<Peer> {
   }
 
   /** Stops waiting for a child's report, and counts only the traffic received from that child. */
-  #giveUp(round: FloodRound<Peer>, child: Peer): void {
+  #abandonChild(round: FloodRound<Peer>, child: Peer): void {
     round.waiting.delete(child)
     const { frames, bytes } = round.query.linkTo(child)
     addReport(round.totals, { ...emptyReport(), answers: frames, bytes, truncated: true })

@@ -1,7 +1,7 @@
 /**
  * Relays the hits of one query towards the requester: deduplicated, limited, and shared fairly among the children.
  *
- * Every source (this node and each child) may forward an equal part of the limit immediately. Further hits are held until all
+ * Every source (this node and each child) may forward an equal part of the limit immediately. Further hits are buffered until all
  * sources have responded, and then taken round-robin, so that a child with many hits cannot crowd out the others.
  */
 import { MAX_QUERY_HIT_BYTES, MAX_QUERY_HITS } from '../../wire/limits.ts'
@@ -51,7 +51,7 @@ export class HitRelay<Source> {
    * Accepts the hits of one source, and returns the hits to forward now.
    *
    * @param sources - the number of sources that share the limit
-   * @param freeBytes - the bytes that may still be held, over all queries
+   * @param freeBytes - the bytes that may still be buffered, over all queries
    */
   acceptHits(
     source: Source,
@@ -75,11 +75,11 @@ export class HitRelay<Source> {
       const fair =
         used.hits < Math.floor(MAX_QUERY_HITS / parts) &&
         used.bytes + sized.bytes <= Math.floor(MAX_QUERY_HIT_BYTES / parts)
-      if (fair && this.#fits(sized)) {
+      if (fair && this.#fitsHitLimits(sized)) {
         used.hits++
         used.bytes += sized.bytes
         this.#forward(sized, result.pass)
-      } else if (parts > 1 && this.#hold(source, sized, remaining)) {
+      } else if (parts > 1 && this.#bufferHit(source, sized, remaining)) {
         remaining -= sized.bytes
       } else {
         result.dropped++
@@ -88,7 +88,7 @@ export class HitRelay<Source> {
     return result
   }
 
-  /** Returns the held hits round-robin, up to the limit. Call when all sources have responded or timed out. */
+  /** Returns the buffered hits round-robin, up to the limit. Call when all sources have responded or timed out. */
   flush(): HitRelayResult {
     const result: HitRelayResult = { pass: [], repeated: 0, dropped: 0 }
     const queues = [...this.#held.values()]
@@ -96,11 +96,11 @@ export class HitRelay<Source> {
       for (const queue of queues) {
         const sized = queue[index]
         if (sized === undefined) continue
-        if (this.#fits(sized)) this.#forward(sized, result.pass)
+        if (this.#fitsHitLimits(sized)) this.#forward(sized, result.pass)
         else result.dropped++
       }
     }
-    // The query stays in the table for minutes, so keep only the counts. Late hits are forwarded without being held.
+    // The query stays in memory for minutes, so keep only the counts. Late hits are forwarded without being buffered.
     this.#released = true
     this.#held.clear()
     this.#known.clear()
@@ -120,7 +120,7 @@ export class HitRelay<Source> {
     return providers.length === hit.providers.length ? hit : { entry: hit.entry, providers }
   }
 
-  #fits(sized: SizedHit): boolean {
+  #fitsHitLimits(sized: SizedHit): boolean {
     return this.#forwardedHits < MAX_QUERY_HITS && this.#forwardedBytes + sized.bytes <= MAX_QUERY_HIT_BYTES
   }
 
@@ -130,7 +130,7 @@ export class HitRelay<Source> {
     out.push(sized)
   }
 
-  #hold(source: Source, sized: SizedHit, remaining: number): boolean {
+  #bufferHit(source: Source, sized: SizedHit, remaining: number): boolean {
     if (this.#heldHits >= MAX_BUFFERED_HITS || this.#heldBytes + sized.bytes > MAX_BUFFERED_HIT_BYTES)
       return false
     if (sized.bytes > remaining) return false

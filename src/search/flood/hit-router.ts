@@ -23,7 +23,7 @@ const NOTHING: HitRelayResult = { pass: [], repeated: 0, dropped: 0 }
 
 export class HitRouter<Peer> {
   readonly #options: HitRouterOptions<Peer>
-  /** The size of the held hits of all queries, in bytes. */
+  /** The size of the buffered hits of all queries, in bytes. */
   #heldBytes = 0
 
   constructor(options: HitRouterOptions<Peer>) {
@@ -36,7 +36,7 @@ export class HitRouter<Peer> {
   }
 
   /**
-   * Forwards the hits of one source as far as its share allows. `source` is undefined for this node. A receipt is never held
+   * Forwards the hits of one source up to its part of the hit limit. `source` is undefined for this node. A receipt is never held
    * back.
    */
   forward(
@@ -58,14 +58,14 @@ export class HitRouter<Peer> {
     this.#send(query, relayed, round, receipt)
   }
 
-  /** Sends the held hits, once all sources are done. */
+  /** Sends the buffered hits, once all sources have responded or timed out. */
   flushBufferedHits(query: QueryState<Peer>, round: FloodRound<Peer> | undefined): void {
     this.#heldBytes -= query.bufferedHitBytes
     const relayed = query.releaseBufferedHits()
     if (relayed !== undefined) this.#send(query, relayed, round)
   }
 
-  /** Discards the held hits of a cancelled query. */
+  /** Discards the buffered hits of a cancelled query. */
   discardBufferedHits(query: QueryState<Peer>): void {
     this.#heldBytes -= query.bufferedHitBytes
     query.releaseBufferedHits()

@@ -37,7 +37,7 @@ export class QueryForwarder<Peer> {
    * truncated.
    */
   forward(round: FloodRound<Peer>, fields: ForwardedFields, targets: readonly Peer[], now: number): void {
-    if (isSweep(round.query)) return void this.#sweep(round, fields, targets, now)
+    if (isSweep(round.query)) return void this.#forwardSweep(round, fields, targets, now)
     const { onDropped, neighbours, random } = this.#options
     const { rates } = neighbours
     const open: Peer[] = []
@@ -53,7 +53,7 @@ export class QueryForwarder<Peer> {
     const { silent = [], others = [] } = Object.groupBy(chosen, peer =>
       neighbours.isDroppingQueries(peer) ? 'silent' : 'others'
     )
-    // Silent neighbours get no budget, but may still respond for themselves.
+    // Neighbours that appear to drop queries get no forwarding budget, but may still return their own hits.
     for (const peer of silent) this.#sendOne(round, peer, fields, 0, now)
     let isShort = false
     for (const [i, peer] of others.entries()) {
@@ -65,7 +65,7 @@ export class QueryForwarder<Peer> {
     round.isRateLimited = isShort
   }
 
-  #sweep(round: FloodRound<Peer>, fields: ForwardedFields, targets: readonly Peer[], now: number): void {
+  #forwardSweep(round: FloodRound<Peer>, fields: ForwardedFields, targets: readonly Peer[], now: number): void {
     const { onDropped, neighbours } = this.#options
     const { query } = round
     const cost = rateLimitCostOf({ ...fields, budget: 0, receipts: query.receipts })

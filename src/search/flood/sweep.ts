@@ -7,7 +7,10 @@ import type { Query } from '../../wire/search-message.ts'
 import { FORWARDED_SWEEP_COST, OWN_SWEEP_COST, SWEEP_UPSTREAM_COUNT } from '../constants.ts'
 import type { NeighbourInfo } from './actions.ts'
 
-/** A neighbour that may become a feeder. `lot` is a random number per link; choosing by age or speed would partition the network. */
+/**
+ * A neighbour from which this node may request every sweep. `lot` is a random number per link; choosing by age or speed would
+ * partition the network.
+ */
 type Candidate = Pick<NeighbourInfo, 'wantsSweeps'> & { lot: number }
 
 /** Whether to request every sweep from this neighbour. @param links - all neighbours */

@@ -50,7 +50,7 @@ export interface SearchedProvider extends Omit<KnownProvider, 'listing'> {
   cursor?: string | undefined
   /** The number of responses received from the provider. */
   answers: number
-  /** Why the last request to the provider failed. Each page retries it after the other providers. */
+  /** Why the last request to the provider failed. Each result page retries it after the other providers. */
   setback?: 'busy' | 'timeout' | undefined
   hasMatches: boolean
   /** Whether the provider has files that it could not search. */
@@ -62,8 +62,8 @@ export interface SearchedProvider extends Omit<KnownProvider, 'listing'> {
 }
 
 /**
- * The maximum number of rescans of a changed cache. A rescan is cheaper than querying providers, but the cache may never stop
- * changing.
+ * The maximum number of rescans of a catalog cache that changed while it was read. A rescan is cheaper than querying providers,
+ * but the cache may never stop changing.
  */
 const MAX_RESCANS = 2
 /**
@@ -81,7 +81,7 @@ export class CoverageTracker {
     return [...this.#public.values(), ...this.#restricted.values()]
   }
 
-  /** Returns the providers that are neither covered nor being read from the cache. */
+  /** Returns the providers that are neither fully searched nor being read from the catalog cache. */
   uncoveredProviders(): SearchedProvider[] {
     return this.all().filter(({ state }) => state !== 'covered' && state !== 'cached')
   }
@@ -95,14 +95,14 @@ export class CoverageTracker {
     return this.#public.size
   }
 
-  /** Adds new providers. `usesCache` is true if the cache is about to be read from its start. */
+  /** Adds new providers. `usesCache` is true if the catalog cache is about to be read from its start. */
   add(providers: readonly KnownProvider[], usesCache = false): void {
     for (const { listing, ...provider } of providers) {
       const known = this.#public.get(provider.peer)
       if (known?.state === 'covered' || (known !== undefined && !usesCache)) continue
       const source = known ?? sourceOf(provider, false)
       this.#public.set(provider.peer, source)
-      // While a provider is scanning, its cached catalog lacks entries that the provider itself can find.
+      // While a provider is scanning its shares, its cached catalog lacks entries that the provider itself can find.
       if (usesCache && provider.cacheStamp !== undefined && listing !== 'scanning')
         Object.assign(source, provider, { state: 'cached', isUnlisted: listing !== 'whole' })
     }
@@ -131,8 +131,8 @@ export class CoverageTracker {
   }
 
   /**
-   * Marks cached providers as covered after a complete read of the cache. A provider whose entries were replaced during the read
-   * is reopened.
+   * Marks cached providers as covered after a complete read of the catalog cache. A provider whose entries were replaced during
+   * the read must be searched again.
    */
   onCacheRead(providers: readonly KnownProvider[]): void {
     const stamps = new Map(providers.map(({ peer, cacheStamp }) => [peer, cacheStamp]))
@@ -143,7 +143,7 @@ export class CoverageTracker {
     }
   }
 
-  /** Whether reading the cache again would cover more providers. If so, marks them as `cached`. */
+  /** Whether reading the catalog cache again would cover more providers. If so, marks them as `cached`. */
   beginRescan(providers: readonly KnownProvider[]): boolean {
     const cached = providers.filter(
       ({ peer, cacheStamp, listing }) =>
@@ -155,7 +155,7 @@ export class CoverageTracker {
     return true
   }
 
-  /** Resets a provider whose matches were not shown, so that the next page queries it again. */
+  /** Resets a provider whose matches were not shown, so that the next result page queries it again. */
   resetProvider(source: SearchedProvider): void {
     Object.assign(source, { state: 'open', answers: 0, cursor: undefined, hasMatches: true })
   }

@@ -5,7 +5,7 @@ import type { FloodReport, Visit } from '../../wire/search-message.ts'
 import { addDropCount } from '../flood/drops.ts'
 import type { StageReport } from './search-stage-tracker.ts'
 
-/** Records how many nodes a flood to all providers reached, and at which distances. */
+/** Records how many nodes a flood to all providers reached, and at which hop counts. */
 export function recordFloodExtent(flood: StageReport, report: FloodReport): void {
   const { nodes, queries, duplicates, truncated, visits } = report
   flood.nodes = nodes

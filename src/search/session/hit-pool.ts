@@ -23,7 +23,10 @@ export class HitPool {
     return this.#hits.values()
   }
 
-  /** Adds or merges a hit. A public hit replaces a restricted one, because a private name must not appear in a public hit. */
+  /**
+   * Adds or merges a hit. A public hit replaces a restricted one, because a file name from a restricted share must not appear in
+   * a public hit.
+   */
   add(hit: StageHit): void {
     const known = this.#hits.get(hit.entry.cid)
     if (known === undefined || (known.restricted && !hit.restricted)) this.#hits.set(hit.entry.cid, hit)

@@ -50,20 +50,20 @@ interface Sender {
   readonly responseMs: number
   /** The deadline for the decoy response, while the state is `tested`. */
   endsAt: number
-  /** The sender's held hits, by cid. */
+  /** The sender's withheld hits, by cid. */
   readonly held: Map<string, StageHit>
 }
 
 export interface HitVerifierOptions {
   reputation: Reputation
-  /** Called with the stage of each hit that is dropped because it came from a liar. */
+  /** Called with the stage of each hit that is dropped because it came from a peer that failed a decoy test. */
   onFakeHit?: (stage: SearchStage) => void
 }
 
 export class HitVerifier {
   readonly #options: HitVerifierOptions
   readonly #senders = new Map<PeerKey, Sender>()
-  /** The senders of each held cid, in order of arrival. */
+  /** The senders of each withheld cid, in order of arrival. */
   readonly #sendersOf = new Map<string, Set<Sender>>()
   readonly #shown = new Set<string>()
   #decoys = 0
@@ -75,12 +75,12 @@ export class HitVerifier {
 
   /** Whether a decoy response is pending. */
   get isAwaitingDecoyResponse(): boolean {
-    return this.#inState('tested').length > 0
+    return this.#sendersInState('tested').length > 0
   }
 
-  /** Whether a sender with held hits can still be sent a decoy. */
+  /** Whether a sender with withheld hits can still be sent a decoy. */
   get hasUntestedSenders(): boolean {
-    return this.#decoys < this.#maxDecoys && this.#inState('unknown').some(({ held }) => held.size > 0)
+    return this.#decoys < this.#maxDecoys && this.#sendersInState('unknown').some(({ held }) => held.size > 0)
   }
 
   /** The number of files that are held back. The protocols limit how many one sender can add. */
@@ -88,14 +88,14 @@ export class HitVerifier {
     return this.#sendersOf.size
   }
 
-  /** The senders that have held hits and may still pass the test. */
+  /** The senders that have withheld hits and may still pass the decoy test. */
   get undecidedSenders(): PeerKey[] {
     return [...this.#senders].flatMap(([peer, { state, held }]) =>
       held.size > 0 && state !== 'silent' ? peer : []
     )
   }
 
-  /** The number of hits dropped because they came from liars. */
+  /** The number of hits dropped because they came from peers that failed a decoy test. */
   get fakeHitCount(): number {
     return this.#fakeHitCount
   }
@@ -109,17 +109,17 @@ export class HitVerifier {
    */
   onHit(hit: StageHit, channel: DecoyChannel | undefined, requestedAt: number, now: number): StageHit[] {
     const { cid } = hit.entry
-    if (channel === undefined) return [...this.#release([cid]), hit]
+    if (channel === undefined) return [...this.#releaseHits([cid]), hit]
     const sender = this.#senderOf(hit, channel, requestedAt, now)
     if (sender.state === 'liar') {
-      this.#drop(hit)
+      this.#dropFakeHit(hit)
       return []
     }
     if (this.#shown.has(cid)) return [hit]
-    if (sender.state === 'passed') return [...this.#release([cid]), hit]
-    this.#hold(sender, hit)
+    if (sender.state === 'passed') return [...this.#releaseHits([cid]), hit]
+    this.#withholdHit(sender, hit)
     return (this.#sendersOf.get(cid)?.size ?? 0) > 1 && !this.#suspectsCollusion(now)
-      ? this.#release([cid])
+      ? this.#releaseHits([cid])
       : []
   }
 
@@ -133,7 +133,7 @@ export class HitVerifier {
     const requests: DecoyRequest[] = []
     if (this.withheldFileCount === 0) return requests
     const suspectsCollusion = this.#suspectsCollusion(now)
-    const tested = this.#inState('tested')
+    const tested = this.#sendersInState('tested')
     const expected = new Set([...this.#shown, ...tested.flatMap(({ held }) => [...held.keys()])])
     const capacity = Math.min(this.#maxDecoys - this.#decoys, MAX_DECOYS - tested.length)
     for (const [peer, sender] of this.#senders) {
@@ -166,12 +166,12 @@ export class HitVerifier {
     if (sender === undefined) return []
     const { state } = sender
     if (hits !== null && hits > 0) {
-      // A late response also counts: it exposes a peer that had passed by staying silent.
+      // A late response also counts: it exposes a peer that had passed the decoy test by staying silent.
       if (state === 'tested' || state === 'passed' || state === 'silent') this.#markAsLiar(peer, sender, now)
       return []
     }
     if (state !== 'tested' && state !== 'silent') return []
-    if (hits !== null) return this.#pass(peer, sender, now)
+    if (hits !== null) return this.#markAsPassed(peer, sender, now)
     sender.state = 'silent'
     return []
   }
@@ -186,7 +186,7 @@ export class HitVerifier {
     for (const [peer, sender] of this.#senders) {
       const graceMs = this.#fakeHitCount > 0 && sender.way === 'find' ? DECOY_GRACE_MS : 0
       if (sender.state !== 'tested' || now < sender.endsAt + graceMs) continue
-      if (sender.way === 'probe') shown.push(...this.#pass(peer, sender, now))
+      if (sender.way === 'probe') shown.push(...this.#markAsPassed(peer, sender, now))
       else sender.state = 'silent'
     }
     return shown
@@ -194,12 +194,12 @@ export class HitVerifier {
 
   /** Releases and returns the hits of senders that were not tested because no decoys were left. */
   releaseUntestedHits(): StageHit[] {
-    return this.#release(this.#inState('unknown').flatMap(({ held }) => [...held.keys()]))
+    return this.#releaseHits(this.#sendersInState('unknown').flatMap(({ held }) => [...held.keys()]))
   }
 
-  /** Releases and returns all hits that are still held, to be shown last. */
+  /** Releases and returns all hits that are still withheld, to be shown last. */
   releaseAll(): StageHit[] {
-    return this.#release([...this.#sendersOf.keys()])
+    return this.#releaseHits([...this.#sendersOf.keys()])
   }
 
   get #maxDecoys(): number {
@@ -208,7 +208,7 @@ export class HitVerifier {
       : MAX_DECOYS
   }
 
-  #inState(state: Sender['state']): Sender[] {
+  #sendersInState(state: Sender['state']): Sender[] {
     return [...this.#senders.values()].filter(sender => sender.state === state)
   }
 
@@ -234,20 +234,20 @@ export class HitVerifier {
     return sender
   }
 
-  #hold(sender: Sender, hit: StageHit): void {
+  #withholdHit(sender: Sender, hit: StageHit): void {
     const { cid } = hit.entry
     const senders = this.#sendersOf.get(cid) ?? new Set()
     if (!sender.held.has(cid)) sender.held.set(cid, hit)
     this.#sendersOf.set(cid, senders.add(sender))
   }
 
-  #drop({ stage }: StageHit): void {
+  #dropFakeHit({ stage }: StageHit): void {
     this.#fakeHitCount++
     this.#options.onFakeHit?.(stage)
   }
 
-  /** Marks these cids as shown, and returns their held hits. */
-  #release(cids: readonly string[]): StageHit[] {
+  /** Marks these cids as shown, and returns their withheld hits. */
+  #releaseHits(cids: readonly string[]): StageHit[] {
     return cids.flatMap(cid => {
       const senders = [...(this.#sendersOf.get(cid) ?? [])]
       this.#sendersOf.delete(cid)
@@ -260,22 +260,22 @@ export class HitVerifier {
     })
   }
 
-  /** Whether a liar was detected recently. Colluding peers may then send the same hits. */
+  /** Whether a peer failed a decoy test recently. Colluding peers may then send the same hits. */
   #suspectsCollusion(now: number): boolean {
     return this.#options.reputation.hasLiars(now)
   }
 
-  #pass(peer: PeerKey, sender: Sender, now: number): StageHit[] {
+  #markAsPassed(peer: PeerKey, sender: Sender, now: number): StageHit[] {
     sender.state = 'passed'
     this.#options.reputation.record(peer, 'passed', now)
-    return this.#release([...sender.held.keys()])
+    return this.#releaseHits([...sender.held.keys()])
   }
 
   #markAsLiar(peer: PeerKey, sender: Sender, now: number): void {
     this.#options.reputation.record(peer, 'liar', now)
     sender.state = 'liar'
     for (const [cid, hit] of sender.held) {
-      this.#drop(hit)
+      this.#dropFakeHit(hit)
       const senders = this.#sendersOf.get(cid)
       senders?.delete(sender)
       if (senders?.size === 0) this.#sendersOf.delete(cid)
@@ -289,7 +289,7 @@ export class HitVerifier {
  * response.
  */
 function decoyTimeoutMs({ way: channel, responseMs }: Sender): number {
-  // A provider on a slow connection must not lose its rank.
+  // A provider gets extra time, so that a slow connection does not cause its hits to be shown last.
   if (channel === 'find') return Math.max(DECOY_TIMEOUT_MS, 1.5 * responseMs)
   if (channel === 'index') return DECOY_TIMEOUT_MS
   return Math.min(DECOY_TIMEOUT_MS, Math.max(MIN_PROBE_MS, 2 * responseMs))

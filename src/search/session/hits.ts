@@ -19,7 +19,7 @@ export interface HitContext {
   nicknameOf(peer: PeerKey): string | undefined
 }
 
-/** A provider as received from a neighbour or, without `how`, from a word index holder. */
+/** A provider as received from a neighbour or, without `how`, from a word index server. */
 type Provider = IndexHit['providers'][number] & Partial<WireHit['providers'][number]>
 
 export interface CheckedHits {

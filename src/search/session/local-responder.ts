@@ -45,7 +45,7 @@ export class LocalResponder {
 
   /** Responds to a `find` request. Returns `failed` if the store could not be read. */
   find(request: FindRequest): FindResultPage | 'unreadable' | 'failed' {
-    return this.#page(request, MAX_LIBRARY_FRAME_BYTES, LISTED_BYTES)
+    return this.#buildResultPage(request, MAX_LIBRARY_FRAME_BYTES, LISTED_BYTES)
   }
 
   /**
@@ -66,7 +66,7 @@ export class LocalResponder {
     const hitBytes = HIT_BYTES + Buffer.byteLength(nickname)
     const page = isBusy
       ? 'failed'
-      : this.#page({ text: wholeText, cursor, limit }, MAX_QUERY_HIT_BYTES, hitBytes)
+      : this.#buildResultPage({ text: wholeText, cursor, limit }, MAX_QUERY_HIT_BYTES, hitBytes)
     if (page === 'unreadable') return { hits: [] }
     const { entries, ...rest } = page === 'failed' ? { ...state, entries: [] } : page
     const hasResults = entries.length > 0 || (page !== 'failed' && page.cursor !== undefined)
@@ -83,7 +83,7 @@ export class LocalResponder {
     return signature === undefined ? { hits } : { hits, receipt: { ...unsigned, signature } }
   }
 
-  #page(
+  #buildResultPage(
     { text, cursor, limit }: FindRequest,
     maxBytes: number,
     entryBytes: number
@@ -109,7 +109,7 @@ export class LocalResponder {
       // One path is enough for a cid query, however many files have that cid.
       const isComplete = query.cids.length === 1 && entries.length > 0
       if (entries.length === 0 && cursor === undefined)
-        entries.push(...this.#subfolders(query).slice(0, limit))
+        entries.push(...this.#findSubfolders(query).slice(0, limit))
       return {
         entries,
         cursor: isComplete
@@ -122,7 +122,7 @@ export class LocalResponder {
     }
   }
 
-  #subfolders(query: ParsedQuery): Entry[] {
+  #findSubfolders(query: ParsedQuery): Entry[] {
     return query.cids
       .flatMap(cid => this.#options.subfolder?.(cid) ?? [])
       .filter(entry => matches(query, entry))

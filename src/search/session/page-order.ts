@@ -1,5 +1,5 @@
 /**
- * The order in which hits fill a page. Pure.
+ * The order in which hits fill a result page. Pure.
  */
 
 import type { PeerKey } from '../../base/ports.ts'

@@ -14,7 +14,7 @@ const MAX_IDLE_PAGES = 3
 
 export class SearchProgress {
   coverage = new CoverageTracker()
-  /** The cids shown on any page so far. The row is retained only if it may still gain a provider. */
+  /** The cids shown on any result page so far. The row is retained only if it may still gain a provider. */
   shown = new Map<string, HitRow | undefined>()
   pool = new HitPool()
   nextRow = 1
@@ -27,10 +27,10 @@ export class SearchProgress {
   /** The outcome of the flood to all providers, once it has ended. */
   flood: { truncated: boolean; busy: boolean; released: boolean; isSweep: boolean } | undefined
   pages = 0
-  /** The number of consecutive pages with no response and no row. */
+  /** The number of consecutive result pages with no response and no row. */
   idlePages = 0
 
-  /** Whether further pages would currently return nothing. */
+  /** Whether further result pages would currently return nothing. */
   get isStuck(): boolean {
     return this.idlePages >= MAX_IDLE_PAGES && this.local === undefined
   }
@@ -46,7 +46,7 @@ export class SearchProgress {
     )
   }
 
-  /** Returns a copy for the next page to modify, so that an interrupted page leaves the original unchanged. */
+  /** Returns a copy for the next result page to modify, so that an interrupted page leaves the original unchanged. */
   copy(): SearchProgress {
     return Object.assign(new SearchProgress(), this, {
       coverage: this.coverage.copy(),

@@ -1,5 +1,5 @@
 /**
- * Decides which providers of the top rows are asked to confirm that they currently have the file.
+ * Decides which providers of the top result rows are asked to confirm that they currently have the file.
  *
  * Hits from other peers are unverified, so several providers are queried concurrently and the search waits for their responses.
  * Catalog entries are signed by their provider and kept up to date, so one check usually suffices: their providers are queried

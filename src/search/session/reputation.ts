@@ -9,18 +9,18 @@ import { HONEST_VERDICT_TTL_MS, LIAR_VERDICT_TTL_MS, MAX_CACHED_DECOY_VERDICTS }
 export type DecoyVerdict = 'passed' | 'liar'
 
 export class Reputation {
-  /** The time at which a liar was last detected. */
+  /** The time at which a peer last failed a decoy test. */
   #lastLieAt = Number.NEGATIVE_INFINITY
   readonly #verdicts: Record<DecoyVerdict, SeenTable<PeerKey, number>>
 
   constructor(now: number) {
     const table = (lifetimeMs: number): SeenTable<PeerKey, number> =>
       new SeenTable({ lifetimeMs, capacity: MAX_CACHED_DECOY_VERDICTS }, now)
-    // Separate tables, so that peers that pass cannot evict liars.
+    // Separate tables, so that peers that pass a decoy test cannot evict peers that failed one.
     this.#verdicts = { passed: table(HONEST_VERDICT_TTL_MS), liar: table(LIAR_VERDICT_TTL_MS) }
   }
 
-  /** The number of stored verdicts. */
+  /** The number of stored decoy test results. */
   get size(): number {
     return this.#verdicts.passed.size + this.#verdicts.liar.size
   }
@@ -39,7 +39,7 @@ export class Reputation {
     return now - (this.#verdicts.liar.get(peer) ?? Number.NEGATIVE_INFINITY) < LIAR_VERDICT_TTL_MS
   }
 
-  /** Whether a liar was detected recently. */
+  /** Whether a peer failed a decoy test recently. */
   hasLiars(now: number): boolean {
     return now - this.#lastLieAt < LIAR_VERDICT_TTL_MS
   }

@@ -1,5 +1,5 @@
 /**
- * Selects and orders the hits that are shown on one page. Pure.
+ * Selects and orders the hits that are shown on one result page. Pure.
  */
 import {
   albumOfExtrasFolder,
@@ -17,7 +17,7 @@ import { type HitRow, SearchResults, withHit } from './results.ts'
 import type { SearchStageTracker } from './search-stage-tracker.ts'
 import type { SearchSessionOptions } from './session-steps.ts'
 
-/** The maximum number of hits from one folder on a page that is grouped by folder, unless the page limit is higher. */
+/** The maximum number of hits from one folder on a result page that is grouped by folder, unless the page limit is higher. */
 const FOLDER_HITS = 100
 /** A page that is grouped by folder stops searching for more folders after this many hits. */
 const MAX_GROUPED_HITS = 2_000
@@ -28,7 +28,7 @@ export interface ResultPagePorts {
   onRow(type: 'hit' | 'hit-updated', row: HitRow): void
 }
 
-/** One slot on the page. It holds a file or, on a grouped page, a folder and its duplicates. */
+/** One slot on the result page. It holds a file or, on a grouped page, a folder and its duplicates. */
 interface Slot {
   rows: number
 }
@@ -57,10 +57,10 @@ export class ResultPage {
   }
 
   /**
-   * Returns how many more hits the page needs.
+   * Returns how many more hits the result page needs.
    *
    * @param pending - the number of hits that are found but not trusted yet
-   * @param isFilled - the page has already been filled from the pooled hits
+   * @param isFilled - the result page has already been filled from the pooled hits
    */
   neededHits(pending: number, isFilled: boolean): number {
     const waiting = this.#progress.pool.size + pending
@@ -73,12 +73,15 @@ export class ResultPage {
     const { shown, pool } = this.#progress
     for (const hit of hits) {
       if (this.results.has(hit.entry.cid)) this.#show(hit, elapsedMs)
-      else if (shown.has(hit.entry.cid)) this.#updateEarlier(hit)
+      else if (shown.has(hit.entry.cid)) this.#updateEarlierRow(hit)
       else pool.add(hit)
     }
   }
 
-  /** Shows the best pooled hits. @param awaited - providers that may still respond; an equal part of the page is reserved for each */
+  /**
+   * Shows the best hits that are not shown yet.
+   * @param awaited - providers that may still respond; an equal part of the result page is reserved for each
+   */
   fill(awaited: readonly PeerKey[], elapsedMs: number): void {
     const { pool } = this.#progress
     const { limit } = this.#options
@@ -107,7 +110,7 @@ export class ResultPage {
     }
   }
 
-  /** Fills the rest of the page. The `unverified` hits, whose senders have not passed a decoy test, are used last. */
+  /** Fills the rest of the result page. The `unverified` hits, whose senders have not passed a decoy test, are used last. */
   close(unverified: readonly StageHit[], elapsedMs: number): void {
     this.fill([], elapsedMs)
     this.add(unverified, elapsedMs)
@@ -116,7 +119,7 @@ export class ResultPage {
       this.#ports.stages.countDroppedHits(stage, 'limit', 1)
   }
 
-  /** Retains for later pages the rows that may still gain one of the `unfinished` peers as a provider. */
+  /** Retains for later result pages the rows that may still gain one of the `unfinished` peers as a provider. */
   retainRows(unfinished: readonly PeerKey[]): void {
     for (const row of this.results.first(this.results.size))
       if (unfinished.some(peer => !row.providers.some(({ peerId }) => peerId === peer)))
@@ -152,7 +155,7 @@ export class ResultPage {
     })
   }
 
-  #updateEarlier(hit: StageHit): void {
+  #updateEarlierRow(hit: StageHit): void {
     const { shown } = this.#progress
     const earlier = shown.get(hit.entry.cid)
     const row = earlier && withHit(earlier, hit)

@@ -110,7 +110,7 @@ export class SearchResults {
       elapsedMs
     }
     const row = withHit(known ?? { ...blank, ...(hit.restricted && { restricted: true }) }, hit)
-    this.#count(hit)
+    this.#countTowardsTarget(hit)
     if (row !== undefined) {
       this.#rows.set(cid, row)
       return { kind: known === undefined ? 'new' : 'changed', row: copyOf(row) }
@@ -150,7 +150,7 @@ export class SearchResults {
     return copyOf(row)
   }
 
-  #count({ entry, providers, from }: Hit): void {
+  #countTowardsTarget({ entry, providers, from }: Hit): void {
     if (this.#counted.has(entry.cid)) return
     const contributed = this.#contributed.get(from) ?? 0
     const isOurs = providers.some(({ peerId }) => peerId === this.#self)
@@ -165,8 +165,8 @@ export function isOwnHit({ providers }: Pick<Hit, 'providers'>): boolean {
 }
 
 /**
- * Returns the row merged with the providers and tags of another hit. Undefined if that adds nothing, or would put a private name
- * into a public row.
+ * Returns the row merged with the providers and tags of another hit. Undefined if that adds nothing, or would put a file name
+ * from a restricted share into a public row.
  */
 export function withHit(row: HitRow, { entry, providers: incoming, restricted }: Hit): HitRow | undefined {
   if (restricted && !row.restricted) return undefined

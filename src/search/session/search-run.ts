@@ -84,7 +84,7 @@ export interface SearchPorts
 export interface FindHandlers {
   signal: AbortSignal
   onSent(bytes: number): void
-  /** Never called before `find` has returned. */
+  /** Called with the provider's response, but never before `find` has returned. */
   onResponse(response: FindResponse): void
 }
 
@@ -99,7 +99,7 @@ export interface SearchIndex {
   canLookUp(query: ParsedQuery, always: boolean): boolean
   /** Returns the matching index records that this node stores for other peers. */
   localHits(query: ParsedQuery): IndexHit[]
-  /** Queries the holders of the rarest words. The caller must call `tick` on the result periodically. */
+  /** Queries the index servers of the rarest words. The caller must call `tick` on the result periodically. */
   lookUp(query: ParsedQuery, handlers: LookupHandlers, signal: AbortSignal): { tick(): void }
 }
 
@@ -108,7 +108,7 @@ export interface LookupHandlers {
   /** Returns the current time of the clock used for response timeouts, in ms. */
   now(): number
   hasEnoughResults(): boolean
-  /** Whether a server is a known liar. Liars are not queried, because their responses are not trusted. */
+  /** Whether an index server has failed a decoy test. If so, it is not queried, because its responses are not trusted. */
   isLiar(peer: PeerKey): boolean
   onSent(bytes: number): void
   /** Handles a server's hits. Returns how many of them match the query and can be trusted. */
@@ -127,7 +127,7 @@ export interface ServerQueryHandlers {
 export interface SearchRunOptions extends Pick<HitContext, 'nicknameOf'> {
   query: ParsedQuery
   session: SearchSessionOptions
-  /** The state of the earlier pages, which this page updates. */
+  /** The state of the earlier result pages, which this page updates. */
   progress: SearchProgress
   /** An additional filter for entries that match the query. */
   accepts?: ((entry: Entry) => boolean) | undefined
@@ -161,8 +161,8 @@ export class SearchRun {
   /** Aborts the requests for results. */
   readonly #closing = new AbortController()
   /**
-   * Aborts the first request to each provider, but only if the search is interrupted. These requests outlive their page, to
-   * detect offline providers.
+   * Aborts the first request to each provider, but only if the search is interrupted. These requests outlive their result page,
+   * to detect offline providers.
    */
   readonly #interrupted = new AbortController()
   /** Aborts all other requests. */
@@ -242,12 +242,12 @@ export class SearchRun {
 
   #execute(step: SessionStep): void {
     const { ports } = this.#options
-    for (const event of step.events) ports.onEvent(this.#withFolder(event))
+    for (const event of step.events) ports.onEvent(this.#withMatchingFolder(event))
     if (this.#session.isClosing) this.#closing.abort()
     if (this.#session.isDone) this.#end(false)
     for (const command of step.commands) {
       if (this.isDone) return
-      if (command.kind === 'read') this.#read(command.cursor)
+      if (command.kind === 'read') this.#readCatalog(command.cursor)
       else if (command.kind === 'ask') this.#sendQuery(command.query)
       else if (command.kind === 'find') this.#find(command.ask)
       else if (command.kind === 'lookup') this.#lookUp()
@@ -256,27 +256,30 @@ export class SearchRun {
     }
   }
 
-  #withFolder(event: SessionEvent): SessionEvent {
+  #withMatchingFolder(event: SessionEvent): SessionEvent {
     if (event.type === 'done') return event
     const matchingFolder = matchingFolderOf(this.#options.query, displayLocationOf(event).path)
     return matchingFolder === undefined ? event : { ...event, matchingFolder }
   }
 
-  #read(cursor: string | undefined): void {
+  #readCatalog(cursor: string | undefined): void {
     const { query, session, store, accepts, ports } = this.#options
     const { readsOwnEntriesOnly } = this.#session
     const found = store.find(query, readsOwnEntriesOnly, cursor, accepts)
     const records = readsOwnEntriesOnly || cursor !== undefined ? [] : (ports.index?.localHits(query) ?? [])
-    const all = [...found.hits, ...rank(query, this.#check('catalogue', session.self, records))]
+    const all = [...found.hits, ...rank(query, this.#filterHits('catalogue', session.self, records))]
     const { shown: hits = [], deferred: standIns = [] } = Object.groupBy(all, ({ providers }) => {
-      const uses = providers.map(({ peerId }) => this.#useOfCache(peerId))
+      const uses = providers.map(({ peerId }) => this.#classifyCachedHits(peerId))
       return uses.includes('shown') ? 'shown' : uses.includes('deferred') ? 'deferred' : 'dropped'
     })
     this.#execute(this.#session.onLocalHits({ ...found, hits, standIns }, ports.now()))
   }
 
-  /** Decides how to use a provider's cached hits. Cached entries lack tags, so if the provider has tags, its response replaces them. */
-  #useOfCache(peer: PeerKey): 'shown' | 'deferred' | 'dropped' {
+  /**
+   * Decides how to use a provider's cached hits. Cached entries lack tags, so if the provider has tags, its response replaces the
+   * cached hits.
+   */
+  #classifyCachedHits(peer: PeerKey): 'shown' | 'deferred' | 'dropped' {
     const { query, session, progress } = this.#options
     const source = progress.coverage.get(peer)
     if (source?.hasTags !== true) return 'shown'
@@ -287,7 +290,7 @@ export class SearchRun {
 
   #sendQuery(query: NeighbourQuery): void {
     const { request } = query
-    // An `ownOnly` flood goes to every neighbour, because even a liar may relay it.
+    // An `ownOnly` flood goes to every neighbour, because even a peer that returns fake hits may relay it.
     const prepared = this.#options.ports.prepareQuery(request, peer => request.ownOnly || !this.#isLiar(peer))
     this.#sent.set(prepared.id, {
       query,
@@ -313,7 +316,7 @@ export class SearchRun {
       isWhole: completed.includes(each),
       nickname: nicknameOf(each.provider) ?? nicknames.get(each.provider) ?? ''
     }))
-    const matching = rank(this.#options.query, this.#check(query.stage, from, hits))
+    const matching = rank(this.#options.query, this.#filterHits(query.stage, from, hits))
     this.#execute(this.#session.onHits(query, { hits: matching, bytes, receipts }, ports.now()))
   }
 
@@ -344,7 +347,7 @@ export class SearchRun {
         if (signal.aborted) return
         const sent = response.kind === 'found' ? response.entries : []
         const providers = [{ peer, nickname, how: 'own' as const }]
-        const hits = this.#check(
+        const hits = this.#filterHits(
           'neighbours',
           peer,
           sent.map(entry => ({ entry, providers }))
@@ -365,7 +368,7 @@ export class SearchRun {
       isLiar: peer => this.#isLiar(peer),
       onSent: bytes => session.stages.addCost('index', 1, bytes),
       onHits: (from, hits, bytes) => {
-        const matching = this.#check('index', from, hits)
+        const matching = this.#filterHits('index', from, hits)
         this.#execute(session.onIndexHits(rank(query, matching), bytes, ports.now()))
         return agreement.record(
           from,
@@ -453,8 +456,8 @@ export class SearchRun {
   }
 
   /**
-   * Cancels all requests, but lets a flood finish unless the user interrupts it, because only its report refunds its unused
-   * budget.
+   * Cancels all requests, but lets a flood finish unless the user interrupts it, because only the flood's report refunds its
+   * unused budget to the rate limiter.
    */
   #end(isInterrupted: boolean): void {
     const { ports } = this.#options
@@ -470,7 +473,7 @@ export class SearchRun {
   }
 
   /** Returns the hits of one response that match the query, and counts the others. */
-  #check(stage: SearchStage, from: PeerKey, sent: Parameters<typeof checkHits>[0]): Hit[] {
+  #filterHits(stage: SearchStage, from: PeerKey, sent: Parameters<typeof checkHits>[0]): Hit[] {
     const { query, session, nicknameOf, counts, accepts, isBlocked } = this.#options
     const checked = checkHits(sent, {
       self: session.self,

@@ -25,8 +25,8 @@ export interface StageReport {
   nodes?: number
   duplicates?: number
   /**
-   * Set on the catalog stage if the page ended before all entries were examined. Set on a flood if some node did not forward the
-   * query to all recipients, did not respond or did not report; reports do not specify which.
+   * Set on the catalog stage if the result page ended before all entries were examined. Set on a flood if some node did not
+   * forward the query to all recipients, did not respond or did not report; reports do not specify which.
    */
   truncated?: true
   /**

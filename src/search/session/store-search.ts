@@ -26,8 +26,8 @@ import type { Hit, RowProvider } from './results.ts'
 /** The maximum number of provider entries that are ranked together. A file has one such entry per provider. */
 const MAX_RANKED_ENTRIES = 1_000
 /**
- * If the first read of the store is incomplete, the remaining providers are looked up for this many top hits, and for the top hit
- * of each of this many folders.
+ * If the first read of the store is incomplete, it may miss providers of a file. All providers are then looked up for this many
+ * top hits, and for the best hit in this many folders.
  */
 const COMPLETED_HITS = 50
 
@@ -96,10 +96,10 @@ export class StoreSearch {
     const otherEntries = lacksProviders
       ? this.#otherProviderEntries(query, ranked).filter(({ entry }) => accepts(entry))
       : []
-    return { hits: this.#group([...ranked, ...rank(query, otherEntries)]), ...rest }
+    return { hits: this.#mergeByCid([...ranked, ...rank(query, otherEntries)]), ...rest }
   }
 
-  /** Returns the matching entries of further providers for the hits that are likely to be on the page. */
+  /** Returns the matching entries of further providers for the hits that are likely to be on the result page. */
   #otherProviderEntries(query: ParsedQuery, ranked: readonly ProviderEntry[]): ProviderEntry[] {
     const bestPerFolder = Map.groupBy(ranked, ({ entry }) => folderOf(entry.path))
       .values()
@@ -153,10 +153,10 @@ export class StoreSearch {
   }
 
   /** Merges provider entries into one hit per cid. @param entries - sorted best first */
-  #group(entries: readonly ScoredEntry[]): Hit[] {
+  #mergeByCid(entries: readonly ScoredEntry[]): Hit[] {
     const { self } = this.#options
     const live = this.#options.livePeers()
-    // A private name must not appear in a public hit.
+    // A file name from a restricted share must not appear in a public hit.
     const keyOf = ({ cid, restricted }: ListedEntry): string => (restricted ? `private ${cid}` : cid)
     return Array.from(Map.groupBy(entries, ({ entry }) => keyOf(entry)).values(), same => {
       const named = bestNamed(same, self)
@@ -166,7 +166,7 @@ export class StoreSearch {
       for (const { provider, entry } of [named, ...same])
         if (!paths.has(provider)) paths.set(provider, entry.path)
       const providers = Array.from(paths, ([peer, path]) => ({
-        ...this.#provider(peer, live),
+        ...this.#toRowProvider(peer, live),
         ...(peer !== self && { path })
       }))
       const { restricted, ...entry }: ListedEntry = named.entry
@@ -180,7 +180,7 @@ export class StoreSearch {
     })
   }
 
-  #provider(peerId: PeerKey, live: ReadonlySet<PeerKey>): RowProvider {
+  #toRowProvider(peerId: PeerKey, live: ReadonlySet<PeerKey>): RowProvider {
     const { self, nickname, nicknameOf } = this.#options
     if (peerId === self) return { peerId, nickname, how: 'own', confirmed: true }
     return { peerId, nickname: nicknameOf(peerId) ?? '', how: 'known', confirmed: live.has(peerId) }

@@ -5,7 +5,7 @@ import type { BucketRate } from '../../base/token-bucket.ts'
 import { SENDER_RATE_FRACTION } from '../constants.ts'
 
 /**
- * The number of servers that store a word's records. With one-hour sessions, 3 holders lose 1 in 30 single-provider files, 5 lose
+ * The number of servers that store a word's records. With one-hour sessions, 3 servers lose 1 in 30 single-provider files, 5 lose
  * 1 in 170, and 8 lose 1 in 330 (simulated).
  */
 export const HOLDERS_PER_KEY = 5
@@ -13,7 +13,7 @@ export const HOLDERS_PER_KEY = 5
 export const MAX_WORDS_PER_ENTRY = 12
 /** Below this many known peers, every provider is known and can be queried, so no index is needed. */
 export const SMALL_NETWORK_PEERS = 512
-/** From this many known peers, or with an incomplete cache, shares are also announced in the DHT. */
+/** With at least this many known peers, or with an incomplete catalog cache, shares are also announced in the DHT. */
 export const MIN_PEERS_FOR_PROVIDER_RECORDS = 200
 /** A provider with more entries than this publishes no words, because the index could hold only a small part of them. */
 export const MAX_ENTRIES_TO_ALLOW_PUBLISHING = 30_000
@@ -28,18 +28,18 @@ export const LOOKUP_CONCURRENCY = 3
 export const HEDGE_DELAY_MS = 800
 /**
  * The number of closest servers that must respond, and how many more are queried if no two of them agree, e.g. because of churn
- * or liars. With 10 % spammers the extra queries find 98.8 % of single-provider files instead of 98.1 %, for half a message more
- * (simulated).
+ * or fake results. With 10 % spammers the extra queries find 98.8 % of single-provider files instead of 98.1 %, for half a
+ * message more (simulated).
  */
 export const LOOKUP_CLOSEST_SERVERS = 3
 export const LOOKUP_EXTRA_SERVERS = 2
 /** The maximum number of requests per lookup, across all keys. A walk in a network of 100,000 nodes takes 10. */
 export const MAX_LOOKUP_REQUESTS = 24
-/** The number of nearest candidates that a walk retains, which is more than it can query. */
+/** The number of nearest candidates that an iterative lookup retains, which is more than it can query. */
 export const MAX_WALK_CANDIDATES = 64
 /**
  * The maximum number of closer servers accepted from one response. It limits how many servers a malicious peer can redirect a
- * walk to.
+ * lookup to.
  */
 export const MAX_CLOSER_SERVERS = 8
 
@@ -50,7 +50,7 @@ export const CONNECTED_SERVER_TIMEOUT_RTTS = 4
 export const UNCONNECTED_SERVER_TIMEOUT_MS = 1_500
 export const UNCONNECTED_SERVER_TIMEOUT_RTTS = 6
 
-/** The maximum number and total size of the records that a holder stores. */
+/** The maximum number and total size of the records that an index server stores. */
 export const MAX_RECORDS = 50_000
 export const MAX_RECORD_BYTES = 15_000_000
 /** The maximum number of keys remembered as full because a record was refused. The oldest is evicted. */
@@ -59,7 +59,7 @@ export const MAX_KEYS_MARKED_FULL = 4_096
 export const MAX_RECORDS_PER_KEY = 5_000
 /** The maximum number of providers per cid under one word. Eight are enough for a download. */
 export const MAX_PROVIDERS_PER_CID = 8
-/** The maximum number of records per provider at one holder. */
+/** The maximum number of records per provider at one index server. */
 export const MAX_RECORDS_PER_PROVIDER = 2_000
 /** The maximum lifetime of a record, in ms, and its lifetime in refresh intervals, which allows one refresh to be lost. */
 export const MAX_RECORD_LIFE_MS = 2 * 60 * 60_000
@@ -71,12 +71,12 @@ export const REFRESHES_PER_RECORD_LIFE = 2
 export const WORD_FREQUENCY_CAP = 500
 /** The maximum number of hits per response. The byte limit of a frame is usually reached first. */
 export const MAX_RESPONSE_HITS = 200
-/** The rate limits per peer at a holder, sized for a user typing queries and for a share being published. */
+/** The rate limits per peer at an index server, sized for a user typing queries and for a share being published. */
 export const FIND_REQUEST_RATE: Readonly<BucketRate> = { perSecond: 10, burst: 60 }
 export const STORE_RATE: Readonly<BucketRate> = { perSecond: 20, burst: 500 }
 /**
- * The rate at which records are sent to one holder. It is a fraction of the holder's limit, so that network jitter does not push
- * it over that limit.
+ * The rate at which records are sent to one index server. It is a fraction of the server's limit, so that network jitter does not
+ * push it over that limit.
  */
 export const OUTBOUND_STORE_RATE: Readonly<BucketRate> = {
   perSecond: SENDER_RATE_FRACTION * STORE_RATE.perSecond,
@@ -85,8 +85,8 @@ export const OUTBOUND_STORE_RATE: Readonly<BucketRate> = {
 /** The maximum number of peers whose rates are tracked. The least recently active peer is evicted. */
 export const MAX_RATE_LIMITED_PEERS = 4_096
 /**
- * A node refuses records for a key if it knows this many closer servers: twice the number of holders, plus a margin for differing
- * views.
+ * A node refuses records for a key if it knows this many closer servers: twice the number of servers per key, plus a margin for
+ * differing views.
  */
 export const MAX_HOLDER_RANK = 16
 
@@ -109,9 +109,12 @@ export const MIN_REFRESH_MS = 10 * 60_000
 export const MAX_REFRESH_MS = MAX_RECORD_LIFE_MS / REFRESHES_PER_RECORD_LIFE
 /** The median session length assumed until one is measured: an hour, as observed in file-sharing networks. */
 export const DEFAULT_SESSION_MS = 60 * 60_000
-/** The number of recent sessions from which the median is computed. */
+/** The number of recent peer sessions from which the median session length is computed. */
 export const SESSION_LENGTH_SAMPLES = 64
-/** The factor by which the refresh interval grows for a word whose files already have enough providers at all holders. */
+/**
+ * The factor by which the refresh interval grows for a word whose files already have enough providers at all of the word's index
+ * servers.
+ */
 export const SATURATED_WORD_BACKOFF = 4
 /**
  * The maximum number of words that one node publishes, which is what PUBLISH_RATE covers in 20 minutes. In a network of 100,000
@@ -120,21 +123,24 @@ export const SATURATED_WORD_BACKOFF = 4
  */
 export const MAX_PUBLISHED_KEYS = 6_144
 /**
- * The maximum number of word pairs that one node publishes. Only words whose holders have refused records for lack of capacity
- * are published in pairs.
+ * The maximum number of two-word keys that one node publishes. Only words whose index servers have refused records for lack of
+ * capacity are published under two-word keys.
  */
 export const MAX_PUBLISHED_WORD_PAIRS = 1_024
 /** The maximum number of files that one node publishes, in total and under one word. */
 export const MAX_PUBLISHED_ITEMS = 2_000
 export const MAX_ITEMS_PER_KEY = 200
-/** The maximum number of servers, including former holders, remembered as storing a word's records. Withdrawals are sent to them. */
+/**
+ * The maximum number of servers remembered as storing a word's records, including servers that are no longer the nearest.
+ * Withdrawals are sent to them.
+ */
 export const MAX_REMEMBERED_HOLDERS = 3 * HOLDERS_PER_KEY
 /** The maximum size of the records in one request, in bytes: a frame minus the words, nickname and addresses. */
 export const MAX_STORE_REQUEST_BYTES = 56 * 1024
 /** The number of words published per second while any are due. */
 export const PUBLISH_RATE: Readonly<BucketRate> = { perSecond: 5, burst: 10 }
 /**
- * The initial backoff before holders are looked up again because closer servers exist or there are too few holders, in ms. It
- * doubles each time.
+ * The initial backoff before a word's index servers are looked up again because closer ones exist or too few were found, in ms.
+ * It doubles each time.
  */
 export const HOLDER_LOOKUP_BACKOFF_MS = 10_000

@@ -1,6 +1,6 @@
 /**
- * Tracks which results of a lookup two holders returned independently. A result from only one holder may be fabricated, and
- * results from known liars are ignored.
+ * Tracks which results of a lookup two index servers returned independently. A result from only one server may be fabricated, and
+ * results from servers that failed a decoy test are ignored.
  */
 export class HolderAgreement<Peer> {
   readonly #reporters = new Map<string, Set<Peer>>()
@@ -10,7 +10,10 @@ export class HolderAgreement<Peer> {
     this.#isLiar = isLiar
   }
 
-  /** Records a holder's results. Returns how many of them it is the second holder to report, not counting known liars. */
+  /**
+   * Records an index server's results. Returns how many of them it is the second server to report, not counting servers that
+   * failed a decoy test.
+   */
   record(peer: Peer, cids: Iterable<string>): number {
     if (this.#isLiar(peer)) return 0
     let agreed = 0

@@ -169,13 +169,13 @@ export class IndexHolder<Peer extends string | number, Key, Item> {
   ): number | 'over-rate' {
     if (!this.#mayStore(from, items?.length ?? 1, now)) return 'over-rate'
     const removed = this.#store.remove(from, key, items)
-    this.#forgetFull()
+    this.#unmarkFullKeys()
     return removed
   }
 
   expire(now: number): number {
     const expired = this.#store.expire(now)
-    this.#forgetFull()
+    this.#unmarkFullKeys()
     return expired
   }
 
@@ -223,7 +223,7 @@ export class IndexHolder<Peer extends string | number, Key, Item> {
   }
 
   /** Stops reporting a key as full once both the key and the store are below 90 % of their capacity. */
-  #forgetFull(): void {
+  #unmarkFullKeys(): void {
     if (this.#usage >= 0.9) return
     for (const key of this.#full.keys()) {
       if (this.#store.countByKey(key) < 0.9 * this.#limits.perKey) this.#full.delete(key)

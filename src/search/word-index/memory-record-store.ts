@@ -22,7 +22,7 @@ interface KeyRecords<Peer, Item> {
   providers: Map<string, number>
 }
 
-/** The records of one provider: their count, and their ids (see `#nameOf`) by key. */
+/** The records of one provider: their count, and their ids (see `#recordIdOf`) by key. */
 interface ProviderRecords<Key> {
   count: number
   names: Map<Key, Set<string>>
@@ -63,13 +63,13 @@ export class MemoryRecordStore<Peer extends string | number, Key, Item> {
   }
 
   has(key: Key, provider: Peer, item: Item): boolean {
-    return this.#byKey.get(key)?.records.has(this.#nameOf(provider, item)) === true
+    return this.#byKey.get(key)?.records.has(this.#recordIdOf(provider, item)) === true
   }
 
   /** Stores or renews a record. */
   put(key: Key, record: IndexRecord<Peer, Item>): void {
     const { provider, item } = record
-    const name = this.#nameOf(provider, item)
+    const name = this.#recordIdOf(provider, item)
     this.#delete(key, name)
     const keyRecords: KeyRecords<Peer, Item> = this.#byKey.get(key) ?? {
       records: new Map(),
@@ -94,7 +94,7 @@ export class MemoryRecordStore<Peer extends string | number, Key, Item> {
     const before = this.#count
     const { names } = this.#providers.get(provider) ?? { names: new Map<Key, Set<string>>() }
     for (const each of key === undefined ? [...names.keys()] : [key]) {
-      const toRemove = items?.map(item => this.#nameOf(provider, item)) ?? [...(names.get(each) ?? [])]
+      const toRemove = items?.map(item => this.#recordIdOf(provider, item)) ?? [...(names.get(each) ?? [])]
       for (const name of toRemove) this.#delete(each, name)
     }
     return before - this.#count
@@ -138,12 +138,12 @@ export class MemoryRecordStore<Peer extends string | number, Key, Item> {
     keyRecords.records.delete(name)
     bump(keyRecords.providers, this.#rules.cidOf(record.item), -1)
     if (keyRecords.records.size === 0) this.#byKey.delete(key)
-    this.#forget(record.provider, key, name)
+    this.#removeFromProviderIndex(record.provider, key, name)
     this.#count--
     this.#bytes -= this.#recordBytes(record.item)
   }
 
-  #forget(provider: Peer, key: Key, name: string): void {
+  #removeFromProviderIndex(provider: Peer, key: Key, name: string): void {
     const providerRecords = this.#providers.get(provider)
     const names = providerRecords?.names.get(key)
     if (providerRecords === undefined || names === undefined) return
@@ -153,7 +153,7 @@ export class MemoryRecordStore<Peer extends string | number, Key, Item> {
     if (providerRecords.count === 0) this.#providers.delete(provider)
   }
 
-  #nameOf(provider: Peer, item: Item): string {
+  #recordIdOf(provider: Peer, item: Item): string {
     return `${provider} ${this.#rules.idOf(item)}`
   }
 

@@ -1,5 +1,6 @@
 /**
- * The publication state of one word, or pair of words, of this node's files: the files, the holders, and the next refresh time.
+ * The publication state of one word, or pair of words, of this node's files: the files, the index servers, and the next refresh
+ * time.
  *
  *   due ──locate──▶ locating ──holders──▶ storing ──all have responded──▶ due, one interval later
  *    └──previous holders───────────────────▶┘
@@ -14,29 +15,29 @@ export interface Publication<Peer, Key, Item> {
   readonly items: Map<string, Item>
   /** The items to withdraw. */
   readonly removed: Map<string, Item>
-  /** The word's best rarity rank among the words of any of its items; 0 is the rarest. */
+  /** The word's lowest rank in any item, where each item's words are ranked by rarity and 0 is the rarest. */
   rank: number
   state: 'due' | 'locating' | 'storing'
   dueAt: number
-  /** Whether it has been published at least once. */
+  /** Whether the key has been published at least once. */
   isPublished: boolean
   /** Whether items were added or removed since the last publication. */
   hasChanged: boolean
-  /** The holders from the last lookup, nearest first. */
+  /** The index servers from the last lookup, nearest first. */
   holders: Peer[]
   /**
-   * The servers that accepted records, including former holders, each with the records' expiry time in ms. The most recent is
-   * last.
+   * The servers that accepted records, including those that are no longer the nearest, each with the records' expiry time in ms.
+   * The most recent is last.
    */
   readonly acceptedBy: Map<Peer, number>
-  /** Whether the holders must be looked up again, e.g. because closer servers may exist. */
+  /** Whether the index servers must be looked up again, e.g. because closer servers may exist. */
   mustLocate: boolean
-  /** The number of consecutive holder lookups that were scheduled before the regular refresh. */
+  /** The number of consecutive index server lookups that were scheduled before the regular refresh. */
   relocations: number
-  /** The number of pending requests to each holder. */
+  /** The number of pending requests to each index server. */
   readonly waiting: Map<Peer, number>
   readonly verdicts: Record<StoreVerdict, number>
-  /** Whether some holder has no capacity left for this key. */
+  /** Whether some index server has no capacity left for this key. */
   isFull: boolean
 }
 

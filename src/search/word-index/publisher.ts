@@ -1,9 +1,9 @@
 /**
- * Publishes this node's files to the index: decides which words of which files are sent to which holders, and when they are
+ * Publishes this node's files to the index: decides which words of which files are sent to which servers, and when they are
  * refreshed.
  *
  * Pure. The caller executes the commands that `tick` and the other methods return, and passes the results back. A refresh reuses
- * the previous holders, because a new lookup costs more than the store requests.
+ * the previous index servers, because a new lookup costs more than the store requests.
  */
 
 import { backoffMs } from '../../base/backoff.ts'
@@ -35,9 +35,9 @@ import { rarestFirst } from './words.ts'
 export type PublishCommand<Peer, Key, Item> =
   /** Find the servers nearest to the key, then call `onServersLocated`. */
   | { kind: 'locate'; key: Key; words: KeyWords; known: readonly Peer[] }
-  /** Send records to a holder, then call `onStored` or `onFailed`. */
+  /** Send records to an index server, then call `onStored` or `onFailed`. */
   | { kind: 'store'; to: Peer; key: Key; words: KeyWords; items: Item[]; lifeMs: number }
-  /** Withdraw records from a holder. No response is awaited. */
+  /** Withdraw records from an index server. No response is awaited. */
   | { kind: 'withdraw'; to: Peer; key: Key; words: KeyWords; items: Item[] }
 
 export interface PublisherOptions<Peer, Key, Item> {
@@ -78,7 +78,7 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
     this.#bucket = new TokenBucket(PUBLISH_RATE, now)
   }
 
-  /** The numbers of published words, pairs and files, and of keys whose holders are full. */
+  /** The numbers of published words, two-word keys and files, and of keys whose index servers are full. */
   get sizes(): { words: number; pairs: number; items: number; full: number } {
     const full = [...this.#publications.values()].filter(({ isFull }) => isFull).length
     return { words: this.#words, pairs: this.#pairs, items: this.#chosen.size, full }
@@ -99,9 +99,9 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
       now
     )
     const words = fresh.map(item => [...new Set(this.#options.wordsOf(item))])
-    for (const list of words) for (const word of list) this.#counts.set(word, this.#countOf(word) + 1)
+    for (const list of words) for (const word of list) this.#counts.set(word, this.#wordCountOf(word) + 1)
     const chosen = words.map(list =>
-      rarestFirst(list, word => this.#countOf(word)).slice(0, MAX_WORDS_PER_ENTRY)
+      rarestFirst(list, word => this.#wordCountOf(word)).slice(0, MAX_WORDS_PER_ENTRY)
     )
     // Add the rarest word of every file first, because the limit may not allow all words of all files.
     for (let rank = 0; rank < MAX_WORDS_PER_ENTRY; rank++) {
@@ -131,7 +131,7 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
     this.#refreshMs = refreshMs
     this.#isIndexed = isIndexed
     const commands: PublishCommand<Peer, Key, Item>[] = []
-    for (const publication of this.#due(now)) {
+    for (const publication of this.#duePublications(now)) {
       // Withdrawals are sent even if the network no longer needs the index.
       if (!isIndexed && publication.removed.size === 0) continue
       if (!this.#bucket.take(1, now)) break
@@ -156,9 +156,9 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
   }
 
   /**
-   * Handles a holder's response to a `store` command.
+   * Handles an index server's response to a `store` command.
    *
-   * @param response.closer - servers that the holder considers closer to the key than itself
+   * @param response.closer - servers that the index server considers closer to the key than itself
    */
   onStored(
     key: Key,
@@ -209,7 +209,10 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
     return Math.min(MAX_RECORD_LIFE_MS, REFRESHES_PER_RECORD_LIFE * this.#refreshMs)
   }
 
-  /** Builds the withdrawals. They also go to new, closer servers, because a holder may have handed its records over to them. */
+  /**
+   * Builds the withdrawals. They also go to new, closer servers, because an index server may have handed its records over to
+   * them.
+   */
   #withdraw(
     { key, words, removed }: Publication<Peer, Key, Item>,
     holders: ReadonlySet<Peer>
@@ -221,7 +224,7 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
     )
   }
 
-  /** Handles a busy holder. It remains a holder, and is retried soon. */
+  /** Handles a busy response. The server remains one of the key's index servers, and is retried soon. */
   onDeclined(key: Key, from: Peer, now: number): void {
     const publication = this.#publications.get(key)
     if (publication?.state !== 'storing' || !publication.waiting.has(from)) return
@@ -253,8 +256,8 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
   }
 
   /**
-   * Returns the delay until the next publication, shortened if the holders are outdated or too few. In a growing network, keys
-   * move to newly joined servers, and records would otherwise be unfindable for half an hour.
+   * Returns the delay until the next publication, shortened if the index servers are outdated or too few. In a growing network,
+   * keys move to newly joined servers, and records would otherwise be unfindable for half an hour.
    */
   #nextDelayMs(publication: Publication<Peer, Key, Item>, intervalMs: number): number {
     const needsRelocation = publication.mustLocate || publication.holders.length < HOLDERS_PER_KEY
@@ -270,11 +273,11 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
     publication.state = 'due'
     publication.dueAt = dueAt
     publication.waiting.clear()
-    if (publication.items.size === 0 && publication.removed.size === 0) this.#drop(publication)
+    if (publication.items.size === 0 && publication.removed.size === 0) this.#deletePublication(publication)
   }
 
   /** Returns the due publications: withdrawals first, then new words, rarest first, then the most overdue refreshes. */
-  #due(now: number): Publication<Peer, Key, Item>[] {
+  #duePublications(now: number): Publication<Peer, Key, Item>[] {
     const due = [...this.#publications.values()].filter(({ state, dueAt }) => state === 'due' && dueAt <= now)
     return due.sort(
       (a, b) =>
@@ -284,7 +287,7 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
     )
   }
 
-  /** Whether `closer` contains a server that should be a holder but is not one yet. */
+  /** Whether `closer` contains a server that should store the key's records but does not yet. */
   #hasNewHolder({ key, holders }: Publication<Peer, Key, Item>, closer: readonly Peer[]): boolean {
     const farthest = holders.at(-1)
     if (farthest === undefined) return true
@@ -318,8 +321,8 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
   }
 
   /**
-   * Publishes the items of a full word (one whose holders have no capacity left) under pairs of that word and each of their other
-   * full words.
+   * Publishes a word's items under two-word keys once its index servers have no capacity left for it. Each key combines the word
+   * with another word of the item whose servers are also full.
    */
   #addPairs({ items, words }: Publication<Peer, Key, Item>, now: number): void {
     const [word] = words
@@ -339,7 +342,7 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
     const chosen = this.#chosen.get(id)?.words
     if (chosen === undefined) return
     this.#chosen.delete(id)
-    for (const word of new Set(this.#options.wordsOf(item))) this.#uncount(word)
+    for (const word of new Set(this.#options.wordsOf(item))) this.#decrementWordCount(word)
     for (const [i, word] of chosen.entries()) {
       this.#removeFrom([word], id, now)
       for (const other of chosen.slice(i + 1)) this.#removeFrom([word, other].sort(), id, now)
@@ -352,7 +355,7 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
     if (publication === undefined || item === undefined) return
     publication.items.delete(id)
     if (publication.state === 'due' && publication.holders.length === 0) {
-      if (publication.items.size === 0) this.#drop(publication)
+      if (publication.items.size === 0) this.#deletePublication(publication)
       return
     }
     publication.removed.set(id, item)
@@ -361,18 +364,18 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
     publication.dueAt = now
   }
 
-  #drop({ key, words }: Publication<Peer, Key, Item>): void {
+  #deletePublication({ key, words }: Publication<Peer, Key, Item>): void {
     this.#publications.delete(key)
     if (words.length > 1) this.#pairs--
     else this.#words--
   }
 
-  #countOf(word: string): number {
+  #wordCountOf(word: string): number {
     return this.#counts.get(word) ?? 0
   }
 
-  #uncount(word: string): void {
-    const count = this.#countOf(word) - 1
+  #decrementWordCount(word: string): void {
+    const count = this.#wordCountOf(word) - 1
     if (count > 0) this.#counts.set(word, count)
     else this.#counts.delete(word)
   }

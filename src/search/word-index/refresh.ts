@@ -14,7 +14,9 @@ export function needsWordIndex(peersKnown: number, smallNetwork = SMALL_NETWORK_
   return peersKnown >= smallNetwork
 }
 
-/** Returns the interval between publications of a word. Records must be refreshed before half of their holders have left. */
+/**
+ * Returns the interval between publications of a word. Records must be refreshed before half of their index servers have left.
+ */
 export function refreshIntervalMs(medianSessionMs: number): number {
   return Math.min(MAX_REFRESH_MS, Math.max(MIN_REFRESH_MS, medianSessionMs / 2))
 }

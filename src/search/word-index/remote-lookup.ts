@@ -1,5 +1,5 @@
 /**
- * The index stage of one search. It first queries the holders of the rarest word. If they have no capacity left for it (the word
+ * The index stage of one search. It first queries the servers of the rarest word. If they have no capacity left for it (the word
  * is full), the records that they refused are published under the pair of the two rarest words, or under the second word alone if
  * that is not full. The pair is queried next, because a more common word is usually also full, and the second word last.
  *
@@ -34,18 +34,18 @@ export interface LookupRequest<Peer, Key> extends WalkRequest<Peer> {
 export interface LookupResponse<Peer> {
   /** The number of results that match the query and can be trusted; see `HolderAgreement`. */
   found: number
-  /** Whether the holder refused records for this key, or left some out of its response. */
+  /** Whether the index server refused records for this key, or left some out of its response. */
   full: boolean
   closer: readonly Peer[]
 }
 
-/** The indexes of the pair and of the second word in `keys`. */
+/** The indexes of the two-word key and of the second word in `keys`. */
 const PAIR = 1
 const NEXT = 2
 
 export class RemoteLookup<Peer extends string | number, Key> {
   readonly #options: RemoteLookupOptions<Peer, Key>
-  /** For each finished key, the holders whose response was complete. */
+  /** For each finished key, the index servers whose response was complete. */
   readonly #completeHoldersByKey: Peer[][] = []
   /** The servers that reported the current key as full. */
   readonly #full = new Set<Peer>()
@@ -55,7 +55,7 @@ export class RemoteLookup<Peer extends string | number, Key> {
 
   constructor(options: RemoteLookupOptions<Peer, Key>) {
     this.#options = options
-    this.#walk = this.#begin(options.known)
+    this.#walk = this.#startWalk(options.known)
   }
 
   get isDone(): boolean {
@@ -63,8 +63,8 @@ export class RemoteLookup<Peer extends string | number, Key> {
   }
 
   /**
-   * The number of nearest servers that sent a complete response. Below 2, an empty result is inconclusive. The holders of the
-   * pair count only if both of its words are full, because records are not published under the pair otherwise.
+   * The number of nearest servers that sent a complete response. Below 2, an empty result is inconclusive. The index servers of
+   * the two-word key count only if the servers of both words are full, because no records are published under that key otherwise.
    */
   get completeResponseCount(): number {
     const complete = [...this.#completeHoldersByKey, this.#completeHolders()]
@@ -81,7 +81,7 @@ export class RemoteLookup<Peer extends string | number, Key> {
     this.#earlierRequests += this.#walk.requestCount
     this.#keyIndex++
     this.#full.clear()
-    this.#walk = this.#begin([...this.#options.known, ...this.#walk.responders])
+    this.#walk = this.#startWalk([...this.#options.known, ...this.#walk.responders])
     return this.#nextRequests(now)
   }
 
@@ -114,7 +114,7 @@ export class RemoteLookup<Peer extends string | number, Key> {
     return this.#walk.next(now).map(request => ({ ...request, key }))
   }
 
-  #begin(known: readonly Peer[]): IndexWalk<Peer, Key> {
+  #startWalk(known: readonly Peer[]): IndexWalk<Peer, Key> {
     const { space, timeoutMs, groupOf } = this.#options
     return new IndexWalk({
       key: this.#key(this.#keyIndex) as Key,

@@ -1,6 +1,6 @@
 /**
  * The routing table of known index servers. It holds many servers close to this node in the key space and some from every other
- * region, so that each response brings a walk at least one bit closer.
+ * region, so that each response brings a lookup at least one bit closer.
  */
 import { MAX_FAILED_SERVERS, MAX_SERVER_FAILURES, PEERS_PER_BUCKET } from './constants.ts'
 import type { DistanceMetric } from './ports.ts'

@@ -1,6 +1,6 @@
 /**
  * The iterative lookup of Kademlia (Maymounkov and Mazières, 2002): queries the closest known servers, which return closer ones,
- * until the closest live servers have responded. At most ALPHA queries are pending at a time.
+ * until the closest live servers have responded. At most LOOKUP_CONCURRENCY queries are pending at a time.
  *
  *   new ──query──▶ pending ──response──▶ queried
  *                     ├──timeout──▶ late ──response──▶ queried
@@ -31,7 +31,7 @@ export interface WalkOptions<Peer, Key> {
   timeoutMs(peer: Peer): number
   /**
    * Returns a peer's group, such as its subnet, or undefined if it has none. Only the closest peer of each group counts, because
-   * the group's owner could otherwise control all holders of a word.
+   * the group's owner could otherwise control all index servers of a word.
    */
   groupOf?: ((peer: Peer) => string | number | undefined) | undefined
 }
@@ -78,9 +78,9 @@ export class IndexWalk<Peer extends string | number, Key> {
     return this.#candidates.flatMap(({ peer, state }) => (state === 'queried' ? [peer] : []))
   }
 
-  /** The holders of the key: the closest servers that responded, at most one per group. */
+  /** The index servers of the key: the closest servers that responded, at most one per group. */
   get holders(): Peer[] {
-    const eligible = this.#eligible(({ state }) => state === 'queried')
+    const eligible = this.#eligibleCandidates(({ state }) => state === 'queried')
     return eligible.slice(0, this.#options.closest).map(({ peer }) => peer)
   }
 
@@ -94,7 +94,7 @@ export class IndexWalk<Peer extends string | number, Key> {
     if (this.#isDone) return []
     this.#expire(now)
     const requests = this.#startRequests(now)
-    if (requests.length === 0 && this.#hasConverged(now) && this.#found === 0 && this.#widen()) {
+    if (requests.length === 0 && this.#hasConverged(now) && this.#found === 0 && this.#extendWalk()) {
       requests.push(...this.#startRequests(now))
     }
     this.#isDone = !this.#candidates.some(
@@ -126,7 +126,7 @@ export class IndexWalk<Peer extends string | number, Key> {
     const requests: WalkRequest<Peer>[] = []
     const pending = this.#candidates.filter(candidate => isPending(candidate) && !isSlow(candidate, now))
     let freeSlots = LOOKUP_CONCURRENCY - pending.length
-    for (const candidate of this.#closest(now)) {
+    for (const candidate of this.#closestCandidates(now)) {
       if (freeSlots <= 0 || this.#requests >= this.#options.maxRequests) break
       if (candidate.state !== 'new') continue
       candidate.state = 'pending'
@@ -140,14 +140,14 @@ export class IndexWalk<Peer extends string | number, Key> {
   }
 
   /** Returns the closest candidates that are not known to be dead or slow. */
-  #closest(now: number): Candidate<Peer>[] {
-    const eligible = this.#eligible(
+  #closestCandidates(now: number): Candidate<Peer>[] {
+    const eligible = this.#eligibleCandidates(
       candidate => !isUnresponsive(candidate) && !(isPending(candidate) && isSlow(candidate, now))
     )
     return eligible.slice(0, this.#count)
   }
 
-  #eligible(isGood: (candidate: Candidate<Peer>) => boolean): Candidate<Peer>[] {
+  #eligibleCandidates(isGood: (candidate: Candidate<Peer>) => boolean): Candidate<Peer>[] {
     const groups = new Set<string | number>()
     return this.#candidates.filter(candidate => {
       const { group } = candidate
@@ -158,11 +158,11 @@ export class IndexWalk<Peer extends string | number, Key> {
   }
 
   #hasConverged(now: number): boolean {
-    return this.#closest(now).every(({ state }) => state === 'queried')
+    return this.#closestCandidates(now).every(({ state }) => state === 'queried')
   }
 
   /** Extends the walk by `extra` servers, once. Returns whether it was extended. */
-  #widen(): boolean {
+  #extendWalk(): boolean {
     const { closest, extra } = this.#options
     if (extra === 0 || this.#count > closest) return false
     this.#count = closest + extra

@@ -38,8 +38,8 @@ export function isIndexWord(word: string): boolean {
 }
 
 /**
- * Returns the distinct index words of a path, tokenised both as is and as `normaliseCharacters`, which removes e.g. the invisible
- * characters after an emoji.
+ * Returns the distinct index words of a path, tokenised both as is and after `normaliseCharacters`, which removes e.g. the
+ * invisible characters after an emoji.
  */
 export function indexWords(path: string): string[] {
   const plain = normaliseCharacters(path)

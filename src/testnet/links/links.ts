@@ -1,5 +1,5 @@
 /**
- * Emulates the links between the in-memory nodes of a test network: delay, rate limits, cuts and message tracing.
+ * Emulates the links between the in-memory nodes of a test network: delay, rate limits, outages and message tracing.
  */
 import { inspect } from 'node:util'
 import type { MultiaddrConnection, Upgrader } from '@libp2p/interface'
@@ -34,9 +34,9 @@ export class Links implements Disposable {
     const linked = (upgrader: Upgrader): Upgrader =>
       withOverrides(upgrader, {
         upgradeOutbound: (inner, options) =>
-          upgrader.upgradeOutbound(this.#wrap(inner, index), options as never),
+          upgrader.upgradeOutbound(this.#wrapConnection(inner, index), options as never),
         upgradeInbound: (inner, options) =>
-          upgrader.upgradeInbound(this.#wrap(inner, index), options as never)
+          upgrader.upgradeInbound(this.#wrapConnection(inner, index), options as never)
       })
     return components => {
       this.#indexes.set(components.peerId.toString(), index)
@@ -53,11 +53,11 @@ export class Links implements Disposable {
   /** Sets the conditions of a link. Omitted options take the network's default. @throws RangeError for invalid conditions */
   set(a: number, b: number, options: LinkOptions): void {
     const conditions = conditionsOf(options, this.#default)
-    for (const direction of this.#both(a, b)) direction.updatePipe((pipe, now) => pipe.set(conditions, now))
+    for (const direction of this.#bothDirections(a, b)) direction.updatePipe((pipe, now) => pipe.set(conditions, now))
   }
 
   cut(a: number, b: number): void {
-    for (const direction of this.#both(a, b)) direction.updatePipe(pipe => pipe.cut())
+    for (const direction of this.#bothDirections(a, b)) direction.updatePipe(pipe => pipe.cut())
   }
 
   isCut(a: number, b: number): boolean {
@@ -65,7 +65,7 @@ export class Links implements Disposable {
   }
 
   restore(a: number, b: number): void {
-    for (const direction of this.#both(a, b)) direction.updatePipe((pipe, now) => pipe.restore(now))
+    for (const direction of this.#bothDirections(a, b)) direction.updatePipe((pipe, now) => pipe.restore(now))
   }
 
   restoreAll(): void {
@@ -77,7 +77,7 @@ export class Links implements Disposable {
     for (const direction of this.#directions.values()) direction.updatePipe(pipe => pipe.cut())
   }
 
-  #both(a: number, b: number): Direction[] {
+  #bothDirections(a: number, b: number): Direction[] {
     return [this.#direction(a, b), this.#direction(b, a)]
   }
 
@@ -88,7 +88,7 @@ export class Links implements Disposable {
     return direction
   }
 
-  #wrap(inner: MultiaddrConnection, to: number): MultiaddrConnection {
+  #wrapConnection(inner: MultiaddrConnection, to: number): MultiaddrConnection {
     const peer = inner.remoteAddr.getComponents().find(({ name }) => name === 'p2p')
     const from = this.#indexes.get(peer?.value ?? '')
     if (from === undefined) return inner
@@ -100,7 +100,7 @@ export class Links implements Disposable {
   }
 }
 
-/** Runs a pipe in real time. All connections between two nodes share it. */
+/** Runs one direction of an emulated link in real time. All connections between two nodes share it. */
 class Direction {
   readonly pipe: Pipe<LinkedConnection>
   #timer: NodeJS.Timeout | undefined

@@ -82,7 +82,7 @@ class StreamReader {
   push(bytes: Uint8ArrayList): void {
     this.#buffer.append(bytes)
     for (;;) {
-      this.#open ??= this.#begin()
+      this.#open ??= this.#readMessageStart()
       if (this.#open === undefined) return
       const taken = Math.min(this.#open.missing, this.#buffer.byteLength)
       this.#buffer.consume(taken)
@@ -93,7 +93,7 @@ class StreamReader {
     }
   }
 
-  #begin(): { message: Message; missing: number } | undefined {
+  #readMessageStart(): { message: Message; missing: number } | undefined {
     for (;;) {
       const protocol = this.#protocol
       if (protocol === PING_PROTOCOL)

@@ -65,7 +65,7 @@ export class Pipe<Target> {
     this.#conditions = conditions
   }
 
-  /** Interrupts the link. Data is held, not lost, because TCP would retransmit it after the outage. */
+  /** Interrupts the link. Data is buffered, not lost, because TCP would retransmit it after the outage. */
   cut(): void {
     this.#isCut = true
   }

@@ -1,6 +1,6 @@
 /**
- * Infers routes for an aggregate answer, which does not include the topology, from this node's neighbours, the failed links and
- * the trace of the last search. Pure.
+ * Infers the routes of an aggregate query, whose answer does not include the topology. Uses this node's neighbours, the failed
+ * links and the trace of the last search. Pure.
  */
 import type { QueryDelivery } from '../../../base/flood-layout.ts'
 import type { AggregateAnswer } from '../../../node/api/api.ts'

@@ -40,7 +40,10 @@ export const MAX_DOTS = 150
 /** The radius of this node's avatar in the centre, in px. */
 const YOU_RADIUS = { wide: 27, narrow: 21 }
 const RADIUS = { near: 7.5, far: 5, least: 2.2 }
-/** The maximum and minimum aspect ratio (width / height) of a ring. Within this range, it follows the container. */
+/**
+ * The maximum and minimum aspect ratio (width / height) of a ring. Within this range, a ring has the aspect ratio of the map's
+ * container.
+ */
 const ASPECT_RATIO = { wide: 1.4, narrow: 0.8 }
 /** The margin around the rings, in px. */
 const MARGIN = { wide: 34, narrow: 8 }

@@ -24,7 +24,7 @@ export const shortName = (name: string): string => {
   return letters.length > MAX_NAME_LENGTH ? `${letters.slice(0, MAX_NAME_LENGTH - 1).join('')}…` : name
 }
 
-/** @param textOf - returns a mark's label, or undefined if it needs none */
+/** @param textOf - returns the label of a node marker, or undefined if it needs none */
 export function labelsFor(
   { you, middle, rings, marks }: MapLayout,
   { width, height, isNarrow }: MapSize,
@@ -59,7 +59,7 @@ export function labelsFor(
       labels.push({ key, ...box, ...(wanted.get(key) as LabelText) })
   }
   addLabels(texts)
-  // A label that did not fit may fit without its name.
+  // A label that did not fit may fit without the node's name.
   const placed = new Set(labels.map(({ key }) => key))
   addLabels(
     new Map(

@@ -1,5 +1,5 @@
 /**
- * Builds SVG path data, so that one element can draw many marks of one kind. Pure.
+ * Builds SVG path data, so that one element can draw many shapes of one kind. Pure.
  */
 import type { Segment } from './labels.ts'
 import type { HopRing, Point } from './layout.ts'

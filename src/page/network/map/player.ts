@@ -1,5 +1,5 @@
 /**
- * The replay state: which flood the map shows, and the position within it. The animation loop runs only during a replay.
+ * The replay state: which flood the map shows, and the position within its replay. The animation loop runs only during a replay.
  */
 import { batch, computed, signal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'

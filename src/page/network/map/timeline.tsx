@@ -122,7 +122,10 @@ function TimeAxis({ flood }: { flood: Flood }) {
   )
 }
 
-/** Returns the searches that get a label. Of searches that are close together only one does, preferably the one shown on the map. */
+/**
+ * Returns the searches that get a label. Where searches are close together, only one is labelled, preferably the one shown on the
+ * map.
+ */
 function labelledFloods(seen: readonly Flood[], flood: Flood): Flood[] {
   const minGapMs = (isWideViewport.value ? LABEL_SPAN_S.wide : LABEL_SPAN_S.narrow) * 1_000
   const named = seen.includes(flood) ? [flood] : []

@@ -24,7 +24,7 @@ export function useTwoHopPeers(isShown: boolean): readonly Visit[] {
       found => {
         tracedVisits.value = found
       },
-      // The map still shows the direct neighbours.
+      // If the query fails, the map still shows the direct neighbours.
       error => console.debug('the peers behind the neighbours could not be read', error)
     )
     return () => controller.abort()
