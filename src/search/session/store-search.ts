@@ -37,7 +37,7 @@ export interface StoreSearchOptions {
   store: Pick<EntryStore, 'search' | 'count'> & Partial<Pick<EntryStore, 'byCid'>>
   /** Returns a peer's nickname, if it is known. */
   nicknameOf(peer: PeerKey): string | undefined
-  /** Returns the peers with a live link. Their announcements arrive immediately, so their cached entries are current. */
+  /** Returns the responsive neighbours. Their announcements arrive immediately, so their cached entries are current. */
   livePeers(): ReadonlySet<PeerKey>
   /** Returns the providers whose entries are cached. */
   cachedProviders?: (() => PeerKey[]) | undefined
