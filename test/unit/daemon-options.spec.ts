@@ -6,7 +6,7 @@ import { parseOptions } from '../../src/daemon/core/library-options.ts'
 const FOLDERS = { data: 'data', downloads: 'got' }
 
 describe('the library options', () => {
-  it('accept the same text as the flags', () => {
+  it('accept the same text as the command-line flags', () => {
     const options = parseOptions({
       ...FOLDERS,
       bootstrap: ['127.0.0.1:7000'],
@@ -24,7 +24,7 @@ describe('the library options', () => {
     assert.deepEqual(options.pledge, { size: 1e9, forAll: true, peers: [] })
   })
 
-  it('keep parsed values, including those that no flag accepts', () => {
+  it('pass already parsed values through, including values that no command-line flag accepts', () => {
     const pledge = { size: 5, forAll: false, peers: ['12D3KooWSahP5pFRCEfaziPEba7urXGeif6T1y8jmodzdFUvzBHj'] }
     const options = parseOptions({
       ...FOLDERS,

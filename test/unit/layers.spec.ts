@@ -172,7 +172,7 @@ function findCycle(next: ReadonlyMap<string, ReadonlySet<string>>): string[] | u
   return undefined
 }
 
-describe('the layers', () => {
+describe('the source code layers', () => {
   let all: Module[] = []
   before(async () => {
     await init
@@ -237,7 +237,7 @@ describe('the layers', () => {
     assert.equal(findCycle(new Map(files.map(file => [file.path, importsOf(file)])))?.join(' -> '), undefined)
   })
 
-  it('let the web page import only from base and typed, and types from node/api', () => {
+  it('let the web interface import only from src/base and src/typed, and types from node/api', () => {
     const page = join(SRC, 'page')
     const files = readdirSync(page, { recursive: true, encoding: 'utf8' }).filter(path =>
       /\.tsx?$/.test(path)
@@ -312,7 +312,7 @@ describe('the layers', () => {
     assert.deepEqual(using(/\bnew (\w+\.)?Worker\(/), ['adapters/os/workers.ts'])
   })
 
-  it('let adapters rename only with the retries that Windows needs', () => {
+  it('let adapters rename files only with the retries that Windows needs', () => {
     const direct = using(/(?<![.#])\brename(Sync)?\(/).filter(path => path.startsWith('adapters/'))
     const retrying = using(/\bretryWhileFileInUse\(/)
     assert.deepEqual(

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { type CliNode, startCliNode } from '../../support/cli-node.ts'
 import { aReplica } from '../../support/fake-replicas.ts'
 
-describe('put, replicas and leave', () => {
+describe('the put, replicas and leave commands', () => {
   let cli: CliNode
 
   beforeEach(async () => {
@@ -21,7 +21,7 @@ describe('put, replicas and leave', () => {
     assert.equal((await cli.command('put a.txt --replicas 17')).code, 2)
   })
 
-  it('put --json prints progress events, then done', async () => {
+  it('put --json prints progress events, then a `done` event', async () => {
     const { code, out } = await cli.command('--json put a.txt')
     const types = out
       .trim()
@@ -30,7 +30,7 @@ describe('put, replicas and leave', () => {
     assert.deepEqual([code, types], [0, ['progress', 'done']])
   })
 
-  it('replicas lists all files, or the holders of a given file', async () => {
+  it('replicas lists all replicated files, or the peers that store a given file', async () => {
     assert.match((await cli.command('replicas')).err, /p2pnode put PATH/)
     cli.node.replicas.stored = [
       aReplica({ state: 'short', wanted: 3 }),

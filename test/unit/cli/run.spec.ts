@@ -78,7 +78,7 @@ describe('the CLI', () => {
 
   const lists = ['shares', 'downloads', 'uploads', 'peers']
   for (const name of lists) {
-    it(`${name} --json prints one object with the list`, async () => {
+    it(`${name} --json prints one object with a single key, named after the command`, async () => {
       const { code, objects } = await command(`${name} --json`)
       assert.equal(code, 0)
       assert.deepEqual(

@@ -44,7 +44,7 @@ describe('the CLI', () => {
     )
   })
 
-  it('search sorts hits by row, puts hits that all providers deny last, and keeps their row numbers', async () => {
+  it('search sorts hits by row number, but lists a hit last, without renumbering it, if all its providers deny having the file', async () => {
     node.hits = hitsToOrder()
     const lines = (await command('search a')).out.trimEnd().split('\n')
     const expected = [
@@ -132,7 +132,7 @@ describe('the CLI', () => {
     )
   })
 
-  it('search reports when it covered only restricted files, or a peer without files', async () => {
+  it('search reports when it covered only restricted files, or when the searched peer shares no public files', async () => {
     node.doneOverrides = { coverage: { providers: 1, covered: 1, files: 0, filesCovered: 0 } }
     assert.match((await command('search img')).err, /searched all files that are shared with you\n$/)
     node.doneOverrides = { coverage: { providers: 0, covered: 0, files: 0, filesCovered: 0 } }

@@ -36,7 +36,7 @@ const linesOf = (rows: ResultRow[], view = {}) =>
 const squeezed = (lines: string[]) => lines.map(line => line.trim().replace(/ +/g, ' '))
 
 describe('Search results on a terminal', () => {
-  it('are grouped by folder, and show reachability only for unconfirmed or offline holders', () => {
+  it('are grouped by folder, and show reachability only for unconfirmed or offline providers', () => {
     const tags = { title: 'Dawn', artist: 'Larks; J. Wren', album: 'meadow' }
     const matches = [
       fileAt(3, 'Music/Larks/Meadow/01 Dawn.mp3', { tags }),
@@ -80,7 +80,7 @@ describe('Search results on a terminal', () => {
     assert.match(linesOf([folderAt(1, 'Music', matches)]).at(-1) ?? '', /and 30 more matches/)
   })
 
-  it('are printed once, one hit per line, if the node builds no rows', async () => {
+  it('are printed once, one hit per line, if the node does not group them', async () => {
     await using cli = await startCliNode()
     cli.node.hits = Array.from({ length: 40 }, (_, i) => hitAt(i + 1, `Music/${i}/song${i}.mp3`))
     const { out } = await cli.command('search song', {}, { isTTY: true, columns: 80, rows: 24 })
@@ -88,7 +88,7 @@ describe('Search results on a terminal', () => {
     assert.deepEqual(cli.node.calls, [['search', { text: 'song', group: true, rows: true, offline: true }]])
   })
 
-  it('end with the members that are offline', () => {
+  it('end with the group members that are offline', () => {
     const coverage = { providers: 1, covered: 1, files: 5, filesCovered: 5 }
     const done = {
       type: 'done' as const,

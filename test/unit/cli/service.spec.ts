@@ -8,7 +8,7 @@ import { parseUnitFile, unitPath, unitText } from '../../../src/cli/service/syst
 import { aProcessContext } from '../../support/cli-context.ts'
 import { requires } from '../../support/platform.ts'
 
-describe('service', function () {
+describe('the service command', function () {
   requires(this, 'Linux')
   let folder: string
 
@@ -39,7 +39,7 @@ describe('service', function () {
     ])
   })
 
-  it('reads back the program and flags that it wrote', () => {
+  it('reads back the program and flags from the systemd unit that it wrote', () => {
     const args = ['--data=/home/zoë/my data', '--name=$HOME "%h"\\x41\n', '']
     const entryWith = (PATH: string) => parseUnitFile(unitText(aProcessContext({ env: { PATH } }), args))
     assert.deepEqual(entryWith('/nowhere'), { program: PROGRAM_PATH, node: undefined, args })

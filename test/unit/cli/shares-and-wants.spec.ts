@@ -116,7 +116,7 @@ describe('commands for shares and saved searches', () => {
     assert.match((await command('shares')).out, RegExp(`p2pnode share --moved ${share.id} NEW_PATH`))
   })
 
-  it('shares --confirm names the share that it waits for @slow', async () => {
+  it('shares --confirm names the share whose scan it waits for @slow', async () => {
     await node.share(resolve('/music'))
     const { promise: reported, resolve: onReported } = Promise.withResolvers<void>()
     let polls = 0
@@ -215,7 +215,7 @@ describe('commands for shares and saved searches', () => {
   })
 
   for (const name of ['my keys', '$(id)'])
-    it(`share quotes a path with ${name} in the command that unshares a key`, async () => {
+    it(`share quotes a path with ${name} in the command that unshares a private key`, async () => {
       const key = join(data, name, 'id_rsa')
       await mkdir(join(data, name), { recursive: true })
       await writeFile(key, 'x')
@@ -267,7 +267,7 @@ describe('commands for shares and saved searches', () => {
     assert.match(out, /FOR +PATH\n.* all +\/music\n.* lan +\/music\n.* ben~zBHj +\/music\n$/)
   })
 
-  it('shares lists files that are not shared, and counts those beyond the list', async () => {
+  it('shares lists files that are not shared, and counts the files omitted from that list', async () => {
     const share = await node.share('/music')
     Object.assign(share, { errors: [{ path: 'a', message: 'permission denied' }], moreErrors: 1_200 })
     const { out } = await command('shares')

@@ -90,7 +90,7 @@ describe('p2pnode simulate', () => {
     }
   })
 
-  it('reports downloads and the load on public nodes with --nat, and only then @slow', async () => {
+  it('reports downloads and the load on public nodes only with --nat @slow', async () => {
     const line = 'simulate --nodes 100 --files 3 --queries 20 --churn 1h'
     assert.doesNotMatch((await command(`${line} --json`)).out, /"nat"|"fetch"/)
     const { nat, strategies } = JSON.parse((await command(`${line} --nat 80% --json`)).out)

@@ -78,7 +78,7 @@ describe('transfer commands', () => {
     assert.equal((await cli.command('cancel d1')).out, 'Trip: cancelled; complete files remain in /dl/Trip\n')
   })
 
-  it('downloads counts the sources that have left only after a download has stopped', async () => {
+  it('downloads includes departed sources in the source count only for a download that has stopped', async () => {
     await using cli = await startCliNode()
     const sources = ['active', 'left: gone'].map(state => ({ peerId: state, bytes: 1, rate: 0, state }))
     cli.node.running = [
@@ -132,7 +132,7 @@ describe('transfer commands', () => {
     ])
   })
 
-  it('get reports renamed and replaced files once, and then that the files were already there', async () => {
+  it('get reports renamed and replaced files, but a repeated get reports only that the files already exist', async () => {
     await using cli = await startCliNode()
     const renamed = [{ name: 'a.txt', path: '/dl/Trip/a (2).txt', reason: 'exists' as const }]
     const done = aDownload({ name: 'Trip', state: 'done', isFolder: true, renamed, trash: '/dl/trash' })

@@ -98,7 +98,7 @@ describe('value and aggregate commands', () => {
     )
   })
 
-  it('sum exits with 9 and lists the failed links if the result is incomplete', async () => {
+  it('sum exits with 9 and lists the failed neighbour links if the result is incomplete', async () => {
     const { code, out, err } = await command('sum broken')
     assert.equal(code, 9)
     assert.equal(out, '8.5\n')

@@ -35,7 +35,7 @@ describe('the command line on Windows', () => {
       )
     })
 
-    it('get the program path and the data folder in messages', () => {
+    it('are rewritten in messages to include the program path and the data folder', () => {
       assert.equal(
         rewriteCommandHints('see: p2pnode shares', windows(), 'C:\\a b'),
         'see: bin\\p2pnode --data "C:\\a b" shares'

@@ -3,7 +3,7 @@ import type { Arrival, Download, Follow, ReceiveEvent } from '../../../src/node/
 import { ARRIVAL_MERGE_WINDOW_MS, ArrivalLog, MAX_ARRIVALS } from '../../../src/node/arrival-log.ts'
 import { completeClock } from '../../../src/node/timing/system-clock.ts'
 
-describe('recent arrivals', () => {
+describe('the log of recent arrivals', () => {
   const author = { peerId: 'ben', nickname: 'Ben' }
   let now: number
   let stored: Arrival[]
@@ -42,7 +42,7 @@ describe('recent arrivals', () => {
   })
   afterEach(() => arrivals.stop())
 
-  it("merges a folder's updates until ARRIVAL_MERGE_WINDOW_MS passes, and skips updates without new files", () => {
+  it("merges a followed folder's updates until ARRIVAL_MERGE_WINDOW_MS passes, and skips updates without new files", () => {
     update('1', 2)
     update('2', 1)
     now += ARRIVAL_MERGE_WINDOW_MS

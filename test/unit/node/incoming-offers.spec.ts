@@ -4,7 +4,7 @@ import { AcceptedSenders } from '../../../src/node/send/accepted-senders.ts'
 import { IncomingOffers } from '../../../src/node/send/incoming-offers.ts'
 import { ManualClock } from '../../support/manual-clock.ts'
 
-describe('Unanswered offers', () => {
+describe('Unanswered transfer offers', () => {
   it('are limited to 64, and expire unless their sender repeats them', async () => {
     const clock = new ManualClock()
     const offers = new IncomingOffers({

@@ -108,7 +108,7 @@ describe('the Internet option of a group', () => {
   const rendezvous = { secret: new Uint8Array(32), nodes: ['dht.example.org:1'] }
   const on = { ...rendezvous, seq: 5, isOn: true }
 
-  it('is used only with consent to the same DHT', () => {
+  it('is used only if the user has consented to the DHT that it names', () => {
     const answer = { isYes: true, nodes: rendezvous.nodes }
     assert.equal(internetConsent(on), 'asking')
     assert.equal(internetConsent({ ...on, answer }), 'on')
@@ -117,7 +117,7 @@ describe('the Internet option of a group', () => {
     assert.equal(internetConsent({ ...on, isOn: false, answer }), undefined)
   })
 
-  it('prefers the higher sequence number, and the off state in a tie', () => {
+  it('resolves conflicting settings by the higher sequence number, and to off in a tie', () => {
     const off = { ...on, isOn: false }
     assert.deepEqual([supersedes(off, on), supersedes(on, off), supersedes(on, on)], [true, false, false])
     assert.deepEqual([supersedes({ ...on, seq: 6 }, off), supersedes({ ...off, seq: 4 }, on)], [true, false])

@@ -45,7 +45,7 @@ async function savedName(cids: string[], delayMs: number, response = LISTED) {
   return name
 }
 
-describe('Resolving the search row of a share', () => {
+describe('Resolving a search result row that refers to a share', () => {
   it('waits for a slow peer if another row has the same name', async () => {
     assert.equal(await savedName(['x', 'y'], 7_000), 'Notes~x')
   })

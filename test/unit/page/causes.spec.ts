@@ -18,7 +18,7 @@ describe('Spanish error causes', () => {
     }
   })
 
-  it('distinguish every reason for a missing source', () => {
+  it('distinguish every reason why a download has no source', () => {
     const problems = [
       'lied',
       'refused',

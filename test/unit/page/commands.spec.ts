@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises'
 import { noSourceError } from '../../../src/node/api/errors.ts'
 import { CLI_COMMAND_PATTERN, withoutCliCommands } from '../../../src/page/ui/commands.ts'
 
-describe('node messages shown in the web page', () => {
+describe('node messages shown in the web interface', () => {
   const cases = {
     'a is blocked on this node; see: p2pnode blocks': 'a is blocked on this node',
     'Ben already has an invitation; choose another label, or revoke it with: p2pnode group remove Ben':
@@ -28,7 +28,7 @@ describe('node messages shown in the web page', () => {
       assert.equal(withoutCliCommands(message), message)
   })
 
-  it('keep the cause of a missing source', () => {
+  it('keep the reason why a download has no source', () => {
     for (const problem of ['not-dialled', 'behind-router', 'relay-used-up'] as const) {
       const shown = withoutCliCommands(noSourceError('a.txt', problem).message)
       assert.match(shown, /a\.txt/)

@@ -25,7 +25,7 @@ const result = (row: number, path: string, more: Partial<ResultRow> = {}): Resul
 })
 
 describe('search result rows', () => {
-  it('are grouped under their heading, and merge matches from several pages', () => {
+  it('are grouped under their heading, and merge matches from several result pages', () => {
     const album = (name: string) => ({ parent: 1, have: 'some' as const, matches: [result(9, name)] })
     const results = [
       result(1, 'M', { kind: 'heading' }),
@@ -50,7 +50,7 @@ describe('file list rows', () => {
   const folder = (path: string, files = 1, size = 1, place = 'ana') =>
     folderRow(place, path, 0, { files, size })
 
-  it('need confirmation if they total over 1,000 files or 5 GB, or have no size', () => {
+  it('need the user’s confirmation if they total over 1,000 files or 5 GB, or have no size', () => {
     assert.equal(needsDownloadConfirmation([folder('a', 1_000, 5e9)]), false)
     for (const rows of [
       [folder('a', 1_000), folder('b')],
@@ -74,7 +74,7 @@ describe('file list rows', () => {
     assert.deepEqual(withoutRows(shown, [folder('a')], shown), [folder('d')])
   })
 
-  it('need a folder listing to be deselected from a partly loaded folder', () => {
+  it('can be deselected from a partly loaded folder only after that folder is listed', () => {
     const rows = ['a/b/1', 'a/b/2'].map(path => folder(path, 1))
     const toList = (files: number, removed = rows.slice(1)) =>
       foldersToListBeforeDeselect([folder('a', files)], removed, [folder('a/b', files), ...rows]).map(

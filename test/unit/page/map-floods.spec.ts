@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { floods, recordFlood } from '../../../src/page/search/floods.ts'
 
-describe('floods recorded for the map', () => {
+describe('floods recorded for the network map', () => {
   const visit = (peer: string, hops: number) => ({ peer, from: 'me', hops, hits: 0, again: false })
   const done = (visits: ReturnType<typeof visit>[]) => ({
     type: 'done' as const,

@@ -37,7 +37,7 @@ function assertApart({ you, marks }: MapLayout): void {
   }
 }
 
-describe('the map layout', () => {
+describe('the network map layout', () => {
   for (const [title, deliveries] of [
     ['7 nodes', tree(3, 1)],
     ['40 nodes', tree(5, 3, 1)],
@@ -68,7 +68,7 @@ describe('the map layout', () => {
     assert.ok(rx > 240 && ry > 290, `${rx} ${ry}`)
   })
 
-  it('does not depend on the order of the trace', () => {
+  it('does not depend on the order of the entries in the search trace', () => {
     const deliveries = tree(6, 4, 2)
     const positionsOf = (given: readonly QueryDelivery[]) =>
       mapLayout('me', given, WIDE).marks.map(({ peer, x, y }) => `${peer} ${x} ${y}`)

@@ -3,7 +3,7 @@ import { boxAround, boxesOverlap } from '../../../src/page/network/map/labels.ts
 import { type MapSize, mapLayout } from '../../../src/page/network/map/layout.ts'
 import { type LabelText, labelsFor, shortName } from '../../../src/page/network/map/names.ts'
 
-describe('node labels on the map', () => {
+describe('node labels on the network map', () => {
   const size: MapSize = { width: 900, height: 640, isNarrow: false }
   const deliveries = Array.from({ length: 30 }, (_, i) => ({
     peer: `peer ${i}`,

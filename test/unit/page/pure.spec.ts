@@ -10,7 +10,7 @@ import { en } from '../../../src/page/words/en.ts'
 import { es } from '../../../src/page/words/es.ts'
 import { PEER } from '../../support/api-samples.ts'
 
-describe('search hits in the web page', () => {
+describe('search hits in the web interface', () => {
   it('are filtered by the node, as part of the query', () => {
     const query = (change: object) => filteredQuery('night', { ...NO_FILTER, ...change })
     assert.deepEqual(query({}), { text: 'night' })
@@ -23,7 +23,7 @@ describe('search hits in the web page', () => {
   })
 })
 
-describe('file display in the web page', () => {
+describe('file display in the web interface', () => {
   it('never renders SVG, HTML or PDF as active content', () => {
     assert.equal(previewKindOf('image/svg+xml'), undefined)
     assert.equal(previewKindOf('text/html'), 'text')
@@ -42,7 +42,7 @@ describe('file display in the web page', () => {
   })
 })
 
-describe('SVG paths in the web page', () => {
+describe('SVG paths in the web interface', () => {
   it('give each peer a distinct, stable avatar', () => {
     assert.equal(avatarPath(PEER, 10), avatarPath(PEER, 10))
     assert.notEqual(avatarPath(PEER, 10), avatarPath(`${PEER}x`, 10))

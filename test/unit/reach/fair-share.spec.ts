@@ -14,11 +14,11 @@ describe('fair slot eviction', () => {
     assert.deepEqual(fairEvictions(['a1', 'a2'], 3, networkOf, 'a'), [])
   })
 
-  it('evicts the newest slot of the network that holds the most', () => {
+  it('evicts the newest slot of the network that has the most slots', () => {
     assert.deepEqual(fairEvictions(['a1', 'b1', 'a2', 'a3'], 4, networkOf, 'b'), ['a3'])
   })
 
-  it('refuses the network that holds the most slots, and a network that would then hold the most', () => {
+  it('refuses a new slot to a network that has the most slots, or would then have the most', () => {
     for (const newcomer of ['a', 'b'])
       assert.equal(fairEvictions(['a1', 'b1', 'a2'], 3, networkOf, newcomer), undefined)
   })
@@ -28,7 +28,7 @@ describe('relay circuits', () => {
   const circuits = (count: number, to: (i: number) => string): Circuit[] =>
     Array.from({ length: count }, (_, i) => ({ ends: [`hog${i}`, to(i)], network: 'hog', usedAt: 10_000 }))
 
-  it('are evicted for another network even if busy, at both the total and the per-peer limit', () => {
+  it('are evicted, even if busy, to admit a circuit from another network, at both the total and the per-peer limit', () => {
     for (const open of [circuits(MAX_CIRCUITS, i => `to${i}`), circuits(MAX_CIRCUITS_TO_PEER, () => 'ana')]) {
       assert.equal(circuitsToEvict({ ends: ['hog', 'ana'], network: 'hog' }, open, 10_000), undefined)
       assert.deepEqual(circuitsToEvict({ ends: ['ben', 'ana'], network: 'home' }, open, 10_000), [

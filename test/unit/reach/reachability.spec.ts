@@ -7,8 +7,8 @@ const [ANA, AMY, BEN] = [
   { peer: 'ben', network: 'b' }
 ] as const
 
-describe('reachability', () => {
-  it('tests through a second network immediately after a failure, and is unreachable only if both fail', () => {
+describe('the reachability check', () => {
+  it('requests a dial-back from a second network immediately after a failure, and reports `unreachable` only if both fail', () => {
     const own = new Reachability()
     assert.equal(own.nextDialBackPeer([ANA, AMY, BEN], 0), ANA)
     own.onDialBackFailed('ana', 0)
@@ -29,7 +29,7 @@ describe('reachability', () => {
     assert.deepEqual(testedAt, [0, 31, 62, 93, 124, 164, 244, 404, 704])
   })
 
-  it('accepts an inbound connection as proof, even during a test that fails', () => {
+  it('accepts an inbound connection as proof of reachability, even during a dial-back that fails', () => {
     const own = new Reachability()
     own.onInboundDial('ben', 5)
     own.onDialBackFailed('ana', 0)

@@ -17,7 +17,7 @@ describe('the relay quota', () => {
     assert.deepEqual(quota.grant(ends, DAY_MS), { bytes: 64 * MIB })
   })
 
-  it('grants each network a sixteenth of a larger total', () => {
+  it('grants each network a sixteenth of the total quota if that exceeds 64 MiB', () => {
     const quota = new RelayQuota(16_000 * MIB, 0)
     assert.deepEqual(quota.grant(['5.6.7.8'], 0), { bytes: 1_000 * MIB })
     assert.equal(quota.spend(['5.6.7.8'], 999 * MIB, 0), true)

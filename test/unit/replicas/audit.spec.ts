@@ -21,7 +21,7 @@ function holding(size: number, copies = 1): RemoteReplica {
   return { file, holder: addHolder(file, 'ben', 0) }
 }
 
-describe('the audit schedule', () => {
+describe('the replica audit schedule', () => {
   it('lengthens its interval with the rehashed bytes, the sampled bytes and the number of replicas', () => {
     assert.equal(auditIntervalMs([holding(100 * MIB)], 1), 1)
     assert.equal(auditIntervalMs([holding(100 * 1024 * MIB, 3)], 1), 75)

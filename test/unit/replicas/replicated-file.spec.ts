@@ -32,7 +32,7 @@ describe('a replicated file', () => {
     { selector: ({ peer }) => peer }
   )
 
-  it('is repaired by one node at a time: its author, or else the first holder with a complete replica', () => {
+  it('is repaired by one node at a time: its author, or else the first host with a complete replica', () => {
     fc.assert(
       fc.property(anyHolders, fc.constantFrom(0, HOUR_MS), (all, authorAwayMs) => {
         const online = all.filter(({ awayMs }) => awayMs === 0)
@@ -50,7 +50,7 @@ describe('a replicated file', () => {
     )
   })
 
-  it('needs another holder after one is silent for an hour, and keeps the best-ranked holders when it returns', () => {
+  it('needs another replica host after one is silent for an hour, and keeps the best-ranked hosts when the silent host returns', () => {
     const replicated = file([holder('bea'), holder('cay')])
     assert.equal(repairPlanOf(replicated, 'ann', REPLICA_DEFAULTS).missing, 0)
     recordMissedPoll(replicated, 'bea', HOUR_MS / 2, REPLICA_DEFAULTS)
@@ -69,7 +69,7 @@ describe('a replicated file', () => {
     )
   })
 
-  it('drops a holder that reports no replica, or that goes silent with an incomplete one', () => {
+  it('drops a replica host that reports no replica, or that goes silent with an incomplete replica', () => {
     const replicated = file([holder('bea'), holder('cay', { hasAll: false }), holder('dan')])
     applyPollResponse(replicated, 'bea', { state: 'gone', bytes: 0 })
     recordMissedPoll(replicated, 'cay', HOUR_MS, REPLICA_DEFAULTS)
@@ -80,7 +80,7 @@ describe('a replicated file', () => {
     )
   })
 
-  it('has a surplus replica only if the lease has expired and enough online holders have complete ones', () => {
+  it('has a surplus replica only if the lease has expired and enough online hosts have complete replicas', () => {
     const others = [holder('cay'), holder('dan')]
     assert.ok(isReplicaSurplus(file(others, { leaseUntil: 5 }), 6))
     assert.ok(!isReplicaSurplus(file(others, { leaseUntil: 5 }), 4))
@@ -88,7 +88,7 @@ describe('a replicated file', () => {
     assert.ok(!isReplicaSurplus(file([holder('cay'), holder('dan', { hasAll: false })], {}), 6))
   })
 
-  it('expires at a holder if its transfer stalls for ten minutes, or 90 days after the last contact with its author', () => {
+  it('expires at a replica host if its transfer stalls for ten minutes, or 90 days after the last contact with its author', () => {
     const { reserveMs, keepMs } = REPLICA_DEFAULTS
     assert.equal(
       expiryReasonOf(file([], { hasAll: false, stillMs: reserveMs }), 0, REPLICA_DEFAULTS),

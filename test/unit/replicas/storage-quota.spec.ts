@@ -45,7 +45,7 @@ describe('a storage pledge', () => {
     assert.equal(checkCapacity({ ...offer, isKnown: true }, [], closed, 1_000), 'accept')
   })
 
-  it('refuses offers that exceed the free disk space', () => {
+  it('refuses replica offers that exceed the free disk space', () => {
     const offer = { author: 'ann', size: 10, group: undefined, isKnown: true }
     assert.equal(checkCapacity(offer, [], PLEDGE, 9), 'full')
   })

@@ -96,7 +96,7 @@ describe('a send code', () => {
     assert.equal(run(sender, 'eve100'), 'over')
   })
 
-  it('releases the attempt of a peer that leaves without a confirmation tag, and ignores a tag without an attempt', () => {
+  it('does not count the attempt of a peer that leaves without a confirmation tag, and ignores a tag from a peer that began no attempt', () => {
     const sender = guard()
     for (let i = 0; i < MAX_WRONG_CODE_ATTEMPTS; i++)
       sender.onRequest(`eve${i}`, initiator(`eve${i}`).request, 0)
@@ -114,7 +114,7 @@ describe('a send code', () => {
     )
   })
 
-  it('goes to the faster of two peers that know it', () => {
+  it('is bound to the faster of two peers that know it', () => {
     const sender = guard()
     const [bob, carl] = [initiator('bob'), initiator('carl')]
     const shares = [
@@ -134,7 +134,7 @@ describe('a send code', () => {
     assert.equal(run(sender, 'dora', SECRET, HOUR), 'over')
   })
 
-  it('is rate-limited @slow', () => {
+  it('can be attempted only at a limited rate @slow', () => {
     const sender = guard()
     const { request } = initiator('eve')
     const responses = Array.from({ length: 25 }, () => {

@@ -59,7 +59,7 @@ describe('virtual queries', () => {
     }
   })
 
-  it('target either a file held by another honest node, or nothing', () => {
+  it('target either a file shared by another honest node, or nothing', () => {
     for (const name of QUERY_CLASSES) {
       const queries = sampleQueries(world, name, 40)
       assert.equal(queries.length, 40)

@@ -21,7 +21,7 @@ function aNetwork(nodes: number, nat: number): NatNetwork {
 }
 
 describe('a virtual network with NAT', () => {
-  it('links each NATed node to as many public nodes as a real node dials, with reservations on some of them', () => {
+  it('links each NATed node to as many public nodes as a real node dials, with relay reservations on some of them', () => {
     const network = aNetwork(500, 0.8)
     assert.equal(network.natNodes.length, 400)
     for (const client of network.natNodes) {
@@ -34,7 +34,7 @@ describe('a virtual network with NAT', () => {
     }
   })
 
-  it('fills a single public node to its limits, preferring distinct networks', () => {
+  it('fills a single public node to its neighbour and relay reservation limits, preferring distinct networks', () => {
     const network = aNetwork(400, 0.999)
     const { graph, natNodes, routers } = network
     assert.deepEqual(network.publicNodes, [0])
@@ -102,7 +102,7 @@ describe('the path to a virtual provider', () => {
     assert.equal(routes.pathTo(provider, 1), 'direct')
   })
 
-  it('costs a second dial, a second message and more time through a circuit', () => {
+  it('costs a second dial, a second message and more time through a relay circuit', () => {
     const { asker, provider, routes } = aPair('punchable', 'punchable')
     const [direct, relayed] = [undefined, routes].map(known => {
       const network = new VirtualNetwork({ world, nodeAt: () => undefined, onEngineEvent: () => {} })

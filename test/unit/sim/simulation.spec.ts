@@ -94,7 +94,7 @@ describe('virtual nodes with heavy-tailed libraries', () => {
       assert.deepEqual([allFound, truncated], [1, 0])
   })
 
-  it('find files with a single provider by a sweep of 900 nodes, and show few fakes despite 10 % spammers @slow', function () {
+  it('find files with a single provider by a sweep of 900 nodes, and show few fake hits despite 10 % spammers @slow', function () {
     this.timeout(240_000)
     const world = new World({ nodes: 900, filesPerNode: 'heavy', spammers: 0.1 })
     const results = sampleQueries(world, 'singleton', 5).flatMap(query =>
@@ -158,7 +158,7 @@ describe('a virtual flood', () => {
   })
 })
 
-describe('virtual liars', () => {
+describe('virtual nodes that return fake hits', () => {
   for (const gang of [false, true]) {
     it(`are detected${gang ? ' although they are a gang' : ''}, so few fakes are shown and real files are found @slow`, () => {
       const report = reportOf({
@@ -182,7 +182,7 @@ describe('virtual liars', () => {
     assert.ok((report.strategies[0]?.classes[0]?.fakesShown ?? 0) > 0.5)
   })
 
-  it('cause no fakes and no missed files when their number is zero @slow', () => {
+  it('cause no fake hits and no missed files in a control simulation that has no such nodes @slow', () => {
     const report = reportOf({ nodes: 400, seed: 2, strategies: [AUTO_STRATEGY], queries: 20 })
     assert.deepEqual(
       report.strategies[0]?.classes.map(({ fakesShown, success }) => [fakesShown, success]),

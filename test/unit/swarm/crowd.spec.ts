@@ -45,7 +45,7 @@ describe('UploadBacklog', () => {
     assert.equal(backlog.admits('bob', 'film', 1_000), true)
   })
 
-  it('lets a peer queue several blocks, except while others are refused', () => {
+  it('lets a peer queue several blocks, except while other peers’ requests are refused', () => {
     const backlog = new UploadBacklog(0)
     backlog.add('ann', 'film', 0)
     assert.equal(backlog.admits('ann', 'film', 0), true)
@@ -81,7 +81,7 @@ describe('a swarm among many concurrent downloaders', () => {
     assert.equal(requested(swarm, 600).length, 2)
   })
 
-  it('cannot progress until a partial source reports a missing block, and then requests it', () => {
+  it('cannot progress until a partial source announces a block that this node lacks, and then requests that block', () => {
     const swarm = new Swarm({ blocks: 4 }, seededRandom(1))
     swarm.addSource('ann', new Bitset(4), 0)
     assert.deepEqual([swarm.canProgress, requested(swarm, 0)], [false, []])

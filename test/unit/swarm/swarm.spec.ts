@@ -121,7 +121,7 @@ describe('Swarm', () => {
     assert.deepEqual(dropped, [])
   })
 
-  it('does not time out sources for a period in which it was not ticked', () => {
+  it('does not time out sources for a period in which tick() was not called', () => {
     const swarm = new Swarm({ blocks: 4 }, seededRandom(1))
     swarm.addSource('ann', 'all', 0)
     swarm.tick(0)
@@ -277,7 +277,7 @@ describe('Swarm', () => {
     })
   }
 
-  it('shrinks the window of a source that slows down, and grows it when the source recovers', () => {
+  it('shrinks the request window of a source that slows down, and grows it when the source recovers', () => {
     const rateAt = (now: number): number => (now > 10_000 && now < 90_000 ? MIB / 16 : 20 * MIB)
     const swarm = new Swarm({ blocks: 1_000 }, seededRandom(1))
     swarm.addSource('ann', 'all', 0)
@@ -325,7 +325,7 @@ describe('Swarm', () => {
   })
 })
 
-describe('Swarm with readers', () => {
+describe('Swarm with clients that read the file during the download', () => {
   it('requests the blocks ahead of a reader first, then resumes the normal order', () => {
     const swarm = new Swarm({ blocks: 10, sequential: true }, seededRandom(1))
     swarm.setReaderPosition(Symbol('reader'), 8)

@@ -8,7 +8,7 @@ const write = (pipe: Pipe<unknown>, length: number, now: number) =>
 const read = (pipe: Pipe<unknown>, now: number) =>
   pipe.read(now).reduce((sum, { bytes }) => sum + bytes.length, 0)
 
-describe('an emulated link', () => {
+describe('an emulated network link', () => {
   it('delays every write by the same time, however many are in flight', () => {
     const pipe = new Pipe({ delayMs: 50, rate: Number.POSITIVE_INFINITY })
     for (const now of [0, 1, 2]) write(pipe, 1_000_000, now)
@@ -67,7 +67,7 @@ describe('an emulated link', () => {
   })
 })
 
-describe('a trace', () => {
+describe('a message trace', () => {
   it('keeps the latest messages in order, and throws for a period whose messages were partly dropped', () => {
     const trace = new Trace(3)
     const times = (since: number) => trace.since(since).map(({ at }) => at)

@@ -27,7 +27,7 @@ describe('parsing typed or pasted text', () => {
           }
   })
 
-  it('keeps a link whose name looks like a code, an invitation or another link', () => {
+  it('parses a share link as a link even if its file name looks like a code, an invitation or another link', () => {
     for (const name of [CODE, 'p2pnode-group:abc', `p2p:${CID}`, 'x'.repeat(250)])
       for (const format of [formatLink, formatPlainLink]) {
         const { kind, text } = parseQueryOrTarget(format({ ...LINK, name }))
@@ -45,7 +45,7 @@ describe('parsing typed or pasted text', () => {
     })
   })
 
-  it('treats text as a name unless it resembles a code or a cid', () => {
+  it('treats text as a name unless it resembles a send code or a cid', () => {
     const names = [
       'Makefile',
       '01 intro song.mp3',
@@ -68,12 +68,12 @@ describe('parsing typed or pasted text', () => {
     assert.equal(parseQueryOrTarget(`holiday cid:${CID}`).kind, 'words')
   })
 
-  it('recognises a code without its separators', () => {
+  it('recognises a send code without its separators', () => {
     for (const text of ['4821apricotfoxviolin', '4821 ApricotFoxViolin', 'get 4821apricotfoxvoilin now'])
       assert.partialDeepStrictEqual(parseQueryOrTarget(text), { kind: 'code', text: CODE })
   })
 
-  it('never treats parts of a code as a query', () => {
+  it('never treats parts of a send code as a search query', () => {
     const parts = [
       'voicemail-wielder',
       '“Voicemail_Wielder”.',
@@ -89,7 +89,7 @@ describe('parsing typed or pasted text', () => {
     for (const text of parts) assert.equal(parseQueryOrTarget(text).kind, 'code', text)
   })
 
-  it('treats text as a query if it only shares words with a code', () => {
+  it('treats text as a query if it merely has words in common with a send code', () => {
     const queries = [
       '2024-family',
       '2019 zebra safari',

@@ -63,14 +63,14 @@ describe('follow messages', () => {
       assert.deepEqual(decodeFollowMessage(encodeFollowMessage(message)), message)
   })
 
-  it('fit the largest version into an envelope', () => {
+  it('fit the largest folder version into an envelope', () => {
     assert.deepEqual(decodeVersion(encodeVersion(LARGEST)), LARGEST)
     const forLegacy = { ...LARGEST, unreadable: LARGEST.unreadable.slice(0, DEFAULT_MAX_UNREADABLE_PATHS) }
     assert.ok(encodeVersion(forLegacy).length + ENVELOPE_OVERHEAD <= MAX_ENVELOPE_BYTES)
     assert.ok(encodeVersion(LARGEST).length + ENVELOPE_OVERHEAD <= MAX_VERSION_ENVELOPE_BYTES)
   })
 
-  it('reject a version that exceeds a limit', () => {
+  it('reject a folder version that exceeds a limit', () => {
     const wire = pb.Version.decode(encodeVersion(LARGEST))
     const faults = [
       { share: new Uint8Array() },

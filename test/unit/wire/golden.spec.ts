@@ -221,7 +221,7 @@ describe('the wire format', () => {
     assert.deepEqual([entriesDigest([ENTRY, other]), entriesDigest([other, ENTRY])], [digest, digest])
   })
 
-  it('hashes a page', () => {
+  it('hashes a catalog page', () => {
     assert.equal(
       pageHash(encodePage([ENTRY])),
       '10d92279658199d6ca82145ab4fd403f055874c2ef48b1cdd256d0a97ecaae2b'

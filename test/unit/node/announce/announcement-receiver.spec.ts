@@ -41,7 +41,7 @@ describe('AnnouncementReceiver', () => {
     assert.deepEqual(verdicts, ['learned'])
   })
 
-  it('forwards the delta of an uncached provider, and reports it as a hint', async () => {
+  it('forwards the delta of an uncached provider, and reports the added entries as hints', async () => {
     const { known, heads, hints } = receiver()
     const [ana, cleo] = [ownCatalog('ana'), ownCatalog('cleo')]
     ana.change(entries(3), [])

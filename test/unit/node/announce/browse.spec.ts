@@ -50,13 +50,13 @@ function browsing(links: CatalogLinks): AsyncGenerator<{ path: string }> {
 const paths = (count: number): string[] => entries(count, 'ana').map(({ path }) => path)
 
 describe('browse', () => {
-  it('lists all pages of a peer @slow', async () => {
+  it('lists all catalog pages of a peer @slow', async () => {
     const { links } = await servedCatalog(3_000)
     const seen = await Array.fromAsync(browsing(links), ({ path }) => path)
     assert.deepEqual(seen.sort(), paths(3_000).sort())
   })
 
-  it("resumes after the last entry read when the peer's pages change during the browse @slow", async () => {
+  it("resumes after the last entry read when the peer's catalog pages change during the browse @slow", async () => {
     const { links, requests, change } = await servedCatalog(6_000)
     const seen: string[] = []
     let changes = 0
@@ -76,7 +76,7 @@ describe('browse', () => {
     assert.ok(requests.filter(type => type === 'get-page-list').length > 1)
   })
 
-  it('fails after 20 attempts if a peer never sends the pages that it lists @slow', async () => {
+  it('fails after 20 attempts if a peer never sends the catalog pages that it lists @slow', async () => {
     const { links, requests } = await servedCatalog(600)
     const honest = links.request
     links.request = async function* (to, message, signal) {
@@ -86,7 +86,7 @@ describe('browse', () => {
     assert.equal(requests.filter(type => type === 'get-page-list').length, 20)
   })
 
-  it('rejects a page that is not in the page list', async () => {
+  it('rejects a catalog page that is not in the peer’s page list', async () => {
     const { links, own } = await servedCatalog(3)
     const honest = links.request
     const other = ownCatalog('ana')
@@ -122,7 +122,7 @@ describe('readPages', () => {
       AbortSignal.timeout(30_000)
     )
 
-  it('reads only the chosen pages', async () => {
+  it('reads only the chosen catalog pages', async () => {
     const { links, own } = await servedCatalog(600)
     const chosen = own.pageList()?.hashes.slice(1) ?? []
     const pages: string[][] = []
@@ -137,7 +137,7 @@ describe('readPages', () => {
     )
   })
 
-  it('reports a chosen page that the peer no longer has', async () => {
+  it('reports a chosen catalog page that the peer no longer has', async () => {
     const { links } = await servedCatalog(3)
     const { isWhole } = await read(links, {
       selectPages: () => ['00'.repeat(32)],

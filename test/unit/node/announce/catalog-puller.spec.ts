@@ -129,7 +129,7 @@ describe('CatalogPuller', () => {
     }
   ]
   for (const { name, bad } of senders) {
-    it(`falls back to another sender of the head when the first ${name}`, async () => {
+    it(`falls back to another sender of a catalog head when the first sender ${name}`, async () => {
       await using node = await puller(600, honest => ({ [BOB]: bad(honest), [ANA]: honest }))
       await node.pull()
       assert.equal(node.store.count(ANA), 600)
@@ -140,7 +140,7 @@ describe('CatalogPuller', () => {
     })
   }
 
-  it('backs off when all senders have failed, and retries immediately when woken for that provider', async () => {
+  it('backs off when all senders of a provider’s head have failed, and retries immediately on wake() for that provider', async () => {
     await using node = await puller(3, () => ({ [BOB]: () => broken() }))
     await node.pull()
     assert.equal(node.pulls.counts.get('failed'), 1)
@@ -151,7 +151,7 @@ describe('CatalogPuller', () => {
     assert.equal(node.pulls.counts.get('failed'), 2)
   })
 
-  it('stops at the first page of a provider that is too large, and does not try its next head', async () => {
+  it('stops after the first page of a catalog that is too large to cache, and does not pull it again for a newer head', async () => {
     let requests = 0
     await using node = await puller(
       600,
@@ -172,7 +172,7 @@ describe('CatalogPuller', () => {
     assert.equal(requests, 2)
   })
 
-  it('serves nothing of a provider while a legacy peer has only some pages, and pulls the rest later', async () => {
+  it('does not serve a catalog of which a legacy peer supplied only some pages, and pulls the remaining pages later', async () => {
     let isAnaUp = false
     await using node = await puller(600, (honest, own) => ({
       [ANA]: request => (isAnaUp ? honest(request) : broken()),
@@ -193,7 +193,7 @@ describe('CatalogPuller', () => {
     assert.deepEqual([node.changed, node.store.count(ANA)], [[ANA], 600])
   })
 
-  it('accepts a newer head from the sender, with its pages', async () => {
+  it('accepts a newer catalog head, and its pages, from the peer that it pulls from', async () => {
     await using node = await puller(3, honest => ({ [ANA]: honest }))
     node.own.change(entries(5), [])
     await publishAll(node.own, NOW + 1)
@@ -261,7 +261,7 @@ describe('CatalogPuller', () => {
   })
 })
 
-describe('CatalogPuller of many providers', () => {
+describe('CatalogPuller with many providers', () => {
   it('spreads the providers across neighbours, with at most four concurrent pulls per neighbour @slow', async () => {
     const known = new RemoteCatalogs({ self: SELF, store: new MemoryEntryStore(), now: NOW })
     const neighbours = [peer('n1'), peer('n2'), peer('n3')]
@@ -309,7 +309,7 @@ describe('CatalogPuller of many providers', () => {
 })
 
 describe('CatalogResponder', () => {
-  it('delays pages once a peer has used up its burst allowance @slow', async () => {
+  it('delays catalog pages once a peer has used up its burst allowance @slow', async () => {
     let now = NOW
     const own = ownCatalog('ana')
     own.change(entries(256), [])
@@ -340,7 +340,7 @@ describe('CatalogResponder', () => {
     await assert.rejects(Promise.all([held, waiting]), { name: 'AbortError' })
   })
 
-  it('responds with unknown to a message that is not a request, or for an unknown provider', async () => {
+  it('responds with `unknown` to a message that is not a request, or for an unknown provider', async () => {
     const known = new RemoteCatalogs({ self: ANA, store: new MemoryEntryStore(), now: NOW })
     const own = ownCatalog('ana')
     const responder = new CatalogResponder({ self: ANA, own, known, clock })

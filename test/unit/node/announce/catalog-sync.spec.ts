@@ -99,7 +99,7 @@ async function headsOfAna(): Promise<PublishedHead[]> {
 }
 
 describe('CatalogSync', () => {
-  it('renews its head after the machine has slept past the refresh interval', async () => {
+  it('renews its catalog head after the machine has slept past the refresh interval', async () => {
     await using node = await isolatedNode()
     node.pages.change([entry('share/a')], [])
     await node.tick(30_000)
@@ -173,7 +173,7 @@ describe('CatalogSync', () => {
     assert.deepEqual((await node.seqs()).slice(1), [NOW + 60_000])
   })
 
-  it('announces at most every ten seconds while it is too large to be cached', async () => {
+  it('announces at most every ten seconds while its catalog is too large for peers to cache', async () => {
     await using node = await isolatedNode({ limits: { maxProviderEntries: 2 } })
     for (let i = 0; i < 12; i++) {
       node.pages.change(entries(1, 'share/file', i), [])
@@ -195,14 +195,14 @@ describe('CatalogSync', () => {
     assert.deepEqual([isJoining, providers.length], [false, 1])
   })
 
-  it('reports hasHorizon once it knows as many providers as a neighbour would forward', async () => {
+  it('sets hasHorizon once it knows so many providers that a neighbour may have omitted further heads', async () => {
     await using node = await isolatedNode({ limits: { maxUncachedHeads: 2 } })
     assert.equal(node.sync.census().hasHorizon, false)
     for (const head of await headsOfAna()) await node.hear(head)
     assert.equal(node.sync.census().hasHorizon, true)
   })
 
-  describe('listing state', () => {
+  describe('with a changing listing state', () => {
     async function withShares(first: ListingState, options: Partial<CatalogSyncInit> = {}) {
       let listing = first
       const node = await isolatedNode({ listingState: () => listing, ...options })
@@ -215,7 +215,7 @@ describe('CatalogSync', () => {
       })
     }
 
-    it('announces a long scan once, and its end, but not a short scan', async () => {
+    it('announces the start and the end of a long scan, but does not announce a short scan', async () => {
       await using node = await withShares('whole')
       await node.become('scanning', 100)
       await node.become('whole', 5_000)
@@ -226,7 +226,7 @@ describe('CatalogSync', () => {
       assert.deepEqual(await node.listings(), ['0 scanning', '0 whole'])
     })
 
-    it('builds its pages once for a scan in which every batch is slow', async () => {
+    it('builds its catalog pages only once during a scan whose batches of entries arrive slowly', async () => {
       await using node = await withShares('scanning')
       await node.clock.advance(500)
       const update = node.pages.rebuildPages.bind(node.pages)
@@ -270,7 +270,7 @@ describe('CatalogSync', () => {
       assert.equal((await node.listings()).at(-1), '999 scanning')
     })
 
-    it('announces that files were left out, although no entry changed', async () => {
+    it('announces that its listing has become partial, although no entry changed', async () => {
       await using node = await withShares('whole')
       node.pages.change([entry('share', { mime: 'inode/directory' }), entry('share/a')], [])
       await node.clock.advance(5_000)
@@ -287,7 +287,7 @@ describe('CatalogSync', () => {
       assert.deepEqual((await node.listings()).slice(before), ['0 partial'])
     })
 
-    it('announces a change that keeps touching many pages only at its start and its end @slow', async () => {
+    it('announces only the start and the end of a series of changes to many catalog pages @slow', async () => {
       const counts: number[] = []
       await using node = await withShares('whole', { onChange: (_provider, count) => counts.push(count) })
       const all = entries(4_000)

@@ -77,7 +77,7 @@ function pusher(mesh: string[] = [], { hasLibrary = false, count = HEADS } = {})
 }
 
 describe('HeadPusher', () => {
-  it('pushes all heads to a neighbour in batches of 100', async () => {
+  it('pushes all catalog heads to a neighbour in batches of 100', async () => {
     const { clock, pushes, pushed, stopping } = pusher()
     pushes.start(stopping.signal)
     await clock.advance(0)
@@ -124,7 +124,7 @@ describe('HeadPusher', () => {
     await pushes.stop()
   })
 
-  it('skips heads that the topic delivers, except in the first push to a new neighbour', async () => {
+  it('skips heads that the gossip topic delivers, except in the first push to a new neighbour', async () => {
     const { clock, pushes, pushed, asked: forwardedFlags, own, stopping, change } = pusher(['ann'])
     pushes.start(stopping.signal)
     await clock.advance(0)
@@ -141,7 +141,7 @@ describe('HeadPusher', () => {
     await pushes.stop()
   })
 
-  it('pushes its first head directly even if the topic delivers it, and leaves later heads to the topic', async () => {
+  it('pushes its first head directly even if the gossip topic delivers it, and leaves later heads to the topic', async () => {
     const { clock, pushes, pushed, own, stopping, change } = pusher(['ann'])
     const current = own.currentHead
     Object.assign(own, { currentHead: undefined })

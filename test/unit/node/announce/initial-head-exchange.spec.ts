@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { InitialHeadExchange } from '../../../../src/node/announce/initial-head-exchange.ts'
 
 describe('InitialHeadExchange', () => {
-  it('waits for the last heads of the first neighbour, for at most 30 seconds', () => {
+  it('waits at most 30 seconds for the first neighbour to finish sending its catalog heads', () => {
     const exchange = new InitialHeadExchange()
     assert.equal(exchange.isUnfinished(0), false)
     exchange.onJoined('ana', true, 0)
@@ -12,7 +12,7 @@ describe('InitialHeadExchange', () => {
     assert.equal(exchange.isUnfinished(0), false)
   })
 
-  it('waits two seconds for an additional neighbour, unless it is a legacy node', () => {
+  it('waits two seconds for the catalog heads of a later neighbour, unless that neighbour is a legacy node', () => {
     const exchange = new InitialHeadExchange()
     exchange.onJoined('ana', true, 0)
     exchange.onFinished('ana')
@@ -28,7 +28,7 @@ describe('InitialHeadExchange', () => {
     assert.deepEqual([exchange.isUnfinished(999), exchange.isUnfinished(1_000)], [true, false])
   })
 
-  it('counts heads that arrive before the link is established, but not heads from an earlier link', () => {
+  it('counts heads that arrive before the neighbour link is established, but not heads from an earlier link', () => {
     const exchange = new InitialHeadExchange()
     exchange.onFinished('ana')
     exchange.onJoined('ana', true, 0)
@@ -38,7 +38,7 @@ describe('InitialHeadExchange', () => {
     assert.equal(exchange.isUnfinished(0), true)
   })
 
-  it('evicts non-neighbours when there are too many, but keeps neighbours', () => {
+  it('evicts non-neighbours when it tracks too many peers, but keeps neighbours', () => {
     const exchange = new InitialHeadExchange()
     exchange.onJoined('ana', true, 0)
     exchange.onFinished('ana')

@@ -33,7 +33,7 @@ describe('DiskPause', () => {
   for (const { name, before, after, ends } of cases)
     it(name, () => assert.equal(pause(before, 3).isOver(after, 1, false), ends))
 
-  it("ends when space is freed on the data folder's full disk, if that is a different disk", () => {
+  it("ends when space is freed on the data folder's full disk, if the download is saved to a different disk", () => {
     const isFreed = (id: number, before: number, after: number): boolean =>
       new DiskPause(
         { disk: WITH_SPACE, dataDisk: { id, freeBytes: before }, bytes: 100, faults: 3 },

@@ -29,7 +29,7 @@ function loaded(fields: object): DownloadItem {
   return new DownloadItem(decodeRecord(JSON.stringify(record)), undefined, {} as DownloadsOptions)
 }
 
-describe('the reason of a failed download', () => {
+describe('the failure reason of a download', () => {
   it('survives a restart, and is cleared by a retry', () => {
     const before = loaded({})
     before.setError({ message: 'no room', reason: 'disk-full' })
@@ -43,7 +43,7 @@ describe('the reason of a failed download', () => {
     assert.equal('reason' in JSON.parse(encodeRecord(item.record)), false)
   })
 
-  it('is omitted if the stored reason is missing, unknown or has no error', () => {
+  it('is omitted if the stored reason is missing or unknown, or if no error is stored with it', () => {
     for (const fields of [{ error: 'failed' }, { error: 'failed', reason: 'newer' }, { reason: 'disk-full' }])
       assert.equal('reason' in new DownloadView(loaded(fields), undefined).render(), false)
   })

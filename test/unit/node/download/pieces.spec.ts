@@ -8,17 +8,17 @@ const flags = (blocks: number, present: readonly number[]): Uint8Array => {
   return set.toBytes()
 }
 
-describe('the piece states of a download', () => {
-  it('are listed in file order', () => {
+describe('the progress map of a download', () => {
+  it('lists the piece states in file order', () => {
     const pieces = progressMapOf(flags(120, [0, 1, 2, 118, 119]), 120)
     assert.equal(pieces, `21${'0'.repeat(57)}2`)
   })
 
-  it('number 60 even for a file of two blocks', () => {
+  it('has 60 cells even for a file of two blocks', () => {
     assert.equal(progressMapOf(flags(2, [1]), 2), '0'.repeat(30) + '2'.repeat(30))
   })
 
-  it('are undefined if the block bitmap does not match the block count', () => {
+  it('is undefined if the block bitmap does not match the block count', () => {
     assert.equal(progressMapOf(flags(9, []), 120), undefined)
   })
 })

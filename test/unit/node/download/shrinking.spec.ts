@@ -23,8 +23,8 @@ function firstConfirmation(losses: number[], gapMs: number): number {
   })
 }
 
-describe('a series of deletions', () => {
-  it('needs confirmation before more than half of the files are deleted', () => {
+describe('a series of deletions in a followed folder', () => {
+  it('needs the user’s confirmation before more than half of the files are deleted', () => {
     assert.equal(firstConfirmation([20, 20, 10, 1], 9 * MINUTE_MS), 3)
     assert.equal(firstConfirmation([30, 0, -1, 30], MINUTE_MS), 3)
   })
@@ -38,18 +38,18 @@ describe('a series of deletions', () => {
     assert.equal(firstConfirmation([30, -30, 30, -30, 30], MINUTE_MS), -1)
   })
 
-  it('does not expire while it needs confirmation', () => {
+  it('does not expire while it awaits the user’s confirmation', () => {
     const pending = { from: 100, until: null, lost: 40 }
     assert.deepEqual(accumulateDeletions(pending, update(60, 20), 1e12), pending)
   })
 
-  it('still needs confirmation after the author has added other files', () => {
+  it('still needs the user’s confirmation after the author has added other files', () => {
     const pending = { from: 100, until: null, lost: 40 }
     assert.deepEqual(accumulateDeletions(pending, { ...update(60, 20), added: 30 }, 0), pending)
     assert.deepEqual(accumulateDeletions(pending, update(200, 20), 0), pending)
   })
 
-  it('needs confirmation for any deletion in the ten minutes after a decline', () => {
+  it('needs confirmation for any deletion in the ten minutes after the user has declined deletions', () => {
     const declined = accumulateDeletions(
       { from: 100, until: null },
       { ...update(100, 0), keepsDeleted: true },

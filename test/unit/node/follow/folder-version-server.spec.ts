@@ -16,7 +16,7 @@ const seal = new EnvelopeSigner(await generateKeyPair('Ed25519'), FOLDER_VERSION
 const paths = (count: number, folder = ''): string[] =>
   Array.from({ length: count }, (_, i) => `${folder}${i}`)
 
-describe('a restricted share whose versions are delayed by a recovery', () => {
+describe('a restricted share whose folder versions are withheld during a recovery', () => {
   const folder = { share: 's', path: '' }
   const versions = new FolderVersionServer({
     self: 'ana',
@@ -34,7 +34,7 @@ describe('a restricted share whose versions are delayed by a recovery', () => {
     clock: completeClock({ now: () => 1 })
   })
 
-  it('is unavailable to its audience, and unknown to other peers', async () => {
+  it('is reported as `unavailable` to its audience, and as `unknown` to other peers', async () => {
     const request = { author: 'ana', folder, after: 0, wait: false }
     const responseTo = (peer: string) => versions.respond(request, peer, new AbortController().signal)
     assert.deepEqual(await responseTo('ben'), { type: 'no-newer', reason: 'unavailable' })
@@ -42,7 +42,7 @@ describe('a restricted share whose versions are delayed by a recovery', () => {
   })
 })
 
-describe('the unreadable-path marks of a version', () => {
+describe('the unreadable paths listed in a folder version', () => {
   const folder = { share: 's', path: 'p'.repeat(MAX_FOLLOWED_PATH_BYTES) }
   let unreadable: string[] = []
   const versions = new FolderVersionServer({
@@ -74,14 +74,14 @@ describe('the unreadable-path marks of a version', () => {
     assert.equal(await requestVersion(paths(65)), undefined)
   })
 
-  it('are listed in full up to the limit, and collapse to their folder above it @slow', async () => {
+  it('are listed in full up to the limit, and are replaced by their parent folder beyond the limit @slow', async () => {
     const most = await requestVersion(paths(MAX_UNREADABLE_PATHS), MAX_UNREADABLE_PATHS)
     assert.equal(most?.unreadable.length, MAX_UNREADABLE_PATHS)
     const more = await requestVersion(paths(MAX_UNREADABLE_PATHS + 1, 'sub/'), MAX_UNREADABLE_PATHS)
     assert.deepEqual(more?.unreadable, [pathHash(['sub'], name => name)])
   })
 
-  it('are collapsed no further than necessary', () => {
+  it('are collapsed into parent folders no further than necessary', () => {
     assert.deepEqual(collapseUnreadablePaths([...paths(3, 'a/b/'), 'a/c/d', 'e'], 3), ['a/c/d', 'e', 'a/b'])
     assert.equal(collapseUnreadablePaths(paths(4), 3), undefined)
   })

@@ -7,7 +7,7 @@ import { ManualClock } from '../../../support/manual-clock.ts'
 
 const HOUR_MS = 3_600_000
 
-describe('A follow with a failing disk and an offline author', () => {
+describe('A followed folder with a failing disk and an offline author', () => {
   it('backs off, and still retries both the disk and the author after a day @slow', async () => {
     const clock = new ManualClock(0)
     const updates: number[] = []

@@ -27,7 +27,7 @@ describe('ShareHistoryLog', () => {
     path = '/photos'
   })
 
-  it('continues the history of an earlier release, and survives any number of restarts without changes', async () => {
+  it('continues the history saved by an earlier release, and survives any number of restarts without changes', async () => {
     const first = await start().record('s', 'a', 10)
     assert.deepEqual(
       [5, 6].map(seq => knows(first, [{ run: FIRST_RUN_ID, seq }])),
@@ -37,7 +37,7 @@ describe('ShareHistoryLog', () => {
     assert.ok(knows(await start().record('s', 'b', 60), first))
   })
 
-  it('does not continue versions signed after the backup from which the data folder was restored', async () => {
+  it('after the data folder is restored from a backup, does not claim to descend from folder versions signed since that backup', async () => {
     const run = start()
     await run.record('s', 'a', 10)
     const backup = saved

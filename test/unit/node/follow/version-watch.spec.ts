@@ -51,10 +51,10 @@ async function pollWith(envelope: Uint8Array, follow: Partial<SavedFollow> = {})
   return { ...seen, seq: watch.latest?.seq, confirmedAt: watch.confirmedAt }
 }
 
-describe('a version from another follower', () => {
+describe('a folder version received from another follower', () => {
   const refused = { asked: 1, strikes: 1, seq: 5, confirmedAt: null }
 
-  it("is accepted if it is newer, and is confirmed as of the author's timestamp", async () => {
+  it("is accepted if it is newer, and counts as current as of the author's timestamp", async () => {
     assert.deepEqual(await pollWith(await signed(ana, { seq: 6 })), {
       asked: 1,
       strikes: 0,
@@ -67,7 +67,7 @@ describe('a version from another follower', () => {
     assert.deepEqual(await pollWith(await signed(ana, { seq: 4 })), { ...refused, strikes: 0 })
   })
 
-  it('earns a strike if it is forged, altered, for another folder or signed for another purpose', async () => {
+  it('earns its sender a strike if it is forged, altered, for another folder or signed for another purpose', async () => {
     const altered = await signed(ana, { seq: 6 })
     altered[altered.length - 1]! ^= 1
     const envelopes = [
@@ -87,7 +87,7 @@ describe('a version from another follower', () => {
     })
   })
 
-  it("is accepted as the first version only if it matches the link's share and path, or else the link's cid", async () => {
+  it("is accepted as the first version only if it matches the share link's share and path, or else the link's cid", async () => {
     const first = async (follow: Partial<SavedFollow>) => {
       const { seq, strikes } = await pollWith(await signed(ana, {}), { version: undefined, ...follow })
       return [seq, strikes]

@@ -44,7 +44,7 @@ describe('PeerFolders', () => {
     assert.deepEqual(await browse({ type: 'unsupported' }), ['Music/a', 'Music/b'])
   })
 
-  it('rejects a repeated page, an item outside the folder, and a truncated list', async () => {
+  it('rejects a repeated listing page, an item outside the folder, and a truncated list', async () => {
     await assert.rejects(browse(page(true, 'Music/a'), page(false, 'Music/a')), /invalid file list/)
     await assert.rejects(browse(page(false, 'Musical/a')), /invalid file list/)
     await assert.rejects(browse(page(true, 'Music/a')), /stopped sending/)

@@ -31,7 +31,7 @@ function saturate(rateAt: (now: number) => number, rttAt: (now: number) => numbe
 describe('SendWindow', () => {
   for (const rate of [16_000, 125_000, 6_000_000])
     for (const rttMs of [1, 40, 300])
-      it(`saturates a link of ${rate} bytes/s with a round trip of ${rttMs} ms, and keeps the queue short`, () => {
+      it(`saturates a connection of ${rate} bytes/s with a round trip of ${rttMs} ms, and keeps the queue short`, () => {
         const { used, queueMs } = saturate(
           () => rate,
           () => rttMs
@@ -40,7 +40,7 @@ describe('SendWindow', () => {
         assert.ok(queueMs < (rate < 100_000 ? 3_000 : 1_500), `${queueMs} ms`)
       })
 
-  it('shrinks when the link slows down, and reports the lower rate', () => {
+  it('shrinks when the connection slows down, and reports the lower rate', () => {
     const { queueMs, window } = saturate(
       now => (now < 10_000 ? 4_000_000 : 250_000),
       () => 40

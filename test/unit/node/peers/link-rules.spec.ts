@@ -14,7 +14,7 @@ describe('the neighbour link rules', () => {
     assert.equal(linkRefusalReason({ ...state, isStruckOut: true }), 'blocked')
   })
 
-  it('let an existing neighbour reopen its link at full capacity', () => {
+  it('let an existing neighbour reopen its link even when all neighbour slots are taken', () => {
     assert.equal(linkRefusalReason({ ...state, neighbours: 2, isNeighbour: true }), undefined)
   })
 

@@ -93,7 +93,7 @@ class FakeNetwork {
 }
 
 describe('ConnectionSupervisor', () => {
-  it('keeps dialling a bootstrap address until the peer is online, then links to it', async () => {
+  it('keeps dialling a bootstrap address until the peer is online, then makes it a neighbour', async () => {
     await using network = new FakeNetwork({ bootstrap: ['/dns4/seed/tcp/1/p2p/seed'] })
     await network.start()
     await network.advance(10 * 60_000)
@@ -128,7 +128,7 @@ describe('ConnectionSupervisor', () => {
     assert.ok(network.linked.has('ann'))
   })
 
-  it('stops at 6 neighbours from referrals, but links to up to 12 from the LAN', async () => {
+  it('stops at 6 neighbours from referrals, but adds up to 12 neighbours from the LAN', async () => {
     for (const [source, most] of [
       ['referral', 6],
       ['lan', 12]
@@ -155,7 +155,7 @@ describe('ConnectionSupervisor', () => {
     assert.equal(network.dialled.filter(peer => peer === 'made up').length, 8)
   })
 
-  it('dials only bootstrap addresses with dial: false', async () => {
+  it('dials only bootstrap addresses when its dial option is false', async () => {
     await using network = new FakeNetwork({ dial: false, bootstrap: ['/dns4/seed/tcp/1/p2p/seed'] })
     network.alive.add('seed').add('ann').add('old')
     network.remembered = ['old']
@@ -166,7 +166,7 @@ describe('ConnectionSupervisor', () => {
     assert.deepEqual(network.dialled, ['seed'])
   })
 
-  it('dials the addresses included in a refusal', async () => {
+  it('dials the addresses included in a peer’s refusal of a neighbour link', async () => {
     await using network = new FakeNetwork({ bootstrap: ['/dns4/seed/tcp/1/p2p/seed'] })
     network.alive.add('seed').add('ann')
     network.linkOutcome = peer =>
@@ -176,7 +176,7 @@ describe('ConnectionSupervisor', () => {
     assert.deepEqual([...network.linked], ['ann'])
   })
 
-  it('warns while every peer is full, and retries after retryAfterS', async () => {
+  it('warns while no peer has a free neighbour slot, and retries after retryAfterS', async () => {
     await using network = new FakeNetwork({ bootstrap: ['/dns4/seed/tcp/1/p2p/seed'] })
     network.alive.add('seed')
     network.linkOutcome = () => ({ refused: 'full', addresses: [], retryAfterS: 10 })
@@ -213,7 +213,7 @@ describe('ConnectionSupervisor', () => {
     assert.ok(network.linked.has('seed'))
   })
 
-  it('waits for an inbound peer to open the link, then opens the link itself if it has no neighbours', async () => {
+  it('waits for an inbound peer to open the neighbour link, then opens the link itself if it has no neighbours', async () => {
     await using network = new FakeNetwork()
     await network.start()
     network.addContact('ann', 'inbound')
@@ -223,7 +223,7 @@ describe('ConnectionSupervisor', () => {
     assert.deepEqual([...network.linked], ['ann'])
   })
 
-  it('eventually opens a link to a dialled peer that never advertised the protocol', async () => {
+  it('eventually opens a neighbour link to a dialled peer that never advertised the protocol', async () => {
     await using network = new FakeNetwork()
     await network.start()
     network.contacts.set('ann', {
@@ -239,7 +239,7 @@ describe('ConnectionSupervisor', () => {
     assert.deepEqual([...network.linked], ['ann'])
   })
 
-  it('links over a relay only while it has no other neighbour', async () => {
+  it('opens a neighbour link over a relay only while it has no other neighbour', async () => {
     await using network = new FakeNetwork()
     await network.start()
     for (const peer of ['ana', 'ben']) network.addContact(peer, 'outbound', 'relayed')

@@ -158,7 +158,7 @@ describe('doctor with a dead bootstrap address', () => {
   const bootstrap = [{ address: '/ip4/11.1.0.1/tcp/4801', isConnected: false }]
   for (const neighbours of [0, 1])
     for (const hasAddress of [false, true])
-      it(`reports it once, as a failure: ${neighbours} neighbours, public address ${hasAddress}`, () => {
+      it(`reports the address once, as a failure: ${neighbours} neighbours, public address ${hasAddress}`, () => {
         const reachStatus = { ...none, bootstrap, hasAddress }
         const reach = reachabilityView(reachStatus, String, NOW)
         const status = { addresses: ['here'], neighbours, reach, warningDetails: [] } as unknown as Status
@@ -169,7 +169,7 @@ describe('doctor with a dead bootstrap address', () => {
         )
       })
 
-  it('explains why it is not a failure while the node is online through other peers', () => {
+  it('explains why the dead address is not a failure while the node is online through other peers', () => {
     const reachStatus = { ...none, bootstrap, isOnline: true }
     const reach = reachabilityView(reachStatus, String, NOW)
     const status = { addresses: ['here'], neighbours: 1, reach, warningDetails: [] } as unknown as Status

@@ -5,7 +5,7 @@ import { EncryptedFiles, type EncryptedFilesPorts } from '../../../../src/node/r
 import { CID_TEXT } from '../../wire/samples.ts'
 
 describe('an encrypted file', () => {
-  it('is decrypted from any offset, and takes its name from the link', async () => {
+  it('is decrypted from any offset, and takes its name from the share link', async () => {
     const plain = Uint8Array.from({ length: 100 }, (_, i) => i)
     const key = new Uint8Array(32).fill(5)
     const encrypted = createCtrCipher(key)(plain)

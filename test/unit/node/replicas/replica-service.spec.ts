@@ -17,7 +17,7 @@ describe('nodes that store replicas for each other', () => {
     return [cluster, ...all]
   }
 
-  it('stay within the pledge when 20 offers arrive concurrently', async () => {
+  it('stay within their pledged storage when 20 replica offers arrive concurrently', async () => {
     const [cluster, ann, bob] = await clusterOf(2)
     const files = await Promise.all(
       Array.from({ length: 20 }, () => cluster.order(ann as ClusterNode, 1, 90))
@@ -29,7 +29,7 @@ describe('nodes that store replicas for each other', () => {
   })
 
   for (const port of ['isBlocked', 'isRemoved'] as const) {
-    it(`immediately stop counting a replica, and replace it, when its holder ${port}`, async () => {
+    it(`immediately stop counting a replica, and replace it, when the peer that stores it ${port}`, async () => {
       const excluded = new Set<string>()
       const cluster = test.use(new ReplicaCluster())
       const options = { pollMs: 10, repairAfterMs: 3_600_000 }
@@ -45,7 +45,7 @@ describe('nodes that store replicas for each other', () => {
       await eventually(async () => cy.has.has(file.order.cid) && (await isSafe()), WITHIN)
     })
 
-    it(`ignore forwarded replica orders and drops, and cancel unfinished replicas, when their author ${port}`, async () => {
+    it(`ignore forwarded replica orders and revocations, and cancel unfinished replicas, when their author ${port}`, async () => {
       const excluded = new Set<string>()
       const cluster = test.use(new ReplicaCluster())
       const ann = await cluster.add()
@@ -68,7 +68,7 @@ describe('nodes that store replicas for each other', () => {
     })
   }
 
-  it('replace each lost holder after an hour, over a simulated day with the default intervals @slow', async () => {
+  it('replace each lost replica host after an hour, over a simulated day with the default intervals @slow', async () => {
     const clock = new ManualClock()
     const passMinutes = (minutes: number): Promise<void> => clock.advanceInSteps(minutes * 60_000, 20_000)
     const cluster = test.use(new ReplicaCluster())
@@ -88,7 +88,7 @@ describe('nodes that store replicas for each other', () => {
     }
   })
 
-  it('create exactly one new replica when the author and a holder go offline', async () => {
+  it('create exactly one new replica when the author and a replica host go offline', async () => {
     const [cluster, ann, ...others] = await clusterOf(5)
     const file = await cluster.order(ann as ClusterNode, 2)
     await eventually(async () => cluster.holdersOf(file).length === 2, { ...WITHIN, what: 'two copies' })
@@ -105,7 +105,7 @@ describe('nodes that store replicas for each other', () => {
     assert.equal(others.filter(({ has }) => has.has(file.order.cid)).length, 3)
   })
 
-  it('resume an accepted replica after a crash', async () => {
+  it('resume fetching an accepted replica after a crash', async () => {
     const [cluster, ann, bob] = await clusterOf(2)
     ;(bob as ClusterNode).stuck = true
     const file = await cluster.order(ann as ClusterNode, 1)
@@ -117,7 +117,7 @@ describe('nodes that store replicas for each other', () => {
     await eventually(async () => again.has.has(file.order.cid), { ...WITHIN, what: 'the copy' })
   })
 
-  it('free unused reservations, and reject offers when the disk is full', async () => {
+  it('free the space reserved for a replica that never arrives, and reject replica offers when the disk is full', async () => {
     const cluster = test.use(new ReplicaCluster())
     const ann = await cluster.add({ pledge: undefined })
     const options = { pollMs: 10, repairAfterMs: 100, checkMs: 50, reserveMs: 100 }
@@ -147,7 +147,7 @@ describe('nodes that store replicas for each other', () => {
     assert.ok(others.every(({ has }) => has.has(file.order.cid)))
   })
 
-  it('replace a replica that its holder dropped, and delete all replicas that the author drops', async () => {
+  it('replace a replica that its host dropped, and delete all replicas that the author drops', async () => {
     const [cluster, ann, bob, cay] = await clusterOf(3)
     const file = await cluster.order(ann as ClusterNode, 2)
     await eventually(async () => cluster.holdersOf(file).length === 2, { ...WITHIN, what: 'two copies' })
@@ -160,7 +160,7 @@ describe('nodes that store replicas for each other', () => {
     await eventually(async () => cluster.holdersOf(file).length === 0, { ...WITHIN, what: 'no copies' })
   })
 
-  it('warn that a file is lost when the author no longer has it and its only holder is offline', async () => {
+  it('warn that a file is lost when the author no longer has it and its only replica host is offline', async () => {
     const [cluster, ann, bob] = await clusterOf(2)
     const file = await cluster.order(ann as ClusterNode, 1)
     await eventually(async () => file.holders[0]?.hasAll === true, { ...WITHIN, what: 'a copy' })
@@ -173,7 +173,7 @@ describe('nodes that store replicas for each other', () => {
     await eventually(isWarned, { ...WITHIN, what: 'a warning' })
   })
 
-  it('replace a holder that never completes its replica', async () => {
+  it('replace a replica host that never completes its replica', async () => {
     const cluster = test.use(new ReplicaCluster())
     const ann = await cluster.add({ options: { pollMs: 10, reserveMs: 30 } })
     const liar = await cluster.add()
@@ -187,7 +187,7 @@ describe('nodes that store replicas for each other', () => {
     await eventually(() => bob.has.has(file.order.cid), { ...WITHIN, what: 'somebody else has it' })
   })
 
-  it('accept no more offers than fit in their free disk space', async () => {
+  it('accept no more replica offers than fit in their free disk space', async () => {
     const cluster = test.use(new ReplicaCluster())
     const [ann, bob] = [await cluster.add(), await cluster.add()]
     Object.assign(bob, { stuck: true, freeBytes: 250 })

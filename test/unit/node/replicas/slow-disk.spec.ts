@@ -3,7 +3,7 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { eventually } from '../../../../src/testnet/eventually.ts'
 import { ReplicaCluster } from './replica-cluster.ts'
 
-describe('holders that take several poll intervals to save an offer', () => {
+describe('replica hosts that take several poll intervals to save a replica offer', () => {
   it('still fetch the file from the author only once @slow', async () => {
     await using cluster = new ReplicaCluster()
     const store = { load: async () => [], update: () => wait(300), compact: async () => undefined }

@@ -10,7 +10,7 @@ const EXACT = entry('best/Love Song.txt')
 const scattered = (count: number, folder: string) => entries(count, `${folder}/song about love`)
 const foldersOf = ({ hits }: Searched) => hits.map(({ path }) => path.split('/')[0])
 
-describe('Searches: the first page', () => {
+describe('Searches: the first result page', () => {
   for (const [name, edges] of Object.entries({ neighbour: star(3), 'flooded provider': line(3) }))
     it(`ranks an exact name match from a ${name} first, even if own and cached matches would fill the page`, async () => {
       await using net = new VirtualSearches(3, edges)
@@ -43,7 +43,7 @@ describe('Searches: the first page', () => {
     assert.equal(foldersOf(await net.search(LOVE_SONG))[0], 'best')
   })
 
-  it('interleaves cached providers, however many matches each has', async () => {
+  it('interleaves the hits of cached catalogs, however many matches each catalog has', async () => {
     await using net = new VirtualSearches(3, star(3))
     net.node(1).share(scattered(5, 'small'))
     net.node(2).share(scattered(3_000, 'large'))
@@ -56,7 +56,7 @@ describe('Searches: the first page', () => {
     )
   })
 
-  it('lists every cached provider of a row, although it reads only some of the matches', async () => {
+  it('lists every cached provider of a result, although it reads only some of the matches', async () => {
     await using net = new VirtualSearches(3, star(3))
     net.node(1).share(scattered(3_000, 'same'))
     net.node(2).share(scattered(3_000, 'same').toReversed())
@@ -96,7 +96,7 @@ describe('Searches: the first page', () => {
     assert.deepEqual([done.elapsedMs, done.gaps.map(({ reason }) => reason)], [0, ['more', 'unreachable']])
   })
 
-  it('ranks the cached hits of an unresponsive provider that has tags', async () => {
+  it('ranks the cached hits of an unresponsive provider whose files have media tags', async () => {
     await using net = new VirtualSearches(2, line(2))
     net.node(0).share(scattered(200, 'own'))
     net.node(1).share([EXACT])

@@ -57,7 +57,7 @@ describe('ListedRows', () => {
     assert.deepEqual([await nameOf(1, 'one'), await nameOf(1)], ['a', 'c'])
   })
 
-  it('does not resolve a row that only another terminal has listed', async () => {
+  it('does not resolve a row number that only another terminal has listed', async () => {
     await list('one', 'a')
     const message = 'this terminal has no search results yet: run a search first, or use a cid'
     await assert.rejects(rows.get(1, 'two'), { message })

@@ -52,7 +52,7 @@ function search(
   return { rows, numbering, lines }
 }
 
-describe('Result rows', () => {
+describe('Search result rows', () => {
   it('assign disc folders to their album, but leave similarly named albums alone', () => {
     for (const disc of ['CD1', 'Disc 2 - Encore', '1-CD', 'Live CD1', 'Live (Disc Two)'])
       assert.equal(albumOf(`Larks/Live/${disc}`), 'Larks/Live')
@@ -101,7 +101,7 @@ describe('Result rows', () => {
     )
   })
 
-  it('prefer an offline holder only if no reachable holder has any new file', () => {
+  it('prefer an offline provider only if no reachable provider has a file that this node lacks', () => {
     const libraries = { away: tracks('M/Meadow', 5), ana: tracks('M/Meadow', 4) }
     assert.deepEqual(
       [0, 4, 5].flatMap(count => search('meadow', libraries, tracks('Mine', count)).lines),
@@ -110,7 +110,7 @@ describe('Result rows', () => {
     assert.equal(search('meadow', libraries).rows[0]?.offlineFiles, 5)
   })
 
-  it('do not mark an album as fully owned if another holder has a track that this node lacks', () => {
+  it('do not mark an album as fully owned if another provider has a track that this node lacks', () => {
     const edition = (bonus: string) => [...tracks('M/Meadow', 3), `M/Meadow/${bonus}.mp3`]
     const { lines } = search('meadow', { ana: edition('live'), ben: edition('demo') }, edition('live'))
     assert.deepEqual(lines, ['1 folder ben,ana M/Meadow some'])

@@ -48,14 +48,14 @@ describe('Searches: coverage', () => {
     assert.deepEqual(outcomeOf(await net.search({ text: 'whale' })), [1])
   })
 
-  it('queries an uncached neighbour without a flood', async () => {
+  it('queries a neighbour whose catalog is not cached directly, without a flood', async () => {
     await using net = netOf([0, 3, 0])
     assert.deepEqual(outcomeOf(await net.search(SONG)), [3])
     assert.deepEqual([queriedNodes(net), net.floods], [[1], []])
   })
 
   for (const own of [1, 30, 49]) {
-    it(`does not stop at ${own} own results while a provider is uncovered`, async () => {
+    it(`does not stop at ${own} local results while a provider has not been searched`, async () => {
       await using net = netOf([own, 0, 1])
       assert.deepEqual(outcomeOf(await net.search(SONG)), [own + 1])
     })
@@ -114,7 +114,7 @@ describe('Searches: coverage', () => {
     assert.deepEqual(outcomeOf(await net.search(SONG)), [0, 'horizon n8'])
   })
 
-  it('queries a cached provider whose entries were replaced between two pages', async () => {
+  it('queries a cached provider whose entries were replaced between two result pages', async () => {
     await using net = netOf([0, 1_100])
     net.gossip(() => true)
     const first = await net.search({ ...SONG, limit: 1_000 })
@@ -140,7 +140,7 @@ describe('Searches: coverage', () => {
   })
 })
 
-describe('Searches: gaps', () => {
+describe('Searches: coverage gaps', () => {
   for (const listing of ['scanning', 'partial'] as const) {
     it(`reports a provider whose listing is ${listing}, whether it is cached, queried, flooded or this node`, async () => {
       await using net = netOf([1, 1, 1, 1])
@@ -154,7 +154,7 @@ describe('Searches: gaps', () => {
     })
   }
 
-  it('floods while joining, and reports a `joining` gap', async () => {
+  it('floods while the node is still joining the network, and reports a `joining` gap', async () => {
     await using net = netOf([1, 0, 1])
     net.node(0).heads.clear()
     Object.assign(net.node(0), { isJoining: true, hasHorizon: true })
@@ -180,7 +180,7 @@ describe('Searches: gaps', () => {
     })
   }
 
-  it('does not let busy providers use up the floods of every page', async () => {
+  it('does not let busy providers use up the flood allowance of every result page', async () => {
     await using net = behindHub(9, NO_DIAL)
     for (const node of net.nodes.slice(2, 10)) {
       node.share(entries(100, 'song'))
@@ -192,7 +192,7 @@ describe('Searches: gaps', () => {
     assert.deepEqual([done.hits, done.gaps.map(({ reason, count }) => [reason, count])], [61, [['busy', 8]]])
   })
 
-  it('reports a timeout for a provider that does not respond in time, also on a later page', async () => {
+  it('reports a timeout for a provider that does not respond in time, also on a later result page', async () => {
     await using net = netOf([0, 201], { latencyMs: () => 200 })
     const first = await net.search({ ...SONG, limit: 200 })
     assert.deepEqual(gapsOf(await net.search({ after: first.done.next, timeoutMs: 300 })), ['timeout n1'])
@@ -203,7 +203,7 @@ describe('Searches: gaps', () => {
     dead: (net: VirtualSearches) => net.kill(2),
     frozen: (net: VirtualSearches) => Object.assign(net.node(2), { isFrozen: true })
   })) {
-    it(`waits for a ${failure} provider once, and again only when it has a new head`, async () => {
+    it(`waits for a ${failure} provider once, and again only when it has a new catalog head`, async () => {
       await using net = netOf([1, 0, 1])
       fail(net)
       assert.deepEqual(outcomeOf(await net.search(SONG)), [1, 'unreachable n2'])
@@ -245,7 +245,7 @@ describe('Searches: gaps', () => {
     })
   }
 
-  it('returns the hits of a legacy provider with an `old-version` gap, and reads its full list for `from`', async () => {
+  it('returns the hits of a legacy provider with an `old-version` gap, and reads its full file list when the `from` option names it', async () => {
     await using net = netOf([0, 2])
     net.node(1).isLegacy = true
     net.gossip()
@@ -257,14 +257,14 @@ describe('Searches: gaps', () => {
     [{}, []],
     [NO_DIAL, ['old-version n2']]
   ] as const) {
-    it(`covers a provider behind a legacy relay only by a dial: ${JSON.stringify(options)}`, async () => {
+    it(`can search a provider behind a legacy forwarder only by dialling it: ${JSON.stringify(options)}`, async () => {
       await using net = netOf([0, 0, 2], options)
       net.node(1).isLegacy = true
       assert.deepEqual(outcomeOf(await net.search(SONG)), [2, ...gaps])
     })
   }
 
-  it('sends a query that is withheld as a possible secret to no peer, not even with `from`', async () => {
+  it('does not send a query that may be a secret to any peer, even with the `from` option', async () => {
     await using net = netOf([1, 1, 1])
     assert.deepEqual(outcomeOf(await net.search(SONG, { isLocal: true })), [1, 'withheld n1 n2'])
     const directed = await net.search({ ...SONG, from: net.node(1).id }, { isLocal: true })
@@ -288,7 +288,7 @@ describe('Searches: receipts', () => {
     'drops the receipt': message => ({ ...message, receipt: undefined })
   }
   for (const [fraud, change] of Object.entries(frauds)) {
-    it(`do not cover a provider when a relay ${fraud}`, async () => {
+    it(`do not mark a provider as searched when a forwarding peer ${fraud}`, async () => {
       for (const canDial of [true, false]) {
         await using net = netOf([0, 0, fraud === 'removes the cursor' ? 300 : 3], { canDial })
         net.node(1).tamper = message => (message.type === 'hits' ? change(message) : message)
@@ -299,7 +299,7 @@ describe('Searches: receipts', () => {
     })
   }
 
-  it('do not cover a provider when a relay replays the receipt of an earlier query', async () => {
+  it('do not mark a provider as searched when a forwarding peer replays the receipt of an earlier query', async () => {
     await using net = netOf([0, 0, 1], NO_DIAL)
     await net.search({ text: 'whale' })
     const [receipt] = net.sent.flatMap(({ message }) => (message.type === 'hits' && message.receipt) || [])
@@ -308,7 +308,7 @@ describe('Searches: receipts', () => {
     assert.ok((net.node(0).searches.stats()['bad-receipt'] ?? 0) > 0)
   })
 
-  it('cover a provider without matches, so that it is not dialled', async () => {
+  it('mark a provider without matches as searched, so that it is not dialled', async () => {
     await using net = behindHub(5)
     assert.deepEqual([outcomeOf(await net.search({ text: 'whale' })), net.finds], [[0], []])
   })
@@ -320,10 +320,10 @@ describe('Searches: receipts', () => {
   })
 })
 
-describe('Searches: pages', () => {
+describe('Searches: result pages', () => {
   const isExpired = ({ fault }: NodeError): boolean => fault.code === 'bad-input' && fault.field === 'after'
 
-  it('gives each provider an equal share of the page, even while providers are still being tested', async () => {
+  it('gives each provider an equal share of the page, even while providers are still being tested with decoys', async () => {
     await using net = netOf([0, 100, 100, 100], { latencyMs: (_, b) => 20 * b }, star(4))
     for (const search of ['first', 'second']) {
       const { hits } = await net.search({ ...SONG, limit: 30 })
@@ -332,7 +332,7 @@ describe('Searches: pages', () => {
     }
   })
 
-  it('fills a later page although an untested provider repeats earlier rows', async () => {
+  it('fills a later page although a provider not yet tested with a decoy repeats earlier results', async () => {
     await using net = netOf([250, 30])
     net.node(1).share(net.node(0).entries)
     const first = await net.search({ ...SONG, limit: 250 })
@@ -350,7 +350,7 @@ describe('Searches: pages', () => {
     )
   })
 
-  it('repeats a page for the same token, until it expires after ten minutes', async () => {
+  it('repeats a page for the same continuation token, until the token expires after ten minutes', async () => {
     await using net = netOf([120])
     const request = { after: (await net.search(SONG)).done.next }
     const second = await net.search(request)
@@ -362,7 +362,7 @@ describe('Searches: pages', () => {
     await assert.rejects(net.search({ after: 'unknown' }), isExpired)
   })
 
-  it("rejects a token used with a different query or provider, or an administrator's token used by a guest", async () => {
+  it("rejects a continuation token used with a different query or provider, or an administrator's token used by a guest", async () => {
     await using net = netOf([60])
     const after = (await net.search(SONG)).done.next
     await assert.rejects(net.search({ after, text: 'whale' }), /the words differ/)
@@ -395,7 +395,7 @@ describe('Searches: pages', () => {
 })
 
 describe('Searches: limits', () => {
-  it('dials at most 32 providers per page, eight concurrently', async () => {
+  it('dials at most 32 providers per result page, eight concurrently', async () => {
     await using net = behindHub(40)
     net.unlink(0, 1)
     const first = await net.search({ text: 'whale' })
@@ -403,7 +403,7 @@ describe('Searches: limits', () => {
     assert.deepEqual(gapsOf(await net.search({ after: first.done.next })), [])
   })
 
-  it('sends at most eight continuation floods per page @slow', async () => {
+  it('sends at most eight continuation floods per result page @slow', async () => {
     await using net = behindHub(12, NO_DIAL)
     for (const node of net.nodes.slice(2)) node.share(entries(51, 'song'))
     const { done } = await net.search({ ...SONG, limit: 1_000 })
@@ -494,7 +494,7 @@ describe('Searches in a large network', () => {
     )
   })
 
-  it('falls back to a flood if more providers are missing from the index than it can dial', async () => {
+  it('falls back to a flood if more providers are missing from the word index than it can dial', async () => {
     await using net = largeNet()
     assert.deepEqual(outcomeOf(await net.search(SONG)), [40])
     assert.deepEqual(
@@ -503,14 +503,14 @@ describe('Searches in a large network', () => {
     )
   })
 
-  it('still queries the providers that a background search could not dial', async () => {
+  it('queries providers in a foreground search although an earlier background search could not dial them', async () => {
     await using net = largeNet(NO_DIAL)
     for (const [number, head] of net.node(0).heads) if (number > 4) head.files = 30
     await net.search({ text: 'whale' }, { isBackground: true })
     assert.deepEqual(outcomeOf(await net.search(SONG)), [40])
   })
 
-  it('defers the fallback flood to the next page if the first page is full', async () => {
+  it('defers the fallback flood to the next result page if the first page is full', async () => {
     await using net = largeNet()
     net.node(0).share(entries(50, 'own/song'))
     const { done } = await net.search(SONG)
@@ -528,7 +528,7 @@ describe('Searches in a large network', () => {
     )
   })
 
-  it('queries every provider with `wide`', async () => {
+  it('queries every provider when the `wide` option is set', async () => {
     await using net = largeNet()
     assert.deepEqual(outcomeOf(await net.search({ ...SONG, wide: true })), [40])
   })

@@ -116,7 +116,7 @@ describe('Searches', () => {
     )
   })
 
-  it('floods after an empty probe', async () => {
+  it('floods if the query to its neighbours finds nothing', async () => {
     const net = chainOf(3)
     net.node(2).share(filesOf(7))
     const searched = await net.search({ text: 'file 7' })
@@ -141,7 +141,7 @@ describe('Searches', () => {
     assert.equal(net.node(0).searches.stats()['hit-not-matching'], 1)
   })
 
-  it('checks cached providers while probing the neighbours, and marks providers that deny having the file', async () => {
+  it('checks cached providers while querying the neighbours, and marks providers that deny having the file', async () => {
     const checked: string[] = []
     const providers = {
       has: async (peer: string) => {
@@ -240,7 +240,7 @@ describe('Searches', () => {
       return { index, done }
     }
 
-    it('returns hits from index holders, confirmed only if the provider itself responded', async () => {
+    it('returns hits from index servers, confirmed only if the provider itself responded', async () => {
       const { index, done } = fakeIndex(
         [
           { from: 8, hits: hits(7, 9, 5) },
@@ -275,7 +275,7 @@ describe('Searches', () => {
       assert.equal(net.node(0).searches.stats()['index-hit-not-matching'], 1)
     })
 
-    it('returns the index records that this node holds in the catalog stage', async () => {
+    it('returns locally stored index records as hits of the catalog stage', async () => {
       const { index } = fakeIndex([], 3, hits(7, 9))
       const [hit] = (await chainOf(1, { index }).search({ text: 'file 7' })).hits
       assert.deepEqual([hit?.stage, hit?.providers[0]?.how], ['catalogue', 'index'])

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { AcceptedSenders, MAX_DAILY_BYTES } from '../../../../src/node/send/accepted-senders.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
-describe('always accepted senders', () => {
-  it('each have a daily limit, which empty offers count against too', async () => {
+describe('senders whose transfers are accepted automatically', () => {
+  it('each have a daily byte limit, after which even empty transfers are not accepted automatically', async () => {
     const clock = new ManualClock()
     const senders = new AcceptedSenders({ load: async () => ['ana', 'ben'], save: async () => {} }, clock)
     await senders.start()

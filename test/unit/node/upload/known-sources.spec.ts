@@ -31,7 +31,7 @@ const sourcePeers = async (given: Parameters<typeof sourceInfo>[0], requester = 
   (await knownSources('bafy', requester, sourceInfo(given))).map(({ peer }) => peer)
 
 describe('knownSources', () => {
-  it('lists each announcing or downloading peer once, except the requester and this node', async () => {
+  it('lists each peer that announces or downloads the file once, except the requester and this node', async () => {
     assert.deepEqual(await sourcePeers({}), ['cleo', 'bob', 'ann'])
     assert.deepEqual(await sourcePeers({}, 'ann'), ['cleo', 'bob'])
   })

@@ -278,7 +278,7 @@ describe('aggregate queries', () => {
     assert.equal((await chain.query(0, { name: 'one more' })).value, '3')
   })
 
-  it('are rejected when too many are running', async () => {
+  it('are rejected when too many queries are running', async () => {
     const chain = new Row(1)
     // A neighbour that never responds, so that no query ends.
     chain.links[0]?.join(new TestLinks(peerId(100), () => {}))

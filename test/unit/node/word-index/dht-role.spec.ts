@@ -7,7 +7,7 @@ const PUBLIC = { hasPublicAddress: true, knowsPublicPeer: true }
 const MINUTE = 60_000
 
 describe('DhtRoleRule', () => {
-  it('is a server on a LAN or with a public address, and a client behind a NAT', () => {
+  it('chooses the server role on a LAN or with a public address, and the client role behind a NAT', () => {
     assert.equal(new DhtRoleRule().decide(LAN, 0), 'server')
     assert.equal(new DhtRoleRule().decide(PUBLIC, 0), 'server')
     assert.equal(new DhtRoleRule().decide(NATTED, 0), 'client')
@@ -23,7 +23,7 @@ describe('DhtRoleRule', () => {
     assert.equal(rule.decide(NATTED, 30 * MINUTE), 'client')
   })
 
-  it('becomes a client immediately if a newly started node connects to a public peer, and stays one for ten minutes (SPEC, section 7)', () => {
+  it('switches a newly started node to client as soon as it connects to a public peer, and keeps that role for ten minutes (SPEC, section 7)', () => {
     const rule = new DhtRoleRule()
     assert.equal(rule.decide(LAN, 0), 'server')
     assert.equal(rule.decide(NATTED, MINUTE), 'client')

@@ -38,7 +38,7 @@ const holdersIn = (cluster: IndexCluster): number[] =>
   cluster.nodes.flatMap((_, node) => (cluster.records(node) > 0 ? [node] : []))
 
 describe('WordIndex statistics', () => {
-  it('count located, stored and withdrawn words at both the provider and the holders @slow', async () => {
+  it('count located, stored and withdrawn words at both the provider and the index servers @slow', async () => {
     const cluster = await clusterWithOneFile()
     const provider = (name: string): number => count(cluster, 0, name)
     assert.deepEqual(
@@ -62,7 +62,7 @@ describe('WordIndex statistics', () => {
     assert.equal(sum(cluster, 'finds') - before, sent)
   })
 
-  it('count each failed store, after which another server becomes the holder @slow', async () => {
+  it('count each failed store request, after which another index server stores the word @slow', async () => {
     const cluster = await clusterWithOneFile()
     const [dead] = holdersIn(cluster) as [number]
     linksOf(cluster, dead).isDead = true
@@ -83,7 +83,7 @@ describe('WordIndex statistics', () => {
     assert.equal(count(cluster, holder, 'unreadable'), 1)
   })
 
-  it('count each find that is declined because the peer has exhausted its CPU budget', async () => {
+  it('count each find request that is declined because the peer has exhausted its CPU budget', async () => {
     const cluster = await clusterWithOneFile()
     const find = (text: string): IndexMessage => ({ type: 'find', key: wordKey(['whale']), text })
     const budget = cluster.responseBudgets[2]

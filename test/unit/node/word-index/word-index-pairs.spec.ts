@@ -47,7 +47,7 @@ describe('WordIndex: words at the record limit', () => {
   const queriedKeys = (cluster: IndexCluster): string[] =>
     cluster.requests.flatMap(message => (message.type === 'find' && message.text !== '' ? [message.key] : []))
 
-  it('are published and looked up in pairs @slow', async () => {
+  it('are published and looked up under two-word keys @slow', async () => {
     const cluster = await fullCluster('live', 'concert')
     cluster.share(0, rare)
     await cluster.advance(20_000)
@@ -68,7 +68,7 @@ describe('WordIndex: words at the record limit', () => {
     { full: 'concert', keys: [['concert'], ['live', 'concert'], ['live']] }
   ]
   for (const { full, keys } of oneFull) {
-    it(`are not paired with a word below the limit, which finds the file by itself, when '${full}' is full @slow`, async () => {
+    it(`get no two-word key if only '${full}' is at the limit, because the other word finds the file @slow`, async () => {
       const cluster = await fullCluster(full)
       cluster.share(0, rare)
       await cluster.advance(20_000)
@@ -82,7 +82,7 @@ describe('WordIndex: words at the record limit', () => {
     })
   }
 
-  it('have their pairs withdrawn when the file is no longer shared @slow', async () => {
+  it('have their two-word keys withdrawn when the file is no longer shared @slow', async () => {
     const cluster = await fullCluster('live', 'concert')
     cluster.share(0, rare)
     await cluster.advance(20_000)

@@ -7,7 +7,7 @@ import { peerId } from '../../search/flood/virtual-network.ts'
 import { type ClusterLinks, entry, IndexCluster } from './index-cluster.ts'
 
 describe('WordIndex', () => {
-  it('publishes the words of its files to five holders, and looks them up @slow', async () => {
+  it('publishes the words of its files to five index servers, and looks them up @slow', async () => {
     const cluster = await IndexCluster.of(12)
     cluster.share(0, entry('blue whale.txt'))
     await cluster.advance(5_000)
@@ -34,7 +34,7 @@ describe('WordIndex', () => {
     assert.equal(node.search.canLookUp(query, false), true)
   })
 
-  it('needs provider records but no index at 200 providers or more, or if the cache stays incomplete', async () => {
+  it('needs DHT provider records but no index at 200 providers or more, or if the catalog cache stays incomplete', async () => {
     const cluster = await IndexCluster.of(4)
     const [node] = cluster.nodes as [WordIndex]
     const needs = async (facts: IndexCluster['catalogState'], afterMs: number): Promise<boolean> => {
@@ -52,7 +52,7 @@ describe('WordIndex', () => {
     assert.equal(cluster.totalRecords(), 0)
   })
 
-  it('marks its responses as full in a small network, so that a legacy node still floods', async () => {
+  it('sets the `full` flag in its responses in a small network, so that a legacy node still floods', async () => {
     const cluster = await IndexCluster.of(2)
     const isFull = (providers: number): boolean => {
       cluster.catalogState.providers = providers
@@ -95,7 +95,7 @@ describe('WordIndex', () => {
     assert.equal(alone.nodes[0]?.search.canLookUp(parseQuery('whale', 0), true), false)
   })
 
-  it('stores at no more than sixteen holders concurrently, because each may need a dial @slow', async () => {
+  it('stores records at no more than sixteen index servers concurrently, because each may need a dial @slow', async () => {
     const cluster = await IndexCluster.of(12)
     cluster.share(0, ...Array.from({ length: 40 }, (_, i) => entry(`word${i}.txt`, i)))
     await cluster.advance(20_000)
@@ -104,7 +104,7 @@ describe('WordIndex', () => {
     assert.equal(cluster.nodes[0]?.stats()['stored-words'], 41 * 5)
   })
 
-  it("paces its stores to a holder's rate limit @slow", async () => {
+  it("paces its store requests to an index server's rate limit @slow", async () => {
     const cluster = await IndexCluster.of(2)
     // 1,000 records for the only other node, which accepts a burst of 500 and then 20 per second.
     const words = 'red green blue black white brown pink grey violet'
@@ -151,7 +151,7 @@ describe('WordIndex', () => {
     assert.equal(cluster.totalRecords(), 0)
   })
 
-  it('still finds a file when two holders are offline @slow', async () => {
+  it('still finds a file when two index servers are offline @slow', async () => {
     const cluster = await IndexCluster.of(12)
     cluster.share(0, entry('blue whale.txt'))
     await cluster.advance(5_000)
@@ -171,7 +171,7 @@ describe('WordIndex', () => {
     assert.equal(cluster.totalRecords(), 0)
   })
 
-  it('withdraws all its records when it leaves', async () => {
+  it('withdraws all its records when it leaves the network', async () => {
     const cluster = await IndexCluster.of(7)
     cluster.share(0, entry('blue whale.txt'))
     cluster.share(1, entry('blue sky.txt', 1))
@@ -182,7 +182,7 @@ describe('WordIndex', () => {
     assert.deepEqual((await cluster.lookUp(5, 'blue')).names, ['blue sky.txt'])
   })
 
-  it('drops all stored records when it becomes a client', async () => {
+  it('drops all stored records when it becomes a DHT client', async () => {
     const cluster = await IndexCluster.of(9)
     cluster.share(0, entry('blue whale.txt'))
     await cluster.advance(5_000)
@@ -208,7 +208,7 @@ describe('WordIndex', () => {
     for (const peer of await queriedWithout(liars)) assert.ok(!liars.includes(peer))
   })
 
-  it('stops querying servers that have become clients', async () => {
+  it('stops querying servers that have become DHT clients', async () => {
     const cluster = await IndexCluster.of(3)
     await cluster.nodes[1]?.setRole('client')
     await cluster.nodes[2]?.setRole('client')

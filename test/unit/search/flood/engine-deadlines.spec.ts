@@ -43,7 +43,7 @@ describe('SearchEngine: deadlines', () => {
     })
   }
 
-  it('pings a silent child, abandons it, and waits for it again only after it sends a message', () => {
+  it('pings a silent downstream neighbour, abandons it, and waits for it again only after it sends a message', () => {
     const node = originEngine()
     node.startFlood(REQUEST, 0)
     assert.deepEqual(tickUntilEnd(node), { pings: [450], endedAt: 1_450, truncated: true })
@@ -52,7 +52,7 @@ describe('SearchEngine: deadlines', () => {
     assert.equal(endOf(node.startFlood(REQUEST, 3_000).actions), undefined)
   })
 
-  it('waits until the deadline for a child that responds to pings, with one ping for all floods', () => {
+  it('waits until the deadline for a downstream neighbour that responds to pings, with one ping for all floods', () => {
     const node = originEngine()
     node.startFlood(REQUEST, 0)
     node.startFlood(REQUEST, 0)
@@ -67,7 +67,7 @@ describe('SearchEngine: deadlines', () => {
     assert.equal(tickUntilEnd(node, () => link.bytesRead++).endedAt, 10_000)
   })
 
-  it('waits for a legacy child only for its fixed timeout, and flags it in the report', () => {
+  it('waits for a legacy downstream neighbour only for its fixed timeout, and flags it in the report', () => {
     const node = originEngine({ hasLibrary: false })
     node.startFlood({ ...REQUEST, receipts: {} }, 0)
     assert.equal(tickUntilEnd(node, now => node.onMessage(1, { type: 'pong', nonce: 0 }, now)).endedAt, 2_600)
@@ -75,7 +75,7 @@ describe('SearchEngine: deadlines', () => {
     assert.equal(endOf(node.onMessage(1, report(id), 3_010))?.released, true)
   })
 
-  it('reports a query that exceeds its link’s rate as busy', () => {
+  it('reports a query that exceeds its neighbour link’s rate limit as busy', () => {
     const node = engine()
     node.onMessage(1, query({ budget: 4_000, waitMs: 5_000 }), 0)
     const refusal = reportTo(node.onMessage(1, query({ budget: 4_000, waitMs: 5_000 }), 0), 1)
@@ -102,7 +102,7 @@ describe('SearchEngine: receipts', () => {
     return sentTo(frames.flat(), 1).length
   }
 
-  it('relays receipts immediately even after the hit limit is reached, up to the budget plus one', () => {
+  it('relays receipts immediately even after the hit limit is reached, up to the query’s message budget plus one', () => {
     const node = engine()
     const incoming = query({ budget: 10, receipts: {} })
     node.onMessage(1, incoming, 0)
@@ -125,7 +125,7 @@ describe('SearchEngine: receipts', () => {
     assert.equal(hitsSent(feedHits(node, 2, incoming.id, many(2, 200))).length, 200)
   })
 
-  it('marks the report as truncated if a relay drops hits of a query without receipts', () => {
+  it('marks the report as truncated if a forwarding node drops hits of a query without receipts', () => {
     const node = engine(3)
     const incoming = query()
     node.onMessage(1, incoming, 0)

@@ -11,7 +11,7 @@ import { engine, feedHits, hitsSent, many, query, report, sentTo, strikes } from
 import { sizeOf, VirtualNetwork } from './virtual-network.ts'
 
 describe('SearchEngine: forwarding for busy neighbours', () => {
-  it('stays within the next hop’s rate and gets no strike while eleven neighbours send at their limit @slow', () => {
+  it('stays within the next hop’s rate limit and gets no strike while eleven neighbours send at their limit @slow', () => {
     const forwarder = engine(12)
     const next = new SearchEngine<number>({ respond: () => [], sizeOf, random: seededRandom(2) }, 0)
     // The next hop's other neighbours never respond, so it reports the cost of each query late.
@@ -41,7 +41,7 @@ describe('SearchEngine: forwarding for busy neighbours', () => {
   })
 })
 
-describe('SearchEngine: drops', () => {
+describe('SearchEngine: dropped messages', () => {
   it('forwards a query id at most twice as its ttl grows, and counts the rest as drops', () => {
     const node = engine(3)
     const first = query({ ttl: 2 })
@@ -63,7 +63,7 @@ describe('SearchEngine: drops', () => {
     assert.ok(reply?.type === 'report' && reply.duplicates === 1)
   })
 
-  it('counts neighbours that are skipped for lack of budget', () => {
+  it('counts neighbours that are skipped for lack of message budget', () => {
     const node = engine(5)
     const started = node.startFlood({ text: 'file', ttl: 2, budget: 3, ownOnly: false, report: true }, 0)
     assert.equal(started.queries, 3)
@@ -96,7 +96,7 @@ describe('SearchEngine: drops', () => {
   })
 })
 
-describe('SearchEngine: a neighbour that swallows queries', () => {
+describe('SearchEngine: a neighbour that silently drops queries', () => {
   /** Floods a query, to which only the `reporting` neighbours respond. Returns the budgets given to neighbours 1 and 2. */
   const flood = (node: SearchEngine<number>, now: number, reporting: readonly number[]): number[] => {
     const started = node.startFlood({ text: 'file', ttl: 3, budget: 22, ownOnly: false, report: true }, now)
@@ -108,7 +108,7 @@ describe('SearchEngine: a neighbour that swallows queries', () => {
     return budgets
   }
 
-  it('gets no budget after five queries without a report, until it reports again', () => {
+  it('gets no message budget after five queries without a report, until it reports again', () => {
     const node = engine(2)
     const budgets = Array.from({ length: 7 }, (_, i) => flood(node, i * 20_000, [2]))
     assert.deepEqual(budgets, [...Array.from({ length: 5 }, () => [10, 10]), [0, 20], [0, 20]])
@@ -117,7 +117,7 @@ describe('SearchEngine: a neighbour that swallows queries', () => {
     assert.deepEqual(flood(node, 220_000, [2]), [10, 10])
   })
 
-  it('keeps its budget if a report arrives before the fifth consecutive miss', () => {
+  it('keeps its message budget if it sends a report before five consecutive queries go unreported', () => {
     const node = engine(2)
     for (let i = 0; i < 4; i++) flood(node, i * 20_000, [2])
     flood(node, 100_000, [1, 2])

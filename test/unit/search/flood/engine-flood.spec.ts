@@ -81,7 +81,7 @@ describe('SearchEngine: flood coverage and reports', () => {
     }
   })
 
-  it('gets hits from the neighbours again in the flood that follows a probe', () => {
+  it('gets hits from the neighbours again in the flood that follows a one-hop query', () => {
     const net = new VirtualNetwork({ nodes: 6, edges: ring(6), sharers: everyoneShares(6) })
     net.ask(0, { ttl: 1, report: false })
     net.run()
@@ -93,7 +93,7 @@ describe('SearchEngine: flood coverage and reports', () => {
     assert.deepEqual([net.report(0)?.nodes, net.report(0)?.truncated], [5, false])
   })
 
-  it('forwards a late duplicate if it has a higher ttl', () => {
+  it('forwards a late duplicate query if it has a higher ttl', () => {
     // Route 0-1-2-3 is faster than 0-3, but leaves the query no hop to reach node 4.
     const edges: Edge[] = [
       [0, 1],
@@ -146,7 +146,7 @@ describe('SearchEngine: flood coverage and reports', () => {
   })
 })
 
-describe('SearchEngine: budget', () => {
+describe('SearchEngine: message budget', () => {
   it('sends no more queries than the budget allows, and reports truncation', () => {
     for (const budget of [1, 2, 7, 20, 60]) {
       const net = new VirtualNetwork({
@@ -193,7 +193,7 @@ describe('SearchEngine: budget', () => {
 })
 
 describe('SearchEngine: departed and silent nodes', () => {
-  it('ends in time when a child is silent, and reports truncation', () => {
+  it('ends in time when a downstream neighbour is silent, and reports truncation', () => {
     const net = new VirtualNetwork({ nodes: 6, edges: line(6), sharers: everyoneShares(6) })
     net.mute(4)
     net.ask(0)
@@ -204,7 +204,7 @@ describe('SearchEngine: departed and silent nodes', () => {
     assert.ok(net.now < 7 * 300 + 1_000, `took ${net.now} ms`)
   })
 
-  it('does not wait for a child that left', () => {
+  it('does not wait for a downstream neighbour that left', () => {
     const net = new VirtualNetwork({ nodes: 5, edges: line(5) })
     net.ask(0)
     net.run(25)
@@ -263,7 +263,7 @@ describe('SearchEngine: departed and silent nodes', () => {
   })
 })
 
-describe('SearchEngine: cancel', () => {
+describe('SearchEngine: a cancel message', () => {
   it('propagates along the query’s route, and no hits or report reach the origin', () => {
     const net = new VirtualNetwork({ nodes: 7, edges: line(7), sharers: new Map([[6, 1]]) })
     const id = net.ask(0)
@@ -278,7 +278,7 @@ describe('SearchEngine: cancel', () => {
     assert.ok(net.messages('cancel').length >= 2)
   })
 
-  it('is not sent for a completed probe', () => {
+  it('is not sent for a completed one-hop query', () => {
     const net = new VirtualNetwork({ nodes: 4, edges: star(4) })
     const id = net.ask(0, { ttl: 1, report: false })
     net.run()

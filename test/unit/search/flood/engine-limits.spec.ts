@@ -14,7 +14,7 @@ import {
 } from './engine-fixture.ts'
 import { hitOf, line, sizeOf, star, VirtualNetwork } from './virtual-network.ts'
 
-describe('SearchEngine: own queries', () => {
+describe('SearchEngine: this node’s own queries', () => {
   it('are not sent to excluded neighbours', () => {
     const request = { text: 'file', ttl: 1, budget: 512, ownOnly: false, report: false }
     const { actions } = engine(5).startFlood({ ...request, exclude: [2] }, 0)
@@ -111,7 +111,7 @@ describe('SearchEngine: drop notifications', () => {
         : []
     )
 
-  it('cover unsolicited, excess and late hits of own queries', () => {
+  it('are emitted for unsolicited, excess and late hits of own queries', () => {
     const node = engine(2)
     const { id } = node.startFlood({ ...own, exclude: [2] }, 0)
     assert.deepEqual(dropsOf(feedHits(node, 2, id, many(2, 3))), ['hits-dropped unasked-hits 3'])
@@ -121,7 +121,7 @@ describe('SearchEngine: drop notifications', () => {
     assert.deepEqual(dropsOf(feedHits(node, 1, ended.id, many(1, 2))), ['hits-dropped cancelled 2'])
   })
 
-  it('cover own queries that had no budget, failed to send or got no report', () => {
+  it('are emitted when this node’s own query lacks budget for a neighbour, fails to send or gets no report', () => {
     const node = engine(5)
     const search = node.startFlood({ ...own, budget: 3 }, 0)
     assert.deepEqual(dropsOf(search.actions), ['copies-dropped no-budget 2'])
@@ -143,7 +143,7 @@ describe('SearchEngine: drop notifications', () => {
   })
 })
 
-describe('SearchEngine: rates', () => {
+describe('SearchEngine: rate limits', () => {
   it('drops queries above a neighbour’s rate, and gives a strike only at four times the rate', () => {
     const node = engine(2)
     let struck = 0
@@ -223,7 +223,7 @@ describe('SearchEngine: relaying hits', () => {
     })
   })
 
-  it('relays hits from its children round-robin', () => {
+  it('relays hits from its downstream neighbours round-robin', () => {
     const node = engine(4)
     const search = query()
     node.onMessage(1, search, 0)
@@ -266,7 +266,7 @@ describe('SearchEngine: relaying hits', () => {
     assert.equal(node.drops.get('hit-limit'), 30)
   })
 
-  it('tolerates hits that were in flight when the query was cancelled, but gives a strike for a flood of them @slow', () => {
+  it('tolerates hits that were in flight when the query was cancelled, but gives a strike for an excessive number of them @slow', () => {
     const node = engine(2)
     const search = node.startFlood({ text: 'file', ttl: 2, budget: 9, ownOnly: false, report: true }, 0)
     node.cancel(search.id, 0)
@@ -279,7 +279,7 @@ describe('SearchEngine: relaying hits', () => {
     assert.equal(node.drops.get('cancelled'), 200)
   })
 
-  it('gives a strike for a flood of hits beyond the query’s limit @slow', () => {
+  it('gives a strike for an excessive number of hits beyond the query’s limit @slow', () => {
     const node = engine(2)
     const search = node.startFlood({ text: 'file', ttl: 2, budget: 9, ownOnly: false, report: true }, 0)
     let struck = 0

@@ -21,8 +21,8 @@ const sweep = (hops: number): QueryMessage => query({ ...TERMS, ttl: 7 - hops, h
 const receivers = (actions: SearchAction<number>[]) =>
   actions.flatMap(action => (action.kind === 'send' && action.message.type === 'query' ? action.to : []))
 
-describe('A sweep', () => {
-  it('goes to all neighbours for two hops, then only to subscribed and legacy neighbours', () => {
+describe('A sweep (the flood of a large network)', () => {
+  it('goes to all neighbours for two hops, then only to legacy neighbours and neighbours that have requested sweeps', () => {
     assert.deepEqual(
       receivers(node().startFlood({ ...TERMS, text: 'file', ttl: 7 }, 0).actions),
       [1, 2, 3, 4, 5]
@@ -57,7 +57,7 @@ describe('A sweep', () => {
       assert.ok(forwarded.greedy <= 32 + 6 * 60, `${forwarded.greedy}`)
     })
 
-  it('is accepted from another feeder when the first has used its share of the sweep rate limit', () => {
+  it('is accepted from a second upstream neighbour when the first has used its share of the sweep rate limit', () => {
     const engine = node()
     for (let i = 0; i < 32; i++) engine.onMessage(3, sweep(3), 0)
     const late = sweep(3)
@@ -65,7 +65,7 @@ describe('A sweep', () => {
     assert.deepEqual(receivers(engine.onMessage(4, late, 0)), [1, 2, 5])
   })
 
-  it('relays a bounded number of receipts from one link, without a strike for the rest', () => {
+  it('relays a bounded number of receipts from one neighbour, without a strike for the rest', () => {
     const [engine, incoming] = [node(), sweep(3)]
     engine.onMessage(3, incoming, 0)
     const summary = { count: 0, digest: '00'.repeat(16), busy: false, listing: 'whole', files: 1 } as const
@@ -77,8 +77,8 @@ describe('A sweep', () => {
   })
 })
 
-describe('Feeders', () => {
-  it('are the four neighbours with the lowest `lot` among those that forward sweeps', () => {
+describe('The upstream neighbours that send sweeps to a node', () => {
+  it('are the four neighbours with the lowest random `lot` number among those that forward sweeps', () => {
     const links = [5, 1, 7, 3, 6, 4, 2].map(lot => ({ lot, wantsSweeps: lot === 2 ? undefined : false }))
     const feeders = links.filter(link => link.wantsSweeps !== undefined && isSweepUpstream(link, links))
     assert.deepEqual(feeders.map(({ lot }) => lot).sort(), [1, 3, 4, 5])

@@ -122,7 +122,7 @@ describe('SearchEngine: departed neighbours', () => {
     return node.drops.get('over-rate') === before
   }
 
-  it('keep their rate usage, for at least the last 128 and at most the last 256 peers', () => {
+  it('have their rate limit usage remembered, for at least the last 128 and at most the last 256 peers', () => {
     const node = engine(0)
     exhaustAndLeave(node, 1, 0)
     for (let peer = 2; peer <= MAX_DEPARTED_PEERS / 2; peer++) exhaustAndLeave(node, peer, 0)
@@ -176,7 +176,7 @@ describe('SearchEngine: undeliverable messages', () => {
   })
 })
 
-describe('SearchEngine: a neighbour that floods', () => {
+describe('SearchEngine: a neighbour that exceeds its query rate limit', () => {
   /** Simulates a neighbour that sends queries costing `perSecond` per second for `seconds`, alongside an honest neighbour. */
   function flood({ perSecond, seconds }: { perSecond: number; seconds: number }) {
     const node = engine(3)
@@ -232,7 +232,7 @@ describe('SearchEngine: a neighbour that floods', () => {
 })
 
 describe('SearchEngine: a neighbour that repeats a query', () => {
-  it('is charged one token per duplicate, and the full cost when over its rate, and eventually gets a strike', () => {
+  it('is charged one token per duplicate, or the query’s full cost once over its rate limit, and eventually gets a strike', () => {
     const node = engine(2)
     const again = query({ ttl: 2, budget: 500 })
     node.onMessage(1, again, 0)

@@ -33,7 +33,7 @@ function take(
 }
 
 describe('HitRelay', () => {
-  it('holds nothing back from a single source, which may use the entire limit', () => {
+  it('buffers no hits from a query’s only source, which may use the entire hit limit', () => {
     const relay = new HitRelay<string>()
     assert.deepEqual(take(relay, 'a', many(1, 210)), { passed: MAX_QUERY_HITS, repeated: 0, dropped: 10 })
     assert.equal(relay.bufferedBytes, 0)
@@ -56,7 +56,7 @@ describe('HitRelay', () => {
     { name: 'the capacity left by other queries', given: { room: 95 }, passed: 50, kept: 9 }
   ]
   for (const { name, given, passed, kept } of held) {
-    it(`holds back at most ${name} until all four sources of a query have responded`, () => {
+    it(`buffers at most ${name} until all four sources of a query have responded`, () => {
       const relay = new HitRelay<string>()
       const count = passed + kept + 7
       const taken = take(relay, 'a', many(1, count), { sources: 4, ...given })
@@ -65,7 +65,7 @@ describe('HitRelay', () => {
     })
   }
 
-  it('releases held hits only once, up to the limit', () => {
+  it('releases buffered hits only once, up to the hit limit', () => {
     const relay = new HitRelay<string>()
     take(relay, 'a', many(1, 450), { sources: 4 })
     take(relay, 'b', many(2, 50), { sources: 4 })
@@ -74,7 +74,7 @@ describe('HitRelay', () => {
     assert.deepEqual(counts(relay.flush()), { passed: 0, repeated: 0, dropped: 0 })
   })
 
-  it('relays hits that arrive after the release immediately, within the limit', () => {
+  it('immediately relays hits that arrive after its buffer was released, within the hit limit', () => {
     const relay = new HitRelay<string>()
     take(relay, 'a', many(1, 40), { sources: 4 })
     relay.flush()
@@ -93,7 +93,7 @@ describe('HitRelay', () => {
 })
 
 describe('HitRouter', () => {
-  it('holds at most 16 MiB across all queries, and frees capacity when a query ends', () => {
+  it('buffers at most 16 MiB of hits across all queries, and frees capacity when a query ends', () => {
     const drops = new Counters<never>()
     const options = { drops, sizeOf: () => 1_000, send: () => 0, isNeighbour: () => true }
     const back = new HitRouter<number>(options)

@@ -38,13 +38,13 @@ function search(reputation = new Reputation(0)) {
 }
 
 describe('HitVerifier', () => {
-  it('immediately shows hits from a sender that cannot be tested', () => {
+  it('immediately shows hits from a sender that cannot be tested with a decoy', () => {
     const { send, due } = search()
     assert.deepEqual(send('a', 'ann', 0, 'catalogue'), ['a'])
     assert.deepEqual(due(10_000, true), [])
   })
 
-  it('tests the provider of a flood hit immediately', () => {
+  it('tests the provider of a flood hit with a decoy immediately', () => {
     const { trust, send } = search()
     assert.deepEqual(send('a', 'ann', 100, 'flood'), [])
     assert.deepEqual(trust.takeDueDecoys(100, false), [{ peer: 'ann', way: 'find', stage: 'flood' }])
@@ -58,7 +58,7 @@ describe('HitVerifier', () => {
     assert.deepEqual(due(10_000, true), [])
   })
 
-  it('counts a peer once even if it responds both as a neighbour and as an index holder', () => {
+  it('counts a peer once even if it responds both as a neighbour and as an index server', () => {
     const { send, due } = search()
     send('a', 'ann', 100, 'neighbours')
     assert.deepEqual(send('a', 'ann', 200, 'index'), [])
@@ -74,7 +74,7 @@ describe('HitVerifier', () => {
     assert.deepEqual(due(10_000, true), [])
   })
 
-  it('trusts no untested peer while a liar is remembered, and sends decoys immediately', () => {
+  it('trusts no untested peer while any peer is marked as a liar, and sends decoys immediately', () => {
     const reputation = new Reputation(0)
     reputation.record('liar', 'liar', 0)
     const { send, due, answer } = search(reputation)
@@ -87,7 +87,7 @@ describe('HitVerifier', () => {
     assert.deepEqual(later.send('b', 'dan', LIAR_VERDICT_TTL_MS), ['b', 'b'])
   })
 
-  it('never shows hits from accomplices that all return hits for their decoys', () => {
+  it('never shows hits from colluding peers that all return hits for their decoys', () => {
     const reputation = new Reputation(0)
     reputation.record('liar', 'liar', 0)
     const { trust, send, due, answer } = search(reputation)
@@ -102,13 +102,13 @@ describe('HitVerifier', () => {
     assert.deepEqual(trust.releaseAll(), [])
   })
 
-  it('sends the decoy without delay in the final round', () => {
+  it('sends a decoy without waiting for a second peer once no more hits can arrive', () => {
     const { send, due } = search()
     send('a', 'ann', 100)
     assert.deepEqual(due(100, true), ['ann'])
   })
 
-  it('shows a peer’s held hits once it passes the decoy test, and its later hits immediately', () => {
+  it('shows a peer’s withheld hits once it passes the decoy test, and its later hits immediately', () => {
     const { send, due, answer, reputation } = search()
     send('a', 'ann')
     send('b', 'ann')
@@ -152,7 +152,7 @@ describe('HitVerifier', () => {
     assert.deepEqual(send('a', 'liar', 1_200), [])
   })
 
-  it('shows a holder’s hits last if it does not respond to its decoy', () => {
+  it('shows an index server’s hits last if it does not respond to its decoy', () => {
     for (const isSilent of [true, false]) {
       const { trust, send, due, answer, reputation } = search()
       send('a', 'mute')
@@ -192,7 +192,7 @@ describe('HitVerifier', () => {
     assert.deepEqual(send('b', 'late', 1_400), [])
   })
 
-  it('accepts a holder’s decoy response after the timeout', () => {
+  it('accepts an index server’s decoy response after the timeout', () => {
     const { trust, send, due, answer, lies, reputation } = search()
     send('a', 'slow')
     send('b', 'liar')
@@ -203,7 +203,7 @@ describe('HitVerifier', () => {
     assert.equal(reputation.verdictOf('liar', 2_500), 'liar')
   })
 
-  it('sends decoys only for the first ten rows, and more if some rows prove false', () => {
+  it('sends decoys only for the first ten results, and for further results if some prove fake', () => {
     const { send, due, answer } = search()
     for (const from of ['ann', 'bob', 'cid']) for (let i = 0; i < 5; i++) send(`${from} ${i}`, from)
     assert.deepEqual(due(1_000), ['ann', 'bob'])

@@ -145,7 +145,7 @@ describe('SearchRun', () => {
     assert.equal(search.onFloodEvent({ kind: 'hits', id, from: 'ann', hits: [], bytes: 80 }), false)
   })
 
-  it('charges a decoy and its response to the stage of the tested hits', () => {
+  it('charges a decoy and its response to the search stage whose hits the decoy tests', () => {
     const { search, sent, events, pass: advance, answerAsAnn } = searchOf()
     answerAsAnn()
     search.onFloodEvent({ kind: 'hits', id: sent[2]?.message.id ?? '', from: 'ann', hits: [], bytes: 30 })

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import type { Hit } from '../../../../src/search/index.ts'
 import { done, hitOf, hitsFrom, initialState, SELF, type SessionStep, session } from './session-fixture.ts'
 
-describe('SearchSession: confirmation', () => {
+describe('SearchSession: confirming that providers have a file', () => {
   const canConfirm = (neighbours = 3) => ({ ...initialState([], neighbours), canConfirm: true })
   const claims = (cid: string, ...providers: string[]): Hit => {
     const [first = '', ...rest] = providers
@@ -17,7 +17,7 @@ describe('SearchSession: confirmation', () => {
       return [{ cid: command.cid, peer: command.peer }]
     })
 
-  it('queries three providers for each of the first ten rows reported by third parties', () => {
+  it('queries three providers for each of the first ten results reported by third parties', () => {
     const search = session()
     search.begin(canConfirm())
     const rows = Array.from({ length: 12 }, (_, i) => claims(`c${i}`, 'p1', 'p2', 'p3', 'p4'))
@@ -31,7 +31,7 @@ describe('SearchSession: confirmation', () => {
     assert.deepEqual(confirmsOf(search.hits([claims('c1', 'p9')], 10, 6)), [])
   })
 
-  it('skips own files, confirmed providers, classic floods and nodes that cannot confirm', () => {
+  it('skips own files, confirmed providers, classic floods and searches on a node that cannot query providers', () => {
     const known = session()
     const own = hitOf('a', SELF)
     own.providers.push(...hitOf('a', 'ann').providers)
@@ -50,7 +50,7 @@ describe('SearchSession: confirmation', () => {
     return { ...(all[0] as Hit), providers: all.flatMap(each => each.providers) }
   }
 
-  it('queries the providers of the first catalog rows one at a time, until one confirms', () => {
+  it('queries the providers of the first catalog results one at a time, until one confirms', () => {
     const search = session()
     const rows = Array.from({ length: 12 }, (_, i) => known(`c${i}`, ['p1'], ['p2'], ['p3'], ['p4']))
     const requests = confirmsOf(search.begin({ ...canConfirm(), hits: rows }))
@@ -86,7 +86,7 @@ describe('SearchSession: confirmation', () => {
     })
   })
 
-  it('waits for catalog providers only as long as for the probe, and skips them if there are enough hits', () => {
+  it('waits for catalog providers only as long as for the neighbours’ responses, and skips them if there are enough hits', () => {
     const search = session()
     search.begin({ ...canConfirm(), hits: [known('a', ['p1'])] })
     assert.equal(done(search.tick(200))?.elapsedMs, 200)
@@ -108,7 +108,7 @@ describe('SearchSession: confirmation', () => {
     assert.deepEqual(confirmsOf(session().begin({ ...canConfirm(), hits })), [{ cid: 'a', peer: 'ann' }])
   })
 
-  it('lists providers that confirm first, and providers that deny last', () => {
+  it('lists providers that confirm having the file first, and providers that deny it last', () => {
     const search = session()
     search.begin(canConfirm())
     search.hits([claims('a', 'p1', 'p2', 'p3')], 10, 5)
@@ -125,7 +125,7 @@ describe('SearchSession: confirmation', () => {
     assert.deepEqual(shown(search.onConfirmResponse({ cid: 'a', peer: 'p3' }, null, 12)), [])
   })
 
-  it('keeps the only known provider when it denies, and marks it as denied', () => {
+  it('keeps the only known provider when it denies having the file, and marks it as denied', () => {
     const search = session()
     search.begin(canConfirm())
     search.hits([claims('a', 'p1')], 10, 5)
@@ -137,7 +137,7 @@ describe('SearchSession: confirmation', () => {
     assert.deepEqual(search.hits(again, 10, 20).events, [], 'whoever says so now')
   })
 
-  it('waits briefly for confirmations at the end, and drops hits that arrive meanwhile', () => {
+  it('waits briefly for confirmations at the end of the search, and drops hits that arrive meanwhile', () => {
     const search = session()
     search.begin(canConfirm())
     search.hits([claims('a', 'p1', 'p2')], 10, 5)

@@ -23,7 +23,7 @@ describe('SearchSession: decoys', () => {
   const mallory = { peer: 'mallory', way: 'probe' as const, stage: 'neighbours' as const }
   const holder = { peer: 'stranger', way: 'index' as const, stage: 'index' as const }
 
-  it('hold back an untested peer’s rows, which are numbered only when shown', () => {
+  it('delay an untested peer’s results, which are numbered only when shown', () => {
     const search = session()
     search.begin(withIndex)
     assert.deepEqual(shownOf(search.onIndexHits([hitOf('x', 'stranger')], 10, 100)), [])
@@ -35,7 +35,7 @@ describe('SearchSession: decoys', () => {
     assert.deepEqual([hit.cid, hit.row, hit.stage, hit.elapsedMs], ['x', 2, 'index', 480])
   })
 
-  it('go to both neighbours and holders once no more hits can arrive, and a decoy hit marks a liar', () => {
+  it('go to both neighbours and index servers once no more hits can arrive, and a hit for a decoy marks its sender as a liar', () => {
     const search = session()
     search.begin(withIndex)
     search.hits([hitOf('x', 'mallory')], 100, 100)
@@ -107,7 +107,7 @@ describe('SearchSession: decoys', () => {
     assert.deepEqual(decoysOf(search.tick(1_000)), [])
   })
 
-  it('are abandoned at the search timeout, when the held hits are shown', () => {
+  it('are abandoned at the search timeout, when the withheld hits are shown', () => {
     const search = session({ timeoutMs: 900 })
     search.begin(withIndex)
     search.onIndexHits([hitOf('x', 'stranger')], 10, 100)
@@ -121,7 +121,7 @@ describe('SearchSession: decoys', () => {
     )
   })
 
-  it('that cannot be sent defer the rows to the end, without triggering a flood', () => {
+  it('that cannot be sent defer the untested peer’s results to the end of the search, without triggering a flood', () => {
     const search = session()
     search.begin(initialState())
     search.hits([hitOf('x', 'mallory')], 10, 100)
@@ -131,7 +131,7 @@ describe('SearchSession: decoys', () => {
   })
 })
 
-describe('SearchSession: drops', () => {
+describe('SearchSession: dropped hits', () => {
   const stagesOf = (step: SessionStep) =>
     Object.fromEntries((done(step)?.stages ?? []).map(report => [report.stage, report]))
 
@@ -157,7 +157,7 @@ describe('SearchSession: drops', () => {
     assert.deepEqual(catalogue?.droppedHits, { limit: 5 })
   })
 
-  it('counts providers that exceed a row’s capacity, and providers that deny', () => {
+  it('counts providers beyond the limit per result, and providers that deny having the file', () => {
     const search = session()
     search.begin({ ...initialState(), canConfirm: true })
     for (let i = 0; i < 32; i++) search.hits([hitOf('a', 'ann', { provider: `p${i}` })], 10, 5)
@@ -166,7 +166,7 @@ describe('SearchSession: drops', () => {
     assert.deepEqual(stagesOf(search.tick(200)).neighbours?.droppedHits, { 'row-full': 1, denied: 1 })
   })
 
-  it('counts an untested peer’s hits that are left for the next page', () => {
+  it('counts an untested peer’s hits that are left for the next result page', () => {
     const search = session({ limit: 2 })
     search.begin(initialState())
     search.hits(hitsFrom(5, 'stranger'), 10, 5)

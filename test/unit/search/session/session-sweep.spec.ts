@@ -31,7 +31,7 @@ function page(
 }
 
 describe('SearchSession: sweeps', () => {
-  it('replace the flood only in a large network, with seven hops and without a trace', () => {
+  it('replace the flood only for an untraced seven-hop search in a large network', () => {
     const { ttl, budget, report, receipts } = page().flood.request
     assert.deepEqual([ttl, budget, report, receipts?.sweep !== undefined], [7, 0, false, true])
     const legacyNeighbours = () => [{ peer: 'n0', rttMs: 10, hasLibrary: true }]
@@ -55,7 +55,7 @@ describe('SearchSession: sweeps', () => {
     assert.equal(done(session.tick(3_200))?.hits, 2)
   })
 
-  it('report a `busy` gap if every link is at its rate limit, and are retried by the next page', () => {
+  it('report a `busy` gap if every neighbour link is at its rate limit, and are retried for the next result page', () => {
     const { session, flood, progress } = page()
     session.onQuerySent(flood, { queries: 0, bytes: 0 })
     assert.deepEqual(
@@ -66,7 +66,7 @@ describe('SearchSession: sweeps', () => {
     assert.notEqual(page({}, {}, progress).flood.request.receipts?.sweep, undefined)
   })
 
-  it('report a provider that sent no receipt as a gap, but do not remember it as absent', () => {
+  it('report a provider that sent no receipt as a coverage gap, but do not remember it as absent', () => {
     const far = { peer: 'far', nickname: 'far', seq: 1, files: 9_000, listing: 'whole', hops: 3 } as const
     const providers = [{ ...far, isLegacy: false, via: 'n0', cacheStamp: undefined }]
     const absences = new MissingProviders()
@@ -82,7 +82,7 @@ describe('SearchSession: sweeps', () => {
     assert.equal(absences.get('far', 1), undefined)
   })
 
-  it('leave the hits of an untested provider for the next page once a liar is found', () => {
+  it('leave the hits of an untested provider for the next result page once a liar is found', () => {
     const { session, flood } = page({}, { canDial: true })
     session.onQuerySent(flood, { queries: 1, bytes: 50 })
     session.onHits(flood, { hits: hitsFrom(5, 'liar'), bytes: 90, receipts: [] }, 100)

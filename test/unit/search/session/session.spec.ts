@@ -76,7 +76,7 @@ describe('SearchSession: stages', () => {
     })
   })
 
-  it('does not flood with ttl 1, which the probe already covered', () => {
+  it('does not flood with ttl 1, which the query to the neighbours already covered', () => {
     const search = session({ ttl: 1 })
     search.begin(initialState())
     assert.equal(done(search.tick(200))?.hits, 0)
@@ -96,7 +96,7 @@ describe('SearchSession: stages', () => {
     )
   })
 
-  it('ends after the catalog with the index strategy if there is no index', () => {
+  it('ends after the catalog stage if the strategy is `index` but there is no word index', () => {
     assert.equal(done(session({ strategy: 'index' }).begin(initialState()))?.stages.length, 1)
   })
 
@@ -172,7 +172,7 @@ describe('SearchSession: the word index', () => {
     ])
   })
 
-  it('is trusted when two holders have no hits, so no flood follows', () => {
+  it('is trusted when two index servers have no hits, so no flood follows', () => {
     const search = session()
     search.begin(withIndex())
     search.onIndexEnded(2, 100)
@@ -181,7 +181,7 @@ describe('SearchSession: the word index', () => {
     assert.equal(done(end)?.hits, 0)
   })
 
-  it('keeps the search open, while it is queried, for neighbours that respond after the probe deadline', () => {
+  it('lets neighbours’ hits arrive after their deadline while its lookup is still running', () => {
     const search = session()
     search.begin(withIndex())
     search.tick(200)
@@ -193,7 +193,7 @@ describe('SearchSession: the word index', () => {
   })
 
   for (const holders of [0, 1]) {
-    it(`is not trusted when ${holders} holders responded, so a flood follows`, () => {
+    it(`is not trusted when ${holders} index servers responded, so a flood follows`, () => {
       const search = session()
       search.begin(withIndex())
       search.tick(200)
@@ -210,7 +210,7 @@ describe('SearchSession: the word index', () => {
     assert.equal(looksUp(search.tick(150)), true)
   })
 
-  it('counts at most 5 hits per holder towards ending the search', () => {
+  it('counts at most 5 hits per index server towards ending the search', () => {
     const search = session({ limit: 50 })
     search.begin(withIndex())
     for (const from of ['a', 'b', 'c', 'd', 'e']) search.onIndexHits(hitsFrom(8, from), 10, 5)
@@ -221,7 +221,7 @@ describe('SearchSession: the word index', () => {
   })
 })
 
-describe('SearchSession: rows', () => {
+describe('SearchSession: result rows', () => {
   it('gives each cid one row, and emits an update when its providers change', () => {
     const search = session()
     search.begin(initialState([hitOf('a', 'ann')]))
@@ -246,7 +246,7 @@ describe('SearchSession: rows', () => {
     ])
   })
 
-  it('ends at the limit, and reports that there may be more', () => {
+  it('ends at the result limit, and reports that there may be more hits', () => {
     const search = session({ limit: 3 })
     search.begin(initialState())
     const step = search.hits(hitsFrom(5, 'ann'), 10, 5)

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { HolderAgreement } from '../../../../src/search/word-index/index.ts'
 
 describe('HolderAgreement', () => {
-  it('counts a result once, when a second holder returns it', () => {
+  it('counts a result once, when a second index server returns it', () => {
     const agreement = new HolderAgreement<string>()
     assert.equal(agreement.record('ana', ['a', 'b']), 0)
     assert.equal(agreement.record('bob', ['b', 'c']), 1)
@@ -10,7 +10,7 @@ describe('HolderAgreement', () => {
     assert.equal(agreement.record('ana', ['d']), 0)
   })
 
-  it('does not count a result that the same holder returns twice', () => {
+  it('does not count a result that the same index server returns twice', () => {
     const agreement = new HolderAgreement<string>()
     assert.equal(agreement.record('eve', ['a', 'a']), 0)
     assert.equal(agreement.record('eve', ['a']), 0)

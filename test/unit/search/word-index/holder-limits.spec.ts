@@ -97,7 +97,7 @@ describe('IndexHolder: storage limits', () => {
   })
 })
 
-describe('IndexHolder: the full flag', () => {
+describe('IndexHolder: the `full` flag', () => {
   it('is set when a response is capped at 200 files', () => {
     const { put, find } = newHolder()
     put('ann', files(MAX_RESPONSE_HITS - 1, 'a'))
@@ -125,7 +125,7 @@ describe('IndexHolder: the full flag', () => {
     assert.ok(!isFull(), 'of eight')
   })
 
-  it('is set for a word refused by the total limit, until capacity is free again', () => {
+  it('is set for a word whose records were refused at the total record limit, until capacity is free again', () => {
     const { holder, put, find } = newHolder({ records: 20 })
     const items = files(20, 'a')
     put('ann', items, 'other')
@@ -154,8 +154,8 @@ describe('IndexHolder: the full flag', () => {
   })
 })
 
-describe('IndexHolder: rates', () => {
-  it('count each record above the rate as a drop, and a request without records as one', () => {
+describe('IndexHolder: rate limits', () => {
+  it('count one drop per record of a refused request, and one drop for a refused request without records', () => {
     const { holder } = newHolder({})
     const put = (count: number) =>
       holder.put({ from: 'ann', key: 'k', items: files(count, 'a'), lifeMs: 1 }, 0)

@@ -104,7 +104,7 @@ describe('IndexHolder', () => {
     assert.equal(holder.drops.get('full-provider'), 1)
   })
 
-  it('refuses records if too many servers are closer to the key', () => {
+  it('refuses records if too many other servers are closer to the key', () => {
     const { put, store, holder } = newHolder({}, MAX_HOLDER_RANK)
     assert.deepEqual(put('ann', many(2)), ['refused', 'refused'])
     assert.equal(store.count, 0)
@@ -140,7 +140,7 @@ describe('IndexHolder', () => {
     assert.equal(store.countByProvider('bob'), 3)
   })
 
-  it('limits each peer to a burst of 60 finds and 10 per second', () => {
+  it('limits each peer to a burst of 60 find requests and 10 per second', () => {
     const { holder } = newHolder()
     const query = parseQuery('blue', 0)
     const answered = (now: number) =>
@@ -161,7 +161,7 @@ describe('IndexHolder', () => {
     assert.notEqual(put('ann', many(20), { now: 1_000 }), 'over-rate')
   })
 
-  it('reports peers that find or store at four times the rate over ten seconds, but tolerates bursts', () => {
+  it('reports peers that send find or store requests at four times the rate limit over ten seconds, but tolerates bursts', () => {
     const { put, find, holder, flooders } = newHolder()
     for (let i = 0; i < 560; i += 20) put('honest', many(20, `${i}`))
     for (let i = 0; i < 400; i++) holder.find({ from: 'honest', key: 'k' }, i)

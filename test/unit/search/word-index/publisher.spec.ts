@@ -16,7 +16,7 @@ import {
 } from './publisher-harness.ts'
 
 describe('IndexPublisher', () => {
-  it('publishes every word of a file to five holders', () => {
+  it('publishes every word of a file to five index servers', () => {
     const harness = new PublisherHarness()
     harness.holders = [1, 2, 3, 4, 5, 6, 7]
     harness.add(item('blue', 'whale'))
@@ -62,7 +62,7 @@ describe('IndexPublisher', () => {
     assert.equal(harness.words().length, 15)
   })
 
-  it('republishes to the same holders without a new lookup, spread over each period', () => {
+  it('republishes to the same index servers without a new lookup, spread over each period', () => {
     const harness = new PublisherHarness()
     harness.add(...Array.from({ length: 50 }, (_, i) => item(`word${i}`)))
     harness.run(MINUTE)
@@ -87,7 +87,7 @@ describe('IndexPublisher', () => {
     }
   })
 
-  it('looks up the holders again soon if a holder names a closer server', () => {
+  it('looks up a word’s index servers again soon if an index server names a closer server', () => {
     const harness = new PublisherHarness()
     harness.holders = [1, 2, 3, 4, 9]
     harness.closer = [5, 9, 3, 12]
@@ -101,7 +101,7 @@ describe('IndexPublisher', () => {
     assert.equal(harness.located.length, 2, 'nothing nearer is named any more')
   })
 
-  it('backs off its lookups if the named closer server is never found', () => {
+  it('backs off its lookups if a server reported as closer to the key is never found', () => {
     const harness = new PublisherHarness()
     harness.holders = [1, 2, 3, 4, 9]
     harness.closer = [5]
@@ -113,7 +113,7 @@ describe('IndexPublisher', () => {
     assert.ok(harness.located.length <= first + 5, `${harness.located.length}`)
   })
 
-  it('looks up the holders again soon if there are fewer than five', () => {
+  it('looks up a word’s index servers again soon if there are fewer than five', () => {
     const harness = new PublisherHarness()
     harness.holders = [1, 2]
     harness.add(item('blue'))
@@ -123,7 +123,7 @@ describe('IndexPublisher', () => {
     assert.deepEqual(new Set(harness.stores.map(({ to }) => to)), new Set([1, 2, 3, 4, 5]))
   })
 
-  it('looks up a replacement soon if a holder fails', () => {
+  it('looks up a replacement soon if an index server fails', () => {
     const harness = new PublisherHarness()
     harness.add(item('blue'))
     harness.run(5_000)
@@ -134,7 +134,7 @@ describe('IndexPublisher', () => {
     assert.ok(harness.stores.some(({ to }) => to === 6))
   })
 
-  it('resets its lookup backoff after it has had enough holders', () => {
+  it('resets its lookup backoff after it has had enough index servers', () => {
     const harness = new PublisherHarness()
     harness.holders = [1, 2]
     harness.add(item('blue'))
@@ -149,7 +149,7 @@ describe('IndexPublisher', () => {
     assert.ok(foundAt - lostAt <= 11_000, `${foundAt - lostAt} ms`)
   })
 
-  it('keeps a holder that declines a request, and retries it soon', () => {
+  it('keeps an index server that declines a request, and retries it soon', () => {
     const harness = new PublisherHarness()
     harness.verdict = (_words, to) => (to === 2 ? 'declined' : 'stored')
     harness.add(item('a'))
@@ -161,7 +161,7 @@ describe('IndexPublisher', () => {
     assert.ok((stores[1]?.at ?? 0) <= 15_000)
   })
 
-  it('retries soon if no holder was found', () => {
+  it('retries soon if no index server was found', () => {
     const harness = new PublisherHarness()
     harness.holders = []
     harness.add(item('blue'))
@@ -173,7 +173,7 @@ describe('IndexPublisher', () => {
     assert.equal(harness.stores.length, 5)
   })
 
-  it('republishes a quarter as often if all holders respond `enough`', () => {
+  it('republishes a quarter as often if all index servers respond `enough`', () => {
     const harness = new PublisherHarness()
     harness.verdict = words => (words.includes('popular') ? 'enough' : 'stored')
     harness.add(item('popular', 'singular'))
@@ -183,7 +183,7 @@ describe('IndexPublisher', () => {
     assert.ok(count('singular') >= 8)
   })
 
-  it('publishes pairs of words that are both full', () => {
+  it('publishes under a two-word key if both words are at their record limit', () => {
     const harness = new PublisherHarness()
     harness.verdict = words => (words.length === 1 && words[0] !== 'rare' ? 'full' : 'stored')
     harness.add(item('live', 'concert', 'rare'), item('live'))
@@ -198,7 +198,7 @@ describe('IndexPublisher', () => {
     assert.equal(harness.publisher.sizes.pairs, 1)
   })
 
-  it('withdraws a removed file from its words and word pairs', () => {
+  it('withdraws a removed file from its one-word and two-word keys', () => {
     const harness = new PublisherHarness()
     harness.verdict = words => (words.length === 1 ? 'full' : 'stored')
     const removed = item('live', 'concert')
@@ -216,7 +216,7 @@ describe('IndexPublisher', () => {
     assert.ok(harness.stores.slice(before).every(({ items }) => !items.includes('live concert')))
   })
 
-  it('also withdraws from closer servers, to which records may have been handed over', () => {
+  it('also withdraws records from servers closer to the key, to which records may have been handed over', () => {
     const harness = new PublisherHarness()
     const removed = item('blue')
     harness.add(removed)
@@ -228,7 +228,7 @@ describe('IndexPublisher', () => {
     assert.equal(harness.publisher.sizes.words, 0)
   })
 
-  it('also withdraws from former holders, until their records have expired', () => {
+  it('also withdraws records from former index servers, until their records have expired', () => {
     const harness = new PublisherHarness()
     const removed = item('blue')
     harness.add(removed)
@@ -254,7 +254,7 @@ describe('IndexPublisher', () => {
     )
   })
 
-  it('withdraws from at most the last fifteen holders, however often they change', () => {
+  it('withdraws records from at most the last fifteen index servers, however often they change', () => {
     const harness = new PublisherHarness()
     const removed = item('blue')
     harness.closer = [1]
@@ -272,7 +272,7 @@ describe('IndexPublisher', () => {
     assert.ok(harness.withdrawn.every(({ to }) => to !== 501 && to !== 502))
   })
 
-  it('withdraws even if the network no longer needs an index', () => {
+  it('withdraws records even if the network no longer needs an index', () => {
     const harness = new PublisherHarness()
     const removed = item('blue')
     harness.add(removed, { ...item('blue'), id: 'other' })
@@ -354,7 +354,7 @@ describe('IndexPublisher', () => {
     assert.deepEqual([words, items], [MAX_PUBLISHED_KEYS, 2_000])
   })
 
-  it('limits the number of pairs, and frees capacity when files are removed @slow', () => {
+  it('limits the number of two-word keys, and frees capacity when files are removed @slow', () => {
     const harness = new PublisherHarness()
     harness.verdict = words => (words.length === 1 ? 'full' : 'stored')
     // The 12 words of a file form 66 pairs.

@@ -38,7 +38,7 @@ const queriedFor = (servers: VirtualServers, key: number): number[] =>
   servers.asked.filter(each => each.key === key).map(({ peer }) => peer)
 
 describe('RemoteLookup', () => {
-  it('queries only the rarest word if its holders are not full', () => {
+  it('queries only the rarest word if its index servers do not respond `full`', () => {
     const servers = new VirtualServers(500)
     for (const peer of servers.nearest(WORD, 3)) servers.set(peer, answer({ found: 2 }))
     const search = lookup(servers)
@@ -61,7 +61,7 @@ describe('RemoteLookup', () => {
     assert.equal(search.completeResponseCount, 3)
   })
 
-  it('queries the word pair if the rarest word is full', () => {
+  it('queries the two-word key if the rarest word’s index servers respond `full`', () => {
     const servers = new VirtualServers(60)
     for (const peer of servers.nearest(WORD, 3)) servers.set(peer, answer({ found: 2, full: true }))
     for (const peer of servers.nearest(PAIR, 3)) servers.set(peer, answer({ found: 1 }))
@@ -73,7 +73,7 @@ describe('RemoteLookup', () => {
     assert.equal(search.completeResponseCount, 0)
   })
 
-  it('queries the second word after the pair, because a word that is not full has no pairs', () => {
+  it('queries the second word after the two-word key, because a word below its record limit has no two-word keys', () => {
     const servers = new VirtualServers(60)
     for (const peer of servers.nearest(WORD, 3)) servers.set(peer, answer({ found: 2, full: true }))
     const search = lookup(servers, KEYS, servers.peers)
@@ -84,7 +84,7 @@ describe('RemoteLookup', () => {
     assert.equal(search.completeResponseCount, 3)
   })
 
-  it('accepts an empty result for the pair as conclusive if both words are full', () => {
+  it('accepts an empty result for the two-word key as conclusive if both words are at their record limit', () => {
     const servers = new VirtualServers(60)
     for (const key of [WORD, NEXT])
       for (const peer of servers.nearest(key, 5)) servers.set(peer, answer({ found: 2, full: true }))
@@ -94,7 +94,7 @@ describe('RemoteLookup', () => {
     assert.equal(search.completeResponseCount, 3)
   })
 
-  it('counts no holder as conclusive if all of them are full, because they may have omitted a match', () => {
+  it('counts no response as conclusive if all are flagged `full`, because they may omit a match', () => {
     const servers = new VirtualServers(20)
     for (const peer of servers.peers) servers.set(peer, answer({ full: true }))
     const search = lookup(servers)
@@ -102,7 +102,7 @@ describe('RemoteLookup', () => {
     assert.equal(search.completeResponseCount, 0)
   })
 
-  it('counts the holders that are not full as conclusive, even if another holder is full', () => {
+  it('counts responses without the `full` flag as conclusive, even if another response has the flag', () => {
     const servers = new VirtualServers(60)
     servers.set(servers.nearest(WORD, 1)[0] as number, answer({ found: 2, full: true }))
     const search = lookup(servers, [WORD])
@@ -135,7 +135,7 @@ describe('RemoteLookup', () => {
     assert.equal(servers.asked.length, 24)
   })
 
-  it('counts no holders if no server responds', () => {
+  it('counts no conclusive responses if no server responds', () => {
     const servers = new VirtualServers(20)
     for (const peer of servers.peers) servers.set(peer, { kind: 'silent' })
     const search = lookup(servers)

@@ -45,7 +45,7 @@ describe('ServerTable', () => {
     assert.equal(known.size, PEERS_PER_BUCKET + 1)
   })
 
-  it('replaces an unproven peer with a proven one when a bucket is full', () => {
+  it('replaces a referred peer with a directly contacted peer when a bucket is full', () => {
     const known = table()
     for (const peer of far(PEERS_PER_BUCKET)) known.add(peer, referred)
     known.add(0xffff_ffff, referred)
@@ -55,7 +55,7 @@ describe('ServerTable', () => {
     assert.equal(known.size, PEERS_PER_BUCKET)
   })
 
-  it('removes an unproven peer after one failure, and a proven peer after two in a row', () => {
+  it('removes a referred peer after one failure, and a directly contacted peer after two in a row', () => {
     const known = table()
     known.add(1, referred)
     known.add(2, proven)
@@ -92,7 +92,7 @@ describe('ServerTable', () => {
     assert.ok(knows(known, 1))
   })
 
-  it('replaces a peer whose last request failed with a proven one, if the bucket has no unproven peer', () => {
+  it('replaces a peer whose last request failed with a directly contacted peer, if the bucket has no merely referred peer', () => {
     const known = table()
     for (const peer of far(PEERS_PER_BUCKET)) known.add(peer, proven)
     const [silent] = far(1, 7) as [number]

@@ -42,7 +42,7 @@ const run = (servers: VirtualServers, walk: IndexWalk<number, number>): number =
 const found = (count: number) => ({ kind: 'answer' as const, afterMs: 50, found: count })
 
 describe('IndexWalk', () => {
-  it('finds the closest of 2,000 servers from any ten, in at most 16 requests', () => {
+  it('finds the closest of 2,000 servers starting from any ten, in at most 16 requests', () => {
     for (let seed = 1; seed <= 8; seed++) {
       const servers = new VirtualServers(2_000, { seed })
       for (const peer of servers.nearest(KEY, 3)) servers.set(peer, found(1))
@@ -100,7 +100,7 @@ describe('IndexWalk', () => {
     assert.deepEqual(walk.holders, servers.nearest(KEY, 3))
   })
 
-  it('continues past unresponsive servers until it has enough holders', () => {
+  it('continues past unresponsive servers until enough servers have responded', () => {
     const servers = new VirtualServers(500)
     const nearest = servers.nearest(KEY, 6)
     for (const peer of nearest.slice(0, 3)) servers.set(peer, { kind: 'silent' })
@@ -132,7 +132,7 @@ describe('IndexWalk', () => {
     assert.equal(walk.isDone, true)
   })
 
-  it('picks one holder per subnet, so that a single subnet cannot supply them all', () => {
+  it('picks one index server per subnet, so that a single subnet cannot supply them all', () => {
     const servers = new VirtualServers(300)
     const nearest = servers.nearest(KEY, 8)
     const owned = new Set(nearest.slice(0, 6))

@@ -92,7 +92,7 @@ describe('rarestFirst', () => {
 })
 
 describe('index keys', () => {
-  it('are hashes of words, the same for a pair in either order', () => {
+  it('are hashes of words, and a two-word key does not depend on word order', () => {
     assert.equal(wordKey(['whale']), hash('sha256', 'p2pnode/1/whale'))
     assert.equal(wordKey(['whale', 'blue']), hash('sha256', 'p2pnode/1/blue whale'))
     assert.equal(wordKey(['blue', 'whale']), wordKey(['whale', 'blue']))
@@ -127,7 +127,7 @@ describe('the word index threshold', () => {
 })
 
 describe('the republish interval', () => {
-  it('is half the median session length, clamped between ten minutes and an hour', () => {
+  it('is half the median peer session length, clamped between ten minutes and an hour', () => {
     assert.equal(refreshIntervalMs(50 * MINUTE), 25 * MINUTE)
     assert.equal(refreshIntervalMs(1), 10 * MINUTE)
     assert.equal(refreshIntervalMs(50 * HOUR), HOUR)
@@ -142,7 +142,7 @@ describe('the republish interval', () => {
     assert.equal(sessions.medianMs(Array(20).fill(5 * MINUTE)), 10 * MINUTE)
   })
 
-  it('learns from the last 64 sessions only', () => {
+  it('learns from the last 64 peer sessions only', () => {
     const sessions = new SessionLengthEstimator()
     for (let i = 0; i < 200; i++) sessions.add(10 * MINUTE)
     for (let i = 0; i < 31; i++) sessions.add(3 * HOUR)

@@ -125,12 +125,12 @@ describe('the download scheduler', () => {
   for (const [title, [downloads, expected, servedAt]] of Object.entries(cases))
     it(title, () => assert.equal(outcomes(downloads, servedAt).join(' '), expected))
 
-  it('gives the last of sixteen slots to an idle source', () => {
+  it('gives the last of sixteen slots to a download whose source is idle', () => {
     const busy = [...many('a', 'a', 3, running), ...[...'bcd'].flatMap(peer => many(peer, peer, 4, running))]
     assert.deepEqual(outcomes([...busy, download('a', 'a'), download('e', 'e')]).slice(-2), ['limit', 'run'])
   })
 
-  it('gives a source search to a download from another offline peer before further downloads from the same peer', () => {
+  it('searches for sources of a second offline peer’s download before further downloads from the first offline peer', () => {
     const searching = many('song', '', 8, { group: 'a', status: 'searching', startedAt: 90_000 })
     const decided = outcomes([
       ...searching,

@@ -51,7 +51,7 @@ describe('SourcePool', () => {
     await pool.close()
   })
 
-  it('stops dialling while a file has more sources than blocks, unless they deliver nothing', async () => {
+  it('stops dialling while a file has more sources than blocks, unless those sources deliver nothing', async () => {
     let now = 0
     const pool = await poolWithAnn({
       blockCount: () => 1,
@@ -109,7 +109,7 @@ describe('SourcePool', () => {
     await pool.close()
   })
 
-  it('counts a source whose earlier dial failed towards its source limit, so that overload does not cause ever more dials', async () => {
+  it('counts a redialled source towards the source limit although its earlier dial failed, so that overload does not multiply dials', async () => {
     let now = 0
     const pool = await poolWithAnn({ blockCount: () => 1, clock: completeClock({ now: () => now }) })
     assert.ok(pool.addSource('ben'))
@@ -122,7 +122,7 @@ describe('SourcePool', () => {
     await pool.close()
   })
 
-  it('still reports the bytes from each source after it is closed', async () => {
+  it('still reports the bytes from each source after the pool is closed', async () => {
     const pool = await poolWithAnn()
     const ann = pool.get('ann')
     assert.ok(ann)

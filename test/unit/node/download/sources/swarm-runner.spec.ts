@@ -65,7 +65,7 @@ async function sourcesWith(response: 'busy' | 'piece'): Promise<number> {
 }
 
 describe('SwarmRunner', () => {
-  it('collects six sources, not counting a source that has queued the request', async () => {
+  it('uses six sources, not counting a source that has queued the request', async () => {
     assert.deepEqual([await sourcesWith('piece'), await sourcesWith('busy')], [6, 7])
   })
 })

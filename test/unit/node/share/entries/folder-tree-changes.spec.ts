@@ -67,7 +67,7 @@ function longName(i: number): string {
   return `${['a', 'é', '\uffee', '😀'][i % 4]}${i}`.padEnd(826, '-')
 }
 
-describe('FolderTree: nodes', () => {
+describe('FolderTree: directory nodes', () => {
   for (const { title, count, suffix, rule } of [
     { title: 'files at the sharding threshold', count: 299, suffix: '', rule: isSharded },
     { title: 'subfolders at the sharding threshold', count: 299, suffix: '/a', rule: isSharded },
@@ -119,7 +119,7 @@ describe('FolderTree: nodes', () => {
     }
   })
 
-  it('are undefined for a slot path without a shard', async () => {
+  it('are undefined for a HAMT slot path that leads to no shard', async () => {
     const [small, large] = [new FolderTree(), new FolderTree()]
     small.set('a', fileOf(Buffer.from('a')))
     assert.equal(await build(small).directoryNode!([0]), undefined)
