@@ -59,7 +59,7 @@ export interface ApiOptions {
   accounts?: Accounts
   /** The name or address that the server is configured to listen on. Loopback is always allowed as Host. */
   host?: string
-  /** See `Site.origin`. */
+  /** The URL at which browsers reach this server; see `ServerNames.origin`. */
   origin?: string | undefined
   /** Subnets of reverse proxies, in addition to loopback. */
   trustedProxies?: readonly string[] | undefined
@@ -76,7 +76,7 @@ export interface ApiOptions {
 
 const API_PATH = '/api/v1'
 const LOGIN_ROUTE = '/login'
-/** The only route that accepts a content ticket. */
+/** The only route that accepts a content ticket (an access token in the URL). */
 const CONTENT_ROUTE = '/content/:cid'
 const METRICS_PATH = '/metrics'
 const DESCRIPTION =
@@ -112,7 +112,10 @@ export function buildApi(options: ApiOptions): Api {
   }).withTypeProvider<ZodTypeProvider>()
   const responses = new StreamedResponses(closing.signal, heartbeatMs)
   const running = new OpenRequests(sessions, responses)
-  /** Returns the caller's session, or undefined for the node's token. A ticket has the rights of the caller that requested it. */
+  /**
+   * Returns the caller's session, or undefined if the caller uses the node's token. A content ticket has the rights of the caller
+   * that requested it.
+   */
   const callerOf = (request: FastifyRequest): SavedSession | undefined => {
     const takesTicket = request.routeOptions.url === `${API_PATH}${CONTENT_ROUTE}`
     const key = takesTicket ? findKeyForTicket(request, [token, ...sessions.hashes]) : undefined

@@ -53,8 +53,8 @@ export async function sendContent(
 }
 
 /**
- * Sends a thumbnail. Without a picture the status is 204, and a header gives the reason. Another header gives the kind of a
- * folder.
+ * Sends a thumbnail. Without a picture the status is 204, and a header gives the reason. Another header gives the folder kind, if
+ * the thumbnail is of a folder.
  */
 export function sendThumbnail(
   reply: FastifyReply,
@@ -77,7 +77,7 @@ async function isPdf(content: Content): Promise<boolean> {
   return /^[^<]*%PDF-\d/.test(start.toString('latin1'))
 }
 
-/** @param mime - undefined for a download */
+/** @param mime - the media type to show inline; undefined to send the file as an attachment */
 function setHeaders(reply: FastifyReply, name: string, mime: string | undefined, etag: string): void {
   const type = mime === 'text/plain' ? 'text/plain; charset=utf-8' : mime
   reply

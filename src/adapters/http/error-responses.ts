@@ -10,7 +10,7 @@ import { type ErrorBody, errorBody, type problemSchema, STATUS_BY_CODE } from '.
 /** Avoids `import`, which would also load the `fetch` implementation and slow down every start. */
 const { STATUS_CODES } = process.getBuiltinModule('node:http')
 
-/** Sent only to clients that accept it explicitly, because other clients expect `application/json`. */
+/** This content type is sent only to clients that accept it explicitly, because other clients expect `application/json`. */
 const PROBLEM_TYPE = 'application/problem+json'
 
 /** @param onError - called with unexpected errors, which indicate bugs */

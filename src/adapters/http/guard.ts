@@ -39,7 +39,7 @@ export interface ServerNames {
 }
 
 /**
- * Returns the URL at which a browser shows this server's page without a warning.
+ * Returns the URL at which a browser shows the web interface without a warning.
  * @param port - the port on which the server listens
  */
 export function webUiUrl({ host, origin }: ServerNames, tls: Certificate | undefined, port: number): string {
@@ -64,7 +64,7 @@ export function checkHostAndOrigin(request: FastifyRequest, site: ServerNames = 
     )
   }
   const { origin } = request.headers
-  // Behind a TLS-terminating proxy, the page's origin is https although this connection is unencrypted.
+  // Behind a TLS-terminating proxy, the web interface's origin is https although this connection is unencrypted.
   const schemes = isEncrypted(request) ? ['https'] : ['http', 'https']
   const ours = [
     ...schemes.map(scheme => `${scheme}://${host.toLowerCase()}`),
@@ -80,7 +80,7 @@ export function contentTicket(key: string, target: string): string {
   return createHmac('sha256', key).update(`content ${target}`).digest('base64url')
 }
 
-/** Returns the key for which the request's content ticket is valid, if any. */
+/** Returns the token or session hash for which the request's content ticket is valid, if any. */
 export function findKeyForTicket(
   { params, query }: FastifyRequest,
   keys: readonly string[]

@@ -1,6 +1,4 @@
-/**
- * Safeguards of the routes and aliases that publish files.
- */
+/** Safeguards of the routes and alias routes that publish files. */
 
 import { homedir } from 'node:os'
 import type { FastifyRequest } from 'fastify'
@@ -14,7 +12,10 @@ export async function containsUserHomeFolder(path: string): Promise<boolean> {
   return isInside(await real(path), await real(homedir()))
 }
 
-/** @throws NodeError `bad-input` if the path contains the whole home folder, unless the caller has confirmed it */
+/**
+ * @throws NodeError `bad-input` if the path contains the whole home folder, unless the caller has confirmed publishing that
+ *   folder
+ */
 export async function checkHomeFolderConfirmed({
   path,
   yes

@@ -1,6 +1,6 @@
 /**
- * Multi-object responses: streams that last while the client listens, and the single JSON objects that replace them for other
- * clients.
+ * Multi-object responses: streams that last while the client listens, and the single JSON objects that replace them for clients
+ * that do not accept streams.
  */
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Download, GetEvent, Hit, NumberedEvent, SearchEvent } from '../../node/api/api.ts'

@@ -40,7 +40,7 @@ export function nodeHandlers(responses: StreamedResponses, { contentPath, roleOf
   return defineHandlers({
     'GET /events': (request, reply, node) => {
       const signal = responses.abortSignalFor(reply)
-      // A reconnecting EventSource repeats its original URL, so the header takes precedence.
+      // A reconnecting EventSource repeats its original URL, so the Last-Event-ID header takes precedence over `since`.
       const sinceId = lastEventId(request) ?? request.query.since
       return responses.sendEvents(reply, signal, withEventIds(node.events({ signal, sinceId })))
     },
@@ -125,7 +125,7 @@ export function nodeHandlers(responses: StreamedResponses, { contentPath, roleOf
     },
     'POST /content/:cid/prefetch': async (request, reply, node) => {
       const wanted = { target: request.params.cid, ...request.query, preview: true, ahead: true }
-      // Reading a file that was sent with a code would notify its sender that it has arrived.
+      // Reading a file through a send code would notify the sender that the file has arrived.
       if (parseTarget(wanted.target).kind !== 'link')
         throw badInputError('cid', 'only a cid or a p2p: link can be prefetched')
       const content = await node.openContent(wanted, { signal: responses.abortSignalFor(reply) })

@@ -10,7 +10,10 @@ const REASON = 'disk-not-responding'
 /** The size of libuv's thread pool, which the whole process shares. */
 const THREADS = Number(process.env.UV_THREADPOOL_SIZE) || 4
 const MAX_CALLS = 4
-/** The time without a response is counted in ticks, so that a suspended or busy process does not time out the disk. */
+/**
+ * The time without a response is counted in timer ticks of this length, so that a suspended or busy process does not time out the
+ * disk.
+ */
 const TICK_MS = 500
 const PROBE_AFTER_MS = 1_000
 const TIMEOUT_MS = { usual: 8_000, stopping: 2_000, max: 128_000 }
@@ -157,8 +160,8 @@ export class DiskGate {
   }
 
   #giveUp(): void {
-    // Starts an outage only if a call is running. Otherwise other disks have taken all threads, and no response would ever end
-    // it.
+    // Records an outage only if a call to this disk is running. Otherwise other disks have taken all threads, and no response
+    // would ever end the outage.
     if (this.#running > 0) this.#outage = Promise.withResolvers()
     this.#waiting.clear()
     for (const reject of this.#callers) reject(this.hungDiskError)

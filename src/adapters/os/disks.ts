@@ -1,6 +1,6 @@
 /**
- * Reads the mount table to find the network disk that a path is on (local disks have no gate), and which file attributes are
- * stable across mounts.
+ * Reads the mount table to find the network disk that a path is on (local disks have no `DiskGate`), and which file attributes
+ * are stable across mounts.
  */
 import { type BigIntStats, readFileSync, type Stats } from 'node:fs'
 import { readlink } from 'node:fs/promises'
@@ -20,14 +20,14 @@ const TABLE_TTL_MS = 1_000
 const FOLDER_TTL_MS = 10_000
 const MAX_LINKS = 40
 
-/** The gates by device or volume. */
+/** The `DiskGate` of each device or volume. */
 const gates = new Map<string, DiskGate>()
 const realFolders = new Map<string, Promise<string>>()
 /** The network mounts, longest path first. Each prefix ends with a slash. */
 let mounts: Array<{ prefix: string; gate: DiskGate }> | undefined
 /** The mount points of all disks, longest first. */
 let mountPoints: string[] = []
-/** The stable attributes by device number. */
+/** The file attributes that survive a remount, by device number. */
 let devices = new Map<number, StableFileAttributes>()
 let table: string | undefined
 let tableReadAt = -Infinity
@@ -42,24 +42,24 @@ export interface StableFileAttributes {
 const ALL_STABLE: StableFileAttributes = { inode: true, ctime: true }
 
 /**
- * Returns the stable attributes of a file. Without a birth time the inode number does not count as stable, because a new file can
- * reuse the number of a deleted file.
+ * Returns which attributes of a file survive a remount. Without a birth time the inode number does not count as stable, because a
+ * new file can reuse the number of a deleted file.
  */
 export function stableAttributesOf({
   dev,
   birthtimeMs
 }: Pick<Stats | BigIntStats, 'dev' | 'birthtimeMs'>): StableFileAttributes {
   const device = Number(dev)
-  // The device may have been mounted since the table was read.
+  // The device may have been mounted since the mount table was read.
   if (!devices.has(device)) tableReadAt = -Infinity
   networkMounts()
-  // A Btrfs subvolume has a device number that is not in the table.
+  // A Btrfs subvolume has a device number that is not in the mount table.
   const stable = devices.get(device) ?? ALL_STABLE
   devices.set(device, stable)
   return birthtimeMs ? stable : { ...stable, inode: false }
 }
 
-/** Runs one file system call through the gate of its disk. @param followsLink - false for a call such as `lstat` */
+/** Runs one file system call through the `DiskGate` of its disk. @param followsLink - false for a call such as `lstat` */
 export function runThroughDiskGate<T>(path: string, call: () => Promise<T>, followsLink = true): Promise<T> {
   if (networkMounts()?.length === 0) return call()
   return diskGateOf(path, followsLink).then(gate => (gate === undefined ? call() : gate.run(call)))
@@ -72,7 +72,7 @@ export async function diskGateOf(path: string, followsLink = true): Promise<Disk
   return diskGateOfRealPath(followsLink ? await followLink(named, { left: MAX_LINKS }) : named)
 }
 
-/** Returns the gate for a path without symlinks; undefined on a local disk. */
+/** Returns the `DiskGate` for a path without symlinks; undefined on a local disk. */
 export function diskGateOfRealPath(real: string): DiskGate | undefined {
   const listed = networkMounts()
   if (listed !== undefined) return listed.find(({ prefix }) => `${real}/`.startsWith(prefix))?.gate
@@ -101,7 +101,10 @@ export function hungDiskErrors(): Error[] {
   return [...mounted].flatMap(gate => (gate.isHung ? gate.hungDiskError : []))
 }
 
-/** Resolves the symlinks of a folder one component at a time, because `realpath` would access a disk before its gate is known. */
+/**
+ * Resolves the symlinks of a folder one component at a time, because `realpath` would access a disk before its `DiskGate` is
+ * known.
+ */
 function realFolder(folder: string): Promise<string> {
   if (dirname(folder) === folder) return Promise.resolve(folder)
   let real = realFolders.get(folder)
@@ -120,7 +123,7 @@ async function followLink(path: string, links: { left: number }): Promise<string
   const gate = diskGateOfRealPath(path)
   const isMountPoint = gate !== diskGateOfRealPath(dirname(path))
   if (isMountPoint || links.left <= 0) return path
-  // A failure means that the path is not a link, or the gated call will get the same error.
+  // A failure means that the path is not a symlink, or the caller's own file system call will get the same error.
   const target = await (gate?.run(() => readlink(path)) ?? readlink(path)).catch(() => undefined)
   if (target === undefined) return path
   links.left--
@@ -155,7 +158,7 @@ function networkMounts(): typeof mounts {
     // There is no mount table, or no file descriptor is free at the moment.
     return mounts
   }
-  // Retains the devices that the table does not list, so that each causes only one extra read of the table.
+  // Retains the devices that the mount table does not list, so that each causes only one extra read of the table.
   devices = new Map([...[...devices].filter(([, stable]) => stable === ALL_STABLE), ...listed])
   mountPoints = [...topmost.keys()].sort((a, b) => b.length - a.length)
   const inUse = new Map<string, DiskGate>()

@@ -80,7 +80,7 @@ function isExecutable(path: string): boolean {
   }
 }
 
-/** A V8 flag for each process that runs a node. Without it, the young generation grows to 128 MiB (decision 19). */
+/** A V8 flag for each process that runs a node. Without it, the young generation grows to 128 MiB (docs/decisions/019). */
 export const HEAP_FLAG = '--max-semi-space-size=8'
 
 /** Environment for each process that runs a node. Without it, glibc retains free memory for each thread. */

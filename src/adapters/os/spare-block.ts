@@ -1,6 +1,7 @@
 /**
  * Writes small files on a full disk, which refuses a new file but still allows renaming and overwriting an existing one. The
- * downgrade barrier files of a data folder also work when empty, so each can give up its disk block to one small file.
+ * downgrade barriers (files that keep old releases from using a data folder) also work when empty, so each can give up its disk
+ * block to one small file.
  */
 import {
   closeSync,
@@ -32,7 +33,7 @@ export function isNoSpaceError(error: unknown): boolean {
 }
 
 /**
- * Creates a file of mode 0600 in the disk block of `barrier`.
+ * Creates a file of mode 0600 in the disk block of the placeholder file `barrier`.
  *
  * @throws `failure` if it is not a lack of space, or the file still cannot be written
  */
@@ -57,7 +58,7 @@ export function writeUsingReservedSpace(
   }
 }
 
-/** Deletes a file, if it exists. If `barrier` is empty, it takes over the file's disk block. */
+/** Deletes a file, if it exists. If the placeholder file `barrier` is empty, it takes over the deleted file's disk block. */
 export function deleteAndReserveSpace(path: string, barrier: string | undefined): void {
   try {
     if (barrier !== undefined && sizeOf(barrier) === 0 && sizeOf(path)) {

@@ -28,7 +28,7 @@ import {
 import { ExternalChangeDetector } from './external-change-detector.ts'
 
 const BUSY_MS = 2_000
-/** Interval between attempts to return to the disk. */
+/** Interval between attempts to move the database from its in-memory fallback back to disk. */
 const RETRY_MS = 60_000
 /**
  * Switches to a rollback journal. The lock is temporary: only an exclusive connection can read an existing write-ahead log
@@ -121,19 +121,19 @@ export class DatabaseFile implements Disposable {
     return this.#problem
   }
 
-  /** The connection, opened if necessary. This getter does no recovery, so use it inside `use` or `write`. */
+  /** The connection, opened if necessary. This getter does no recovery, so use it inside `runWithRecovery` or `write`. */
   get connection(): DatabaseSync {
     return this.#connection ?? this.#switchTo(this.path)
   }
 
   /** A cached statement whose rows are objects. */
   sql(text: string): StatementSync {
-    return this.#prepared(text, false)
+    return this.#prepareStatement(text, false)
   }
 
   /** A cached statement whose rows are arrays, which takes half the time. */
   arrayRowStatement(text: string): StatementSync {
-    return this.#prepared(text, true)
+    return this.#prepareStatement(text, true)
   }
 
   /** Calls `run`. If the database turns out to be damaged, moves it aside and repeats `run` on a new database. */
@@ -148,7 +148,7 @@ export class DatabaseFile implements Disposable {
     }
   }
 
-  /** Like `use`, but in one transaction. */
+  /** Like `runWithRecovery`, but in one transaction. */
   write(run: () => void): void {
     using _writing = this.guardWrite()
     this.runWithRecovery(() => inTransaction(this.connection, run))
@@ -164,7 +164,7 @@ export class DatabaseFile implements Disposable {
   }
 
   /**
-   * Checks the files for external changes, at most once per event-loop tick. Call it before a read.
+   * Checks the database files for external changes, at most once per event-loop tick. Call it before a read.
    *
    * @returns false if the files were set aside
    */
@@ -274,7 +274,7 @@ export class DatabaseFile implements Disposable {
   }
 
   /**
-   * Compares the files with their last stamp, and recovers if another program has changed them.
+   * Compares the database files with their last recorded metadata, and recovers if another program has changed them.
    *
    * @returns false if the files were set aside
    */
@@ -299,14 +299,14 @@ export class DatabaseFile implements Disposable {
       return true
     }
     const error = new Error(`${this.path} was ${change} while it was in use`)
-    if (change === 'overwritten' || this.#options.isRebuildable || !this.#rescue(error))
+    if (change === 'overwritten' || this.#options.isRebuildable || !this.#restoreFromConnection(error))
       this.quarantine(error)
     return false
   }
 
   /**
-   * Whether SQLite may have written to the database file, which in WAL mode only a checkpoint does. A long log also counts,
-   * because it indicates a failed checkpoint, e.g. on a full disk.
+   * Whether SQLite may have written to the database file, which in WAL mode only a checkpoint does. A long write-ahead log also
+   * counts, because it indicates a failed checkpoint, e.g. on a full disk.
    */
   #mayHaveCheckpointed(): boolean {
     const { log, checkpointed } = this.#pragma('wal_checkpoint(noop)') ?? {}
@@ -317,7 +317,7 @@ export class DatabaseFile implements Disposable {
    * Rewrites the database from the open connection, which can still read the deleted or replaced files, so that no record is
    * lost.
    */
-  #rescue(error: Error): boolean {
+  #restoreFromConnection(error: Error): boolean {
     let aside = ''
     try {
       this.#rewrite(() => {
@@ -387,7 +387,7 @@ export class DatabaseFile implements Disposable {
     return this.sql(`pragma ${text}`).get()
   }
 
-  #prepared(text: string, returnArrays: boolean): StatementSync {
+  #prepareStatement(text: string, returnArrays: boolean): StatementSync {
     const cache = this.#statements[returnArrays ? 'arrays' : 'objects']
     let statement = cache.get(text)
     if (statement === undefined) {

@@ -1,5 +1,6 @@
 /**
- * `placed.db`: the index of local copies and their files. It is created by the first write, and set aside when it is damaged.
+ * `placed.db`: the index of local copies (what downloads and follows have written to disk) and their files. It is created by the
+ * first write, and set aside when it is damaged.
  */
 
 import type { DatabaseSync, SQLInputValue, SQLOutputValue } from 'node:sqlite'
@@ -25,7 +26,7 @@ import { RowRanges } from './row-ranges.ts'
 
 /** The number of rows read per query. No statement stays open while a caller waits or writes. */
 const PAGE_ROWS = 500
-/** Sorts after every character. */
+/** The highest code point, which sorts after every other character. */
 const LAST = '\u{10ffff}'
 
 const SETTINGS = 'pragma journal_size_limit = 0; pragma cache_size = -4000'
@@ -115,11 +116,11 @@ export class SqliteDownloadedFileIndex implements DownloadedFileIndex {
   }
 
   localCopy(id: string): LocalCopy | undefined {
-    return this.#existing()?.copies.get(id)?.copy
+    return this.#openIfExists()?.copies.get(id)?.copy
   }
 
   copies(of?: { target: string } | { share: string }): LocalCopy[] {
-    const open = this.#existing()
+    const open = this.#openIfExists()
     if (open === undefined) return []
     if (of === undefined) return [...open.copies.values()].map(({ copy }) => copy)
     if (open.groups === undefined) {
@@ -131,8 +132,8 @@ export class SqliteDownloadedFileIndex implements DownloadedFileIndex {
 
   create(copy: LocalCopy): void {
     using _writing = this.#file.guardWrite()
-    const open = this.#opened()
-    const { lastInsertRowid } = this.#guarded(() =>
+    const open = this.#ensureOpen()
+    const { lastInsertRowid } = this.#withErrorHandling(() =>
       this.#file.sql('insert into copies (json) values (?)').run(JSON.stringify(copy))
     )
     open.copies.set(copy.id, { number: Number(lastInsertRowid), copy })
@@ -141,14 +142,14 @@ export class SqliteDownloadedFileIndex implements DownloadedFileIndex {
 
   write(id: string, change: IndexChange): void {
     using _writing = this.#file.guardWrite()
-    const open = this.#opened()
+    const open = this.#ensureOpen()
     const entry = open.copies.get(id)
     if (entry === undefined) throw conflictError('the record of the downloaded files was lost; try again')
     const { number } = entry
     const run = (sql: string, ...values: SQLInputValue[]): unknown =>
       this.#file.sql(sql).run(number, ...values)
     const next = { ...entry.copy, ...change.copy }
-    this.#guarded(() => {
+    this.#withErrorHandling(() => {
       using _durable = change.isDurable ? this.#withFullSync() : undefined
       inTransaction(this.#file.connection, () => {
         if (change.copy || change.isDurable)
@@ -176,8 +177,8 @@ export class SqliteDownloadedFileIndex implements DownloadedFileIndex {
 
   readonly sync = batchPerTick<void, void>(async () => {
     using _writing = this.#file.guardWrite()
-    this.#opened()
-    this.#guarded(() => {
+    this.#ensureOpen()
+    this.#withErrorHandling(() => {
       using _durable = this.#withFullSync()
       // Rewrites `user_version` to force a sync, because SQLite syncs its log only for a commit that writes a page.
       this.#file.connection.exec(`pragma user_version = ${MIGRATIONS.length}`)
@@ -193,10 +194,10 @@ export class SqliteDownloadedFileIndex implements DownloadedFileIndex {
 
   drop(id: string): void {
     using _writing = this.#file.guardWrite()
-    const open = this.#existing()
+    const open = this.#openIfExists()
     const { number } = open?.copies.get(id) ?? {}
     if (open === undefined || number === undefined) return
-    this.#guarded(() =>
+    this.#withErrorHandling(() =>
       inTransaction(this.#file.connection, () => {
         for (const from of ['copies where number', 'files where copy', 'nodes where copy'])
           this.#file.sql(`delete from ${from} = ?`).run(number)
@@ -245,10 +246,10 @@ export class SqliteDownloadedFileIndex implements DownloadedFileIndex {
   }
 
   rowRanges(id: string): Iterable<RowRange> {
-    const open = this.#existing()
+    const open = this.#openIfExists()
     const { number } = open?.copies.get(id) ?? {}
     if (open === undefined || number === undefined) return []
-    return this.#guarded(() => {
+    return this.#withErrorHandling(() => {
       open.blocks ??= new RowRanges(this.#file.connection)
       return open.blocks.rangesOf(number)
     })
@@ -300,24 +301,24 @@ export class SqliteDownloadedFileIndex implements DownloadedFileIndex {
   }
 
   #select(id: string, sql: string, ...values: SQLInputValue[]): StoredRow[] {
-    const open = this.#existing()
+    const open = this.#openIfExists()
     const { number } = open?.copies.get(id) ?? {}
     if (open === undefined || number === undefined) return []
-    return this.#guarded(() => this.#file.sql(sql).all(number, ...values))
+    return this.#withErrorHandling(() => this.#file.sql(sql).all(number, ...values))
   }
 
-  #existing(): OpenState | undefined {
+  #openIfExists(): OpenState | undefined {
     this.#file.verify()
-    return this.#open ?? (this.#file.exists ? this.#opened() : undefined)
+    return this.#open ?? (this.#file.exists ? this.#ensureOpen() : undefined)
   }
 
-  #opened(): OpenState {
+  #ensureOpen(): OpenState {
     if (this.#isClosed) throw stoppingError()
-    if (this.#open === undefined) this.#guarded(() => this.#file.runWithRecovery(() => this.#file.connection))
+    if (this.#open === undefined) this.#withErrorHandling(() => this.#file.runWithRecovery(() => this.#file.connection))
     return this.#open as OpenState
   }
 
-  #guarded<T>(work: () => T): T {
+  #withErrorHandling<T>(work: () => T): T {
     try {
       return work()
     } catch (cause) {

@@ -67,7 +67,7 @@ const CHECKPOINT_PAGES = 4_096
 const CACHE_KIB = { cached: 8_000, kept: 1_000 }
 
 export interface OpenOptions {
-  /** Whether the database persists across runs, so that a schema change needs a migration. */
+  /** Whether the database persists across node restarts, so that a schema change needs a migration. */
   isKept?: boolean | undefined
   /** The file is on a network disk. */
   onNetwork?: boolean | undefined

@@ -1,6 +1,6 @@
 /**
  * The row ids of the entries that a store has read or written, so that an entry is recognised when it is stored again in another
- * page.
+ * catalog page.
  *
  * The ids are private fields of the entry objects, so other code cannot see them and they are collected with the entries. A
  * `WeakMap` would do the same, but with a million keys it stalls for seconds when it grows, and takes a quarter of the time

@@ -41,11 +41,11 @@ import { PageWriter } from './page-writer.ts'
 import { buildFtsQuery } from './row-words.ts'
 import { type EntryRow, entryOf, type PreparedStatements, prepareStatements } from './statements.ts'
 
-/** Extra candidates to read, because some belong to dropped pages or only seem to have the requested extension. */
+/** Extra search candidates to read, because some belong to dropped catalog pages or only seem to have the requested extension. */
 const SPARE_CANDIDATES = 100
 
 export interface SqliteEntryStoreOptions {
-  /** Whether the entries persist across runs. If the disk fails, they are deleted instead of being moved to memory. */
+  /** Whether the entries persist across node restarts. If the disk fails, they are deleted instead of being moved to memory. */
   isKept?: boolean
   /** Whether the file is on a network disk. */
   onNetwork?: boolean
@@ -67,13 +67,13 @@ export class SqliteEntryStore implements MemberCatalogStore {
   readonly #file: DatabaseFile
   readonly #isKept: boolean
   readonly #schedule: MaintenanceSchedule | undefined
-  /** Inline maintenance for an in-memory copy, which no other thread can open. */
+  /** Runs maintenance in this thread while the database is in memory, where no other thread can open it. */
   #maintenance: DatabaseMaintenance | undefined
   #database!: DatabaseSync
   #sql!: PreparedStatements
   #pages = new PageIndex()
   #writer!: PageWriter
-  /** For each dropped page, the number of its entries that may still be in the index. */
+  /** For each dropped catalog page, the number of its entries that may still be in the index. */
   #droppedCounts = new Map<number, number>()
   /** The changes of the open batch, which are written in one transaction. */
   #batch: Change[] | undefined
@@ -103,11 +103,11 @@ export class SqliteEntryStore implements MemberCatalogStore {
         opening,
         onPagePurged: page => this.#droppedCounts.delete(page)
       })
-    // Deletes a draft left by a node that ended while writing its in-memory copy back to the disk.
+    // Deletes the temporary file left by a node that exited while writing its in-memory database back to the disk.
     rmSync(`${path}-draft`, { force: true })
     if (!isKept) deleteDatabase(path)
     this.#file.open()
-    // The last run may have left dropped pages.
+    // The node's previous run may have left entries of dropped catalog pages to delete.
     if (this.count() > 0 || this.#sql.goneEntries.get()?.n) this.#maintain()
   }
 
@@ -135,11 +135,11 @@ export class SqliteEntryStore implements MemberCatalogStore {
   }
 
   putPage(provider: PeerKey, hash: string, entries: readonly Entry[]): void {
-    this.#change({ kind: 'put', provider, hash, entries })
+    this.#applyChange({ kind: 'put', provider, hash, entries })
   }
 
   dropPage(provider: PeerKey, hash: string): void {
-    if (this.hasPage(provider, hash)) this.#change({ kind: 'drop', provider, hash })
+    if (this.hasPage(provider, hash)) this.#applyChange({ kind: 'drop', provider, hash })
   }
 
   dropProvider(provider: PeerKey): void {
@@ -217,11 +217,11 @@ export class SqliteEntryStore implements MemberCatalogStore {
   }
 
   filesBetween(provider: PeerKey, from: string, to: string, limit: number): Entry[] {
-    return this.#between(this.#numberOf(provider), from, to, limit)
+    return this.#readEntriesBetween(this.#getProviderNumber(provider), from, to, limit)
   }
 
   foldersBetween(provider: PeerKey, from: string, to: string): Entry[] {
-    return this.#between(-this.#numberOf(provider), from, to, -1)
+    return this.#readEntriesBetween(-this.#getProviderNumber(provider), from, to, -1)
   }
 
   totalsBetween(
@@ -229,15 +229,15 @@ export class SqliteEntryStore implements MemberCatalogStore {
     from: string,
     to: string
   ): ReturnType<MemberCatalogStore['totalsBetween']> {
-    const totals = this.#read(sql => sql.totalsBetween.get(this.#numberOf(provider), from, to))
+    const totals = this.#read(sql => sql.totalsBetween.get(this.#getProviderNumber(provider), from, to))
     return { files: 0, size: 0, modified: 0, ...totals }
   }
 
-  #between(...values: [owner: number, from: string, to: string, limit: number]): Entry[] {
+  #readEntriesBetween(...values: [owner: number, from: string, to: string, limit: number]): Entry[] {
     return (this.#read(sql => sql.between.all(...values) as unknown as EntryRow[]) ?? []).map(entryOf)
   }
 
-  #numberOf(provider: PeerKey): number {
+  #getProviderNumber(provider: PeerKey): number {
     return this.#writer.numbers.get(provider) ?? 0
   }
 
@@ -257,14 +257,14 @@ export class SqliteEntryStore implements MemberCatalogStore {
     using _writing = this.#file.guardWrite()
     this.#batch = []
     try {
-      this.#attempt(() => this.#database.exec('begin immediate'))
+      this.#writeWithRecovery(() => this.#database.exec('begin immediate'))
       try {
         return run()
       } finally {
         const commit =
           this.#batch.length > 0 ? `pragma application_id = ${randomInt(2 ** 31)}; commit` : 'commit'
         // Commits again if recovery has replayed the batch on another database.
-        while (this.#database.isTransaction) this.#attempt(() => this.#database.exec(commit))
+        while (this.#database.isTransaction) this.#writeWithRecovery(() => this.#database.exec(commit))
       }
     } finally {
       const hasWritten = this.#batch.length > 0
@@ -280,17 +280,17 @@ export class SqliteEntryStore implements MemberCatalogStore {
     while (this.#maintenance?.purgeDroppedPages() || this.#maintenance?.mergeFtsIndex());
   }
 
-  #change(change: Change): void {
+  #applyChange(change: Change): void {
     if (this.#batch === undefined) {
-      this.batch(() => this.#change(change))
+      this.batch(() => this.#applyChange(change))
       return
     }
     this.#batch.push(change)
-    this.#attempt(() => this.#write(change))
+    this.#writeWithRecovery(() => this.#write(change))
   }
 
   /** Runs one step of the open batch. If it fails, replays the entire batch on a new or in-memory database. */
-  #attempt(write: () => void): void {
+  #writeWithRecovery(write: () => void): void {
     try {
       write()
     } catch (error) {
@@ -324,13 +324,13 @@ export class SqliteEntryStore implements MemberCatalogStore {
   #replayBatch(): void {
     const batch = this.#batch
     if (batch === undefined) return
-    this.#attempt(() => {
+    this.#writeWithRecovery(() => {
       this.#database.exec('begin immediate')
       for (const change of batch) this.#write(change)
     })
   }
 
-  /** Entries of dropped pages that are still in the index. */
+  /** The number of entries that are still in the index although their catalog page was dropped. */
   get #droppedEntries(): number {
     return this.#droppedCounts.values().reduce((sum, count) => sum + count, 0)
   }

@@ -24,7 +24,7 @@ const MAX_BYTES = 256 * 1024 * 1024
 const CHECKSUM_BYTES = 32
 const FORMAT = 1
 
-/** The paths and cids that a share has published, compressed so that a million of them fit in a backup. */
+/** The paths and cids that a share has published, compressed so that a million paths fit in a backup. */
 const PUBLISHED = z.codec(z.string(), z.array(z.tuple([z.string(), z.string()])), {
   decode: text =>
     JSON.parse(gunzipSync(Buffer.from(text, 'base64'), { maxOutputLength: 2 * MAX_BYTES }).toString()),
@@ -37,7 +37,7 @@ const BACKUP = z.object({
   /** The identity key, in libp2p's encoding. */
   key: base64Bytes,
   group: SAVED_GROUP_SCHEMA,
-  /** The shares. Their other fields are validated by the stores. */
+  /** Share fields that are not listed here are validated by the stores. */
   shares: z.array(
     z.looseObject({
       id: z.string(),
@@ -53,7 +53,7 @@ const BACKUP = z.object({
   blocks: z.array(blockSchema.loose()),
   versionSeq: z.int().min(0),
   groupFolders: z.array(GROUP_FOLDER_SCHEMA.extend({ envelope: base64Bytes })).optional(),
-  /** The follows, with the versions that they had applied. */
+  /** The followed folders, with the folder versions that had been applied to them. */
   follows: z.array(FOLLOW_SCHEMA).optional(),
   name: z.string().optional(),
   wants: z.array(SAVED_SEARCH_SCHEMA).optional(),
@@ -63,10 +63,10 @@ export type Backup = Omit<z.output<typeof BACKUP>, 'format'>
 
 /**
  * Writes a backup file that only its owner can read.
- * @throws NodeError `conflictError` if the file exists, unless `replace` is set; `bad-input`; `disk`
+ * @throws NodeError `conflict` if the file exists, unless `replace` is set; `bad-input`; `disk`
  */
 export async function writeBackup(path: string, backup: Backup, replace: boolean): Promise<void> {
-  // Any failure of `stat` is reported by `open`.
+  // A `stat` failure is ignored here, because `open` reports the problem below.
   if ((await stat(path).catch(() => undefined))?.isDirectory() === true)
     throw badInputError('path', `${path} is a folder; specify a file, such as ${join(path, 'group.key')}`)
   const json = Buffer.from(JSON.stringify(BACKUP.encode({ ...backup, format: FORMAT })))
@@ -127,7 +127,7 @@ export async function readBackup(path: string): Promise<Backup> {
   try {
     return BACKUP.parse(JSON.parse(json.toString()))
   } catch {
-    // The parser's error may quote a key.
+    // The parser's error is discarded, because it may quote a private key.
     throw badInputError(
       'path',
       `the backup ${path} is in a format that this version cannot read; upgrade p2pnode`

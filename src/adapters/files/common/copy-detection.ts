@@ -18,7 +18,7 @@ export function detectDataFolderCopy(data: string): DataFolderCopy | undefined {
   const stats = statSync(path, { throwIfNoEntry: false })
   if (!stats?.size) return void markDataFolderAsOriginal(data)
   const { ctimeMs, mtimeMs, birthtimeMs } = stats
-  // Markers of earlier releases contain only the time, or lack the folder's identity.
+  // Marker files of earlier releases contain only the time, or lack the folder's identity.
   const [time, identity, folder] = readFileSync(path, 'utf8').split(' ')
   const markedAt = Number(time)
   const isOther = identity === undefined ? birthtimeMs > markedAt : identity !== identityOf(stats)

@@ -27,12 +27,12 @@ export class DataLossMarker {
       : undefined
   }
 
-  /** Returns the recorded minimum, or 0 if the file need not exist. */
+  /** Returns the recorded minimum size of the protected file, or 0 if that file need not exist. */
   expectedBytes(): number {
     return Number(this.#read()) || 0
   }
 
-  /** Records the minimum size. Call it once the file is durable. */
+  /** Records the minimum size of the protected file. Call it once that file is durable. */
   async setExpectedBytes(bytes: number): Promise<void> {
     await this.#write(String(bytes))
   }
@@ -45,7 +45,7 @@ export class DataLossMarker {
     return this.#read().split(' ').indexOf(digestOf(text)) > 0
   }
 
-  /** Removes the marker. Call it before deliberately removing the file. */
+  /** Removes the marker. Call it before deliberately removing the protected file. */
   async remove(): Promise<void> {
     rmSync(this.path, { force: true })
     await syncFolder(dirname(this.path))

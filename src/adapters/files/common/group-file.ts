@@ -63,17 +63,17 @@ export class GroupFile {
     try {
       return SAVED_GROUP_SCHEMA.parse(JSON.parse(text))
     } catch {
-      // The parser's error may quote the group key.
+      // The parser's error is discarded, because it may quote the group key.
       throw this.unusableError('is damaged, or was written by a newer version')
     }
   }
 
-  /** Saves the state. Writes happen in call order. @throws NodeError `disk` */
+  /** Saves the group state. Writes happen in call order. @throws NodeError `disk` */
   async save(state: SavedGroup): Promise<void> {
     await this.#writer.save(SAVED_GROUP_SCHEMA.encode({ ...state, format: 1 }))
   }
 
-  /** Returns the error for a missing identity key. Only the founder can issue itself another ticket. */
+  /** Returns the error for a missing identity key. Only the group's founder can issue itself another membership ticket. */
   missingIdentityError(): NodeError {
     const message = `the group file ${this.path} belongs to an identity key that is missing from the data folder; restore the file named key, or run: p2pnode group restore FILE; to join as a new device instead, run: p2pnode group leave --force, start the node, and join with an invitation`
     return new NodeError({ code: 'disk', message })

@@ -18,7 +18,7 @@ import { diskError, isMissing } from './disk-error.ts'
 import { JsonList, type StateFileOptions } from './state-files.ts'
 import { syncFolder } from './sync-folder.ts'
 
-/** Up to this size a rewrite costs about as much as an append: one sync of a few pages. */
+/** Up to this size a rewrite costs about as much as an append: one sync of a few disk pages. */
 const SHORT_LIST_BYTES = 16 * 1024
 
 /** New values by key; null removes the item. */
@@ -33,7 +33,7 @@ export class JournaledList<Item extends object> {
   readonly #options: StateFileOptions
   /** A spare file whose disk block the journal can reuse, so that a share can be removed on a full disk. */
   readonly #spare: string | undefined
-  /** The saved state. */
+  /** The saved items, by key. */
   #items = new Map<string, Item>()
   #listBytes = 0
   #journalBytes = 0
@@ -103,8 +103,8 @@ export class JournaledList<Item extends object> {
     const batch = structuredClone(pending)
     const spare = batch.values().some(item => item === null) ? this.#spare : undefined
     try {
-      // A short list has a journal only after the disk was full. Merges it first, so that other changes do not use up the spare
-      // block.
+      // A short list has a journal only after the disk was full. Merges the journal first, so that other changes do not use up
+      // the spare block.
       const isShort = this.#listBytes < SHORT_LIST_BYTES
       if (this.#journalBytes > (isShort ? 0 : this.#listBytes)) await this.#rewrite(this.#items)
       if (this.#journalBytes === 0 && this.#listBytes < SHORT_LIST_BYTES)
@@ -149,13 +149,14 @@ export class JournaledList<Item extends object> {
   }
 
   async #replay(): Promise<void> {
-    // The expected size is read before and after the journal, because another node may be appending to the journal or merging it.
+    // The expected size is read before and after reading the journal, because another node may be appending to the journal or
+    // merging it.
     const expected = this.#lossMarker?.expectedBytes() ?? 0
     const bytes = await readFile(this.#journal).catch(error => {
       if (isMissing(error)) return Buffer.alloc(0)
       throw diskError(error, 'read', this.#journal)
     })
-    // A line without a trailing newline was never confirmed to the caller.
+    // A line without a trailing newline is an unfinished write, which was never reported to the caller as saved.
     this.#journalBytes = bytes.lastIndexOf('\n') + 1
     const isTruncated = this.#journalBytes < Math.min(expected, this.#lossMarker?.expectedBytes() ?? 0)
     let damage: unknown = isTruncated ? new Error(`${this.#journal} is missing or truncated`) : undefined

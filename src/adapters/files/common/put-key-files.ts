@@ -13,7 +13,7 @@ import { diskError, isMissing } from './disk-error.ts'
 import type { StateFileOptions } from './state-files.ts'
 import { syncFolder } from './sync-folder.ts'
 
-/** The key is in base64url, as in a link. */
+/** The key is in base64url, as in a share link. */
 const SAVED = z.object({ key: z.base64url().length(43), name: z.string() })
 
 export class PutKeyFiles implements PutKeyStore {

@@ -1,5 +1,5 @@
 /**
- * Stores the state of the replicas that peers hold for this node, and that it holds for them: `replicas.json` and
+ * Stores the state of the replicas that peers store for this node, and that this node stores for them: `replicas.json` and
  * `replica-drops.json`.
  */
 import * as z from 'zod'
@@ -15,7 +15,7 @@ const SAVED = z.object({
   name: z.string(),
   size: z.number(),
   copies: z.number(),
-  /** Base64. */
+  /** The salt, in base64. */
   salt: z.string(),
   envelope: z.string(),
   issuedAt: z.number().optional(),
@@ -59,7 +59,7 @@ const TOMBSTONE = z.object({
   cid: z.string(),
   author: z.string(),
   issuedAt: z.number(),
-  /** Base64. */
+  /** The signed envelope, in base64. */
   envelope: z.string(),
   pending: z.array(z.string())
 })

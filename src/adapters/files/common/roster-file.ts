@@ -26,7 +26,7 @@ export class RosterFile extends JsonFile<RosterEntry[]> {
   }
 }
 
-/** `kept-heads.json`: the signed heads of the devices. */
+/** `kept-heads.json`: the signed catalog heads of the group's devices. */
 export class MemberHeadsFile extends JsonFile<Uint8Array[]> {
   constructor(path: string, options: StateFileOptions) {
     super(path, { schema: HEADS, empty: [], encode: envelopes => HEADS.encode(envelopes as never) }, options)

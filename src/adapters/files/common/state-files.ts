@@ -26,7 +26,7 @@ export interface StateFileOptions {
 interface FileKind<Value> {
   schema: z.ZodType<Value>
   empty: Value
-  /** Converts a value that is not plain JSON. */
+  /** Converts a value that is not plain JSON to its stored form. */
   encode?(value: Value): unknown
 }
 
@@ -64,7 +64,10 @@ export class JsonFile<Value> {
     }
   }
 
-  /** Reads the file. If it is missing although its loss marker exists, recreates it empty, so that it counts as damaged. */
+  /**
+   * Reads the file. If it is missing although its `DataLossMarker` shows that it existed, recreates it empty, so that it counts
+   * as damaged.
+   */
   async #read(): Promise<string | undefined> {
     const isExpected = (this.#lossMarker?.expectedBytes() ?? 0) > 0
     try {
@@ -101,8 +104,8 @@ export class JsonFile<Value> {
 }
 
 /**
- * The format number of list elements; an element without one has format 1. A later version must use a higher number for any
- * element that this version would misread.
+ * The format number of list elements; an element without one has format 1. A later release must use a higher number for any
+ * element that this release would misread.
  */
 const FORMAT = 1
 const ELEMENT = z.object({ format: z.number().default(1) })
@@ -114,7 +117,7 @@ interface Formats<Item> {
 
 /**
  * A list stored in a JSON file. Each element is parsed separately, so an unreadable one does not affect the others. Fields and
- * whole elements written by a newer version are ignored but preserved, so they survive a downgrade.
+ * whole elements written by a newer release are ignored but preserved, so they survive a downgrade.
  */
 export class JsonList<Item extends object> {
   readonly #file: JsonFile<unknown[]>
@@ -247,7 +250,7 @@ const ROWS = z.array(
   })
 )
 
-/** The rows of the last search. They are loaded all or none, because rows are identified by their position. */
+/** The result rows of the last search. They are loaded all or none, because rows are identified by their position. */
 export class JsonSearchRowStore extends JsonFile<SavedResultRow[]> implements ResultRowStore {
   constructor(path: string, options?: StateFileOptions) {
     super(path, { schema: ROWS, empty: [] }, options)

@@ -30,7 +30,10 @@ import {
 const CHANGES = { move, remove: removeIfUnchanged, restore: restoreFromTrash }
 export type FileChangeFunctions = typeof CHANGES
 
-/** Runs a change. While Windows refuses a rename, the whole step is retried, including its check. */
+/**
+ * Replaces, moves or removes a file. While Windows refuses a rename, the whole step is retried, including the check for user
+ * edits.
+ */
 export function applyFileChange(
   change: keyof FileChangeFunctions,
   args: readonly unknown[]
@@ -89,8 +92,8 @@ function putInTrash(target: string, old: ReplacedFile): 'linked' | 'moved' | 'ch
 }
 
 /**
- * Works like a rename, but keeps the file at `target`, which may have been saved since the last check. The swap happens from the
- * trash, so that a crash cannot leave the wrong content at `from`.
+ * Works like a rename, but preserves the file that it displaces from `target`, which the user may have saved since the last
+ * check. The swap happens from the trash, so that a crash cannot leave the wrong content at `from`.
  *
  * @returns the path of the displaced file; undefined if the swap failed, and nothing has changed
  */

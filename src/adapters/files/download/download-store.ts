@@ -21,7 +21,7 @@ import { decodeRecord, encodeRecord } from './saved-record.ts'
 
 const DATA_KINDS: readonly DownloadData[] = ['have', 'hashes', 'files', 'fetched', 'inherited', 'nodes']
 
-/** Ids become file names. */
+/** Download ids are limited to these characters because they become file names. */
 const VALID_ID = /^[A-Za-z0-9_-]{1,64}$/
 
 export class DiskDownloadStore implements DownloadStorePort {
@@ -41,14 +41,14 @@ export class DiskDownloadStore implements DownloadStorePort {
 
   /** Returns all downloads, unordered. Call it at startup, before anything is saved. */
   async load(): Promise<SavedDownload[]> {
-    // Versions up to 0.4.0 used this suffix for replicas and decryptions.
-    for (const name of (await this.#names()).filter(name => name.endsWith('.json2'))) {
+    // Versions up to 0.4.0 used the suffix `.json2` for replica downloads and decrypting downloads.
+    for (const name of (await this.#listFileNames()).filter(name => name.endsWith('.json2'))) {
       const path = join(this.#folder, name)
       await renameFile(path, path.slice(0, -1)).catch(error => {
         throw diskError(error, 'rename', path)
       })
     }
-    const names = await this.#names()
+    const names = await this.#listFileNames()
     const downloads: SavedDownload[] = []
     for (const name of names.filter(name => name.endsWith('.json'))) {
       const record = await this.#read(name)
@@ -62,7 +62,10 @@ export class DiskDownloadStore implements DownloadStorePort {
     return downloads
   }
 
-  /** Saves a record durably. Previews are not saved, because they end when the node stops. @throws NodeError `disk` */
+  /**
+   * Saves a download record durably. Preview downloads are not saved, because they end when the node stops. @throws NodeError
+   * `disk`
+   */
   async save(record: DownloadRecord): Promise<void> {
     if (record.owner === 'preview') return
     const text = encodeRecord(record)
@@ -102,7 +105,7 @@ export class DiskDownloadStore implements DownloadStorePort {
     })
   }
 
-  async #names(): Promise<string[]> {
+  async #listFileNames(): Promise<string[]> {
     try {
       await ensureFolderDurably(this.#folder)
       return await readdir(this.#folder)

@@ -30,7 +30,7 @@ export function fileAttributesOf({
 }
 
 /**
- * Returns the mode and date to set on a complete file, leaving out traits that are not trusted.
+ * Returns the mode and date to set on a complete file, leaving out attributes that are not trusted.
  *
  * @param head - the first bytes of the file
  * @param mode - the current mode on disk; a program gets an execute bit for each read bit

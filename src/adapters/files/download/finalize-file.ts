@@ -28,7 +28,7 @@ const disk = isMainThread
  * Moves `from` to `target`, which must be in the same folder or at least on the same disk.
  *
  * @param isReserved - whether a path counts as taken although no file exists there
- * @throws NodeError `conflictError` if the target exists and `onExists` is `fail`
+ * @throws NodeError `conflict` if the target exists and `onExists` is `fail`
  */
 export async function finalizeFile(
   from: string,

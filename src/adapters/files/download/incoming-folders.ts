@@ -52,7 +52,7 @@ export function diskIncomingFolders(disks: MountedDisks): IncomingFolders {
       }),
     excludeFromShares: path =>
       writingIn(path, async () => {
-        // Appends, because the file may hold the owner's rules. The last rule wins.
+        // Appends, because the ignore file may already contain the owner's rules. The last rule wins.
         await using file = await open(join(path, '.p2pignore'), 'a+')
         const rules = await file.readFile('utf8')
         if (rules.endsWith(EXCLUDE_ALL)) return

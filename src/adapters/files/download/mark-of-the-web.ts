@@ -7,7 +7,7 @@ import { readdirSync, unlinkSync, writeFileSync } from 'node:fs'
 import { basename, dirname, parse } from 'node:path'
 import { runSync } from '../../os/programs.ts'
 
-/** Zone 3 is the Internet. No URL is recorded: a link may contain a key. */
+/** Zone 3 is the Internet. No URL is recorded: a share link may contain a key. */
 const ZONE = '[ZoneTransfer]\r\nZoneId=3\r\n'
 /** The flags that browsers set for a download that has not been opened yet. */
 const QUARANTINE_FLAGS = '0081'
@@ -34,7 +34,10 @@ export class MarkOfTheWeb {
     this.#system = { ...SYSTEM, ...system }
   }
 
-  /** Marks the files, which on Windows changes their modification time. Never throws. @returns an error message for each failure */
+  /**
+   * Marks the files as downloaded, which on Windows changes their modification time. Never throws. @returns an error message for
+   * each failure
+   */
   mark(paths: readonly string[]): string[] {
     const { platform, run } = this.#system
     if (platform === 'win32') return paths.flatMap(path => failureOf(() => this.#writeZone(path)))

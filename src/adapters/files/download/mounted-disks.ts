@@ -60,7 +60,7 @@ export class MountedDisks {
       const message = `the shared folder ${missing.path} is missing; put it back, or run: ${missing.advice}`
       throw new NodeError({ code: 'disk', reason: 'path-missing', message, isAway: true })
     }
-    // Reload the list next time, because the user may delete its file as the message advises.
+    // Reload the mount points next time, because the user may delete `disks.json` as the error message advises.
     this.#known = undefined
     const message = `the disk at ${missing} is not mounted (if the disk was permanently removed, delete ${this.#file})`
     throw new NodeError({ code: 'disk', message, isAway: true })
@@ -78,14 +78,14 @@ export class MountedDisks {
     const mount = await mountPointOf(existing)
     const missing = known.find(disk => containsRealPath(disk, real) && !containsRealPath(disk, mount))
     if (missing === undefined && !known.includes(mount) && dirname(mount) !== mount)
-      await this.#remember(mount, known)
+      await this.#rememberMount(mount, known)
     const tops = this.#topFolders().filter(top => containsRealPath(top.path, real))
     const isWatched = tops.length > 0 || known.some(disk => containsRealPath(disk, real))
     this.#unwatched = isWatched ? [] : real === existing ? [path] : [path, dirname(path)]
     return missing ?? tops.find(top => !containsRealPath(top.path, existing))
   }
 
-  async #remember(mount: string, known: string[]): Promise<void> {
+  async #rememberMount(mount: string, known: string[]): Promise<void> {
     // The data folder's own disk is present whenever the node runs, even if both have moved.
     if (containsRealPath(mount, await realpath(dirname(this.#file))) || known.includes(mount)) return
     if (known.push(mount) > MAX_DISKS) known.shift()

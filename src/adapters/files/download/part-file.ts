@@ -95,7 +95,7 @@ export class DiskPartFile {
   #syncing: Promise<void> = Promise.resolve()
   #closed = false
 
-  /** Use `openPartFile`. */
+  /** Call `openPartFile` instead of using this constructor directly. */
   constructor(
     path: string,
     { target, key }: PartFileOptions,
@@ -112,7 +112,7 @@ export class DiskPartFile {
   }
 
   /**
-   * Writes leaf `block` if its sha2-256 is `digest`. Takes ownership of the memory of `bytes`.
+   * Writes block number `block` if its sha2-256 is `digest`. Takes ownership of the memory of `bytes`.
    *
    * @returns whether the digest matched
    * @throws NodeError `disk`
@@ -140,10 +140,7 @@ export class DiskPartFile {
     })
   }
 
-  /**
-   * Reads the bytes at the offset of leaf `block`, which are the block if it has been written. Returns fewer at the end of the
-   * file.
-   */
+  /** Reads the bytes at the offset of block number `block`, written or not. Returns fewer bytes at the end of the file. */
   async read(block: number): Promise<Uint8Array> {
     const bytes = Buffer.allocUnsafeSlow(BLOCK_BYTES)
     let length = 0
@@ -164,7 +161,7 @@ export class DiskPartFile {
    * Gives the complete file its final name. The caller syncs the folder.
    *
    * @param size - file size in bytes; any excess left by an earlier attempt is truncated
-   * @param traits - the traits that the file's sources reported
+   * @param traits - the file attributes that the file's sources reported
    * @returns the final path. `placed` is false if the target existed and `onExists` is `skip`
    * @throws NodeError `conflict` if the target exists and `onExists` is `fail`; the part file is kept
    */

@@ -73,7 +73,7 @@ export class DiskReceivedFiles implements ReceivedFiles {
     try {
       await this.prepare(folder)
       await checkFreeSpace(folder, file.size ?? 0)
-      await this.#record(parts => parts.add(part))
+      await this.#updatePartList(parts => parts.add(part))
       const digests: Uint8Array[] = []
       const size = await writePartFile(part, {
         ...file,
@@ -82,7 +82,7 @@ export class DiskReceivedFiles implements ReceivedFiles {
       })
       const { root } = buildManifest(digests.slice(0, blockCount(size)), size)
       const placed = await this.#placing.run(caseFoldedPath(target), () =>
-        this.#place(file, { path: part, size }, root)
+        this.#finalizeUpload(file, { path: part, size }, root)
       )
       return { ...placed, size }
     } catch (error) {
@@ -96,7 +96,7 @@ export class DiskReceivedFiles implements ReceivedFiles {
     }
   }
 
-  async #place(
+  async #finalizeUpload(
     file: ReceivedFile,
     part: { path: string; size: number },
     cid: string
@@ -134,10 +134,10 @@ export class DiskReceivedFiles implements ReceivedFiles {
       if (!isMissing(error)) throw error
       await this.#options.disks.checkMounted(dirname(part))
     })
-    await this.#record(parts => parts.delete(part))
+    await this.#updatePartList(parts => parts.delete(part))
   }
 
-  async #record(change: (parts: Set<string>) => void): Promise<void> {
+  async #updatePartList(change: (parts: Set<string>) => void): Promise<void> {
     const parts = await this.#load()
     change(parts)
     await this.#list.save([...parts].map(path => ({ path })))

@@ -6,7 +6,7 @@ import type { DownloadRecord } from '../../../node/download/download-record.ts'
 
 const PATHS = z.array(z.string())
 const SOURCE = z.object({ peerId: z.string(), bytes: z.number(), rate: z.number(), state: z.string() })
-/** The schema of a download's record file. Fields written by later versions are preserved. */
+/** The schema of a download's record file. Fields written by later releases are preserved. */
 const SCHEMA = z.looseObject({
   id: z.string(),
   cid: z.string(),
@@ -48,14 +48,14 @@ const SCHEMA = z.looseObject({
   code: z.string().optional(),
   codeAt: z.number().optional(),
   offer: z.object({ from: z.string(), size: z.number() }).optional(),
-  /** Versions 0.3.0 and 0.4.0 stored an Internet code here. */
+  /** Versions 0.3.0 and 0.4.0 stored the access code of an Internet send here. */
   internetCode: z.string().optional(),
   rendezvous: z.array(z.string()).optional(),
   restricted: z.boolean().optional(),
   from: z.string().optional(),
   isReplica: z.boolean().optional(),
   decrypts: z.boolean().optional(),
-  /** Base64. */
+  /** The decryption key, in base64. */
   key: z.string().length(44).optional(),
   sourceName: z.string().optional(),
   renamed: z

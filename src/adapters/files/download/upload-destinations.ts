@@ -16,24 +16,24 @@ const COMPARE_BYTES = 256 * 1024
 
 /**
  * Creates the folders for uploads. An upload never enters a folder that already existed in the inbox, because that may be a group
- * folder, the data folder, a link, or a folder from which the system runs programs.
+ * folder, the data folder, a symlink, or a folder from which the system runs programs.
  */
 export class UploadFolders {
   /** The inode of each top-level folder that was created for uploads, by path. */
   readonly #created = new Map<string, bigint>()
 
-  /** Creates the nested folders `names` inside `inbox`, where missing. A name that is already in use gets a number. */
+  /** Creates the nested folders `names` inside `inbox`, where missing. A name that is already in use gets a numeric suffix. */
   async ensureFolders(
     inbox: string,
     names: readonly string[],
     isReserved: (path: string) => boolean
   ): Promise<string> {
     let folder = inbox
-    for (const name of names) folder = await this.#openOne(folder, name, folder === inbox, isReserved)
+    for (const name of names) folder = await this.#ensureFolder(folder, name, folder === inbox, isReserved)
     return folder
   }
 
-  async #openOne(
+  async #ensureFolder(
     parent: string,
     name: string,
     isTop: boolean,

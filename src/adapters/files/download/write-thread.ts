@@ -65,7 +65,7 @@ export class WriteThread {
         file.onExists === 'overwrite' || trashOf(file) ? file.target : []
       )
       const results = await this.#openFiles.whileClosed(replaced, () =>
-        byDisk(files, ({ target }) => target, this.#placeOn.bind(this))
+        byDisk(files, ({ target }) => target, this.#finalizeOnDisk.bind(this))
       )
       for (const folder of new Set(files.flatMap(file => trashOf(file) ?? []))) await syncFolder(folder)
       return results.map(response => ('fault' in response ? new NodeError(response.fault) : response))
@@ -104,7 +104,7 @@ export class WriteThread {
     await Promise.all(this.#threads.values().map(thread => thread.stop()))
   }
 
-  async #placeOn(gate: DiskGate | undefined, files: FileToFinalize[]): Promise<BatchResponse['results']> {
+  async #finalizeOnDisk(gate: DiskGate | undefined, files: FileToFinalize[]): Promise<BatchResponse['results']> {
     // One buffer is transferred, instead of one being cloned for each file.
     const memory = Buffer.allocUnsafeSlow(files.reduce((sum, { bytes }) => sum + (bytes?.length ?? 0), 0))
     let end = 0

@@ -128,7 +128,7 @@ async function placeAll(files: readonly FileToFinalize[]): Promise<BatchResponse
   const written = files.map(file => attempt(file, () => prepare(file)))
   // Free the one buffer that all files share. See `writeBlock`.
   ;(files[0]?.bytes?.buffer as ArrayBuffer | undefined)?.transfer(0)
-  // Marking can change the modification time, so it is done before the traits are set.
+  // Marking a file as downloaded can change its modification time, so it is done before the date and mode are set.
   const unmarked = marks.mark(files.filter((_, i) => 'value' in written[i]!).map(({ part }) => part))
   for (const [i, step] of written.entries())
     if ('value' in step) setTraits(step.value, files[i]!.traits ?? {})
@@ -172,7 +172,7 @@ function freeSpaceFaultFor(files: readonly FileToFinalize[]): NodeFault | undefi
   try {
     return bytes === 0 ? undefined : faultIfDiskFull(folder, bytes, statfsSync(folder))
   } catch {
-    // The folder may not exist yet, in which case the check is skipped.
+    // The folder may not exist yet, in which case the free space check is skipped.
     return undefined
   }
 }
@@ -202,7 +202,7 @@ function prepare({ part, bytes, size, traits = {} }: FileToFinalize): number {
     bytes === undefined ? openSync(part, 'r+') : create(part, traits.private ? PRIVATE_FILE_MODE : undefined)
   try {
     for (let at = 0; bytes !== undefined && at < size; ) at += writeSync(fd, bytes, at, size - at, at)
-    // An earlier run may have left data beyond `size`.
+    // An earlier download attempt may have left data beyond `size`.
     if (bytes === undefined && fstatSync(fd).size !== size) ftruncateSync(fd, size)
     return fd
   } catch (error) {

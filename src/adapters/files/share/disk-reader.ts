@@ -39,7 +39,9 @@ const MAX_GROUPED_BYTES = 64 * 1024
 
 const traitsInGroup = batchedWorkerCall('traits', traitsOnDisk)
 
-/** Returns the packed block digests of a file in the given state. Called only for files of more than one block. */
+/**
+ * Returns the concatenated block digests of the file version that `file` describes. Called only for files of more than one block.
+ */
 type Digests = (file: FileMetadata) => Promise<Uint8Array> | Uint8Array | undefined
 
 export class DiskReader implements FileReader, OpenFiles {
@@ -74,7 +76,9 @@ export class DiskReader implements FileReader, OpenFiles {
     await this.#handles.close()
   }
 
-  /** Returns undefined if the file is missing or has changed, and `unknown` if its disk is not responding. */
+  /**
+   * Returns the file's attributes: undefined if the file is missing or has changed, and `unknown` if its disk is not responding.
+   */
   async #traitsOf(file: FileMetadata): Promise<FileAttributes | 'unknown' | undefined> {
     try {
       return await currentTraits(file)

@@ -16,9 +16,15 @@ import { diskGateOfRealPath } from '../../os/disks.ts'
 import { describeDiskError } from '../common/disk-error.ts'
 import { newReadThread, type ReadThread, sharedReadThread } from './read-thread.ts'
 
-/** The maximum number of blocks in a `BlockRangeToHash`: about 50 ms of work, which is how long a cancelled unit keeps running. */
+/**
+ * The maximum number of blocks in a `BlockRangeToHash`: about 50 ms of work, which is how long a cancelled range keeps being
+ * hashed.
+ */
 const UNIT_BLOCKS = 64
-/** The maximum units and blocks per message: enough to make the messaging overhead small compared with the hashing. */
+/**
+ * The maximum numbers of block ranges and of blocks per worker message: enough to make the messaging overhead small compared with
+ * the hashing.
+ */
 const MAX_BATCH_UNITS = 64
 const MAX_BATCH_BLOCKS = UNIT_BLOCKS
 /** How long hashing is throttled after the user's last search or streamed block, in ms. */
@@ -36,7 +42,7 @@ const MIN_PAUSING_BYTES = 8 * BLOCK_BYTES
 const SMALL_FILE_BYTES = 64 * 1_024
 const STOPPING_ERROR = new Error('the node is stopping')
 
-/** A range of blocks to hash, and the expected state of their file. */
+/** A range of blocks to hash, and the expected metadata of their file. */
 export interface BlockRangeToHash {
   file: FileMetadata
   firstBlock: number
@@ -51,7 +57,7 @@ export type HashResponse =
 interface Task {
   unit: BlockRangeToHash
   gate: DiskGate | undefined
-  /** Whether the file has failed or is no longer wanted, so that its remaining units need not be hashed. */
+  /** Whether the file has failed or is no longer wanted, so that its remaining block ranges need not be hashed. */
   isCancelled(): boolean
   resolve(response: HashResponse): void
 }
@@ -96,7 +102,7 @@ export class HashPool implements FileHasher {
   hash(file: FileMetadata, options: HashOptions): Promise<Uint8Array> {
     return new Promise((resolve, reject) => {
       options.signal.throwIfAborted()
-      const waiting = this.#waitingFor(options.signal)
+      const waiting = this.#getAbortCallbacks(options.signal)
       const work = { dead: false }
       const fail = (reason: unknown): void => {
         work.dead = true
@@ -111,7 +117,7 @@ export class HashPool implements FileHasher {
     })
   }
 
-  /** Pauses hashing. Units already in progress still finish, which takes about 50 ms. */
+  /** Pauses hashing. Block ranges that are being hashed still finish, which takes about 50 ms. */
   pause(): void {
     this.#paused = true
   }
@@ -137,7 +143,7 @@ export class HashPool implements FileHasher {
    * Returns the callbacks to notify when `signal` aborts. They share one listener, because adding a listener for each file of a
    * share would take quadratic time.
    */
-  #waitingFor(signal: AbortSignal): Set<(reason: unknown) => void> {
+  #getAbortCallbacks(signal: AbortSignal): Set<(reason: unknown) => void> {
     const known = this.#waiting.get(signal)
     if (known !== undefined) return known
     const waiting = new Set<(reason: unknown) => void>()
@@ -175,7 +181,7 @@ export class HashPool implements FileHasher {
       await take({ file, firstBlock: 0, blocks })
       return digests
     }
-    // Submit only a few units at a time, so that a small file that arrives later does not wait for all of a large one.
+    // Submit only a few block ranges at a time, so that a small file that arrives later does not wait for all of a large one.
     const units = unitsOf(file)
     const takeNext = async (): Promise<void> => {
       for (let unit = units.next(); !unit.done; unit = units.next()) await take(unit.value)
@@ -189,7 +195,7 @@ export class HashPool implements FileHasher {
       return Promise.resolve({ kind: 'failed', code: STOPPING_ERROR.message })
     return new Promise(resolve => {
       this.#queue.push({ unit, gate: diskGateOfRealPath(unit.file.absolute), isCancelled, resolve })
-      // All units submitted in this event-loop tick are dispatched together.
+      // All block ranges submitted in this event-loop tick are dispatched together.
       if (this.#queue.length === 1) setImmediate(() => this.#dispatch())
       else if (this.#queue.length >= MAX_BATCH_UNITS * this.#maxThreads) this.#dispatch()
     })
@@ -244,7 +250,7 @@ export class HashPool implements FileHasher {
     return idle.find(({ isRunning }) => isRunning) ?? idle[0]
   }
 
-  /** Takes the next units of one disk from the queue, few enough to leave work for the other workers. */
+  /** Takes the next block ranges of one disk from the queue, few enough to leave work for the other workers. */
   #takeBatch(): Task[] {
     const fairShare = Math.max(1, Math.ceil(this.#queue.length / this.#maxThreads))
     const batch: Task[] = []

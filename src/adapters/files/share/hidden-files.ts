@@ -83,7 +83,7 @@ const listWithDir: HiddenFileLister = async (folder, { recursive, signal }) => {
     windowsVerbatimArguments: true,
     signal
   })
-  // A cmd that is disabled by policy waits for a key.
+  // A cmd that is disabled by policy waits for a key press.
   listing.child.stdin?.end()
   const lines = (await listing).stdout.split('\r\n').filter(line => line.trim() !== '')
   return recursive ? lines : lines.map(name => join(folder, name))

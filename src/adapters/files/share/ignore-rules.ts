@@ -38,8 +38,8 @@ const TEMPORARY_SUFFIXES = [
   '.bc!'
 ]
 /**
- * The suffix of the folders that Safari downloads into. Files with this suffix are scripts of a page that Chrome saved, and are
- * not ignored.
+ * The suffix of the folders that Safari downloads into. Files with this suffix are scripts of a web page that Chrome saved, and
+ * are not ignored.
  */
 const TEMPORARY_FOLDER_SUFFIX = '.download'
 

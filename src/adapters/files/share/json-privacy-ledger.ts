@@ -46,7 +46,7 @@ export class JsonPrivacyLedger implements LegacyPrivacyLedger {
   }
 
   fileStamp(): string {
-    return [...this.#lossMarkers().map(({ path }) => path), ...this.#parts()]
+    return [...this.#lossMarkers().map(({ path }) => path), ...this.#listLedgerFiles()]
       .flatMap(path => statSync(path, { throwIfNoEntry: false }) ?? [])
       .map(({ size, mtimeMs }) => `${size}-${mtimeMs}`)
       .join(' ')
@@ -55,8 +55,8 @@ export class JsonPrivacyLedger implements LegacyPrivacyLedger {
   read(): ReturnType<LegacyPrivacyLedger['read']> {
     const keyOf = ({ inode, born, cid = '' }: PrivateFile): string => `${inode}:${born}:${cid}`
     // Read the paths first, because a download writes them last.
-    const paths = this.#list(this.#paths, PRIVATE_PATH, privatePathKey)
-    const files = this.#list<PrivateFile>(this.#files, PRIVATE_FILE, keyOf)
+    const paths = this.#readList(this.#paths, PRIVATE_PATH, privatePathKey)
+    const files = this.#readList<PrivateFile>(this.#files, PRIVATE_FILE, keyOf)
     const marker = readIfPresent(this.#marker)?.toString()
     const marked = marker === undefined || marker === 'restored' ? marker : 'damaged'
     return {
@@ -70,7 +70,7 @@ export class JsonPrivacyLedger implements LegacyPrivacyLedger {
   async remove(onCorrupt: (path: string, error: unknown) => void): Promise<void> {
     for (const lossMarker of this.#lossMarkers()) await lossMarker.remove()
     for (const [path, error] of this.#damage) if (existsSync(path)) onCorrupt(quarantineFile(path), error)
-    for (const path of this.#parts()) rmSync(path, { force: true })
+    for (const path of this.#listLedgerFiles()) rmSync(path, { force: true })
     await syncFolder(this.#data)
   }
 
@@ -78,7 +78,7 @@ export class JsonPrivacyLedger implements LegacyPrivacyLedger {
    * Returns the privacy ledger's files in deletion order. A list precedes its journal, because without the journal it would restore
    * removed records.
    */
-  #parts(): string[] {
+  #listLedgerFiles(): string[] {
     return [...[this.#files, this.#paths].flatMap(list => [list, `${list}.journal`]), this.#marker]
   }
 
@@ -88,7 +88,7 @@ export class JsonPrivacyLedger implements LegacyPrivacyLedger {
     )
   }
 
-  #list<Item>(path: string, schema: z.ZodType<Item>, keyOf: (item: Item) => string): Item[] {
+  #readList<Item>(path: string, schema: z.ZodType<Item>, keyOf: (item: Item) => string): Item[] {
     const items = new Map<string, Item>()
     const text = readIfPresent(path)?.toString()
     if (
@@ -97,8 +97,8 @@ export class JsonPrivacyLedger implements LegacyPrivacyLedger {
         : DataLossMarker.forFile(path, '.versions')?.isSuperseded(text)
     )
       this.#damage.set(path, new Error(`${path} is missing, or is an old copy`))
-    for (const element of this.#attempt(path, () => LIST.parse(JSON.parse(text ?? '[]'))) ?? []) {
-      const item = this.#attempt(path, () => schema.parse(element))
+    for (const element of this.#tryParse(path, () => LIST.parse(JSON.parse(text ?? '[]'))) ?? []) {
+      const item = this.#tryParse(path, () => schema.parse(element))
       if (item !== undefined) items.set(keyOf(item), item)
     }
     const journal = `${path}.journal`
@@ -107,7 +107,7 @@ export class JsonPrivacyLedger implements LegacyPrivacyLedger {
     if (bytes.lastIndexOf('\n') + 1 < (DataLossMarker.forFile(path, '.journal')?.expectedBytes() ?? 0))
       this.#damage.set(journal, new Error(`${journal} is missing or truncated`))
     for (const line of bytes.toString().split('\n').slice(0, -1))
-      this.#attempt(journal, () => {
+      this.#tryParse(journal, () => {
         for (const [key, value] of JOURNAL_LINE.parse(JSON.parse(line))) {
           if (value === null) items.delete(key)
           else items.set(key, schema.parse(value))
@@ -116,7 +116,7 @@ export class JsonPrivacyLedger implements LegacyPrivacyLedger {
     return [...items.values()]
   }
 
-  #attempt<Result>(path: string, parse: () => Result): Result | undefined {
+  #tryParse<Result>(path: string, parse: () => Result): Result | undefined {
     try {
       return parse()
     } catch (error) {

@@ -7,7 +7,10 @@ import { RequestThread } from '../../os/request-thread.ts'
 import { workerScript } from '../../os/workers.ts'
 import type { WorkerCallName, WorkerCallRequest, WorkerCallResponse } from './read-worker.ts'
 
-/** The minimum number of calls in one tick that justifies a message to the thread, and the minimum total that justifies starting it. */
+/**
+ * The minimum number of calls in one tick that justifies a message to the read thread, and the minimum total number of calls that
+ * justifies starting that thread.
+ */
 const MIN_CALLS = { message: 8, start: 500 }
 
 export type ReadThread = RequestThread<WorkerCallRequest, WorkerCallResponse<unknown>>

@@ -56,7 +56,7 @@ const WALLET_TEXT = /"(?:ciphertext|seed_version)"/
 /**
  * Describes the kind of secret that a file appears to be. Undefined if it does not appear to be one.
  *
- * @param names - all names of the file, since a link to it may have a different name
+ * @param names - all names of the file, since a symlink to it may have a different name
  * @param isPaired - a file of the same name plus `.pub` is in the same folder, as `ssh-keygen` creates it
  * @param isOwnerOnly - only its owner can read it, as with a new key or group backup and its copies
  * @throws if the file cannot be read

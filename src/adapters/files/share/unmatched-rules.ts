@@ -10,7 +10,7 @@ const MAX_REMARKS = 10
 interface LiteralRule {
   /** The path, inside the share, of the folder in which the rule applies. */
   folder: string
-  /** The rules for that folder's contents. */
+  /** The ignore rules for the contents of `folder`. */
   rules: IgnoreRules
   /** The file or folder name, or the path inside the share, that the rule matches. */
   name: string

@@ -33,7 +33,7 @@ class WatchedFolder implements FolderListener {
   readonly watch: FolderWatch
   /** The ignore rules for the folder's contents. */
   rules: IgnoreRules
-  /** Prefixes of its subfolders, watched or not. */
+  /** The path prefixes of this folder's subfolders, watched or not. */
   below: Set<string> | undefined
   readonly #prefix: string
   readonly #onEvent: OnEvent

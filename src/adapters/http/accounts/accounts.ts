@@ -74,7 +74,7 @@ export class Accounts {
     )
   }
 
-  /** @throws NodeError `conflictError` when the name is taken */
+  /** @throws NodeError `conflict` when the name is taken */
   async add(name: string, password: string, role: Role): Promise<Account> {
     const hash = await this.#passwords.hash(password)
     if (this.#accounts.some(account => account.name === name))

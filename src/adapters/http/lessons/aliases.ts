@@ -48,7 +48,7 @@ interface Call {
   reply: FastifyReply
   /** The node API, restricted to the caller's permissions. */
   caller: GuestApi
-  /** Files of a multipart form. They are private until they are shared. */
+  /** The files uploaded in a multipart form. They are private until they are shared. */
   upload: FormUpload | undefined
   /** Fields that were sent and have no effect. */
   ignored: string[]
@@ -135,7 +135,7 @@ export function addAliasRoutes(
             signal: responses.abortSignalFor(reply),
             request,
             reply,
-            // Lazy, because `login` has no caller yet.
+            // Evaluated lazily, because a `login` request has no authenticated caller yet.
             get caller() {
               return callers.nodeFor(request)
             },

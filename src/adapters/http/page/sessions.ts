@@ -1,5 +1,6 @@
 /**
- * Browser sessions for the API. The owner's CLI obtains a one-time login code, which the page exchanges for a session token.
+ * Browser sessions for the API. The owner's CLI obtains a one-time login code, which the web interface exchanges for a session
+ * token.
  *
  * Cookies are not used, because a browser sends them to every port of the host. Only the hash of a token is stored.
  */
@@ -31,7 +32,7 @@ export interface SavedSession {
   /** The account's name and role. Both are undefined for an owner session. */
   user?: string | undefined
   role?: Role | undefined
-  /** The account's `stamp` at login. Absent in sessions created by earlier versions. */
+  /** The account's `stamp` at login. Absent in sessions created by earlier releases. */
   stamp?: string | undefined
 }
 
@@ -65,7 +66,7 @@ export class Sessions {
 
   /** The hashes of all currently valid tokens. */
   get hashes(): string[] {
-    return this.#live().map(({ hash }) => hash)
+    return this.#listValidSessions().map(({ hash }) => hash)
   }
 
   /** Creates a single-use login code. */
@@ -94,7 +95,7 @@ export class Sessions {
     const token = randomBytes(TOKEN_BYTES).toString('base64url')
     const endsAt = this.#now() + SESSION_TTL_MS
     const limit = account === undefined ? MAX_OWNER_SESSIONS : MAX_USER_SESSIONS
-    const live = this.#live()
+    const live = this.#listValidSessions()
     const others = live.filter(({ user }) => user !== account?.user)
     const own = live.filter(({ user }) => user === account?.user)
     await this.#replace([...others, ...[...own, { hash: hashOf(token), endsAt, ...account }].slice(-limit)])
@@ -104,12 +105,12 @@ export class Sessions {
   /** Returns the hash of `token` if it belongs to a valid session. */
   find(token: string): string | undefined {
     const hash = hashOf(token)
-    return this.#live().find(session => session.hash === hash)?.hash
+    return this.#listValidSessions().find(session => session.hash === hash)?.hash
   }
 
   /** @throws HttpError `not-authorised` if the session has ended */
   get(hash: string): SavedSession {
-    const session = this.#live().find(each => each.hash === hash)
+    const session = this.#listValidSessions().find(each => each.hash === hash)
     if (session === undefined) throw new HttpError('not-authorised', 'this session has ended: log in again')
     return session
   }
@@ -120,11 +121,11 @@ export class Sessions {
   }
 
   async end(hash: string): Promise<void> {
-    await this.#replace(this.#live().filter(session => session.hash !== hash))
+    await this.#replace(this.#listValidSessions().filter(session => session.hash !== hash))
   }
 
   async endAllForAccount(account: string): Promise<void> {
-    await this.#replace(this.#live().filter(({ user }) => user !== account))
+    await this.#replace(this.#listValidSessions().filter(({ user }) => user !== account))
   }
 
   /** Ends the sessions of accounts that were removed or changed while the node was not running. */
@@ -144,7 +145,7 @@ export class Sessions {
     await this.#store.save(sessions)
   }
 
-  #live(): SavedSession[] {
+  #listValidSessions(): SavedSession[] {
     const now = this.#now()
     return this.#sessions.filter(({ endsAt }) => endsAt > now)
   }

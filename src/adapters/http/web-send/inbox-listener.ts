@@ -81,7 +81,7 @@ function addRoutes(app: FastifyInstance, inbox: WebInbox): void {
     reply.header('content-security-policy', policy).type('text/html; charset=utf-8')
     return html
   })
-  // After a reload, the page resumes a paused upload of the same path and size if the checksum matches its file.
+  // After a reload, the upload page resumes a paused upload of the same path and size if the checksum matches its file.
   app.get('/:path/paused', ({ query }) => {
     const { data } = querySchema.safeParse(query)
     const found = data && uploads.pausedUploads().find(({ chunk }) => chunk.file === fileKey(data))

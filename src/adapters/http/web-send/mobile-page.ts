@@ -35,7 +35,7 @@ export function contentSecurityPolicy(style: string, script?: string): string {
   ].join('; ')
 }
 
-/** `title` is text, `body` is HTML. */
+/** Renders an HTML page. `title` is plain text, and `body` is HTML. */
 export function renderMobilePage(page: {
   language: PageLanguage
   title: string

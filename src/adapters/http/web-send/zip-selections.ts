@@ -18,7 +18,7 @@ const FILE_MODE = 0o644
 export class ZipSelections {
   readonly #selections = new Map<string, Selection>()
 
-  /** @returns the target of the archive */
+  /** @returns the target string that identifies the archive in a URL */
   add(selection: Selection): string {
     const target = PREFIX + randomBytes(16).toString('hex')
     setMostRecent(this.#selections, target, selection, MAX_SELECTIONS)

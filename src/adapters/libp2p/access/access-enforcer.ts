@@ -46,8 +46,8 @@ export class AccessEnforcer extends HostService<AccessEnforcerOptions> {
   }
 
   /**
-   * Returns a gater that denies nothing, but delays a LAN connection until the network is identified, so that its first request
-   * is not refused.
+   * Returns a gater that denies nothing, but delays a LAN connection until the local network is identified, so that the peer's
+   * first request is not refused.
    */
   gater(): ConnectionGater {
     const { access, networks } = this.options

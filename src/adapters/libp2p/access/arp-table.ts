@@ -9,7 +9,7 @@ import { run } from '../../os/programs.ts'
 
 const COMMAND_TIMEOUT_MS = 3_000
 const REPLY_MS = 100
-/** RFC 863. */
+/** The port of the Discard Protocol (RFC 863). */
 const DISCARD_PORT = 9
 /** Matches the dummy values that some systems report in order to hide hardware addresses. */
 const PLACEHOLDER = /^0?[02]([:-]00?){5}$/

@@ -21,11 +21,17 @@ import { defaultGateway } from '../host/default-route.ts'
 import { socketOf } from '../host/own-address-monitor.ts'
 import { type ArpTable, readArpTable, solicitArp } from './arp-table.ts'
 
-/** The maximum expected gap between two checks, in ms. After a longer gap, the machine may have slept and moved to another network. */
+/**
+ * The maximum expected gap between two checks of the network interfaces, in ms. After a longer gap, the machine may have slept
+ * and moved to another network.
+ */
 const MAX_GAP_MS = 30_000
 /** A connection is classified only by a reading of the routing and ARP tables that began at most this many ms before it opened. */
 const MAX_READING_AGE_MS = 5_000
-/** Backoff bounds for re-reading the tables after a change, in ms. A route or a hardware address may appear late. */
+/**
+ * Backoff bounds for re-reading the routing and ARP tables after a network change, in ms. A route or a hardware address may
+ * appear late.
+ */
 const FIRST_INTERVAL_MS = 5_000
 const MAX_INTERVAL_MS = 600_000
 
@@ -40,7 +46,7 @@ export interface LocalNetworksOptions {
 interface Attachment {
   id: number
   gatewayIp?: string
-  /** Undefined until the tables have been read. */
+  /** The attached network. Undefined until the routing and ARP tables have been read. */
   network?: LocalNetwork
 }
 
@@ -80,13 +86,16 @@ export class LocalNetworks {
       )
   }
 
-  /** Whether the last reading of the tables is recent enough to classify a connection that was opened at this time. */
+  /**
+   * Whether the last reading of the routing and ARP tables is recent enough to classify a connection that was opened at this
+   * time.
+   */
   isFreshForConnection(openedAt: number): boolean {
     const maxAge = isReadingCheap() ? MAX_GAP_MS : MAX_READING_AGE_MS
     return openedAt - this.#readAt <= maxAge && this.#readAt <= Date.now()
   }
 
-  /** Whether the tables must be read again to classify a peer that connects from `ip` now. */
+  /** Whether the routing and ARP tables must be read again to classify a peer that connects from `ip` now. */
   needsRefreshFor(ip: string): boolean {
     this.detectChanges()
     if (!isInNetworkOf(ip, lanInterfaces())) return false
@@ -193,7 +202,7 @@ export class LocalNetworks {
   }
 }
 
-/** Whether the tables can be read without starting a process. Linux has both in /proc. */
+/** Whether the routing and ARP tables can be read without starting a process. Linux has both in /proc. */
 function isReadingCheap(): boolean {
   return process.platform === 'linux'
 }
@@ -208,7 +217,7 @@ function lanInterfaces(): InterfaceAddress[] {
 
 /**
  * Returns the interfaces that identify the network of `own`. Global IPv6 prefixes change, and link-local prefixes are the same on
- * every network, so such addresses are identified by their link's IPv4 subnet, if it has one.
+ * every network, so such addresses are identified by their interface's IPv4 subnet, if it has one.
  */
 function identifyingInterfaces(own: InterfaceAddress): InterfaceAddress[] {
   const rank = ({ address, family }: InterfaceAddress): number =>

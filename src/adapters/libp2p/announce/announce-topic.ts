@@ -54,7 +54,8 @@ export const ANNOUNCE_GOSSIP: Partial<GossipsubOpts> = {
   globalSignaturePolicy: StrictNoSign,
   msgIdFn: ({ data }) => messageId(data),
   msgIdToStrFn: idText,
-  // Disables IDONTWANT, because after the verdict `unread`, other peers must still be able to deliver the same message.
+  // Disables IDONTWANT, because if the validator skips a message (verdict `unread`), other peers must still be able to deliver
+  // the same message.
   idontwantMinDataSize: MAX_ANNOUNCEMENT_BYTES + 1,
   scoreParams: {
     // Gossipsub permanently penalises more than 10 peers on one IP address, which is normal behind a NAT, in a classroom or in a

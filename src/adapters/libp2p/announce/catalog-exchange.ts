@@ -28,8 +28,8 @@ const MAX_STREAMS = 32
 /** The timeout for the first frame of an inbound stream, in ms. */
 const REQUEST_TIMEOUT_MS = 10_000
 /**
- * The idle timeout between response frames, in ms. It is long because the responder may throttle: four pulls of large pages share
- * 64 KiB/s.
+ * The idle timeout between response frames, in ms. It is long because the responder may throttle: four pulls of large catalog
+ * pages share 64 KiB/s.
  */
 const RESPONSE_TIMEOUT_MS = 60_000
 

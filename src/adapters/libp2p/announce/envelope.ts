@@ -66,7 +66,7 @@ export async function openEnvelope(
   try {
     const { publicKey, payloadType, payload, ...opened } = await certify(envelope, purpose.domain)
     if (Buffer.compare(payloadType, purpose.payloadType) !== 0) return undefined
-    // Requires the canonical encoding. Otherwise any peer could create variants of another node's head.
+    // Requires the canonical encoding. Otherwise any peer could create variants of another node's catalog head.
     if (Buffer.compare(opened.bytes, envelope) !== 0) return undefined
     return { signer: peerIdFromPublicKey(publicKey).toString(), payload }
   } catch {

@@ -1,6 +1,4 @@
-/**
- * Group admission: both peers present their tickets after the encryption handshake and before the muxer starts.
- */
+/** Group admission: both peers present their membership tickets after the encryption handshake and before the muxer starts. */
 
 import {
   type ConnectionEncrypter,
@@ -22,7 +20,7 @@ import {
 } from '../../../wire/group-message.ts'
 import { encodeFrame } from '../streams.ts'
 
-/** The prefix of each encrypter's protocol id, so that a ticket is never sent to a peer that does not expect one. */
+/** The prefix of each encrypter's protocol id, so that a membership ticket is never sent to a peer that does not expect one. */
 export const ADMISSION_PREFIX = '/p2pnode/admission/1.0.0'
 const OTHER_NETWORK = '/p2pnode/other-network/1.0.0'
 const ADMISSION_TIMEOUT_MS = 15_000
@@ -70,7 +68,7 @@ export class GroupAdmission {
     }
   }
 
-  /** Exchanges tickets. Returns `secured` unchanged, so that no wrapper remains in the data path. */
+  /** Exchanges membership tickets. Returns `secured` unchanged, so that no wrapper remains in the data path. */
   async #admit<Secured extends SecuredConnection>(
     secured: Secured,
     role: 'dialer' | 'listener',
@@ -184,7 +182,7 @@ class AdmissionFrames {
     })
   }
 
-  /** Returns the bytes received after the last frame to the connection, for the muxer to read. */
+  /** Pushes any bytes received after the last frame back onto the connection, for the muxer to read. */
   release(): void {
     this.#bytes.unwrap()
   }

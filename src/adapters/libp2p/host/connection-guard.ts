@@ -47,7 +47,8 @@ export class ConnectionGuard extends HostService<ConnectionGuardOptions> {
     const all = host.getConnections().filter(isOpen)
     if (all.length <= maxConnections) return
     const idle = this.#evictionCandidate(all)
-    // A new connection is idle at first. It must not be evicted in favour of a network that keeps all its connections busy.
+    // A new connection is idle at first. It must not be evicted in favour of a remote network that keeps all its connections
+    // busy.
     const inbound = all
       .filter(({ direction }) => direction === 'inbound')
       .sort((a, b) => a.timeline.open - b.timeline.open)
@@ -59,8 +60,8 @@ export class ConnectionGuard extends HostService<ConnectionGuardOptions> {
   }
 
   /**
-   * Returns the oldest idle inbound connection of the network that has the most idle ones. The oldest has had the most time to be
-   * used.
+   * Returns the oldest idle inbound connection of the remote network that has the most idle ones. The oldest has had the most
+   * time to be used.
    */
   #evictionCandidate(connections: readonly Connection[]): Connection | undefined {
     const idle = connections.filter(each => each.direction === 'inbound' && !this.isInUse(each))

@@ -79,7 +79,7 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
       const known = byPeer.get(peer)
       if (known === undefined || isPreferred(connection, known)) byPeer.set(peer, connection)
     }
-    return [...byPeer].map(([peer, connection]) => this.#view(peer, connection))
+    return [...byPeer].map(([peer, connection]) => this.#describeContact(peer, connection))
   }
 
   /** Whether the peer is connected and has reported support for the search protocol. */
@@ -185,7 +185,7 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
     }
   }
 
-  #view(peer: PeerKey, connection: Connection): ContactView {
+  #describeContact(peer: PeerKey, connection: Connection): ContactView {
     const { remoteAddr } = connection
     const endpoint = this.#endpoints.get(connection) ?? {
       address: withPeer(remoteAddr, peer),

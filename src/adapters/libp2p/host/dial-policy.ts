@@ -73,8 +73,8 @@ export class DialPolicy {
       },
       denyDialPeer: isUnwanted,
       denyInboundEncryptedConnection: isUnwanted,
-      // The peer at an address without a PeerId is identified only now. Only the user supplies such addresses, so a peer that the
-      // user has disconnected is allowed.
+      // The peer at an address without a PeerId is identified only after the handshake. Only the user supplies such addresses, so
+      // a peer that the user has disconnected is allowed.
       denyOutboundEncryptedConnection: isDenied,
       // WebRTC connections skip the encrypters, so they are checked after the upgrade.
       denyInboundUpgradedConnection: isRefused,

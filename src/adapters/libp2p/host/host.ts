@@ -91,7 +91,7 @@ export interface HostServices extends Record<string, unknown> {
   identifyPush: IdentifyPush
   ping: Ping
   pubsub: GossipSub
-  /** Absent with `dht: false`. */
+  /** The DHT service. Absent if the `dht` option is false. */
   dht?: SingleKadDHT
 }
 

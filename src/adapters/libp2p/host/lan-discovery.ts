@@ -48,7 +48,9 @@ const TTL_S = 75 * 60
 const KNOWN_PER_PACKET = 16
 /** The DNS TC flag: more known answers follow in the next packet (section 18.5). */
 const TRUNCATED_FLAG = 1 << 9
-/** The rate limit for accepting new nodes, across all links. The burst allows a classroom to start at the same time. */
+/**
+ * The rate limit for accepting new nodes, across all network interfaces. The burst allows a classroom to start at the same time.
+ */
 const NEW_NODE_RATE = { burst: 100, perSecond: 1 }
 /** The interval between checks for added or removed interface addresses, in ms. */
 const INTERFACE_INTERVAL_MS = 1_000
@@ -245,7 +247,7 @@ export class LanDiscovery {
     const data = this.#options
       .addresses()
       .filter(address => isReachableOnLink(address, own))
-      // Lists this link's addresses first, because a machine with many networks, e.g. for containers, has more than fit in a
+      // Lists this interface's addresses first, because a machine with many networks, e.g. for containers, has more than fit in a
       // response.
       .sort((a, b) => Number(isOfLink(b)) - Number(isOfLink(a)))
       .map(address => `dnsaddr=${withoutZone(withoutPeerId(address))}/p2p/${this.#options.self}`)
@@ -314,7 +316,7 @@ function multicastInterfaces(known: InterfaceAddress[]): InterfaceAddress[] {
   return lan.length > 0 ? lan : all
 }
 
-/** Whether peers on the link of `own` can reach this node at `address`. */
+/** Whether peers on the network segment of the interface `own` can reach this node at `address`. */
 function isReachableOnLink(address: Multiaddr, own: InterfaceAddress): boolean {
   if (hasIpv6Zone(address)) return own.family === 'IPv6' && address.getComponents()[0]?.value === zoneOf(own)
   // Given a loopback address, another machine would dial itself.
@@ -327,8 +329,8 @@ function withoutZone(address: Multiaddr): string {
 }
 
 /**
- * Whether a packet belongs to the link of `own`: it must be sent from port 5353 (section 6) by a machine on that link (section
- * 11). Each socket receives the packets of all interfaces.
+ * Whether a packet belongs to the network segment of the interface `own`: it must be sent from port 5353 (section 6) by a machine
+ * on that segment (section 11). Each socket receives the packets of all interfaces.
  */
 export function isOnLink(
   { address, port }: Pick<RemoteInfo, 'address' | 'port'>,
@@ -339,8 +341,8 @@ export function isOnLink(
 }
 
 /**
- * Parses an address announced on the link of `own`. Drops a non-public address outside that link's subnets, so that the sender
- * cannot direct this node to other private networks.
+ * Parses an address announced on the interface `own`. Drops a non-public address outside that interface's subnets, so that the
+ * sender cannot direct this node to other private networks.
  */
 function parseDnsaddr(text: string, own: InterfaceAddress): Multiaddr[] {
   if (!text.startsWith('dnsaddr=')) return []

@@ -20,7 +20,7 @@ const NO_IPV6 = ['EAFNOSUPPORT', 'EADDRNOTAVAIL']
 export interface LanTcpOptions {
   /** Whether to fall back to any free port if the requested one is in use. */
   anyPort?: boolean
-  /** The listen addresses of an earlier run, which peers will redial. A request for port 0 tries their port first. */
+  /** The listen addresses of the node's previous run, which peers will redial. A request for port 0 tries their port first. */
   earlier?: readonly string[] | undefined
   /** Called for each address that cannot be bound. */
   onListenError?: ((address: Multiaddr, error: Error) => void) | undefined
@@ -139,8 +139,8 @@ function withPort(address: Multiaddr, port: string): Multiaddr {
 }
 
 /**
- * Makes a listener accept connections from link-local addresses, and list this machine's own. The IPv6 ones include their zone,
- * which is for local use only.
+ * Makes a listener accept connections from link-local addresses, and list this machine's own link-local addresses. The IPv6 ones
+ * include their zone, which is for local use only.
  */
 function enableLinkLocal(listener: Listener, server: Server): void {
   // Node.js appends the zone to the remote address, and libp2p then rejects the address as invalid.

@@ -1,5 +1,5 @@
 /**
- * Caches the nodes discovered on one link, for known-answer suppression and to detect new or changed records. Pure.
+ * Caches the nodes discovered on one network interface, for known-answer suppression and to detect new or changed records. Pure.
  */
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import type { TokenBucket } from '../../../base/token-bucket.ts'
@@ -32,7 +32,9 @@ export class MdnsCache {
   readonly #nodes = new Map<string, CacheEntry>()
   readonly #newNodeBudget: TokenBucket
 
-  /** @param newNodeBudget - the rate limit for new records, shared by all links, because any host can invent names */
+  /**
+   * @param newNodeBudget - the rate limit for new records, shared by all network interfaces, because any host can invent names
+   */
   constructor(newNodeBudget: TokenBucket) {
     this.#newNodeBudget = newNodeBudget
   }

@@ -1,6 +1,4 @@
-/**
- * Schedules the mDNS queries and responses of one link, according to RFC 6762. Pure.
- */
+/** Schedules the mDNS queries and responses of one network interface, according to RFC 6762. Pure. */
 
 import { backoffMs } from '../../../base/backoff.ts'
 import type { Random } from '../../../base/ports.ts'
@@ -8,7 +6,7 @@ import type { Random } from '../../../base/ports.ts'
 /** The interval after the first query, in ms. It doubles after each query (section 5.2). */
 const FIRST_INTERVAL_MS = 1_000
 const MAX_INTERVAL_MS = 60 * 60_000
-/** The query interval that the backoff reaches about a minute after a restart, in ms. */
+/** The query interval that the backoff reaches about a minute after it is reset, in ms. */
 const STARTUP_INTERVAL_MS = 64_000
 /** The range of the random delay for packets that many nodes may send simultaneously, in ms (sections 5.2 and 6). */
 const DELAY_MS: Range = [20, 120]
@@ -33,7 +31,7 @@ export interface MdnsQuestion {
 export class MdnsSchedule {
   readonly #random: Random
   #queryAt = 0
-  /** The number of queries sent since the last restart. */
+  /** The number of queries sent since the query backoff was last reset. */
   #queryCount = 0
   #respondAt = Number.POSITIVE_INFINITY
   #respondedAt = Number.NEGATIVE_INFINITY

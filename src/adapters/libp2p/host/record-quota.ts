@@ -12,7 +12,7 @@ export const PROVIDER_KEY_PREFIX = '/dht/provider'
  * 10,000 on average.
  */
 export const MAX_PROVIDER_RECORDS = 50_000
-/** The network key for records from an earlier run, or from a peer that has disconnected. */
+/** The network key for provider records that were stored before this node started, or are from a peer that has disconnected. */
 export const UNKNOWN_NETWORK = ''
 
 /**

@@ -11,7 +11,7 @@ import { trailingPeerId } from './dial-policy.ts'
 
 /** The total connect time for the TCP addresses of a peer that also has a WebSocket address, in ms. It allows for one lost SYN. */
 const HEAD_START_MS = 2_000
-/** The connect timeout per address once the head start is used up, in ms. It is enough on a LAN. */
+/** The connect timeout per TCP address once `HEAD_START_MS` has elapsed, in ms. It is enough on a LAN. */
 const MIN_CONNECT_MS = 200
 /** libp2p's timeout for one dial. */
 const DIAL_TIMEOUT_MS = 10_000
@@ -40,7 +40,10 @@ export class TcpFallbackTimeout {
     }
   }
 
-  /** Wraps the TCP transport with the shorter timeout, which applies only to the TCP handshake. */
+  /**
+   * Wraps the TCP transport with a shorter connect timeout for peers that also have a WebSocket address. The timeout applies only
+   * to the TCP handshake.
+   */
   withConnectTimeout<Components>(
     makeTcp: (components: Components) => Transport
   ): (components: Components) => Transport {

@@ -30,7 +30,10 @@ export interface ProbeOptions {
   onFailure(error: unknown): void
 }
 
-/** Returns whether a member accepted the ticket. Removals that members report are merged into `membership`. */
+/**
+ * Returns whether a group member accepted the membership ticket. Member removals that members report are merged into
+ * `membership`.
+ */
 export async function probeGroup(options: ProbeOptions): Promise<boolean> {
   const { privateKey, membership, addresses, onFailure } = options
   const host = await createDialOnlyHost({
@@ -58,7 +61,7 @@ export async function probeGroup(options: ProbeOptions): Promise<boolean> {
   }
 }
 
-/** Rejects unless a member admits the ticket. */
+/** Rejects unless a group member found through the DHT accepts the membership ticket. */
 async function probeDht(
   host: DialOnlyHost,
   { dht, onFailure }: ProbeOptions,

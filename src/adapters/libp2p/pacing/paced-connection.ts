@@ -121,7 +121,7 @@ export class PacedConnection implements ConnectionActivity {
 
   #withFewerUpdates(stream: YamuxStream): YamuxStream {
     const update = stream.sendWindowUpdate.bind(stream)
-    // The first update opens or acknowledges the stream.
+    // The first window update opens or acknowledges the stream.
     let isFirst = true
     stream.sendWindowUpdate = () => {
       if (isFirst || stream.recvWindow - stream.recvWindowCapacity > UNREPORTED_BYTES)

@@ -246,7 +246,7 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
     if (this.#host?.status !== 'started') return
     this.#dialer?.retryDirectUpgrades()
     if (this.options.mapPorts) this.#mapping.update(this.#host, this.options.clock.now())
-    // Not awaited, because a test takes seconds and relay clients must be served in the meantime.
+    // Not awaited, because a reachability test takes seconds and relay clients must be served in the meantime.
     this.#testing ??= this.#tests
       ?.run(this.stopped)
       .catch(this.options.onError)

@@ -105,7 +105,7 @@ export class PeerDialer {
         ? isLost || directConnectionTo(this.#options.host, peer) !== undefined
         : isLost && isHolePunched(connection.remoteAddr)
       if (!isReplaced) throw error
-      // A dead path was detected in the meantime, or a direct connection has replaced the circuit.
+      // The hole-punched connection was found dead in the meantime, or a direct connection has replaced the circuit.
       const next = await this.#connect(peer, signal)
       return await next.newStream(protocols, { ...options, runOnLimitedConnection: true })
     }
@@ -156,7 +156,7 @@ export class PeerDialer {
 
   /**
    * Registers a redial for a hole-punched TCP connection: if it stalls, a relayed connection replaces it, and the first use of
-   * that starts a new upgrade attempt.
+   * the relayed connection starts a new attempt to connect directly.
    */
   onConnection(connection: Connection): void {
     if (isPunched(connection))
@@ -166,7 +166,8 @@ export class PeerDialer {
   async #connect(peer: PeerKey, signal: AbortSignal): Promise<Connection> {
     const { host } = this.#options
     const open = directConnection(host, peer)
-    // Probes an idle path, because it is not closed when the peer's address changes or, over UDP, when the peer is killed.
+    // Probes an idle hole-punched connection, because it is not closed when the peer's address changes or, over UDP, when the
+    // peer is killed.
     if (open !== undefined && this.#isIdle(open)) await abortable(closeIfUnresponsive(open), signal)
     const found = directConnection(host, peer) ?? (await this.#dialWithRetries(peer, signal))
     if (!isCircuit(found.remoteAddr)) return found
@@ -226,7 +227,7 @@ export class PeerDialer {
     const direct = directConnectionTo(host, peer)
     if (direct !== undefined)
       for (const each of host.getConnections(relayed.remotePeer))
-        if (isCircuit(each.remoteAddr)) void this.#retire(each)
+        if (isCircuit(each.remoteAddr)) void this.#closeReplacedCircuit(each)
     return direct
   }
 
@@ -234,7 +235,7 @@ export class PeerDialer {
    * Closes a replaced circuit, so that its streams restart on the direct connection. A `send` stream cannot restart, so its
    * circuit stays open and only the file streams are aborted.
    */
-  async #retire(relayed: Connection): Promise<void> {
+  async #closeReplacedCircuit(relayed: Connection): Promise<void> {
     const { bulk, onDebug } = this.#options
     const carries = (id: string): boolean => relayed.streams.some(({ protocol }) => protocol === id)
     if (carries(bulk)) await wait(HANDOVER_MS, undefined, { ref: false })

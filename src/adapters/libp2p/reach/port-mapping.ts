@@ -42,7 +42,10 @@ export class PortMapping {
     this.#keeper = new PortMappingRenewer(onDebug)
   }
 
-  /** Requests a mapping if a refresh is due, the listen addresses have changed or the clock was set back. Call it every few seconds. */
+  /**
+   * Requests a port mapping if a refresh is due, the listen addresses have changed or the clock was set back. Call it every few
+   * seconds.
+   */
   update(host: Host, now: number): void {
     const own = listenAddresses(host)
     const key = own.join()
@@ -62,7 +65,7 @@ export class PortMapping {
     return this.#mapped && { ip: this.#mapped.ip, port: this.#mapped.port }
   }
 
-  /** Returns the reason why a responding router provides no complete mapping. */
+  /** Returns the reason why a responding router provides no complete port mapping. */
   problem(): PortMappingProblem | undefined {
     return this.#keeper.obstacle
   }

@@ -77,7 +77,7 @@ export class ReachabilityProber {
       own.reachability.onInboundDial(remotePeer.toString(), this.#options.clock.now())
   }
 
-  /** Runs the tests that are due. */
+  /** Runs the reachability tests that are due. */
   async run(signal: AbortSignal): Promise<void> {
     const { dialBacks, clock, onDebug } = this.#options
     for (const own of this.ownAddresses()) {

@@ -31,11 +31,17 @@ import { reserveRelaySlot } from './reserve-relay-slot.ts'
 /** Renewal interval. Relays grant one or two hours; their expiry time is ignored, because their clock may differ from ours. */
 const RENEW_MS = 10 * 60_000
 const RESERVE_TIMEOUT_MS = 5_000
-/** The peer store tag for relays that hold a reservation. At its connection limit, libp2p closes connections to untagged peers first. */
+/**
+ * The peer store tag for relays on which this node has a reservation. At its connection limit, libp2p closes connections to
+ * untagged peers first.
+ */
 const RELAY_TAG = { 'relay-reservation': { value: 1, ttl: 2 * RENEW_MS } }
 /** The delay before retrying a relay that refused, in ms. */
 const RETRY_MS = 10_000
-/** The delay after the first refusal, in ms. It is short because the relay has usually just not identified this node yet. */
+/**
+ * The retry delay after a relay first refuses a reservation, in ms. It is short because the relay has usually just not identified
+ * this node yet.
+ */
 const FIRST_RETRY_MS = 500
 /** The TCP keep-alive delay, in ms. When a router's public address changes, only an outgoing packet reveals the broken connection. */
 const KEEP_ALIVE_MS = 4_000
@@ -81,7 +87,7 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
     const transport = circuitRelayTransport({ discoveryFilter: NO_DISCOVERY })(components) as Transport & {
       reservationStore: { hasReservation(relay: PeerId): boolean }
     }
-    // The transport checks this for each inbound circuit.
+    // The transport calls `hasReservation` for each inbound circuit.
     transport.reservationStore.hasReservation = relay => this.#reservations.has(relay.toString())
     // Disables listening. Otherwise any peer that relays a connection to this node without a reservation would become this node's
     // relay.

@@ -73,7 +73,7 @@ export class RelayServer {
       const service = circuitRelayServer({
         reservations: { maxReservations: MAX_RESERVATIONS, applyDefaultLimit: false }
       })(components) as RunningRelay
-      this.#meter(service)
+      this.#enforceQuotas(service)
       this.#service = service
       await service.start()
     } else if (state === 'off' && this.#service !== undefined) {
@@ -123,17 +123,17 @@ export class RelayServer {
     const ends = [source.toString(), destination.toString()] as const
     const reservation = this.#reservation
     if (quota === undefined || reservation === undefined || !mayRelay(ends[0])) return false
-    const { bytes, ms } = quota.grant(this.#networks(ends), clock.now())
+    const { bytes, ms } = quota.grant(this.#getNetworks(ends), clock.now())
     reservation.limit = { data: BigInt(bytes), ...(ms === undefined ? {} : { duration: ms }) }
     return true
   }
 
-  #networks(ends: Circuit['ends']): string[] {
+  #getNetworks(ends: Circuit['ends']): string[] {
     const { connectionManager } = this.#components as CircuitRelayServerComponents
     return ends.map(end => networkOf(connectionManager, end))
   }
 
-  #meter(service: RunningRelay): void {
+  #enforceQuotas(service: RunningRelay): void {
     const { reservationStore } = service
     const get = reservationStore.get.bind(reservationStore)
     // Clones the reservation for each circuit. Otherwise two circuits that start concurrently would both get the limits of the
@@ -147,7 +147,7 @@ export class RelayServer {
     service.stopHop = async (options, ...rest) => {
       const ends = [peerFromBytes(options.request.peer.id), options.connection.remotePeer.toString()] as const
       // The circuit limits are enforced here, because several requests may have passed the gater concurrently.
-      const [network = ''] = this.#networks(ends)
+      const [network = ''] = this.#getNetworks(ends)
       const idle = circuitsToEvict({ ends, network }, this.#circuits, this.#options.clock.now())
       if (idle === undefined) return undefined
       for (const circuit of idle) {
@@ -160,16 +160,16 @@ export class RelayServer {
         error => void this.#options.onDebug?.(error, `circuit to ${ends[1]}`)
       )
       if (stream === undefined) this.#circuits.delete(circuit)
-      else this.#count(stream, circuit)
+      else this.#countTraffic(stream, circuit)
       return stream
     }
   }
 
-  #count(stream: Stream, circuit: OpenCircuit): void {
+  #countTraffic(stream: Stream, circuit: OpenCircuit): void {
     const { quota, clock } = this.#options
     circuit.stream = stream
     circuit.usedAt = clock.now()
-    const networks = this.#networks(circuit.ends)
+    const networks = this.#getNetworks(circuit.ends)
     // A circuit that was opened after the quota ran out is not aborted here; libp2p ends it at its byte or time limit.
     const hadQuota = quota?.grant(networks, clock.now()).ms === undefined
     const onBytes = (bytes: number): void => {

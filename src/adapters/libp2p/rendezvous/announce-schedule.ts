@@ -5,12 +5,14 @@
 import { backoffMs } from '../../../base/backoff.ts'
 
 export const MIN_ANNOUNCE_INTERVAL_MS = 1_000
-/** The number of initial rounds at short intervals, in which two nodes that start at the same time find each other. */
+/**
+ * The number of initial announcement rounds at short intervals, in which two nodes that start at the same time find each other.
+ */
 const QUICK_ROUNDS = 4
 
 const MAX_INTERVAL_MS = {
   failed: 15_000,
-  /** The round found a wanted peer that is not connected. */
+  /** Applies when the last announcement round found a wanted peer that is not connected. */
   seeking: 5 * 60_000,
   /** DHT nodes drop a record after 13 to 27 minutes. */
   settled: 10 * 60_000

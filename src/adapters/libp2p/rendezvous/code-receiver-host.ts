@@ -1,5 +1,5 @@
 /**
- * The host through which a receiver reaches the sender of an Internet code. It has an identity of its own, does not listen
+ * The host through which a receiver reaches the sender of an Internet send code. It has an identity of its own, does not listen
  * and serves no protocol, so the sender learns nothing about the receiver's node.
  */
 import type { Connection, Libp2p, Stream } from '@libp2p/interface'
@@ -35,7 +35,7 @@ export class CodeReceiverHost implements AsyncDisposable {
   readonly #monitor: ConnectionMonitor
   /** The dialled keys, each with its peer once a dial has succeeded. */
   readonly #keys = new Map<DhtKey, PeerKey | undefined>()
-  /** Why the last lookup failed. */
+  /** Why the last DHT lookup failed. */
   #outage: Problem | undefined
 
   private constructor(host: DialOnlyHost, { nodes, topic, onDebug }: CodeReceiverHostOptions) {
@@ -62,7 +62,7 @@ export class CodeReceiverHost implements AsyncDisposable {
     return this.#host.peerId.toString()
   }
 
-  /** @throws the errors of `DhtNode.check` */
+  /** @throws the errors of `DhtNode.checkReachable` */
   checkDhtReachable(signal: AbortSignal): Promise<void> {
     return this.#rendezvous.dht.checkReachable(signal)
   }
@@ -137,7 +137,7 @@ export class CodeReceiverHost implements AsyncDisposable {
     }
   }
 
-  /** Dials a key and records its peer. `Rendezvous` logs a failure. */
+  /** Dials a DHT key and records its peer. `Rendezvous` logs a failure. */
   async #dial(key: DhtKey): Promise<Connection> {
     const before = this.#rendezvous.failureOf(key)
     this.#keys.set(key, this.#keys.get(key))

@@ -55,7 +55,7 @@ export class DhtListener {
       .then(() => (this.#isStopped ? this.stop() : this.#lengthenIntervals(pingIntervalMs)))
   }
 
-  /** Whether a renewal has failed and left no relays. HyperDHT does not retry it. */
+  /** Whether renewing the announcement has failed and left this node without DHT relays. HyperDHT does not retry the renewal. */
   get hasLostRelays(): boolean {
     return this.#renewal !== undefined && this.#server._announcer?.relays.length === 0
   }
@@ -65,7 +65,7 @@ export class DhtListener {
     return this.#server.close()
   }
 
-  /** Stops listening without withdrawing the key, which could erase the record of the next session. */
+  /** Stops listening without withdrawing this node's key, because a withdrawal could erase the record of the next DHT session. */
   stop(): void {
     this.#isStopped = true
     clearTimeout(this.#punchTimer)

@@ -55,7 +55,7 @@ export class DhtNode implements AsyncDisposable {
   #previous: { beatMs: number; nodes: DhtEndpoint[] } | undefined
   #topic: Uint8Array | undefined
 
-  /** @throws NodeError `unreachableError` when the package is missing, or the public DHT is disabled */
+  /** @throws NodeError `unreachable` when the `hyperdht` package is missing, or the public DHT is disabled */
   constructor(options: DhtNodeOptions) {
     const { nodes, seed } = options
     if (nodes.length === 0 && process.env.P2PNODE_NO_PUBLIC_DHT) {
@@ -71,7 +71,7 @@ export class DhtNode implements AsyncDisposable {
   /**
    * Resolves when the DHT has responded.
    *
-   * @throws NodeError `unreachableError` that names the cause
+   * @throws NodeError `unreachable` that names the cause
    */
   async checkReachable(signal: AbortSignal): Promise<void> {
     if (this.#current !== undefined)
@@ -149,7 +149,7 @@ export class DhtNode implements AsyncDisposable {
       bootstrap,
       host: nodes.length > 0 && nodes.every(node => LOOPBACK.test(node)) ? '127.0.0.1' : undefined,
       keyPair: this.#keyPair,
-      // Otherwise a reachable node starts to store records for unknown peers.
+      // Without `ephemeral`, a reachable node starts to store records for unknown peers.
       ephemeral: true,
       connectionKeepAlive: KEEP_ALIVE_MS,
       randomPunchInterval: RANDOM_PUNCH_MS

@@ -62,7 +62,7 @@ export class DhtSession {
   /** Ends the session if the network has changed. Never rejects. */
   endIfNetworkChanged(): Promise<void> {
     this.#verifying ??= this.#assertUnchanged()
-      .catch(error => this.#retire(error))
+      .catch(error => this.#endOutdatedSession(error))
       .finally(() => {
         this.#verifying = undefined
       })
@@ -74,7 +74,7 @@ export class DhtSession {
     await abortable(this.#ready, this.endSignal)
     this.#listener ??= new DhtListener(this.dht, this.pingIntervalMs, {
       ...events,
-      onStream: stream => events.onStream(this.#track(stream))
+      onStream: stream => events.onStream(this.#trackStream(stream))
     })
     await abortable(this.#listener.ready, this.endSignal)
   }
@@ -98,7 +98,7 @@ export class DhtSession {
       .on('close', () => reject(new Error('the stream was closed')))
     try {
       await abortable(abortable(promise, this.endSignal), signal)
-      return this.#track(stream)
+      return this.#trackStream(stream)
     } catch (cause) {
       stream.destroy()
       // HyperDHT has an error code for two routers with random ports, but reports the subsequent abort instead.
@@ -151,7 +151,7 @@ export class DhtSession {
     if (!dht.firewalled && localHost !== this.#localHost) throw new Error('the local address has changed')
   }
 
-  #retire(reason: unknown): void {
+  #endOutdatedSession(reason: unknown): void {
     if (this.endSignal.aborted) return
     this.#options.onDebug(reason, 'rejoining the DHT')
     this.#end(reason)
@@ -165,7 +165,7 @@ export class DhtSession {
     this.#listener?.stop()
   }
 
-  #track(stream: DhtStream): DhtStream {
+  #trackStream(stream: DhtStream): DhtStream {
     this.#streams.add(stream)
     return stream.on('close', () => this.#streams.delete(stream) && this.#destroyIfUnused())
   }

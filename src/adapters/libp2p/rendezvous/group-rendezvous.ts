@@ -54,7 +54,7 @@ export class GroupRendezvous implements AsyncDisposable {
     })
   }
 
-  /** Why the last announcement failed. */
+  /** Why the last DHT announcement failed. */
   get problem(): Problem | undefined {
     return this.#rendezvous.problem
   }
@@ -113,7 +113,7 @@ export class GroupRendezvous implements AsyncDisposable {
     await this.#running
   }
 
-  /** @returns whether a connection to the key is still wanted */
+  /** @returns whether a connection to the peer with this DHT key is still wanted */
   #onKey(key: DhtKey): boolean {
     const { host, roster, mayDial } = this.#options
     const busy = this.#rendezvous.connectedOrDiallingKeys

@@ -24,7 +24,7 @@ export class PublicAddressMonitor {
   #startedAt: number | undefined
   #classifiedAt: number | undefined
 
-  /** @param intervalMs - the ping interval of the previous watch */
+  /** @param intervalMs - the ping interval of the previous DHT session */
   constructor(intervalMs: number = MAX_PING_INTERVAL_MS) {
     this.#intervalMs = intervalMs
   }

@@ -36,13 +36,16 @@ export interface DialOptions {
 }
 
 export interface AnnounceEvents extends Pick<ListenerEvents, 'onProblem'> {
-  /** Called for each other key under the topic. @returns whether a connection to it is still wanted */
+  /**
+   * Called for each DHT key announced under the topic, except this node's own. @returns whether a connection to it is still
+   * wanted
+   */
   onKeyDiscovered?(key: DhtKey): boolean
 }
 
 export class Rendezvous implements AsyncDisposable {
   readonly dht: DhtNode
-  /** Why the last announcement failed. */
+  /** Why the last DHT announcement failed. */
   problem: Problem | undefined
   readonly #options: RendezvousOptions
   readonly #closed = new AbortController()
@@ -63,7 +66,7 @@ export class Rendezvous implements AsyncDisposable {
     return this.#closed.signal
   }
 
-  /** Keys with a connection, or with a dial in progress. */
+  /** The DHT keys with a connection, or with a dial in progress. */
   get connectedOrDiallingKeys(): Set<DhtKey> {
     return new Set([...this.#open.values(), ...this.#dials.keys()])
   }
@@ -89,8 +92,8 @@ export class Rendezvous implements AsyncDisposable {
   }
 
   /**
-   * Dials a key, or joins a dial that is in progress. Callers cannot abort the dial, so that a caller with a short timeout does
-   * not restart the hole punching.
+   * Dials a DHT key, or joins a dial that is in progress. Callers cannot abort the dial, so that a caller with a short timeout
+   * does not restart the hole punching.
    */
   async dial(key: DhtKey, { peer, maxBackoffMs }: DialOptions): Promise<Connection> {
     const failure = this.#failures.get(key)
@@ -103,7 +106,7 @@ export class Rendezvous implements AsyncDisposable {
     return await dialing
   }
 
-  /** Keys whose last dial has failed. */
+  /** The DHT keys whose last dial has failed. */
   get failedKeys(): DhtKey[] {
     return [...this.#failures.keys()]
   }
@@ -153,7 +156,7 @@ export class Rendezvous implements AsyncDisposable {
     using limit = timeLimit(systemClock, DIAL_MS, this.closeSignal)
     let raw: DhtConnection | undefined
     try {
-      raw = this.#wrap(await this.dht.connect(key, limit.signal), 'outbound', peer)
+      raw = this.#wrapStream(await this.dht.connect(key, limit.signal), 'outbound', peer)
       using handshake = timeLimit(systemClock, HANDSHAKE_MS, this.closeSignal)
       const connection = await this.#options.upgrading.upgrader.upgradeOutbound(raw, {
         signal: handshake.signal
@@ -171,7 +174,7 @@ export class Rendezvous implements AsyncDisposable {
 
   /** Upgrades an inbound stream. Never rejects. */
   async #accept(stream: DhtStream): Promise<void> {
-    const raw = this.#wrap(stream, 'inbound')
+    const raw = this.#wrapStream(stream, 'inbound')
     try {
       using limit = timeLimit(systemClock, HANDSHAKE_MS, this.closeSignal)
       await this.#options.upgrading.upgrader.upgradeInbound(raw, { signal: limit.signal })
@@ -182,7 +185,7 @@ export class Rendezvous implements AsyncDisposable {
     }
   }
 
-  #wrap(stream: DhtStream, direction: 'inbound' | 'outbound', peer?: PeerKey): DhtConnection {
+  #wrapStream(stream: DhtStream, direction: 'inbound' | 'outbound', peer?: PeerKey): DhtConnection {
     const log = this.#options.upgrading.logger.forComponent('p2pnode:rendezvous')
     const raw = new DhtConnection(stream, direction, log, peer)
     this.#open.set(raw, stream.remotePublicKey.toString('hex'))

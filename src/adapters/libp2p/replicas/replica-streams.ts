@@ -29,7 +29,7 @@ const REPLICAS: RequestProtocol<ReplicaMessage> = {
   encode: encodeReplicaMessage,
   decode: decodeReplicaMessage
 }
-/** Version 1.1.0 adds the `list` request, which a node that serves only 1.0.0 would count as malformed. */
+/** Protocol version 1.1.0 adds the `list` request, which a node that serves only 1.0.0 would count as malformed. */
 const WITH_LIST: RequestProtocol<ReplicaMessage> = { ...REPLICAS, id: '/p2pnode/replicas/1.1.0' }
 
 export interface ReplicaStreamsOptions {
@@ -106,7 +106,7 @@ export class ReplicaStreams implements ReplicaLinks {
     const address = directConnection(this.#options.host as Libp2p, peer)?.remoteAddr
     if (address === undefined) return { isNear: false, group: undefined }
     const ip = ipOf(address)
-    // All relayed peers form one group, because their own addresses are unknown.
+    // All relayed peers count as one subnet, because their own addresses are unknown.
     return {
       isNear: this.#options.access.mayUseStorage(peer),
       group: ip === undefined ? 'relayed' : subnetPrefixOf(ip)

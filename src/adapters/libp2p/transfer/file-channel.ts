@@ -41,7 +41,10 @@ const TIMEOUT_CHECK_MS = 1_000
  * may be inside or queued behind a large frame.
  */
 const LIVENESS_BYTES = 512
-/** A cancelled response that has been arriving for this long is interrupted by a reset, in ms. A faster one is read and discarded. */
+/**
+ * A cancelled response that has been arriving for this long is interrupted by a stream reset, in ms. A faster response is read
+ * and discarded.
+ */
 const SLOW_RESPONSE_MS = 500
 /** Limit on the bytes received for one cancelled request. It exceeds what can legitimately be in flight. */
 const MAX_UNWANTED_BYTES = 32 * BLOCK_BYTES
@@ -177,7 +180,7 @@ export class FileChannel {
           if (length === undefined ? response.length > BLOCK_BYTES : response.length !== length) {
             throw protocolError('wrong-length')
           }
-          // A legacy server ignores `skip`.
+          // A server that runs an older release ignores `skip`.
           if (response.skip !== undefined && response.skip !== partial?.length)
             throw protocolError('wrong-length')
           return response.length
@@ -410,7 +413,7 @@ export class FileChannel {
     if ((pending.unwanted ?? 0) > MAX_UNWANTED_BYTES)
       throw new SourceError({ code: 'closed', reason: 'cancelled' })
     if ('restricted' in response && response.restricted && !pending.cancelled) pending.onRestricted?.()
-    const isLast = !(pending.cancelled && response.type === 'node') && this.#take(pending, response, bytes)
+    const isLast = !(pending.cancelled && response.type === 'node') && this.#deliverResponse(pending, response, bytes)
     if (isLast) this.#pending.delete(response.id)
     if (isLast && !pending.cancelled) this.#release(pending)
     if (!isLast && !pending.cancelled) return
@@ -454,7 +457,7 @@ export class FileChannel {
     this.#readingSince = undefined
   }
 
-  #take(pending: PendingRequest, response: FileResponse, bytes: Uint8Array<ArrayBuffer>): boolean {
+  #deliverResponse(pending: PendingRequest, response: FileResponse, bytes: Uint8Array<ArrayBuffer>): boolean {
     try {
       return pending.consumeResponse(response, bytes)
     } catch (error) {

@@ -1,6 +1,6 @@
 /**
- * `/p2pnode/have/1.0.0`: a downloader reports each piece as it obtains it. The reports have a stream of their own, because on a
- * file stream they would wait behind blocks.
+ * `/p2pnode/have/1.0.0`: a downloader reports each piece that it obtains to other downloaders. The reports have a stream of their
+ * own, because on a file stream they would wait behind blocks.
  */
 import { setTimeout as wait } from 'node:timers/promises'
 import type { WatchOptions, WatchResponse } from '../../../node/download/download-ports.ts'

@@ -27,7 +27,7 @@ export class RejectedBlockVerifier {
     this.#ports = ports
   }
 
-  /** @param stopped - discards all waiting blocks */
+  /** @param stopped - aborting this signal discards all waiting blocks */
   add(peer: PeerKey, rejected: RejectedBlock, stopped: AbortSignal): void {
     const blocks = this.#waiting.get(peer) ?? []
     if (blocks.some(({ root, block }) => root === rejected.root && block === rejected.block)) return

@@ -86,7 +86,7 @@ export class ResponseQueue {
   }
 
   requestedCids(): Set<string> {
-    return new Set(this.#unsent().flatMap(({ roots }) => roots))
+    return new Set(this.#listUnfinishedRequests().flatMap(({ roots }) => roots))
   }
 
   has(id: number): boolean {
@@ -134,7 +134,7 @@ export class ResponseQueue {
     const dropped = this.#responses.filter(response => response.request === request)
     this.#responses = this.#responses.filter(response => response.request !== request)
     this.#adjustDueBlocks(-dropped.filter(response => response.onSent !== undefined).length)
-    this.#forget(request)
+    this.#releaseRequest(request)
     end(request, false)
   }
 
@@ -167,11 +167,11 @@ export class ResponseQueue {
       await this.#frames.close({ signal })
     } finally {
       this.#adjustDueBlocks(-this.#dueBlocks)
-      for (const request of this.#unsent()) end(request, false)
+      for (const request of this.#listUnfinishedRequests()) end(request, false)
     }
   }
 
-  #unsent(): Request[] {
+  #listUnfinishedRequests(): Request[] {
     return [...this.#requests.values(), ...this.#sending.map(({ request }) => request)]
   }
 
@@ -183,7 +183,7 @@ export class ResponseQueue {
     if (before > 0 && this.#dueBlocks === 0) this.#uploads.trackSending(this.#peer, 'ends')
   }
 
-  #forget(request: Request): void {
+  #releaseRequest(request: Request): void {
     if (this.isOpen(request)) this.#requests.delete(request.id)
     this.#requestedBytes -= request.cost
     request.cost = 0
@@ -215,7 +215,7 @@ export class ResponseQueue {
     if (isCancelled)
       return this.#adjustDueBlocks(-responses.filter(({ onSent }) => onSent !== undefined).length)
     this.#sending = responses
-    for (const response of responses) this.#settle(response)
+    for (const response of responses) this.#countAsSent(response)
     const { chunkBytes } = this.#uploads
     const onProgress = (bytes: number): void => responses[0]?.onProgress?.(bytes)
     if (chunkBytes === undefined || responses.every(({ cost }) => cost === 0))
@@ -258,12 +258,12 @@ export class ResponseQueue {
    * Counts a response as sent when it is written to the stream, not when the stream drains, because by then the client may have
    * received it and sent its next request.
    */
-  #settle({ request, cost }: QueuedResponse): void {
+  #countAsSent({ request, cost }: QueuedResponse): void {
     if (request.cost > 0) {
       request.cost -= cost
       this.#requestedBytes -= cost
     }
-    if (--request.left === 0) this.#forget(request)
+    if (--request.left === 0) this.#releaseRequest(request)
   }
 
   async #untilWoken(): Promise<void> {

@@ -5,7 +5,7 @@ import {
 } from '../../../wire/aggregate-message.ts'
 import { type FrameStream, isMalformed } from '../streams.ts'
 
-/** Limit of the send queue. It must hold a burst of 50 aggregate queries, or the answers to as many. */
+/** Limit of the send queue. It must hold a burst of 50 aggregate queries, or the answers to 50 queries. */
 export const MAX_QUEUED_MESSAGES = 128
 /** Idle time after which the side that opened a stream closes it, in ms. */
 export const IDLE_TIMEOUT_MS = 60_000

@@ -75,7 +75,7 @@ export class Libp2pAggregateLinks extends HostService<AggregateLinksInit> implem
   }
 
   send(peer: PeerKey, message: AggregateMessage): boolean {
-    return this.#isNeighbour(peer) && this.#link(peer).send(message)
+    return this.#isNeighbour(peer) && this.#ensureLink(peer).send(message)
   }
 
   onMessage(handler: (peer: PeerKey, message: AggregateMessage) => void): void {
@@ -90,7 +90,7 @@ export class Libp2pAggregateLinks extends HostService<AggregateLinksInit> implem
     return !this.stopped.aborted && this.options.neighbours.isNeighbour(peer)
   }
 
-  #link(peer: PeerKey): AggregateLink {
+  #ensureLink(peer: PeerKey): AggregateLink {
     const known = this.#links.get(peer)
     if (known !== undefined) return known
     const link = new AggregateLink({
@@ -111,7 +111,7 @@ export class Libp2pAggregateLinks extends HostService<AggregateLinksInit> implem
 
   async #onStream(frames: FrameStream, peer: PeerKey): Promise<void> {
     await this.options.neighbours.becomesNeighbour(peer, NEIGHBOUR_WITHIN_MS)
-    if (this.#isNeighbour(peer)) await this.#link(peer).accept(frames)
+    if (this.#isNeighbour(peer)) await this.#ensureLink(peer).accept(frames)
     else {
       this.counts.add('not-neighbour')
       frames.abort('not a neighbour')
@@ -119,7 +119,7 @@ export class Libp2pAggregateLinks extends HostService<AggregateLinksInit> implem
   }
 
   #onLinkMessage(peer: PeerKey, message: AggregateMessage): void {
-    this.#guarded(peer, () => {
+    this.#runHandler(peer, () => {
       for (const handler of this.#onMessage) handler(peer, message)
     })
   }
@@ -128,16 +128,16 @@ export class Libp2pAggregateLinks extends HostService<AggregateLinksInit> implem
     this.counts.add(reason)
     this.options.log?.(`aggregate stream with ${peer}: ${(error as Error).message}`)
     if (reason === 'malformed') this.options.neighbours.strike(peer, reason)
-    this.#guarded(peer, () => {
+    this.#runHandler(peer, () => {
       for (const handler of this.#onBroken) handler(peer)
     })
   }
 
-  #guarded(peer: PeerKey, handle: () => void): void {
+  #runHandler(peer: PeerKey, handle: () => void): void {
     try {
       handle()
     } catch (error) {
-      // A handler error is this node's fault, so it must neither end the stream nor count as a strike.
+      // A handler error is this node's fault, so it must neither end the stream nor count as the peer's protocol violation.
       this.counts.add('handler-failed')
       this.options.log?.(`questions with ${peer}: ${(error as Error).message}`)
     }

@@ -51,22 +51,22 @@ export class IndexContacts {
   }
 
   isDialable(peer: PeerKey): boolean {
-    return this.#known(peer).some(({ address }) => isDialable(address))
+    return this.#getStoredAddresses(peer).some(({ address }) => isDialable(address))
   }
 
   /** Addresses to dial, with PeerId. */
   dialableAddresses(peer: PeerKey): Multiaddr[] {
-    return this.#known(peer)
+    return this.#getStoredAddresses(peer)
       .filter(({ address }) => isDialable(address))
       .map(({ address }) => address.encapsulate(`/p2p/${peer}`))
   }
 
   /** Returns the /24 or /48 prefix of the peer's address, or undefined if the address is not public. */
   subnetOf(peer: PeerKey): string | undefined {
-    const connected = this.#connection(peer)?.remoteAddr
+    const connected = this.#findOpenConnection(peer)?.remoteAddr
     const address =
       connected === undefined
-        ? this.#known(peer).find(({ reach: scope }) => scope === 'public')?.address
+        ? this.#getStoredAddresses(peer).find(({ reach: scope }) => scope === 'public')?.address
         : connected
     if (address === undefined || scopeOf(address) !== 'public') return undefined
     const ip = ipOf(address)
@@ -74,7 +74,7 @@ export class IndexContacts {
   }
 
   addressesFor(peer: PeerKey, requester: PeerKey): string[] {
-    return this.#visibleTo(this.#known(peer), requester)
+    return this.#visibleTo(this.#getStoredAddresses(peer), requester)
   }
 
   ownAddressesFor(requester: PeerKey): string[] {
@@ -101,15 +101,15 @@ export class IndexContacts {
   #add(peer: PeerKey, addresses: readonly Multiaddr[]): void {
     const reported = new Set(addresses.map(String))
     const added = addresses.map(address => ({ address, reach: scopeOf(address) }))
-    const earlier = this.#known(peer).filter(({ address }) => !reported.has(address.toString()))
+    const earlier = this.#getStoredAddresses(peer).filter(({ address }) => !reported.has(address.toString()))
     setMostRecent(this.#peers, peer, [...added, ...earlier].slice(0, MAX_ADDRESSES_PER_PEER), MAX_PEERS)
   }
 
-  #known(peer: PeerKey): ScopedAddress[] {
+  #getStoredAddresses(peer: PeerKey): ScopedAddress[] {
     return this.#peers.get(peer) ?? []
   }
 
-  #connection(peer: PeerKey): Connection | undefined {
+  #findOpenConnection(peer: PeerKey): Connection | undefined {
     return this.#host.getConnections(peerIdFromString(peer)).find(({ status }) => status === 'open')
   }
 }

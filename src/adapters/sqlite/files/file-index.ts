@@ -29,13 +29,13 @@ import { type FileRowColumns, parseStoredTags, SELECT_ROWS, StoredRow } from './
 /** A task that changes at most this many rows runs inline: it takes a few ms, whereas starting the worker thread takes 100 ms. */
 const INLINE_ROWS = 200
 /**
- * The maximum number of dirty key buckets for building catalog pages inline. Each may require rebuilding a page, which takes
- * about 3 ms.
+ * The maximum number of changed key ranges (buckets) for which catalog pages are built on the main thread. Each bucket may
+ * require rebuilding a page, which takes about 3 ms.
  */
 const INLINE_BUCKETS = 16
 /**
- * The maximum number of unannounced rows for building catalog pages inline. A build reads the keys of all rows in its range,
- * announced or not.
+ * The maximum number of unannounced rows with which catalog pages are still built on the main thread. A build reads the keys of
+ * all rows in its range, announced or not.
  */
 const INLINE_HIDDEN_ROWS = 10_000
 /** How long the hash of a file that has no row in the index stays cached. */
@@ -61,7 +61,7 @@ export interface FileIndexOptions extends StorageOptions {
 export class SqliteFileIndex extends IndexReader implements FileIndex {
   readonly #options: FileIndexOptions
   readonly #listeners: Array<(section: string, count: number) => void> = []
-  /** The number of rows changed per section since its folder cids were last computed in this run. */
+  /** The number of rows changed per index section since this process last computed the section's folder cids. */
   readonly #unbuilt = new Map<string, number>()
   #purging: Promise<void> | undefined
   #isStopped = false
@@ -83,7 +83,7 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
   async importFrom(dataFolder: string): Promise<void> {
     await importLegacyIndex(dataFolder, {
       now: this.#options.now(),
-      storeHashes: files => this.#remember(files),
+      storeHashes: files => this.#cacheHashes(files),
       sync: () => this.storage.sync()
     }).catch(this.#options.onError)
   }
@@ -109,19 +109,19 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
     const size = added.reduce((sum, { digests }) => sum + (digests?.length ?? 0) / HASH_BYTES / 4, count)
     const unbuilt = this.#unbuilt.get(section.id) ?? this.#unbuiltAtStart(section.id)
     this.#unbuilt.set(section.id, unbuilt + count)
-    return (await this.#change(task, () => size <= INLINE_ROWS, count)) as number
+    return (await this.#runSectionTask(task, () => size <= INLINE_ROWS, count)) as number
   }
 
   async changeEntries(id: string, added: readonly Entry[], removed: readonly EntryKey[]): Promise<void> {
     const count = added.length + removed.length
     const section = { id, name: '', root: '' }
-    await this.#change({ kind: 'entries', section, added, removed }, () => count <= INLINE_ROWS, count)
+    await this.#runSectionTask({ kind: 'entries', section, added, removed }, () => count <= INLINE_ROWS, count)
   }
 
   async setTags(id: string, tags: ReadonlyArray<[id: number, tags: MusicMetadata]>): Promise<void> {
     const section = this.known.get(id)
     if (section === undefined || tags.length === 0) return
-    await this.#change(
+    await this.#runSectionTask(
       { kind: 'tags', section: keyOnly(section), tags },
       () => tags.length <= INLINE_ROWS / 4
     )
@@ -129,21 +129,21 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
 
   async setMemo(section: SectionKey, memo: string): Promise<void> {
     if (this.known.get(section.id)?.memo !== memo)
-      await this.#change({ kind: 'memo', section: keyOnly(section), memo }, () => true)
+      await this.#runSectionTask({ kind: 'memo', section: keyOnly(section), memo }, () => true)
   }
 
   async buildFolders(section: SectionKey): Promise<void> {
     const unbuilt = this.#unbuilt.get(section.id) ?? this.#unbuiltAtStart(section.id)
     if (unbuilt === 0 && this.known.get(section.id)?.cid !== undefined) return
     this.#unbuilt.set(section.id, 0)
-    await this.#change({ kind: 'folders', section: keyOnly(section) }, () => unbuilt <= INLINE_ROWS)
+    await this.#runSectionTask({ kind: 'folders', section: keyOnly(section) }, () => unbuilt <= INLINE_ROWS)
   }
 
   async drop(id: string): Promise<void> {
     const section = this.known.get(id)
     this.#unbuilt.delete(id)
     if (section === undefined) return
-    await this.#change({ kind: 'drop', section: keyOnly(section) }, () => true, section.files)
+    await this.#runSectionTask({ kind: 'drop', section: keyOnly(section) }, () => true, section.files)
     this.#purge()
   }
 
@@ -211,7 +211,7 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
   }
 
   async put(files: readonly HashedFile[]): Promise<void> {
-    await this.#remember(files.map(file => toHashCacheRecord(file, this.#options.now()))).catch(
+    await this.#cacheHashes(files.map(file => toHashCacheRecord(file, this.#options.now()))).catch(
       this.#options.onError
     )
   }
@@ -256,7 +256,7 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
   }
 
   /** @param count - the number of changed entries */
-  async #change(
+  async #runSectionTask(
     task: IndexTask & { section: SectionKey },
     isSmall: () => boolean,
     count = 0
@@ -270,7 +270,7 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
     return result
   }
 
-  async #remember(files: readonly HashCacheRecord[]): Promise<void> {
+  async #cacheHashes(files: readonly HashCacheRecord[]): Promise<void> {
     const size = files.reduce(
       (sum, { digests }) => sum + (digests?.length ?? 0) / HASH_BYTES / 4,
       files.length / 4

@@ -114,8 +114,8 @@ function* buildFolder(database: DatabaseFile, id: number): Generator<void, void>
 }
 
 /**
- * Returns the median first-shared time of a folder's tracks, or of its files if it has no tracks. Clears the times of its disc
- * and artwork subfolders.
+ * Returns the median first-shared time of a folder's tracks, or of its files if it has no tracks. Clears the first-shared times
+ * of its disc and artwork subfolders.
  */
 function firstShared(database: DatabaseFile, id: number): number | null {
   const [share, inside, total] = database
@@ -157,7 +157,7 @@ function* markAllStale(database: DatabaseFile, folder: number): Generator<void, 
     }
 }
 
-/** Updates the shards one root slot at a time, so that a huge folder's names are never all in memory. */
+/** Updates a sharded directory, one slot of its root shard at a time, so that a huge folder's names are never all in memory. */
 function* updateShards(database: DatabaseFile, folder: number): Generator<void, Built> {
   const store: ShardStore = {
     get: slots =>

@@ -43,7 +43,7 @@ export function putHashRecords(database: DatabaseFile, files: readonly HashCache
   }
 }
 
-/** Caches the hash of a row that is being deleted, because a rename first appears as a deletion. */
+/** Caches the hash of a file whose index row is being deleted, because a rename first appears as a deletion. */
 export function cacheRowHash(database: DatabaseFile, row: StoredRow, now: number): void {
   const { file, cid, since, withheld, columns } = row
   if (file === undefined || file.written !== undefined) return

@@ -23,7 +23,7 @@ import { IndexSections, type LoadedSection } from './sections.ts'
 import { type FileRowColumns, SELECT_ROWS, StoredRow } from './stored-row.ts'
 
 const GROUP_ROWS = 500
-/** Maximum rows read per query for one cid. A single section may have a million files with the same cid. */
+/** Maximum rows read per query for one cid. A single index section may have a million files with the same cid. */
 const CID_BATCH_ROWS = 16
 /** A scan reads all rows of a folder in one query, unless the folder has more than this many. */
 const MAX_FOLDER_ROWS = 500
@@ -90,7 +90,7 @@ export class IndexReader {
     const key = `${id}/${folder}`
     if (!this.#scanned.has(key)) {
       if (this.#scanned.size >= MAX_CACHED_FOLDERS) this.#scanned.clear()
-      const rows = this.#rows(
+      const rows = this.#selectRows(
         section,
         `f.folder = ${FOLDER_ID} limit ${MAX_FOLDER_ROWS + 1}`,
         section.number,
@@ -112,7 +112,7 @@ export class IndexReader {
       const wanted = ids.filter(each => !skips(each))
       yield wanted.length === 0
         ? []
-        : this.#rows(section, 'f.id in (select value from json_each(?))', JSON.stringify(wanted))
+        : this.#selectRows(section, 'f.id in (select value from json_each(?))', JSON.stringify(wanted))
     }
   }
 
@@ -122,7 +122,7 @@ export class IndexReader {
     const [first, last] = rowIdRangeOf(section.number)
     for (let after: number | undefined = first; after !== undefined; ) {
       const where = `f.withheld is not null and f.id > ? and f.id <= ? order by f.id limit 100`
-      const rows = this.#rows(section, where, after, last)
+      const rows = this.#selectRows(section, where, after, last)
       yield* rows
       after = rows.at(-1)?.id
     }
@@ -133,7 +133,7 @@ export class IndexReader {
     if (section === undefined) return []
     const [first, last] = rowIdRangeOf(section.number)
     const where = `f.tags = '${TAGS_UNREAD}' and f.id > ? and f.id <= ? order by f.id limit +?`
-    return this.#rows(section, where, Math.max(first, afterId), last, limit)
+    return this.#selectRows(section, where, Math.max(first, afterId), last, limit)
   }
 
   links(id: string): Array<{ path: string; place: string }> {
@@ -179,7 +179,7 @@ export class IndexReader {
   folder(id: string, path: string): FolderRow | undefined {
     const [row] = this.select<[string | null, number, number, number]>(
       "select cid, files, size, modified from folder where section = ? and path = ? and (files > 0 or path = '')",
-      this.#numberOf(id),
+      this.#getSectionNumber(id),
       path
     )
     return row && { cid: row[0] || undefined, files: row[1], size: row[2], modified: row[3] }
@@ -189,7 +189,7 @@ export class IndexReader {
     const sql = `select path from folder where section = ? and path > ? order by path limit ${GROUP_ROWS}`
     yield ['']
     for (let after: string | undefined = ''; after !== undefined; ) {
-      const paths: string[] = this.select<[string]>(sql, this.#numberOf(id), after).flat()
+      const paths: string[] = this.select<[string]>(sql, this.#getSectionNumber(id), after).flat()
       yield paths
       after = paths[GROUP_ROWS - 1]
     }
@@ -198,16 +198,16 @@ export class IndexReader {
   newestFolders(id: string, limit: number): Array<[path: string, since: number]> {
     const sql =
       'select path, since from folder where section = ? and since is not null and files > 0 order by since desc limit +?'
-    return this.select(sql, this.#numberOf(id), limit)
+    return this.select(sql, this.#getSectionNumber(id), limit)
   }
 
   hasFolderNamed(id: string, name: string): boolean {
     const sql = "select 1 from folder where name = ? and section = ? and files > 0 and path <> '' limit 1"
-    return this.select(sql, escapeName(name), this.#numberOf(id)).length > 0
+    return this.select(sql, escapeName(name), this.#getSectionNumber(id)).length > 0
   }
 
   *names(id: string, folder: string, from: string): Generator<string> {
-    const [[folderId] = []] = this.select<[number]>(FOLDER_ID.slice(1, -1), this.#numberOf(id), folder)
+    const [[folderId] = []] = this.select<[number]>(FOLDER_ID.slice(1, -1), this.#getSectionNumber(id), folder)
     for (let next: string | undefined = escapeName(from); folderId !== undefined && next !== undefined; ) {
       const names: string[] = this.select<[string]>(
         `${NAMES} order by 1 limit ${GROUP_ROWS}`,
@@ -240,14 +240,14 @@ export class IndexReader {
     const current = (): [id: number, isEarlier: number, isSharded: number] | undefined =>
       this.select<[number, number, number]>(
         'select id, cid <> ?3, is_sharded from folder where section = ?1 and path = ?2 and cid is not null and ?3 in (cid, earlier)',
-        this.#numberOf(section),
+        this.#getSectionNumber(section),
         path,
         cid
       )[0]
     const [id, isLegacy, isSharded] = current() ?? []
     if (id === undefined) return undefined
     if (isSharded && !isLegacy) {
-      const nodes = await this.#shards(id, slots)
+      const nodes = await this.#readShards(id, slots)
       return current() && nodes
     }
     // Another thread may commit between two statements, so the rebuilt cid is checked below.
@@ -274,16 +274,16 @@ export class IndexReader {
   protected rowIn(section: LoadedSection | undefined, path: string): StoredRow | undefined {
     const [folder, name] = splitPath(path)
     const where = `f.folder = ${FOLDER_ID} and f.name = ?`
-    return section && this.#rows(section, where, section.number, folder, escapeName(name))[0]
+    return section && this.#selectRows(section, where, section.number, folder, escapeName(name))[0]
   }
 
-  #rows(section: LoadedSection, where: string, ...values: SQLInputValue[]): StoredRow[] {
+  #selectRows(section: LoadedSection, where: string, ...values: SQLInputValue[]): StoredRow[] {
     return this.select<FileRowColumns>(`${SELECT_ROWS} where ${where}`, ...values).map(
       columns => new StoredRow(section, columns)
     )
   }
 
-  #numberOf(id: string): number {
+  #getSectionNumber(id: string): number {
     return this.known.get(id)?.number ?? 0
   }
 
@@ -317,8 +317,8 @@ export class IndexReader {
       }
   }
 
-  /** Returns the shard at `slots`, or else all shards of the folder in breadth-first order. */
-  async #shards(folder: number, slots: readonly number[] | undefined): Promise<Uint8Array[]> {
+  /** Returns the directory shard at `slots`, or else all shards of the folder in breadth-first order. */
+  async #readShards(folder: number, slots: readonly number[] | undefined): Promise<Uint8Array[]> {
     if (slots !== undefined)
       return this.select<[Uint8Array]>(
         'select bytes from shard where folder = ? and slots = ?',

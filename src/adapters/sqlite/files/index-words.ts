@@ -1,5 +1,6 @@
 /**
- * The full-text terms of a row and of a query. A word from a tag is prefixed with the tag's name, so a search can ignore tags.
+ * The full-text terms of a file's index row and of a query. A word from a tag is prefixed with the tag's name, so a search can
+ * ignore tags.
  */
 import { fuzzyTokensOf, type ParsedQuery, requiredTags, wordsOf } from '../../../catalog/index.ts'
 import type { Entry } from '../../../wire/entry.ts'

@@ -5,7 +5,7 @@ import { serveRequests } from '../../os/request-thread.ts'
 import { type IndexTask, type IndexTaskResult, runIndexTask } from './index-tasks.ts'
 import { indexDatabase } from './schema.ts'
 
-/** SQLite cache size. Fits the pages that a batch of rows changes in the indexes of 100,000 files. */
+/** SQLite cache size. Fits the database pages that a batch of rows changes in the indexes of 100,000 files. */
 const CACHE_KIB = 8_000
 
 export interface WorkerRequest {

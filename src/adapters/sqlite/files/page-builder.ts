@@ -10,10 +10,13 @@ import { cidKeyOf, joinPath, rowIdRangeOf, unescapeName } from './schema.ts'
 
 const KEY_BITS = 48
 const BUCKET_BITS = 16
-/** Maximum pages built in one transaction, which blocks all other changes to the index. */
+/** Maximum catalog pages built in one transaction, which blocks all other changes to the index. */
 const MAX_PAGES_PER_TASK = 200
 
-/** The SQL conditions for a prefix that ends within the key, and for one that ends within the rank. */
+/**
+ * The SQL conditions that select a catalog page's rows: one for a page prefix that ends within the `key` column's bits, and one
+ * for a prefix that extends into `rank`.
+ */
 const RANGES = ['key between ?1 and ?2 and rank >= 0', 'key = ?3 and rank between ?1 and ?2']
 const ANNOUNCED = `(select is_paged from section where number = file.id >> 32) and key not in (select key from blocked)`
 
@@ -28,8 +31,8 @@ type EntryColumns = [
 ]
 
 /**
- * Marks the keys that a new `PageBuildRequest` adds to or removes from the pages as dirty, and deletes the replaced pages that are not
- * in `keep`.
+ * Marks as dirty the keys that a new `PageBuildRequest` adds to or removes from the catalog pages, and deletes the replaced pages
+ * that are not in `keep`.
  */
 export function applyBuildRequest(
   database: DatabaseFile,
@@ -60,7 +63,9 @@ export function applyBuildRequest(
     .run(JSON.stringify(keep))
 }
 
-/** @param from - the first bucket to consider @returns the bucket at which to continue, unless all are done */
+/**
+ * @param from - the first bucket (range of entry keys) to consider @returns the bucket at which to continue, unless all are done
+ */
 export function* buildPages(database: DatabaseFile, from: number): Generator<void, number | undefined> {
   const unvisited = ['']
   let built = 0
@@ -85,7 +90,7 @@ export function* buildPages(database: DatabaseFile, from: number): Generator<voi
       yield
       continue
     }
-    // When a page splits, all its buckets become dirty, because its unchanged entries need new pages too.
+    // When a catalog page splits, all its key buckets become dirty, because its unchanged entries need new pages too.
     if (database.sql('update page set prefix = null where prefix = ?').run(prefix).changes > 0)
       database.sql(`insert or ignore into dirty select key >> 32 from file where ${range}`).run(...bounds)
     unvisited.push(`${prefix}1`, `${prefix}0`)

@@ -15,11 +15,14 @@ import { type FileRowColumns, SELECT_ROWS, StoredRow } from './stored-row.ts'
 const MAX_CANDIDATES = 1_000
 /** Rows read per query. Most steps reach their result limit long before they have examined all candidates. */
 const ROWS_PER_QUERY = 100
-/** The cost of visiting a section that has a candidate, counted in rows. */
+/** The cost of visiting an index section that has a search candidate, counted in rows. */
 const SECTION_COST = 10
 const MAX_SECTIONS = 2 ** 21
 
-/** Cursor fields: the run id, the start and end of the period in which this round's rows were added, a position, and its section. */
+/**
+ * Cursor fields: an id that changes when row ids become invalid, the start and end of the period in which the rows being searched
+ * were added, a row position, and its index section.
+ */
 const CURSOR = /^(\w+):(\w{1,11}):(\w{1,11}):(\w{1,7}):(.+)$/
 
 /** Returns candidate ids in descending order, from `below` (exclusive) to `floor` (inclusive). */

@@ -1,6 +1,4 @@
-/**
- * Changes the rows of one section inside a transaction, and keeps all derived data consistent with them.
- */
+/** Changes the rows of one section of the file index inside a transaction, and keeps all derived data consistent with them. */
 import { sep } from 'node:path'
 import { fitsPage } from '../../../catalog/index.ts'
 import { encodedLinkSize, fileDagSize, rootSlotOf } from '../../../content/index.ts'
@@ -113,7 +111,7 @@ export class RowWriter {
         fitsPage(entry) ? pathHashRank(entry.path) : TOO_LONG_ENTRY_RANK,
         []
       )
-      this.#count(entry.size, 1, false, false)
+      this.#updateSectionTotals(entry.size, 1, false, false)
     }
     this.#finish()
   }
@@ -155,7 +153,7 @@ export class RowWriter {
 
   #removeAt(path: string, successor?: NewRow): StoredRow | undefined {
     const [folderPath, name] = splitPath(path)
-    const folder = this.#folder(folderPath)
+    const folder = this.#ensureFolder(folderPath)
     if (folder.isNew) return undefined
     const columns = this.#database
       .arrayRowStatement(`${SELECT_ROWS} where f.folder = ? and f.name = ?`)
@@ -166,7 +164,7 @@ export class RowWriter {
     if (successor === undefined || inodeKey(successor.file) !== inodeKey(row.file))
       cacheRowHash(this.#database, row, this.#now)
     this.#delete(row)
-    this.#countIn(folder, name, row.entry, -1, row.withheld !== undefined)
+    this.#updateFolderTotals(folder, name, row.entry, -1, row.withheld !== undefined)
     return row
   }
 
@@ -174,13 +172,13 @@ export class RowWriter {
     this.#database.sql('delete from file where id = ?').run(id)
     if (withheld === undefined) this.#database.sql('delete from words where rowid = ?').run(BigInt(id))
     this.#buckets.add(Math.floor(columns[15] / KEYS_PER_BUCKET))
-    this.#count(size, -1, withheld !== undefined, columns[12] !== null)
+    this.#updateSectionTotals(size, -1, withheld !== undefined, columns[12] !== null)
   }
 
   #add(row: NewRow, replaced: StoredRow | undefined): void {
     const { path, cid, mime, file, withheld, isMusic } = row
     const [folderPath, name] = splitPath(path)
-    const folder = this.#folder(folderPath)
+    const folder = this.#ensureFolder(folderPath)
     const modified = Math.max(0, Number(file.mtimeNs / 1_000_000n))
     const entry = { cid, name, path: joinPath(this.#section.name, path), size: file.size, mime, modified }
     const isTrack = isMusic && withheld === undefined
@@ -204,8 +202,8 @@ export class RowWriter {
     ]
     this.#insert(folder.id, name, entry, rank, metadata, tags)
     storeBlockDigests(this.#database, cid, row.digests)
-    this.#count(file.size, 1, withheld !== undefined, isTrack)
-    this.#countIn(folder, name, entry, 1, withheld !== undefined)
+    this.#updateSectionTotals(file.size, 1, withheld !== undefined, isTrack)
+    this.#updateFolderTotals(folder, name, entry, 1, withheld !== undefined)
   }
 
   /**
@@ -257,14 +255,14 @@ export class RowWriter {
       .run(BigInt(id), indexTermsOf(entry, tags))
   }
 
-  #count(size: number, sign: 1 | -1, isWithheld: boolean, isMusic: boolean): void {
+  #updateSectionTotals(size: number, sign: 1 | -1, isWithheld: boolean, isMusic: boolean): void {
     const section = this.#section
     section[isWithheld ? 'withheld' : 'files'] += sign
     if (!isWithheld) section.bytes += sign * size
     if (isMusic) section.music += sign
   }
 
-  #countIn(
+  #updateFolderTotals(
     folder: AffectedFolder,
     name: string,
     { size, modified }: Entry,
@@ -290,11 +288,11 @@ export class RowWriter {
   }
 
   /** Returns the folder at `path`, creating it if necessary. `#finish` deletes it again if it stays empty. */
-  #folder(path: string): AffectedFolder {
+  #ensureFolder(path: string): AffectedFolder {
     const known = this.#folders.get(path)
     if (known !== undefined) return known
     const [parentPath, name] = splitPath(path)
-    const parent = path === '' ? undefined : this.#folder(parentPath)
+    const parent = path === '' ? undefined : this.#ensureFolder(parentPath)
     const { number } = this.#section
     const found = this.#database
       .sql('select id, is_sharded from folder where section = ? and path = ?')

@@ -90,7 +90,7 @@ const SCHEMA = `
   create table blocked (key integer primary key) strict;
 `
 
-/** Migration: adds `folder.since`, the time the folder was first shared, as of its last build. */
+/** Migration: adds `folder.since`, the time the folder was first shared, as of the last computation of its cid. */
 const FOLDER_TIMES = `
   alter table folder add since integer;
   update folder set since = (select max(file.since) from file where file.folder = folder.id and withheld is null);
@@ -99,8 +99,8 @@ const FOLDER_TIMES = `
 `
 
 /**
- * Migration: marks all tags as unread, because they lack disc and track numbers and may have an extrapolated duration. No file is
- * rehashed.
+ * Migration: marks all music tags as unread, because they lack disc and track numbers and may have an extrapolated duration. No
+ * file is rehashed.
  */
 const REREAD_TAGS = `
   update file set tags = '${TAGS_UNREAD}' where tags is not null;
@@ -126,7 +126,7 @@ export function indexDatabase(
   })
 }
 
-/** Migration: rebuilds the full-text terms of all rows, and marks their tags as unread. No file is rehashed. */
+/** Migration: rebuilds the full-text terms of all rows, and marks their music tags as unread. No file is rehashed. */
 function reindexWords(connection: DatabaseSync): void {
   connection.exec(`insert into words (words) values ('delete-all'); ${REREAD_TAGS}`)
   const names = new Map(

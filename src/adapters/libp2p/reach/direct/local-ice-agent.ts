@@ -44,7 +44,7 @@ export class LocalIceAgent {
   /** Creates the data channel and returns the local ICE parameters to send to the peer. */
   async offer(signal: AbortSignal): Promise<IceParameters> {
     this.#adoptChannel(this.#connection.createDataChannel('p2pnode'))
-    return await this.#describe(signal)
+    return await this.#gatherIceParameters(signal)
   }
 
   async answer(
@@ -53,7 +53,7 @@ export class LocalIceAgent {
     signal: AbortSignal
   ): Promise<IceParameters> {
     this.#connection.setRemoteDescription(sessionDescriptionOf(offer, endpoints, 'offer'), 'offer')
-    return await this.#describe(signal)
+    return await this.#gatherIceParameters(signal)
   }
 
   acceptAnswer(answer: IceParameters, endpoints: readonly IpEndpoint[]): void {
@@ -82,7 +82,7 @@ export class LocalIceAgent {
     this.onEnd()
   }
 
-  async #describe(signal: AbortSignal): Promise<IceParameters> {
+  async #gatherIceParameters(signal: AbortSignal): Promise<IceParameters> {
     using limit = timeLimit(systemClock, GATHER_TIMEOUT_MS, signal)
     await abortable(this.#gathered.promise, limit.signal).catch(() => signal.throwIfAborted())
     return iceParametersOf(this.#connection.localDescription()?.sdp ?? '')

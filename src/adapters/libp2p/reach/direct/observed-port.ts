@@ -59,7 +59,7 @@ export async function observePort(
   try {
     await host.unhandle(host.getProtocols())
     const first = await observe(0)
-    // If the router changed the port, observes it again, because the mapping may still be stable.
+    // If the router mapped the local port to a different public port, observes the mapping again to see whether it is stable.
     const { endpoint } = first.endpoint.port === first.localPort ? first : await observe(first.localPort)
     return {
       ...first,

@@ -31,7 +31,10 @@ import { openSimultaneously, tcpAddress, tcpEndpointOf } from './tcp-socket.ts'
 
 /** Timeout for one side to learn its address, and for the security handshake. Each takes about five round trips. */
 const STEP_TIMEOUT_MS = 8_000
-/** Limit on concurrent port observations. A relay accepts four connections per peer, and two may already be in use. */
+/**
+ * Limit on concurrent connections to a relay for learning a port's public address. A relay accepts four connections per peer, and
+ * two may already be in use.
+ */
 const MAX_OBSERVATIONS = 2
 
 export const TCP_HOLE_PUNCH_PROTOCOL: RequestProtocol<HolePunchMessage> = {
@@ -57,7 +60,7 @@ export class TcpHolePuncher extends HostService<TcpHolePuncherOptions> {
   /** Dial-back limits, separate from those of WebRTC, which must still be allowed after a TCP punch fails. */
   readonly #limits = new DialBackLimits()
   readonly #observations = new KeyedTaskQueue<'all'>(MAX_OBSERVATIONS)
-  /** For each relayed connection, the side whose router had random ports at the last attempt. */
+  /** For each relayed connection, the side whose router assigned random public ports (symmetric NAT) at the last hole punch. */
   readonly #obstacles = new WeakMap<Connection, SymmetricNatPeer['router']>()
 
   async start(): Promise<void> {
@@ -67,8 +70,8 @@ export class TcpHolePuncher extends HostService<TcpHolePuncherOptions> {
   }
 
   /**
-   * Returns a peer that is still relayed because of random ports. Prefers a case caused by our own router, which the user can
-   * change.
+   * Returns a peer that is still relayed because a router assigns random public ports (symmetric NAT). Prefers a case caused by
+   * our own router, which the user can change.
    */
   symmetricNatPeer(): SymmetricNatPeer | undefined {
     const { host } = this.options
@@ -81,7 +84,7 @@ export class TcpHolePuncher extends HostService<TcpHolePuncherOptions> {
     return found.find(({ router }) => router === 'own') ?? found[0]
   }
 
-  /** @throws when no path was found; after one round trip if the peer does not support the protocol */
+  /** @throws when no direct path was found; after one round trip if the peer does not support the protocol */
   async open(relayed: Connection, signal: AbortSignal): Promise<Connection> {
     if (!this.options.dial) throw new Error('no TCP path: this node dials only named addresses')
     using limit = timeLimit(systemClock, 4 * STEP_TIMEOUT_MS, signal, this.stopped)

@@ -31,7 +31,10 @@ import { publicEndpointsOf } from './session-description.ts'
 
 export const WEBRTC_SIGNALLING_PROTOCOL = '/p2pnode/direct/1.0.0'
 
-/** Timeout from the offer to the open connection. With routers that allow the path, it opens within a second. */
+/**
+ * Timeout from the WebRTC offer to the open connection. With routers that allow hole punching, the connection opens within a
+ * second.
+ */
 const OPEN_TIMEOUT_MS = 6_000
 
 const DIRECT: RequestProtocol<WebRtcSignalMessage> = {
@@ -92,7 +95,7 @@ export class WebRtcHolePuncher extends HostService<WebRtcHolePuncherOptions> {
     for (const agent of this.#agents) agent.end()
   }
 
-  /** @throws when no path could be found */
+  /** @throws when no direct path could be found */
   async open(relayed: Connection, signal: AbortSignal): Promise<Connection> {
     using limit = timeLimit(systemClock, OPEN_TIMEOUT_MS, signal)
     const agent = await this.#createAgent(relayed)

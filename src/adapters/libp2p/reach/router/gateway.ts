@@ -87,7 +87,7 @@ export interface RouterRequest<T> {
   parseResponse(message: Buffer): T | undefined
 }
 
-/** @throws when no response arrives in time, or when `read` throws */
+/** @throws when no response arrives in time, or when `parseResponse` throws */
 export async function requestFromRouter<T>(
   { gateway, own }: Gateway,
   { request, port, group, parseResponse }: RouterRequest<T>,
