@@ -22,7 +22,7 @@ export interface HostView {
   isPublic(): boolean
 }
 
-/** The links to neighbours, as shown to the user. */
+/** The search links to this node's neighbours, as shown to the user. */
 export interface NeighbourLinks {
   neighbours(): Array<{ peer: PeerKey; rttMs: number | null }>
 }
@@ -38,7 +38,7 @@ export interface SavedResultRow {
   from?: PeerKey | undefined
   /** The path in that provider's file list. */
   path?: string | undefined
-  /** Whether the row is a folder that has a number but is not shown in the results. */
+  /** Whether the row is a folder that has a row number but is not shown in the results. */
   isHidden?: boolean | undefined
   /** Whether the following rows are shown under this row. */
   isHeading?: boolean | undefined
@@ -48,7 +48,7 @@ export interface SavedResultRow {
   terminal?: string | undefined
 }
 
-/** Persists the most recently listed rows across restarts. */
+/** Persists the most recently listed result rows across restarts. */
 export type ResultRowStore = StoredList<SavedResultRow>
 
 /** Runs diagnostic checks on this machine: disk, folders and limits. */

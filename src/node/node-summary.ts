@@ -11,7 +11,7 @@ import { brieflyCached } from './timing/briefly-cached.ts'
 /** How long the addresses and reachability are cached: querying the OS for addresses takes twenty times as long as the rest of `status`. */
 const ADDRESS_CACHE_MS = 100
 
-/** A feature's part of `stats` and `status`. */
+/** Supplies one feature's fields for the `stats` and `status` responses. */
 export interface StatsReporter {
   stats?(): Stats
   warnings?(): Warning[]

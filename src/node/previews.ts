@@ -43,21 +43,21 @@ export class Previews {
 
   /** Deletes any buffers left over from a crash. */
   async start(): Promise<void> {
-    await this.#clear()
+    await this.#deleteAllBuffers()
   }
 
   /** Deletes all buffers. Must be called after the downloads have stopped. */
   async stop(): Promise<void> {
     for (const { cancelExpiry } of this.#uses.values()) cancelExpiry?.()
     this.#uses.clear()
-    await this.#clear()
+    await this.#deleteAllBuffers()
   }
 
   /** Opens a file for preview, reusing the user's own download of it if one exists. @throws the same errors as `Downloads.read` */
   async read(target: DownloadTarget, options: ReadOptions): Promise<BlockReader> {
     const { downloads, folder } = this.#ports
     using opening = new DisposableStack()
-    opening.use(this.#use(target.cid))
+    opening.use(this.#addReader(target.cid))
     const id =
       (await this.#readableDownload(target.cid)) ??
       (await downloads.add({ target, owner: 'preview', output: folder + sep }))
@@ -90,7 +90,7 @@ export class Previews {
     return undefined
   }
 
-  #use(cid: string): Disposable {
+  #addReader(cid: string): Disposable {
     const use = this.#uses.get(cid) ?? { readers: 0 }
     this.#uses.set(cid, use)
     use.cancelExpiry?.()
@@ -98,7 +98,7 @@ export class Previews {
     return {
       [Symbol.dispose]: () => {
         use.readers--
-        this.#expire(cid)
+        this.#scheduleExpiry(cid)
       }
     }
   }
@@ -108,24 +108,24 @@ export class Previews {
     const [oldest = cid] = this.#tracks.add(cid)
     if (this.#tracks.size <= LINGERING_TRACKS) return
     this.#tracks.delete(oldest)
-    this.#expire(oldest)
+    this.#scheduleExpiry(oldest)
   }
 
   /** Schedules the deletion of a buffer that has no readers. */
-  #expire(cid: string): void {
+  #scheduleExpiry(cid: string): void {
     const { clock, onError } = this.#ports
     const use = this.#uses.get(cid)
     if (use?.readers !== 0) return
     use.cancelExpiry?.()
     const afterMs = this.#tracks.has(cid) ? TRACK_LINGER_MS : LINGER_MS
-    use.cancelExpiry = clock.timers.after(afterMs, () => void this.#discard(cid).catch(onError))
+    use.cancelExpiry = clock.timers.after(afterMs, () => void this.#deleteBuffer(cid).catch(onError))
   }
 
-  async #clear(): Promise<void> {
+  async #deleteAllBuffers(): Promise<void> {
     await this.#ports.remove(this.#ports.folder).catch(this.#ports.onError)
   }
 
-  async #discard(cid: string): Promise<void> {
+  async #deleteBuffer(cid: string): Promise<void> {
     const { downloads, remove } = this.#ports
     this.#uses.delete(cid)
     for (const { id } of downloads.previews().filter(each => each.cid === cid)) {

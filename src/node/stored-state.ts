@@ -4,7 +4,7 @@
 import { basename, join } from 'node:path'
 
 /**
- * How an entry is handled when the node switches networks.
+ * How an entry of the data folder is handled when the node switches networks.
  *
  * - `own`: retained, because it is neither served nor learned from peers
  * - `learned`: deleted, because it describes the old network

@@ -83,11 +83,11 @@ export interface TargetPorts {
 }
 
 export interface ResolveOptions extends Partial<AskOptions> {
-  /** The rows to use instead of the owner's: an account's rows, or a snapshot. */
+  /** The numbered result rows to use instead of the owner's: an account's rows, or a snapshot. */
   rows?: ListedRows
   /**
-   * The longest timeout that each peer has already hit in a series of targets, in ms. Later targets do not wait that long for the
-   * peer again.
+   * For each peer, the longest wait that has timed out while resolving a series of targets, in ms. Later targets do not wait that
+   * long for the peer again.
    */
   unanswered?: Map<PeerKey, number>
   /** Requires a name to match a folder of exactly one other node. */
@@ -95,13 +95,13 @@ export interface ResolveOptions extends Partial<AskOptions> {
   /** Disables the search by name. */
   isKnownOnly?: boolean
   /**
-   * Searches for the name of a bare cid if no cached provider has the cid. The search reveals the cid, as the download would
+   * Searches for the name of a bare cid if no cached catalog has the cid. The search reveals the cid, as the download would
    * anyway.
    */
   findsName?: boolean
   /** If the peer of a `PEER/PATH` is unreachable, returns a target with the remote path but no cid, instead of throwing. */
   mayWait?: boolean
-  /** Rejects a row that the search did not show. */
+  /** Rejects the number of a result row that the search did not show. */
   ifShown?: boolean | undefined
   /** Looks up `Target.folder` if the text does not specify it. */
   identify?: (author: PeerKey, folder: FolderByName) => Promise<FolderId | undefined>
@@ -222,7 +222,7 @@ export class Targets {
     { peer, path, pinned = path, publicOnly }: RemotePath,
     signal: AbortSignal
   ): Promise<DownloadTarget> {
-    return await this.#atPeer(peer, pinned, { signal, publicOnly, isQueued: true }).catch(error => {
+    return await this.#resolveAtPeer(peer, pinned, { signal, publicOnly, isQueued: true }).catch(error => {
       if (reasonOf(error) !== 'path-missing') throw error
       const message = `${this.nickname(peer) ?? peer} does not share ${path}; it may have been renamed or removed`
       throw new NodeError({ code: 'not-found', reason: 'path-missing', message }, { cause: error })
@@ -243,7 +243,7 @@ export class Targets {
     const typed = parseTargetOrThrow(text)
     switch (typed.kind) {
       case 'row': {
-        const row = await this.#row(typed.text, options)
+        const row = await this.#getResultRow(typed.text, options)
         const { cid, name, restricted, from } = row
         if (cid.includes('/')) return await this.#resolve(cid, options)
         if (from !== undefined) this.#ports.finder.addHints(cid, [from])
@@ -256,7 +256,7 @@ export class Targets {
           isShare && (await (options.rows ?? this.#rows).hasDuplicateName(row, options.terminal))
         const unique =
           isShare && from && (await this.#ports.uniqueName?.(from, { name, cid, hasNamesake }, options))
-        if (unique) return await this.#atPeer(from, unique, options)
+        if (unique) return await this.#resolveAtPeer(from, unique, options)
         const place = isShare && !restricted && from ? { peer: from, path: name, isFolder: true } : undefined
         return {
           cid,
@@ -268,7 +268,7 @@ export class Targets {
         }
       }
       case 'peer':
-        return await this.#atPeer(typed.peer, typed.path, options).catch(error =>
+        return await this.#resolveAtPeer(typed.peer, typed.path, options).catch(error =>
           unresolvedTarget(typed.peer, typed.path, options, error)
         )
       case 'words':
@@ -314,7 +314,7 @@ export class Targets {
     const typed = parseTargetOrThrow(text)
     if (typed.kind === 'peer' || (typed.kind === 'words' && this.#peersNamed(typed.peer).length > 0))
       return { peer: this.resolvePeer(typed.peer), path: typed.path.normalize() }
-    const row = typed.kind === 'row' ? await this.#row(typed.text, options) : undefined
+    const row = typed.kind === 'row' ? await this.#getResultRow(typed.text, options) : undefined
     if (row?.cid.includes('/')) return await this.resolvePeerPath(row.cid, options)
     if (typed.kind === 'words' && typed.path !== '' && this.#isSelf(typed.peer))
       throw this.#noSuchPeerError(typed.peer)
@@ -332,7 +332,7 @@ export class Targets {
     throw notFoundError(message)
   }
 
-  async #row(
+  async #getResultRow(
     text: string,
     { rows = this.#rows, terminal, ifShown }: ResolveOptions
   ): ReturnType<ListedRows['get']> {
@@ -344,7 +344,7 @@ export class Targets {
 
   async #resolveLink(text: string): Promise<DownloadTarget> {
     const link = parseLinkOrThrow(text, '; you can also use a link or a search result number')
-    await this.#remember(link)
+    await this.#recordLinkProviders(link)
     const [from] = link.addresses.flatMap(address => this.#peerAt(address) ?? [])
     return {
       ...(await this.#targetOf(link)),
@@ -353,7 +353,7 @@ export class Targets {
     }
   }
 
-  async #atPeer(
+  async #resolveAtPeer(
     peer: PeerKey,
     path: string,
     { signal, identify, publicOnly, isQueued, mayWait, unanswered }: ResolveOptions & { isQueued?: boolean }
@@ -364,7 +364,7 @@ export class Targets {
         'this is a peer name; add a path (PEER/PATH), or list its files with: p2pnode browse PEER'
       )
     const kept =
-      (mayWait || isQueued) && identify === undefined && (await this.#fromKeptList(peer, cleanPath(path)))
+      (mayWait || isQueued) && identify === undefined && (await this.#resolveFromMemberCatalog(peer, cleanPath(path)))
     if (kept) return kept
     if (unanswered?.get(peer) === Infinity)
       throw unreachableError(`${this.nickname(peer) ?? peer} cannot be reached`, 'peer-unreachable')
@@ -375,12 +375,12 @@ export class Targets {
         throw error
       })
     const { cid, name = cid, restricted } = target
-    await this.#remember({ cid, name, ...(restricted && { restricted }), addresses: [`/p2p/${peer}`] })
+    await this.#recordLinkProviders({ cid, name, ...(restricted && { restricted }), addresses: [`/p2p/${peer}`] })
     return { ...target, from: peer }
   }
 
   /** Resolves a path from an offline member's stored catalog. The member is queried again when it is back online. */
-  async #fromKeptList(
+  async #resolveFromMemberCatalog(
     peer: PeerKey,
     path: string
   ): Promise<(DownloadTarget & { listed: string }) | undefined> {
@@ -400,7 +400,7 @@ export class Targets {
     const isSelf = !isPeer && this.#isSelf(peer)
     if (path === '' || !(isPeer || isSelf)) return await this.#resolveBySearch(text, options)
     try {
-      return await this.#atPeer(isSelf ? this.#ports.self : this.resolvePeer(peer), path, options)
+      return await this.#resolveAtPeer(isSelf ? this.#ports.self : this.resolvePeer(peer), path, options)
     } catch (error) {
       const isMissing = hasErrorCode(error, 'not-found')
       if (!(isMissing || hasErrorCode(error, 'unreachable')) || options.isFolderOfPeer) throw error
@@ -482,7 +482,7 @@ export class Targets {
     return { cid, name: name ?? entry?.name ?? null, size: entry?.size ?? null }
   }
 
-  async #remember({ cid, name, restricted, addresses }: Link): Promise<void> {
+  async #recordLinkProviders({ cid, name, restricted, addresses }: Link): Promise<void> {
     const peers: PeerKey[] = []
     for (const address of addresses) {
       const peer = this.#peerAt(address)
@@ -494,7 +494,7 @@ export class Targets {
     if (restricted && peers.length > 0) await this.#ports.finder.restricted?.cids.add(peers, [{ cid, name }])
   }
 
-  /** Returns the PeerId in an address, or undefined if the address is invalid, e.g. because the link was truncated. */
+  /** Returns the PeerId in an address, or undefined if the address is invalid, e.g. because the share link was truncated. */
   #peerAt(address: string): PeerKey | undefined {
     try {
       return this.#ports.peerOf(address)

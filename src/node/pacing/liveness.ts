@@ -13,7 +13,10 @@ const BUSY_BYTES = 16 * 1024
  */
 const STALLED_MS = 4_000
 const DEAD_MS = 25_000
-/** A longer gap between two checks means that this process was suspended or blocked, so it does not count against the peer. In ms. */
+/**
+ * A longer gap between two checks means that this process was suspended or blocked, so the gap does not count against the peer.
+ * In ms.
+ */
 const OWN_PAUSE_MS = 3_000
 
 export interface ConnectionActivity {
@@ -29,7 +32,7 @@ export class Liveness {
   #checkedAt: number
   #receivedAt: number
   #bytesRead = 0
-  /** Bytes in both directions at the last ping. */
+  /** The total bytes sent and received as of the last ping. */
   #bytesAtPing = 0
   #wasBusy = false
 

@@ -1,13 +1,13 @@
 /**
- * Limits the unacknowledged bytes of one connection to what its link delivers in about half a second. Without a limit, file data
- * fills the buffers of the kernel and the routers, and every other message waits behind it (decision 28).
+ * Limits the unacknowledged bytes of one connection to what its network path delivers in about half a second. Without a limit,
+ * file data fills the buffers of the kernel and the routers, and every other message waits behind it (decision 28).
  *
  * Pure. A probe is a ping sent after the data; its response acknowledges everything sent before it.
  */
 
 /** One second of data at 128 kbit/s. */
 const MIN_WINDOW_BYTES = 16 * 1024
-/** Larger than the combined stream windows of a transfer, so that a fast link is never limited. */
+/** Larger than the combined stream windows of a transfer, so that a fast connection is never limited. */
 const MAX_WINDOW_BYTES = 8 * 1024 * 1024
 /** The target queueing delay on top of two round trips, in ms. It absorbs event-loop stalls on either side. */
 const QUEUE_MS = 400
@@ -46,7 +46,7 @@ export class SendWindow {
     return this.#baseRttMs
   }
 
-  /** Returns a lower bound of the link's recent throughput, in bytes/s. */
+  /** Returns a lower bound of the connection's recent throughput, in bytes/s. */
   rate(now: number): number {
     return this.#rate * Math.exp((this.#rateAt - now) / RATE_MEMORY_MS)
   }
@@ -87,19 +87,19 @@ export class SendWindow {
     const acknowledged = probe.sent - this.#acknowledged
     this.#acknowledged = probe.sent
     const rttMs = Math.max(0.1, now - probe.at)
-    // A delay at the minimum window is caused by other traffic. Backing off for it would starve this connection.
+    // A delay at the minimum window is caused by other traffic. Shrinking the window in response would starve this connection.
     const isCrossTraffic = isLimited && this.#size === MIN_WINDOW_BYTES && rttMs > this.#targetMs
     this.#baseRttMs = isCrossTraffic ? rttMs / 2 : Math.min(rttMs, this.#baseRttMs ?? rttMs)
     if (acknowledged < URGENT_BYTES) return
-    this.#measure(inFlight, rttMs, now)
+    this.#measureRate(inFlight, rttMs, now)
     const fitting = (inFlight * this.#targetMs) / rttMs
     // Per round trip, the window at most halves or triples.
     if (rttMs > this.#targetMs)
-      this.#resize(Math.max(fitting, Math.min(this.#size, inFlight) - acknowledged / 2))
-    else if (isLimited && fitting > this.#size) this.#resize(Math.min(fitting, this.#size + 2 * acknowledged))
+      this.#resizeWindow(Math.max(fitting, Math.min(this.#size, inFlight) - acknowledged / 2))
+    else if (isLimited && fitting > this.#size) this.#resizeWindow(Math.min(fitting, this.#size + 2 * acknowledged))
   }
 
-  #measure(bytes: number, rttMs: number, now: number): void {
+  #measureRate(bytes: number, rttMs: number, now: number): void {
     const rate = (bytes / rttMs) * 1000
     this.#rate = Math.max(this.rate(now), bytes < BURST_BYTES ? Math.min(rate, this.#rate) : rate)
     this.#rateAt = now
@@ -113,7 +113,7 @@ export class SendWindow {
     return 2 * (this.#baseRttMs ?? Number.POSITIVE_INFINITY) + QUEUE_MS
   }
 
-  #resize(bytes: number): void {
+  #resizeWindow(bytes: number): void {
     this.#size = Math.min(MAX_WINDOW_BYTES, Math.max(MIN_WINDOW_BYTES, Math.floor(bytes)))
   }
 }

@@ -90,7 +90,7 @@ export class AccessRequests implements AccessApi {
 /**
  * Resolves input to a subnet, peer or cid. Nicknames are tried last, because peers choose their own.
  *
- * @throws NodeError `conflictError` for an ambiguous name
+ * @throws NodeError `conflict` for an ambiguous name
  */
 function resolve(input: string, known: readonly Named[]): Named | undefined {
   const text = input.trim()

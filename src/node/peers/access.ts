@@ -37,7 +37,7 @@ export interface AccessPorts {
   /** Returns the origins of the peer's open connections. */
   originsOf(peer: PeerKey): ConnectionOrigin[]
   runsP2pnode(peer: PeerKey): boolean
-  /** Returns the time on the clock used for strikes, in ms. */
+  /** Returns the time on the clock used to expire strikes (protocol violations), in ms. */
   now(): number
 }
 

@@ -50,7 +50,10 @@ export class Blocklist {
     for (const listener of this.#listeners) listener(block)
   }
 
-  /** Registers a listener that is called after a blocklist entry was added, removed or extended to a peer. */
+  /**
+   * Registers a listener that is called after a blocklist entry was added or removed, or a peer was found to be in a blocked
+   * subnet.
+   */
   onChange(listener: (block: Block) => void): void {
     this.#listeners.push(listener)
   }

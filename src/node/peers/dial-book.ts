@@ -51,8 +51,8 @@ export class DialBook {
   }
 
   /**
-   * Adds a candidate that is due immediately. A known candidate's dial is moved up only if it is `fresh`, e.g. just discovered on
-   * the LAN.
+   * Adds a candidate that is due immediately. An existing candidate is dialled earlier only if it is `fresh`, e.g. just
+   * discovered on the LAN.
    */
   add(
     found: {

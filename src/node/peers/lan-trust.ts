@@ -16,8 +16,8 @@ export interface LocalNetwork {
   /** The network's scope. `public` applies to IPv4 only, because home networks also have public IPv6 addresses. */
   scope: 'private' | 'public' | 'link-local'
   /**
-   * An id of the current attachment, which changes when the machine leaves the network or sleeps. Null while there is no current
-   * information about the network.
+   * Identifies this machine's current connection to the network. It changes when the machine leaves the network or sleeps. Null
+   * while there is no current information about the network.
    */
   attachment: number | null
   /** The hardware address of the default gateway, if it is on this network and known. */
@@ -40,8 +40,8 @@ export interface SavedTrust {
 }
 
 /**
- * A trusted network. A grant with `attachment` lasts only for that attachment and is not saved, because the network could not be
- * distinguished from another with the same subnet.
+ * A trusted network. A grant with `attachment` lasts only until the machine leaves the network or sleeps, and is not saved,
+ * because the network could not be distinguished from another with the same subnet.
  */
 type Grant = SavedTrust['networks'][number] & { attachment?: number | null }
 
@@ -130,7 +130,7 @@ export class LanTrust {
   async markLanInUse(): Promise<void> {
     if (this.#isUsed && this.#saved.isDecided) return
     this.#isUsed = true
-    await this.#change(present => {
+    await this.#changeGrants(present => {
       if (this.#saved.isDecided) return undefined
       if (this.#configured.length > 0) return []
       const granted = preferRouted(present).filter(({ scope }) => scope !== 'public' || this.#isUpgrading)
@@ -142,7 +142,7 @@ export class LanTrust {
   /** Detects a move to another network, and binds trusted networks to gateways that were previously unknown. Never rejects. */
   async refresh(): Promise<void> {
     if (this.#saved.networks.length === 0) return
-    this.#refreshing ??= this.#change(present => {
+    this.#refreshing ??= this.#changeGrants(present => {
       const before = this.#saved.networks
       const after = before.flatMap((saved): Grant | Grant[] => {
         const network = present.find(each => matchesNetwork(saved, each))
@@ -160,7 +160,7 @@ export class LanTrust {
   }
 
   async trust(text?: string): Promise<void> {
-    await this.#change(present => {
+    await this.#changeGrants(present => {
       const chosen =
         text === undefined
           ? preferRouted(present).filter(({ scope }) => scope !== 'public')
@@ -177,7 +177,7 @@ export class LanTrust {
   }
 
   async forget(text?: string): Promise<void> {
-    await this.#change(present => {
+    await this.#changeGrants(present => {
       const subnets = text === undefined ? present.map(({ subnet }) => subnet) : [checked(text)]
       const fixed = subnets.find(subnet => this.#configured.some(each => overlaps(each, subnet)))
       if (fixed !== undefined)
@@ -256,7 +256,8 @@ export class LanTrust {
       ...unmatched,
       ...withheld.map(({ subnet, isGatewayUnknown }): Problem => {
         const why = isGatewayUnknown ? ` (${UNKNOWN_GATEWAY}, so the network cannot be recognised)` : ''
-        // If a `--trust-lan` subnet is unmatched, this network may be a container bridge, so do not suggest trusting it.
+        // If a `--trust-lan` subnet matches no current network, this network may be a container bridge, so do not suggest
+        // trusting it.
         const advice = unmatched.length > 0 ? '' : `; to trust the network: p2pnode lan trust ${subnet}`
         return {
           reason: 'untrusted-network',
@@ -292,8 +293,8 @@ export class LanTrust {
     })
   }
 
-  /** @param decide - returns the new list, or undefined to keep it */
-  #change(decide: (present: LocalNetwork[]) => Grant[] | undefined): Promise<void> {
+  /** @param decide - returns the new list of trusted networks, or undefined for no change */
+  #changeGrants(decide: (present: LocalNetwork[]) => Grant[] | undefined): Promise<void> {
     return this.#changes.run('trust', async () => {
       await this.#ports.networks.refresh()
       const present = this.#ports.networks.list()

@@ -1,11 +1,11 @@
 /**
- * Decides which peers become neighbours, and which of two simultaneous links between the same nodes is retained.
+ * Decides which peers become neighbours, and which of two simultaneous search links between the same nodes is retained.
  */
 import type { PeerKey } from '../../base/ports.ts'
 
 /** The maximum number of neighbours, inbound and outbound. */
 export const MAX_NEIGHBOURS = 32
-/** Two links count as simultaneous if the second one is opened within this time, in ms. */
+/** Two search links count as simultaneous if the second one is opened within this time, in ms. */
 export const SIMULTANEOUS_OPEN_MS = 5_000
 
 export interface LinkRequestState {

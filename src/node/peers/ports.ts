@@ -1,5 +1,5 @@
 /**
- * The connection and link interfaces that the supervisor depends on.
+ * The connection and search link interfaces that the supervisor depends on.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import type { PeerPath } from '../api/api.ts'
@@ -23,7 +23,7 @@ export interface Contacts {
     signal: AbortSignal
   ): Promise<PeerKey>
   hangUp(peer: PeerKey): Promise<void>
-  /** Returns the peers stored by earlier runs. */
+  /** Returns the peers stored by earlier runs of this node. */
   storedPeers(): Promise<PeerKey[]>
   /** Stores peer addresses that the user supplied. */
   remember(peer: PeerKey, addresses: string[]): Promise<void>
@@ -39,7 +39,7 @@ export interface Contacts {
 
 export type LinkOutcome = 'neighbour' | { refused: string; addresses: string[]; retryAfterS?: number }
 
-/** Links to neighbours. */
+/** The search links to neighbours that the supervisor manages. */
 export interface SupervisedLinks {
   neighbours(): PeerKey[]
   open(peer: PeerKey, signal: AbortSignal): Promise<LinkOutcome>

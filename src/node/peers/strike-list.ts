@@ -18,16 +18,16 @@ export class StrikeList {
 
   /** Adds a strike. Returns true if it is the third, which bans the peer. Strikes expire after the same time as a ban. */
   add(peer: PeerKey, now: number): boolean {
-    const count = (this.#recent(peer, now)?.count ?? 0) + 1
+    const count = (this.#unexpiredStrikes(peer, now)?.count ?? 0) + 1
     setMostRecent(this.#strikes, peer, { count, at: now }, MAX_PEERS)
     return count === MAX_STRIKES
   }
 
   isBanned(peer: PeerKey, now: number): boolean {
-    return (this.#recent(peer, now)?.count ?? 0) >= MAX_STRIKES
+    return (this.#unexpiredStrikes(peer, now)?.count ?? 0) >= MAX_STRIKES
   }
 
-  #recent(peer: PeerKey, now: number): { count: number } | undefined {
+  #unexpiredStrikes(peer: PeerKey, now: number): { count: number } | undefined {
     const strikes = this.#strikes.get(peer)
     return strikes !== undefined && now - strikes.at < BAN_MS ? strikes : undefined
   }

@@ -11,22 +11,24 @@ import type { ConnectedPeer, Contacts, SupervisedLinks } from './ports.ts'
 
 /** Below this number of neighbours the supervisor looks for more. */
 export const MIN_NEIGHBOURS = 6
-/** This node opens links only while it has fewer neighbours than this. Inbound links may exceed the limit. */
+/** This node opens search links only while it has fewer neighbours than this. Inbound links may exceed the limit. */
 export const TARGET_NEIGHBOURS = 12
 /** The maximum number of concurrent dials. */
 const MAX_DIALS = 8
 const DIAL_TIMEOUT_MS = 10_000
 const TICK_MS = 1_000
-/** The delay before another link attempt, after a link has failed and after a peer has refused one, in ms. */
+/** The delay before reopening a search link, after a failure and after a refusal by the peer respectively, in ms. */
 const LINK_RETRY_MS = 5_000
 const REFUSED_RETRY_MS = 60_000
 const MAX_REFUSED_RETRY_MS = 10 * 60_000
 /**
- * How long to wait for a dialled peer to report its protocols before opening a link anyway, in ms. The report can be lost on a
- * busy machine.
+ * How long to wait for a dialled peer to report its protocols before opening a search link anyway, in ms. The report can be lost
+ * on a busy machine.
  */
 const IDENTIFY_TIMEOUT_MS = 6_000
-/** How long to wait for an inbound peer to open the link before this node opens one, in ms. Normally the dialler opens it. */
+/**
+ * How long to wait for an inbound peer to open the search link before this node opens one, in ms. Normally the dialler opens it.
+ */
 const INBOUND_LINK_WAIT_MS = 3_000
 /**
  * How long after startup a first neighbour is expected, in ms: on the LAN (two rounds of mDNS), and with a bootstrap peer, which
@@ -45,7 +47,7 @@ export interface SupervisorOptions {
   dial: boolean
   /** Whether LAN discovery is running. */
   discovers?: boolean
-  /** This node opens links only while it has fewer neighbours than this. Default: TARGET_NEIGHBOURS. */
+  /** This node opens search links only while it has fewer neighbours than this. Default: TARGET_NEIGHBOURS. */
   maxChosen?: number | undefined
   /** Records the peers that the owner has specified by address, or has disconnected. */
   access?: Pick<AccessPolicy, 'named' | 'disconnected'>
@@ -153,7 +155,7 @@ export class ConnectionSupervisor {
     const peer = await this.#options.contacts.dial({ address }, signal)
     this.#disconnected.delete(peer)
     this.#options.access?.named.add(peer)
-    await this.#link(peer, signal)
+    await this.#openLink(peer, signal)
     // A peer that rejects this node closes the connection once the handshake has identified it.
     if (!this.#options.contacts.list().some(contact => contact.peer === peer)) {
       throw new Error(
@@ -188,7 +190,7 @@ export class ConnectionSupervisor {
     }
   }
 
-  /** Dials the due candidates and opens missing links. Cheap; called on every change and once per second. */
+  /** Dials the due candidates and opens missing search links. Cheap; called on every change and once per second. */
   tick(): void {
     if (this.#signal === undefined || this.#signal.aborted) return
     const contacts = new Map(this.#options.contacts.list().map(contact => [contact.peer, contact]))
@@ -247,7 +249,7 @@ export class ConnectionSupervisor {
 
   /**
    * Warns if a bootstrap dial fails, because a mistyped address would otherwise look like an empty network. Warns only once,
-   * because it is redialled indefinitely.
+   * because the address is redialled indefinitely.
    */
   #warnOfFirstFailure({ address, failures }: DialCandidate, reason: string): void {
     if (
@@ -264,7 +266,7 @@ export class ConnectionSupervisor {
     const neighbours = new Set(this.#options.links.neighbours())
     let chosen = neighbours.size + this.#linking.size
     for (const { peer, direction, since, speaks, path } of contacts.values()) {
-      // A link would permanently occupy one of the relay's few circuits.
+      // A search link would permanently occupy one of the relay's few circuits.
       if (path === 'relayed' && chosen > 0) continue
       // `since` is a wall-clock time, and the clock may have been set back.
       const ageMs = Math.abs(this.#options.clock.now() - since)
@@ -275,12 +277,12 @@ export class ConnectionSupervisor {
       const waited = direction === 'outbound' || (ageMs >= INBOUND_LINK_WAIT_MS && chosen < MIN_NEIGHBOURS)
       if (!waited || chosen >= this.#maxChosen) continue
       chosen++
-      this.#run(this.#link(peer, this.#signal as AbortSignal))
+      this.#run(this.#openLink(peer, this.#signal as AbortSignal))
     }
   }
 
-  /** Opens a link, or joins the attempt in flight. Resolves when the peer has responded or the attempt has failed. */
-  #link(peer: PeerKey, signal: AbortSignal): Promise<void> {
+  /** Opens a search link, or joins the attempt in flight. Resolves when the peer has responded or the attempt has failed. */
+  #openLink(peer: PeerKey, signal: AbortSignal): Promise<void> {
     if (this.#options.links.neighbours().includes(peer)) return Promise.resolve()
     const inFlight = this.#linking.get(peer)
     if (inFlight !== undefined) return inFlight

@@ -40,7 +40,7 @@ export function networkChecks(
     'the node is not listening on any address: check the --listen option and whether the port is in use'
   // Listening only on loopback is valid for a node that has neighbours on the same machine.
   const isIsolated = reachStatus.isLoopbackOnly === true && !reachStatus.hasAddress && neighbours === 0
-  // The neighbours or bootstrap check already reports an unreached address.
+  // Omit advice about an unreachable bootstrap address, because the neighbours or bootstrap check already gives it.
   const advice = reach.advice === unreached ? null : reach.advice
   return [
     {

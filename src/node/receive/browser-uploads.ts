@@ -26,20 +26,20 @@ import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { type IncomingFiles, type IncomingFolders, SHARED_FOLDER } from './incoming-files.ts'
 
-/** The subfolder of the downloads folder that stores shared items. */
+/** The subfolder of the downloads folder that stores the browser uploads that are shared. */
 const FOLDER = 'dropped'
 const MAX_OPEN_DROPS = 64
-/** The maximum number of top-level files and folders in a shared drop. Each becomes a share. */
+/** The maximum number of top-level files and folders that one drag-and-drop upload may share. Each becomes a share. */
 const MAX_ITEMS = 1_000
 const ID_BYTES = 16
-/** How long a restricted drop waits for its cids, to warn about content that is already public. */
+/** How long to wait for the cids of uploads with a restricted audience, in order to warn about content that is already public. */
 const HASH_WAIT_MS = 10_000
 const IGNORE_FILE = /\/\.p2pignore(?:\.txt)?$/
 
 export interface BrowserUploadPorts {
   clock: Clock
   downloads: string
-  /** A hidden folder on the disk of `downloads`. It exists only while a drop is open. */
+  /** A hidden folder on the disk of `downloads`. It exists only while a drag-and-drop upload is open. */
   staging: string
   shares: Pick<Shares, 'list' | 'shareContaining' | 'share' | 'recheck' | 'locateAfterScan' | 'locate'>
   holdings: Pick<LocalContentRegistry, 'isPublic'>
@@ -56,9 +56,11 @@ export interface BrowserUploadPorts {
 
 export class BrowserUploads implements DropsApi {
   readonly #ports: BrowserUploadPorts
-  /** The open drops by id: each drop's real path, and the signal of the latest stream that keeps it open. */
+  /**
+   * The open drops (sets of uploaded files) by id: each drop's real path, and the signal of the latest stream that keeps it open.
+   */
   readonly #open = new Map<string, { folder: string; signal: AbortSignal }>()
-  /** Serialises the operations on each drop, and the changes to the staging folder. */
+  /** Serialises the operations on each set of uploaded files, and the changes to the staging folder. */
   readonly #lanes = new KeyedTaskQueue(1)
 
   constructor(ports: BrowserUploadPorts) {
@@ -70,14 +72,17 @@ export class BrowserUploads implements DropsApi {
     await this.#remove(this.#ports.staging)
   }
 
-  /** Deletes all open drops. Call it after `incoming` has stopped. */
+  /** Deletes all staged uploads. Call it after `incoming` has stopped. */
   async stop(): Promise<void> {
     this.#open.clear()
     await this.#lanes.whenIdle()
     await this.#remove(this.#ports.staging)
   }
 
-  /** Opens a drop. It outlives its event stream until its uploads have ended, so the caller can `resume` it while an upload is paused. */
+  /**
+   * Opens a drop (a set of uploaded files). The drop outlives its event stream until its uploads have ended, so the caller can
+   * `resume` it while an upload is paused.
+   */
   async *open({ signal }: { signal: AbortSignal }, resume?: string): AsyncGenerator<DropEvent> {
     const { random, folders, staging } = this.#ports
     const id = resume ?? Buffer.from(random.bytes(ID_BYTES)).toString('hex')
@@ -117,7 +122,7 @@ export class BrowserUploads implements DropsApi {
       if (!joinsShare) await folders.excludeFromShares(destination)
       // Ignore files are not deleted, because their rules may re-include a file that looks like a secret.
       for (const { path } of leftOut) if (!IGNORE_FILE.test(path)) await folders.remove(join(folder, path))
-      // A share outlives its deleted file, and would serve a new file at that path to its own audience.
+      // Avoid the paths of existing shares: a share whose file was deleted would serve a new file there to that share's audience.
       const reserved = new Set(shares.list().map(({ path }) => path))
       const moved = new Map<string, string>()
       try {
@@ -147,8 +152,8 @@ export class BrowserUploads implements DropsApi {
   }
 
   /**
-   * Whether the drop becomes part of a share of the downloads folder. Shares cannot be nested, and a restricted drop
-   * must not follow a later change of that share's audience, so only a public drop can join.
+   * Whether a drop (a set of uploaded files) becomes part of a share of the downloads folder. Shares cannot be nested, and a
+   * restricted drop must not follow a later change of that share's audience, so only a public drop can join.
    */
   async #joinsShare(to: Audience): Promise<boolean> {
     const { downloads, shares } = this.#ports
@@ -187,13 +192,15 @@ export class BrowserUploads implements DropsApi {
         }
       }
     } catch (error) {
-      // The drop has already been shared. Only the warning is incomplete.
+      // The uploads are already shared. Only the warning about public content is incomplete.
       onError(error)
     }
     return found
   }
 
-  /** Applies the exclusion rules of a shared folder to the whole drop, because a share of a single file excludes nothing. */
+  /**
+   * Applies the exclusion rules of a shared folder to all the uploaded files, because a share of a single file excludes nothing.
+   */
   async #scan(
     folder: string,
     signal: AbortSignal

@@ -1,6 +1,6 @@
 /**
- * Saves every file that is uploaded to this node: into the shared subfolder of the downloads folder, a group folder, a drop, or
- * the folder of an upload page.
+ * Saves every file that is uploaded to this node: into the shared subfolder of the downloads folder, a group folder, the staging
+ * folder for drag and drop, or the folder of an upload page.
  */
 import { join } from 'node:path'
 import type { Clock } from '../../base/ports.ts'
@@ -77,7 +77,7 @@ export class IncomingFiles {
 
   /**
    * Saves and publishes the file.
-   * @throws NodeError `bad-input` for a missing name; `not-found` or `conflictError` for a folder that is not shared; `disk`
+   * @throws NodeError `bad-input` for a missing name; `not-found` or `conflict` for a folder that is not shared; `disk`
    */
   async add(
     { groupFolder, modified, ...file }: FileToAdd & GroupFolderUpload,

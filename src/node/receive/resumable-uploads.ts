@@ -10,7 +10,7 @@ import { badInputError } from '../api/errors.ts'
 
 /** Each paused upload has a part file. Beyond this limit, the oldest upload is deleted. */
 export const MAX_PAUSED_UPLOADS = 16
-/** The number of results that are retained, so that senders can request them again. */
+/** The number of upload results that are retained, so that senders can request them again. */
 const MAX_RESULTS = 256
 
 /** An upload's result, or the `offset` at which a paused upload resumes. Undefined if the upload is unknown. */
@@ -20,7 +20,7 @@ export type UploadBytes = AsyncIterable<Uint8Array> & { onPause?: (offset: numbe
 /** The body of one request. */
 export interface UploadChunk {
   id: string
-  /** The id of a paused upload that this one takes over. */
+  /** The id of a paused upload that this chunk's upload takes over. */
   from?: string | undefined
   /** Identifies the file. It is the same for all chunks of one file. */
   file: string

@@ -29,11 +29,14 @@ import { ResumableUploads, type UploadBytes } from './resumable-uploads.ts'
 
 /** The maximum number of open upload pages, each of which has its own HTTP listener. */
 const MAX_INBOXES = 8
-/** The limit per inbox. The upload page sends one file at a time, so this is the number of devices that can upload concurrently. */
+/**
+ * The maximum number of concurrent uploads per inbox. The upload page sends one file at a time, so this is the number of devices
+ * that can upload concurrently.
+ */
 export const MAX_CONCURRENT_UPLOADS = 8
 /** How long an upload waits for a phone whose screen is locked, ms. */
 export const MAX_PAUSE_MS = 12 * 60 * 60_000
-/** The limit per inbox, including failed uploads. It also bounds the events buffered for a slow consumer. */
+/** The maximum number of uploads per inbox, including failed ones. It also bounds the events buffered for a slow consumer. */
 const MAX_UPLOADS = 20_000
 const PROGRESS_MS = 200
 const EXPIRY_CHECK_MS = 1_000
@@ -133,7 +136,7 @@ class Inbox {
   /** The running and paused uploads. */
   readonly #saving = new Set<Promise<unknown>>()
   readonly #uploads: ResumableUploads<UploadResult>
-  /** The latest unread event of each upload, by its number. */
+  /** The latest unread event of each upload, by upload number. */
   readonly #unread = new Map<number, ReceiveEvent>()
   readonly #changes = new ChangeSignal()
   readonly #expired = new AbortController()

@@ -1,6 +1,6 @@
 /**
- * Proofs of possession: a random walk from a cid through folder and inner nodes to blocks, each verified against the link that
- * led to it. It uses only the file protocol and needs no local copy.
+ * Proofs of possession: a random walk from a cid through folder and inner nodes to blocks, each verified against the hash link
+ * that led to it. It uses only the file protocol and needs no local copy.
  */
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import { sample } from '../../base/random.ts'
@@ -23,7 +23,7 @@ import { localSession } from '../download/sources/local-session.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { ErrorReporter, PossessionProof, PossessionProofs } from './ports.ts'
 
-/** Enough for a block at 2 KiB/s. The session times out much sooner if the peer sends nothing. */
+/** Long enough to receive a block at 2 KiB/s. The session times out much sooner if the peer sends nothing. */
 const REQUEST_TIMEOUT_MS = 10 * 60_000
 const NOT_FOUND: RefusedResponse = { kind: 'refused', reason: 'not-found' }
 
@@ -69,7 +69,7 @@ export class BlockProofs implements PossessionProofs {
     }
   }
 
-  /** Returns a session over the content that this node serves publicly. */
+  /** Returns a file protocol session that reads the content that this node serves publicly. */
   #ownSession(): Session {
     const { own, self } = this.#ports
     const open = async (cid: string): Promise<Session | undefined> => {
@@ -84,7 +84,10 @@ export class BlockProofs implements PossessionProofs {
   }
 }
 
-/** Walks the DAG depth first, in random order, until the sample is complete. Throws ContentError for missing or corrupt content. */
+/**
+ * Walks the DAG depth first, in random order, until enough blocks have been sampled. Throws ContentError for missing or corrupt
+ * content.
+ */
 class ProofWalk {
   /** The most recently requested block. */
   at: BlockRef | undefined

@@ -16,7 +16,7 @@ import type { FileMetadata, ShareScanner } from '../share/share-ports.ts'
 const FOLDER = 'encrypted'
 const NAME = /^[0-9a-f]{16}\.p2pe$/
 
-/** The fields that the link of an encrypted put carries in addition to its cid. */
+/** The fields that a share link from `put --encrypt` carries in addition to its cid. */
 export interface PutKey {
   key: Uint8Array
   /** The name of the original file. */
@@ -57,7 +57,7 @@ export class EncryptedCopies {
    * Stores a new key, then writes and shares an encrypted copy under a random name.
    *
    * @returns the path of the copy
-   * @throws NodeError `conflictError` if the file changes meanwhile
+   * @throws NodeError `conflict` if the file changes meanwhile
    */
   async make(path: string, signal: AbortSignal): Promise<string> {
     const { added, keys, random } = this.#ports

@@ -1,5 +1,5 @@
 /**
- * Reads and downloads the file that the link of an encrypted put refers to.
+ * Reads and downloads the file that a share link from `put --encrypt` refers to.
  */
 import { ContentError, formatLink, type Link } from '../../content/index.ts'
 import { createCtrCipher, parseEncryptedLink } from '../../encryption/index.ts'
@@ -10,7 +10,7 @@ import type { Downloads } from '../download/downloads.ts'
 export interface EncryptedFilesPorts {
   downloads: Pick<Downloads, 'get'>
   mimeOf(name: string): string
-  /** Records the provider addresses that a link gives for its file. */
+  /** Records the provider addresses that a share link gives for its file. */
   recordAddresses(link: string): Promise<void>
 }
 
@@ -21,7 +21,7 @@ export class EncryptedFiles {
     this.#ports = ports
   }
 
-  /** Downloads the encrypted file that a link refers to. The download queue decrypts it. */
+  /** Downloads the encrypted file that a share link refers to. The download queue decrypts it. */
   async *get(request: GetRequest, signal: AbortSignal): AsyncGenerator<GetEvent> {
     const { key, link } = await this.#parseLink(request.target)
     yield* this.#ports.downloads.get({ ...request, target: link, key }, { signal })

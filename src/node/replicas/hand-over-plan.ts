@@ -15,7 +15,7 @@ import type { PossessionProofs } from './ports.ts'
 import type { ReplicaService } from './replica-service.ts'
 
 const CONCURRENT_PATHS = 16
-/** The maximum number of a share's providers from which a proof is requested before a replica is requested instead. */
+/** The maximum number of a share's providers that are asked to prove that they have it. If none does, a replica is requested. */
 const MAX_PROVIDERS = 3
 
 export interface HandOverPorts {
@@ -43,7 +43,7 @@ export class HandOverPlan {
   readonly #contents = new Map<string, string[]>()
   /** The share versions for which a replica was requested or another provider was verified. */
   readonly #covered: Array<{ original: OriginalFile; provider: PeerKey | undefined }> = []
-  /** The names of the encrypted copies of this node's encrypted puts. */
+  /** The names of the encrypted copies that `put --encrypt` has made on this node. */
   readonly #encryptedPuts: ReadonlySet<string>
 
   constructor(ports: HandOverPorts) {
@@ -52,7 +52,7 @@ export class HandOverPlan {
     this.#encryptedPuts = new Set(own.map(({ order }) => order.name).filter(isEncryptedName))
   }
 
-  /** Returns this node's own puts, and the replicas that it holds that are or were complete. */
+  /** Returns the files that this node has `put`, and the replicas that it stores for peers, except those never completed. */
   files(): ReplicatedFile[] {
     return this.#ports.replicas.files
       .activeFiles()
@@ -69,17 +69,17 @@ export class HandOverPlan {
       const { path, name, to } = share
       if (to !== 'all')
         return void this.excluded.set(path, 'the share is restricted, and its copies would be public')
-      await this.#attempt({ path, name }, deadline, () => this.#addShare(share, deadline))
+      await this.#runOrRecordLoss({ path, name }, deadline, () => this.#addShare(share, deadline))
     })
   }
 
-  /** Adds to `excluded` the shared content that the existing puts do not cover. */
+  /** Adds to `excluded` the shared content that no earlier `put` covers. */
   async skipShares(signal: AbortSignal): Promise<void> {
     const { replicas, originals, shares } = this.#ports
     for (const { path, cid, to, files } of shares.list()) {
       const isPut = cid !== null && replicas.orders.get(cid) !== undefined
       if (cid !== null && (isPut || (to === 'all' && files <= this.#encryptedPuts.size)))
-        await this.#cover({ cid, path }, signal)
+        await this.#recordCoveredFiles({ cid, path }, signal)
       if (isPut || (cid !== null && this.#hasOnlyEncryptedPuts(cid))) continue
       this.excluded.set(
         path,
@@ -89,7 +89,7 @@ export class HandOverPlan {
     for (const { path, order } of this.files()) {
       if (path === undefined || isEncryptedName(order.name) || this.#contents.has(order.cid)) continue
       const current = await originals.locate(path)
-      if (current?.cid === order.cid) await this.#cover(current, signal)
+      if (current?.cid === order.cid) await this.#recordCoveredFiles(current, signal)
       else if (current !== undefined && replicas.orders.get(current.cid) === undefined)
         this.excluded.set(path, 'changes made since the last put')
     }
@@ -111,7 +111,7 @@ export class HandOverPlan {
   async recheck(deadline: AbortSignal): Promise<void> {
     const { originals, proofs } = this.#ports
     await forEachLimit(this.#covered, CONCURRENT_PATHS, ({ original, provider }) =>
-      this.#attempt(original, deadline, async () => {
+      this.#runOrRecordLoss(original, deadline, async () => {
         const { cid, path } = original
         if ((await originals.currentVersion(path, deadline)).cid !== cid)
           throw conflictError('it changed during the hand-over')
@@ -138,7 +138,7 @@ export class HandOverPlan {
       if (!originals.isEmptyShare(path)) throw error
     })
     if (original === undefined) return void this.excluded.set(path, 'it contains no shared files')
-    await this.#cover(original, signal)
+    await this.#recordCoveredFiles(original, signal)
     if (this.#hasOnlyEncryptedPuts(original.cid)) return
     const known = replicas.orders.get(original.cid)
     const provider = known === undefined ? await this.#provenProvider(original.cid, signal) : undefined
@@ -147,13 +147,16 @@ export class HandOverPlan {
     this.#covered.push({ original, provider })
   }
 
-  async #cover(original: Pick<OriginalFile, 'cid' | 'path'>, signal: AbortSignal): Promise<void> {
+  async #recordCoveredFiles(original: Pick<OriginalFile, 'cid' | 'path'>, signal: AbortSignal): Promise<void> {
     const { files, leftOut } = await this.#ports.originals.compareWithDisk(original, signal)
     this.#contents.set(original.cid, files)
     for (const { path, reason } of leftOut) this.excluded.set(path, reason)
   }
 
-  /** Whether every file in a folder is an encrypted put, in which case the folder needs no replica of its own. */
+  /**
+   * Whether every file in a folder is already replicated by `put --encrypt`, in which case the folder needs no replica of its
+   * own.
+   */
   #hasOnlyEncryptedPuts(cid: string): boolean {
     return this.#contents.get(cid)?.every(path => this.#encryptedPuts.has(basename(path))) === true
   }
@@ -168,7 +171,7 @@ export class HandOverPlan {
     return undefined
   }
 
-  async #attempt(
+  async #runOrRecordLoss(
     { path, name }: Pick<FileAtRisk, 'path' | 'name'>,
     deadline: AbortSignal,
     work: () => Promise<void>

@@ -8,11 +8,11 @@ import type { HandOverEvent, HandOverRequest } from '../api/api.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { type FileAtRisk, HandOverPlan, type HandOverPorts } from './hand-over-plan.ts'
 
-/** The maximum number of missing names in a progress event. The final event lists them all. */
+/** The maximum number of files that a progress event names as still lacking a replica. The final event lists them all. */
 const MAX_NAMED = 10
 /** The longest delay of a timer, ms. */
 const FOREVER_MS = 2 ** 31 - 1
-/** How long the final checks may exceed a time limit, ms. */
+/** How long the final checks may exceed the hand-over's time limit, ms. */
 const GRACE_MS = 3_000
 
 /**
@@ -36,7 +36,7 @@ export async function* handOver(
   const progress = new HandOverProgress(plan, clock)
   const audited = new Set<ReplicatedFile>()
   try {
-    // Later passes handle the files of split folders, and files that were put in the meantime.
+    // Later passes handle folders that must be replicated file by file, and files that were `put` in the meantime.
     for (
       let files = plan.files();
       files.length > 0;

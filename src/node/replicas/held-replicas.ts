@@ -34,7 +34,7 @@ import type { ReplicaFiles } from './replica-storage.ts'
 import type { FileWithReplica } from './replicated-files.ts'
 import type { Tombstones } from './tombstones.ts'
 
-/** The author's last contact is stored this many times per `keepMs`, rather than at each poll. */
+/** The time of the last contact with a replica's author is stored this many times per `keepMs`, rather than at each poll. */
 const CONTACT_SAVES_PER_PERIOD = 100
 
 type SignedOrder = Pick<ReplicatedFile, 'order' | 'envelope'>
@@ -91,12 +91,15 @@ export class HeldReplicas {
   resumeAndRehash(): void {
     const { files, clock, options } = this.#ports
     const replicas = files.heldReplicas()
-    for (const file of replicas) if (!file.copy.hasAll && !this.#removals.isBusy(file)) this.#resume(file)
+    for (const file of replicas) if (!file.copy.hasAll && !this.#removals.isBusy(file)) this.#resumeFetch(file)
     for (const file of replicasDueForRehash(replicas, clock.now(), options.checkMs))
       if (this.#jobs.rehashState(file) !== 'running') this.#jobs.rehash(file)
   }
 
-  /** Cancels the first fetch of each replica whose author is excluded. Complete replicas are retained. */
+  /**
+   * Cancels the first fetch of each replica whose author is blocked or was removed from the group. Complete replicas are
+   * retained.
+   */
   cancelExcludedFetches(): void {
     const { files, isExcluded, onError } = this.#ports
     for (const file of files.heldReplicas())
@@ -190,10 +193,10 @@ export class HeldReplicas {
   }
 
   /**
-   * Resumes a fetch from every holder and the author. Skips a new replica, which starts with a single source so that the author
-   * uploads only once.
+   * Resumes fetching a replica, with its author and all its holders as sources. Skips a new replica, which starts with a single
+   * source so that the author uploads only once.
    */
-  #resume(file: FileWithReplica): void {
+  #resumeFetch(file: FileWithReplica): void {
     if (!this.#accepting.has(file)) this.#jobs.fetch(file)
   }
 
@@ -207,7 +210,7 @@ export class HeldReplicas {
     const { order } = signed
     await this.#recordContacts(from, holders)
     const freeBytes = await disk.freeBytes()
-    // No await until the replica is counted, or concurrent offers would each claim the same free space.
+    // No await until the replica is counted against the storage quota, or concurrent offers would each claim the same free space.
     const known = files.get(order)
     if (known !== undefined && this.#removals.isBusy(known)) return 'busy'
     if (this.#ports.isExcluded(order.author)) return 'unwilling'
@@ -243,12 +246,12 @@ export class HeldReplicas {
   async #acceptAgain(file: FileWithReplica, from: PeerKey, signed: SignedOrder): Promise<undefined> {
     const { files, clock } = this.#ports
     const { issuedAt = 0, size, name } = signed.order
-    // The size and name must not change: the size was counted against the pledge, and the name is used on disk.
+    // The size and name must not change: the size was counted against the `--pledge` quota, and the name is used on disk.
     if (issuedAt > (file.order.issuedAt ?? 0) && size === file.order.size && name === file.order.name)
       files.setReplicaOrder(signed, clock.now())
     if (isAuthorOrHolder(file, from)) {
       if (file.copy.hasAll) this.#jobs.rehash(file)
-      else this.#resume(file)
+      else this.#resumeFetch(file)
     }
     await files.save()
   }
@@ -341,7 +344,7 @@ export class HeldReplicas {
   }
 }
 
-/** Whether a peer is the author of a file or one of its holders. */
+/** Whether a peer is the author of a file or stores a replica of it. */
 function isAuthorOrHolder({ order, holders }: ReplicatedFile, peer: PeerKey): boolean {
   return peer === order.author || holders.some(holder => holder.peer === peer)
 }

@@ -1,5 +1,5 @@
 /**
- * Polls holders with `keep` requests. Each peer is polled independently, so a dead peer does not delay the others.
+ * Polls replica holders with `keep` requests. Each peer is polled independently, so a dead peer does not delay the others.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import {
@@ -25,23 +25,26 @@ import type { Tombstones } from './tombstones.ts'
 
 /** The maximum poll interval for a transfer or rehash, in ms. Below this limit, the interval is a tenth of the operation's age. */
 const PROGRESS_MS = 1_000
-/** The delay added per unfinished transfer or rehash, in ms. It keeps the cost of polling independent of their number. */
+/** The poll delay added per unfinished transfer or rehash, in ms. It keeps the cost of polling independent of their number. */
 const DELAY_PER_REPLICA_MS = 4
-/** The maximum number of holder contacts in one request. Even with the longest addresses, they fit into a frame. */
+/**
+ * The maximum number of replica holders whose addresses are sent in one request. Even with the longest addresses, they fit into a
+ * frame.
+ */
 const MAX_CONTACTS = 32
 
 export interface HolderPollsPorts extends ReplicaContext {
   placer: ReplicaPlacer
   auditor: ReplicaAuditor
   tombstones: Tombstones
-  /** Whether holders can fetch a file from this node. */
+  /** Whether replica holders can fetch a file from this node. */
   isServed(file: ReplicatedFile): Promise<boolean>
 }
 
 export class HolderPolls {
   readonly #ports: HolderPollsPorts
   readonly #rounds = new KeyedTaskQueue<PeerKey>(1)
-  /** The uptime until which each peer's progress is not polled. */
+  /** For each peer, the `uptime()` value at which progress polls resume. */
   readonly #pausedUntil = new Map<PeerKey, number>()
 
   constructor(ports: HolderPollsPorts) {
@@ -58,18 +61,18 @@ export class HolderPolls {
     const all = files.activeFiles().flatMap(file => file.holders.map(holder => ({ file, holder })))
     for (const [peer, until] of this.#pausedUntil) if (until <= uptime()) this.#pausedUntil.delete(peer)
     for (const [peer, held] of Map.groupBy(all, ({ holder }) => holder.peer))
-      if (!this.#rounds.isBusy(peer)) this.#rounds.run(peer, () => this.#round(peer, held)).catch(onError)
+      if (!this.#rounds.isBusy(peer)) this.#rounds.run(peer, () => this.#pollDueReplicas(peer, held)).catch(onError)
     return all.some(each => each.holder.polledAt === undefined || isInProgress(each))
   }
 
-  /** Stops counting the replicas on excluded peers. Those holders stay listed, and count again once they respond. */
+  /** Stops counting the replicas on blocked or removed peers. Those peers stay listed, and count again once they respond. */
   markExcludedHoldersUnresponsive(): void {
     const { files, isExcluded } = this.#ports
     for (const file of files.activeFiles())
       for (const holder of file.holders) if (isExcluded(holder.peer)) this.#onNoResponse({ file, holder })
   }
 
-  #due(peer: PeerKey, held: readonly RemoteReplica[]): RemoteReplica[] {
+  #replicasDueForPoll(peer: PeerKey, held: readonly RemoteReplica[]): RemoteReplica[] {
     const { links, options, uptime, clock } = this.#ports
     const now = uptime()
     const isConnected = links.isConnected(peer)
@@ -87,15 +90,15 @@ export class HolderPolls {
     return [...held.filter(isOverdue), ...inProgress.slice(0, MAX_REPLICA_REQUEST_ITEMS)]
   }
 
-  async #round(peer: PeerKey, held: readonly RemoteReplica[]): Promise<void> {
+  async #pollDueReplicas(peer: PeerKey, held: readonly RemoteReplica[]): Promise<void> {
     const { auditor, options, uptime } = this.#ports
-    const due = this.#due(peer, held)
+    const due = this.#replicasDueForPoll(peer, held)
     if (due.length === 0) return
     const intervalMs = auditIntervalMs(held, options.checkMs)
     const heldBytes = held.reduce((sum, { file }) => sum + file.order.size, 0)
     for (const batch of batchesOf(due)) {
       for (const replica of batch) auditor.beginIfDue(replica, intervalMs)
-      if (await this.#poll(peer, batch, heldBytes)) continue
+      if (await this.#pollBatch(peer, batch, heldBytes)) continue
       for (const replica of held) this.#onNoResponse(replica)
       return
     }
@@ -103,12 +106,12 @@ export class HolderPolls {
     this.#pausedUntil.set(peer, uptime() + unfinished * DELAY_PER_REPLICA_MS)
   }
 
-  /** Polls one batch. @returns whether the peer responded */
-  async #poll(peer: PeerKey, batch: readonly RemoteReplica[], heldBytes: number): Promise<boolean> {
+  /** Polls a peer about one batch of its replicas. @returns whether the peer responded */
+  async #pollBatch(peer: PeerKey, batch: readonly RemoteReplica[], heldBytes: number): Promise<boolean> {
     const { client, auditor, tombstones, isExcluded } = this.#ports
     if (isExcluded(peer)) return false
     const audits = batch.map(({ holder }) => holder.audit)
-    for (const replica of batch) if (!(await this.#updateOrder(replica))) return false
+    for (const replica of batch) if (!(await this.#sendCurrentReplicaOrder(replica))) return false
     const contacts = new Map<PeerKey, HolderContact>()
     const items: ReplicaStatusRequest[] = []
     for (const replica of batch) items.push(await this.#keepItemFor(replica, contacts))
@@ -128,7 +131,7 @@ export class HolderPolls {
   }
 
   /** Sends the current replica order to a holder that has an earlier one. @returns false if the peer did not respond */
-  async #updateOrder({ file, holder }: RemoteReplica): Promise<boolean> {
+  async #sendCurrentReplicaOrder({ file, holder }: RemoteReplica): Promise<boolean> {
     const { client, files } = this.#ports
     if (holder.needsOrder !== true || !files.isActive(file)) return true
     const { envelope } = file

@@ -1,5 +1,5 @@
 /**
- * The local files behind puts: resolves a path to its shared cid, and lists the files that the cid does not cover.
+ * The local files that `put` replicates: resolves a path to its shared cid, and lists the files that the cid does not cover.
  */
 
 import { join } from 'node:path'
@@ -74,7 +74,7 @@ export class OriginalFiles {
     return (await own.find(cid, self)) === undefined && ((await this.locate(path))?.cid ?? cid) !== cid
   }
 
-  /** Whether a file was modified after `time`. Used for files that are not hashed, such as the original of an encrypted put. */
+  /** Whether a file was modified after `time`. Used for files that are not hashed, such as the original of a `put --encrypt`. */
   async isModifiedSince(path: string, time: number): Promise<boolean> {
     const metadata = await this.#ports.scanner.metadata(path)
     return metadata !== undefined && Number(metadata.mtimeNs) / 1e6 > time + 1
@@ -87,7 +87,7 @@ export class OriginalFiles {
     return served !== undefined && served.restricted !== true
   }
 
-  /** Returns warnings about content that a put makes public unexpectedly. */
+  /** Returns warnings about content that a `put` makes public unexpectedly. */
   async warnings({ path }: OriginalFile, isEncrypted: boolean): Promise<string[]> {
     const { shares, ledger } = this.#ports
     if (!isEncrypted)
@@ -112,7 +112,7 @@ export class OriginalFiles {
     try {
       await this.#ports.shares.share(path)
     } catch (error) {
-      // Either a concurrent put has already shared the path, or a share excludes it, which `currentVersion` reports.
+      // Either a concurrent `put` has already shared the path, or a share excludes it, which `currentVersion` reports.
       const reason = reasonOf(error)
       if (reason !== 'already-shared' && reason !== 'left-out') throw error
     }
@@ -122,7 +122,7 @@ export class OriginalFiles {
   /**
    * Rescans a shared path, and waits until it is served publicly.
    *
-   * @throws NodeError `not-found` if it is not shared, `bad-input` if it is restricted, `conflictError` if it cannot be hashed
+   * @throws NodeError `not-found` if it is not shared, `bad-input` if it is restricted, `conflict` if it cannot be hashed
    */
   async currentVersion(given: string, signal: AbortSignal): Promise<OriginalFile> {
     const { shares, scanner, own, self } = this.#ports

@@ -11,7 +11,7 @@ import type { ReplicaContext } from './replica-context.ts'
 import type { Tombstones } from './tombstones.ts'
 
 export interface ReplicaOrderRequest extends Pick<ReplicaOrder, 'cid' | 'name' | 'size' | 'copies'> {
-  /** Real path of the original. */
+  /** Real path of the file or folder to replicate. */
   path: string
 }
 
@@ -48,7 +48,7 @@ export class OwnReplicaOrders {
   async issue(request: ReplicaOrderRequest): Promise<ReplicatedFile> {
     const { files, signers, tombstones, clock } = this.#ports
     const file = await this.#issuing.run(request.cid, async () => {
-      const order = this.#next(request)
+      const order = this.#buildReplicaOrder(request)
       const file = files.setReplicaOrder({ order, envelope: await signers.order.sign(order) }, clock.now())
       for (const holder of file.holders) holder.needsOrder = true
       return Object.assign(file, { path: request.path })
@@ -67,11 +67,11 @@ export class OwnReplicaOrders {
     await Promise.all(holders.map(({ peer }) => client.request(peer, { type: 'drop', items })))
   }
 
-  #next({ cid, name, size, copies, path }: ReplicaOrderRequest): ReplicaOrder {
+  #buildReplicaOrder({ cid, name, size, copies, path }: ReplicaOrderRequest): ReplicaOrder {
     const { self: author, files, tombstones, clock, random, pathIdOf } = this.#ports
     const known = this.get(cid)?.order
     const pathId = pathIdOf(path)
-    // The new order must be later than everything it supersedes, even if the clock was set back.
+    // The new replica order must be later than everything it supersedes, even if the clock was set back.
     const superseded = Math.max(
       known?.issuedAt ?? 0,
       tombstones.get({ cid, author })?.issuedAt ?? 0,

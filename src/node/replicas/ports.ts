@@ -22,7 +22,7 @@ export interface ReplicaLinks {
   proximityOf(peer: PeerKey): { isNear: boolean; group: string | undefined }
   /** Returns the addresses at which `requester` can dial a peer. */
   contactOf(peer: PeerKey, requester: PeerKey): Promise<HolderContact>
-  /** Records another holder's addresses, as reported by the peer `from`. */
+  /** Records another replica holder's addresses, as reported by the peer `from`. */
   recordContact(contact: HolderContact, from: PeerKey): Promise<void>
 }
 

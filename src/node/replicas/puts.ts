@@ -25,7 +25,7 @@ export interface PutPorts {
 /**
  * Runs the `put` command. The replica order is durable before the first event, and the node continues replicating after an abort.
  *
- * @throws NodeError as `share`; `conflictError` if the original changes before it is replicated
+ * @throws NodeError as `share`; `conflict` if the original changes before it is replicated
  */
 export async function* put(
   { replicas, originals, encrypted, linkOf, access }: PutPorts,

@@ -22,15 +22,15 @@ const PROOFS_PER_PEER = 4
 /** The slowest rehash rate that an audit waits for, in bytes per ms. */
 const SLOWEST_REHASH = 1_000
 /**
- * How long a holder that cannot rehash may have every byte without serving the replica, in ms. Such a holder never serves a
- * folder in which it renamed a file.
+ * How long a replica may be complete but not served, in ms, if its holder does not support rehashing. Such a holder never serves
+ * a folder in which it renamed a file.
  */
 const UNSERVED_MS = 15_000
 
 export class ReplicaAuditor {
   readonly #ports: ReplicaContext & { placer: ReplicaPlacer }
   readonly #proofs = new KeyedTaskQueue<PeerKey>(PROOFS_PER_PEER)
-  /** The holders that were made to fetch a file again, and have not passed an audit since. */
+  /** The replica holders that were made to fetch a file again, and have not passed an audit since. */
   readonly #refetching = new WeakMap<ReplicatedFile, Set<PeerKey>>()
 
   constructor(ports: ReplicaContext & { placer: ReplicaPlacer }) {
@@ -86,7 +86,10 @@ export class ReplicaAuditor {
     }
   }
 
-  /** Records the verdict. A failed replica is replaced but stays listed, because it may be repaired or be the last one left. */
+  /**
+   * Records an audit's verdict. A failed replica is replaced but stays listed, because it may be repaired or be the last one
+   * left.
+   */
   recordVerdict({ file, holder }: RemoteReplica, verdict: 'passed' | 'failed'): void {
     const { files, placer, clock } = this.#ports
     if (verdict === 'passed') {

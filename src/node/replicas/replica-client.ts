@@ -1,5 +1,5 @@
 /**
- * Requests to holders, paced to stay within their stream and rate limits.
+ * Requests to replica holders, paced to stay within their stream and rate limits.
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { ReplicaMessage } from '../../wire/replica-message.ts'
@@ -8,10 +8,10 @@ import { timeLimit } from '../timing/time-limit.ts'
 import { sleep } from '../timing/timers.ts'
 import type { ErrorReporter, ReplicaLinks } from './ports.ts'
 
-/** Half of a holder's stream limit, because the holder may still count streams that this node has closed. */
+/** Half of a replica holder's stream limit, because the holder may still count streams that this node has closed. */
 const REQUESTS_PER_PEER = 4
 const RESPONSE_TIMEOUT_MS = 10_000
-/** A connected peer that fails once is more likely overloaded than dead. */
+/** Requests are retried, because a connected peer that fails once is more likely overloaded than dead. */
 const ATTEMPTS = 2
 const BUSY_ATTEMPTS = 100
 const RETRY_MS = 250

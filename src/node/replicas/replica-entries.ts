@@ -17,7 +17,10 @@ import { replicaId, type StoredReplica } from './stored-replica.ts'
 export const REPLICAS_COLLECTION_ID = 'replicas'
 const SECTION = entriesSection(REPLICAS_COLLECTION_ID)
 
-/** The collection of held replicas. The index stores only their entries, because `ReplicaStorage` serves their files. */
+/**
+ * The collection of replicas that this node stores for peers. The index stores only their entries, because `ReplicaStorage`
+ * serves their files.
+ */
 export class ReplicaEntries implements Collection {
   readonly id = REPLICAS_COLLECTION_ID
   readonly holdOptions: LocalContentOptions = { audience: 'all' }
@@ -36,13 +39,13 @@ export class ReplicaEntries implements Collection {
     this.#mimeOf = mimeOf
     this.#onError = onError
     index.onDatabaseReset(() =>
-      queueMicrotask(() => void this.#change([...this.#byReplica.values()].flat(), []))
+      queueMicrotask(() => void this.#writeEntryChanges([...this.#byReplica.values()].flat(), []))
     )
   }
 
   /**
-   * Lists one share per author, plus further shares for replicas with the same name. This node's own users get none, because they
-   * list replicas with the `replicas` command.
+   * Lists one share per author, plus further shares for replicas with the same name. This node's own users get an empty list,
+   * because they list replicas with the `replicas` command.
    */
   listedShares(viewer: Viewer): ListedShare[] {
     if (viewer === 'owner' || viewer === 'account') return []
@@ -87,39 +90,39 @@ export class ReplicaEntries implements Collection {
       })
     }
     // The author chose the names, so some may not be announceable. Those files are still served.
-    await this.#replace(order, entries.filter(isAnnounceable))
+    await this.#replaceEntries(order, entries.filter(isAnnounceable))
   }
 
   async delete(key: ReplicaOrderKey): Promise<void> {
-    await this.#replace(key, [])
+    await this.#replaceEntries(key, [])
   }
 
-  /** Withdraws entries from earlier runs whose replicas no longer exist. */
+  /** Withdraws the catalog entries, stored before this node started, of replicas that no longer exist. */
   reconcile(): void {
     for (const rows of this.#index.rowsBelow(SECTION, ''))
-      void this.#change(
+      void this.#writeEntryChanges(
         [],
         rows.flatMap(({ entry }) => (this.#counts.has(keyOf(entry)) ? [] : entry))
       )
   }
 
-  /** Never rejects. */
-  async #change(added: readonly Entry[], removed: readonly EntryKey[]): Promise<void> {
+  /** Adds and removes replica entries in the index. Never rejects. */
+  async #writeEntryChanges(added: readonly Entry[], removed: readonly EntryKey[]): Promise<void> {
     if (added.length + removed.length > 0)
       await this.#index.changeEntries(SECTION, added, removed).catch(this.#onError)
   }
 
-  async #replace(key: ReplicaOrderKey, entries: Entry[]): Promise<void> {
+  async #replaceEntries(key: ReplicaOrderKey, entries: Entry[]): Promise<void> {
     this.#listed = undefined
     const before = this.#byReplica.get(replicaId(key)) ?? []
     if (entries.length > 0) this.#byReplica.set(replicaId(key), entries)
     else this.#byReplica.delete(replicaId(key))
-    const added = entries.filter(entry => this.#count(entry, 1) === 1)
-    const removed = before.filter(entry => this.#count(entry, -1) === 0)
-    await this.#change(added, removed)
+    const added = entries.filter(entry => this.#adjustReferenceCount(entry, 1) === 1)
+    const removed = before.filter(entry => this.#adjustReferenceCount(entry, -1) === 0)
+    await this.#writeEntryChanges(added, removed)
   }
 
-  #count(entry: Entry, change: 1 | -1): number {
+  #adjustReferenceCount(entry: Entry, change: 1 | -1): number {
     const count = (this.#counts.get(keyOf(entry)) ?? 0) + change
     if (count > 0) this.#counts.set(keyOf(entry), count)
     else this.#counts.delete(keyOf(entry))

@@ -12,7 +12,7 @@ import type { ReplicaContext } from './replica-context.ts'
 import type { ReplicaFiles } from './replica-storage.ts'
 import type { FileWithReplica } from './replicated-files.ts'
 
-/** Larger replicas are rehashed in a separate lane, so that small ones do not wait for them. */
+/** Larger replicas are rehashed in a separate queue, so that small ones do not wait for them. */
 const LARGE_BYTES = 256 * 1024 ** 2
 
 export interface ReplicaJobsPorts extends ReplicaContext {
@@ -90,7 +90,7 @@ export class ReplicaJobs {
     const task = async (): Promise<void> => {
       const startedAt = uptime()
       await this.#rehash(file, jobs)
-      // However often peers request a rehash, a lane uses the disk at most half of the time.
+      // However often peers request a rehash, each rehash queue uses the disk at most half of the time.
       await sleep(this.#ports.clock, uptime() - startedAt, { signal })
     }
     this.#rehashes.run(lane, task).catch(onError)
@@ -161,8 +161,8 @@ export class ReplicaJobs {
 }
 
 /**
- * Returns the author and all holders. Holders of damaged replicas are included, because their damage is likely to be in other
- * blocks.
+ * Returns a file's author and all holders of its replicas. Holders of damaged replicas are included, because their damage is
+ * likely to be in other blocks.
  */
 function sourcesOf({ order, holders }: ReplicatedFile): PeerKey[] {
   return [...holders.map(({ peer }) => peer), order.author]

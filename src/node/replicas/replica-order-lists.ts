@@ -17,10 +17,13 @@ import type { Tombstones } from './tombstones.ts'
 const ITEM_BYTES = 64
 /** A holder has at most this many replicas and tombstones. */
 const MAX_LISTED = 2 * MAX_REPLICAS_HELD
-/** The maximum number of holders per file. Further peers that claim to hold the file are ignored. */
+/** The maximum number of replica holders per file. Further peers that claim to hold the file are ignored. */
 const MAX_HOLDERS = 2 * MAX_REPLICAS
 
-/** A catalog entry that claims to be a replica of one of this node's puts. Unlike a signed replica order, any peer can forge it. */
+/**
+ * A catalog entry that claims to be a replica of a file that this node has `put`. Any peer can forge such an entry, unlike a
+ * signed replica order.
+ */
 export interface AnnouncedReplica {
   provider: PeerKey
   entry: Entry
@@ -61,7 +64,10 @@ export class ReplicaOrderLists {
     })
   }
 
-  /** Records announced replicas of this node's puts. @returns whether `provider` announces any that it is not known to hold */
+  /**
+   * Records announced replicas of the files that this node has `put`.
+   * @returns whether `provider` announces a replica that it was not known to store
+   */
   recordAnnouncedReplicas(provider: PeerKey, entries: readonly Entry[]): boolean {
     const { files, self } = this.#ports
     const unknown = entries.filter(
@@ -84,7 +90,7 @@ export class ReplicaOrderLists {
     )
   }
 
-  /** Reads the lists of all connected or announced holders. @returns the peers whose list did not arrive */
+  /** Reads the replica order lists of all connected or announced holders. @returns the peers whose list did not arrive */
   async readAll(): Promise<PeerKey[]> {
     const connected = (await this.#ports.links.holderCandidates()).map(({ peer }) => peer)
     const peers = [...new Set([...connected, ...this.replicasWithoutOrder().map(({ provider }) => provider)])]
@@ -92,7 +98,10 @@ export class ReplicaOrderLists {
     return peers.filter((_, i) => !arrived[i])
   }
 
-  /** Merges a peer's list into this node's list. @returns whether the complete list was received */
+  /**
+   * Merges a peer's list of replica orders and revocations into this node's list.
+   * @returns whether the complete list was received
+   */
   async read(peer: PeerKey): Promise<boolean> {
     return await this.#reads.run(peer, () => this.#read(peer))
   }

@@ -1,5 +1,5 @@
 /**
- * Finds holders for files that have too few.
+ * Finds peers to store the files that have too few replicas.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import {
@@ -27,9 +27,9 @@ export class ReplicaPlacer {
   /** The files that are queued or being offered to holders, and whether each needs another pass. */
   readonly #queued = new Map<ReplicatedFile, boolean>()
   readonly #urgent = new WeakMap<ReplicatedFile, PlacementTrigger[]>()
-  /** The smallest size that each peer has refused since the last `retryAll`. */
+  /** The smallest replica size that each peer has refused since the last `retryAll`. */
   readonly #refusedSizes = new Map<PeerKey, number>()
-  /** The peers that are sent no offers, with the uptime until which that applies. */
+  /** The peers that are sent no replica offers, each with the `uptime()` value at which offers resume. */
   readonly #avoided = new Map<PeerKey, number>()
   /** The peers that accepted each file and then abandoned it, since the last `retryAll`. */
   readonly #gaveUp = new Map<ReplicatedFile, Set<PeerKey>>()
@@ -42,7 +42,7 @@ export class ReplicaPlacer {
     await this.#lane.whenIdle()
   }
 
-  /** Whether holders are being sought for a waiting user. Periodic retries do not count. */
+  /** Whether peers are being sought to store a file while a user waits. Periodic retries do not count. */
   isFindingHolders(file: ReplicatedFile): boolean {
     return this.#queued.has(file) && this.#isUrgent(file)
   }
@@ -76,12 +76,12 @@ export class ReplicaPlacer {
     return { [Symbol.dispose]: () => void urgencies.splice(urgencies.indexOf(urgency), 1) }
   }
 
-  /** Requests the missing replicas in the background, if this node is responsible for that. */
+  /** Requests the missing replicas in the background, if this node is responsible for replicating the file. */
   requestReplicas(file: ReplicatedFile): void {
     if (!this.#needsHolder(file)) return
     const isQueued = this.#queued.has(file)
     this.#queued.set(file, true)
-    if (!isQueued) this.#lane.run('files', () => this.#work(file)).catch(this.#ports.onError)
+    if (!isQueued) this.#lane.run('files', () => this.#runPlacementPasses(file)).catch(this.#ports.onError)
   }
 
   retryAll(): void {
@@ -112,7 +112,7 @@ export class ReplicaPlacer {
     return isResponsible && missing > 0
   }
 
-  async #work(file: ReplicatedFile): Promise<void> {
+  async #runPlacementPasses(file: ReplicatedFile): Promise<void> {
     try {
       while (this.#queued.get(file) === true && !this.#ports.signal.aborted) {
         this.#queued.set(file, false)
@@ -153,8 +153,8 @@ export class ReplicaPlacer {
 
   async #offer(file: ReplicatedFile, { peer, group }: HolderCandidate): Promise<void> {
     const { links, client, files, tombstones, clock, uptime, options } = this.#ports
-    // The peer fetches from the last holder listed: one with a complete replica, or else the previous holder. The author
-    // therefore uploads only once.
+    // The peer fetches from the last holder listed: a holder with a complete replica, or else the most recently added holder. The
+    // author therefore uploads only once.
     const others = file.holders
       .filter(({ awayMs, verdict }) => awayMs === 0 && verdict !== 'failed')
       .sort((a, b) => Number(a.hasAll) - Number(b.hasAll))

@@ -47,7 +47,7 @@ const IDLE_TICK_MS = 1_000
 const BUSY_TICK_MS = 50
 /** A tick visits every file. With many files, the delay before the next tick is this multiple of a tick's duration. */
 const TICK_DELAY_FACTOR = 50
-/** The request rate limit per peer. Each put sends a separate offer. */
+/** The request rate limit per peer. Each `put` sends a separate replica offer. */
 const REQUEST_RATE = { perSecond: 100, burst: 1_000 }
 const MAX_LIMITED_PEERS = 1_024
 
@@ -88,7 +88,7 @@ export class ReplicaService implements ReplicaServer {
   readonly #rates = new PeerTokenBuckets(REQUEST_RATE, MAX_LIMITED_PEERS)
   readonly #stopping = new AbortController()
   readonly #ready = Promise.withResolvers<void>()
-  /** The potential holders discovered since the last tick. */
+  /** The potential replica holders discovered since the last tick. */
   readonly #newCandidates = new Set<PeerKey>()
   #running: Promise<void> = Promise.resolve()
   #lost: ReplicatedFile[] = []
@@ -131,8 +131,8 @@ export class ReplicaService implements ReplicaServer {
   }
 
   /**
-   * Loads the stored state and, on a holder, serves the replica protocol. Call it before the host starts, so that libp2p's
-   * identify reports the protocol.
+   * Loads the stored state and, if this node stores replicas, serves the replica protocol. Call it before the host starts, so
+   * that libp2p's identify reports the protocol.
    */
   async serve(): Promise<void> {
     await this.files.load()
@@ -159,7 +159,7 @@ export class ReplicaService implements ReplicaServer {
     await abortable(this.#ready.promise, signal)
   }
 
-  /** Refuses all offers until the result is disposed. Used while this node is leaving. */
+  /** Refuses all replica offers until the result is disposed. Used while this node is leaving. */
   refuseOffers(): Disposable {
     this.#handOvers++
     return { [Symbol.dispose]: () => void this.#handOvers-- }
@@ -193,12 +193,12 @@ export class ReplicaService implements ReplicaServer {
     }
   }
 
-  /** Discovers holders from catalog entries, including holders that this node neither knows nor is connected to. */
+  /** Discovers replica holders from catalog entries, including holders that this node neither knows nor is connected to. */
   onEntries(provider: PeerKey, entries: readonly Entry[]): void {
     if (this.lists.recordAnnouncedReplicas(provider, entries)) this.#newCandidates.add(provider)
   }
 
-  /** Called when access rules change, since peers may have become eligible as holders or been excluded. */
+  /** Called when access rules change, since peers may have become eligible to store replicas or been excluded. */
   onAccessChanged(): void {
     this.maintainer.markExcludedHoldersUnresponsive()
     this.#held.cancelExcludedFetches()
@@ -254,7 +254,7 @@ export class ReplicaService implements ReplicaServer {
     return views
   }
 
-  /** Serves the replica protocol if this node has a pledge, or still holds replicas from an earlier run with one. */
+  /** Serves the replica protocol if this node offers storage with `--pledge`, or still stores replicas from when it did. */
   async #serveIfHolder(): Promise<void> {
     if (this.#ports.pledge !== undefined || this.files.heldReplicas().length > 0)
       await this.#ports.links.serve(this)
@@ -266,12 +266,12 @@ export class ReplicaService implements ReplicaServer {
       this.#newCandidates.add(peer)
       files.changes.notify()
     })
-    await this.#open().catch(onError)
+    await this.#loadStoredReplicas().catch(onError)
     this.#ready.resolve()
     const idleMs = Math.min(IDLE_TICK_MS, options.pollMs)
     const tasks = [
       every(idleMs, uptime, elapsedMs => this.#held.tick(Math.min(elapsedMs, options.pollMs))),
-      every(options.pollMs, uptime, () => this.#review()),
+      every(options.pollMs, uptime, () => this.#runMaintenance()),
       every(options.checkMs, uptime, async () => {
         for (const { peer } of await links.holderCandidates()) this.lists.readInBackground(peer)
       })
@@ -289,7 +289,7 @@ export class ReplicaService implements ReplicaServer {
     }
   }
 
-  async #open(): Promise<void> {
+  async #loadStoredReplicas(): Promise<void> {
     await this.#held.start()
     // The node may have crashed between storing a revocation and applying it.
     for (const file of this.files.activeFiles())
@@ -305,7 +305,7 @@ export class ReplicaService implements ReplicaServer {
     this.#newCandidates.clear()
   }
 
-  async #review(): Promise<void> {
+  async #runMaintenance(): Promise<void> {
     this.#held.cancelExcludedFetches()
     this.#held.resumeAndRehash()
     this.#tombstones.deliver()

@@ -1,5 +1,5 @@
 /**
- * Replicas on disk. They are fetched through the download queue, and served from the holdings.
+ * Replicas on disk. They are fetched through the download queue, and served like the rest of this node's local content.
  */
 
 import type { PeerKey } from '../../base/ports.ts'
@@ -30,8 +30,8 @@ import {
  */
 const PREFERRED_SOURCE_TIMEOUT_MS = 30_000
 /**
- * The maximum fraction of `reserveMs` spent waiting for the preferred sources, so that the reservation does not expire before
- * others are tried.
+ * The maximum fraction of `reserveMs` spent waiting for the preferred sources, so that the replica's disk space reservation does
+ * not expire before other sources are tried.
  */
 const PREFERRED_SOURCE_MAX_FRACTION = 0.1
 const CONCURRENT_READS = 16
@@ -118,7 +118,7 @@ export class ReplicaStorage {
    * Fetches the parts of a replica that are not intact on disk, and serves it.
    *
    * @param options.sources - tried first; other providers are used if these deliver nothing
-   * @throws NodeError if the content cannot match the order
+   * @throws NodeError if the content cannot match the replica order
    */
   async fetch(order: ReplicaOrder, { envelope, sources, onBytes, signal }: FetchOptions): Promise<void> {
     const { disk, downloads, reserveMs } = this.#ports

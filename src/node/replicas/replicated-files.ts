@@ -1,6 +1,6 @@
 /**
- * The files that this node has put, holds for other nodes, or refuses to hold again. This module stores and reports every change
- * to them.
+ * The files that this node has replicated with `put`, stores for other nodes, or refuses to store again. This module stores and
+ * reports every change to them.
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import {
@@ -53,7 +53,7 @@ export class ReplicatedFiles {
 
   async load(): Promise<void> {
     for (const file of await this.#ports.store.load()) {
-      // A holder counts again only once it has responded since the node started.
+      // After a restart, a remote replica counts as available only once its holder has responded.
       for (const holder of file.holders) holder.awayMs ||= 1
       this.#add(file)
     }
@@ -70,7 +70,7 @@ export class ReplicatedFiles {
     return this.#files.get(replicaOrderKeyOf(key))
   }
 
-  /** Whether a file is still one of this node's puts or held replicas. */
+  /** Whether this node still has peers replicate a file, or still stores a replica of it. */
   isActive(file: ReplicatedFile): boolean {
     return this.get(file.order) === file && !this.#isRefused(file)
   }
@@ -93,7 +93,7 @@ export class ReplicatedFiles {
     return versionsOf(file, pathId => this.lastPutAt(file.order.author, pathId))
   }
 
-  /** Returns the time at which a path was last put, or 0 if it never was. */
+  /** Returns the time at which a path was last replicated with `put`, or 0 if it never was. */
   lastPutAt(author: PeerKey, pathId: string): number {
     return Math.max(0, ...(this.#versions.get(`${author} ${pathId}`)?.values() ?? []))
   }

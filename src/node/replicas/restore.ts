@@ -1,5 +1,5 @@
 /**
- * Downloads all of this node's puts into one folder, without overwriting existing files.
+ * Downloads everything that this node has replicated with `put` into one folder, without overwriting existing files.
  */
 import { basename, dirname, extname, isAbsolute, join } from 'node:path'
 import { abortable } from '../../base/abort.ts'
@@ -13,7 +13,7 @@ import { isInside } from '../share/share-refusals.ts'
 import { type EncryptedCopies, isEncryptedName } from './encrypted-copies.ts'
 import type { ReplicaService } from './replica-service.ts'
 
-/** How long to look for other sources of a file that no holder has, ms. */
+/** How long to look for other sources of a file that no replica holder has, ms. */
 const LOST_TIMEOUT_MS = 5_000
 
 export interface RestorePorts {
@@ -61,7 +61,7 @@ export async function* restore(
   yield { type: 'done', ...counts, unlisted }
 }
 
-/** Returns the items to restore in a stable order, so that a second run chooses the same names. */
+/** Returns the items to restore in a stable order, so that a second restore chooses the same names. */
 async function itemsOf({ replicas, encrypted, self }: RestorePorts): Promise<Item[]> {
   const items: Item[] = []
   for (const file of replicas.files.activeFiles()) {
@@ -118,7 +118,7 @@ function reasonOf({ fault }: NodeError): string {
   return `no reachable holder has an intact copy of ${subject}; the node keeps trying (see: p2pnode downloads)`
 }
 
-/** Gives each version a unique name, even on a case-insensitive file system. */
+/** Gives each restored version of a file or folder a unique name, even on a case-insensitive file system. */
 class RestoredNames {
   readonly #files: RestorePorts['files']
   /** The last number given to each name, in lower case. */

@@ -1,5 +1,5 @@
 /**
- * Signs and verifies one kind of statement by an author.
+ * Signs and verifies one kind of statement: replica orders or revocations.
  */
 import type { ReplicaOrderKey } from '../../wire/replica-order.ts'
 import type { ErrorReporter, ReplicaOrderSigner } from './ports.ts'

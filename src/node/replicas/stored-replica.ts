@@ -41,7 +41,7 @@ export interface StoredReplicaPorts {
 type ReplicaFile = LocalFile & { path: string }
 
 export interface StoredReplica {
-  /** Intact files, with the author's paths. */
+  /** The replica's intact files, under the paths that its author gave them. */
   files: ReplicaFile[]
   folders: ServedFile[]
   isComplete: boolean

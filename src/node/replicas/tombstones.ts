@@ -12,7 +12,7 @@ import type { ReplicaContext } from './replica-context.ts'
 
 export interface Tombstone extends ReplicaOrderRevocation {
   envelope: Uint8Array
-  /** The holders that have not acknowledged the revocation. */
+  /** The replica holders that have not acknowledged the revocation. */
   pending: PeerKey[]
 }
 
@@ -34,7 +34,7 @@ export class Tombstones {
   }
 
   async load(): Promise<void> {
-    for (const tombstone of await this.#ports.store.load()) this.#remember(tombstone)
+    for (const tombstone of await this.#ports.store.load()) this.#addTombstone(tombstone)
   }
 
   async whenIdle(): Promise<void> {
@@ -53,12 +53,12 @@ export class Tombstones {
     return (order.issuedAt ?? 0) <= (this.get(order)?.issuedAt ?? -1)
   }
 
-  /** Revokes one of this node's puts. @returns the holders that could not be reached */
+  /** Revokes one of this node's replica orders. @returns the holders that could not be reached */
   async revoke({ order, holders }: ReplicatedFile): Promise<PeerKey[]> {
     const { signers, clock } = this.#ports
     const { cid, author, issuedAt = 0 } = order
     const revocation = { cid, author, issuedAt: Math.max(issuedAt, Math.floor(clock.now())) }
-    await this.#apply(revocation, await signers.revocation.sign(revocation))
+    await this.#applyRevocation(revocation, await signers.revocation.sign(revocation))
     await Promise.all(holders.map(({ peer }) => this.#deliverTo(peer)))
     return this.get(order)?.pending ?? []
   }
@@ -69,7 +69,7 @@ export class Tombstones {
     const revocation = await signers.revocation.verify(envelope)
     if (revocation === undefined) return
     if (revocation.author === self || (files.get(revocation) !== undefined && !isExcluded(revocation.author)))
-      await this.#apply(revocation, envelope)
+      await this.#applyRevocation(revocation, envelope)
   }
 
   /** Sends a file's revocation, if there is one, to a peer that turns out to hold a replica. */
@@ -81,7 +81,7 @@ export class Tombstones {
     await this.#deliverTo(peer)
   }
 
-  /** Removes a file's tombstone if the file has been put again since. */
+  /** Removes a file's tombstone if the file has been `put` again since its revocation. */
   async removeSuperseded(order: ReplicaOrder): Promise<void> {
     const key = replicaOrderKeyOf(order)
     if (this.isRevoked(order) || !this.#tombstones.delete(key)) return
@@ -103,19 +103,19 @@ export class Tombstones {
     )
   }
 
-  async #apply(revocation: ReplicaOrderRevocation, envelope: Uint8Array): Promise<void> {
+  async #applyRevocation(revocation: ReplicaOrderRevocation, envelope: Uint8Array): Promise<void> {
     const { files, store, remove } = this.#ports
     const file = files.get(revocation)
     const known = this.get(revocation)
     if (revocation.issuedAt < Math.max(file?.order.issuedAt ?? 0, known?.issuedAt ?? 0)) return
     const pending = new Set([...(known?.pending ?? []), ...(file?.holders ?? []).map(({ peer }) => peer)])
     const tombstone = { ...revocation, envelope, pending: [...pending] }
-    await store.update([tombstone], this.#remember(tombstone))
+    await store.update([tombstone], this.#addTombstone(tombstone))
     if (file !== undefined && files.isActive(file) && this.isRevoked(file.order)) await remove(file)
   }
 
   /** Adds a tombstone to memory. @returns the keys that were evicted */
-  #remember(tombstone: Tombstone): string[] {
+  #addTombstone(tombstone: Tombstone): string[] {
     this.#tombstones.set(replicaOrderKeyOf(tombstone), tombstone)
     if (tombstone.author !== this.#ports.self) this.#foreign.add(replicaOrderKeyOf(tombstone))
     const [oldest] = this.#foreign

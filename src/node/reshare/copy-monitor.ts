@@ -22,8 +22,8 @@ export type InspectResult = Awaited<ReturnType<ShareScanner['inspect']>>
 
 export interface CopyObserver {
   /**
-   * Whether the root is a tree of downloads. The observer's local copies are then branches (paths inside the root), and the root
-   * may also contain any number of unrelated files.
+   * Whether the root is a directory that collects several downloads. The observer's local copies are then branches (paths inside
+   * the root), and the root may also contain any number of unrelated files.
    */
   readonly isTree?: boolean
   /** Returns the observer's local copies, with their roots resolved to real paths. */
@@ -83,7 +83,10 @@ export class CopyMonitor {
     this.watching = new ShareChangeDetector(ports.watcher, paths => this.onFilesChanged(paths))
   }
 
-  /** Checks paths in the background. The check is deferred during an update, because each replaced file would appear edited. */
+  /**
+   * Checks paths in the background. The check is deferred while a download updates the files, because each replaced file would
+   * appear edited.
+   */
   onFilesChanged(paths: readonly string[] = ['']): void {
     this.enqueue(paths)
     const copies = this.observers.values().flatMap(observer => observer.copies())
@@ -125,8 +128,8 @@ export class CopyMonitor {
   }
 
   /**
-   * Returns the paths in a local copy that are affected by changes inside the root. Undefined if the local copy is an unaffected
-   * branch.
+   * Returns the paths in a local copy that are affected by changes inside the root. Undefined if the local copy is below the root
+   * and no change affects it.
    */
   #pathsIn({ root, isFolder, share }: LocalCopy, paths: ReadonlySet<string>): string[] | undefined {
     if (!this.#isTree) return root === this.real ? [...paths] : ['']

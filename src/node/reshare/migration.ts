@@ -1,5 +1,5 @@
 /**
- * Moves the per-reshare file lists of versions up to 0.2.0 into the index of downloaded files.
+ * Moves the per-reshare file lists of p2pnode versions up to 0.2.0 into the index of downloaded files.
  */
 import { basename, dirname, join } from 'node:path'
 import type { PartFiles } from '../download/download-ports.ts'

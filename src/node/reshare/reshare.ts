@@ -1,6 +1,6 @@
 /**
- * Reshares a downloaded file or folder, or a tree of downloads. It serves each saved file that came from a public source, for as
- * long as the file is intact.
+ * Reshares a downloaded file or folder, or a directory of several downloads. It serves each saved file that came from a public
+ * source, for as long as the file is intact.
  */
 
 import { dirname, join } from 'node:path'
@@ -29,7 +29,7 @@ import { backfillRows, type MigrationPorts } from './migration.ts'
 import { downloadedFolders, editedFolders, storedFolders } from './stored-folders.ts'
 
 const CHANGED = 'it has changed since it was downloaded; to share the current version: p2pnode share PATH'
-/** Up to this many new files are cheap to check again, which detects edits made before the watch began. */
+/** A download of up to this many files is checked again, which is cheap and detects edits made before the watch began. */
 const MAX_RECHECKED = 200
 
 export interface ResharePorts
@@ -78,7 +78,7 @@ export class Reshare implements ActiveShare, CopyObserver {
         signal: this.#closed.signal,
         onChange: () => this.#report(),
         privacyRevision: () => (this.#isPublic() ? 'public' : undefined),
-        originalFolders: fetched => this.#originals(fetched)
+        originalFolders: fetched => this.#originalFolders(fetched)
       },
       ports
     )
@@ -126,7 +126,8 @@ export class Reshare implements ActiveShare, CopyObserver {
 
   async load(): Promise<void> {
     await this.entries.load()
-    // Do not wait for a full check, which first watches every folder and takes much longer.
+    // Decide whether to serve the stored index rows without waiting for a full check, which first watches every folder and takes
+    // much longer.
     if (this.entries.oldRows.isUndecided) this.#checkOldRows().catch(this.#ports.onError)
   }
 
@@ -136,7 +137,7 @@ export class Reshare implements ActiveShare, CopyObserver {
     queueMicrotask(() => this.onFilesChanged())
   }
 
-  /** Clears a file's stamp, so that the next check rehashes it. */
+  /** Clears a file's recorded stamp (size, times and inode), so that the next check rehashes it. */
   onDigestMismatch(inside: string): void {
     const { placed } = this.#ports
     for (const { id, root } of this.copies()) {
@@ -169,10 +170,10 @@ export class Reshare implements ActiveShare, CopyObserver {
   async unshareBelow(real: string): Promise<boolean> {
     const { placed } = this.#ports
     const inside = pathInside(this.real, real)
-    // A running check could write the earlier rows back.
+    // A running check could restore the index rows of the files that are being unshared.
     await this.#monitor.whenIdle()
     const branches = this.#branchesBelow(new Set([inside]))
-    // Link each branch to a share id that is not in the share list, which marks the branch as unshared.
+    // Mark each download below the path as unshared, by giving it a share id that is not in the share list.
     for (const { id, root } of branches) placed.write(id, { copy: { share: { id, real: root } } })
     const outer = this.copies().filter(({ root }) => root !== real && containsRealPath(root, real))
     const parts = outer.filter(({ id, root }) => unsharePart(id, pathInside(root, real), placed))
@@ -286,7 +287,7 @@ export class Reshare implements ActiveShare, CopyObserver {
     if (paths.has('')) await this.entries.onScanned(new Map())
     this.#check = undefined
     this.#files.clearErrors(paths)
-    // Another download may have saved its own file at that path.
+    // A changed file is no error if its path has an index row, because another download may have saved its own file there.
     for (const error of check.errors)
       if (error.message !== CHANGED) this.#files.addError(error)
       else if (this.entries.row(error.path) === undefined)
@@ -306,7 +307,7 @@ export class Reshare implements ActiveShare, CopyObserver {
       )
   }
 
-  /** Removes deleted or moved branches from the tree, so that they are not checked again. */
+  /** Removes deleted or moved downloads from a reshare of several downloads, so that they are not checked again. */
   async #releaseDeleted(checked: ReadonlySet<string>): Promise<void> {
     const { files, placed, destinations, onError } = this.#ports
     for (const { id, branch } of this.#branchesBelow(checked)) {
@@ -347,7 +348,10 @@ export class Reshare implements ActiveShare, CopyObserver {
     }
   }
 
-  /** Completes migrated rows. @returns false if that fails, e.g. on a full disk; the next check retries */
+  /**
+   * Fills in the sizes and file stamps that migrated index rows lack.
+   * @returns false if that fails, e.g. on a full disk; the next check retries
+   */
   async #completeRows(): Promise<boolean> {
     try {
       for (const copy of this.copies()) await backfillRows(copy, this.#ports, this.#closed.signal)
@@ -361,7 +365,7 @@ export class Reshare implements ActiveShare, CopyObserver {
     return !this.#isFailing
   }
 
-  /** Whether checks are currently impossible. */
+  /** Whether the reshare's files cannot currently be checked for edits. */
   get #isPaused(): boolean {
     return this.#root.isMissing || this.#isFailing
   }
@@ -416,7 +420,7 @@ export class Reshare implements ActiveShare, CopyObserver {
    * Returns the folders to announce under their author's cids. A folder with an edited file keeps that cid, so that a download
    * gets the file elsewhere or reports it as missing.
    */
-  #originals(fetched: readonly FolderEntry[]): OriginalFolders {
+  #originalFolders(fetched: readonly FolderEntry[]): OriginalFolders {
     const { placed } = this.#ports
     if (this.isTree)
       return {

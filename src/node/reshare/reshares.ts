@@ -24,7 +24,7 @@ import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import { migrateReshare } from './migration.ts'
 import { Reshare, type ResharePorts } from './reshare.ts'
 
-/** The name that peers see instead of the directory name of a tree of downloads. */
+/** The name that peers see instead of the directory name when one reshare serves several downloads. */
 const TREE_NAME = 'Downloads'
 
 export class Reshares {
@@ -45,14 +45,14 @@ export class Reshares {
     if (this.#isEnabled) this.#list.activate('download', this.#open)
   }
 
-  /** Whether a reshare needs the rows of a local copy, now or after a restart. */
+  /** Whether a reshare needs the index rows of a local copy, now or after a restart. */
   usesCopy({ share }: LocalCopy): boolean {
     return share !== undefined && this.#list.hasId(share.id, 'download')
   }
 
   /** Returns the root cids of public folder reshares. Single files are omitted, because there may be thousands. */
   openRoots(): string[] {
-    return this.#all().flatMap(
+    return this.#allReshares().flatMap(
       each => (each.isFolder && each.saved.to === 'all' && each.entries.root?.cid) || []
     )
   }
@@ -113,11 +113,11 @@ export class Reshares {
     if (!this.#isEnabled || (this.isUnshared(copy.id) && !isRecovered)) return
     if (listed === undefined && (overlapsShare || !Iterator.from(placed.rows(copy.id)).some(isPublicFile)))
       return
-    // A symlink may lead out of the tree.
+    // A symlink may lead out of the reshared directory.
     const isBranch = typeof top !== 'string' && top.real !== real && containsRealPath(top.real, real)
     const reshare = listed ?? (await (isBranch ? this.#treeAt(top) : this.#create(root, name, copy)))
     const isNew = await link(reshare)
-    // The reshare is saved, so stopping need not wait for its check.
+    // The reshare is saved, so a node that is stopping need not wait until the files are checked.
     await abortable(reshare.onDownloadFinished(arrival, isNew), signal)
     if (isNew && reshare.isFolder && !reshare.isTree) await this.#absorbInto(reshare)
   }
@@ -176,12 +176,15 @@ export class Reshares {
       Iterator.from(this.#ports.placed.rows(id)).every(
         row => !isPublicFile(row) || this.#hasFile(folder, join(root, savedPathOf(row)))
       )
-    for (const other of this.#all())
+    for (const other of this.#allReshares())
       if (other !== folder && containsRealPath(folder.real, other.real) && other.copies().every(isCovered))
         await this.#retire(other.saved)
   }
 
-  /** Removes a reshare. Unlike after `unshare`, an update reshares its files again, unless the user had restricted its audience. */
+  /**
+   * Removes a reshare. Unlike after `unshare`, the files are reshared when their download is next updated, unless the user had
+   * restricted the audience.
+   */
   async #retire(saved: SavedShare): Promise<void> {
     const { placed } = this.#ports
     for (const { id } of saved.to === 'all' ? placed.copies({ share: saved.id }) : [])
@@ -189,7 +192,7 @@ export class Reshares {
     await this.#list.remove(saved)
   }
 
-  #all(): Reshare[] {
+  #allReshares(): Reshare[] {
     return this.#list.all().filter(share => share instanceof Reshare)
   }
 

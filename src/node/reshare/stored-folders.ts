@@ -36,8 +36,8 @@ export function editedFolders(copy: string, placed: DownloadedFileIndex): Announ
 }
 
 /**
- * Returns the downloaded folders of a tree under their authors' cids. A folder that also contains other downloads is omitted, and
- * has only the cid computed from its files.
+ * Returns the downloaded folders in a reshared directory under their authors' cids. A folder that also contains other downloads
+ * is omitted, and has only the cid computed from its files.
  */
 export function downloadedFolders(
   copies: readonly LocalCopy[],

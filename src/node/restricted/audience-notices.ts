@@ -1,5 +1,5 @@
 /**
- * Notifies connected peers that this node has restricted shares for them. Only then do they send it their queries.
+ * Notifies connected peers that this node has restricted shares for them. Peers query those shares only after such a notice.
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { Audience, Share } from '../api/api.ts'
@@ -45,14 +45,14 @@ export class AudienceNotices {
     for (const share of shares()) this.#onShare(share)
     links.onPeer(notifyIfAllowed, signal)
     access.onChange(() => connectedPeers().forEach(notifyIfAllowed))
-    this.#follow(signal).catch(onError)
+    this.#watchShareEvents(signal).catch(onError)
   }
 
   async stop(): Promise<void> {
     await this.#updates.stop()
   }
 
-  async #follow(signal: AbortSignal): Promise<void> {
+  async #watchShareEvents(signal: AbortSignal): Promise<void> {
     for await (const { event } of this.#ports.events.follow({ signal })) {
       if (event.type === 'share:removed') this.#audiences.delete(event.id)
       if (event.type === 'share:added' || event.type === 'share:updated') this.#onShare(event.share)

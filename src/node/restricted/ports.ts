@@ -39,7 +39,7 @@ export interface RestrictedCidStore {
   close(): void
 }
 
-/** The list that versions up to 0.3.0 write. */
+/** The list of restricted cids that p2pnode versions up to 0.3.0 write. */
 export interface LegacyCidList {
   load(): Promise<RestrictedCid[]>
   remove(): Promise<void>

@@ -10,7 +10,7 @@ import type { LegacyCidList, RestrictedCid, RestrictedCidStore } from './ports.t
 
 /** The maximum number of cids per transaction. */
 const SAVE_BATCH_SIZE = 2_000
-/** The maximum number of providers per cid, which is as many as a link can contain. */
+/** The maximum number of providers per cid, which is as many as a share link can contain. */
 const MAX_PEERS = 16
 const RETRY_MS = 10_000
 
@@ -51,7 +51,7 @@ export class RestrictedCids {
 
   /** Returns undefined if the cid is unknown, or its provider has since made it public. @throws if the store cannot be read */
   get(cid: string): RestrictedCid | undefined {
-    const known = this.#known(cid)
+    const known = this.#findRecord(cid)
     const isPublic =
       known && this.#ports.catalog.byCid(cid).some(({ provider }) => known.peers.includes(provider))
     return isPublic ? undefined : known
@@ -66,14 +66,14 @@ export class RestrictedCids {
     await this.#save()
   }
 
-  #known(cid: string): RestrictedCid | undefined {
+  #findRecord(cid: string): RestrictedCid | undefined {
     return this.#unsaved.get(cid) ?? this.#ports.store.get(cid)
   }
 
   #record({ cid, name, peers: providers }: RestrictedCid): void {
     let known: RestrictedCid | undefined
     try {
-      known = this.#known(cid)
+      known = this.#findRecord(cid)
     } catch (error) {
       this.#ports.onError(error)
     }

@@ -56,7 +56,7 @@ export class RestrictedListings {
     options?: Pick<ListRequest, 'tags'>
   ): AsyncGenerator<ListedEntry[]> {
     for await (const page of this.#ports.client.list(provider, { ...EVERYTHING, ...options }, signal))
-      yield this.#visible(provider, page).map(entry => ({ ...entry, restricted: true }))
+      yield this.#visibleEntries(provider, page).map(entry => ({ ...entry, restricted: true }))
   }
 
   /** Returns the providers of restricted shares, including recently disconnected ones. */
@@ -97,7 +97,7 @@ export class RestrictedListings {
     }
     const page = {
       kind: 'found' as const,
-      entries: this.#visible(provider, entries),
+      entries: this.#visibleEntries(provider, entries),
       files: 0,
       bytes: 0,
       ...state
@@ -115,7 +115,7 @@ export class RestrictedListings {
     return (await Promise.all(requests)).flat()
   }
 
-  #visible(provider: PeerKey, entries: readonly Entry[]): Entry[] {
+  #visibleEntries(provider: PeerKey, entries: readonly Entry[]): Entry[] {
     return entries.filter(({ cid }) => !this.#ports.isHidden({ provider, cid }))
   }
 }

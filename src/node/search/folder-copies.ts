@@ -15,7 +15,7 @@ export interface FolderCopy extends FolderHolder {
   count: number
   /** Whether `cids` includes every file. */
   isListed: boolean
-  /** Whether no file's type is known, so that the folder may be an entire library. */
+  /** Whether the types of all the folder's files are unknown, so that the folder may be an entire library. */
   isOpaque: boolean
   /** The folder's own cid. */
   cid?: string | undefined
@@ -85,7 +85,10 @@ function isCopyOf(copy: FolderCopy, larger: FolderCopy, shared: number, common: 
   return copy.isOwn || a.isSubsetOf(b) || b.isSubsetOf(a) || !a.intersection(b).isSubsetOf(new Set(common))
 }
 
-/** Sorts the copies so that the best one to download is first: the most complete reachable copy with content that this node lacks. */
+/**
+ * Sorts the copies of a folder so that the best one to download is first: the most complete reachable copy with content that this
+ * node lacks.
+ */
 export function bestCopyFirst<Copy extends FolderCopy>(
   copies: readonly Copy[],
   isOwn: IsLocalCid

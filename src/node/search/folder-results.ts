@@ -18,7 +18,7 @@ export interface HitFolder {
   path: string
   /** Whether the folder's name matches the query, alone or together with its ancestors' names. */
   isMatch: boolean
-  /** The hits in row order. `depth` is 0 for the folder's own entry, and 1 for a file directly in it. */
+  /** The hits sorted by result row number. `depth` is 0 for the folder's own entry, and 1 for a file directly in it. */
   hits: Array<{ hit: Hit; path: string; depth: number }>
 }
 
@@ -30,7 +30,7 @@ export interface RemoteFolder extends HitFolder {
   isReachable: boolean
   /** The folder's own cid, if its provider has listed it. */
   cid?: string | undefined
-  /** The cids of all files in the folder. Needed only if `mayBeCopies` holds. */
+  /** The cids of all files in the folder. Needed only if `mayBeCopies` is true for this folder and another. */
   cids?: ReadonlySet<string> | undefined
 }
 
@@ -201,7 +201,10 @@ function areCopies(a: RemoteFolder, b: RemoteFolder): boolean {
   return 2 * cidsOf(a).intersection(cidsOf(b)).size > Math.max(countOf(a), countOf(b))
 }
 
-/** Ranks a folder as a download source. A reachable peer's copy outranks this node's, which may be a partial download of it. */
+/**
+ * Ranks a folder as a download source. A reachable peer's copy outranks this node's, which may be a partial download of the
+ * peer's copy.
+ */
 function readiness({ provider, isReachable }: RemoteFolder): number {
   return provider.how === 'own' ? 1 : isReachable ? 2 : 0
 }

@@ -10,14 +10,17 @@ export function isDeniedByAllProviders({ providers }: Providers): boolean {
   return providers.length > 0 && providers.every(({ denied }) => denied)
 }
 
-/** Sorts hits by row, with hits that all their providers deny last. */
+/** Sorts hits by row number. A hit comes last if all its providers deny having the file. */
 export function sortDeniedLast<H extends Pick<Hit, 'row' | 'providers'>>(hits: Iterable<H>): H[] {
   return [...hits].sort(
     (a, b) => Number(isDeniedByAllProviders(a)) - Number(isDeniedByAllProviders(b)) || a.row - b.row
   )
 }
 
-/** Sorts hits that a provider confirmed first, and hits that all their providers deny last; otherwise by row. */
+/**
+ * Sorts hits by row number within three groups: files that a provider confirmed having, unconfirmed files, and files that every
+ * provider denied having.
+ */
 export function sortConfirmedFirst<H extends Pick<Hit, 'row' | 'providers'>>(hits: Iterable<H>): H[] {
   return [...hits].sort((a, b) => rankOf(a) - rankOf(b) || a.row - b.row)
 }

@@ -13,10 +13,13 @@ import { MAX_LISTED_ROWS } from '../api/limits.ts'
 import type { ResultRowStore, SavedResultRow } from '../node-ports.ts'
 import { subfolderRows } from './folder-rows.ts'
 
-/** The maximum number of terminals whose rows are remembered. The terminal with the oldest list is evicted first. */
+/** The maximum number of terminals whose result rows are remembered. The terminal with the oldest list is evicted first. */
 const MAX_TERMINALS = 64
 
-/** A pseudo-terminal for a list that is not displayed and replaces no other list. No HTTP header can contain this value. */
+/**
+ * A placeholder terminal id for a result list that is not displayed and replaces no other list. No HTTP header can contain this
+ * value.
+ */
 export const HIDDEN_LIST_TERMINAL_ID = '\0'
 
 export class ListedRows {
@@ -28,7 +31,7 @@ export class ListedRows {
     string,
     { rows: SavedResultRow[]; next?: string | undefined; isOver: boolean; hasGaps: boolean }
   >()
-  /** The most recent list. It is loaded from disk on first use. */
+  /** The most recent result list. It is loaded from disk on first use. */
   #last: SavedResultRow[] | undefined
   #saving: Promise<void> = Promise.resolve()
 
@@ -64,7 +67,7 @@ export class ListedRows {
       { cid, name, size, restricted, from, path, isHidden, isHeading, copies }: SavedResultRow
     ): void => {
       if (row > MAX_LISTED_ROWS || terminal === HIDDEN_LIST_TERMINAL_ID) return
-      if (!isShown) this.#show(rows, terminal)
+      if (!isShown) this.#setCurrentList(rows, terminal)
       isShown = true
       rows[row - 1] = {
         cid,
@@ -88,7 +91,7 @@ export class ListedRows {
       }
     }
     const recordSearch = (end?: { next?: string | undefined; truncated?: boolean }): void => {
-      // Do not record the start of a later page, so that the page can be requested again if it is interrupted.
+      // Do not record the start of a later result page, so that the page can be requested again if it is interrupted.
       if (terminal === HIDDEN_LIST_TERMINAL_ID || (end === undefined && after !== undefined)) return
       const search = { rows, next: end?.next, isOver: end !== undefined, hasGaps: end?.truncated === true }
       for (const key of [terminal, '']) setMostRecent(this.#searches, key, search, MAX_TERMINALS)
@@ -143,7 +146,7 @@ export class ListedRows {
     }
   }
 
-  /** Waits until the last list is saved. */
+  /** Waits until the last result list is saved. */
   async flush(): Promise<void> {
     await this.#saving
   }
@@ -156,7 +159,7 @@ export class ListedRows {
     throw new NodeError({ code: 'bad-input', field: 'target', message: missingRowMessage(number, rows) })
   }
 
-  /** Returns a snapshot of a terminal's list, which later searches do not change. */
+  /** Returns a snapshot of a terminal's result list, which later searches do not change. */
   async snapshot(terminal = ''): Promise<ListedRows> {
     const rows = ((await this.#rowsOf(terminal)) ?? this.#last ?? []).slice()
     return new ListedRows({ load: async () => rows, save: async () => undefined }, this.#onError)
@@ -215,7 +218,7 @@ export class ListedRows {
       .catch(this.#onError)
   }
 
-  #show(rows: SavedResultRow[], terminal: string): void {
+  #setCurrentList(rows: SavedResultRow[], terminal: string): void {
     this.#last = rows
     if (terminal !== '') setMostRecent(this.#byTerminal, terminal, rows, MAX_TERMINALS)
   }

@@ -19,9 +19,9 @@ import type { LibraryLinks, SearchLinks } from './ports.ts'
 
 /** The timeout of a background request, in ms. */
 const BACKGROUND_TIMEOUT_MS = 30_000
-/** A node that cannot dial cannot retry in the background, so after this time its next search tries the provider again, in ms. */
+/** How long searches skip an unreachable provider if this node cannot dial, and so cannot retry in the background, in ms. */
 const UNDIALLED_ABSENCE_MS = 60_000
-/** How long a legacy provider's list is read before the matches so far are returned, in ms. */
+/** How long a legacy provider's catalog is read before the matches so far are returned, in ms. */
 const READ_SLICE_MS = 2_000
 
 export interface ProviderQueriesPorts {
@@ -41,7 +41,10 @@ export class ProviderQueries {
     this.#ports = ports
   }
 
-  /** Queries a provider. Never rejects. @param readsOldList - whether to read a legacy provider's entire list and match it locally */
+  /**
+   * Queries a provider. Never rejects.
+   * @param readsOldList - whether to read a legacy provider's entire catalog and match it locally
+   */
   async find(
     peer: PeerKey,
     request: FindRequest,
@@ -68,7 +71,10 @@ export class ProviderQueries {
     })
   }
 
-  /** Retries one absent provider, if any is due. The query is a decoy, so it reveals nothing, and it is never flooded. */
+  /**
+   * Retries one unreachable provider, if any is due. The query is for a file that cannot exist, so it reveals nothing, and it is
+   * never flooded.
+   */
   async retryMissingProvider(now: number, signal: AbortSignal): Promise<void> {
     const { catalog, library, random } = this.#ports
     const due = this.absences.takeDueRetry(now)
@@ -89,7 +95,7 @@ export class ProviderQueries {
   }
 
   /**
-   * Reads a legacy provider's list and matches it locally. The cursor is the hash of the last page read; if that page has
+   * Reads a legacy provider's catalog and matches it locally. The cursor is the hash of the last page read; if that page has
    * changed, reading restarts.
    */
   async #readList(

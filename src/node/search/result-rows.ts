@@ -53,9 +53,9 @@ type Copy = FolderCopy & { remote: RemoteFolder }
 
 interface Branch {
   result: Omit<ResultRow, 'row'>
-  /** The `PEER/PATH` of each copy. */
+  /** The `PEER/PATH` of each copy of the result. */
   targets: string[]
-  /** The row of the branch's best hit. */
+  /** The row number of the best hit in this result or the results nested under it. */
   rank: number
   below: Branch[]
 }
@@ -274,7 +274,7 @@ function numbered(top: Branch[], { earlier, numbersAllMatches }: RowContext): Re
     const count = !numbersAllMatches && !result.showsMatches ? 0 : all > maxNumbered + 1 ? maxNumbered : all
     const matches = result.matches?.map((match, i) => (i < count ? { ...match, row: ++last } : match))
     rows.push({ ...result, row, parent, matches, isRepeated: known === undefined ? undefined : true })
-    // All rows under a heading match through its name, so reachable ones are listed first.
+    // All rows under a heading match through the heading's name, so rows with a reachable provider are listed first.
     for (const each of below.sort((a, b) => isUnreachable(a) - isUnreachable(b) || a.rank - b.rank))
       add(each, row)
   }

@@ -16,7 +16,7 @@ export interface SavedSearchCoveragePorts {
   savedSearches(): SavedSearchRecord[]
   census(): ProvidersToSearch
   dependsOnTags(want: SavedSearchRecord): boolean
-  /** Nicknames of the peers whose restricted shares are still to be matched. */
+  /** Nicknames of the peers whose restricted shares are still to be matched against the saved searches. */
   peersAwaitingMatch(): Map<PeerKey, string>
   pages: SavedSearchPageReader
   searches: SavedSearchRunner
@@ -25,8 +25,8 @@ export interface SavedSearchCoveragePorts {
 export class SavedSearchCoverage {
   readonly #ports: SavedSearchCoveragePorts
   /**
-   * The providers that were uncached at the last check. If a provider is uncached at only one check, its catalog is probably
-   * being pulled.
+   * The providers whose catalogs were not cached at the last check. If a provider is uncached at only one check, its catalog is
+   * probably being pulled.
    */
   #uncached = new Set<PeerKey>()
   #cancelTimer: (() => void) | undefined
@@ -67,7 +67,7 @@ export class SavedSearchCoverage {
 
   #gapOf(want: SavedSearchRecord, provider: KnownProvider): GapReason | undefined {
     const { pages, searches, dependsOnTags } = this.#ports
-    // Only the provider can match its tags.
+    // Only the provider can search the music tags of its files.
     if (provider.hasTags && dependsOnTags(want))
       return want.network ? searches.coverageGapOf(want, provider) : 'withheld'
     if (provider.cacheStamp !== undefined) return undefined

@@ -16,7 +16,10 @@ export const MAX_FETCHES = 16
 const PRUNE_FROM = 2_000
 /** The delay before a failed download is retried, in ms. It is retried sooner if another provider announces the cid. */
 export const FETCH_RETRY_MS = 60 * 60_000
-/** How long to look for sources of a wanted file before moving on to the next, in ms. A provider has just announced it. */
+/**
+ * How long to look for sources of a saved search's match before moving on to the next, in ms. A provider has just announced the
+ * file.
+ */
 const WANTED_TIMEOUT_MS = 10 * 60_000
 
 export interface SavedSearchFetchPorts {
@@ -95,8 +98,9 @@ export class SavedSearchFetches {
 }
 
 /**
- * Downloads a wanted cid. Also resolves if the download is cancelled, since the user then does not want it. A download without a
- * usable source is paused until its retry, or removed if it has no data, so that fake matches cannot accumulate active downloads.
+ * Downloads a cid that a saved search has matched. Also resolves if the download is cancelled, since the user then does not want
+ * it. A download without a usable source is paused until its retry, or removed if it has no data, so that fake matches cannot
+ * accumulate active downloads.
  */
 export async function fetchMatchedFile(
   node: Pick<NodeApi, 'get' | 'cancel' | 'pause'>,

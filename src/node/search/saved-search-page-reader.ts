@@ -1,6 +1,7 @@
 /**
- * Matches saved searches against uncached providers without revealing the queries. It reads the catalog pages of uncached
- * neighbours, retaining only the page hashes, and has other providers confirm the entries that their announcements hint at.
+ * Matches saved searches against providers whose catalogs are not cached, without revealing the queries. It reads the catalog
+ * pages of uncached neighbours, retaining only the page hashes, and has other providers confirm the entries that their
+ * announcements hint at.
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { KnownProvider } from '../../catalog/index.ts'
@@ -10,11 +11,11 @@ import type { CatalogSync } from '../announce/catalog-sync.ts'
 import { PeerTasks } from '../restricted/peer-tasks.ts'
 import type { ProviderQueries } from './provider-queries.ts'
 
-/** The maximum delay between two reads of one provider, in ms. A large provider announces no more often than this. */
+/** The maximum delay between two reads of one provider's catalog, in ms. A large provider announces no more often than this. */
 const MAX_READ_DELAY_MS = 10_000
 /**
- * The maximum number of unconfirmed cids across all providers. Further hints are ignored; the saved searches report a gap for these
- * providers anyway.
+ * The maximum number of unconfirmed cids across all providers. Further announced cids are ignored; the saved searches report
+ * incomplete coverage for these providers anyway.
  */
 const MAX_HINTS = 1_000
 
@@ -29,7 +30,10 @@ export interface SavedSearchPageReaderPorts {
 
 export class SavedSearchPageReader {
   readonly #ports: SavedSearchPageReaderPorts
-  /** The hashes of the pages read from each provider. `seq` belongs to the last head whose pages were all read. */
+  /**
+   * The hashes of the catalog pages read from each provider. `seq` is the sequence number of the last catalog head whose pages
+   * were all read.
+   */
   #read = new Map<PeerKey, { hashes: Set<string>; seq?: number }>()
   readonly #hints = new Map<string, { provider: PeerKey; cid: string }>()
   readonly #reading: PeerTasks
@@ -71,12 +75,12 @@ export class SavedSearchPageReader {
       if (this.canRead(provider) && !this.hasRead(provider)) this.#reading.schedule(provider.peer)
   }
 
-  /** Forgets which pages were read, because a new saved search has not been matched against any of them. */
+  /** Forgets which catalog pages were read, because a new saved search has not been matched against any of them. */
   reset(): void {
     this.#read = new Map()
   }
 
-  /** Queues hinted entries for confirmation by their provider, because any peer could have forged them. */
+  /** Queues unverified entries from announcements for confirmation by their provider, because any peer could have forged them. */
   onUnverifiedEntries(provider: PeerKey, entries: readonly Entry[]): void {
     if (this.#ports.isNeighbour(provider) && this.#read.has(provider)) return
     for (const { cid } of entries) {

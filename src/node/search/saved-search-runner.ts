@@ -1,6 +1,6 @@
 /**
- * Runs the saved searches that may use the network: once network-wide, and then at each uncached provider
- * that appears or changes.
+ * Runs the saved searches that may use the network: once network-wide, and then at each new or changed provider whose catalog is
+ * not cached.
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { KnownProvider } from '../../catalog/index.ts'
@@ -119,9 +119,10 @@ export class SavedSearchRunner {
     })) {
       if (event.type !== 'done') onHit(want, event)
       else {
-        // A full page has as many matches as a saved search retains, and the saved search reports that gap itself.
+        // A full result page has as many matches as a saved search retains, and the saved search itself reports that it has
+        // reached this limit.
         const gaps = event.hits === MAX_MATCHES ? [] : event.gaps
-        // A gap lists only its first few providers, so any unlisted provider may be affected too.
+        // A coverage gap lists only its first few providers, so any unlisted provider may be affected too.
         const gapOf = (peer: PeerKey) =>
           gaps.find(({ peers, count }) => count > peers.length || peers.some(({ peerId }) => peerId === peer))
             ?.reason

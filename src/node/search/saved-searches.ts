@@ -59,7 +59,7 @@ interface Item {
 export class SavedSearches {
   readonly #ports: SavedSearchPorts
   readonly #items = new Map<string, Item>()
-  /** The saved searches whose queries this version cannot parse. They are preserved for the version that saved them. */
+  /** The saved searches whose queries this p2pnode version cannot parse. They are preserved for the version that saved them. */
   readonly #unparsed: SavedSearchRecord[] = []
   /**
    * The saved searches, indexed by a word that a match must contain, so that most entries need no comparison. Those without such a
@@ -74,10 +74,10 @@ export class SavedSearches {
     this.#fetches = new SavedSearchFetches({
       clock: ports.clock,
       fetch: cid => {
-        const accounts = this.#wanting(cid).map(({ account }) => account)
+        const accounts = this.#searchesNeeding(cid).map(({ account }) => account)
         return ports.fetch(cid, accounts.includes(undefined) ? undefined : accounts[0])
       },
-      shouldFetch: cid => this.#wanting(cid).length > 0,
+      shouldFetch: cid => this.#searchesNeeding(cid).length > 0,
       onFetched: cid => this.#onFetched(cid)
     })
   }
@@ -238,7 +238,7 @@ export class SavedSearches {
   }
 
   /** Returns the saved searches that still need a cid to be downloaded. */
-  #wanting(cid: string): SavedSearchRecord[] {
+  #searchesNeeding(cid: string): SavedSearchRecord[] {
     return [...this.#items.values()]
       .map(({ saved }) => saved)
       .filter(({ get, matches, fetched }) => {
@@ -247,7 +247,7 @@ export class SavedSearches {
   }
 
   #onFetched(cid: string): void {
-    for (const { fetched } of this.#wanting(cid)) {
+    for (const { fetched } of this.#searchesNeeding(cid)) {
       fetched.push(cid)
       if (fetched.length > MAX_MATCHES) fetched.shift()
     }
@@ -299,7 +299,7 @@ export class SavedSearches {
     const { fetched: _, account: _account, text, matches, ...rest } = saved
     const atLimit: Gap[] = matches.length < MAX_MATCHES ? [] : [{ reason: 'more', count: 0, peers: [] }]
     const gaps = [...atLimit, ...(this.#ports.coverageGapsOf?.(saved) ?? [])]
-    // Earlier releases saved codes and keys as searches.
+    // Redact the text, because earlier releases accepted transfer codes and keys as saved searches.
     return { ...rest, text: withoutSecrets(text), matches: [...matches], count: matches.length, gaps }
   }
 }

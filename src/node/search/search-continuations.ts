@@ -32,7 +32,7 @@ export class SearchContinuations<Search extends { progress: SearchProgress }> {
   }
 
   /**
-   * Returns a search without removing it, so that a page whose response was lost can be requested again.
+   * Returns a search without removing it, so that a result page whose response was lost can be requested again.
    * @throws NodeError `bad-input`
    */
   get(token: string, now: number): Search {

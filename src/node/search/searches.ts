@@ -61,7 +61,7 @@ export const MAX_RUNNING_SEARCHES = 64
 const TICK_MS = 25
 /** How long one read of the catalog may block the event loop, ms. */
 const SLICE_MS = 25
-/** How often absent providers and continuations are checked, ms. */
+/** How often unreachable providers and stored search continuations are checked, ms. */
 const UPKEEP_MS = 1_000
 /** The flood rate limit shared by all background searches. */
 const BACKGROUND_FLOODS = { perSecond: 1 / 5, burst: 1 }
@@ -119,14 +119,14 @@ export interface InternalSearchOptions extends Omit<SearchOptions, 'terminal'> {
   findCopies?: ((query: ParsedQuery) => AsyncIterable<ListedEntry[]>) | undefined
 }
 
-/** The state of a search across all its pages. */
+/** The state of a search across all its result pages. */
 interface Search extends Omit<InternalSearchOptions, 'signal'> {
   checked: ValidatedSearch
   progress: SearchProgress
   local: Pick<StoreSearch, 'find'> & Partial<Pick<UnlistedMatches, 'start'>>
   /** Set if the search also reads the stored catalogs of offline members. */
   kept: SearchesOptions['kept']
-  /** Set if the search reads only this member's stored catalog, which it treats as this node's own. */
+  /** Set if the search reads only this member's stored catalog, in place of this node's own catalog. */
   keptFrom?: PeerKey
   /** Whether the search is for a restricted cid, which only the providers of restricted shares may see. */
   isPrivate: boolean
@@ -259,10 +259,10 @@ export class Searches {
   search(request: SearchQuery, { signal, ...options }: InternalSearchOptions): AsyncIterable<SearchEvent> {
     const search =
       request.after === undefined
-        ? this.#begin(request, options)
-        : this.#continue(request.after, request, options)
+        ? this.#beginSearch(request, options)
+        : this.#continueSearch(request.after, request, options)
     this.#checkCapacity()
-    return this.#pages(search, request.all === true, AbortSignal.any([signal, this.#ended.signal]))
+    return this.#runResultPages(search, request.all === true, AbortSignal.any([signal, this.#ended.signal]))
   }
 
   /** Returns the parsed query of a request that `search` has accepted. */
@@ -273,12 +273,12 @@ export class Searches {
       : this.#continuations.get(after, now).checked.query
   }
 
-  /** Reserves `count` row numbers that the caller has assigned after a page, so that the next page skips them. */
+  /** Reserves `count` row numbers that the caller has assigned after a result page, so that the next page skips them. */
   skipRows(token: string, count: number): void {
     this.#continuations.get(token, this.#options.clock.now()).progress.nextRow += count
   }
 
-  #begin(request: SearchQuery, options: Omit<InternalSearchOptions, 'signal'>): Search {
+  #beginSearch(request: SearchQuery, options: Omit<InternalSearchOptions, 'signal'>): Search {
     const { store, clock, restricted } = this.#options
     const checked = validateSearch(request, clock.now(), wordFrequency(store, clock))
     const isPrivate = checked.isRestrictedLink || checked.query.cids.some(cid => restricted?.cids.get(cid))
@@ -288,7 +288,7 @@ export class Searches {
     const stored = kept ? this.#searchOf(kept.store, () => kept.library.providers()) : this.#store
     const local =
       (this.#options.unlisted ?? options.findCopies)
-        ? new UnlistedMatches(stored, this.#unlisted(checked.query, options), this.#options)
+        ? new UnlistedMatches(stored, this.#findUnlistedFiles(checked.query, options), this.#options)
         : stored
     const search = { ...options, checked, progress: new SearchProgress(), isPrivate, kept }
     const { from } = checked.options
@@ -300,7 +300,7 @@ export class Searches {
     }
   }
 
-  async *#unlisted(
+  async *#findUnlistedFiles(
     query: ParsedQuery,
     { findCopies, publicOnly }: Omit<InternalSearchOptions, 'signal'>
   ): AsyncGenerator<ListedEntry[]> {
@@ -312,7 +312,7 @@ export class Searches {
       for await (const group of groups ?? []) yield group.filter(entry => matches(query, entry))
   }
 
-  #continue(
+  #continueSearch(
     token: string,
     request: SearchQuery,
     { publicOnly }: Omit<InternalSearchOptions, 'signal'>
@@ -330,8 +330,8 @@ export class Searches {
     return { ...earlier, checked, progress }
   }
 
-  /** Yields the hits of one page, or of every page with `isAll`, followed by a single `done`. */
-  async *#pages(search: Search, isAll: boolean, signal: AbortSignal): AsyncGenerator<SearchEvent> {
+  /** Yields the hits of one result page, or of every page with `isAll`, followed by a single `done`. */
+  async *#runResultPages(search: Search, isAll: boolean, signal: AbortSignal): AsyncGenerator<SearchEvent> {
     const { self, links, emit, clock } = this.#options
     const { checked, progress } = search
     const { timeoutMs, isWithheld } = checked.options
@@ -346,7 +346,7 @@ export class Searches {
     emit?.({ type: 'search:started', text })
     try {
       for (;;) {
-        const { done, hasMore } = yield* this.#page(search, pageMs, signal, hit => {
+        const { done, hasMore } = yield* this.#runResultPage(search, pageMs, signal, hit => {
           if (hit.type === 'hit') total.hits++
           return { ...hit, elapsedMs: total.elapsedMs + hit.elapsedMs }
         })
@@ -365,7 +365,7 @@ export class Searches {
           return yield {
             ...done,
             ...total,
-            coverage: this.#withKept(search, done.coverage),
+            coverage: this.#withOfflineMembers(search, done.coverage),
             ...(next !== undefined && { next }),
             ...(suggestions.length > 0 && { suggestions })
           }
@@ -378,8 +378,8 @@ export class Searches {
     }
   }
 
-  /** Adds the offline members whose stored catalogs the search has read to its coverage. */
-  #withKept(
+  /** Extends a search's coverage report with the offline members whose stored catalogs were searched. */
+  #withOfflineMembers(
     { kept, checked: { options } }: Search,
     coverage: SearchDoneEvent['coverage']
   ): SearchDoneEvent['coverage'] {
@@ -395,7 +395,7 @@ export class Searches {
     }
   }
 
-  async *#page(
+  async *#runResultPage(
     search: Search,
     timeoutMs: number,
     signal: AbortSignal,
@@ -409,7 +409,7 @@ export class Searches {
     const emitter = new EventEmitter()
     const events = on(emitter, 'event', { signal }) as AsyncIterable<[SearchEvent, Promise<void> | undefined]>
     const onEvent = (event: SearchEvent): void =>
-      void emitter.emit('event', event, event.type === 'done' ? undefined : this.#remember(event))
+      void emitter.emit('event', event, event.type === 'done' ? undefined : this.#recordHit(event))
     const run = new SearchRun({
       query: checked.query,
       session: {
@@ -450,7 +450,7 @@ export class Searches {
   }
 
   /** Records a hit. A restricted cid is saved as restricted before the caller sees it, so that it is never flooded. */
-  #remember({ cid, name, path, size, mime, providers, restricted }: Hit): Promise<void> | undefined {
+  #recordHit({ cid, name, path, size, mime, providers, restricted }: Hit): Promise<void> | undefined {
     const others = providers.flatMap(({ peerId }) => (peerId === this.#options.self ? [] : peerId))
     if (restricted && others.length > 0) return this.#options.restricted?.cids.add(others, [{ cid, name }])
     for (const { peerId, how, denied, path: at = path } of providers)
@@ -498,7 +498,7 @@ export class Searches {
       providersToSearch: () =>
         isPrivate || keptFrom !== undefined
           ? { own: own(), providers: [], isJoining: false, hasHorizon: false }
-          : this.#census(),
+          : this.#providersToSearch(),
       knownNodeCount: () => knownNodeCount?.() ?? 0,
       neighbours: () => (isPrivate ? [] : links.neighbours()),
       restrictedProviders: () => (publicOnly ? [] : (restricted?.providers() ?? [])),
@@ -523,7 +523,7 @@ export class Searches {
     }
   }
 
-  #census(): ProvidersToSearch {
+  #providersToSearch(): ProvidersToSearch {
     const { catalog, links, remainingJoinMs } = this.#options
     const census = catalog.census()
     return links.neighbours().length === 0 && (remainingJoinMs?.() ?? 0) > 0
@@ -560,7 +560,7 @@ export class Searches {
       this.#counts.add('request-failed')
       this.#options.onRequestFailed?.(error)
     })
-    this.#guard(() => onResponse(response ?? null))
+    this.#runAndReportErrors(() => onResponse(response ?? null))
   }
 
   /** Executes the actions that the search engine returned. */
@@ -569,7 +569,7 @@ export class Searches {
       if (action.kind === 'send') this.#send(action.to, action.message)
       else if (action.kind === 'strike') this.#options.links.strike(action.peer, action.reason)
       else if (!this.#running.values().some(run => run.onFloodEvent(action)) && action.kind === 'ended')
-        // This flood has outlasted its search.
+        // The search that started this flooded query has ended.
         this.#perform(this.#engine.cancel(action.id, this.#now()))
     }
     this.#keepTicking()
@@ -597,12 +597,12 @@ export class Searches {
   }
 
   #tick(): void {
-    this.#guard(() => this.#perform(this.#engine.tick(this.#now())))
-    for (const search of [...this.#running]) this.#guard(() => search.tick())
+    this.#runAndReportErrors(() => this.#perform(this.#engine.tick(this.#now())))
+    for (const search of [...this.#running]) this.#runAndReportErrors(() => search.tick())
   }
 
   /** Catches and reports errors, because a timer has no caller, and one search's failure must not end the others. */
-  #guard(work: () => void): void {
+  #runAndReportErrors(work: () => void): void {
     try {
       work()
     } catch (error) {

@@ -1,5 +1,5 @@
 /**
- * Adds this node's files that are in no catalog to one of its own searches. They are collected in the background, one step
+ * Extends a search by this node with the local files that are in no catalog. The files are collected in the background, one batch
  * (`MATCHES_PER_STEP` matches) ahead of the search, so that neither their number nor a slow disk delays the other results.
  */
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
@@ -10,10 +10,12 @@ import { realTimeMs } from '../timing/real-time.ts'
 import { disposableTimer, KEEP_ALIVE } from '../timing/timers.ts'
 
 export const MATCHES_PER_STEP = 1_000
-/** A search waits this long for the first step, so that its matches are ranked with those of the store. */
+/**
+ * A search waits this long for the first batch of unlisted files, so that they are ranked together with the catalog's matches.
+ */
 const HEAD_START_MS = 250
 const SLICE_MS = 8
-/** The cursor value that means the store has no more matches. */
+/** The cursor value that means the catalog store has no more matches. */
 const END = 'end'
 
 interface UnlistedPorts {
@@ -26,7 +28,7 @@ export class UnlistedMatches implements Pick<StoreSearch, 'find'> {
   readonly #store: Pick<StoreSearch, 'find'>
   readonly #groups: AsyncIterator<ListedEntry[]>
   readonly #ports: UnlistedPorts
-  /** All matches so far. They are retained because a page may be requested again. */
+  /** All matches so far. They are retained because a result page may be requested again. */
   readonly #found: ListedEntry[] = []
   #state: 'idle' | 'collecting' | 'ended' | 'failed' = 'idle'
 
@@ -43,7 +45,7 @@ export class UnlistedMatches implements Pick<StoreSearch, 'find'> {
     await Promise.race([this.#collect(0), timeout])
   }
 
-  /** Collects the step that follows `taken` matches. Never rejects. */
+  /** Collects the next batch of matches after the first `taken`. Never rejects. */
   async #collect(taken: number): Promise<void> {
     if (this.#state !== 'idle') return
     this.#state = 'collecting'

@@ -1,5 +1,5 @@
 /**
- * The devices whose offers are accepted without prompting the user, up to a daily limit.
+ * The devices whose transfer offers are accepted without prompting the user, up to a daily limit.
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 

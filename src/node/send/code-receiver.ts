@@ -64,7 +64,7 @@ export class CodeReceiver {
     this.#receipts = new Receipts(ports)
   }
 
-  /** Clears the spool, and resumes sending receipts for the downloads of an earlier run. */
+  /** Clears the folder of buffered files, and resumes sending delivery receipts for the downloads from before the restart. */
   async start(): Promise<void> {
     await this.#discard(this.#ports.spool)
     for (const record of this.#ports.downloads.recordsWithSendCode())
@@ -72,7 +72,7 @@ export class CodeReceiver {
   }
 
   /**
-   * Restores the link to a download's sender. Call it before the download is resumed.
+   * Restores the connection to a download's sender. Call it before the download is resumed.
    *
    * @throws NodeError `unreachable`, or `no-source` if the send has ended
    */
@@ -105,7 +105,7 @@ export class CodeReceiver {
     yield* this.#receive(request, lease, signal)
   }
 
-  /** Downloads exactly the proposed item, even if the sender later names a different one. @throws as `get` */
+  /** Downloads exactly the item in a transfer offer, even if the sender later names a different one. @throws as `get` */
   async *downloadOffer(
     from: PeerKey,
     proposal: OfferProposal,
@@ -250,7 +250,7 @@ export class CodeReceiver {
     }
   }
 
-  /** Deletes a path in the spool, with its downloads. Never rejects. */
+  /** Deletes a path in the folder of buffered files, and the downloads to that path. Never rejects. */
   async #discard(path: string): Promise<void> {
     const { downloads, remove, onError } = this.#ports
     for (const download of downloads.list())

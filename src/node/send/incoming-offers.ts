@@ -17,7 +17,7 @@ import { recipientNamed } from './recipient.ts'
 /** Each accepted offer takes one of the four send streams of a connection. */
 export const MAX_OFFERS_PER_DEVICE = 4
 const MAX_OFFERS = 64
-/** An offer that is not repeated for this long is dropped, ms. */
+/** A transfer offer that its sender has not repeated for this long is dropped, ms. */
 const OFFER_TTL_MS = 30_000
 
 export interface IncomingOffersPorts {
@@ -70,7 +70,7 @@ export class IncomingOffers implements OffersApi {
   list(): OfferList {
     const { senders, deviceOf } = this.#ports
     return {
-      offers: this.#pending().map(entry => this.#view(entry)),
+      offers: this.#pendingOffers().map(entry => this.#view(entry)),
       alwaysAccepted: senders.list().map(deviceOf)
     }
   }
@@ -134,7 +134,7 @@ export class IncomingOffers implements OffersApi {
   #add(peer: PeerKey, proposal: OfferProposal): Entry {
     const { senders, downloads, random, onChange, onError } = this.#ports
     const code = parseSendCode(proposal.code)
-    // An Internet code would make this node contact a DHT.
+    // Reject an Internet code, which would make this node contact a DHT.
     if (dhtTopicOf(code) !== undefined) throw new Error('an offer cannot have an Internet code')
     const entry: Entry = {
       id: Buffer.from(random.bytes(4)).toString('hex'),
@@ -184,12 +184,12 @@ export class IncomingOffers implements OffersApi {
     if (entry.reply.state === 'pending') this.#ports.onChange()
   }
 
-  #pending(): Entry[] {
+  #pendingOffers(): Entry[] {
     return [...this.#entries].filter(({ reply }) => reply.state === 'pending')
   }
 
   #find(id: string): Entry {
-    const entry = this.#pending().find(each => each.id === id)
+    const entry = this.#pendingOffers().find(each => each.id === id)
     if (entry !== undefined) return entry
     throw notFoundError(
       `offer ${id} is not pending: it may have been answered or withdrawn; see: p2pnode offers`

@@ -34,7 +34,7 @@ export interface OutgoingOfferPorts {
   onError(error: unknown): void
 }
 
-/** @throws NodeError `forbiddenError` */
+/** @throws NodeError `forbidden` */
 export function checkRecipient(to: RecipientDevice, ports: OutgoingOfferPorts): void {
   const obstacle = ports.refusalReason(to.peerId)
   if (obstacle !== undefined)

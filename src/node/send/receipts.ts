@@ -23,7 +23,7 @@ export class Receipts {
     this.#ports = ports
   }
 
-  /** Waits for the reporting tasks. Call it after the sender links have ended. */
+  /** Waits for the reporting tasks. Call it after the connections to the senders have ended. */
   async stop(): Promise<void> {
     await Promise.all(this.#reporting.values())
   }

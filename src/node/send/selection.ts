@@ -33,7 +33,7 @@ export interface SendSelection {
   /** The items to send, sorted by path. Each path starts with the name of its argument. */
   items: InventoryItem[]
   leftOut: ShareError[]
-  /** Arguments that were numbered because an earlier one has the same name. */
+  /** Arguments that got a numeric suffix because an earlier argument has the same name. */
   renamed: Array<{ path: string; name: string }>
 }
 

@@ -1,5 +1,6 @@
 /**
- * The state of one send: which peers have proved its code, how much each receiver has saved, and when the send ends.
+ * The state of one send: which peers have proved that they know its code, how much each receiver has saved, and when the send
+ * ends.
  */
 
 import type { Clock, PeerKey } from '../../base/ports.ts'
@@ -23,8 +24,8 @@ import { emptyFolders } from './selection.ts'
 import type { SentFiles } from './sent-files.ts'
 
 /**
- * How long an idle send stays open after a transfer that did not prove arrival, in ms. Phones request a file again after
- * prompting their user, and a receiver that skipped files may request the rest.
+ * How long an idle send stays open after a transfer that did not confirm that every file arrived, in ms. Phones request a file
+ * again after prompting their user, and a receiver that skipped files may request the rest.
  */
 export const SEND_IDLE_TIMEOUT_MS = 30_000
 /** The maximum number of excluded paths in each progress event. The first and the last event list all of them. */
@@ -41,7 +42,7 @@ interface Receiver {
   /** Undefined until the receiver's first receipt. For a browser, `arrived` only means that every byte was sent. */
   verdict: DeliveryVerdict | undefined
   hasStarted: boolean
-  /** Whether the receiver runs an older version that ignores private file permissions. */
+  /** Whether the receiver runs an older p2pnode version that ignores private file permissions. */
   isOlder?: boolean
   /** The number of open streams or HTTP requests. */
   streams: number
@@ -123,8 +124,8 @@ export class SendSession {
   }
 
   /**
-   * Called when a peer has proved the code or a browser has requested the file. Dispose of the result when the receiver
-   * disconnects.
+   * Called when a peer has proved that it knows the code, or a browser has requested the file. Dispose of the result when the
+   * receiver disconnects.
    */
   onReceiverConnected(peer: PeerKey, isBrowser = false): Disposable {
     const { nicknameOf, clock } = this.#options
@@ -245,7 +246,7 @@ export class SendSession {
   #problemOf({ verdict }: Receiver): string | undefined {
     switch (verdict) {
       case 'failed':
-        // The recipient's reply to the offer reports the cause instead.
+        // The recipient's reply to the offer reports the cause of the failure instead.
         if (this.#options.to !== undefined && this.#offerState !== 'needs-code') return undefined
         return 'the download failed; the receiver can retry with the same code'
       case 'partial':

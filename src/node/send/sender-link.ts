@@ -1,6 +1,6 @@
 /**
- * A receiver's link to a sender that has proved the code. It reconnects until the send ends, so a sender that sleeps or changes
- * networks still gets its receipt.
+ * A receiver's connection to a sender that has proved that it knows the code. It reconnects until the send ends, so a sender that
+ * sleeps or changes networks still gets its receipt.
  */
 import { backoffMs } from '../../base/backoff.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
@@ -20,7 +20,7 @@ type Offer = Extract<SendMessage, { type: 'offer' }>
 
 export interface SenderLinkPorts {
   clock: Clock
-  /** Proves the code to the same peer again. */
+  /** Reconnects to the same sender and repeats the code handshake. */
   connect(signal: AbortSignal): Promise<HandshakeResult>
   onError(error: unknown): void
 }

@@ -1,5 +1,6 @@
 /**
- * Maintains one sender link per code, shared by callers and by downloads that continue without a caller.
+ * Maintains one connection to the sender of each transfer code, shared by callers and by downloads that continue without a
+ * caller.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import { CodeError, dhtTopicOf, formatCode, parseSendCode, type SendCode } from '../../send/index.ts'
@@ -12,7 +13,10 @@ import { CODE_LIFETIME_MS } from './sends.ts'
 
 /** The default timeout for finding a sender, in ms. */
 const DEFAULT_TIMEOUT_MS = 30_000
-/** An unused link stays open for this long, ms: a reader makes several requests in a row. */
+/**
+ * How long an unused connection to a sender stays open, in ms, because a client that streams a file makes several requests in a
+ * row.
+ */
 const LINGER_MS = 1_000
 
 export interface SenderLinksPorts extends SenderSearchPorts {
@@ -26,12 +30,12 @@ export interface SenderLinkOptions {
   rendezvous?: string[] | undefined
 }
 
-/** Keeps a link open until it is disposed. */
+/** Keeps a connection to a sender open until the lease is disposed. */
 export interface LinkLease extends Disposable {
   link: SenderLink
   /** The code in its canonical spelling. */
   code: string
-  /** Returns another lease on the same link. */
+  /** Returns another lease on the same `SenderLink`. */
   renew(): LinkLease
 }
 
@@ -41,7 +45,10 @@ interface Entry {
   closing: AbortController
   leases: Set<LinkLease>
   cancelLinger?: () => void
-  /** A lease that is held for a user who repeats the command after a restart, perhaps only after the download has finished. */
+  /**
+   * A lease that keeps the connection to the sender open for a user who repeats the command after a restart, perhaps only after
+   * the download has finished.
+   */
   reserved?: LinkLease
 }
 

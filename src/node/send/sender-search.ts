@@ -1,5 +1,5 @@
 /**
- * Finds the peer that sends with a code, and proves the code to it.
+ * Finds the peer that sends with a code, and proves to that peer that this node knows the code.
  */
 
 import { backoffMs } from '../../base/backoff.ts'
@@ -48,7 +48,7 @@ export interface SenderSearchPorts {
   onError(error: unknown): void
 }
 
-/** A stream on which both sides have proved the code, or the reason why there is none. */
+/** A stream on which both sides have proved that they know the code, or the reason why there is none. */
 export type HandshakeResult = SendStream | SendRefusal | 'unreachable'
 
 export class SenderSearch {
@@ -81,7 +81,7 @@ export class SenderSearch {
         const seen = joins.count
         for await (const peer of connectedPeerCount() === 0
           ? []
-          : this.#claimants(addressCid(code), searchSignal)) {
+          : this.#findClaimedSenders(addressCid(code), searchSignal)) {
           if (tried.has(peer) || tried.size >= MAX_RESPONDERS) continue
           const response = await this.handshake(peer, code, searchSignal, tried)
           if (typeof response !== 'string') return { peer, stream: response }
@@ -103,7 +103,10 @@ export class SenderSearch {
     throw new NodeError({ code: 'no-source', ...withReason(reason), message })
   }
 
-  /** Runs the code handshake with a peer. @param tried - the peer is added to this set once it has been able to test a guess */
+  /**
+   * Runs the code handshake with a peer.
+   * @param tried - the peer is added to this set once it has been able to test a guess at the code's secret
+   */
   async handshake(
     peer: PeerKey,
     code: SendCode,
@@ -146,8 +149,8 @@ export class SenderSearch {
     signal.throwIfAborted()
   }
 
-  /** Yields the peers that are reported to be sending under an address, for one search round. */
-  async *#claimants(address: string, signal: AbortSignal): AsyncGenerator<PeerKey> {
+  /** Yields the peers that are reported to be sending with a code that has this public address, for one search round. */
+  async *#findClaimedSenders(address: string, signal: AbortSignal): AsyncGenerator<PeerKey> {
     const finished = new AbortController()
     using round = timeLimit(this.#ports.clock, ROUND_MS, signal, finished.signal)
     try {

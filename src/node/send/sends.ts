@@ -1,5 +1,6 @@
 /**
- * Manages this node's sends with codes. It responds to lookups of a code, and serves the files to peers that prove the code.
+ * Manages this node's sends with codes. It responds to lookups of a code, and serves the files to peers that prove that they know
+ * the code.
  */
 
 import { abortable } from '../../base/abort.ts'
@@ -59,7 +60,7 @@ export class Sends {
   readonly #ports: SendsPorts
   /** The active sends, keyed by the cid of their code's address. */
   readonly #open = new Map<string, SendSession>()
-  /** The running exchanges with receivers that have proved a code or have been sent an offer. */
+  /** The running exchanges with receivers that have passed the code handshake or have been sent an offer. */
   readonly #exchanges = new Set<Promise<void>>()
   #stopping = new AbortController()
 
@@ -100,7 +101,7 @@ export class Sends {
     const announcer = request.internet
       ? await this.#ports.openAnnouncer(request.rendezvous, ended.signal)
       : undefined
-    const sending = await this.#begin(request, to, ended)
+    const sending = await this.#beginSend(request, to, ended)
     if (to !== undefined) void this.#track(this.#offer(sending, to, ended))
     const topic = dhtTopicOf(sending.code)
     if (topic !== undefined) announcer?.announce(topic, obstacle => sending.onProblem(obstacle))
@@ -141,8 +142,8 @@ export class Sends {
     await withdrawOffer(sending, to, this.#ports)
   }
 
-  /** Scans the paths, opens a code until `ended` aborts, and starts hashing. */
-  async #begin(
+  /** Scans the paths, creates a code that is valid until `ended` aborts, and starts hashing. */
+  async #beginSend(
     request: SendRequest,
     to: RecipientDevice | undefined,
     ended: AbortController

@@ -79,7 +79,7 @@ export class SentFiles {
     const { signal } = this.#ended
     const tree = new FolderTree()
     await forEachLimit(this.#files, CONCURRENT_HASHES, async selected => {
-      const hashed = this.#cached(selected) ?? (await this.#hash(selected))
+      const hashed = this.#cachedHashOf(selected) ?? (await this.#hash(selected))
       this.#hashed.set(selected, hashed)
       this.#hashedBytes += selected.file.size
       tree.set(selected.path, { cid: hashed.root, size: selected.file.size })
@@ -177,7 +177,7 @@ export class SentFiles {
     return error
   }
 
-  #cached({ file }: SelectedFile): HashedFile | undefined {
+  #cachedHashOf({ file }: SelectedFile): HashedFile | undefined {
     const digests = this.#withCache(file.size, cache => cache.digests(file))
     return digests && { file, digests, root: buildManifest(digests, file.size).root }
   }

@@ -33,7 +33,7 @@ export interface ActiveShare {
   onFilesChanged(inside?: readonly string[]): void
   /** Reports that a block of the file at `inside` does not match its digest, although the file appears unchanged. */
   onDigestMismatch(inside: string): void
-  /** Rebuilds the share's rows after the index has lost them. */
+  /** Rebuilds the share's file rows after the index has lost them. */
   rebuildRows(): void
   /** Checks the root, and rescans the whole share if the last full check is older than `rescanMs`. */
   check(rescanMs: number): Promise<void>
@@ -45,7 +45,7 @@ export interface ActiveShare {
   unshareBelow?(real: string): Promise<boolean>
   /** Returns the unavailable paths of a folder inside the share. Only shares that can be followed implement it. */
   unavailablePathsIn?(path: string): string[]
-  /** Stops the share's work. Its rows are retained for the next run. */
+  /** Stops the share's work. Its index rows are retained for the node's next start. */
   close(): Promise<void>
   /** Called when the share has been permanently removed from the list. */
   onRemoved(): void

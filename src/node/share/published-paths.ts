@@ -16,7 +16,7 @@ export type UnavailableReason = WaitingFile['why'] | 'lacking'
 /** The placeholder cid of a path whose content is unknown, e.g. because the path was recovered from the hash cache. */
 export const UNKNOWN_CONTENT = ''
 
-/** The rows of the share that are not withheld. */
+/** The index rows of the share's files that are not withheld from peers. */
 export interface ServedRows {
   count(): number
   cidAt(path: string): string | undefined
@@ -42,7 +42,7 @@ export class PublishedPaths {
     this.#onError = onError
   }
 
-  /** Whether the share has published a complete folder version, in this run or an earlier one. */
+  /** Whether the share has published a complete folder version, before or since the node started. */
   get hasPublished(): boolean {
     return this.#hasPublished
   }
@@ -51,7 +51,10 @@ export class PublishedPaths {
     return this.#marks
   }
 
-  /** False until `compareWithRows` has found the paths of earlier runs that have no row. `classifyAbsentPaths` must not be called until then. */
+  /**
+   * False until `compareWithRows` has found the previously published paths that have no index row. `classifyAbsentPaths` must not
+   * be called until then.
+   */
   get isComparedWithRows(): boolean {
     return this.#isCompared
   }
@@ -63,11 +66,11 @@ export class PublishedPaths {
    */
   async load(rows: ServedRows, recover: () => Promise<string[]>): Promise<void> {
     this.#isCompared = false
-    this.#hasPublished = Boolean(this.#try(store => store.pathsAfter(this.#share, '', 1).length))
+    this.#hasPublished = Boolean(this.#tryWithStore(store => store.pathsAfter(this.#share, '', 1).length))
     if (this.#hasPublished) return
     for (const path of await recover()) this.#set(path, UNKNOWN_CONTENT)
     this.#hasPublished =
-      this.#unsaved.size > 0 || this.#try(store => store.pathsAfter(this.#share, '', 1).length) === 1
+      this.#unsaved.size > 0 || this.#tryWithStore(store => store.pathsAfter(this.#share, '', 1).length) === 1
     this.#hasPublished = (await this.#addAll(rows)) > 0 || this.#hasPublished
     this.save()
   }
@@ -77,12 +80,12 @@ export class PublishedPaths {
     this.#isCompared = false
   }
 
-  /** Compares the stored paths with the rows. They differ after a crash, and if the index was rebuilt. */
+  /** Compares the stored paths with the share's index rows. They differ after a crash, and if the index was rebuilt. */
   async compareWithRows(rows: ServedRows, signal: AbortSignal): Promise<void> {
     this.#isCompared = true
     try {
       let matched = 0
-      for (const [path, cid] of this.#all()) {
+      for (const [path, cid] of this.#allPaths()) {
         const current = rows.cidAt(path)
         if (current === undefined && !this.#isMarked(path)) this.#absent.set(path, cid)
         if (current === undefined) continue
@@ -97,7 +100,7 @@ export class PublishedPaths {
   }
 
   /** Yields every published path that is not deleted, with its cid. @throws if the store cannot be read */
-  *#all(): Generator<[path: string, cid: string]> {
+  *#allPaths(): Generator<[path: string, cid: string]> {
     this.save()
     const unsaved = new Map(this.#unsaved)
     for (const [path, cid] of unsaved) if (cid !== null) yield [path, cid]
@@ -110,7 +113,7 @@ export class PublishedPaths {
 
   /** Returns every published path that is not deleted. @throws if the store cannot be read */
   paths(): Set<string> {
-    return new Set(this.#all().map(([path]) => path))
+    return new Set(this.#allPaths().map(([path]) => path))
   }
 
   onAdded(path: string, cid: string): void {
@@ -140,7 +143,7 @@ export class PublishedPaths {
   /** Whether the share has published this content, at any path that is not deleted. */
   hasContent(cid: string): boolean {
     this.save()
-    return this.#try(store => store.hasContent(this.#share, cid)) ?? false
+    return this.#tryWithStore(store => store.hasContent(this.#share, cid)) ?? false
   }
 
   /**
@@ -178,7 +181,7 @@ export class PublishedPaths {
   /** Writes the unsaved changes. If that fails, they are written by a later call. */
   save(): void {
     if (this.#unsaved.size === 0) return
-    this.#try(store => {
+    this.#tryWithStore(store => {
       store.update(this.#share, this.#unsaved)
       this.#unsaved.clear()
     })
@@ -188,20 +191,20 @@ export class PublishedPaths {
   /** Deletes the stored paths of a share that was removed. */
   forget(): void {
     this.#unsaved.clear()
-    this.#try(store => store.forget(this.#share))
+    this.#tryWithStore(store => store.forget(this.#share))
   }
 
   #lastCidAt(path: string): string | undefined {
     return this.#unsaved.has(path)
       ? (this.#unsaved.get(path) ?? undefined)
-      : this.#try(store => store.cidAt(this.#share, path))
+      : this.#tryWithStore(store => store.cidAt(this.#share, path))
   }
 
   #set(path: string, cid: string): void {
     if (this.#unsaved.set(path, cid).size >= this.#saveAt) this.save()
   }
 
-  /** Records the paths of all served rows. @returns the number of paths */
+  /** Records the paths of all served files. @returns the number of paths */
   async #addAll(rows: ServedRows): Promise<number> {
     let count = 0
     for (const batch of rows.all()) {
@@ -216,7 +219,7 @@ export class PublishedPaths {
     return [...foldersAbove(path), path].some(each => this.#marks.get(each)?.paths.has(path))
   }
 
-  /** Removes a path from the absent and the marked paths. @returns its last cid */
+  /** Removes a path from the unclassified absent paths and from the paths marked as unavailable. @returns its last cid */
   #removeAbsent(path: string): string | undefined {
     const absent = this.#absent.get(path)
     if (this.#absent.delete(path) || this.#marks.size === 0) return absent
@@ -230,7 +233,7 @@ export class PublishedPaths {
     return undefined
   }
 
-  #try<Result>(run: (store: PublishedPathStore) => Result): Result | undefined {
+  #tryWithStore<Result>(run: (store: PublishedPathStore) => Result): Result | undefined {
     try {
       return run(this.#store)
     } catch (error) {

@@ -1,5 +1,5 @@
 /**
- * The in-memory state of one share's files: the files that have no row yet, and the errors of other files.
+ * The in-memory state of one share's files: the files that have no index row yet, and the errors of other files.
  */
 
 import { problemOf } from '../../base/reasons.ts'
@@ -17,7 +17,7 @@ import { WITHHOLDING_REASONS } from './share-summary.ts'
 /** The maximum number of errors that a share lists. Withheld files and other errors are each guaranteed half of the list. */
 const MAX_ERRORS = 100
 
-/** A file that a scan has found, tracked until its row is written. */
+/** A file that a scan has found, tracked until its index row is written. */
 export interface ScannedFile {
   /** The path inside the share. Empty if the share is a single file. */
   path: string
@@ -29,7 +29,7 @@ export interface ScannedFile {
   cid?: string | undefined
   /** The hash that the index had cached for the file, perhaps under another name. */
   earlier?: CachedHash | undefined
-  /** The row merge of the last scan that found the file. */
+  /** The `RowReconciler` of the last scan that found the file. */
   merge?: { markRowSeen(row: Pick<FileRow, 'id'>): void } | undefined
   /** Whether hashing has failed. The share's errors give the reason. */
   failed?: boolean
@@ -64,7 +64,7 @@ export class ShareFiles {
   readonly #saved: SavedShare
   readonly #index: FileIndex | undefined
   readonly #known = new Map<string, ScannedFile>()
-  /** The sizes of the rows that are about to be replaced or removed, by path. */
+  /** The sizes of the files whose index rows are about to be replaced or removed, by path. */
   readonly #staleRows = new Map<string, number>()
   /** The errors by path, without duplicates. */
   readonly #errors = new Map<string, KnownError[]>()
@@ -95,7 +95,7 @@ export class ShareFiles {
     return this.hashedCount + this.#known.size + this.backlog.files
   }
 
-  /** The number of files that have neither a row nor an error. */
+  /** The number of files that have neither an index row nor an error. */
   get pendingCount(): number {
     return this.#counts.unhashed + this.#counts.hashed + this.backlog.files
   }
@@ -105,7 +105,7 @@ export class ShareFiles {
     return this.#counts.unhashed
   }
 
-  /** The number of files that have a current row and are not withheld. */
+  /** The number of files that have a current index row and are not withheld. */
   get hashedCount(): number {
     return Math.max(0, (this.#index?.section(this.section.id)?.files ?? 0) - this.#staleRows.size)
   }
@@ -148,7 +148,7 @@ export class ShareFiles {
     this.addError({ path: folder ?? path, message, isUnreadable: true })
   }
 
-  /** Marks a pending file as late, so that the next folder version does not wait for it. @returns whether its state has changed */
+  /** Defers a pending file, so that the next folder version does not wait for it. @returns whether its state has changed */
   defer(known: ScannedFile, reason: Lateness): boolean {
     if (!this.isCurrent(known) || hashStageOf(known) !== 'unhashed' || this.#late.get(known.path) === reason)
       return false
@@ -165,8 +165,8 @@ export class ShareFiles {
   }
 
   /**
-   * Returns the symlinks whose targets are at or below `paths`, because they change with their targets. A link whose name differs
-   * between NFC and NFD is left to the next full scan, because only the file system knows which form it has.
+   * Returns the symlinks whose targets are at or below `paths`, because they change with their targets. A symlink whose name
+   * differs between NFC and NFD is left to the next full scan, because only the file system knows which form it has.
    */
   linksTo(paths: ReadonlySet<string>): string[] {
     return [...(this.#index?.links(this.section.id) ?? []), ...this.#known.values()]
@@ -184,21 +184,21 @@ export class ShareFiles {
     const before = this.#known.get(known.path)
     if (before !== undefined) this.delete(before)
     this.#known.set(known.path, known)
-    this.#count(known, 1)
+    this.#adjustTotals(known, 1)
   }
 
   delete(known: ScannedFile): void {
     if (!this.isCurrent(known)) return
     this.#known.delete(known.path)
-    this.#count(known, -1)
+    this.#adjustTotals(known, -1)
   }
 
   onHashed(known: ScannedFile, file: FileMetadata, cid: string): void {
-    this.#update(known, { file, cid })
+    this.#updateFile(known, { file, cid })
   }
 
   onFailed(known: ScannedFile, error: unknown): void {
-    this.#update(known, { failed: true })
+    this.#updateFile(known, { failed: true })
     this.addError({ path: known.path, ...problemOf(error), isUnreadable: true })
   }
 
@@ -211,7 +211,7 @@ export class ShareFiles {
     this.#unannounced.add(path)
   }
 
-  /** Marks a row as stale, so that it is no longer counted although it is still in the index. */
+  /** Marks a file's row as stale, so that it is no longer counted although it is still in the index. */
   markRowStale({ path, size }: FileRow): void {
     if (this.#staleRows.has(path)) return
     this.#staleRows.set(path, size)
@@ -239,7 +239,7 @@ export class ShareFiles {
     for (const folder of foldersAbove(error.path)) this.#errorFolders.add(folder)
   }
 
-  /** Yields the rows at and below a path that are withheld because they are, or may be, private. */
+  /** Yields the index rows of the files at and below a path that are withheld because they are, or may be, private. */
   *withheldRowsAt(path: string): Generator<FileRow, undefined> {
     const scope = new Set([path.normalize('NFC')])
     for (const row of this.#index?.withheldRows(this.section.id) ?? [])
@@ -280,7 +280,7 @@ export class ShareFiles {
     }
   }
 
-  /** @param ledgerGap - if given, overrides the reason that is stored in each withheld row */
+  /** @param ledgerGap - if given, overrides the reason that is stored in the index row of each withheld file */
   view(state: Share['state'], ledgerGap?: PrivacyLedgerGap): Share {
     const { id, path, name, to } = this.#saved
     const isMissing = state === 'paused' && this.#errors.has('')
@@ -336,12 +336,12 @@ export class ShareFiles {
     return Boolean(this.#index?.section(id)?.withheld) && this.#index?.row(id, path)?.withheld !== undefined
   }
 
-  #update(known: ScannedFile, change: Partial<ScannedFile>): void {
-    this.#count(known, -1)
-    this.#count(Object.assign(known, change), 1)
+  #updateFile(known: ScannedFile, change: Partial<ScannedFile>): void {
+    this.#adjustTotals(known, -1)
+    this.#adjustTotals(Object.assign(known, change), 1)
   }
 
-  #count(known: ScannedFile, sign: 1 | -1): void {
+  #adjustTotals(known: ScannedFile, sign: 1 | -1): void {
     this.#counts[hashStageOf(known)] += sign
     this.#bytes += sign * known.file.size
     if (sign === -1) this.#late.delete(known.path)

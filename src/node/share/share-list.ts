@@ -39,11 +39,14 @@ export class ShareList {
   readonly updates: ShareUpdates
   readonly #ports: SharePorts
   readonly #saved = new Map<string, SavedShare>()
-  /** The shares that are served in this run, by id. */
+  /** The shares that are currently served, by id. */
   readonly #active = new Map<string, { share: ActiveShare; open: Open; collection: Disposable }>()
   /** Removed shares. A scan may still report changes to them, and saving those changes would restore the shares. */
   readonly #removed = new WeakSet<SavedShare>()
-  /** A share's second audience while its audience is being replaced. Only peers in both audiences have access. */
+  /**
+   * The additional audience that applies while a share's audience is being replaced. Only peers in both the old and the new
+   * audience have access.
+   */
   readonly #otherAudiences = new WeakMap<SavedShare, Audience>()
   readonly #holdOptions = new WeakMap<SavedShare, LocalContentOptions>()
   #prunedAt = Infinity
@@ -72,8 +75,8 @@ export class ShareList {
   }
 
   /**
-   * Activates the dormant shares of a kind, except shares of another network, and revoked shares that came back with an old copy
-   * of the list.
+   * Activates the saved shares of a kind, except shares of another network, and revoked shares that reappeared when an old share
+   * list was restored.
    */
   activate(kind: Kind, open: Open): void {
     for (const saved of this.inactiveShares(kind))
@@ -86,7 +89,7 @@ export class ShareList {
     if (this.all().some(({ saved }) => saved.to === 'lan')) await this.#ports.markLanInUse()
     this.#cancelTimer = this.#ports.clock.timers.every(ROOT_CHECK_MS, () => this.#check(), KEEP_ALIVE)
     for (const share of this.all()) share.onFilesChanged()
-    this.#cleanUp().catch(this.#onError)
+    this.#deleteOrphanedRows().catch(this.#onError)
   }
 
   async stop(): Promise<void> {
@@ -115,17 +118,17 @@ export class ShareList {
     return this.#active.get(id)?.share
   }
 
-  /** Returns all saved shares, including dormant ones. */
+  /** Returns all saved shares, including those that are not served. */
   savedShares(): Iterable<SavedShare> {
     return this.#saved.values()
   }
 
-  /** Returns the saved shares that are not served in this run. */
+  /** Returns the saved shares that are not currently served. */
   inactiveShares(kind: Kind): SavedShare[] {
     return [...this.#saved.values()].filter(saved => saved.kind === kind && !this.#active.has(saved.id))
   }
 
-  /** Whether an active or dormant share has this id. */
+  /** Whether any saved share, served or not, has this id. */
   hasId(id: string, kind?: Kind): boolean {
     return kind === undefined ? this.#saved.has(id) : this.#saved.get(id)?.kind === kind
   }
@@ -192,7 +195,7 @@ export class ShareList {
     await this.#drop(saved)
   }
 
-  /** Records that an audience is revoked, so that an old copy of the list or a damaged journal cannot restore it. */
+  /** Records that an audience is revoked, so that an old copy of the share list or a damaged journal cannot restore it. */
   async revoke(grant: AudienceGrant): Promise<void> {
     await this.#ports.store.setRevoked(grant, true).catch(this.#onError)
     await this.compact()
@@ -310,7 +313,7 @@ export class ShareList {
     await withdrawn
     share?.entries.fetched.forgetAll()
     share?.onRemoved()
-    // Dropping the rows is queued ahead of any later write, so there is no need to wait for it.
+    // Dropping the index rows is queued ahead of any later write, so there is no need to wait for it.
     for (const section of [id, entriesSection(id)]) this.#ports.index.drop(section).catch(this.#onError)
     if (share !== undefined) this.#ports.emit({ type: 'share:removed', id, path })
   }
@@ -324,8 +327,8 @@ export class ShareList {
     this.updates.drop(share.saved.id)
   }
 
-  /** Deletes the rows of shares that are no longer listed, as after leaving a group. */
-  async #cleanUp(): Promise<void> {
+  /** Deletes the index rows of shares that are no longer listed, as after leaving a group. */
+  async #deleteOrphanedRows(): Promise<void> {
     const { index, library, onScanned } = this.#ports
     for (const { id } of index.sections()) {
       const [share] = collectionOf(id)
@@ -334,14 +337,14 @@ export class ShareList {
     await Promise.all(this.all().map(share => share.whenIdle()))
     if (this.#cancelTimer === undefined) return
     onScanned?.()
-    await this.#prune()
+    await this.#pruneHashes()
   }
 
   /**
-   * Prunes unused hashes. The hashes of a share that is missing, dormant or being scanned are retained, because it will need
+   * Prunes unused hashes. The hashes of a share that is missing, inactive or being scanned are retained, because it will need
    * them.
    */
-  async #prune(): Promise<void> {
+  async #pruneHashes(): Promise<void> {
     const { index, holdings, clock } = this.#ports
     this.#prunedAt = clock.timers.uptime()
     const waiting = [...this.#saved.values()].filter(({ id }) => !this.get(id)?.isFullyIndexed)
@@ -352,9 +355,9 @@ export class ShareList {
 
   #check(): void {
     for (const share of this.all()) share.check(RESCAN_MS).catch(this.#onError)
-    // Joining or leaving a group folder changes which downloads are unlisted.
+    // Joining or leaving a group folder changes which downloads are announced without their individual files.
     this.#ports.library.refresh()
-    if (this.#ports.clock.timers.uptime() - this.#prunedAt >= PRUNE_MS) this.#prune().catch(this.#onError)
+    if (this.#ports.clock.timers.uptime() - this.#prunedAt >= PRUNE_MS) this.#pruneHashes().catch(this.#onError)
   }
 
   readonly #onError = (error: unknown): void => this.#ports.onError?.(error)

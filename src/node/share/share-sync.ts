@@ -207,9 +207,9 @@ export class ShareSync implements ActiveShare {
     if (this.entries.rows.isBusy || this.#files.withheldRowsAt('').some(() => true)) this.onFilesChanged()
   }
 
-  /** Releases the withheld files at and below a path inside the share for publication. @throws NodeError `disk` */
+  /** Allows the share to publish the withheld files at and below a path inside it. @throws NodeError `disk` */
   async releaseWithheldFiles(inside: string): Promise<void> {
-    // On a disk that renumbers its inodes, a row lacks the inode number, so the file's metadata is read again.
+    // On a disk that renumbers its inodes, an index row lacks the inode number, so the file's metadata is read again.
     const rows = [...this.#files.withheldRowsAt(inside)]
     const files: FileWithCid[] = []
     for (const { cid, file: stored } of rows) {
@@ -231,13 +231,14 @@ export class ShareSync implements ActiveShare {
   }
 
   view(): Share {
-    // The rows may have been classified as public or private by a privacy ledger that has since been lost.
+    // The indexed files may have been classified as public or private by a privacy ledger that has since been lost.
     const ledgerGap = this.#wasIdle ? undefined : this.#ports.ledger.gapFor(this.saved)
     const files = this.#files.view(this.#state(), ledgerGap)
     const { notes } = this.#scan
-    const view = { ...files, ...notes, remarks: [...notes.remarks, ...files.remarks], ...this.#waiting() }
+    const view = { ...files, ...notes, remarks: [...notes.remarks, ...files.remarks], ...this.#listWaitingFiles() }
     if (this.saved.includeReceived) view.includeReceived = true
-    // Without a file count, `kept` is shown only while the files are being fetched or the folder is missing.
+    // Without a file count, `kept` (the files that can be recovered from peers) is shown only while the files are being fetched
+    // or the folder is missing.
     if (this.#kept && (this.#kept.files !== null || this.#kept.isFetching || this.isMissing))
       view.kept = this.#kept
     if (this.#recoveryRemark !== undefined) view.remarks = [...view.remarks, this.#recoveryRemark]
@@ -348,10 +349,10 @@ export class ShareSync implements ActiveShare {
   }
 
   /**
-   * Waits for the scan, and returns the paths that a confirmation would publish, including files that are being written.
+   * Waits for the scan, and returns the paths that `shares --confirm` would publish, including files that are being written.
    *
    * @returns undefined if the scan has failed, or if the root or a disk inside the share is missing
-   * @throws NodeError `conflictError` while files wait for paused hashing
+   * @throws NodeError `conflict` while files wait for paused hashing
    */
   async pathsToConfirm(): Promise<string[] | undefined> {
     const { root, disks } = this.#scan
@@ -437,7 +438,7 @@ export class ShareSync implements ActiveShare {
     return this.published.isComparedWithRows && this.#comparing === undefined
   }
 
-  #compare(): void {
+  #comparePublishedPaths(): void {
     const { signal } = this.#abort
     this.#comparing ??= this.published
       .compareWithRows(this.#servedRows, signal)
@@ -463,7 +464,7 @@ export class ShareSync implements ActiveShare {
     return files.unavailableReason(path) ?? (isUnshareable ? 'unreadable' : undefined)
   }
 
-  #waiting(): Pick<Share, 'waiting' | 'moreWaiting'> {
+  #listWaitingFiles(): Pick<Share, 'waiting' | 'moreWaiting'> {
     const { unavailableMarks } = this.published
     const unpublished = [...this.#files.deferredFiles].filter(([path]) => !unavailableMarks.has(path))
     const all: WaitingFile[] = [
@@ -492,7 +493,7 @@ export class ShareSync implements ActiveShare {
     // After a failed scan, no path can be assumed to be deleted.
     if (this.#unavailableReason('') === undefined) {
       if (!this.#isCompared()) {
-        this.#compare()
+        this.#comparePublishedPaths()
         return
       }
       this.published.classifyAbsentPaths(path => this.#unavailableReason(path))

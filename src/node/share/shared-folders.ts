@@ -1,5 +1,5 @@
 /**
- * Resolves the folders of the user's shares that followers and links refer to.
+ * Resolves the folders of the user's shares that followers and share links refer to.
  */
 
 import type { PeerKey } from '../../base/ports.ts'
@@ -30,7 +30,7 @@ export class SharedFolders {
     return { share, path, restricted: sync.saved.to !== 'all', ...sync.folderAt(path) }
   }
 
-  /** Finds the folder that a peer refers to by cid and name. The peer's link may be older than the folder's content. */
+  /** Finds the folder that a peer refers to by cid and name. The peer's share link may be older than the folder's content. */
   findFolder(peer: PeerKey, wanted: FolderByName): ReturnType<typeof findFolder> {
     const allowed = this.#shares().filter(sync => this.#ports.allows(sync.saved.to, peer))
     return allowed.length === 0
@@ -48,7 +48,10 @@ export class SharedFolders {
     }
   }
 
-  /** Records which folder a link refers to, for followers that ignore the link's share id. The link still works if this fails. */
+  /**
+   * Records which folder a share link refers to, for followers that ignore the link's share id. The link still works if this
+   * fails.
+   */
   onLinkCreated(cid: string, folder: FolderId): void {
     try {
       this.#ports.published.addLink(cid, folder)
@@ -117,7 +120,7 @@ function findFolder(
   )
   if (matches.length > 0) return uniqueMatch(sameName.length > 0 ? sameName : matches)
   if (linked.length > 0 || listed !== undefined) return 'unknown'
-  // A share that is not listed yet may have the cid, or a folder of this name.
+  // A share whose first scan is still running may have the cid, or a folder of this name.
   if (shares.some(share => share.isFirstScan)) return 'unavailable'
   const roots = named(name).map(share => ({ share, path: '' }))
   return shares.some(share => share.hasFolderNamed(name)) ? 'ambiguous' : uniqueMatch(roots)

@@ -56,7 +56,9 @@ export interface ShareOptions {
   to?: Audience | undefined
   /** Also shares files that look like secrets, such as private keys. */
   secrets?: boolean | undefined
-  /** Also shares the private downloads received so far. For a path inside an existing share, releases the withheld files there. */
+  /**
+   * Also shares the private downloads received so far. For a path inside an existing share, publishes the withheld files there.
+   */
   withPrivate?: boolean | undefined
   /** Whether the share publishes the files that are received from now on. Also changes an existing share. */
   includeReceived?: boolean | undefined
@@ -92,7 +94,7 @@ export class Shares {
     this.folders = new SharedFolders(() => this.#userShares(), ports)
     this.#ledger = ports.ledger
     this.#ledger.onReclassifyNeeded(path => {
-      for (const sync of path === undefined ? this.#userShares() : this.#overlapping(dirname(path)))
+      for (const sync of path === undefined ? this.#userShares() : this.#sharesOverlapping(dirname(path)))
         sync.reclassifyWithheld()
     })
   }
@@ -120,10 +122,10 @@ export class Shares {
   }
 
   /**
-   * Returns the paths of a share that an earlier version's hash cache lists as shared. That cache also lists withheld files,
+   * Returns the paths of a share that an earlier release's hash cache lists as shared. That cache also lists withheld files,
    * which are omitted because they must not be marked as unavailable.
    */
-  async #lastShared({ path: root }: SavedShare): Promise<string[]> {
+  async #legacySharedPaths({ path: root }: SavedShare): Promise<string[]> {
     const { index, scanner, onCacheError } = this.#ports
     const excluded = new Set(this.#ledger.pathsWithin(root).map(({ path }) => path))
     const paths: string[] = []
@@ -165,7 +167,7 @@ export class Shares {
     const unconfirmed = this.#userShares().flatMap((sync): Problem[] => {
       const { id, path, doubt: own } = sync.saved
       const doubt = this.#ledgerGapIn(sync)
-      // The privacy ledger reports its own gap in a separate warning.
+      // The privacy ledger reports its own possible loss of records in a separate warning.
       if (!doubt || (!own && (this.#ledger.gap || sync.unconfirmedPaths().length === 0))) return []
       const { reason, message } = withheldError(id, doubt)
       return [{ reason, message: `${path}: ${message}` }]
@@ -179,7 +181,10 @@ export class Shares {
     return [...unconfirmed, ...suspended]
   }
 
-  /** Returns the user's shares that were created for another network, or that were revoked and came back with an old copy of the list. */
+  /**
+   * Returns the user's shares that were created for another network, or that were revoked and reappeared when an old share list
+   * was restored.
+   */
   suspendedShares(): SavedShare[] {
     return this.#list.inactiveShares('share')
   }
@@ -187,7 +192,7 @@ export class Shares {
   /** Returns the share that would include a new file at a path. Reshared downloads never include new files. */
   async shareContaining(path: string): Promise<Share | undefined> {
     const real = await futureRealPath(path, this.#ports.scanner)
-    return this.#overlapping(real)
+    return this.#sharesOverlapping(real)
       .find(share => containsRealPath(share.real, real))
       ?.view()
   }
@@ -196,7 +201,7 @@ export class Shares {
    * Returns the entry that peers see for a local path.
    *
    * @param path - absolute
-   * @throws NodeError `not-found` if the path is in no share, `conflictError` if it is not hashed yet
+   * @throws NodeError `not-found` if the path is in no share, `conflict` if it is not hashed yet
    */
   async locate(path: string): Promise<LocatedEntry> {
     return await entryAt(path, this.#list.all(), this.#ports.scanner)
@@ -263,7 +268,7 @@ export class Shares {
 
   /**
    * Updates the ledger's list of shares that include received files. The downloads folder may have moved into such a share, which
-   * disqualifies it.
+   * then no longer includes them.
    */
   async #updateIncludeReceived(): Promise<void> {
     const ids: string[] = []
@@ -287,7 +292,7 @@ export class Shares {
    *
    * @param replaced - a share for which only the deletions are published, and no withheld files
    * @param scope - the share to confirm; all shares by default
-   * @throws NodeError `disk`, `not-found`; `conflictError` while files wait for paused hashing
+   * @throws NodeError `disk`, `not-found`; `conflict` while files wait for paused hashing
    */
   async confirm(
     replaced?: string,
@@ -313,8 +318,8 @@ export class Shares {
   }
 
   /**
-   * Confirms the withheld files of the shares in `scope`. Shares that stay unconfirmed record the ledger's gap in their own
-   * state.
+   * Applies `shares --confirm` to the withheld files of the shares in `scope`. Each share that stays unconfirmed stores why the
+   * privacy ledger may lack records.
    */
   async #confirmWithheld(
     scope: readonly ShareSync[],
@@ -351,7 +356,7 @@ export class Shares {
     return this.#list.all().map(({ real }) => real)
   }
 
-  #overlapping(real: string): ShareSync[] {
+  #sharesOverlapping(real: string): ShareSync[] {
     return this.#userShares().filter(share => realPathsOverlap(share.real, real))
   }
 
@@ -391,7 +396,7 @@ export class Shares {
         'contains-downloads'
       )
     const existing = this.#shareToUpdate(root.real, options)
-    if (existing !== undefined) return await this.#change(existing, root.real, options)
+    if (existing !== undefined) return await this.#updateShareOptions(existing, root.real, options)
     if (options.to === 'lan') await this.#ports.markLanInUse()
     const isPrivate = root.kind === 'file' && (await this.#ledger.isPrivate(root.real))
     this.#refuseOverlap(path, root.real, this.#userShares(), options.to)
@@ -424,8 +429,8 @@ export class Shares {
   }
 
   /**
-   * Returns the ledger gap that a new share inherits, because it may be the new location of a missing share with unconfirmed
-   * files.
+   * Returns the `doubt` (why privacy records may be missing) that a new share inherits, because the share may be the new location
+   * of a missing share with unconfirmed files.
    */
   #inheritedLedgerGap(): Pick<SavedShare, 'doubt'> {
     const doubt = this.#userShares().find(({ saved }) => saved.doubt !== undefined)?.saved.doubt
@@ -437,7 +442,7 @@ export class Shares {
     real: string,
     { to, secrets, withPrivate, includeReceived, tags }: ShareOptions
   ): ShareSync | undefined {
-    const sync = this.#overlapping(real).find(share => containsRealPath(share.real, real))
+    const sync = this.#sharesOverlapping(real).find(share => containsRealPath(share.real, real))
     if (
       sync === undefined ||
       ((includeReceived ?? tags) === undefined ? withPrivate !== true : sync.real !== real)
@@ -447,7 +452,7 @@ export class Shares {
     return String(to ?? saved.to) === String(saved.to) && !(secrets && saved.secrets) ? sync : undefined
   }
 
-  async #change(
+  async #updateShareOptions(
     sync: ShareSync,
     real: string,
     { withPrivate, includeReceived, tags }: ShareOptions
@@ -455,7 +460,7 @@ export class Shares {
     const { saved } = sync
     if (withPrivate === true) {
       const inside = pathInside(sync.real, real)
-      // Rescans first, so that files which were moved there a moment ago are released too.
+      // Rescans first, so that files which were just moved to the path are approved for publication too.
       sync.onFilesChanged(inside === '' ? undefined : [inside])
       await sync.whenIdle()
       await sync.releaseWithheldFiles(inside)
@@ -533,7 +538,7 @@ export class Shares {
    *
    * @param target - the share's id or former path
    * @param ifRelated - refuses a folder that has none of the share's files
-   * @throws NodeError `not-found`; `conflictError` for a group folder; otherwise as `share`, leaving the share unchanged
+   * @throws NodeError `not-found`; `conflict` for a group folder; otherwise as `share`, leaving the share unchanged
    */
   async move(target: string, path: string, ifRelated = false): Promise<Share> {
     const { destinations } = this.#ports
@@ -557,7 +562,7 @@ export class Shares {
         throw cannotShareError(
           `${sync.real} is a download; to share it from its new path, run: p2pnode share PATH`
         )
-      // Backups of version 0.3.0 do not record that a share is a folder.
+      // Backups made by p2pnode 0.3.0 do not record that a share is a folder.
       if (root.kind === 'folder' ? !sync.isFolder && !sync.isMissing : sync.isFolder)
         throw cannotShareError(
           `${path} is a ${root.kind}, but the share ${sync.real} is not a ${root.kind}`,
@@ -613,7 +618,7 @@ export class Shares {
    */
   async forgetDisk(path: string): Promise<Share> {
     const real = await futureRealPath(path, this.#ports.scanner)
-    const sync = this.#overlapping(real).find(share => containsRealPath(share.real, real))
+    const sync = this.#sharesOverlapping(real).find(share => containsRealPath(share.real, real))
     const inside = sync && pathInside(sync.real, real).normalize('NFC')
     if (inside === undefined || !sync?.isDiskMissing(inside))
       throw new NodeError({
@@ -630,14 +635,14 @@ export class Shares {
     this.#list.recheck(absolute)
   }
 
-  /** Whether a share has this id, even if it is not served in this run. */
+  /** Whether a share has this id, even if it is not currently served. */
   hasId(id: string): boolean {
     return this.#list.hasId(id)
   }
 
   /**
    * Withdraws the files at and below a path from the reshares that contain it.
-   * @returns one item for all those files, if there were any
+   * @returns a placeholder share that represents the withdrawn files, if there were any
    */
   async #unshareDownloads(real: string): Promise<SavedShare | undefined> {
     let ended: SavedShare | undefined
@@ -688,6 +693,6 @@ export class Shares {
       savedShares: () => this.#list.savedShares(),
       ledger: this.#ledger,
       clock: this.#ports.clock,
-      recoverPublishedPaths: () => this.#lastShared(saved)
+      recoverPublishedPaths: () => this.#legacySharedPaths(saved)
     })
 }

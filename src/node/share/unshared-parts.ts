@@ -1,6 +1,6 @@
 /**
  * The parts of a downloaded folder that the user has unshared. Each part is recorded like a separate unshared download, as a
- * local copy without rows, so that the choice also applies to files that updates and later downloads save there.
+ * local copy without index rows, so that the choice also applies to files that updates and later downloads save there.
  */
 import { hash } from 'node:crypto'
 import { join } from 'node:path'

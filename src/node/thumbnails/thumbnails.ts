@@ -100,7 +100,7 @@ export class Thumbnails {
         requester: peer,
         childrenOf: async path =>
           childrenIn(path, library.list(publicOnly ? 'public' : { peer }, { path, depth: 'children' })),
-        open: id => this.#openHeld(id, publicOnly ? undefined : peer)
+        open: id => this.#openLocalContent(id, publicOnly ? undefined : peer)
       }
       const made = await maker.make(view, cid === undefined ? { folder } : { id: cid }, size, signal)
       if (made === undefined) return await send({ type: 'unsupported' })
@@ -167,17 +167,17 @@ export class Thumbnails {
         if (file !== undefined) {
           const content = await downloaded.open(file, publicOnly === true)
           // An edited file has no cid.
-          const held = isCid(content.cid) ? await this.#openHeld(content.cid, undefined) : undefined
+          const held = isCid(content.cid) ? await this.#openLocalContent(content.cid, undefined) : undefined
           return held ?? toPictureFile(content)
         }
         // A user account may read every share of this node, but nothing that the node sends or has received privately.
-        return publicOnly && !holdings.isShared(id) ? undefined : await this.#openHeld(id, self)
+        return publicOnly && !holdings.isShared(id) ? undefined : await this.#openLocalContent(id, self)
       }
     }
   }
 
   /** @param requester - undefined to open public content only */
-  async #openHeld(cid: string, requester: PeerKey | undefined): Promise<PictureFile | undefined> {
+  async #openLocalContent(cid: string, requester: PeerKey | undefined): Promise<PictureFile | undefined> {
     const { holdings, isBlocked, mimeOf } = this.#ports
     if (isBlocked(cid)) return undefined
     const file = await (requester === undefined ? holdings.findPublic(cid) : holdings.find(cid, requester))

@@ -95,7 +95,7 @@ export class Uploads {
   readonly #streams = new Map<PeerKey, number>()
   readonly #firstCopies = new UnsentBlocksFirstPolicy()
   readonly #backlog: UploadBacklog
-  /** Cids whose other sources each peer has asked for. */
+  /** For each peer, the cids for which it has requested a list of other sources. */
   readonly #fetching = new Map<PeerKey, Map<string, true>>()
   #sentAt = Number.NEGATIVE_INFINITY
 

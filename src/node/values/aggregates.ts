@@ -1,5 +1,6 @@
 /**
- * Runs this node's network-wide aggregate queries and responds to those of peers, by driving the echo engine in real time.
+ * Runs this node's network-wide aggregate queries and responds to those of peers, by driving the aggregation engine (an echo
+ * algorithm) in real time.
  */
 
 import {
@@ -132,7 +133,7 @@ export class Aggregates {
    * Queries every reachable node. Concurrent identical requests share one query. If no further query may be sent, a complete
    * answer from the last ANSWER_CACHE_MS is reused.
    *
-   * @throws NodeError `bad-input`, or `conflictError` if this node does not take part or has sent too many queries
+   * @throws NodeError `bad-input`, or `conflict` if this node does not take part or has sent too many queries
    */
   async aggregate(request: AggregateRequest, { signal }: { signal: AbortSignal }): Promise<AggregateAnswer> {
     const checked = checkAggregate(request)
@@ -198,7 +199,7 @@ export class Aggregates {
   #flush(): void {
     for (const running of this.#batched.splice(0)) {
       const refusal = this.#limitError()
-      if (refusal === undefined) this.#begin(running)
+      if (refusal === undefined) this.#beginQuery(running)
       else for (const { reject } of running.names.values()) reject(refusal)
     }
   }
@@ -214,7 +215,7 @@ export class Aggregates {
     return conflictError(message)
   }
 
-  #begin(running: PendingQuery): void {
+  #beginQuery(running: PendingQuery): void {
     const { id, actions } = this.#engine.query(
       { names: [...running.names.keys()], timeMs: running.timeoutMs },
       this.#now()
@@ -229,7 +230,7 @@ export class Aggregates {
     for (const action of actions) {
       if (action.kind === 'send') this.#send(action.to, action.message)
       else if (action.kind === 'strike') this.#options.neighbours.strike(action.peer, action.reason)
-      else if (action.kind === 'check') void this.#check(action)
+      else if (action.kind === 'check') void this.#verifyContributions(action)
       else this.#onAnswered(action)
     }
     this.#updateTimer()
@@ -240,7 +241,7 @@ export class Aggregates {
     else this.#perform(this.#engine.onSendFailed(to, message, this.#now()))
   }
 
-  async #check({
+  async #verifyContributions({
     id,
     from,
     contributions

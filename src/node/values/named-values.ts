@@ -65,7 +65,7 @@ export class NamedValues {
   async add(name: string | undefined, texts: readonly string[]): Promise<NamedValue[]> {
     const checked = checkOwnName(name)
     const added = checkValues(texts).map(value => ({ name: checked, value }))
-    await this.#change(held => {
+    await this.#changeValues(held => {
       if (held.length + added.length > MAX_NODE_VALUES) {
         throw badInputError(
           'values',
@@ -86,7 +86,7 @@ export class NamedValues {
     const checked = checkOwnName(name)
     const wanted = texts === 'all' ? undefined : checkValues(texts)
     let removed: StoredValue[] = []
-    await this.#change(held => {
+    await this.#changeValues(held => {
       removed = wanted === undefined ? held.filter(one => one.name === checked) : []
       for (const value of wanted ?? []) removed.push(find(held, checked, value, removed))
       const removedSet = new Set(removed)
@@ -106,7 +106,7 @@ export class NamedValues {
   }
 
   /** Applies changes one at a time. A change that cannot be saved is discarded. */
-  async #change(next: (held: readonly StoredValue[]) => readonly StoredValue[]): Promise<void> {
+  async #changeValues(next: (held: readonly StoredValue[]) => readonly StoredValue[]): Promise<void> {
     const change = async (): Promise<void> => {
       const held = next(this.#values)
       await this.#options.store.save(held.map(toNamedValue))

@@ -1,12 +1,12 @@
 /**
- * Decides whether this node stores records for other peers.
+ * Decides whether this node is a DHT server, which stores records for other peers.
  *
  * A server must be reachable by the peers that query it: either it has a confirmed public address, or no known peer has one, as
  * on a LAN. Pure.
  */
 export type DhtRole = 'client' | 'server'
 
-/** The interval between role decisions, in ms. */
+/** The interval between decisions on whether this node is a DHT client or server, in ms. */
 export const ROLE_CHECK_INTERVAL_MS = 60_000
 /** How long the conditions must be stable before the role changes, in ms, because each change moves records. */
 const HYSTERESIS_MS = 10 * 60_000

@@ -20,10 +20,10 @@ import { timeLimit } from '../timing/time-limit.ts'
 import { type IndexQuery, IndexQueryRunner, type IndexQueryRunnerOptions } from './index-query-runner.ts'
 import type { IndexLinks } from './ports.ts'
 
-/** The timeout of a store or withdraw request, in ms. It includes dialling the holder. */
+/** The timeout of a store or withdraw request, in ms. It includes dialling the index server. */
 const STORE_TIMEOUT_MS = 5_000
 /**
- * Limits on concurrent requests and walks. Holders are spread across the network, so nearly every request needs its own
+ * Limits on concurrent requests and DHT walks. Index servers are spread across the network, so nearly every request needs its own
  * connection.
  */
 const MAX_REQUESTS = 16
@@ -38,7 +38,7 @@ export interface IndexPublishingOptions {
   publisher: IndexPublisher<PeerKey, WordKey, Entry>
   links: IndexLinks
   clock: Clock
-  /** Returns the base options for a walk towards `key`. */
+  /** Returns the base options for a DHT walk towards `key`. */
   walkOptions(key: WordKey): ConstructorParameters<typeof IndexWalk<PeerKey, WordKey>>[0]
   runOptions(): Omit<IndexQueryRunnerOptions, 'query' | 'onDone' | 'text'>
   signal(): AbortSignal
@@ -48,7 +48,7 @@ export interface IndexPublishingOptions {
 
 interface QueuedRequest {
   to: PeerKey
-  /** The number of records that the request counts as against the holder's rate limit. */
+  /** The request's cost against the index server's rate limit, in records. */
   cost: number
   send: () => Promise<void>
 }
@@ -60,7 +60,7 @@ export class IndexPublishing {
   readonly #options: IndexPublishingOptions
   readonly #walks = new Set<IndexQueryRunner>()
   readonly #waiting: QueuedRequest[] = []
-  /** The send rate limit of each holder. */
+  /** The send rate limit for each index server. */
   readonly #rates = new PeerTokenBuckets(OUTBOUND_STORE_RATE, MAX_RATE_LIMITED_PEERS)
   #requests = 0
 
@@ -82,7 +82,7 @@ export class IndexPublishing {
     this.#perform(this.#options.publisher.tick(this.#now(), conditions))
   }
 
-  /** Advances the running walks. */
+  /** Advances the running DHT walks. */
   tick(): void {
     for (const walk of this.#walks) walk.tick()
   }
@@ -106,7 +106,7 @@ export class IndexPublishing {
     run.tick()
   }
 
-  /** Withdraws all records from connected holders. On other holders the records expire. */
+  /** Withdraws all records from connected index servers. On other servers the records expire. */
   async withdrawAll(signal: AbortSignal): Promise<void> {
     const { publisher, links } = this.#options
     const holders = [...publisher.storingServers(this.#now())].filter(peer => links.isConnected(peer))
@@ -126,7 +126,7 @@ export class IndexPublishing {
     this.#sendQueued()
   }
 
-  /** Sends the queued requests that the concurrency limit and the holders' rate limits allow. */
+  /** Sends the queued requests that the concurrency limit and the index servers' rate limits allow. */
   #sendQueued(): void {
     const now = this.#now()
     for (let i = 0; i < this.#waiting.length && this.#requests < MAX_REQUESTS; ) {
@@ -180,13 +180,13 @@ export class IndexPublishing {
       const closer = message.closer.map(({ peer }) => peer).filter(peer => isUsable(peer))
       publisher.onStored(key, to, { verdicts: message.verdicts, closer }, this.#now())
     } catch {
-      // The holder is offline or no longer a server. A replacement is looked up next time.
+      // The peer is offline or no longer an index server. A replacement is looked up next time.
       this.counts.add('store-failed')
       publisher.onFailed(key, to, this.#now())
     }
   }
 
-  /** Never rejects. */
+  /** Sends a withdraw request to an index server. Never rejects. */
   async #withdraw({ to, words, items }: Command<'withdraw'>): Promise<void> {
     const { links, signal } = this.#options
     this.counts.add('sent-withdraws')

@@ -1,5 +1,6 @@
 /**
- * Drives a walk or a lookup in the word index: sends its requests and feeds the responses back to it.
+ * Drives a walk (an iterative search for the servers nearest to a key) or a lookup in the word index: sends its requests and
+ * feeds the responses back to it.
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import {
@@ -15,7 +16,7 @@ import type { IndexLinks } from './ports.ts'
 
 /** The request timeout, in ms. It may exceed the walk's own timeout, because a late response is still useful. */
 const REQUEST_TIMEOUT_MS = 5_000
-/** The maximum number of providers per response whose addresses are stored. A user downloads from fewer than this. */
+/** The maximum number of providers per response whose addresses are stored. A user downloads from fewer providers than this. */
 const MAX_INTRODUCED = 64
 
 /** The state machine that an `IndexQueryRunner` drives: a `RemoteLookup`, or an `IndexWalk` bound to its key. */
@@ -62,7 +63,7 @@ export class IndexQueryRunner {
     onDone()
   }
 
-  /** Never rejects. */
+  /** Queries one index server and handles its response. Never rejects. */
   async #request(peer: PeerKey, key: WordKey): Promise<void> {
     const { query, links, table, text, signal, onSent, now } = this.#options
     const sentAt = now()

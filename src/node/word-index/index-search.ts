@@ -84,7 +84,9 @@ export class IndexSearch implements SearchIndex {
     })
   }
 
-  /** Queries one server directly, regardless of its distance from the key. Rejects if the server times out or declines. */
+  /**
+   * Queries one index server directly, regardless of its XOR distance from the key. Rejects if the server times out or declines.
+   */
   async request(
     peer: PeerKey,
     query: ParsedQuery,

@@ -46,9 +46,12 @@ export interface IndexLinks {
   recordServerAddresses(contact: AddressedPeer, from: PeerKey): void
   /** Stores the addresses that `from` reported for a provider, so that downloads can reach that provider. */
   storeProviderAddresses(contact: AddressedPeer, from: PeerKey): Promise<void>
-  /** Returns the peers that were servers in earlier runs. */
+  /** Returns the peers that were index servers before this node restarted. */
   rememberedServers(): Promise<PeerKey[]>
-  /** Registers a handler for whether a connected peer is a server. It is called each time the peer connects or changes its role. */
+  /**
+   * Registers a handler that receives whether a connected peer is an index server. It is called each time the peer connects or
+   * changes its role.
+   */
   onPeerRole(handler: (peer: PeerKey, isServer: boolean) => void): void
 }
 

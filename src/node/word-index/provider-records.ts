@@ -10,7 +10,10 @@ import { parseCid } from '../../content/index.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { ContentRouting } from './ports.ts'
 
-/** The interval between records, in ms. Records are published one at a time, because each contacts about twenty peers. */
+/**
+ * The interval between publishing two provider records, in ms. Records are published one at a time, because each contacts about
+ * twenty peers.
+ */
 const TICK_MS = 1_000
 /** The maximum backoff while publishing fails, in ms. */
 const MAX_BACKOFF_MS = 300 * TICK_MS
@@ -62,13 +65,16 @@ export class ProviderRecords {
     await this.#running
   }
 
-  /** Withdraws stale records of earlier runs on the next tick. Call it once it is known which shares still exist. */
+  /**
+   * Withdraws stale provider records from before the restart, on the next tick. Call it once it is known which shares still
+   * exist.
+   */
   onSharesScanned(): void {
     this.#hasLeftovers = true
   }
 
   #tick(): void {
-    this.#running ??= this.#work()
+    this.#running ??= this.#syncAndPublishNext()
       .catch(error => {
         if (!this.#stopping.signal.aborted) this.#init.onError(error)
       })
@@ -77,7 +83,7 @@ export class ProviderRecords {
       })
   }
 
-  async #work(): Promise<void> {
+  async #syncAndPublishNext(): Promise<void> {
     const { routing, isNeeded, clock } = this.#init
     await this.#syncRecords(this.#init.sharedCids().slice(0, MAX_RECORDS))
     if (this.#hasLeftovers) await this.#withdrawLeftovers()

@@ -33,21 +33,21 @@ import { IndexResponder } from './index-responder.ts'
 import { IndexSearch } from './index-search.ts'
 import type { IndexLinks } from './ports.ts'
 
-/** The intervals of the main tick and of the tick that advances walks, in ms. */
+/** The intervals of the main tick and of the tick that advances DHT walks, in ms. */
 const TICK_MS = 1_000
 const WALK_TICK_MS = 50
 /** The interval between scans for expired records, in ms. */
 const EXPIRE_MS = 60_000
-/** The interval between walks towards this node's own key, and the delay before the first one, in ms. */
+/** The interval between DHT walks towards this node's own key, and the delay before the first one, in ms. */
 const SELF_WALK_MS = 10 * 60_000
 const FIRST_SELF_WALK_MS = 2_000
-/** The self-walk interval while very few servers are known, in ms. */
+/** The interval between DHT walks towards this node's own key while very few index servers are known, in ms. */
 const SPARSE_SELF_WALK_MS = 10_000
 /** How long catalog pages may be in flight before the catalog counts as incomplete, in ms. */
 const PULL_GRACE_MS = 30_000
-/** The number of known servers with which a walk starts. */
+/** The number of known index servers with which a DHT walk starts. */
 const KNOWN_SERVERS = MAX_WALK_CANDIDATES / 2
-/** The timeout for withdrawing records from connected holders when leaving, in ms. */
+/** The timeout for withdrawing records from connected index servers when leaving, in ms. */
 const WITHDRAW_TIMEOUT_MS = 2_000
 
 export interface WordIndexOptions {
@@ -138,7 +138,7 @@ export class WordIndex {
     this.search = new IndexSearch({
       ...options,
       isNeeded: () => this.isNeeded,
-      nearestServers: key => this.#nearest(key),
+      nearestServers: key => this.#nearestServers(key),
       storedHits: (key, query) =>
         this.#role === 'server' && this.isNeeded ? this.#responder.find(key, query) : [],
       walkOptions: key => this.#walkOptions(key),
@@ -245,7 +245,7 @@ export class WordIndex {
     return Math.max(this.#options.catalogStatus().providers, this.#table.size)
   }
 
-  /** Whether the index is needed. It is not while the network is small enough to know and query every provider. */
+  /** Whether the index is needed. False while the network is small enough for this node to know and query every provider. */
   get isNeeded(): boolean {
     return needsWordIndex(this.knownPeerCount, this.#options.smallNetwork)
   }
@@ -255,7 +255,8 @@ export class WordIndex {
     const now = this.#now()
     if (this.#options.catalogStatus().complete) this.#incompleteSince = undefined
     else this.#incompleteSince ??= now
-    // Pages arrive shortly after the head that announces them, so a briefly incomplete catalog is ignored.
+    // Catalog pages arrive shortly after the signed summary (head) that announces them, so a briefly incomplete catalog is
+    // ignored.
     const isIncomplete = now - (this.#incompleteSince ?? now) >= PULL_GRACE_MS
     return isIncomplete || this.isNeeded || this.knownPeerCount >= MIN_PEERS_FOR_PROVIDER_RECORDS
   }
@@ -275,7 +276,7 @@ export class WordIndex {
     this.#publisher.applyChanges(onlyIn(this.#entries, before), onlyIn(before, this.#entries), this.#now())
   }
 
-  #nearest(key: WordKey): PeerKey[] {
+  #nearestServers(key: WordKey): PeerKey[] {
     const { links, isBlocked } = this.#options
     return this.#table
       .nearest(key, 2 * KNOWN_SERVERS)
@@ -288,7 +289,7 @@ export class WordIndex {
     return {
       key,
       space: this.#space,
-      known: this.#nearest(key),
+      known: this.#nearestServers(key),
       closest: HOLDERS_PER_KEY,
       extra: 0,
       maxRequests: MAX_WALK_CANDIDATES,

@@ -40,7 +40,7 @@ const IDLE_TIMEOUT_MS = 40_000
 /** The session state. `closed` means that this browser has no valid session. */
 export const sessionState = signal<'opening' | 'open' | 'closed'>('opening')
 
-/** The role of this session. The page only hides forbidden actions; the node enforces the role. */
+/** The role of this session. The web interface only hides forbidden actions; the node enforces the role. */
 export const role = signal(localStorage.getItem(ROLE_KEY) ?? 'admin')
 export const isAdmin = computed(() => role.value === 'admin')
 /** Whether the session has read-only access. */
@@ -49,7 +49,7 @@ export const isViewer = computed(() => role.value === 'viewer')
 /** Whether the browser runs on the node's machine, or connects through its owner's tunnel. */
 export const isLocalhost = /^(localhost|127\.0\.0\.1|\[::1\])$/.test(location.hostname)
 
-/** An error response from the node. The page adds the codes `offline` and `too-many-streams`. */
+/** An error response from the node. The web interface adds the codes `offline` and `too-many-streams`. */
 export class ApiError extends Error {
   override readonly name = 'ApiError'
   readonly code: string
@@ -83,7 +83,7 @@ export function storageKey(name: string): string {
   return `p2pnode-${name}${BASE_URL.pathname === '/' ? '' : BASE_URL.pathname}`
 }
 
-/** Returns the absolute URL of a path on the node, such as a ticket path. */
+/** Returns the absolute URL of a path on the node, such as a file's path with an access ticket. */
 export function absoluteUrl(path: string): string {
   return new URL(`.${path}`, BASE_URL).href
 }
@@ -173,7 +173,7 @@ async function reserveConnection(signal: AbortSignal): Promise<void> {
   throw new ApiError('too-many-streams', '')
 }
 
-/** Throws a network failure as an `offline` error. Browsers' own messages vary, and are not in the page's language. */
+/** Throws a network failure as an `offline` error. Browsers' own messages vary, and are not in the web interface's language. */
 function asOffline(error: unknown, signal: AbortSignal | undefined): never {
   if (signal?.aborted) throw error
   console.debug('the node did not respond', error)
@@ -185,13 +185,16 @@ export function authorizationHeader(): string {
   return `Bearer ${localStorage.getItem(TOKEN_KEY)}`
 }
 
-/** Returns a ticket URL that an image or media element can load. Loading it neither stores nor shares the file. */
+/**
+ * Returns a URL with an access ticket for one file, which an image or media element can load. Loading it neither stores nor
+ * shares the file.
+ */
 export async function requestPreviewUrl(target: string, signal?: AbortSignal): Promise<string> {
   const { path } = await callApi('POST /tickets', { body: { target }, signal })
   return absoluteUrl(`${path}&preview=true`)
 }
 
-/** Checks that the URL of a ticket can be loaded. @throws as `callApi` */
+/** Checks that a file URL with an access ticket can be loaded. @throws as `callApi` */
 export async function checkTicket(url: string): Promise<void> {
   const signal = AbortSignal.timeout(IDLE_TIMEOUT_MS)
   const { ok, status } = await fetch(url, {

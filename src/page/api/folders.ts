@@ -8,7 +8,7 @@ import { callApi, isAdmin } from './client.ts'
 import { latestResponseSetter } from './latest-response.ts'
 import { arrivalsRevision, foldersRevision, follows, peerDisplayName, sendsRevision, status } from './live.ts'
 
-/** Shortest interval between two reads of a list, ms. */
+/** Shortest interval between two fetches of the same list from the node, ms. */
 const REFRESH_MS = 500
 
 export const groupFolders = signal<readonly GroupFolder[]>([])

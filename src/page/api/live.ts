@@ -36,7 +36,7 @@ const CLAIM_MS = 100
 const MAX_NAMES = 2_000
 
 export const connectionState = signal<'connecting' | 'there' | 'gone'>('connecting')
-/** Whether this page has asked the node to stop, and has not reconnected since. */
+/** Whether this browser tab has asked the node to stop, and has not reconnected since. */
 export const wasNodeStopped = signal(false)
 export const status = signal<Status | undefined>(undefined)
 export const peers = signal<readonly Peer[]>([])
@@ -61,8 +61,8 @@ export const shares = signal<readonly Share[]>([])
 const downloadIndex = signal({ byId: new Map<string, Download>() })
 export const downloads = computed<readonly Download[]>(() => [...downloadIndex.value.byId.values()])
 /**
- * The time at which this page saw a download finish, keyed by each of its `targetsOfDownload`. Clearing the download list does not
- * affect it.
+ * The time at which this browser tab saw a download finish, keyed by each of its `targetsOfDownload`. Clearing the download list
+ * does not affect it.
  */
 export const downloadFinishTimes = new Map<string, number>()
 export const uploads = signal<readonly Upload[]>([])
@@ -80,7 +80,7 @@ export const foldersRevision = signal(0)
 export const arrivalsRevision = signal(0)
 /** Dispatches an event named by a PeerId when the files of that peer have changed. */
 export const catalogChanges = new EventTarget()
-/** The latest matches that saved searches have found while this page was open. */
+/** The latest matches that saved searches have found while this browser tab was open. */
 export const savedSearchMatches = signal<readonly Extract<NodeEvent, { type: 'want:matched' }>[]>([])
 
 const ACTIVE_STATES = new Set(['queued', 'finding', 'downloading', 'verifying'])
@@ -126,7 +126,7 @@ effect(() => {
   )
 })
 
-/** Tracks the node's state while the page is visible, and reconnects when the connection is lost. */
+/** Tracks the node's state while the browser tab is visible, and reconnects when the connection is lost. */
 export async function trackNodeState(): Promise<void> {
   tabs.onmessage = ({ data }) => {
     if (data !== 'opened') onEvent(data.id, data.event)
@@ -154,7 +154,7 @@ export async function trackNodeState(): Promise<void> {
       connectionState.value = 'there'
       backoffMs = INITIAL_BACKOFF_MS
     }
-    // The state is read once the stream is open, so that no event falls between them.
+    // The node's state is fetched only after the event stream has opened, so that no change is missed.
     const runAsLeader = (held: AbortSignal): Promise<unknown> => {
       const { promise: opened, resolve: onOpen } = Promise.withResolvers<void>()
       void opened.then(() => tabs.postMessage('opened'))
@@ -200,7 +200,7 @@ async function inOneTab(
 
 /** Reads the event stream, resuming where the previous stream ended. */
 async function listen(signal: AbortSignal, wasHidden: boolean, onOpen: () => void): Promise<void> {
-  // A saved search may have matched while the tab was hidden, before any event gave it an id to resume from.
+  // A saved search may have matched while the tab was hidden, before any event gave the tab an id to resume from.
   const isReplay = lastId === undefined && wasHidden
   const since = isReplay ? 0 : lastId
   const headers: Record<string, string> = since === undefined ? {} : { 'last-event-id': `${since}` }
@@ -332,7 +332,7 @@ async function refreshNetwork(): Promise<void> {
   )
 }
 
-/** Polls the upload list while uploads are active and the page is visible, because no event reports upload progress. */
+/** Polls the upload list while uploads are active and the browser tab is visible, because no event reports upload progress. */
 function watchUploads(begins = false): void {
   const isSending = begins || uploads.value.some(({ state }) => state === 'sending' || state === 'waiting')
   if (!isSending || uploadPollTimer !== undefined) return
@@ -390,7 +390,7 @@ export async function download(
   return await applyResponse(callApi('POST /downloads', { body, signal }), upsertRequested)
 }
 
-/** Starts all items with one request, which the node completes even if the page is closed. */
+/** Starts downloading all items with one request, which the node completes even if the browser tab is closed. */
 export async function downloadAll(items: BatchItem[]): Promise<Batch> {
   const request = callApi('POST /downloads/batch', { body: { items } })
   return await applyResponse(request, ({ downloads }) => downloads.forEach(upsertRequested))
@@ -407,7 +407,7 @@ export function isInFollowedFolder({ path }: Download): boolean {
   return follows.value.some(follow => follow.path === path)
 }
 
-/** Returns the latest finished download of a follow. */
+/** Returns the latest finished download of a followed folder. */
 export function latestDownloadOf(followId: string): Download | undefined {
   const path = follows.value.find(({ id }) => id === followId)?.path
   return downloads.value.findLast(download => download.state === 'done' && download.path === path)

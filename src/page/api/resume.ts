@@ -1,6 +1,6 @@
 /**
- * Uploads a file from the page or a phone, and resumes after any interruption. Uses XMLHttpRequest, because fetch reports no
- * upload progress.
+ * Uploads a file from the web interface or a phone's upload page, and resumes after any interruption. Uses XMLHttpRequest,
+ * because fetch reports no upload progress.
  */
 
 const STALLED_MS = 20000

@@ -53,14 +53,16 @@ import { useFolderSelection } from './tracking.ts'
 import { DeleteButton, DeletionResult, type TrashActions, useTrash } from './trash.tsx'
 import { Viewer } from './viewer.tsx'
 
-/** The maximum number of patterns in one follow. */
+/** The maximum number of file patterns for one followed folder. */
 const MAX_PATTERNS = 64
 /** The delay before a refresh, in ms. The node caches a listing for at least two seconds. */
 const REFRESH_MS = 2_500
 /** The polling interval for a peer's restricted folder, in ms, because no event reports its changes. */
 const RESTRICTED_REFRESH_MS = 15_000
 const DOWNLOAD = 'download:'
-/** A location prefix that only the page understands. It resolves to the latest finished download of the follow. */
+/**
+ * A location prefix that only the web interface understands. It resolves to the latest finished download of a followed folder.
+ */
 const FOLLOW = 'follow:'
 
 interface FolderLocation {

@@ -1,6 +1,6 @@
 /**
  * Makes thumbnails in the browser, from a JPEG's embedded thumbnail or else from the complete file. Used for formats and
- * providers for which the node returns none.
+ * providers for which the node returns no thumbnail.
  */
 import { EXIF_SEARCH_BYTES, type Exif, readExif } from '../../base/exif.ts'
 import type { ListingItem } from '../../node/api/listing-shapes.ts'

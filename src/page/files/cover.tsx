@@ -62,7 +62,7 @@ export function KindIcon({ kind }: { kind: FileKind }) {
   )
 }
 
-/** Loads a folder's cover, from this node's own share if it has the folder, which saves a request to the peer. */
+/** Loads a folder's cover, from this node's own share if this node has the folder, which saves a request to the peer. */
 function useCover(
   folder: Folder,
   element: Parameters<typeof useThumbnail>[1]

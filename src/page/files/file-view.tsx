@@ -110,12 +110,13 @@ function PdfLink({ hit }: { hit: PreviewedFile }) {
   )
 }
 
-/** Returns a URL with a ticket that is valid for this file only. */
+/** Returns a URL with an access ticket that is valid for this file only. */
 function useTicket({ cid, version }: PreviewedFile): [url: string | undefined, trouble: ErrorText] {
   const [url, setUrl] = useState<string>()
   const [problem, setProblem] = useState<ErrorText>('')
   useEffect(() => {
-    // Add the version, because the browser reuses an image already loaded from the same URL without a new request.
+    // Add the file's version to the URL, because the browser reuses an image already loaded from the same URL without a new
+    // request.
     const suffix = version === undefined ? '' : `&version=${encodeURIComponent(version)}`
     requestPreviewUrl(cid).then(
       ticketUrl => setUrl(ticketUrl + suffix),

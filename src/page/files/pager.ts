@@ -27,7 +27,7 @@ export class Pager {
     )
   )
   readonly #loading = new Map<number, AbortController>()
-  /** Outdated pages, which are still shown until they have been fetched again. */
+  /** Outdated listing pages, which are still shown until they have been fetched again. */
   #stale = new Set<number>()
   #refreshes = 0
   readonly #closed = new AbortController()

@@ -20,17 +20,17 @@ export interface FileListRow extends ListingItem {
   place: string
   /** The other nodes that have the item. */
   holders: readonly RowHolder[]
-  /** The time at which the node reported `have`, in ms since the epoch. */
+  /** The time at which the node reported whether it has the item (`have`), in ms since the epoch. */
   listedAt: number
   /** The path of the matching folder in this node's shares. */
   ownFolder?: string | undefined
   /** Whether this node has some of the folder's files. */
   hasPart?: boolean | undefined
-  /** Whether `files` and `size` are unknown, because the holder has not reported them. */
+  /** Whether `files` and `size` are unknown, because the folder's provider has not reported them. */
   isUncounted?: boolean | undefined
   /** The other locations of the same item. */
   copies?: ReadonlyArray<Pick<FileListRow, 'place' | 'path'>> | undefined
-  /** The file count of a more complete version of the folder whose holder is offline. */
+  /** The file count of a more complete copy of the folder at a provider that is offline. */
   offlineFiles?: number | undefined
   /** The audio format of a folder's tracks. */
   format?: string | undefined
@@ -90,7 +90,7 @@ export function folderRow(
   return { ...rowOf(item, place, listedAt), isUncounted: totals.files === undefined }
 }
 
-/** Whether the item has holders, but neither this node nor any online peer is known to have it. */
+/** Whether the item has providers, but neither this node nor any online peer is known to have it. */
 export function isOffline({ have, holders }: FileListRow): boolean {
   return !have && holders.length > 0 && holders.every(({ state }) => state !== 'here')
 }

@@ -163,7 +163,7 @@ export function FollowProblems({ follow }: { follow: Follow }) {
     error === null
       ? []
       : [explainWarning({ message: error, reason }, needsConfirmation ? w.largeUpdate : undefined)]
-  // A group folder lists extra files itself, as `strays`.
+  // A group folder reports its extra local files separately, as `strays`.
   const extra = follow.groupFolder === undefined ? (follow.extra ?? []) : []
   return (
     <>

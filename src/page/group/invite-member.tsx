@@ -27,8 +27,8 @@ export function InviteMember() {
     form.reset()
   }
   /**
-   * Creates a new invitation for a label. An unused old link is revoked; a used one stays valid, because revoking it would remove
-   * its devices.
+   * Creates a new invitation for a label. The label's previous invitation link, if unused, is revoked; a used one stays valid,
+   * because revoking it would remove its devices.
    */
   const renew = async (baseLabel: string): Promise<void> => {
     const { members } = await callApi('GET /group/members')
@@ -52,7 +52,7 @@ export function InviteMember() {
     if (old?.devices.length) throw new TranslatedError(internet.alreadyJoined(label))
     if (old !== undefined)
       await callApi('DELETE /group/members/:label', { params: { label: old.id }, query: {} })
-    // Hide the revoked link now, in case creating the new one fails.
+    // Hide the revoked invitation link now, in case creating the new one fails.
     setInvitation(undefined)
     attempt(callApi('POST /group/invitations', { body: { label } }).then(show))
   }

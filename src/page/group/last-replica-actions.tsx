@@ -1,5 +1,5 @@
 /**
- * Actions that keep a file available when switching networks or removing a member would cut off its last replica.
+ * Actions that keep a file available when switching networks or removing a member would make its last replica unreachable.
  */
 import { useState } from 'preact/hooks'
 import { streamEvents } from '../api/client.ts'

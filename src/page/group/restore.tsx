@@ -1,5 +1,5 @@
 /**
- * Restores a backup, so that this node takes over the identity of the device that saved it.
+ * Restores a backup, so that this node takes over the identity of the device that saved the backup.
  */
 import { useState } from 'preact/hooks'
 import { ApiError, callApi } from '../api/client.ts'
@@ -12,7 +12,7 @@ import { uiStrings } from '../words/ui-strings.ts'
 import { ExposedContent, NetworkSwitchDialog } from './network-switch.tsx'
 
 interface RestoreProps {
-  /** Whether to prompt for a name, because the node has none yet. */
+  /** Whether to prompt for a nickname, because the node has none yet. */
   asksName?: boolean
   onDone?(): void
 }
@@ -34,7 +34,7 @@ export function RestoreBackupButton({ class: className = '', ...rest }: RestoreP
 
 function Confirmation({ path, asksName, onDone, onClose }: RestoreProps & { path: string; onClose(): void }) {
   const { restore: w, welcome, f } = uiStrings.value
-  // Older backups contain no name. The name entered here takes effect when the restore restarts the node.
+  // Older backups contain no nickname. The nickname entered here takes effect when the restore restarts the node.
   const [name, setName] = useState('')
   const saveName = async (value: string | null): Promise<void> => {
     if (name.trim() !== '')

@@ -1,5 +1,5 @@
 /**
- * Decides whether the page shows the welcome screen.
+ * Decides whether the web interface shows the welcome screen.
  */
 import { signal } from '@preact/signals'
 import { callApi, isAdmin, sessionState } from '../api/client.ts'

@@ -22,8 +22,8 @@ import { uiStrings } from '../words/ui-strings.ts'
 const SHOWN = { wide: 12, narrow: 6 }
 const NAMED_PEERS = 3
 /**
- * The polling intervals while responses are outstanding and otherwise, in ms. No event reports a late response or a change to a
- * restricted share.
+ * The polling intervals while some peers have yet to respond and after all have responded, in ms. No event reports a late
+ * response or a change to a restricted share.
  */
 const RETRY_MS = 3_000
 const REFRESH_MS = 60_000

@@ -1,5 +1,5 @@
 /**
- * Actions that download list rows to the node, or save them to the device that runs the browser.
+ * Actions that download the listed files and folders to the node, or save them to the device that runs the browser.
  */
 
 import { signal } from '@preact/signals'
@@ -14,14 +14,17 @@ import { Confirm } from '../ui/confirm.tsx'
 import { showToast, showWarningToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 
-/** The timeout for fetching the totals of a folder that a search has not counted, in ms. */
+/** The timeout for fetching a folder's file count and size if the search result lacks them, in ms. */
 const COUNT_TIMEOUT_MS = 3_000
 
 const confirmation = signal<{ rows: readonly FileListRow[]; answer(isYes: boolean): void } | undefined>(
   undefined
 )
 
-/** Queues downloads of the rows, and reports the outcome. One failure does not stop the others. @returns whether all were queued */
+/**
+ * Queues downloads of the rows' files and folders, and reports the outcome. One failure does not stop the others.
+ * @returns whether all were queued
+ */
 export async function queueDownloads(wanted: readonly FileListRow[]): Promise<boolean> {
   const w = uiStrings.value
   const rows = await Promise.all(wanted.filter(({ target }) => target !== null).map(withTotals))
@@ -39,7 +42,10 @@ export async function queueDownloads(wanted: readonly FileListRow[]): Promise<bo
   return failed.length === 0
 }
 
-/** Queues the rows as one batch; the node merges the files of one folder into one download. @returns the rows that were not queued */
+/**
+ * Queues the rows' downloads as one batch; the node merges the files of one folder into one download.
+ * @returns the rows that were not queued
+ */
 async function queue(rows: readonly FileListRow[]): Promise<Array<{ name: string; error: unknown }>> {
   try {
     if (rows.length > MAX_BATCH_ITEMS)
@@ -92,7 +98,7 @@ async function withTotals(row: FileListRow): Promise<FileListRow> {
   return listing?.files ? { ...row, files: listing.files, size: listing.size, isUncounted: false } : row
 }
 
-/** Saves rows to the browser's device, as one ZIP per location. A single file is saved directly. */
+/** Saves the rows' files and folders to the browser's device, as one ZIP per location. A single file is saved directly. */
 export async function saveRowsToDevice(rows: readonly FileListRow[]): Promise<void> {
   const byPlace = Map.groupBy(rows, row => row.place)
   for (const [place, group] of byPlace) {
@@ -116,7 +122,7 @@ export async function saveZip(body: Selection): Promise<void> {
 }
 
 /**
- * Saves a URL through a download link, which unlike a navigation leaves the page's streams open.
+ * Saves a URL through a download link, which unlike a navigation leaves the web interface's event streams open.
  * @param name - the file name if the response has none, e.g. on failure
  */
 function save(href: string, name: string): void {

@@ -1,5 +1,5 @@
 /**
- * A button that downloads a row, or else shows the row's download state.
+ * A button that downloads a row's file or folder, or else shows its download state.
  */
 
 import { remoteFolderPath } from '../../base/hit-folders.ts'
@@ -57,8 +57,8 @@ export function DownloadButton({ row, label }: { row: FileListRow; label?: strin
 }
 
 /**
- * Whether this node has the row. The node has already checked earlier downloads of the cids that it lists, so a download matched
- * by path or parent folder counts only if it finished after the listing.
+ * Whether this node has the row's file or folder. The node has already checked earlier downloads of the cids that it lists, so a
+ * download matched by path or parent folder counts only if it finished after the listing.
  */
 function hasLocally(
   { have, cid = '', place, path, listedAt }: FileListRow,
@@ -70,7 +70,10 @@ function hasLocally(
   return names.some(name => (downloadFinishTimes.get(name) ?? 0) > listedAt)
 }
 
-/** Shows that this node has the row, with a link to the finished download, share or group folder that contains it, if known. */
+/**
+ * Shows that this node has the row's file or folder, with a link to the finished download, share or group folder that contains
+ * it, if known.
+ */
 function LocalCopyLink({
   row: { ownFolder },
   download

@@ -18,7 +18,7 @@ interface Props {
   label: string
   /** The top-level rows. Rows that are not loaded are undefined. */
   rows: ReadonlyArray<FileListRow | undefined>
-  /** The kind of list. In a `folder` list, all rows have the same holder and parent. */
+  /** The kind of list. In a `folder` list, all rows have the same provider and parent folder. */
   kind: 'results' | 'folder'
   selection: RowSelection
   order: SortOrder

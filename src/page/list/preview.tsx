@@ -1,5 +1,5 @@
 /**
- * Previews the chosen file: its content, its holders and the download actions. Shown beside the list, or in a dialog on a phone
+ * Previews the chosen file: its content, its providers and the download actions. Shown beside the list, or in a dialog on a phone
  * and for videos.
  */
 import type { ComponentChildren } from 'preact'

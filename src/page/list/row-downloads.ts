@@ -1,5 +1,5 @@
 /**
- * Finds the downloads of a row.
+ * Finds the downloads of the file or folder in a list row.
  */
 import { computed } from '@preact/signals'
 import { remoteFolderPath } from '../../base/hit-folders.ts'
@@ -15,7 +15,9 @@ const latest = computed(
     )
 )
 
-/** Returns the download of the row itself, or of a selection that includes it. A pending download takes precedence. */
+/**
+ * Returns the download of the row's own file or folder, or of a selection that includes it. A pending download takes precedence.
+ */
 export function downloadOf({ cid = '', target, place, path }: FileListRow): Download | undefined {
   const found = [cid, target ?? '', remoteFolderPath(place, path)].flatMap(
     name => latest.value.get(name) ?? []
@@ -23,7 +25,7 @@ export function downloadOf({ cid = '', target, place, path }: FileListRow): Down
   return found.find(isPending) ?? found[0]
 }
 
-/** Returns the pending download that fetches the row or one of its ancestor folders. */
+/** Returns the pending download that fetches the row's item or one of its ancestor folders. */
 export function pendingDownloadOf(row: FileListRow): Download | undefined {
   return [downloadOf(row), ...ancestorFolders(row).map(folder => latest.value.get(folder))].find(isPending)
 }

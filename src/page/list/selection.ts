@@ -66,7 +66,8 @@ export function useSelection(load?: (from: number, to: number) => Promise<FileLi
   }
   const toggle = (lines: readonly VisibleRow[], at: number, isRange: boolean): void => {
     const { key, row, index } = lines[at] as VisibleRow
-    // The anchor is the last toggled line. Its page may have been unloaded since, in which case it is matched by index.
+    // The anchor is the last toggled line. Its listing page may have been unloaded since, in which case the line is matched by
+    // index.
     const isAnchor = (line: VisibleRow): boolean =>
       line.row ? line.key === anchor.current : line.index === anchorIndex.current
     const from = isRange ? lines.findIndex(isAnchor) : -1

@@ -11,7 +11,7 @@ import { renderedRange } from './rendered-range.ts'
 const ROW_HEIGHT = { wide: 38, narrow: 60 }
 const TILE_WIDTH = 168
 const MIN_COLUMNS = 3
-/** The delay before `onRendered` is called, in ms, so that pages which are scrolled past quickly are not fetched. */
+/** The delay before `onRendered` is called, in ms, so that listing pages which are scrolled past quickly are not fetched. */
 const SETTLE_MS = 60
 
 interface Props {

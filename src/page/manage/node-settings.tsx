@@ -42,7 +42,7 @@ function Values() {
     await callApi('PUT /settings/:name', { params: { name }, body: { value: newValue } })
     await reload()
   }
-  // The most common settings come first, and settings that this page does not know come last.
+  // The most common settings come first, and settings that the web interface does not know come last.
   const known = Object.keys(w.manage.settings)
   const rank = ({ name }: SettingView): number => (known.includes(name) ? known.indexOf(name) : known.length)
   const restart = async (): Promise<void> => {

@@ -19,7 +19,7 @@ export function Setting({ setting, onSave }: { setting: SettingView; onSave(valu
   const w = uiStrings.value
   const id = useId()
   const { name, kind, help, value, fixedBy, isSaved, needsRestart } = setting
-  // A setting that this page does not know yet is described by the node.
+  // If the web interface has no text for a setting, the node's description is used.
   const [label, hint] = w.manage.settings[name] ?? [name, help]
   const current = [value ?? []].flat().join('\n')
   const [draft, setDraft] = useState<string>()

@@ -47,7 +47,10 @@ export class FetchedFolders {
     this.#ports = ports
   }
 
-  /** Loads the folders of earlier runs. Never rejects, because the files of a damaged folder are still shared. */
+  /**
+   * Loads the downloaded folders stored before this node started. Never rejects, because the files of a damaged folder are still
+   * shared.
+   */
   async load(): Promise<void> {
     for (const { path, cid } of this.#saved.folders ?? []) {
       try {
@@ -73,7 +76,10 @@ export class FetchedFolders {
     this.#forget([...this.#known.keys()].slice(0, -MAX_FOLDERS))
   }
 
-  /** Serves only the folders whose files are all present, and forgets the folders whose cid the share's own files yield. */
+  /**
+   * Serves only the folders whose files are all present, and forgets the folders whose cid can be computed from the share's files
+   * alone.
+   */
   refresh({
     folderAt,
     sizeOf

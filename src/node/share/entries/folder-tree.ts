@@ -34,7 +34,7 @@ interface Folder {
   newest: number | undefined
   /** The built directory. Its nodes are encoded again on request. */
   built: BuiltDirectory | undefined
-  /** The directory as version 0.1.0 built it, if that gives a different cid. Links from that version refer to this cid. */
+  /** The directory as p2pnode 0.1.0 built it, if that gives a different cid. Share links from that version refer to this cid. */
   earlier: BuiltDirectory | undefined
   builder: DirectoryBuilder
   earlierBuilder: DirectoryBuilder | undefined
@@ -287,7 +287,7 @@ function sourceOf({ files, folders }: Folder, isEarlier: boolean): DirectorySour
   }
 }
 
-/** Encodes the nodes of whichever build of the folder has `cid`. */
+/** Encodes a folder's directory nodes in whichever layout (current or 0.1.0) has `cid`. */
 function encodeAgain<T>(
   folder: Folder,
   cid: string,

@@ -12,7 +12,7 @@ const LARGE_BATCH = 200
 const FULL_BATCH = 2_500
 
 export interface RowChange {
-  /** The new row, or undefined to remove the row at the path. */
+  /** The new index row, or undefined to remove the row at the path. */
   row: NewRow | undefined
   /** @param id - the id of the new row; undefined after a failure */
   done?(id: number | undefined, error?: unknown): void
@@ -49,7 +49,7 @@ export class RowBatches {
     return this.#queued.size >= FULL_BATCH
   }
 
-  /** Whether the row at a path is about to be replaced or removed. */
+  /** Whether the index row at a path is about to be replaced or removed. */
   has(path: string): boolean {
     return this.#queued.has(path) || this.#writing?.changes.has(path) === true
   }

@@ -1,5 +1,5 @@
 /**
- * Reconciles the files on disk with the rows of a share or reshare, for a first scan, a restart or a watcher event.
+ * Reconciles the files on disk with the index rows of a share or reshare, for a first scan, a restart or a watcher event.
  *
  * The caller reports each file that it finds. Files that it has not reported when it calls `removeUnseen` are treated as deleted.
  */
@@ -20,18 +20,18 @@ export class RowReconciler {
     this.#entries = entries
   }
 
-  /** Marks a row as seen, so that `removeUnseen` does not remove it. */
+  /** Marks an index row as seen, so that `removeUnseen` does not remove it. */
   markRowSeen({ id }: Pick<FileRow, 'id'>): void {
     this.#seen.add(id)
   }
 
-  /** Marks a file without a row as seen. The row that it gets later counts as seen too. */
+  /** Marks a file without an index row as seen. The row that it gets later counts as seen too. */
   markFileSeen(known: ScannedFile): void {
     known.merge = this
   }
 
   /**
-   * Retains the rows at and below a path that the scan could not examine, unless the share's rows are still unconfirmed and
+   * Retains the index rows at and below a path that the scan could not examine, unless the share's rows are still unconfirmed and
    * hidden.
    */
   retainRowsBelow(path: string): void {
@@ -49,7 +49,7 @@ export class RowReconciler {
     return false
   }
 
-  /** Removes the files and rows in `scope` that were not seen. Stops early if `signal` aborts. */
+  /** Removes the files and index rows in `scope` that were not seen. Stops early if `signal` aborts. */
   async removeUnseen(scope: ReadonlySet<string>, signal: AbortSignal): Promise<void> {
     for (const known of this.#unseenFiles(scope)) this.#entries.remove(known)
     for await (const rows of this.#unseenRows(scope)) {
@@ -58,7 +58,7 @@ export class RowReconciler {
       for (const row of rows) if (this.#isUnseen(row)) this.#entries.removeRow(row)
       await this.#entries.rows.waitForCapacity()
     }
-    // Unseen rows must be deleted before the share's hidden rows become visible.
+    // The index rows of files that the scan did not find must be deleted before the share's stored rows are served.
     if (!this.#entries.oldRows.isShown) await this.#entries.rows.whenFlushed()
   }
 

@@ -1,5 +1,5 @@
 /**
- * The rows that one scan has found, as one bit each.
+ * The index rows whose files one scan has found, as one bit each.
  */
 
 const CHUNK_BITS = 4_096

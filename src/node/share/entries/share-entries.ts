@@ -24,8 +24,8 @@ import { ShareFolder } from './share-folder.ts'
 import { UnconfirmedRows } from './unconfirmed-rows.ts'
 
 /**
- * The maximum time that a changed file's old row is retained, in ms. It stays until the new row replaces it, so that the file
- * does not disappear for peers.
+ * The maximum time that a changed file's old index row is retained, in ms. It stays until the new row replaces it, so that the
+ * file does not disappear for peers.
  */
 const OUTDATED_MS = 2_000
 
@@ -49,10 +49,10 @@ export interface EntriesOwner
     Partial<Pick<ShareState, 'published'>> {
   /** See `UnconfirmedRowsPorts`. */
   privacyRevision(): string | undefined
-  /** Called when the share's folder has been built. */
+  /** Called when the share's folder cids have been computed. */
   onAnnounced?(): void
   /**
-   * Selects the folders to announce under their author's cid. `root` replaces the cid that the files yield. Defaults to
+   * Selects the folders to announce under their author's cid. `root` replaces the cid computed from the local files. Defaults to
    * `fetched`.
    */
   originalFolders?(fetched: readonly FolderEntry[]): OriginalFolders
@@ -71,12 +71,12 @@ export class ShareEntries implements ListedContent {
   #announcing: Promise<void> | undefined
   /** Whether the root is announced under its author's cid although some of its files do not exist locally. */
   #lacksFiles = false
-  /** Paths whose rows describe an earlier state of their files. */
+  /** Paths whose index rows describe an earlier state of their files. */
   readonly #outdated = new Set<string>()
   #cancelWithdrawal: (() => void) | undefined
-  /** Real paths of the rows that are being removed. */
+  /** Real paths of the files whose index rows are being removed. */
   #removedFiles: string[] = []
-  /** The cached row of a single-file share, valid until the next write. A node may have thousands of such shares. */
+  /** The cached index row of a single-file share, valid until the next write. A node may have thousands of such shares. */
   #single: { row: FileRow | undefined } | undefined
   /** Whether the index is being refilled with files that were first shared at an unknown earlier time. */
   #isRefilling = false
@@ -146,7 +146,7 @@ export class ShareEntries implements ListedContent {
     return this.oldRows.isShown ? (this.fileAt('') ?? this.#folderEntries[0]) : undefined
   }
 
-  /** Returns the row at a path, even if it is withheld. */
+  /** Returns the index row at a path, even if its file is withheld from peers. */
   row(path: string): FileRow | undefined {
     const { index } = this.#ports
     if (path !== '') return index.row(this.#section.id, path)
@@ -204,8 +204,8 @@ export class ShareEntries implements ListedContent {
   }
 
   /**
-   * Queues the row of a file that was hashed with the metadata `file` and classified. The file stays pending until its row is
-   * written.
+   * Queues the index row of a file that was hashed with the metadata `file`, and classified by the privacy ledger. The file stays
+   * pending until its row is written.
    */
   add(
     known: ScannedFile,
@@ -246,13 +246,13 @@ export class ShareEntries implements ListedContent {
     if (this.#share.saved.to === 'all' && !fitsPage(entry)) this.#share.files.onEntryTooLong(path)
   }
 
-  /** Records that a file could not be hashed, and removes its row. */
+  /** Records that a file could not be hashed, and removes its index row. */
   onHashFailed(known: ScannedFile, error: unknown): void {
     this.#share.files.onFailed(known, error)
     this.#removeAt(known.path)
   }
 
-  /** Removes a pending file, and the row that it would have replaced. */
+  /** Removes a pending file, and the index row that it would have replaced. */
   remove(known: ScannedFile): void {
     this.#share.files.delete(known)
     this.#removeAt(known.path)
@@ -263,7 +263,7 @@ export class ShareEntries implements ListedContent {
     this.#removeAt(row.path)
   }
 
-  /** Marks a row as outdated, because its file has changed and will get a new row. */
+  /** Marks an index row as outdated, because its file has changed and will get a new row. */
   markRowOutdated(row: FileRow): void {
     if (!this.oldRows.isShown) {
       this.removeRow(row)
@@ -274,12 +274,12 @@ export class ShareEntries implements ListedContent {
     this.#cancelWithdrawal ??= this.#ports.clock.timers.after(OUTDATED_MS, () => this.#withdrawOutdated())
   }
 
-  /** Removes the row of a path now, if it is outdated. */
+  /** Removes the index row of a path now, if it is outdated. */
   withdraw(path: string): void {
     if (this.#outdated.has(path) || this.rows.has(path)) this.#removeAt(path)
   }
 
-  /** Adds the fields that depend on the share's root cid to a view. */
+  /** Extends a share's API view with the fields that depend on its root cid. */
   withRootCidFields(view: Share): Share {
     const cid = this.root?.cid ?? this.folder.cid ?? null
     const isAlsoPublic =
@@ -288,7 +288,7 @@ export class ShareEntries implements ListedContent {
     return { ...view, cid, remarks, ...(this.oldRows.isOffline && { files: 0, bytes: 0, hashed: 0 }) }
   }
 
-  /** Called when a scan has confirmed or replaced every row. @param rules - see `UnconfirmedRows.onScanned` */
+  /** Called when a scan has confirmed or replaced every index row. @param rules - see `UnconfirmedRows.onScanned` */
   async onScanned(rules: Map<string, string>): Promise<void> {
     this.#isRefilling = false
     await this.oldRows.onScanned(rules)
@@ -301,7 +301,7 @@ export class ShareEntries implements ListedContent {
     this.#folderEntries = []
   }
 
-  /** Writes the queued changes. The rows are retained for the next run. */
+  /** Writes the queued changes. The index rows are retained for the node's next start. */
   async close(): Promise<void> {
     this.folder.close()
     this.#withdrawOutdated()
@@ -378,7 +378,7 @@ export class ShareEntries implements ListedContent {
     const added = changes.values().flatMap(({ row }) => (row === undefined ? [] : [row.file.absolute]))
     this.#single = undefined
     files.onRowsWritten(changes.keys())
-    // An error on the whole share prevents a folder version from being signed while rows may be wrong.
+    // An error on the whole share prevents a folder version from being signed while index rows may be wrong.
     if (error !== undefined) files.addError({ path: '', ...problemOf(error) })
     this.#ports.holdings.onRowsChanged([...removed, ...added], removed.length > 0)
     if (!signal.aborted) onChange()

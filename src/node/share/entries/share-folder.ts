@@ -15,7 +15,7 @@ const MAX_COOLDOWN_MS = 1_000
 export interface FolderPorts {
   index: FileIndex
   clock: Clock
-  /** Called when the folder has been built. */
+  /** Called when the folder cids have been computed. */
   onBuilt(): void
   onError(error: unknown): void
 }
@@ -34,7 +34,7 @@ export class ShareFolder {
     this.#ports = ports
   }
 
-  /** The cid of the last complete build in this run. Undefined before the first build. */
+  /** The root cid from the last complete build since the node started. Undefined before the first build. */
   get cid(): string | undefined {
     return this.#cid
   }
@@ -68,7 +68,8 @@ export class ShareFolder {
   }
 
   /**
-   * Builds the folder now. An owner that changes nothing during the build can call it instead of `scheduleBuild`.
+   * Builds the folder cids now. A caller that changes no index row during the build can use this method instead of
+   * `scheduleBuild`.
    *
    * @param beforeDone - runs once the cids are built
    */

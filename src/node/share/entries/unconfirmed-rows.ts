@@ -1,5 +1,6 @@
 /**
- * Decides whether a share serves its rows before a scan has confirmed them, after a restart or when its disk is remounted.
+ * Decides whether a share serves its stored index rows before a scan has confirmed them, after a restart or when its disk is
+ * remounted.
  *
  * The rows are served if the root, the ignore files and the privacy terms (the privacy ledger revision and share settings under
  * which the rows were classified) are unchanged. Otherwise the whole share waits for the scan. In either case, every read of a file
@@ -29,10 +30,10 @@ export class UnconfirmedRows {
   readonly #ports: UnconfirmedRowsPorts
   #state: 'undecided' | 'shown' | 'doubted'
   #isOffline = false
-  /** Whether the rows are known to have been classified under the current privacy terms. */
+  /** Whether the index rows are known to have been classified under the current privacy ledger revision and share settings. */
   #areClassified: boolean
   #rules: Map<string, string>
-  /** Counts the decisions on whether to serve the rows, so that a slow check does not override a later decision. */
+  /** Counts the decisions on whether to serve the stored index rows, so that a slow check does not override a later decision. */
   #decisions = 0
 
   constructor(section: SectionKey, ports: UnconfirmedRowsPorts) {
@@ -40,7 +41,7 @@ export class UnconfirmedRows {
     this.#ports = ports
     this.#areClassified = ports.index.section(section.id) === undefined
     this.#state = this.#areClassified ? 'shown' : 'undecided'
-    this.#rules = new Map(this.#memo()?.rules)
+    this.#rules = new Map(this.#loadMemo()?.rules)
   }
 
   get isShown(): boolean {
@@ -58,7 +59,7 @@ export class UnconfirmedRows {
 
   /** Whether a scan has finished since the share's rows were added to the index. */
   get hasFinishedScan(): boolean {
-    return this.#memo() !== undefined
+    return this.#loadMemo() !== undefined
   }
 
   /**
@@ -72,7 +73,7 @@ export class UnconfirmedRows {
       !isReplaced &&
       this.#checkTerms() &&
       (await this.#hasSameRules(real, signal).catch(this.#ports.onError)) === true
-    if (decision === this.#decisions) this.#decide(isTrusted, false)
+    if (decision === this.#decisions) this.#setVisibility(isTrusted, false)
   }
 
   /**
@@ -80,27 +81,32 @@ export class UnconfirmedRows {
    * meanwhile.
    */
   onRootMissing(isGraceOver: boolean): void {
-    this.#decide(this.#checkTerms(), isGraceOver)
+    this.#setVisibility(this.#checkTerms(), isGraceOver)
   }
 
   /** Called when a scan has read the ignore files of a folder. */
   onIgnoreRules(folder: string, digest: string): void {
     const known = this.#rules.get(folder)
     if (known === digest) return
-    // Until the scan ends, the rows match neither the old nor the new ignore files.
+    // Until the scan ends, the index rows match neither the old nor the new ignore files.
     this.#rules.set(folder, known === undefined ? digest : '')
     void this.save()
   }
 
-  /** Called when a scan has confirmed or replaced every row. @param rules - the digests of all ignore files that the scan has read */
+  /**
+   * Called when a scan has confirmed or replaced every index row.
+   * @param rules - the digests of all ignore files that the scan has read
+   */
   async onScanned(rules: Map<string, string>): Promise<void> {
     this.#rules = rules
     this.#areClassified = true
-    this.#decide(true, false)
+    this.#setVisibility(true, false)
     await this.save()
   }
 
-  /** Stores the current privacy terms and the digests of the ignore files. Never rejects. */
+  /**
+   * Stores the current privacy ledger revision, the share's privacy settings and the digests of the ignore files. Never rejects.
+   */
   async save(): Promise<void> {
     const { index, privacyRevision, onError } = this.#ports
     if (!this.#areClassified || index.section(this.#section.id) === undefined) return
@@ -116,7 +122,7 @@ export class UnconfirmedRows {
 
   #checkTerms(): boolean {
     const terms = this.#ports.privacyRevision()
-    this.#areClassified ||= terms !== undefined && terms === this.#memo()?.terms
+    this.#areClassified ||= terms !== undefined && terms === this.#loadMemo()?.terms
     return this.#areClassified
   }
 
@@ -131,7 +137,7 @@ export class UnconfirmedRows {
     return true
   }
 
-  #decide(isTrusted: boolean, isOffline: boolean): void {
+  #setVisibility(isTrusted: boolean, isOffline: boolean): void {
     const state = isTrusted ? 'shown' : 'doubted'
     this.#decisions++
     if (state === this.#state && isOffline === this.#isOffline) return
@@ -140,7 +146,7 @@ export class UnconfirmedRows {
     this.#ports.onChange()
   }
 
-  #memo(): Memo | undefined {
+  #loadMemo(): Memo | undefined {
     const memo = this.#ports.index.section(this.#section.id)?.memo
     return memo === undefined ? undefined : JSON.parse(memo)
   }

@@ -51,7 +51,7 @@ export class FileLocations {
   readonly #ports: FileLocationsPorts
   readonly #paths: PrivatePaths
   readonly #signal: AbortSignal
-  /** For each disk, the identity of its top folder at the last complete check in this run. */
+  /** For each disk, the identity of its top folder at the last complete check since the node started. */
   readonly #roots = new Map<string, string>()
   /** For each disk, the latest check, and the queued check that has not started yet. */
   readonly #latest = new Map<string, Promise<void>>()
@@ -174,7 +174,7 @@ export class FileLocations {
           numberOf(file) !== location.number &&
           String(file.mtimeNs) === location.modified
       )
-    // A download or a share may have recorded a later state meanwhile.
+    // A download or a share may have recorded a newer location of the file meanwhile.
     await inBatches(seen, batch => {
       this.#signal.throwIfAborted()
       for (const { location, file } of batch)
@@ -215,7 +215,7 @@ export class FileLocations {
       const modified = String(file.mtimeNs)
       store.putLocation({ path, id, number: numberOf(file), modified, at })
       if (location.id !== '') return
-      // An earlier version has recorded the file by its inode number.
+      // An earlier release has recorded the file by its inode number.
       store.retireInode(storedInode(file.inode), modified)
       store.putFile({
         inode: id,

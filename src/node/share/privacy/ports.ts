@@ -6,13 +6,19 @@
 export interface PrivateContentArrival {
   /** The time of arrival, in ms since the epoch. */
   at: number
-  /** The ids of the shares in which the owner has released the content, or which included received files when it arrived. */
+  /**
+   * The ids of the shares in which the owner has allowed the content to be published, or which included received files when it
+   * arrived.
+   */
   allowedIn?: string[] | undefined
 }
 
 /** A privately downloaded file, identified by its inode and its content. */
 export interface PrivateFile extends PrivateContentArrival {
-  /** The inode number, or empty once it belongs to another file. On a disk that renumbers its files, the `id` of a `FileLocation`. */
+  /**
+   * The inode number, or empty once it belongs to another file. On a disk that renumbers its inodes, the `id` of a
+   * `FileLocation`.
+   */
   inode: string
   /** Creation time, or modification time if `isUndated`; ns since the epoch. */
   born: string
@@ -38,13 +44,13 @@ export interface PrivatePath extends PrivateContentArrival {
   shared?: string[] | undefined
 }
 
-/** Where a private file was last seen on a disk that renumbers its files. */
+/** Where a private file was last seen on a disk that renumbers its inodes. */
 export interface FileLocation {
   /** Real path. */
   path: string
   /** The file's permanent id, which its records hold instead of an inode number. Empty until the file has been examined. */
   id: string
-  /** The file's inode number and creation time at `path`. Empty if the disk has been renumbered since. */
+  /** The file's inode number and creation time at `path`. Empty if the disk's inodes have been renumbered since. */
   number: string
   /** The file's modification time at `path`, in ns since the epoch. */
   modified: string
@@ -52,7 +58,7 @@ export interface FileLocation {
   at: number
   /** Set if the file is no longer at `path`. */
   isLost?: true | undefined
-  /** The file name under which a lost file is still recognised. */
+  /** The file name under which a file that is no longer at `path` is still recognised. */
   name?: string | undefined
 }
 
@@ -66,7 +72,7 @@ export interface PrivacyLedgerRecords {
   places?: readonly FileLocation[]
 }
 
-/** The files in which versions up to 0.4.0 keep their ledger. */
+/** The files in which p2pnode versions up to 0.4.0 store their privacy ledger. */
 export interface LegacyPrivacyLedger {
   /** Returns a file stamp that changes whenever the ledger's files change. Empty if there are no files. */
   fileStamp(): string
@@ -80,7 +86,7 @@ export interface LegacyPrivacyLedger {
 export interface DataFolderCopy {
   /** The time of the ledger's last commit, or otherwise of the first start, in ms since the epoch. */
   markedAt: number
-  /** Whether the copy has overwritten a later state of the same folder. */
+  /** Whether the copied data folder has overwritten a later state of the same folder. */
   isInPlace: boolean
 }
 
@@ -103,7 +109,7 @@ export interface PrivacyLedgerStore {
   /** Changes whenever a record changes, and is stored with the records. */
   readonly revision: string
   readonly gap: PrivacyLedgerGap | undefined
-  /** Whether the downloads of earlier versions have been imported from the index of downloaded files. */
+  /** Whether the downloads made by earlier releases have been imported from the index of downloaded files. */
   readonly hasPaths: boolean
 
   open(): Promise<void>
@@ -113,7 +119,7 @@ export interface PrivacyLedgerStore {
   setGap(doubt: PrivacyLedgerGap): void
   clearGap(): Promise<void>
   markPathsImported(): void
-  /** Adds the missing records, and an unexamined location for each new file path. */
+  /** Adds the missing records, and a `FileLocation` with an empty `id` for each new file path. */
   importRecords(records: PrivacyLedgerRecords): void
   /** Imports the records of the separate node that runs `get --outside`, if they have changed. */
   importOutsideRecords(signal: AbortSignal): Promise<void>
@@ -156,9 +162,9 @@ export interface PrivacyLedgerStore {
   disks(): string[]
   hasUnexaminedFiles(disk: string): boolean
   locationAt(path: string): FileLocation | undefined
-  /** Returns the locations with this path or inode number, and the lost locations with this name. */
+  /** Returns the file locations with this path or inode number, and the `isLost` locations with this name. */
   findLocations(path: string, number: string, name: string): FileLocation[]
-  /** Returns the locations on a disk. Locations that are not lost come first, by descending inode number. */
+  /** Returns the file locations on a disk. Locations without `isLost` come first, by descending inode number. */
   locationsOn(disk: string, limit?: number): FileLocation[]
   putLocation(location: FileLocation): void
   deleteLocation(path: string): void

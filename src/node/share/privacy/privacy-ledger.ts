@@ -70,7 +70,10 @@ export interface FileToPublish {
 interface FileRecords {
   /** The records that match the file's inode. */
   records: PrivateFile[]
-  /** The arrivals that match the file's cid, from finished and from unfinished downloads respectively. */
+  /**
+   * The records of privately received content that match the file's cid, from finished and from unfinished downloads
+   * respectively.
+   */
   copies: PrivateContentArrival[]
   expected: PrivateContentArrival[]
   path: PrivatePath | undefined
@@ -84,7 +87,10 @@ export class PrivacyLedger {
   readonly #paths: PrivatePaths
   readonly #locations: FileLocations
   readonly #stopping = new AbortController()
-  /** Destinations of the follows and downloads that have run since the start. They stay private even while they are missing. */
+  /**
+   * Destinations of the follows and downloads that have run since the node started. They stay private even while they are
+   * missing.
+   */
   readonly #active = new Set<string>()
   readonly #listeners = new Set<(path: string | undefined) => void>()
   /**
@@ -114,7 +120,7 @@ export class PrivacyLedger {
     await store.open()
     if (copy?.isInPlace) store.setGap('restored')
     this.#paths.load()
-    await this.#adoptOutside()
+    await this.#importOutsideRecords()
     this.#locations.start()
   }
 
@@ -140,7 +146,10 @@ export class PrivacyLedger {
     return this.#ports.store.gap
   }
 
-  /** Returns the gap that applies to a share: the ledger's own gap, or one that is still unconfirmed for that share. */
+  /**
+   * Returns the reason why privacy records may be missing for a share: the ledger's current `gap`, or an earlier gap that the
+   * user has not confirmed for that share.
+   */
   gapFor(share: SharePrivacy): PrivacyLedgerGap | undefined {
     return this.gap ?? share.doubt
   }
@@ -179,11 +188,11 @@ export class PrivacyLedger {
     if (!isCopy && certain.some(isReleased)) return 'released'
     const isAllowed = certain.some(record => mayPublishIn(share, record))
     if (isCopy || (!isAllowed && this.#isDownload(share, candidate, known))) {
-      this.#track(candidate)
+      this.#recordPrivateFile(candidate)
       return 'private'
     }
     if (!isAllowed && this.#mayBeIncoming(share, candidate, known)) {
-      if (this.#isInRestrictedFollow(file)) this.#track(candidate)
+      if (this.#isInRestrictedFollow(file)) this.#recordPrivateFile(candidate)
       return 'private'
     }
     if (known.copies.some(isReleased)) return 'released'
@@ -276,7 +285,7 @@ export class PrivacyLedger {
     await forEachLimit(written, CONCURRENT_STATS, async ({ path, cid }) => {
       const file = await scanner.metadata(await realPath(path))
       if (file === undefined) return
-      // A file that was shared before the download found it there stays shared.
+      // A file that already existed at the destination and was shared there stays shared.
       if (arrival.allowedIn !== undefined || !holdings.isSharedAt(cid, file.absolute))
         files.push({ file, cid })
     })
@@ -296,7 +305,7 @@ export class PrivacyLedger {
     for (const record of begun) this.#paths.delete(record)
     if (!isFollow) this.#active.delete(real)
     await store.flush()
-    if (begun.length > 0 && !isFollow) this.#notifyRelaxed(real)
+    if (begun.length > 0 && !isFollow) this.#notifyReclassifyNeeded(real)
   }
 
   /**
@@ -320,11 +329,14 @@ export class PrivacyLedger {
     await this.#ports.store.flush()
   }
 
-  /** Clears the ledger's gap, once the owner has checked the files that were withheld because of it. @throws NodeError `disk` */
+  /**
+   * Marks the ledger as complete again, once the owner has checked the files that were withheld because records might be missing.
+   * @throws NodeError `disk`
+   */
   async clearGap(): Promise<void> {
     await this.#ports.store.clearGap()
     this.#unrecorded = undefined
-    this.#notifyRelaxed(undefined)
+    this.#notifyReclassifyNeeded(undefined)
   }
 
   /** Returns the private paths at and below a real path. */
@@ -367,25 +379,27 @@ export class PrivacyLedger {
   }
 
   /**
-   * Imports the downloads of `get --outside`, and refreshes the inode numbers on disks that renumber their files. Call it before
-   * a scan.
+   * Imports the downloads of `get --outside`, and refreshes the inode numbers on disks that change them. Call it before a scan.
    *
    * @param root - the real path to be scanned; only its disks are waited for
    * @throws only the abort reason of `signal`
    */
   async refresh(root: string, signal: AbortSignal): Promise<void> {
-    const refreshed = this.#adoptOutside().then(() => this.#locations.refresh(root))
+    const refreshed = this.#importOutsideRecords().then(() => this.#locations.refresh(root))
     await abortable(refreshed.catch(this.#ports.onError), signal)
   }
 
-  #adoptOutside(): Promise<void> {
+  #importOutsideRecords(): Promise<void> {
     const { store, onError } = this.#ports
     const { signal } = this.#stopping
     this.#adopting = this.#adopting.then(() => store.importOutsideRecords(signal)).catch(onError)
     return this.#adopting
   }
 
-  /** Imports the paths that earlier versions and backups list in each share. Takes effect even if it throws NodeError `disk`. */
+  /**
+   * Imports the private paths that earlier releases and backups list in each share. Takes effect even if it throws NodeError
+   * `disk`.
+   */
   async importLegacyPaths(shares: readonly SavedShare[]): Promise<void> {
     const { store } = this.#ports
     const placed: PrivatePath[] = []
@@ -401,7 +415,7 @@ export class PrivacyLedger {
   }
 
   /** Records the present identity, content and path of a private file. */
-  #track({ file, cid }: FileWithCid): void {
+  #recordPrivateFile({ file, cid }: FileWithCid): void {
     const { store, clock, onError } = this.#ports
     const { revision } = store
     const arrival = { at: clock.now() }
@@ -449,7 +463,7 @@ export class PrivacyLedger {
       Math.max(ctimeNs, Number(file.birthtimeNs)) / 1e6 < arrivedAt
     )
       return true
-    const indexed = this.#indexed(file)
+    const indexed = this.#lookUpCachedHash(file)
     const foundAt = indexed === undefined ? since : indexed.cid === cid ? (indexed.since ?? since) : undefined
     return (foundAt ?? Infinity) < arrivedAt
   }
@@ -491,11 +505,11 @@ export class PrivacyLedger {
 
   /** Returns the file's cached cid, or an empty string if the hash cache has no certain match. */
   #cachedCid(file: FileMetadata): string {
-    const indexed = this.#indexed(file)
+    const indexed = this.#lookUpCachedHash(file)
     return indexed?.isCertain ? indexed.cid : ''
   }
 
-  #indexed(file: FileMetadata): CachedHash | undefined {
+  #lookUpCachedHash(file: FileMetadata): CachedHash | undefined {
     try {
       return this.#ports.cache.lookup(file)
     } catch (error) {
@@ -503,7 +517,7 @@ export class PrivacyLedger {
     }
   }
 
-  #notifyRelaxed(path: string | undefined): void {
+  #notifyReclassifyNeeded(path: string | undefined): void {
     for (const listener of this.#listeners) listener(path)
   }
 }

@@ -36,7 +36,7 @@ export class PrivateFiles {
     const { birthtimeNs, mtimeNs } = file
     const location = this.#locations.find(file)
     if (location !== undefined) return this.#store.filesWithInode(location.id)
-    // On a disk that renumbers its files, only earlier versions have recorded the number itself.
+    // On a disk that renumbers its inodes, only records from earlier releases contain the actual inode number.
     return this.#store.filesWithInode(storedInode(file.inode)).filter(({ born, isUndated, at }) => {
       if (!isUndated) return born === String(birthtimeNs || mtimeNs)
       return !birthtimeNs && (!file.isRenumbered || mayBeRecordedFile(file, { modified: born, at }))

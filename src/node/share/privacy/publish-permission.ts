@@ -10,7 +10,10 @@ export function isReleasedByOwner({ id }: SharePrivacy, { allowedIn }: PrivateCo
   return allowedIn?.includes(id) === true
 }
 
-/** Whether the owner has released the content in the share, or the content arrived no later than the share's `privateUntil`. */
+/**
+ * Whether the owner has allowed the share to publish the content, or the content arrived no later than the share's
+ * `privateUntil`.
+ */
 export function mayPublishIn(share: SharePrivacy, arrival: PrivateContentArrival): boolean {
   return isReleasedByOwner(share, arrival) || arrival.at <= (share.privateUntil ?? -Infinity)
 }

@@ -1,5 +1,6 @@
 /**
- * Keeps the directory of a restricted share out of a share with a wider audience, wherever on its disk it is moved.
+ * Keeps the directory of a restricted share out of a share with a wider audience, even if the directory is moved elsewhere on its
+ * disk.
  */
 import type { RootMetadata, SavedShare, ScanOptions } from '../share-ports.ts'
 

@@ -46,7 +46,10 @@ export class ShareRoot {
   readonly #saved: SavedShare
   readonly #ports: RootPorts
   #metadata: RootMetadata | undefined
-  /** The `uptime` at which the root was found missing. It precedes the start of this run if that happened in an earlier run. */
+  /**
+   * The `uptime` at which the root was found missing. It is earlier than the node's start if the root went missing before a
+   * restart.
+   */
   #missingSince: number | undefined
 
   constructor(saved: SavedShare, ports: RootPorts) {
@@ -108,7 +111,7 @@ export class ShareRoot {
     return root.kind === 'folder' && !root.isRenumbered && this.isReplacement(root)
   }
 
-  /** Whether the current root directory has held files of the share. */
+  /** Whether the current root directory has contained files of the share. */
   get hasContainedFiles(): boolean {
     return (
       this.#saved.born !== undefined && this.#metadata !== undefined && !this.isReplacement(this.#metadata)

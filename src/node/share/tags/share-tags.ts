@@ -13,7 +13,7 @@ import type { ShareState } from '../share-files.ts'
 import type { FileMetadata } from '../share-ports.ts'
 import type { TagPorts } from './ports.ts'
 
-/** Files per request to the reader, and per transaction. */
+/** Files per request to the tag reader, and per transaction. */
 const BATCH = 200
 const RETRY_MS = 60_000
 const UNREAD_WARNING = 'some tags could not be read or saved; retrying every minute'
@@ -35,7 +35,7 @@ export class ShareTags {
   readonly #share: ShareState
   readonly #ports: ShareTagsPorts
   readonly #retry: DelayedTask
-  /** The id of the last row that was tried. */
+  /** The id of the last index row for which reading tags was attempted. */
   #lastRowId = 0
   #hasFailed = false
   #running: Promise<void> | undefined
@@ -48,8 +48,8 @@ export class ShareTags {
 
   get listing(): ListingState {
     if (!this.#share.saved.tags) return 'whole'
-    if (this.#running !== undefined || this.#next(1).length > 0) return 'scanning'
-    return this.#hasFailed && this.#next(1, 0).length > 0 ? 'partial' : 'whole'
+    if (this.#running !== undefined || this.#nextUntaggedRows(1).length > 0) return 'scanning'
+    return this.#hasFailed && this.#nextUntaggedRows(1, 0).length > 0 ? 'partial' : 'whole'
   }
 
   withTagStatus(share: Share): Share {
@@ -64,14 +64,17 @@ export class ShareTags {
     return { ...view, tags, state: this.#ports.queue.isPaused ? 'paused' : 'scanning' }
   }
 
-  /** Restarts from the first row. Called when the tags option is toggled, the index is lost, or failed files are due for a retry. */
+  /**
+   * Restarts reading tags from the share's first index row. Called when the tags option is toggled, the index is lost, or failed
+   * files are due for a retry.
+   */
   restart(): void {
     this.#lastRowId = 0
     this.#hasFailed = false
     this.resume()
   }
 
-  /** Starts reading tags if there is work. Call it when the share has new rows, or hashing is no longer paused. */
+  /** Starts reading tags if there is work. Call it when the share has new index rows, or hashing is no longer paused. */
   resume(): void {
     if (this.#running === undefined && this.#hasWork()) this.#running = this.#run()
   }
@@ -81,17 +84,17 @@ export class ShareTags {
     await this.#running
   }
 
-  /** Waits for the current run and cancels the retry. Call it after the share's signal has aborted. */
+  /** Waits for the tag reading in progress and cancels the retry. Call it after the share's signal has aborted. */
   async close(): Promise<void> {
     await this.#running
     await this.#retry.cancel()
   }
 
   #hasWork(): boolean {
-    return !this.#ports.queue.isPaused && !this.#share.signal.aborted && this.#next(1).length > 0
+    return !this.#ports.queue.isPaused && !this.#share.signal.aborted && this.#nextUntaggedRows(1).length > 0
   }
 
-  #next(limit: number, after = this.#lastRowId): FileRow[] {
+  #nextUntaggedRows(limit: number, after = this.#lastRowId): FileRow[] {
     const { id, tags } = this.#share.saved
     return tags ? this.#ports.index.untaggedRows(id, after, limit) : []
   }
@@ -99,7 +102,7 @@ export class ShareTags {
   async #run(): Promise<void> {
     const { signal, onProgress } = this.#share
     try {
-      for (await yieldToOthers(); this.#hasWork(); await yieldToOthers()) await this.#read(this.#next(BATCH))
+      for (await yieldToOthers(); this.#hasWork(); await yieldToOthers()) await this.#read(this.#nextUntaggedRows(BATCH))
     } catch (error) {
       if (!signal.aborted) this.#ports.tags.onError(error)
       this.#hasFailed = true

@@ -1,5 +1,6 @@
 /**
- * The base layer of every map: the hop rings, this node in the centre, and labels that mask the lines behind them.
+ * The base layer of every network map: one ring per hop count, this node in the centre, and labels that mask the lines behind
+ * them.
  */
 import type { ComponentChildren } from 'preact'
 import { useEffect, useId, useRef, useState } from 'preact/hooks'

@@ -1,6 +1,6 @@
 /**
- * Reduces a query trace to as many nodes as the map can show. The remaining nodes collapse into one count per branch and ring.
- * Pure.
+ * Reduces a query trace to as many nodes as the map can show. The remaining nodes collapse into one count per forwarding branch
+ * and hop ring. Pure.
  */
 import type { QueryDelivery } from '../../../base/flood-layout.ts'
 
