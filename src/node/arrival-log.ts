@@ -53,7 +53,7 @@ export class ArrivalLog {
     if (event.removed) {
       this.#running.delete(id)
       const rest = this.#all.filter(each => each.kind !== 'download' || each.id !== id)
-      if (rest.length < this.#all.length) this.#set(rest)
+      if (rest.length < this.#all.length) this.#setArrivals(rest)
     } else if (state !== 'done') this.#running.add(id)
     else if (this.#running.delete(id)) this.#onDone(event.download)
   }
@@ -64,7 +64,7 @@ export class ArrivalLog {
     for await (const event of events) {
       if (event.type === 'ready') folder = event.folder
       if (event.type === 'received')
-        this.#add({
+        this.#addArrival({
           kind: 'upload',
           name: basename(event.path),
           path: folder ?? dirname(event.path),
@@ -78,11 +78,11 @@ export class ArrivalLog {
     const files = updated ? updated.added + updated.replaced.length : isFolder ? null : 1
     if (files === 0) return
     const follow = this.#ports.follows().find(each => each.path === path)
-    if (follow === undefined) this.#add({ kind: 'download', id, name, path, files })
-    else this.#add({ kind: 'follow', id: follow.id, name: follow.name, path, files, author: follow.author })
+    if (follow === undefined) this.#addArrival({ kind: 'download', id, name, path, files })
+    else this.#addArrival({ kind: 'follow', id: follow.id, name: follow.name, path, files, author: follow.author })
   }
 
-  #add(added: Omit<Arrival, 'at'>): void {
+  #addArrival(added: Omit<Arrival, 'at'>): void {
     const at = this.#ports.clock.now()
     const earlier = this.#all.find(
       each =>
@@ -93,10 +93,10 @@ export class ArrivalLog {
     )
     const before = earlier === undefined ? 0 : earlier.files
     const files = before === null || added.files === null ? null : before + added.files
-    this.#set([{ ...added, at, files }, ...this.#all.filter(each => each !== earlier)].slice(0, MAX_ARRIVALS))
+    this.#setArrivals([{ ...added, at, files }, ...this.#all.filter(each => each !== earlier)].slice(0, MAX_ARRIVALS))
   }
 
-  #set(all: Arrival[]): void {
+  #setArrivals(all: Arrival[]): void {
     this.#all = all
     this.#isSaved = false
     this.#saving.scheduleWithin(SAVE_MS)

@@ -84,7 +84,7 @@ export class DownloadBatch {
   }
 
   /**
-   * Snapshots the rows, so that a later search cannot change what the row numbers mean.
+   * Snapshots the numbered result rows, so that a later search cannot change what the row numbers mean.
    * @returns a map from each redundant item to the item that replaces it
    */
   async #pinRows(items: readonly BatchItem[]): Promise<Map<BatchItem | undefined, BatchItem | undefined>> {

@@ -40,7 +40,7 @@ export class GetRequestHandler {
     const { downloads } = this.#ports
     this.validate(request)
     const { kind, text } = parseTargetOrThrow(request.target)
-    if (kind === 'encrypted') return yield* this.#encrypted.get({ ...request, target: text }, options.signal)
+    if (kind === 'encrypted') return yield* this.#encryptedFiles.get({ ...request, target: text }, options.signal)
     const { gaps, ...target } = await this.#ports.targets.resolve(request.target, {
       ...options,
       findsName: true,
@@ -61,7 +61,7 @@ export class GetRequestHandler {
     const read = { ...request, target: typed.text }
     if (typed.kind === 'download') return await this.#ports.downloaded.open(typed, publicOnly === true)
     if (typed.kind === 'encrypted')
-      return await this.#encrypted.open(read, inner => this.openContent(inner, { signal }))
+      return await this.#encryptedFiles.open(read, inner => this.openContent(inner, { signal }))
     const target = await this.#ports.targets.resolve(request.target, { terminal, signal })
     const ports = {
       own,
@@ -92,7 +92,7 @@ export class GetRequestHandler {
     }
   }
 
-  get #encrypted(): EncryptedFiles {
+  get #encryptedFiles(): EncryptedFiles {
     const recordAddresses = async (link: string): Promise<void> =>
       void (await this.#ports.targets.resolve(link))
     return new EncryptedFiles({ ...this.#ports, recordAddresses })

@@ -19,7 +19,7 @@ import type { InternalSearchOptions, Searches } from './search/searches.ts'
 import type { Targets } from './targets.ts'
 import { withFlushMarks } from './timing/with-flush-marks.ts'
 
-/** How long new hits wait for the end of their page before they are shown in provisional rows, ms. */
+/** How long new hits wait for the end of their result page before they are shown in provisional rows, ms. */
 const PROVISIONAL_MS = 400
 const MAX_NUMBERINGS = 64
 
@@ -82,13 +82,13 @@ export class Lookups {
         if (event.type === 'done') {
           const absent = query ? unreachablePeersIn(event) : new Set<PeerKey>()
           const inspectOptions = { ...options, offline: request.offline, absent }
-          const results = view && (await this.#rows([...hits.values()], view, event, inspectOptions))
+          const results = view && (await this.#buildResultRows([...hits.values()], view, event, inspectOptions))
           if (view && results) rows.replace(view.earlier.last, results)
           // Grouped results number only the folders that they show, so that a mistyped row number cannot download an entire
           // share.
           const numbered = request.group || request.rows ? [] : hitFolderRows(hits.values())
           const folders =
-            query && !view && (await this.#folders([...hits.values()], query, numbered, inspectOptions))
+            query && !view && (await this.#buildFolderResults([...hits.values()], query, numbered, inspectOptions))
           const shown = new Set((folders || numbered).map(({ row }) => row))
           for (const folder of numbered) rows.set(folder.row, { ...folder, isHidden: !shown.has(folder.row) })
           if (event.next !== undefined) searches.skipRows(event.next, numbered.length)
@@ -105,7 +105,7 @@ export class Lookups {
           }
           continue
         }
-        // An update may concern a row of an earlier page.
+        // An update event may concern a hit on an earlier result page.
         if ((view || event.row <= MAX_LISTED_ROWS) && (event.type === 'hit' || hits.has(event.row)))
           hits.set(event.row, event)
         if (view === undefined) rows.set(event.row, savedHit(event))
@@ -143,7 +143,7 @@ export class Lookups {
     }
   }
 
-  async #rows(
+  async #buildResultRows(
     hits: Hit[],
     view: RowContext,
     { next }: SearchDoneEvent,
@@ -161,7 +161,7 @@ export class Lookups {
   }
 
   /** @param numbered - the folders that already have a row number; newly numbered folders are appended to it */
-  async #folders(
+  async #buildFolderResults(
     hits: readonly Hit[],
     query: ParsedQuery,
     numbered: Array<SavedResultRow & { row: number }>,
@@ -192,7 +192,7 @@ export class Lookups {
   }
 }
 
-/** Builds rows without querying any peer, so the folders have no totals. */
+/** Builds result rows without querying any peer, so the folders have no totals. */
 function provisionalRows(hits: Hit[], view: RowContext): ResultRow[] {
   const folderInfo = foldersForRows(hits, view.query).map(folder => ({
     ...folder,

@@ -32,7 +32,7 @@ export interface FileNameMatches {
 
 /**
  * Finds the distinct files that have the given name or whose path ends in it, reachable files first. Matching ignores case unless
- * there is an exact match. The rows of the last search are left unchanged.
+ * there is an exact match. The numbered result rows of the last search are left unchanged.
  */
 export async function findFilesByName(
   node: Pick<GuestApi, 'search' | 'entriesOf'>,
@@ -79,7 +79,10 @@ export async function findFilesByName(
   return { files, gaps, hasOthers }
 }
 
-/** Returns the folders that a search for the name shows as single results. The rows of the last search are left unchanged. */
+/**
+ * Returns the folders that a search for the name shows as single results. The numbered result rows of the last search are left
+ * unchanged.
+ */
 export async function foldersMatching(
   search: GuestApi['search'],
   name: string,

@@ -17,8 +17,8 @@ export class EventLog {
   readonly #buffered: NumberedEvent[] = []
   readonly #listeners = new Set<(event: NumberedEvent) => void>()
   /**
-   * Ids start at the start time in ms, so the ids of an earlier run are lower, assuming that it averaged less than one event per
-   * ms.
+   * Ids begin at the node's start time in ms, so ids from before a restart are lower, assuming that the node averaged less than
+   * one event per ms.
    */
   #lastId: number
   readonly #closing = new AbortController()
@@ -49,7 +49,7 @@ export class EventLog {
 
   /**
    * Yields the buffered events after `sinceId`, if given, then new events until `signal` aborts. A `sinceId` that has not been
-   * issued yet is from an earlier run whose clock was ahead, so all buffered events are replayed.
+   * issued yet is from an earlier node process whose clock was ahead, so all buffered events are replayed.
    */
   async *follow(options: { signal: AbortSignal; sinceId?: number }): AsyncGenerator<NumberedEvent> {
     const { signal, sinceId } = options

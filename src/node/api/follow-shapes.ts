@@ -19,9 +19,9 @@ export const followSchema = z
     /** Files that the author deletes are kept. */
     keepDeleted: z.boolean().optional(),
     state: z.enum(['waiting', 'updating', 'up-to-date', 'needs-confirmation', 'paused', 'failed']),
-    /** The last time that the local version was known to be the author's newest, in ms since the epoch. */
+    /** The last time that the local folder version was known to be the author's newest, in ms since the epoch. */
     asOf: z.number().nullable(),
-    /** The reason why a newer version cannot currently be fetched. */
+    /** The reason why a newer folder version cannot currently be fetched. */
     obstacle: z
       .enum([
         'author-unreachable',
@@ -38,7 +38,7 @@ export const followSchema = z
     error: z.string().nullable(),
     /** The machine-readable reason for `error`. */
     reason: reasonSchema.optional(),
-    /** The download that applies a newer version. `bytes` is null until the version is listed. */
+    /** The download that applies a newer folder version. `bytes` is null until that version's files are listed. */
     pending: z
       .object({
         download: z.string(),
@@ -67,7 +67,7 @@ export const followSchema = z
       .optional(),
     /** Files that are left unchanged, because the author cannot currently serve them. */
     unavailable: z.array(z.string()).optional(),
-    /** Files that the author has lost by restoring a backup. */
+    /** Files that this node retains, and that the author has lost by restoring a backup. */
     kept: z.array(z.string()).optional(),
     /** The number of further files that `kept` omits. */
     moreKept: z.number().optional(),
@@ -99,7 +99,7 @@ export const resolveConflictBodySchema = z.strictObject({
 export type ResolveConflictRequest = z.infer<typeof resolveConflictBodySchema>
 
 export interface FollowRequest {
-  /** A link, a row, or `PEERID/PATH`. */
+  /** A share link, a result row number, or `PEERID/PATH`. */
   target: string
   /** The destination path, as for `get`. */
   output?: string | undefined
@@ -124,6 +124,9 @@ export interface FollowsApi {
   confirm(follow: string): Promise<Follow>
   /** Applies the pending update without its deletions. */
   decline(follow: string): Promise<Follow>
-  /** Resolves a conflict, or discards an edit. The other version is moved to the trash. @throws NodeError `not-found` */
+  /**
+   * Resolves a conflict, or discards an edit. The discarded version of the file is moved to the trash. @throws NodeError
+   * `not-found`
+   */
   resolve(request: ResolveConflictRequest): Promise<Follow>
 }

@@ -124,7 +124,7 @@ export type JoinedGroup = z.infer<typeof joinedGroupSchema>
 export const invitationSchema = z.object({
   label: z.string(),
   link: z.string(),
-  /** Present if the link works only on this node's network. */
+  /** Present if the invitation link works only on this node's network. */
   isLocalOnly: z.literal(true).optional(),
   /** Present if joining with this invitation uses a DHT. */
   rendezvous: rendezvous.optional()
@@ -134,7 +134,7 @@ export type Invitation = z.infer<typeof invitationSchema>
 const strandedSchema = z.object({
   cid: z.string(),
   name: z.string(),
-  /** True if this is a put of this node that only other nodes still store; false if this node may hold a peer's last replica. */
+  /** True if this node put the content and only other nodes still store it; false if this node may hold a peer's last replica. */
   isOwn: z.boolean()
 })
 export type Stranded = z.infer<typeof strandedSchema>
@@ -183,7 +183,7 @@ export const groupDeviceSchema = z.object({
   isOnline: z.boolean(),
   /** When an offline device was last seen, in ms since the epoch. Absent if unknown. */
   lastSeenAt: z.number().optional(),
-  /** The number of files that the device shares with all members, once it has reported it. */
+  /** The number of files that the device shares with all members, once the device has reported that number. */
   files: z.number().optional(),
   /** Set if the CLI and the web UI do not list the device. */
   isHidden: z.literal(true).optional()
@@ -202,8 +202,8 @@ export const groupMemberSchema = z
     /** For a revoked invitation, how many of the remaining `members` have confirmed the removal since this node started. */
     confirmations: z.object({ confirmed: z.number(), members: z.number() }).optional(),
     /**
-     * This node's puts that no remaining holder has; they are inaccessible unless `hasOriginal` is true. Present only in the
-     * response to a removal.
+     * This node's puts of which no remaining member has a replica; they are inaccessible unless `hasOriginal` is true. Present
+     * only in the response to a removal.
      */
     lastCopies: z.array(z.object({ cid: z.string(), name: z.string(), hasOriginal: z.boolean() })).optional(),
     /** The devices that use the invitation, including this node and devices that have connected only to other members. */
@@ -227,7 +227,7 @@ export interface GroupApi {
   ): Promise<Group>
   /** On the founder, switches the Internet option for the group. On any other member, sets whether this node takes part. */
   setInternet(isOn: boolean, options?: PrivateDhtOptions): Promise<Group>
-  /** Founder only. The link is a secret, and works for any number of devices. */
+  /** Founder only. Creates an invitation. Its link is a secret, and works for any number of devices. */
   invite(label: string): Promise<Invitation>
   /** Reports what joining would expose or make unreachable. Changes nothing and dials no peer. */
   preview(link: string): Promise<GroupPreview>
@@ -240,7 +240,7 @@ export interface GroupApi {
   remove(label: string, options?: SwitchOptions): Promise<GroupMember>
   /** Marks an offline device as hidden on this node, until it is online again. It stays a member. */
   hide(device: string): Promise<GroupDevice>
-  /** Writes the identity, the group and the list of shares to a private file. `force` replaces an existing one. */
+  /** Writes the identity, the group and the list of shares to a private file. `force` replaces an existing file. */
   backup(path: string, options?: { force?: boolean | undefined }): Promise<GroupBackup>
   /** Restores the identity and the group from a backup file. The node's PeerId changes. */
   restore(path: string, options?: RestoreOptions): Promise<RestoredGroup>

@@ -1,6 +1,6 @@
 /**
- * The methods of a node, as declared by the table of operations. A method without a row, or a row that does not match its method,
- * is a compile error.
+ * The methods of a node, as declared by the table of operations. A method without a table row, or a row that does not match its
+ * method, is a compile error.
  */
 import type { NodeApi } from './api.ts'
 import {

@@ -17,7 +17,7 @@ export const offerSchema = z
     files: z.number(),
     /** The names of the first ten files, as stated by the sender. */
     names: z.array(z.string()),
-    /** Set if the sender's offers are accepted automatically, but this offer exceeds the daily limit for that. */
+    /** Set if the sender's offers are accepted automatically, but this offer exceeds the daily limit for automatic acceptance. */
     isOverLimit: z.literal(true).optional()
   })
   .meta({ id: 'Offer' })

@@ -1,6 +1,6 @@
 /**
- * Every operation of the node. Routes, default handlers, permissions, the gate's rules, OpenAPI and all clients are derived from
- * this table.
+ * Every operation of the node. Routes, default handlers, permissions, the rules for calls during a restart, OpenAPI and all
+ * clients are derived from this table.
  */
 
 import * as z from 'zod'
@@ -886,7 +886,10 @@ export type ParsedOperationPart<Name extends OperationName, P extends Part> = Na
 export type OperationOutput<Name extends OperationName> = ParsedOperationPart<Name, 'output'>
 export type EventOf<Name extends OperationName> = ParsedOperationPart<Name, 'events'>
 
-/** One field of a call: absent if the operation has no such part, and optional if an empty object is valid. */
+/**
+ * The field of a call for one request part, such as the body: absent if the operation has no such part, and optional if an empty
+ * object is valid.
+ */
 type Field<Key extends string, Value> = [Value] extends [never]
   ? { [K in Key]?: undefined }
   : Record<never, never> extends Value

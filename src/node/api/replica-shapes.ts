@@ -24,23 +24,23 @@ export const replicaSchema = z
     isOwn: z.boolean(),
     /** The number of replicas requested, not counting the author's original. */
     wanted: z.number(),
-    /** The number of verified replicas at responsive holders, including this node's replica. */
+    /** The number of verified replicas at responsive replica hosts, including this node's replica. */
     copies: z.number(),
-    /** `lost`: neither this node nor any responsive holder has the content intact. */
+    /** `lost`: neither this node nor any responsive replica host has the content intact. */
     state: z.enum(['safe', 'copying', 'short', 'lost']),
     /** The other nodes that hold a replica. */
     holders: z.array(
       z.object({
         peerId,
         nickname: z.string().nullable(),
-        /** `here`: the holder's replica has passed the last audit. */
+        /** `here`: this peer's replica has passed the last audit. */
         state: z.enum(['here', 'coming', 'away']),
-        /** The number of bytes that the holder has received. */
+        /** The number of bytes that the replica host has received. */
         bytes: z.number(),
         since: time,
         /** The start time of the last audit that this replica passed. */
         checkedAt: time.nullable(),
-        /** The holder's replica failed an audit, is being repaired, or has stalled. */
+        /** This peer's replica failed an audit, is being repaired, or has stalled. */
         isDamaged: z.boolean().optional()
       })
     ),
@@ -97,7 +97,7 @@ const handOverSchema = z.object({
   bytes: z.number(),
   bytesDone: z.number(),
   etaS: z.number().nullable(),
-  /** The names of files that no live holder has confirmed: a sample during the hand-over, all of them at its end. */
+  /** The names of files whose replica no live peer has confirmed: a sample in `progress` events, all of them in `done`. */
   missing: z.array(z.string())
 })
 export const handOverEventSchema = z.discriminatedUnion('type', [
@@ -136,7 +136,7 @@ export const restoreEventSchema = z.discriminatedUnion('type', [
     renamed: downloadSchema.shape.renamed
   }),
   versionSchema.extend({ type: z.literal('failed'), reason: z.string() }),
-  /** `unlisted` names the holders that did not send their list of replica orders. */
+  /** `unlisted` names the replica hosts that did not send their list of replica orders. */
   z.object({ type: z.literal('done'), restored: z.number(), failed: z.number(), unlisted: z.array(peerId) })
 ])
 export type RestoreEvent = z.infer<typeof restoreEventSchema>

@@ -53,7 +53,7 @@ export const loginStateSchema = z.object({
 })
 export type LoginState = z.infer<typeof loginStateSchema>
 
-/** Whether the node starts when its user logs in. Switching it neither starts nor stops the node. */
+/** Whether the node starts when its user logs in. Changing this setting neither starts nor stops the node. */
 export interface LoginApi {
   state(): Promise<LoginState>
   set(isOn: boolean): Promise<LoginState>

@@ -49,7 +49,7 @@ export const statusSchema = z
       providers: z.number(),
       entries: z.number(),
       complete: z.boolean(),
-      /** The number of providers whose entries are only partly stored. */
+      /** The number of providers whose catalog entries are only partly stored. */
       partial: z.number()
     }),
     dht: z.enum(['off', 'client', 'server']),
@@ -175,9 +175,14 @@ export const shareSchema = z
     kept: z.object({ files: z.number().nullable(), isFetching: z.boolean() }).optional(),
     /** The share is a reshare of a finished download. */
     reshared: z.literal(true).optional(),
-    /** The paths that a confirmation has published, or published as deleted. Only in the response to a confirmation. */
+    /**
+     * The paths that were published, or published as deleted, because the user confirmed them. Only in the response to that
+     * request.
+     */
     confirmed: z.object({ published: z.array(z.string()), deleted: z.array(z.string()) }).optional(),
-    /** No group member has received the withdrawal yet. Only in the response to `unshare` or to narrowing the audience. */
+    /**
+     * No group member has received the share's withdrawal yet. Only in the response to `unshare` or to narrowing the audience.
+     */
     isStillListed: z.literal(true).optional(),
     /** The config file still lists the share, so it becomes public again at the next start. Only in the response to `unshare`. */
     configured: z.literal(true).optional()
@@ -219,7 +224,7 @@ export const linkSchema = z
     size: z.number().nullable(),
     addresses: z.array(z.string()),
     /**
-     * The same link using only letters, digits and `: / . _ - + =`, so it needs no quotes in a shell. Version 0.1.0 cannot parse
+     * The same link using only letters, digits and `: / . _ - + =`, so it needs no quotes in a shell. p2pnode 0.1.0 cannot parse
      * it.
      */
     plainLink: z.string(),
@@ -249,7 +254,7 @@ const updateReportSchema = z.object({
   removed: z.array(z.string()),
   /** Local files that were kept. `savedAs` is the path of the new version's file, or null if the new version no longer has it. */
   conflicts: z.array(z.object({ path: z.string(), savedAs: z.string().nullable() })),
-  /** Files that were edited locally and are the same in both versions. They were kept. */
+  /** Files that were edited locally and are the same in the old and new folder versions. They were kept. */
   edited: z.array(z.string()).optional(),
   /** Files that only changed their path. */
   moved: z.array(z.object({ from: z.string(), to: z.string() })).optional(),
@@ -300,7 +305,7 @@ export const downloadSchema = z
     waitReason: z.enum(['source-busy', 'no-source', 'limit', 'same-path', 'disk', 'playback']).optional(),
     /** The download is done, and all its files were already at their destination before this request. */
     alreadySaved: z.boolean().optional(),
-    /** The folder that holds the files that a newer version replaced during the download. */
+    /** The folder that holds the files that a newer version of the remote folder replaced during the download. */
     trash: z.string().optional(),
     /** Names of the selected files, if only part of the folder is downloaded. */
     names: z.array(z.string()).optional(),
@@ -365,8 +370,8 @@ const sendProgressSchema = z.object({
   /** The send is waiting because the user has paused hashing. */
   isPaused: z.boolean().optional(),
   /**
-   * The offer, for a send to a device. `needs-code`: the device's version does not support offers, so its user must enter the
-   * code.
+   * The offer, for a send to a device. `needs-code`: the device's p2pnode version does not support offers, so its user must enter
+   * the code.
    */
   offer: z
     .object({
@@ -450,11 +455,11 @@ export type DropEvent = z.infer<typeof uploadAreaEventSchema>
 
 export const sharedUploadAreaSchema = z
   .object({
-    /** The current paths of the drop's top-level files and folders. */
+    /** The current paths of the upload area's top-level files and folders. */
     paths: z.array(z.string()),
     files: z.number(),
     leftOut: z.array(shareErrorSchema),
-    /** Files of a restricted drop whose content this node also serves to everyone. */
+    /** Files uploaded for a restricted audience, but whose content this node also serves to everyone. */
     alreadyPublic: z.array(z.string())
   })
   .meta({ id: 'SharedDrop' })
@@ -501,7 +506,7 @@ export const wantSchema = z
     text: z.string(),
     /** Whether to download the matches, each cid once. */
     get: z.boolean(),
-    /** The query is sent to providers that are not cached. */
+    /** The query is sent to providers whose catalogs are not cached. */
     network: z.literal(true).optional(),
     createdAt: time,
     count: z.number(),
@@ -532,10 +537,10 @@ export const aggregateSchema = z
     nodes: z.number(),
     /** How many of `nodes` were counted through another peer's subtotal; the remaining nodes signed their own contributions. */
     trusted: z.number(),
-    /** Peers at the far end of failed links. The nodes behind them are unknown. */
+    /** Peers at the far end of failed neighbour connections. The nodes behind these peers are unknown. */
     missing: z.array(peerId),
     complete: z.boolean(),
-    /** Links behind which nodes may be missing, and why: see src/wire/SPEC.md, aggregates. */
+    /** Neighbour connections behind which nodes may be missing, and why: see src/wire/SPEC.md, aggregates. */
     failedLinks: z.array(
       z.object({
         from: peerId,
@@ -543,7 +548,7 @@ export const aggregateSchema = z
         reason: z.enum(['silent', 'gone', 'declined', 'bad', 'unsent', 'too-far', 'no-time'])
       })
     ),
-    /** The number of failed links omitted from `failedLinks`. */
+    /** The number of failed neighbour connections omitted from `failedLinks`. */
     moreFailedLinks: z.number(),
     elapsedMs: z.number(),
     /** The age of the answer, in ms. Above 0 if the answer to an identical recent query was reused. */

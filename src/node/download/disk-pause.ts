@@ -20,7 +20,7 @@ interface DiskFaultState {
   dataDisk?: Disk | undefined
   /** The number of bytes still to be written. */
   bytes: number
-  /** The number of consecutive runs that ended with a disk fault. */
+  /** The number of consecutive download runs that ended with a disk fault. */
   faults: number
 }
 

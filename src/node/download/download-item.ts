@@ -50,7 +50,7 @@ import { isBanned, toDownloadSource } from './sources/source-state.ts'
 
 /** The maximum number of sources stored per download. The sources that delivered the most bytes are retained. */
 const MAX_SOURCES = 64
-/** The maximum number of known providers saved with a record: as many as a link can name. */
+/** The maximum number of known providers saved with a record: as many as a share link can name. */
 const MAX_PEERS = 16
 
 export interface DownloadWait {
@@ -124,7 +124,7 @@ export class DownloadItem {
   /** The number of callers that are waiting for this download with a timeout. */
   #callers = 0
   #diskFaults = 0
-  /** Whether a reader has taken over this download while it was paused or failed in the user's list. */
+  /** Whether this download was paused or failed in the user's list, and was resumed only for a reader. */
   #isBorrowed = false
   #hasLostReaders = false
   #remoteProblem: Problem | undefined
@@ -201,7 +201,7 @@ export class DownloadItem {
 
   /** The problem that keeps the download from finishing, or the last error that it recorded. */
   get problem(): Problem | undefined {
-    // Older versions clear the error of a record and keep its reason.
+    // Older p2pnode versions clear the error of a record and keep its reason.
     const { error, reason } = this.#record
     return (
       this.waitStatus?.problem ?? (error === null ? undefined : { message: error, reason: asReason(reason) })
@@ -240,7 +240,7 @@ export class DownloadItem {
     return this.#readers.size > 0
   }
 
-  /** Whether the download has lost its readers, and requests nothing until one returns. */
+  /** Whether all readers have left, so that the download requests nothing until a reader returns. */
   get isAbandoned(): boolean {
     return this.#hasLostReaders && this.runsOnlyForReaders
   }
@@ -370,7 +370,7 @@ export class DownloadItem {
     return copy !== undefined && this.#state.status === 'paused' && this.#record.update !== undefined
   }
 
-  /** Switches a follow's unfinished update to a newer version, so that it keeps its part files. */
+  /** Switches a follow's unfinished update to a newer folder version, so that it keeps its part files. */
   async switchVersion({ copy, target }: DownloadRequest): Promise<void> {
     const record = this.#record
     const isSameDestination = record.copy === copy && (record.path ?? record.target) === record.target
@@ -515,7 +515,7 @@ export class DownloadItem {
   }
 
   /**
-   * Gives a download back to the user if readers had taken it over. Called when no reader has returned.
+   * Makes the user the owner again of a download that was resumed only for readers. Called when no reader has returned.
    *
    * @returns whether the download was in the user's list before
    */
@@ -663,7 +663,8 @@ export class DownloadItem {
       this.#setState({ status: 'running', turns: decision.turns, isBehindReader })
     } else {
       const { action, reason } = decision
-      // The sources that the run no longer uses have nothing more for it, so a free slot at one of them must not restart it.
+      // The sources that the run no longer uses have no content that it needs, so a free slot at one of them must not restart the
+      // download.
       if (reason === 'source-busy' && status === 'running' && action === 'wait') {
         const used = [...(earlier?.slots ?? []), this.#ports.self]
         this.#candidates.markUnavailable(
@@ -692,7 +693,7 @@ export class DownloadItem {
     await this.#run?.halt(reason)
   }
 
-  /** Restarts the download because the content at its remote path has changed, which invalidates earlier source misses. */
+  /** Restarts the download because the content at its remote path has changed, and retries the sources that failed earlier. */
   async restart(): Promise<void> {
     this.#candidates.resetUnavailable()
     await this.interrupt('its content has changed')
@@ -706,8 +707,8 @@ export class DownloadItem {
 
   /** Executes the jobs of a run. */
   async fetch(run: DownloadRun, ports: Omit<JobPorts, 'listed'>): Promise<FinishedRun> {
-    // Unless another holder is available, the listing is fetched again, so that the plan omits files that the provider has
-    // withdrawn.
+    // Unless another peer with some of the files is available, the listing is fetched again, so that the plan omits files that
+    // the provider has withdrawn.
     const { holders } = this.#candidates
     const hasHolder = ports
       .expectedPeers()
@@ -736,7 +737,7 @@ export class DownloadItem {
       this.#record.bytesDone = 0
       this.#updateSizeEstimate()
     }
-    // A resumed folder counts a part file only after re-verifying it, so the higher count is kept.
+    // A resumed folder download counts a part file only after re-verifying it, so the higher byte count is kept.
     else if (isFolder && update === undefined)
       this.#record.bytesDone = Math.max(bytesDone, this.#record.bytesDone)
   }

@@ -35,12 +35,12 @@ export class DownloadList {
     for (const { record: saved, have } of stored.sort((a, b) => a.record.createdAt - b.record.createdAt)) {
       // A download for a reader or a replica resumes only when it is requested again.
       const isOrphan = saved.owner !== 'user' && saved.state === 'unfinished'
-      const record = await this.#migrated(isOrphan ? { ...saved, state: 'paused' } : saved)
+      const record = await this.#migrateIfLegacy(isOrphan ? { ...saved, state: 'paused' } : saved)
       const item = new DownloadItem(record, have, this.#options)
       const { position = this.#lastPosition + 1 } = record
       item.moveTo(position)
       this.#lastPosition = Math.max(this.#lastPosition, position)
-      // A follow requests its update again if it still needs that version.
+      // A follow requests its update again if it still needs that folder version.
       const isFollowUpdate =
         record.update !== undefined && this.#options.destinations.follows.has(record.target)
       if (
@@ -57,7 +57,7 @@ export class DownloadList {
     this.dropUnusedCopies()
   }
 
-  async #migrated(record: DownloadRecord): Promise<DownloadRecord> {
+  async #migrateIfLegacy(record: DownloadRecord): Promise<DownloadRecord> {
     if (record.copy !== undefined) return record
     return (
       (await migrateRecord(record, this.#options).catch(error => this.#options.onError?.(error))) ?? record
@@ -83,7 +83,7 @@ export class DownloadList {
     return this.#ordered
   }
 
-  /** @param among - if given, `item` moves only ahead of the unfinished downloads whose ids it accepts */
+  /** @param among - if given, `item` moves only ahead of the unfinished downloads whose ids `among` accepts */
   moveToFront(item: DownloadItem, among?: (id: string) => boolean): void {
     const first = this.inQueueOrder().find(
       ({ record: { id, state } }) => !among || (state === 'unfinished' && among(id))
@@ -181,7 +181,7 @@ export class DownloadList {
   }
 
   /**
-   * Drops the local copies that no download uses from the index.
+   * Drops from the downloaded-file index the local copies that no download uses.
    *
    * @param ids - the ids of the local copies to consider; all by default
    */

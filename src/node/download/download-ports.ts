@@ -46,7 +46,7 @@ export interface RequestOptions {
 
 export interface PieceOptions extends RequestOptions {
   onBytes?: ((bytes: number) => void) | undefined
-  /** Other downloaders are sources too, so the peer may refuse with `taken`. */
+  /** Other downloaders are sources too, so the peer may refuse with `taken` a piece that another downloader has claimed. */
   crowd?: boolean | undefined
   /** The request does not queue behind bulk requests. */
   isPrompt?: boolean | undefined
@@ -355,7 +355,7 @@ export interface DownloadedFolder {
   updated?: UpdateReport | undefined
   /** Every file was at its destination before the run. */
   isAllFound: boolean
-  /** The trash folder that holds the files replaced by a newer version during the download. */
+  /** The trash folder that holds the files replaced by a newer version of the remote folder during the download. */
   trash?: string | undefined
   /** The error that kept some files of an update from being saved. The other files were saved. */
   failure?: NodeError | undefined
@@ -444,7 +444,7 @@ export interface ResharedDownload {
   copy: LocalCopy
   /** The files that are new or changed. */
   files: readonly FinalizedFile[]
-  /** Absolute paths that no longer hold a file of this version. */
+  /** Absolute paths that no longer hold a file of the downloaded version. */
   withdrawn: string[]
   isUpdate: boolean
 }

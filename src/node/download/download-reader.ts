@@ -122,20 +122,20 @@ export class DownloadReader implements BlockReader {
       stopped.throwIfAborted()
       if (item.record.isFolder && item.record.cid === this.#cid) throw notAFileError(this.#cid)
       const seen = item.changes.count
-      const file = this.#current()
+      const file = this.#resolveFileHandle()
       const found = file && (await probe(file))
       if (found !== undefined) return found
       throwIfStopped(item)
       // The timeout for finding a source restarts when the download leaves the queue.
       if (isActive(item) || isQueued(item) !== wasQueued) activeAt = clock.steadyNow()
-      else if (clock.steadyNow() - activeAt > this.#timeoutMs) throw this.#timedOut(what)
+      else if (clock.steadyNow() - activeAt > this.#timeoutMs) throw this.#buildTimeoutError(what)
       wasQueued = isQueued(item)
       using limit = timeLimit(clock, STALL_CHECK_MS, signal, stopped)
       await item.changes.waitForChange(seen, limit.signal)
     }
   }
 
-  #timedOut(what: string): NodeError {
+  #buildTimeoutError(what: string): NodeError {
     const { record, job } = this.#item
     const problem = record.cid === this.#cid ? job?.problem : undefined
     if (problem?.fault.code === 'bad-content') return problem
@@ -150,10 +150,10 @@ export class DownloadReader implements BlockReader {
   }
 
   /**
-   * Returns the file handle of the current job. Each run of a folder has its own handles; a handle from an ended run still knows
-   * the file's path.
+   * Returns the file handle of the current job. Each run of a folder download has its own handles; a handle from an ended run
+   * still knows the file's path.
    */
-  #current(): FetchedFile | undefined {
+  #resolveFileHandle(): FetchedFile | undefined {
     const { job } = this.#item
     if (this.#file !== undefined && job === this.#job) return this.#file
     const file = this.#item.file(this.#cid)

@@ -50,7 +50,7 @@ export interface DownloadTarget {
  */
 export type DownloadOwner = 'user' | 'reader' | 'preview' | 'replica'
 
-/** `first`: other peers are tried only when these have delivered nothing for `patienceMs`. */
+/** `first`: other peers are tried only when the listed peers have delivered nothing for `patienceMs`. */
 export type SourcePolicy = { only: PeerKey } | { first: PeerKey[]; patienceMs: number }
 
 export interface DownloadRequest
@@ -84,7 +84,7 @@ export interface FileTask {
   onExists: OnExists
   sequential: boolean
   sourcePolicy?: SourcePolicy | undefined
-  /** Peers known to have the content when it was requested. Stored because a link names its source only once. */
+  /** Peers known to have the content when it was requested. Stored because a share link names its source only once. */
   peers?: PeerKey[]
   /** Decryption key, kept until the download is done. */
   key?: Uint8Array | undefined
@@ -92,7 +92,7 @@ export interface FileTask {
   size: number | null
   /** The number of verified bytes when the record was last saved. */
   bytesDone: number
-  /** Contributions and bans of earlier runs. */
+  /** The sources of the download's earlier runs, with the bytes that each delivered and any ban. */
   sources: DownloadSource[]
 }
 
@@ -102,14 +102,14 @@ export type DownloadRecord = Readonly<RecordFields>
 /** The mutable form of a record. Only `DownloadItem` changes these fields. */
 export interface RecordFields extends FileTask {
   owner: DownloadOwner
-  /** How the result is handled. Only `hold` content is served to other peers, during and after the download. */
+  /** How the result is handled. Only with `hold` is the content served to other peers, during and after the download. */
   finish: 'hold' | 'keep-private' | 'decrypt'
   /** The actual path of the result. Differs from `target` if that name was taken. */
   path: string | null
   isFolder?: boolean
   /**
-   * The id of the download's local copy in the index. An update reuses the local copy of the download that it replaces. Absent in
-   * legacy records.
+   * The id of the download's local copy in the downloaded-file index. An update reuses the local copy of the download that it
+   * replaces. Absent in legacy records.
    */
   copy?: string | undefined
   /** A folder's author, share and path as a key, if its link names them. */
@@ -134,7 +134,7 @@ export interface RecordFields extends FileTask {
   apart?: Record<string, string> | undefined
   /** The exact names of the only files to fetch, directly inside the folder. */
   names?: string[] | undefined
-  /** The folder that holds the files that a newer version replaced during the download. */
+  /** The folder that holds the files that a newer version of the remote folder replaced during the download. */
   trash?: string | undefined
   /** Patterns that select files of a folder. */
   only?: string[]
@@ -166,7 +166,7 @@ export interface RecordFields extends FileTask {
   wasWritten?: boolean | undefined
   state: 'unfinished' | 'paused' | 'done' | 'failed'
   error: string | null
-  /** The reason code of `error`. A stored record may hold a code that this version does not know. */
+  /** The reason code of `error`. A stored record may hold a code that this p2pnode version does not know. */
   reason?: Reason | undefined
   /** The creation time, in ms since the epoch. */
   createdAt: number
@@ -201,7 +201,8 @@ export function newRecord(
     ...(request.offer && { offer: request.offer }),
     ...(request.code !== undefined && request.rendezvous && { rendezvous: request.rendezvous }),
     path: null,
-    // A follow always downloads a folder. Without this flag, the run would request all nodes of the root to learn that.
+    // A follow always downloads a folder. Without this flag, the run would request all nodes of the root to learn that it is a
+    // folder.
     ...(request.copy !== undefined && { isFolder: true }),
     onExists,
     sequential: sequential ?? (owner === 'reader' || owner === 'preview'),

@@ -189,7 +189,7 @@ export class DownloadRequests {
       return new DownloadItem({ ...record, ...result }, undefined, this.#options)
     }
     const item = new DownloadItem(
-      record.update ? await this.#asUpdate(record, request) : record,
+      record.update ? await this.#prepareUpdateRecord(record, request) : record,
       undefined,
       this.#options
     )
@@ -208,8 +208,8 @@ export class DownloadRequests {
     return item
   }
 
-  /** Adds the replaced versions to an update's record, and cancels their unfinished downloads. */
-  async #asUpdate(record: DownloadRecord, request: DownloadRequest): Promise<DownloadRecord> {
+  /** Records which local copies an update replaces, and cancels their unfinished downloads. */
+  async #prepareUpdateRecord(record: DownloadRecord, request: DownloadRequest): Promise<DownloadRecord> {
     const { placed } = this.#options
     const earlier = await this.#earlierVersions(request, record)
     const copy = request.copy ?? earlier?.[0]?.copy ?? record.id
@@ -224,15 +224,15 @@ export class DownloadRequests {
       places: record.places ?? earlier?.[0]?.places,
       state: isPaused ? 'paused' : record.state
     }
-    await this.#supersede(update)
+    await this.#cancelSupersededDownloads(update)
     return update
   }
 
   /**
-   * Cancels unfinished downloads of other versions, which would overwrite the update. The index retains the files that they
-   * saved.
+   * Cancels unfinished downloads of other versions of the content, which would overwrite the update. The index retains the files
+   * that they saved.
    */
-  async #supersede({ target, replaces }: DownloadRecord): Promise<void> {
+  async #cancelSupersededDownloads({ target, replaces }: DownloadRecord): Promise<void> {
     for (const item of this.#list.itemsByDestination(target))
       if (item.record.state !== 'done' && replaces?.includes(localCopyIdOf(item.record)) !== false)
         await this.#runner.cancel(item)

@@ -49,7 +49,7 @@ export class DownloadRun {
   #servingJob: DownloadJob | FolderJob | undefined
   #jobsEnded: Promise<unknown> = Promise.resolve()
   #expected: readonly PeerKey[]
-  /** The time at which the run began, or last gained a peer that is expected to have the content. */
+  /** The time at which the run began, or last learned of a peer that is expected to have the content. */
   #expectedAt: number
 
   constructor(expected: readonly PeerKey[], now: number) {

@@ -43,7 +43,7 @@ export class DownloadRunner {
     this.#options = options
     this.#arrivals = new BatchBarrier(options.clock, ARRIVAL_GROUP)
     this.scheduling = new DownloadScheduling(list, options, (item, run) =>
-      this.track(this.#perform(item, run))
+      this.track(this.#performRun(item, run))
     )
   }
 
@@ -110,7 +110,7 @@ export class DownloadRunner {
   }
 
   /** Executes one run. Never rejects: a failure is recorded in the download's state. */
-  async #perform(item: DownloadItem, run: DownloadRun): Promise<void> {
+  async #performRun(item: DownloadItem, run: DownloadRun): Promise<void> {
     const { record } = item
     const before = record.bytesDone
     try {
@@ -158,7 +158,7 @@ export class DownloadRunner {
     await files.checkMounted(item.record.target)
     const local = await localContentFor(item.record, this.#options)
     if (local.isPrivate) this.#onRestricted(item)
-    await this.#withhold(item)
+    await this.#recordIfPrivate(item)
     const replaceable = new Set(item.record.update && item.record.replaces)
     const ports = await createLocalJobPorts(
       item.record,
@@ -196,14 +196,17 @@ export class DownloadRunner {
     if (this.#list.viewOf(item).isProgressDue(this.#options.clock.steadyNow())) this.#list.emitIfChanged(item)
   }
 
-  /** Saves the restriction immediately, because a later run may finish without contacting a source that would report it. */
+  /**
+   * Immediately saves that the content is restricted, because a later run may finish without contacting a source that would
+   * report the restriction.
+   */
   #onRestricted(item: DownloadItem): void {
     if (!item.markRestricted()) return
     this.track(this.#list.save(item))
-    this.track(this.#withhold(item))
+    this.track(this.#recordIfPrivate(item))
   }
 
-  async #withhold({ record }: DownloadItem): Promise<void> {
+  async #recordIfPrivate({ record }: DownloadItem): Promise<void> {
     if (isReceivedPrivately(record)) await this.#options.ledger?.beginDownload(record)
   }
 

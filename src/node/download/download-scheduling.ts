@@ -20,8 +20,8 @@ import { ENOUGH_SOURCES } from './sources/swarm-runner.ts'
 /** The number of cids looked up in the catalog per poll. */
 const LOOKUPS_PER_POLL = 500
 /**
- * The interval between source lookups for running folders, in ms. They need new sources less urgently, and each of their files
- * costs a lookup.
+ * The interval between source lookups for running folder downloads, in ms. They need new sources less urgently, and each of their
+ * files costs a lookup.
  */
 const RUNNING_LOOKUP_MS = 10_000
 
@@ -59,18 +59,18 @@ export class DownloadScheduling {
 
   start(stopped: AbortSignal): void {
     this.#stopped = stopped
-    this.#decide(this.#list.inQueueOrder())
+    this.#scheduleDownloads(this.#list.inQueueOrder())
   }
 
   /** Reschedules immediately. Considers only the front of the queue, so that a long queue is cheap to advance. */
   scheduleNow(): void {
-    this.#decideFront(this.#list.inQueueOrder())
+    this.#scheduleQueueFront(this.#list.inQueueOrder())
   }
 
   /** Reschedules after a request. A new download is last in the queue, so the cached front of the queue can be reused. */
   onRequested(item: DownloadItem): void {
     const isNew = this.#list.inQueueOrder().at(-1) === item
-    this.#decideFront(
+    this.#scheduleQueueFront(
       isNew
         ? [...this.#front.filter(each => each !== item && this.#list.has(each)), item]
         : this.#list.inQueueOrder()
@@ -90,7 +90,7 @@ export class DownloadScheduling {
   async poll(): Promise<void> {
     this.#gate.prune()
     await this.#lookUpSources()
-    this.#decide(this.#list.inQueueOrder())
+    this.#scheduleDownloads(this.#list.inQueueOrder())
   }
 
   /** Measures the disks on which downloads have claimed space. */
@@ -103,7 +103,7 @@ export class DownloadScheduling {
         Map.groupBy(claiming, ({ diskId }) => diskId),
         async ([id, items]) => {
           // A remounted disk may have a different id.
-          if (((await this.#measure(items[0] as DownloadItem)) ?? id) === id) return
+          if (((await this.#measureDisk(items[0] as DownloadItem)) ?? id) === id) return
           for (const item of items) if (item.waitStatus?.reason === 'disk') item.requeue()
         }
       )
@@ -138,13 +138,13 @@ export class DownloadScheduling {
     return {
       hasSlot: permissions.hasSlot,
       requester: wake => this.#gate.requester(permissions, wake),
-      expectedPeers: () => item.candidates.usablePeers(this.#connections()),
+      expectedPeers: () => item.candidates.usablePeers(this.#createConnectionLookup()),
       onFilesListed: async (bytes, files) => {
         item.onFilesListed(bytes, files)
         await admit()
       },
       reserve: async bytes => {
-        const id = item.claimsDisk && bytes > 0 ? await this.#measure(item, item.isSmall) : undefined
+        const id = item.claimsDisk && bytes > 0 ? await this.#measureDisk(item, item.isSmall) : undefined
         if (id === undefined) return
         item.claimDisk(id, bytes)
         await admit()
@@ -152,9 +152,9 @@ export class DownloadScheduling {
     }
   }
 
-  #decideFront(items: readonly DownloadItem[]): void {
+  #scheduleQueueFront(items: readonly DownloadItem[]): void {
     const counts = new Map<string, number>()
-    this.#decide(
+    this.#scheduleDownloads(
       items.filter(item => {
         const { waitStatus } = item
         if (waitStatus === undefined || item.run !== undefined) return true
@@ -165,9 +165,9 @@ export class DownloadScheduling {
     )
   }
 
-  #decide(items: readonly DownloadItem[]): void {
+  #scheduleDownloads(items: readonly DownloadItem[]): void {
     if (this.#stopped.aborted) return
-    const [now, connectionOf] = [this.#options.clock.steadyNow(), this.#connections()]
+    const [now, connectionOf] = [this.#options.clock.steadyNow(), this.#createConnectionLookup()]
     const scheduled = items.filter(({ isScheduled }) => isScheduled)
     this.#front = scheduled
     const recovered = scheduled.flatMap(item => item.trackResponses(connectionOf, now))
@@ -187,7 +187,7 @@ export class DownloadScheduling {
         (snapshot.status === 'searching' || decision.turns.some(peer => !snapshot.turns.includes(peer)))
       const problem =
         'reason' in decision && decision.reason === 'disk'
-          ? (item.waitStatus?.problem ?? this.#lackOfSpace(item, snapshot, downloads))
+          ? (item.waitStatus?.problem ?? this.#describeLackOfSpace(item, snapshot, downloads))
           : undefined
       const run = item.applyDecision(decision, snapshot, {
         connectionOf,
@@ -200,7 +200,7 @@ export class DownloadScheduling {
     if (hasGranted) this.#gate.wake()
   }
 
-  #lackOfSpace(item: DownloadItem, { disk }: DownloadSnapshot, all: readonly DownloadSnapshot[]): Problem {
+  #describeLackOfSpace(item: DownloadItem, { disk }: DownloadSnapshot, all: readonly DownloadSnapshot[]): Problem {
     const { id, bytes } = disk as DiskClaim
     const running = all.filter(
       each => each.disk?.id === id && this.#schedule?.decisions.get(each.id)?.action === 'run'
@@ -210,7 +210,7 @@ export class DownloadScheduling {
     return { message, reason: 'disk-full' }
   }
 
-  #measure(item: DownloadItem, mayReuse = false): Promise<number | undefined> {
+  #measureDisk(item: DownloadItem, mayReuse = false): Promise<number | undefined> {
     // Reduces the disk claims first, because the measurement will include the bytes written so far.
     if (!mayReuse) for (const each of this.#front) this.reduceDiskClaim(each)
     return this.#disks.measure(directoryOf(item), { mayReuse })
@@ -235,7 +235,7 @@ export class DownloadScheduling {
   }
 
   /** Returns a memoised lookup of the current connections. */
-  #connections(): ConnectionIdLookup {
+  #createConnectionLookup(): ConnectionIdLookup {
     const known = new Map<PeerKey, number | undefined>([[this.#options.self, 0]])
     return peer => {
       if (!known.has(peer)) known.set(peer, this.#options.connectedAt?.(peer))

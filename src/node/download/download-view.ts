@@ -36,7 +36,7 @@ export class DownloadView {
 
   /** A key that changes whenever the result of `render` does. */
   get revision(): string {
-    return `${this.#item.changes.count} ${this.#state()}`
+    return `${this.#item.changes.count} ${this.#renderState()}`
   }
 
   /** Whether `progressIntervalMs` has elapsed since this method last returned true. */
@@ -51,7 +51,7 @@ export class DownloadView {
   render(): Download {
     const item = this.#item
     const { record, job, sources } = item
-    const state = this.#state()
+    const state = this.#renderState()
     const bytesDone = state === 'done' ? (record.size ?? 0) : item.bytesDone
     const rate = Math.round(job?.rate ?? 0)
     const left = record.size === null ? null : Math.max(0, record.size - bytesDone - (job?.bytesPending ?? 0))
@@ -74,7 +74,7 @@ export class DownloadView {
       path: record.path ?? record.target,
       error: problem?.message ?? null,
       ...withReason(problem?.reason),
-      ...this.#wait(state, sources),
+      ...this.#renderWaitReason(state, sources),
       ...(record.state !== 'done' && { position: record.position }),
       ...(record.place && {
         place: {
@@ -99,7 +99,7 @@ export class DownloadView {
     }
   }
 
-  #state(): Download['state'] {
+  #renderState(): Download['state'] {
     const { record, state, waitStatus, run, isWaitingForDisk, isCidUnresolved } = this.#item
     if (record.state !== 'unfinished') return record.state
     if (isWaitingForDisk) return 'paused'
@@ -110,7 +110,7 @@ export class DownloadView {
   }
 
   /** Returns why the download is waiting and for which peers: its sources, or the offline peers that have not refused it. */
-  #wait(
+  #renderWaitReason(
     state: Download['state'],
     sources: readonly DownloadSource[]
   ): Pick<Download, 'waitReason' | 'waitingFor'> {

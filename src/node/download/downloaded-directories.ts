@@ -68,7 +68,7 @@ export interface DownloadedDirectory extends SourceFolder, Pick<DownloadRecord, 
   /** Later downloads have higher numbers. */
   order: number
   isDone: boolean
-  /** Some of its subfolders may have a different local name. */
+  /** Some of the directory's subfolders may have a local name that differs from their name at the source. */
   hasRenamed: boolean
   /** The download fetches only selected files, and saves no subfolders. */
   isSelection?: boolean | undefined
@@ -76,7 +76,7 @@ export interface DownloadedDirectory extends SourceFolder, Pick<DownloadRecord, 
 
 type FolderDownload = Omit<DownloadedDirectory, 'contents' | 'order' | 'hasRenamed'> &
   Pick<DownloadRecord, 'apart'> & {
-    /** The id of the local copy. Undefined if the index has only part of the folder. */
+    /** The id of the local copy. Undefined if the downloaded-file index has only part of the folder. */
     copy: string | undefined
   }
 
@@ -100,10 +100,10 @@ export class DownloadedDirectories {
     const [parent, prefix] = [dirname(target), target.toLowerCase()]
     const isNear = (other: { target: string }): boolean => other.target.toLowerCase().startsWith(prefix)
     const found: DownloadedDirectory[] = []
-    for (const [order, download] of this.#downloads().entries()) {
-      if (isNear(download)) found.push(this.#occupant(download, order))
+    for (const [order, download] of this.#listFolderDownloads().entries()) {
+      if (isNear(download)) found.push(this.#describeDirectory(download, order))
       else if (!download.isSelection && containsRealPath(download.target, parent)) {
-        const outer = this.#occupant(download, order, pathInside(download.target, parent))
+        const outer = this.#describeDirectory(download, order, pathInside(download.target, parent))
         for (const part of await siblingSubdirectories(target, outer)) if (isNear(part)) found.push(part)
       }
     }
@@ -117,12 +117,12 @@ export class DownloadedDirectories {
    */
   list(place: RemotePath, apart: DownloadRecord['apart'] = {}): Promise<FolderContents | undefined> {
     const key = JSON.stringify([place.peer, place.pinned ?? place.path, apart])
-    const listed = this.#listed.get(key) ?? this.#list(place, new Map(Object.entries(apart)))
+    const listed = this.#listed.get(key) ?? this.#requestListing(place, new Map(Object.entries(apart)))
     this.#listed.set(key, listed)
     return listed
   }
 
-  async #list(place: RemotePath, apart: ReadonlyMap<string, string>): Promise<FolderContents | undefined> {
+  async #requestListing(place: RemotePath, apart: ReadonlyMap<string, string>): Promise<FolderContents | undefined> {
     const { files, remotePaths, clock, onError } = this.#ports
     if (this.#unreachable.has(place.peer)) return undefined
     using limit = timeLimit(clock, LIST_TIMEOUT_MS)
@@ -145,7 +145,7 @@ export class DownloadedDirectories {
   }
 
   /** Returns all folder downloads, oldest first. */
-  #downloads(): FolderDownload[] {
+  #listFolderDownloads(): FolderDownload[] {
     const listed = new Set(this.#records.map(localCopyIdOf))
     const unlisted = this.#ports.placed
       .copies()
@@ -175,7 +175,7 @@ export class DownloadedDirectories {
   }
 
   /** @param inside - only the files below this path are needed */
-  #occupant(download: FolderDownload, order: number, inside = ''): DownloadedDirectory {
+  #describeDirectory(download: FolderDownload, order: number, inside = ''): DownloadedDirectory {
     const { placed } = this.#ports
     const { copy = '', place, apart } = download
     const load = async (): Promise<FolderContents | undefined> => {

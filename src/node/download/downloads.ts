@@ -88,7 +88,7 @@ export class Downloads implements BlockSource, PieceLogSource {
       for await (const event of this.#waitFor(item, options.signal, timeoutMs))
         yield isReused ? { ...event, alreadySaved: true } : event
     } catch (error) {
-      // The link may be outdated. If the update kept waiting, it would roll the folder back whenever a source appeared.
+      // The share link may be outdated. If the update kept waiting, it would roll the folder back whenever a source appeared.
       const isUnstarted =
         item.record.update !== undefined && item.record.size === null && hasErrorCode(error, 'no-source')
       if (isUnstarted && this.#list.has(item)) await this.cancel(item.record.id)
@@ -215,7 +215,7 @@ export class Downloads implements BlockSource, PieceLogSource {
     return await opening
   }
 
-  /** Restarts the downloads that contain a newly blocked cid, so that they fail when they reach it. */
+  /** Restarts the downloads that contain a newly blocked cid, so that they fail when they reach that cid. */
   onBlocked(cid: string): void {
     for (const item of this.#list.items())
       if (item.run && (item.record.cid === cid || item.file(cid)))
@@ -296,7 +296,7 @@ export class Downloads implements BlockSource, PieceLogSource {
 
   /** @throws NodeError `not-found`, or `conflict` if the download has finished */
   async pause(id: string): Promise<Download> {
-    const item = this.#unfinished(id)
+    const item = this.#requireUnfinishedDownload(id)
     await item.pause()
     item.changes.notify()
     this.#list.emitIfChanged(item)
@@ -319,7 +319,7 @@ export class Downloads implements BlockSource, PieceLogSource {
     { first }: ResumeOptions = {},
     among?: (id: string) => boolean
   ): Promise<Download> {
-    const item = this.#unfinished(id)
+    const item = this.#requireUnfinishedDownload(id)
     if (first) this.#list.moveToFront(item, among)
     item.resume()
     this.#runner.scheduling.scheduleNow()
@@ -350,7 +350,7 @@ export class Downloads implements BlockSource, PieceLogSource {
   /** Finds the verified part of a file in a running download, if that download may be served publicly. */
   async find(root: string, _requester: PeerKey): Promise<ServedFile | undefined> {
     const { files, onError } = this.#options
-    for (const item of this.#servable()) {
+    for (const item of this.#listServableDownloads()) {
       const content = servedContentOf(item, root, files)
       if (content === undefined) continue
       if (content.path === undefined || content.served.modified !== undefined) return content.served
@@ -361,7 +361,7 @@ export class Downloads implements BlockSource, PieceLogSource {
   }
 
   pieceLogFor(root: string, follower: PeerKey): PieceLog | undefined {
-    for (const item of this.#servable()) {
+    for (const item of this.#listServableDownloads()) {
       const { job, record } = item
       const log =
         job instanceof FolderJob
@@ -381,13 +381,13 @@ export class Downloads implements BlockSource, PieceLogSource {
 
   /** Returns the downloads in the user's list whose verified blocks other peers can fetch. */
   served(): Download[] {
-    return [...this.#servable()]
+    return [...this.#listServableDownloads()]
       .flatMap(item => (item.isInUserList ? this.#render(item) : []))
       .filter(({ state, bytesDone }) => state !== 'done' && bytesDone > 0)
   }
 
   /** Returns the downloads that other peers may fetch from. */
-  #servable(): Iterable<DownloadItem> {
+  #listServableDownloads(): Iterable<DownloadItem> {
     const { reshare, reshares, placed } = this.#options
     return this.#list
       .items()
@@ -403,15 +403,15 @@ export class Downloads implements BlockSource, PieceLogSource {
     return this.#list.viewOf(item).render()
   }
 
-  #unfinished(id: string): DownloadItem {
+  #requireUnfinishedDownload(id: string): DownloadItem {
     const item = this.#list.item(id)
     if (item.record.state !== 'done') return item
     throw new NodeError({ code: 'conflict', message: `download ${id} has already finished` })
   }
 
   /**
-   * Ends a download that has lost its readers: pauses it to keep its verified blocks for the next reader, or cancels it if it has
-   * none and was not the user's.
+   * Ends a download whose readers have all left: pauses it to keep its verified blocks for the next reader, or cancels it if it
+   * has no verified blocks and was not the user's.
    */
   async #endWithoutReaders(item: DownloadItem): Promise<void> {
     const { record, job, bytesDone } = item

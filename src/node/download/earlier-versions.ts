@@ -17,18 +17,18 @@ import {
 } from './download-record.ts'
 import { cameFrom, findDownloadToReplace } from './owners.ts'
 
-/** The delays before listing the author's files again, in ms, because a link can be newer than the author's list. */
+/** The delays before listing the author's files again, in ms, because a share link can be newer than the author's file list. */
 const RELIST_DELAYS_MS = [250, 750, 2_000]
 
 type Ports = Pick<DownloadsOptions, 'placed' | 'finder' | 'clock' | 'onError'>
 type Verdict = 'same' | 'other' | 'unknown'
 
-/** A file or folder in the author's list that has the same name as the update's target. */
+/** A file or folder in the author's file list that has the same name as the update's target. */
 interface Namesake {
   path: string
   /** The cids listed at `path`: none for a subfolder, several if shares with the same name contain that path. */
   cids: Set<string>
-  /** The cids of the files below it, by relative path. */
+  /** The cids of the files below `path`, by relative path. */
   files: Map<string, string>
 }
 
@@ -65,7 +65,7 @@ export async function earlierVersions(
   if (author !== undefined && code === undefined) {
     const isOnly = undecided.length === 1 && proven.length === 0
     const [path, another] = pathsAt(author, target)
-    // The author's complete list is needed only to find a download that has no recorded path.
+    // The author's complete file list is needed only to find a download that has no recorded path.
     const isLocated = another === undefined && undecided.every(record => pathsAt(author, record).length > 0)
     const list = await listOf(ports.clock, author, (isLocated && path) || '', request).catch(error => {
       if (proven.length === 0 && !yes) throw error
@@ -84,7 +84,7 @@ export async function earlierVersions(
   }
   if (same.length > 0 || unknown.length === 0)
     return [...new Set([...lastOf(proven), ...lastOf(same), ...same])]
-  // A send has no persistent identity, so `--update` with its code counts as the confirmation.
+  // A send has no persistent identity, so `--update` with its code counts as the user's confirmation.
   if (unknown.length === 1 && (yes || code !== undefined)) return unknown
   throw ambiguousUpdateError(target, unknown)
 }
@@ -98,7 +98,7 @@ async function authorsOf(
 }
 
 /**
- * Classifies a local copy as the same content or not, from its download records alone.
+ * Classifies whether a local copy is an earlier version of the update's target, from its download records alone.
  *
  * @param history - the downloads that wrote the local copy
  */
@@ -117,7 +117,7 @@ function classifyByRecords(
 }
 
 /**
- * Classifies an earlier download by comparing it with the author's list.
+ * Classifies an earlier download by comparing it with the author's file list.
  *
  * @param update.isOnly - no other download can be the earlier version
  */
@@ -130,7 +130,8 @@ function classifyByList(
   const { namesakes, candidates } = list
   if (candidates.length === 0) return 'unknown'
   const paths = pathsOf(record, list, placed)
-  // Equal identities were matched earlier, so if both have an identity, they belong to different shares.
+  // Equal folder identities were matched earlier, so if the download and the target both have an identity, they belong to
+  // different shares.
   const isCertain =
     isUnique(candidates) && (record.identity === undefined || folderIdentityOf(target) === undefined)
   if (paths === undefined) return isOnly && namesakes.length === 1 && isCertain ? 'same' : 'unknown'
@@ -143,8 +144,8 @@ function isUnique([first, second]: readonly Namesake[]): boolean {
 }
 
 /**
- * Returns the paths that an earlier download may have in the author's list: the recorded ones, or else those that hold most of
- * its content.
+ * Returns the paths that an earlier download may have in the author's file list: the recorded ones, or else those that hold most
+ * of its content.
  */
 function pathsOf(
   record: DownloadRecord,

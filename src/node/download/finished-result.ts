@@ -1,6 +1,4 @@
-/**
- * Converts the result of a finished download into the data needed by its record, the index and the shares.
- */
+/** Converts the result of a finished download into the data needed by its record, the downloaded-file index and the shares. */
 
 import { basename, join } from 'node:path'
 import type { RenamedFile } from '../api/api.ts'

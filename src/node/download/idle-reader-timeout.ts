@@ -1,5 +1,6 @@
 /**
- * Stops downloads that have lost their last reader. This takes two steps, because a player reconnects when it seeks.
+ * Stops downloads whose last reader has left. Fetching stops first and the run ends later, because a player reconnects when it
+ * seeks.
  */
 
 import type { Clock } from '../../base/ports.ts'

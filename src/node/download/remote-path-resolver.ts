@@ -1,6 +1,6 @@
 /**
- * Resolves remote paths to cids by querying their owner. A download requested by `PEER/PATH` or by a folder row fetches the
- * content that is at that path when it starts.
+ * Resolves remote paths to cids by querying their owner. A download requested by `PEER/PATH` or by the row number of a folder
+ * result fetches the content that is at that path when it starts.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import { problemOf } from '../../base/reasons.ts'
@@ -38,7 +38,7 @@ export class RemotePathResolver {
     return this.#names.run(this.#options.files.safeName(top).toLowerCase(), work)
   }
 
-  /** Records that the owner has just been queried, e.g. by the request for a new download. */
+  /** Records that the remote path's owner has just been queried, e.g. by the request for a new download. */
   onResolved(item: DownloadItem): void {
     this.#queriedAt.set(item, this.#options.clock.steadyNow())
   }
@@ -49,12 +49,12 @@ export class RemotePathResolver {
     await item.restart()
   }
 
-  /** Resolves the path again before a run. If the owner does not respond, the download continues with the known version. */
+  /** Resolves the path again before a run. If the owner does not respond, the download continues with the last resolved cid. */
   async refresh(item: DownloadItem, halted: AbortSignal): Promise<void> {
     if (!this.#isDue(item)) return
     const target = await this.#query(item, halted)
     halted.throwIfAborted()
-    if (target !== undefined) await this.#adopt(item, target)
+    if (target !== undefined) await this.#adoptTarget(item, target)
   }
 
   /**
@@ -75,12 +75,12 @@ export class RemotePathResolver {
     await Promise.all(
       Array.from(byOwner, async ([peer, items]) => {
         const isOnline = this.#isConnected(peer)
-        const mayDial = items.every(item => this.#ageOf(item) >= REDIAL_MS)
+        const mayDial = items.every(item => this.#msSinceLastQuery(item) >= REDIAL_MS)
         if (this.#querying.has(peer) || !(isOnline || mayDial)) return
         this.#querying.add(peer)
         try {
           for (const item of isOnline ? items.filter(each => this.#isDue(each)) : items.slice(0, 1))
-            await this.#check(item, signal)
+            await this.#checkForNewCid(item, signal)
         } finally {
           this.#querying.delete(peer)
         }
@@ -89,14 +89,16 @@ export class RemotePathResolver {
     return byOwner.size > 0
   }
 
-  async #check(item: DownloadItem, signal: AbortSignal): Promise<void> {
+  async #checkForNewCid(item: DownloadItem, signal: AbortSignal): Promise<void> {
     const { record } = item
     const target = await this.#query(item, signal)
     if (target === undefined || !this.#list.has(item) || target.cid === record.cid) return
-    await (item.isCidUnresolved ? this.#adopt(item, target) : this.restart(item))
+    await (item.isCidUnresolved ? this.#adoptTarget(item, target) : this.restart(item))
   }
 
-  /** Queries the owner. Returns undefined if the owner does not have the path or does not respond. Never rejects. */
+  /**
+   * Queries the remote path's owner. Returns undefined if the owner does not have the path or does not respond. Never rejects.
+   */
   async #query(item: DownloadItem, signal: AbortSignal): Promise<DownloadTarget | undefined> {
     const { remotePaths, onError } = this.#options
     try {
@@ -108,7 +110,7 @@ export class RemotePathResolver {
       if (signal.aborted || hasErrorCode(error, 'unreachable') || hasErrorCode(error, 'no-source'))
         return undefined
       if (item.isCidUnresolved) item.fail(error)
-      // Another peer may still have the known version.
+      // Another peer may still have the last resolved cid.
       else item.setRemoteProblem(problemOf(error))
       await this.#list.save(item)
       return undefined
@@ -117,8 +119,10 @@ export class RemotePathResolver {
     }
   }
 
-  /** Switches a download to the resolved version. Saved files are kept, but a single file's part file is useless and is deleted. */
-  async #adopt(item: DownloadItem, target: DownloadTarget): Promise<void> {
+  /**
+   * Switches a download to the newly resolved cid. Saved files are kept, but a single file's part file is useless and is deleted.
+   */
+  async #adoptTarget(item: DownloadItem, target: DownloadTarget): Promise<void> {
     const { files, store, finder } = this.#options
     const { record } = item
     if (target.restricted) item.markRestricted()
@@ -143,12 +147,13 @@ export class RemotePathResolver {
 
   #isDue(item: DownloadItem): boolean {
     const { place, owner, update } = item.record
-    // An update was validated against its version, and a reader has already read part of its version, so neither may switch.
+    // An update was validated against its cid, and a reader has already read part of the content, so neither kind of download may
+    // switch to a new cid.
     if (place === undefined || owner !== 'user' || update !== undefined || item.hasReaders) return false
-    return this.#isConnected(place.peer) && this.#ageOf(item) >= FRESH_MS
+    return this.#isConnected(place.peer) && this.#msSinceLastQuery(item) >= FRESH_MS
   }
 
-  #ageOf(item: DownloadItem): number {
+  #msSinceLastQuery(item: DownloadItem): number {
     return this.#options.clock.steadyNow() - (this.#queriedAt.get(item) ?? -Infinity)
   }
 

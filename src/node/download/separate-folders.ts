@@ -99,13 +99,13 @@ class FolderCollisionResolver {
       )
       .sort((a, b) => a.order - b.order)
       .at(-1)
-    const reused = earlier && (await this.#ifUsable(earlier.target, wanted, context))
+    const reused = earlier && (await this.#inspectDirectoryIfUsable(earlier.target, wanted, context))
     if (reused !== undefined) return reused
     if (place === undefined) return await this.#inspect(plain, context)
-    // Only finished downloads are compared, because each queued folder of this name would need a remote listing.
+    // Only finished downloads are compared, because each queued folder download of this name would need a remote listing.
     const saved = [...occupants].flatMap(([target, all]) => (all.some(({ isDone }) => isDone) ? target : []))
     for (const target of new Set([plain, ...saved])) {
-      const choice = await this.#ifUsable(target, wanted, context)
+      const choice = await this.#inspectDirectoryIfUsable(target, wanted, context)
       if (choice !== undefined && (target === plain || choice.here.length > 0)) return choice
     }
     const label = context.label ?? this.#labelOf(place, await this.#inspect(plain, context))
@@ -114,7 +114,7 @@ class FolderCollisionResolver {
       this.#ports.files.safeName(`${basename(plain)} (${withoutShareIdSuffix(label)})`)
     )
     for (let number = 1; ; number++) {
-      const choice = await this.#ifUsable(
+      const choice = await this.#inspectDirectoryIfUsable(
         number === 1 ? labelled : `${labelled} (${number})`,
         wanted,
         context
@@ -129,7 +129,7 @@ class FolderCollisionResolver {
     { target, here, below }: Choice
   ): Promise<Array<[string, string]>> {
     if (below.length === 0 && here.every(other => this.#isSame(wanted, other) && !other.hasRenamed)) return []
-    // A link cannot be listed, but an earlier download of it shows its subfolders.
+    // A folder requested by share link cannot be listed, but an earlier download of the folder shows its subfolders.
     const tree =
       (await wanted.contents()) ?? (await here.findLast(other => hasSameOrigin(wanted, other))?.contents())
     if (tree === undefined || tree.folders.size === 0) return []
@@ -156,7 +156,7 @@ class FolderCollisionResolver {
     return renamed
   }
 
-  async #ifUsable(
+  async #inspectDirectoryIfUsable(
     target: string,
     wanted: SourceFolder,
     context: CollisionContext
@@ -164,7 +164,7 @@ class FolderCollisionResolver {
     const { destinations } = this.#ports
     const isPlain = target === context.plain
     if (!isPlain && (context.isTaken(target) || (await destinations.isFollowedPath(target)))) return undefined
-    // Anyone can forge a link that names a folder, so a link must not be redirected into a share.
+    // Anyone can forge a share link that names a folder, so a download by link must not be redirected into a share.
     if (!isPlain && wanted.place === undefined && (await destinations.overlapsShare(target))) return undefined
     const choice = await this.#inspect(target, context)
     return (await this.#mayJoin(wanted, choice, isPlain)) ? choice : undefined
@@ -250,7 +250,8 @@ async function areRelated(wanted: SourceFolder, other: DownloadedDirectory): Pro
   const ours = theirs && (await wanted.contents())
   if (theirs === undefined || ours === undefined) return false
   if (areCopies(ours, theirs) || isPartOf(ours, theirs) || isPartOf(theirs, ours)) return true
-  // A common subfolder counts only if either folder is mostly subfolders, because two rips of an album may share their scans.
+  // A common subfolder counts only if either folder is mostly subfolders, because two rips of an album may have the same
+  // subfolder of cover scans.
   if ([ours, theirs].some(tree => isMostly(tree, () => true)) && shareSubfolder(ours, theirs)) return true
   const path = pathInShare(wanted)
   const isNoDisc = (name: string): boolean => albumOf(name) === name

@@ -12,7 +12,7 @@ export interface LocalCopy {
   /** The folder that row paths are relative to: the downloaded folder, or the parent of a single file. */
   root: string
   isFolder: boolean
-  /** The cid of the version that the rows' `wanted` fields describe. */
+  /** The cid of the file or folder version that the rows' `wanted` fields describe. */
   cid?: string | undefined
   /** The origin of the version in `cid`. */
   origin?: FileOrigin | undefined
@@ -20,7 +20,10 @@ export interface LocalCopy {
   hasFinished?: boolean | undefined
   /** The `--only` patterns, as the user typed them and relative to the folder. */
   only?: { typed: string[]; inside: string[] } | undefined
-  /** Whether the last run listed only selected files, so that the rows and nodes do not describe the complete version. */
+  /**
+   * Whether the last run listed only selected files, so that the index rows and directory nodes do not describe the complete
+   * folder.
+   */
   isSelection?: boolean | undefined
   /** Identifies the source by author, share and path, if they are known. */
   identity?: string | undefined
@@ -65,14 +68,14 @@ export interface DeletionSeries {
 export interface FollowSettings {
   /** The id of the follow. */
   id: string
-  /** The version that `marks` belong to. */
+  /** The cid of the folder version whose unavailable paths `marks` lists. */
   cid: string
   /** Hashes of the paths that the author has, but cannot currently serve. */
   marks: string[]
   keepsDeleted: boolean
   /**
-   * Whether the author's node was restored from a backup. Files that the version lacks or replaces are then retained, with the
-   * note RESTORED.
+   * Whether the author's node was restored from a backup. Files that the new folder version lacks or replaces are then retained,
+   * with the note RESTORED.
    */
   isDiverged?: boolean | undefined
   /** Whether the follow adopts existing files that are identical to the author's. */
@@ -128,7 +131,7 @@ export interface DownloadedFileRow {
   isRenamed: boolean
   /** The path at which the author's file was saved, if another file occupies `path`. */
   savedAs: string | null
-  /** The content in the target version. Null if that version does not have the file. */
+  /** The file's content in the folder version being downloaded. Null if that version does not have the file. */
   wanted: { cid: string; size: number } | null
   /** The content that was last written to disk. */
   written: WrittenContent | null
@@ -156,7 +159,7 @@ export interface IndexChange {
   placing?: Iterable<Pick<DownloadedFileRow, 'source' | 'placing'>>
   /** The `source` of each row to delete. */
   dropped?: Iterable<string>
-  /** Folders whose nodes are deleted before `nodes` are written. */
+  /** Folders whose directory nodes are deleted before `nodes` are written. */
   cleared?: Iterable<string>
   nodes?: Iterable<StoredNode>
   /** Whether this change and all earlier ones must survive a power failure. */

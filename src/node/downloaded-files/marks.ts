@@ -18,8 +18,8 @@ export function pathHash(parts: readonly string[], safeName: (name: string) => s
 }
 
 /**
- * Returns at most `limit` marks that cover all of `paths`. The deepest paths are replaced by their parent folder first, starting
- * with the folders that contain the most marks. Returns undefined if even the top level has too many.
+ * Returns at most `limit` unavailable-path marks that cover all of `paths`. The deepest paths are replaced by their parent folder
+ * first, starting with the folders that contain the most marks. Returns undefined if even the top level has too many.
  */
 export function collapseUnreadablePaths(paths: readonly string[], limit: number): string[] | undefined {
   const marks = new Set(paths)

@@ -1,6 +1,6 @@
 /**
- * Finds the index rows that a follow starts from: rows migrated from a legacy version, rows of an earlier download of the same
- * folder, or rows rebuilt by hashing after the index was lost.
+ * Finds the index rows that a follow starts from: rows migrated from an older p2pnode version, rows of an earlier download of the
+ * same folder, or rows rebuilt by hashing after the index was lost.
  */
 
 import { basename, dirname, join, posix, relative, sep } from 'node:path'
@@ -92,8 +92,8 @@ export async function claimCopy(
 }
 
 /**
- * Yields `kept` rows for the unknown files in a group member's subfolder. The member may once have published such a file, so it
- * is retained, and never presented as the user's own.
+ * Yields index rows in the state `kept` for the unknown files in a group member's subfolder. The member may once have published
+ * such a file, so it is retained, and never presented as the user's own.
  */
 async function* unknownFileRows(
   root: string,
@@ -181,8 +181,8 @@ function isFormerFollow(copy: LocalCopy, identity: string | undefined): boolean 
 }
 
 /**
- * Returns the rows of another local copy whose files also exist unchanged in `root`. A file that differs may be older, so it is
- * not recorded as edited.
+ * Returns the index rows of another local copy whose files also exist unchanged in `root`. A file that differs may be older, so
+ * it is not recorded as edited.
  */
 async function equalRows(
   copy: LocalCopy,
@@ -206,7 +206,9 @@ function legacyCopy({ name, path }: SavedFollow, { downloads, placed }: ClaimPor
   return placed.localCopy(findDownloadToReplace({ name, target: path }, updates)?.copy ?? '')
 }
 
-/** Yields rows for the state that a legacy version stored outside the file list of its last finished update. */
+/**
+ * Yields index rows for the follow state that an older p2pnode version stored outside the file list of its last finished update.
+ */
 function* unlistedRows(
   { path: root, conflicts }: SavedFollow,
   id: string,
@@ -223,8 +225,8 @@ function* unlistedRows(
 }
 
 /**
- * Returns rows for the files on disk, if together they exactly match the version that the follow has applied or that its link
- * names.
+ * Returns index rows for the files on disk, if together they exactly match the folder version that the follow has applied or that
+ * its share link names.
  */
 async function verifiedRows(
   saved: SavedFollow,
@@ -233,7 +235,8 @@ async function verifiedRows(
   signal: AbortSignal
 ): Promise<DownloadedFileRow[]> {
   const known = saved.isNew ? saved.cid : saved.applied
-  // If the link names the current version, no rows are needed: the first update adopts the matching files one by one.
+  // If the share link names the current folder version, no index rows are needed: the first update adopts the matching files one
+  // by one.
   if (!known || (saved.isNew && known === version.root)) return []
   const tree = new FolderTree()
   const rows: DownloadedFileRow[] = []

@@ -46,7 +46,7 @@ export interface FolderVersionServerPorts {
   forwardableVersion(request: VersionRequest): SignedVersion | undefined
   /** Called when a peer in a folder's audience has requested the folder. */
   onRequested?(folder: SharedFolder): void
-  /** Whether versions of the share are temporarily withheld. */
+  /** Whether the share's folder versions are temporarily withheld. */
   withholdsVersions?(share: string): boolean
   /** Whether the share is this device's subfolder in a group folder that the user has yet to join again, so its audience is unknown. */
   awaitsGroupFolderRejoin?(share: string): boolean
@@ -79,7 +79,7 @@ export class FolderVersionServer {
     }
   }
 
-  /** Whether a version that this node has signed is missing from its history. */
+  /** Whether a folder version that this node has signed is missing from its history. */
   async isMissingFromHistory(version: FolderVersion): Promise<boolean> {
     const { runs } = await this.#signing.run('all', () => this.#ports.history.get(version.share))
     return !continuesHistory({ history: runs }, historyPointOf(version))
@@ -87,18 +87,19 @@ export class FolderVersionServer {
 
   /** Clears the share's history, so that followers treat its next version as a restore. @throws NodeError `disk` */
   clearHistory(share: string): Promise<void> {
-    return this.#rewrite(share, () => [])
+    return this.#rewriteHistory(share, () => [])
   }
 
   /**
-   * Adds a lost version back to the history once all its files are recovered, so that followers apply deletions again.
+   * Adds a folder version that was lost in a restore back to the history once all its files are recovered, so that followers
+   * apply deletions again.
    * @throws NodeError `disk`
    */
   restoreToHistory(version: FolderVersion): Promise<void> {
-    return this.#rewrite(version.share, runs => [...runs, ...(version.history ?? [historyPointOf(version)])])
+    return this.#rewriteHistory(version.share, runs => [...runs, ...(version.history ?? [historyPointOf(version)])])
   }
 
-  #rewrite(share: string, change: (runs: RunCheckpoint[]) => RunCheckpoint[]): Promise<void> {
+  #rewriteHistory(share: string, change: (runs: RunCheckpoint[]) => RunCheckpoint[]): Promise<void> {
     return this.#signing.run('all', async () => {
       await this.#ports.history.rewrite(share, change)
       for (const key of this.#signed.keys()) if (key.startsWith(`${share}/`)) this.#signed.delete(key)
@@ -140,7 +141,7 @@ export class FolderVersionServer {
         )
       return forwardableVersion(request) ?? (typeof id === 'string' ? id : 'unknown')
     })
-    // Version 0.2.0, which sends no `maxUnreadable`, does not support the reason `ambiguous`.
+    // p2pnode 0.2.0, which sends no `maxUnreadable`, does not support the reason `ambiguous`.
     if (version === 'ambiguous' && request.maxUnreadable === undefined)
       return { type: 'no-newer', reason: 'unknown' }
     if (typeof version === 'string') return { type: 'no-newer', reason: version }
@@ -174,8 +175,8 @@ export class FolderVersionServer {
     const seq = Math.max((this.#seq ?? (await seqStore.load())) + 1, issuedAt, followerSeq + 1)
     this.#seq = seq
     const content = shareRoot?.root && hash('sha256', JSON.stringify([shareRoot.root, shareRoot.unreadable]))
-    // Record the history before saving `seq`, because a share's first history assumes that the stored number belongs to a legacy
-    // version.
+    // Record the history before saving `seq`, because a share's first history assumes that the stored number was issued by an
+    // older p2pnode release.
     const history = await this.#ports.history.record(folder.share, content, seq)
     await seqStore.save(seq)
     const envelope = await this.#seal({ ...folder, root, unreadable, seq, issuedAt, history })
@@ -183,7 +184,10 @@ export class FolderVersionServer {
     return { seq, root, envelope, unreadable }
   }
 
-  /** Signs a version. Drops the oldest history runs if version 0.2.0 would reject the envelope only because of their size. */
+  /**
+   * Signs a folder version. Drops the oldest history entries if p2pnode 0.2.0 would reject the envelope only because of their
+   * size.
+   */
   async #seal(version: FolderVersion & { history: RunCheckpoint[] }): Promise<Uint8Array> {
     const { history, unreadable } = version
     const envelope = await this.#ports.seal.sign(encodeVersion(version))

@@ -54,7 +54,7 @@ export class FollowedCopy implements CopyObserver {
   readonly onBackgroundCheck: () => void
   readonly backup: TreeBackup
   readonly versions: RetainedVersions
-  /** The number of kept files beyond those listed in `differences`. */
+  /** The number of files that the author has lost in a restore and this node retains, beyond those listed in `differences`. */
   moreKept = 0
   readonly #saved: SavedFollow
   readonly #ports: CopyPorts
@@ -78,7 +78,7 @@ export class FollowedCopy implements CopyObserver {
     this.versions = new RetainedVersions(saved, ports, () => this.#copy())
   }
 
-  /** Whether an update to this version would have nothing to do. */
+  /** Whether an update to this folder version would have nothing to do. */
   isUpToDate({ root, unreadable }: SignedVersion): boolean {
     const copy = this.#copy()
     if (copy?.cid !== root || !copy.hasFinished || this.#needsRun) return false
@@ -146,7 +146,7 @@ export class FollowedCopy implements CopyObserver {
         (groupFolder !== undefined && applied === undefined),
       isDiverged
     }
-    // After the index was lost, existing files are adopted only for the version that was last applied.
+    // After the index was lost, existing files are adopted only for the folder version that was last applied.
     const isAdopting =
       copy.follow?.isAdopting === true && (this.#saved.applied ?? version.root) === version.root
     placed.write(copy.id, { copy: { follow: { id: this.#saved.id, ...settings, isAdopting } } })
@@ -196,7 +196,7 @@ export class FollowedCopy implements CopyObserver {
     this.refreshDifferences()
   }
 
-  /** Reads the differences from the index. */
+  /** Reads from the downloaded-file index how the local files differ from the author's. */
   refreshDifferences(): void {
     const { placed } = this.#ports
     const copy = this.#copy()
@@ -341,7 +341,7 @@ export class FollowedCopy implements CopyObserver {
     for (const path of paths) this.#changed.add(path)
   }
 
-  /** Whether the last examined version would remove so many files that it needs confirmation. */
+  /** Whether the last examined folder version would remove so many files that it needs confirmation. */
   get isDeletionPending(): boolean {
     return this.#copy()?.shrinking?.until === null
   }

@@ -21,7 +21,10 @@ import type { SavedFollow } from './ports.ts'
 import type { SignedVersion } from './version-rules.ts'
 import { VersionWatch, type WatchPorts } from './version-watch.ts'
 
-/** A newer version replaces an update that has stalled for this long, because the author may have changed the update's files. */
+/**
+ * A newer folder version replaces an update that has stalled for this long, because the author may have changed the update's
+ * files.
+ */
 const STALLED_MS = 2_000
 /** A stall of this length is shown to the user. */
 const SHOWN_STALL_MS = 10_000
@@ -59,7 +62,7 @@ export class Follower {
   #isStalled = false
   /** The error that prevented the update to `root`. */
   #failure: { root: string; error: Error } | undefined
-  /** An unanswered confirmation request, which stays pending while a newer version is examined. */
+  /** An unanswered confirmation request, which stays pending while a newer folder version is examined. */
   #earlierConfirmation: NeedsConfirmationError | undefined
   /** The user's answer to the confirmation request for an update. Without `root`, it applies to the next update. */
   #answer: { root?: string | undefined; choice: Choice } | undefined
@@ -67,7 +70,7 @@ export class Follower {
   /** Ends the wait for the update in progress. */
   #outdated: AbortController | undefined
   #reported = ''
-  /** The version that the files on disk match, apart from the listed differences. */
+  /** The folder version that the files on disk match, apart from the listed differences. */
   #currentVersion: SignedVersion | undefined
 
   constructor(saved: SavedFollow, ports: FollowerPorts) {
@@ -79,7 +82,7 @@ export class Follower {
   }
 
   start(): void {
-    // Versions up to 0.3.0 did not store `mark`.
+    // p2pnode releases up to 0.3.0 did not store `mark`.
     if (this.watch.latest !== undefined && !this.saved.isNew)
       this.saved.mark ??= historyPointOf(this.watch.latest)
     if (this.watch.latest !== undefined) this.copy.versions.onVersion(this.watch.latest)
@@ -137,12 +140,12 @@ export class Follower {
       ...(only && { only }),
       ...(keepDeleted && { keepDeleted }),
       ...(groupFolder && { groupFolder }),
-      state: this.#state(),
+      state: this.#computeState(),
       asOf,
       obstacle:
         this.watch.authorExclusionReason ?? this.watch.obstacle ?? (this.#lacksFiles() ? 'unreadable' : null),
-      error: download?.error ?? this.#error(),
-      ...withReason(download?.error == null ? reasonOf(this.#problem()) : download.reason),
+      error: download?.error ?? this.#getErrorMessage(),
+      ...withReason(download?.error == null ? reasonOf(this.#getCurrentError()) : download.reason),
       pending:
         download === undefined
           ? null
@@ -159,7 +162,7 @@ export class Follower {
     return this.copy.differences.unavailable.length > 0
   }
 
-  #state(): Follow['state'] {
+  #computeState(): Follow['state'] {
     if (this.#isSuspended()) return 'paused'
     if (this.watch.obstacle === 'other-network' || this.#download?.state === 'paused') return 'paused'
     if (this.#pendingConfirmation() !== undefined) return 'needs-confirmation'
@@ -168,7 +171,7 @@ export class Follower {
     if (this.#failure !== undefined) return 'failed'
     const { latest } = this.watch
     if (latest === undefined) return 'waiting'
-    // A follow that is not running, e.g. in a temporary node, reports the stored version.
+    // A follow that is not running, e.g. in a temporary node, reports the stored folder version.
     const reached = this.#running === undefined ? this.saved.applied : this.#currentVersion?.root
     if (latest.root !== reached) return 'updating'
     return this.#lacksFiles() ? 'waiting' : 'up-to-date'
@@ -184,14 +187,14 @@ export class Follower {
     return this.#earlierConfirmation && this.copy.isDeletionPending ? this.#earlierConfirmation : undefined
   }
 
-  #problem(): Error | undefined {
+  #getCurrentError(): Error | undefined {
     return this.saved.loop === undefined
       ? (this.#failure?.error ?? this.#pendingConfirmation())
       : followLoopError(this.saved.name)
   }
 
-  #error(): string | null {
-    const error = this.#problem()
+  #getErrorMessage(): string | null {
+    const error = this.#getCurrentError()
     return error instanceof NeedsConfirmationError ? error.summary : (error?.message ?? null)
   }
 
@@ -235,7 +238,7 @@ export class Follower {
         if (signal.aborted) return
         this.#ports.onError(error)
         this.#currentVersion = undefined
-        // The user answered while this version was examined.
+        // The user answered the confirmation request while this folder version was examined.
         if (error instanceof NeedsConfirmationError && this.#answer !== answer) continue
         this.#failure = { root: latest?.root ?? '', error: error as Error }
         const isDiskUnavailable = error instanceof NodeError && 'isAway' in error.fault
@@ -245,7 +248,7 @@ export class Follower {
           this.#ports.clock.timers.uptime() +
           backoffMs(isDiskUnavailable ? 0 : failures++, FIRST_RETRY_MS, MAX_RETRY_MS)
       }
-      this.#report()
+      this.#emitIfChanged()
       const idleMs = this.saved.loop === undefined || obstacle !== null ? MAX_RETRY_MS : LOOP_CHECK_MS
       const untilCheck =
         this.#currentVersion === undefined
@@ -271,7 +274,7 @@ export class Follower {
     }
     this.copy.versions.onVersion(version)
     saved.mark = historyPointOf(version)
-    // Apply a new version before checking, because checking all files takes longer than most updates.
+    // Apply a new folder version before checking for local changes, because checking all files takes longer than most updates.
     if (this.copy.isUpToDate(version) || saved.applied === version.root)
       await this.copy.checkLocalChanges(signal)
     if (!this.copy.isUpToDate(version) || this.#hasUnfinishedUpdate()) {
@@ -307,7 +310,8 @@ export class Follower {
   }
 
   /**
-   * Runs the first check, which examines and reshares every file, and aborts it if a newer version arrives.
+   * Runs the first check for local changes, which examines and reshares every file, and aborts it if a newer folder version
+   * arrives.
    * @returns false if there is a newer version
    */
   async #checkUnlessOutdated({ root }: SignedVersion, signal: AbortSignal): Promise<boolean> {
@@ -331,7 +335,7 @@ export class Follower {
       .some(({ update, state }) => update !== undefined && (state === 'unfinished' || state === 'paused'))
   }
 
-  /** Downloads a version. @returns false if a newer version has superseded it, or the author was excluded */
+  /** Downloads a folder version. @returns false if a newer version has superseded it, or the author was blocked or removed */
   async #update(version: SignedVersion, signal: AbortSignal): Promise<boolean> {
     const { root, restricted, signer, share, path } = version
     const { downloads, finder, save } = this.#ports
@@ -343,7 +347,7 @@ export class Follower {
     const choice = this.#answer?.root === root ? this.#answer.choice : undefined
     const copy = await this.copy.prepareForUpdate(version, choice === 'decline', signal)
     saved.isNew = undefined
-    // Save first, so that an older version is not applied over this one after a crash.
+    // Save first, so that an older folder version is not applied over this one after a crash.
     await save()
     if (outdated.signal.aborted) return false
     finder.addHints(root, [this.watch.source ?? signer, signer])
@@ -375,7 +379,7 @@ export class Follower {
         if (event.state === 'paused' && this.#download?.state !== 'paused') this.copy.refreshDifferences()
         this.#download = event
         if (event.type === 'done') this.#onApplied(event)
-        else this.#report()
+        else this.#emitIfChanged()
       }
       return true
     } catch (error) {
@@ -392,7 +396,7 @@ export class Follower {
     const isStalled = this.#ports.downloads.stalledMs(id) >= SHOWN_STALL_MS
     if (isStalled === this.#isStalled) return
     this.#isStalled = isStalled
-    this.#report()
+    this.#emitIfChanged()
   }
 
   #onApplied({ path }: Download): void {
@@ -406,7 +410,7 @@ export class Follower {
     this.#answer = undefined
   }
 
-  #report(): void {
+  #emitIfChanged(): void {
     const follow = this.view()
     const text = JSON.stringify(follow)
     if (text !== this.#reported) this.#ports.onUpdated(follow)

@@ -59,7 +59,7 @@ export class Follows implements FollowsApi {
   /** Loads the saved follows. Must run before the downloads start, which need to know the followed folders. */
   async load(): Promise<void> {
     for (const saved of await this.#ports.store.load()) {
-      const { watch } = this.#track(saved)
+      const { watch } = this.#registerFollower(saved)
       await watch.load()
       if (saved.network !== this.#ports.network) watch.obstacle = 'other-network'
     }
@@ -104,7 +104,7 @@ export class Follows implements FollowsApi {
 
   /**
    * Returns the follows for loop detection. Paused follows are included, so that a loop stays paused. A folder counts as
-   * restricted until a version shows otherwise.
+   * restricted until a signed folder version shows otherwise.
    */
   followSources(): FollowSource[] {
     return [...this.#followers.values()].flatMap(({ saved, watch }) => {
@@ -121,8 +121,8 @@ export class Follows implements FollowsApi {
   }
 
   /**
-   * Returns the requested version if this node may forward it: this node must serve its folder publicly, and the author must not
-   * have withdrawn it.
+   * Returns the requested folder version if this node may forward it: this node must serve its folder publicly, and the author
+   * must not have withdrawn it.
    */
   forwardableVersion({ author, folder }: VersionRequest): SignedVersion | undefined {
     const { self, holdings } = this.#ports
@@ -189,7 +189,7 @@ export class Follows implements FollowsApi {
 
   /** Adds the follow of a group member's subfolder. @throws the same errors as `add` */
   async addMemberFollow({ share, ...member }: MemberFollow): Promise<Follow> {
-    const saved = { ...this.#defaults(), ...member, cid: '', folder: { share, path: '' } }
+    const saved = { ...this.#createDefaultFields(), ...member, cid: '', folder: { share, path: '' } }
     return await this.#changes.run('all', () => this.#add(saved))
   }
 
@@ -211,7 +211,7 @@ export class Follows implements FollowsApi {
     }
     if (this.#followers.size >= MAX_FOLLOWS)
       throw badInputError('target', `a node can follow at most ${MAX_FOLLOWS} folders`)
-    const follower = this.#track(saved)
+    const follower = this.#registerFollower(saved)
     await this.#save().catch(error => {
       this.#followers.delete(saved.id)
       this.#ports.destinations.follows.delete(saved.path)
@@ -313,7 +313,7 @@ export class Follows implements FollowsApi {
     if ((await files.stat(real))?.isFolder === false)
       throw badInputError('output', `${path} is a file; choose another folder with -o`, 'not-a-folder')
     return {
-      ...this.#defaults(),
+      ...this.#createDefaultFields(),
       name,
       path,
       only,
@@ -325,7 +325,7 @@ export class Follows implements FollowsApi {
     }
   }
 
-  #defaults(): Omit<SavedFollow, 'name' | 'path' | 'author' | 'cid' | 'restricted'> {
+  #createDefaultFields(): Omit<SavedFollow, 'name' | 'path' | 'author' | 'cid' | 'restricted'> {
     const { random, network } = this.#ports
     const id = Buffer.from(random.bytes(4)).toString('hex')
     return { id, isNew: true, network, peers: [], asOf: null, conflicts: [], skipped: [], renamed: [] }
@@ -397,7 +397,7 @@ export class Follows implements FollowsApi {
     return undefined
   }
 
-  #track(saved: SavedFollow): Follower {
+  #registerFollower(saved: SavedFollow): Follower {
     const follower = new Follower(saved, { ...this.#ports, save: () => this.#save() })
     this.#followers.set(saved.id, follower)
     this.#ports.destinations.follows.add(saved.path)

@@ -26,7 +26,7 @@ export async function identifyFolder(
   const found = await requestFolderId(author, folder, ports, signal).catch(error => void ports.onError(error))
   signal.throwIfAborted()
   if (found === undefined) return undefined
-  // Version 0.2.0 responds with any share of the same name.
+  // p2pnode 0.2.0 responds with any share of the same name.
   const path = folder.listed?.split('/').slice(1).join('/')
   if (found !== 'ambiguous' && (path === undefined || found.path === path)) return found
   const advice = folder.listed === undefined ? ', or use PEER/PATH from: p2pnode browse PEER' : ''

@@ -26,7 +26,10 @@ export class LoopGuard {
   readonly #saved: SavedFollow
   readonly #ports: LoopGuardPorts
   #checked: { root: string; at: number } | undefined
-  /** The echoes found by the last check. They may be left over from a loop that has ended. */
+  /**
+   * The author's paths at which the last check found content that this node created. They may be left over from a loop that has
+   * ended.
+   */
   #echoes: Set<string> | undefined
   /** When the author was last unreachable, or this guard was created. */
   #unreachableAt: number

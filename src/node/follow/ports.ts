@@ -33,27 +33,29 @@ export interface SavedFollow
     | 'renamed'
     | 'groupFolder'
   > {
-  /** The author of the folder. Until the first version arrives, this is the peer named in the link. */
+  /** The author of the folder. Until the first folder version arrives, this is the peer named in the share link. */
   author: PeerKey
   nickname?: string | undefined
-  /** The cid from the link. Empty in a group folder. */
+  /** The cid from the share link. Empty in a group folder. */
   cid: string
   /** The share and path, taken from the link or requested from the author when the follow was added. */
   folder?: FolderId | undefined
   restricted: boolean
   /** The group in which the follow was added. */
   network?: string | undefined
-  /** The signed envelope of the newest known version, in base64. */
+  /** The signed envelope of the newest known folder version, in base64. */
   version?: string | undefined
-  /** The root cid of the version that was last applied completely. */
+  /** The root cid of the folder version that was last applied completely. */
   applied?: string | undefined
-  /** The history point of the newest version from which files may have been written. */
+  /** The history checkpoint of the newest folder version from which files may have been written. */
   mark?: RunCheckpoint | undefined
-  /** Set if the author has lost a version that this node has. Until an update completes, no file is removed or replaced. */
+  /**
+   * Set if the author has lost a folder version that this node has. Until an update completes, no file is removed or replaced.
+   */
   isDiverged?: true | undefined
-  /** The version that was in the index when the last update began. */
+  /** The folder version that was in the downloaded-file index when the last update began. */
   listed?: SavedVersion | undefined
-  /** The versions that the author has lost in a restore, oldest first. */
+  /** The folder versions that the author has lost in a restore, oldest first. */
   forgotten?: SavedVersion[] | undefined
   /** Set while the follow has no rows in the index, so that it may adopt the files in its folder. */
   isNew?: true | undefined
@@ -72,7 +74,7 @@ export interface FollowStore {
 }
 
 export interface VersionClient {
-  /** Sends a version request, dialling the peer if necessary. Rejects if the peer is unreachable. */
+  /** Sends a folder version request, dialling the peer if necessary. Rejects if the peer is unreachable. */
   request(
     peer: PeerKey,
     request: VersionRequest,

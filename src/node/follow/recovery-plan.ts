@@ -1,17 +1,15 @@
-/**
- * Decides what a restored author fetches from its followers. Pure.
- */
+/** Decides what an author fetches from its followers after restoring a backup. Pure. */
 import type { PeerKey } from '../../base/ports.ts'
 import type { FolderVersion } from '../../wire/follow-message.ts'
 import { continuesHistory, historyPointOf } from './history.ts'
 
-/** A follower's content for a version that the author signed and then lost. */
+/** A follower's content for a folder version that the author signed and then lost. */
 export interface FollowerVersion {
   peer: PeerKey
   version: FolderVersion
   /**
-   * The cids of the available files and folders. Undefined for a follower up to version 0.3.0, which serves only complete
-   * versions.
+   * The cids of the available files and folders. Undefined for a follower that runs p2pnode 0.3.0 or earlier, which serves only
+   * complete folder versions.
    */
   cids: string[] | undefined
 }
@@ -19,13 +17,13 @@ export interface FollowerVersion {
 export interface RecoveryStep {
   version: FolderVersion
   peers: PeerKey[]
-  /** The cids to fetch. Undefined means all files of the version. */
+  /** The cids to fetch. Undefined means all files of the folder version. */
   cids: Set<string> | undefined
 }
 
 /**
- * Returns a step for the last version before each restore, newest first. Followers with older versions supply files, but never
- * resurrect a deleted file.
+ * Returns a recovery step for the last folder version before each restore, newest first. Followers with older folder versions
+ * supply files, but never resurrect a deleted file.
  */
 export function planRecovery(available: readonly FollowerVersion[]): RecoveryStep[] {
   const steps: RecoveryStep[] = []

@@ -1,6 +1,6 @@
 /**
- * The follower's side of a recovery: retains the versions that an author has lost in a restore, and serves their files to that
- * author.
+ * The follower's side of a recovery: retains the folder versions that an author has lost in a restore, and serves their files to
+ * that author.
  */
 import { join } from 'node:path'
 import {
@@ -26,7 +26,7 @@ import { forEachLimit } from '../timing/for-each-limit.ts'
 import type { SavedFollow, SavedVersion } from './ports.ts'
 import type { SignedVersion } from './version-rules.ts'
 
-/** The maximum number of retained versions. Beyond it, the oldest version is dropped, but its files stay. */
+/** The maximum number of retained folder versions. Beyond it, the oldest version is dropped, but its files stay. */
 export const MAX_RETAINED_VERSIONS = 8
 const CONCURRENT_FILES = 32
 
@@ -41,7 +41,7 @@ export class RetainedVersions {
   readonly #saved: SavedFollow
   readonly #ports: RetainedVersionsPorts
   readonly #copy: () => LocalCopy | undefined
-  /** The content that is being served to the author, by sequence number of the version. */
+  /** The content that is being served to the author, by sequence number of the folder version. */
   readonly #served = new Map<number, { cids: string[]; held: Disposable }>()
   #applying: SignedVersion | undefined
 
@@ -51,13 +51,16 @@ export class RetainedVersions {
     this.#copy = copy
   }
 
-  /** Records the version that is about to be applied. */
+  /** Records the folder version that is about to be applied. */
   onVersion(version: SignedVersion): void {
     this.#saved.listed = this.#indexedVersion()
     this.#applying = version
   }
 
-  /** Retains the current version. Must be called before applying a version that does not descend from it. @throws NodeError `disk` */
+  /**
+   * Retains the current folder version. Must be called before applying a version that does not descend from it. @throws NodeError
+   * `disk`
+   */
   async retainCurrentVersion(): Promise<void> {
     const { folders, placed } = this.#ports
     const [copy, listed, { forgotten = [] }] = [this.#copy(), this.#indexedVersion(), this.#saved]
@@ -67,7 +70,7 @@ export class RetainedVersions {
     await this.#drop(this.#saved.forgotten.splice(0, forgotten.length + 1 - MAX_RETAINED_VERSIONS))
   }
 
-  /** Returns the kept files whose content the author does not have under another name. */
+  /** Returns the retained files whose content the author does not have under another name. */
   lostFiles(): DownloadedFileRow[] {
     const { placed } = this.#ports
     const copy = this.#saved.forgotten && this.#copy()
@@ -78,7 +81,9 @@ export class RetainedVersions {
     return placed.rowsWithState(copy.id, ['kept']).filter(row => isLostByAuthor(row) && isLost(row))
   }
 
-  /** Responds to the author with the oldest version after `after`, or with a page of that version's locally available cids. */
+  /**
+   * Responds to the author with the oldest folder version after `after`, or with a page of that version's locally available cids.
+   */
   async respond(
     { after, keptPage }: VersionRequest,
     signal: AbortSignal
@@ -107,7 +112,7 @@ export class RetainedVersions {
     await this.#drop(this.#saved.forgotten ?? [])
   }
 
-  /** Starts serving a version to the author. @returns the cids of the version's folders, and of its intact files */
+  /** Starts serving a folder version to the author. @returns the cids of the version's folders, and of its intact files */
   async #serve(copy: LocalCopy, version: SavedVersion, signal: AbortSignal): Promise<string[]> {
     const { placed, folders, holdings, onError } = this.#ports
     const isIndexed = version.seq === this.#indexedVersion()?.seq
@@ -134,14 +139,15 @@ export class RetainedVersions {
     )
     const cids = [...tree.folders.map(({ root }) => root), ...files.map(({ cid }) => cid)]
     this.#withdraw(version.seq)
-    // Stop serving an earlier indexed version when a later one is requested.
+    // When the folder version now in the index is requested, stop serving the earlier ones, except those that the author has
+    // lost.
     for (const seq of isIndexed ? this.#served.keys() : [])
       if (!this.#saved.forgotten?.some(each => each.seq === seq)) this.#withdraw(seq)
     this.#served.set(version.seq, { cids, held })
     return cids
   }
 
-  /** Returns the version whose directory nodes are in the index. */
+  /** Returns the folder version whose directory nodes are in the index. */
   #indexedVersion(): SavedVersion | undefined {
     const cid = this.#copy()?.cid
     if (this.#applying === undefined || this.#applying.root !== cid)

@@ -1,6 +1,4 @@
-/**
- * Records which runs of this node have changed each share.
- */
+/** Records which runs of this node (each from start to stop) have changed each share. */
 import type { Random } from '../../base/ports.ts'
 import { RUN_ID_BYTES, type RunCheckpoint } from '../../wire/follow-message.ts'
 import { addHistoryPoint, FIRST_RUN_ID } from './history.ts'
@@ -30,7 +28,7 @@ export interface ShareHistoryLogPorts {
 
 export class ShareHistoryLog {
   readonly #ports: ShareHistoryLogPorts
-  /** The id of this run, by share. An empty history begins a new run. */
+  /** The id of the node's current run (from start to stop), by share. A share with an empty history gets a new id. */
   readonly #runs = new Map<string, string>()
   #saved: SavedHistory | undefined
 

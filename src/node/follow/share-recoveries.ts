@@ -21,7 +21,7 @@ import {
 
 /** The maximum number of followers tracked per share; the least recently seen is evicted. */
 const MAX_FOLLOWERS = 256
-/** The delay after a failed attempt. Versions are published in the meantime. */
+/** The delay after a failed recovery attempt. Folder versions are published in the meantime. */
 const RETRY_MS = 10_000
 const PARTIAL_WARNING =
   'the recovery may be incomplete: for some files, no reachable follower had an unedited copy'
@@ -30,7 +30,10 @@ export interface SavedRecovery {
   share: string
   /** The recovery that the user has requested. `folder` means all files of a folder that was missing. */
   wanted?: 'files' | 'folder' | undefined
-  /** The number of files that each follower kept when the last recovery finished. These files count as deleted by the author. */
+  /**
+   * The number of files that each follower still retained when the last recovery finished. These files count as deleted by the
+   * author.
+   */
   settled: Record<string, number>
 }
 
@@ -48,14 +51,14 @@ export interface ShareRecoveriesPorts extends ShareRecoveryPorts {
 
 interface ShareState {
   saved: SavedRecovery
-  /** The followers that have requested a version since the node started, by `keyOf`. */
+  /** The followers that have requested a folder version since the node started, by `keyOf`. */
   keepers: Map<string, PossibleFollower & { kept: number; hasCopy: boolean }>
-  /** The path of the share at the last attempt. */
+  /** The path of the share at the last recovery attempt. */
   path?: string | undefined
   running?: { recovery: ShareRecovery; outdated: AbortController; ended: Promise<void> } | undefined
   /** Cancels the retry timer, which runs after a failed attempt. */
   cancelRetry?: (() => void) | undefined
-  /** Whether a follower has sent a request since the last attempt began. */
+  /** Whether a follower has sent a request since the last recovery attempt began. */
   hasNewRequest?: boolean
   /** Whether the last recovery since the node started was incomplete. */
   isPartial?: boolean
@@ -83,8 +86,8 @@ export class ShareRecoveries {
   }
 
   /**
-   * Whether the share's versions are withheld, because a version with only some of the files would make followers up to 0.3.0
-   * remove the others.
+   * Whether the share's folder versions are withheld, because a version with only some of the files would make followers that run
+   * p2pnode 0.3.0 or earlier remove the other files.
    */
   delaysVersions(share: string): boolean {
     return this.forgottenShares.has(share) || this.#states.get(share)?.running?.recovery.isPaused === false
@@ -135,7 +138,7 @@ export class ShareRecoveries {
     }
     const [scanned] = await shares.scan(id, this.#stopped)
     const isMissing = shares.folders.isMissing(id)
-    // Followers count their kept files only after they have received a version.
+    // Followers count the files that this node has lost only after they have received a folder version.
     const hasVersion = !isMissing && !scanned?.errors.some(({ reason }) => reason === 'not-in-backup')
     const { saved, keepers } = this.#stateOf(id)
     if (hasVersion && !saved.wanted && keepers.size > 0 && keepers.values().every(({ kept }) => kept === 0))

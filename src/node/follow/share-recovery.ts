@@ -16,8 +16,8 @@ import { type FollowerVersion, planRecovery, type RecoveryStep } from './recover
 
 const CONCURRENT_PEERS = 8
 /**
- * An attempt fails after a stall of this length, because the followers may have restarted or changed their files, and must be
- * queried again.
+ * A recovery attempt fails after a stall of this length, because the followers may have restarted or changed their files, and
+ * must be queried again.
  */
 const STALLED_MS = 10_000
 const STALL_CHECK_MS = 500
@@ -36,12 +36,12 @@ export interface PossibleFollower {
 
 /** One attempt to recover a share. */
 export class ShareRecovery {
-  /** The peers that have reported which versions they have. */
+  /** The peers that have reported which folder versions they have. */
   readonly responders = new Set<PeerKey>()
   /** The versions of the entire share whose files have all been recovered. */
   readonly complete: FolderVersion[] = []
   hasVersions = false
-  /** Whether some files of a version were not available. */
+  /** Whether some files of a folder version were not available. */
   isPartial = false
   isPaused = false
   /** Whether the user has cancelled the recovery's download. */

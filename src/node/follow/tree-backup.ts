@@ -57,7 +57,7 @@ export class TreeBackup {
     const { files, onError } = this.#ports
     const { path: root, conflicts } = this.#saved
     const savedAsByPath = new Map(conflicts.map(({ path, savedAs }) => [path, savedAs]))
-    const listed = (await this.#files().catch(onError)) ?? []
+    const listed = (await this.#loadBackedUpFiles().catch(onError)) ?? []
     const all = listed.map(({ path: source, cid }): DownloadedFileRow => {
       const path = source.split('/').map(files.safeName).join('/')
       const savedAs = savedAsByPath.get(join(root, path))
@@ -79,7 +79,7 @@ export class TreeBackup {
     return rows
   }
 
-  async #files(): Promise<Array<{ path: string; cid: string }>> {
+  async #loadBackedUpFiles(): Promise<Array<{ path: string; cid: string }>> {
     const nodes = await this.#ports.folders.load(this.#key)
     const [cid] = nodes?.keys() ?? []
     return nodes === undefined || cid === undefined ? [] : (await verifyFolder(cid, nodes)).files

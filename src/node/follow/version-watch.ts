@@ -36,11 +36,13 @@ export interface WatchPorts {
   links: VersionClient
   seal: Pick<HeadSigner, 'open'>
   neighbours(): PeerKey[]
-  /** Returns the reason, if any, why versions signed by this peer must not be applied, even if another peer forwards them. */
+  /**
+   * Returns the reason, if any, why folder versions signed by this peer must not be applied, even if another peer forwards them.
+   */
   exclusionReasonOf(peer: PeerKey): 'blocked' | 'removed' | undefined
   /** Notified for each new connection or neighbour, and when an exclusion may have changed. */
   peerChanges: ChangeSignal
-  /** Called when a peer has sent a version with an invalid signature, or for another folder. */
+  /** Called when a peer has sent a folder version with an invalid signature, or for another folder. */
   onForgedVersion(peer: PeerKey): void
   onError(error: unknown): void
   clock: Clock
@@ -50,7 +52,7 @@ export class VersionWatch {
   latest: SignedVersion | undefined
   /** When `latest` was last known to be the newest. */
   confirmedAt: number | null = null
-  /** The peer that delivered `latest` in this run. */
+  /** The peer that delivered `latest` since this node started. */
   source: PeerKey | undefined
   obstacle: Follow['obstacle'] = null
   readonly #saved: SavedFollow
@@ -58,7 +60,7 @@ export class VersionWatch {
   /** Whether the author has reported a current root that differs from `latest.root`, so it may have lost its sequence counter. */
   #isAuthorBehind = false
   #kept = 0
-  /** Aborts a long poll whose `kept` count is out of date. */
+  /** Aborts a long poll that reported an outdated number of retained files (`kept`). */
   #outdated = new AbortController()
 
   constructor(saved: SavedFollow, ports: WatchPorts) {
@@ -80,10 +82,10 @@ export class VersionWatch {
 
   async load(): Promise<void> {
     const { version } = this.#saved
-    if (version !== undefined) this.latest = await this.#open(Buffer.from(version, 'base64'))
+    if (version !== undefined) this.latest = await this.#openEnvelope(Buffer.from(version, 'base64'))
   }
 
-  /** Polls for versions, and calls `onChange` after every round, until `signal` aborts. Never rejects. */
+  /** Polls for folder versions, and calls `onChange` after every round, until `signal` aborts. Never rejects. */
   async run(onChange: () => void, signal: AbortSignal): Promise<void> {
     const { peerChanges, onError } = this.#ports
     let isCurrent = false
@@ -95,7 +97,7 @@ export class VersionWatch {
         await peerChanges.waitForChange(seen, signal)
         continue
       }
-      // The author also holds a long poll for the first version, e.g. while its folder is empty.
+      // The author also keeps a long poll open until the first folder version exists, e.g. while its folder is empty.
       const mayWait: boolean = isCurrent || (this.obstacle === 'unavailable' && this.latest === undefined)
       const requestSignal = AbortSignal.any([signal, this.#outdated.signal])
       this.obstacle = await this.#requestVersion(this.#saved.author, mayWait, requestSignal).catch(error => {
@@ -151,13 +153,13 @@ export class VersionWatch {
     if (response.type === 'kept') throw new Error(`${peer} sent a list that was not requested`)
     if (response.type === 'no-newer') {
       if (response.reason !== 'current' || peer !== author) return OBSTACLES[response.reason]
-      // Version 0.2.0 sends no root.
+      // p2pnode 0.2.0 sends no root cid.
       this.#isAuthorBehind = response.root !== undefined && response.root !== this.latest?.root
       if (this.#isAuthorBehind) return 'unavailable'
       this.confirmedAt = clock.now()
       return null
     }
-    const version = await this.#open(response.envelope)
+    const version = await this.#openEnvelope(response.envelope)
     const verdict = version && validateVersion({ ...saved, latest: this.latest }, version, peer)
     if (verdict === undefined || verdict === 'foreign') onForgedVersion(peer)
     if (version === undefined || verdict !== 'newer')
@@ -172,7 +174,7 @@ export class VersionWatch {
     return null
   }
 
-  async #open(envelope: Uint8Array): Promise<SignedVersion | undefined> {
+  async #openEnvelope(envelope: Uint8Array): Promise<SignedVersion | undefined> {
     const opened = await this.#ports.seal.open(envelope)
     try {
       return opened && { ...decodeVersion(opened.payload), signer: opened.signer, envelope }

@@ -61,13 +61,13 @@ export class GroupFolderDirectories {
         nameKey(basename(output)) === nameKey(safe) ||
         (await this.hasMarker({ id, path: output }))
       return await realPath(
-        isItself ? resolve(output) : ((await this.#markedIn(output, id, safe)) ?? join(output, safe))
+        isItself ? resolve(output) : ((await this.#findMarkedDirectory(output, id, safe)) ?? join(output, safe))
       )
     }
-    const marked = await this.#markedIn(downloadsFolder, id, safe)
+    const marked = await this.#findMarkedDirectory(downloadsFolder, id, safe)
     if (marked !== undefined) return await realPath(marked)
     let path = join(downloadsFolder, safe)
-    if ((await this.#namedAfterDevices({ path, isInbox, creator })).length > 0)
+    if ((await this.#inferSubfoldersFromNames({ path, isInbox, creator })).length > 0)
       throw conflictError(
         `${path} looks like an earlier copy of ${name}; use -o to select that copy or a different directory`
       )
@@ -95,7 +95,7 @@ export class GroupFolderDirectories {
    *
    * @throws NodeError `conflictError` if several have the marker and none is called `name`
    */
-  async #markedIn(parent: string, id: string, name: string): Promise<string | undefined> {
+  async #findMarkedDirectory(parent: string, id: string, name: string): Promise<string | undefined> {
     const marked: string[] = []
     for (const each of await this.#foldersIn(parent))
       if (await this.hasMarker({ id, path: join(parent, each) }).catch(this.#ports.onError)) marked.push(each)
@@ -113,7 +113,7 @@ export class GroupFolderDirectories {
     const found: Subfolder[] = []
     for (const peer of (await this.#foldersIn(markerOf(folder))).filter(name => PEER_ID.test(name)))
       for (const name of await this.#foldersIn(join(markerOf(folder), peer))) found.push({ peer, name })
-    if (subfolders.length === 0) found.push(...(await this.#namedAfterDevices(folder)))
+    if (subfolders.length === 0) found.push(...(await this.#inferSubfoldersFromNames(folder)))
     // On a member's device, an inbox directory has a single subfolder. It counts as this member's, even if the new device has a
     // different invitation.
     const { self } = this.#ports
@@ -127,10 +127,10 @@ export class GroupFolderDirectories {
   }
 
   /**
-   * Infers the subfolders of an unmarked directory from their names. Version 0.3.0 wrote no marker, and a copied directory may
-   * lack hidden files.
+   * Infers the subfolders of a directory that has no group folder marker from their names. p2pnode 0.3.0 wrote no marker, and a
+   * copied directory may lack hidden files.
    */
-  async #namedAfterDevices({
+  async #inferSubfoldersFromNames({
     path,
     isInbox,
     creator
@@ -161,7 +161,7 @@ export class GroupFolderDirectories {
     return (await this.#ports.files.lstat(markerOf(folder))) !== undefined
   }
 
-  /** Writes the marker. Never rejects, because the folder works without one. */
+  /** Writes the hidden marker directory that identifies the group folder. Never rejects, because the folder works without one. */
   async writeMarker(folder: SavedGroupFolder, subfolders = folder.subfolders): Promise<void> {
     const { files, onError } = this.#ports
     for (const inside of ['', ...subfolders.map(({ peer, name }) => join(peer, name))])

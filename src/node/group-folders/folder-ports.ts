@@ -76,7 +76,7 @@ export interface GroupFolderPorts {
   downloadsFolder: string
   dataFolder: string
   random: Random
-  /** Called when the folder pointers or the folder list have changed. */
+  /** Called when the group folders that this device's record lists, or the known group folders, have changed. */
   onChange(): void
   onError(error: unknown): void
 }

@@ -67,7 +67,7 @@ export class GroupFolders implements GroupFoldersApi {
   /** Must be called after the shares have loaded. */
   start(): void {
     this.#isRunning = true
-    for (const folder of this.#joined())
+    for (const folder of this.#listJoinedFolders())
       void this.#queue.run('all', () => this.#reconcileMarker(folder.id)).catch(this.#ports.onError)
     this.scheduleSync()
   }
@@ -83,11 +83,11 @@ export class GroupFolders implements GroupFoldersApi {
     if (this.#isRunning && this.#ports.membership !== undefined) this.#syncing.scheduleWithin(BATCH_MS)
   }
 
-  /** Returns the folder pointers for this device's record. */
+  /** Returns the entries of this device's signed record that point to its group folders. */
   folderPointers(): FolderPointer[] {
     const group = this.#ports.membership?.view().id
     const forgotten = this.#saved.filter(each => each.group === group && each.forgottenShare !== undefined)
-    return [...this.#joined(), ...forgotten]
+    return [...this.#listJoinedFolders(), ...forgotten]
       .slice(0, MAX_GROUP_FOLDERS)
       .map(({ envelope, share, forgottenShare }) => ({
         announcement: envelope,
@@ -117,13 +117,13 @@ export class GroupFolders implements GroupFoldersApi {
         isInbox && creator === this.#ports.self && forgottenShare !== undefined
     )
     if (inboxes.length === 0) return []
-    return (await this.#known())
+    return (await this.#listKnownFolders())
       .filter(({ id }) => inboxes.some(inbox => inbox.id === id))
       .flatMap(({ shares }) => [...shares].map(([author, share]) => ({ author, share })))
   }
 
   async list(): Promise<GroupFolder[]> {
-    const views = await Promise.all((await this.#known()).map(folder => this.#view(folder)))
+    const views = await Promise.all((await this.#listKnownFolders()).map(folder => this.#renderFolder(folder)))
     return views.sort((a, b) => a.name.localeCompare(b.name) || a.id.localeCompare(b.id))
   }
 
@@ -131,12 +131,12 @@ export class GroupFolders implements GroupFoldersApi {
     input: string,
     options: GroupFolderLocation & { inbox?: boolean | undefined } = {}
   ): Promise<GroupFolder> {
-    return this.#change(async () => {
+    return this.#enqueueChange(async () => {
       const { sign, random } = this.#ports
       const { data: name, error } = groupFolderCreateSchema.shape.name.safeParse(input)
       if (name === undefined)
         throw badInputError('name', `invalid group folder name: ${error.issues[0]?.message}`)
-      if ((await this.#known()).some(other => nameKey(other.name) === nameKey(name)))
+      if ((await this.#listKnownFolders()).some(other => nameKey(other.name) === nameKey(name)))
         throw conflictError(
           `the group already has a folder named ${name}; join it, or choose another name`,
           'group-folder-name'
@@ -151,15 +151,15 @@ export class GroupFolders implements GroupFoldersApi {
   }
 
   join(named: string, options: GroupFolderLocation = {}): Promise<GroupFolder> {
-    return this.#change(
-      async () => await this.#join(findFolderByIdOrName(named, await this.#known()), options)
+    return this.#enqueueChange(
+      async () => await this.#join(findFolderByIdOrName(named, await this.#listKnownFolders()), options)
     )
   }
 
   leave(named: string): Promise<GroupFolder> {
-    return this.#change(async () => {
+    return this.#enqueueChange(async () => {
       const { shares, files } = this.#ports
-      const [saved, view] = await this.#joinedNamed(named)
+      const [saved, view] = await this.#findJoinedFolder(named)
       const { own } = view
       // Other devices keep following a lost subfolder, so that its files can be recovered by rejoining.
       const isLost = own !== null && (own.kept !== undefined || !(await files.stat(own.path)))
@@ -176,8 +176,8 @@ export class GroupFolders implements GroupFoldersApi {
   }
 
   move(named: string, paths?: readonly string[]): Promise<MovedStrayFiles> {
-    return this.#change(async () => {
-      const [, { name, own, strays, problem }] = await this.#joinedNamed(named)
+    return this.#enqueueChange(async () => {
+      const [, { name, own, strays, problem }] = await this.#findJoinedFolder(named)
       if (own === null) throw conflictError(`${name} is your inbox, so you have no subfolder in it`)
       if (problem?.reason === 'own-subfolder-unshared') throw new NodeError({ code: 'conflict', ...problem })
       const chosen = new Set<string>()
@@ -200,7 +200,7 @@ export class GroupFolders implements GroupFoldersApi {
   onReceipt(from: PeerKey, share: string, stored: Uint8Array): Promise<void> {
     const receipt = Buffer.from(stored).toString('hex')
     return this.#queue.run('all', async () => {
-      const saved = this.#joined().find(each => each.isInbox && each.creator === from && each.share === share)
+      const saved = this.#listJoinedFolders().find(each => each.isInbox && each.creator === from && each.share === share)
       if (saved === undefined || saved.receipt === receipt || !this.#isRunning) return
       await this.#store({ ...saved, receipt })
       this.#ports.onChange()
@@ -208,7 +208,7 @@ export class GroupFolders implements GroupFoldersApi {
   }
 
   /** @param allowRemoved - whether a device that was removed from the group may also run `work` */
-  #change<T>(work: () => Promise<T>, allowRemoved = false): Promise<T> {
+  #enqueueChange<T>(work: () => Promise<T>, allowRemoved = false): Promise<T> {
     return this.#queue.run('all', async () => {
       const group = this.#ports.membership?.view()
       if (!this.#isRunning) throw stoppingError()
@@ -227,7 +227,7 @@ export class GroupFolders implements GroupFoldersApi {
     const saved = this.#saved.find(each => each.id === id)
     const forgottenShare = saved?.forgottenShare
     const before = forgottenShare === undefined || saved?.subfolders.length ? saved : undefined
-    const others = this.#joined().filter(each => each.id !== id)
+    const others = this.#listJoinedFolders().filter(each => each.id !== id)
     if (others.length >= MAX_GROUP_FOLDERS)
       throw badInputError(
         'name',
@@ -251,12 +251,12 @@ export class GroupFolders implements GroupFoldersApi {
       const isLost = isMoved ? !(await this.#directories.hasFiles(own)) : !(await files.stat(own))
       if (isLost) await createDirectory(own)
       else if (isMoved && yes !== true && !(await this.#directories.hasMarker(folder)))
-        await this.#refuseFiles(folder, own)
+        await this.#refuseExistingFiles(folder, own)
       if (isMoved) await shares.setPath(folder.share, own)
       await this.#store(folder)
       if (isLost) await recoveries.requestRecovery(folder.share, 'folder')
     } else {
-      if (yes !== true) await this.#refuseFiles(folder, own)
+      if (yes !== true) await this.#refuseExistingFiles(folder, own)
       // Store the path first, so that the next attempt after a crash uses the same directory.
       await this.#store({ ...folder, isJoined: false, share: undefined, forgottenShare })
       const share = await this.#shareOwn(folder, own, { id: forgottenShare, withPrivate: yes === true })
@@ -264,12 +264,12 @@ export class GroupFolders implements GroupFoldersApi {
     }
     await this.#directories.writeMarker(folder)
     await this.#sync()
-    return await this.#view(findFolderByIdOrName(id, await this.#known()))
+    return await this.#renderFolder(findFolderByIdOrName(id, await this.#listKnownFolders()))
   }
 
-  async #refuseFiles({ isInbox, creator }: SavedGroupFolder, own: string): Promise<void> {
+  async #refuseExistingFiles({ isInbox, creator }: SavedGroupFolder, own: string): Promise<void> {
     if (!(await this.#directories.hasFiles(own))) return
-    const audience = isInbox ? (this.#device(creator).nickname ?? creator) : 'the group'
+    const audience = isInbox ? (this.#describeDevice(creator).nickname ?? creator) : 'the group'
     const message = `${own} already contains files, which would be shared with ${audience}; add --yes to share them, or choose another folder with -o`
     throw conflictError(message, 'existing-files')
   }
@@ -286,7 +286,7 @@ export class GroupFolders implements GroupFoldersApi {
     try {
       if (options.id !== undefined) await this.#ports.createDirectory(own)
       await files.openFolder(own)
-      // With `includeReceived`, this returns a share that the subfolder already has, if the audience is the same.
+      // With `includeReceived`, `shares.share` returns a share that the subfolder already has, if the audience is the same.
       share = (
         await shares.share(own, {
           to,
@@ -346,7 +346,7 @@ export class GroupFolders implements GroupFoldersApi {
   async #sync(): Promise<void> {
     const { follows, shares, self, onError, onChange } = this.#ports
     const problems = new Map<string, Problem>()
-    const known = await this.#known()
+    const known = await this.#listKnownFolders()
     for (const follow of follows.memberFollows()) {
       const saved = this.#saved.find(({ id }) => id === follow.groupFolder)
       const share = known.find(({ id }) => id === saved?.id)?.shares.get(follow.author)
@@ -354,7 +354,7 @@ export class GroupFolders implements GroupFoldersApi {
         dirname(follow.path) !== saved?.path ||
         this.#stateOf(follow.author, share) !== 'joined' ||
         (share !== undefined && share !== follow.share)
-      if (saved?.isJoined === false || (this.#joined().some(each => each === saved) && isOutdated))
+      if (saved?.isJoined === false || (this.#listJoinedFolders().some(each => each === saved) && isOutdated))
         await follows.removeMemberFollow(follow.id).catch(onError)
       // After the folder has moved, the reshare of the old path would be listed as missing.
       if (saved?.isJoined && dirname(follow.path) !== saved.path)
@@ -362,7 +362,7 @@ export class GroupFolders implements GroupFoldersApi {
           if (reshared && path === follow.path) await shares.unshare(id).catch(onError)
     }
     for (const { id, isInbox, creator, shares: pointed } of known) {
-      const saved = this.#joined().find(each => each.id === id)
+      const saved = this.#listJoinedFolders().find(each => each.id === id)
       if (saved === undefined) continue
       if (saved.share !== undefined && !shares.hasId(saved.share))
         await this.#store({ ...saved, share: undefined }).catch(onError)
@@ -380,21 +380,21 @@ export class GroupFolders implements GroupFoldersApi {
     const summary = JSON.stringify([
       members,
       [...problems],
-      this.#joined().map(({ id, share }) => [id, share])
+      this.#listJoinedFolders().map(({ id, share }) => [id, share])
     ])
     if (summary !== this.#reported) onChange()
     this.#reported = summary
   }
 
   /**
-   * Reconciles the marker directory with the stored subfolders. Earlier versions wrote no marker, and the marker of a copied
-   * directory may list more devices than the restored backup does.
+   * Reconciles the marker directory with the stored subfolders. Earlier p2pnode versions wrote no marker, and the marker of a
+   * copied directory may list more devices than the restored backup does.
    */
   async #reconcileMarker(id: string): Promise<void> {
-    await this.#directories.writeMarker(await this.#withInherited(id))
+    await this.#directories.writeMarker(await this.#adoptSubfolders(id))
   }
 
-  async #withInherited(id: string): Promise<SavedGroupFolder> {
+  async #adoptSubfolders(id: string): Promise<SavedGroupFolder> {
     const saved = this.#saved.find(each => each.id === id) as SavedGroupFolder
     const folder = { ...saved, subfolders: [...saved.subfolders] }
     await this.#directories.adoptSubfolders(folder)
@@ -403,11 +403,11 @@ export class GroupFolders implements GroupFoldersApi {
   }
 
   async #follow(id: string, peer: PeerKey, share: string): Promise<void> {
-    let folder = await this.#withInherited(id)
+    let folder = await this.#adoptSubfolders(id)
     if (subfolderOf(folder, peer) === undefined) {
       const name = await this.#directories.newSubfolder(folder, {
         peer,
-        nickname: this.#device(peer).nickname ?? ''
+        nickname: this.#describeDevice(peer).nickname ?? ''
       })
       folder = { ...folder, subfolders: [...folder.subfolders, { peer, name }] }
       await this.#store(folder)
@@ -433,26 +433,26 @@ export class GroupFolders implements GroupFoldersApi {
     return share || isUnknown ? 'joined' : 'left'
   }
 
-  /** Returns the known folders. A folder exists for as long as at least one member has joined it. */
-  async #known(): Promise<KnownFolder[]> {
+  /** Returns the known group folders. A folder exists for as long as at least one member has joined it. */
+  async #listKnownFolders(): Promise<KnownFolder[]> {
     const { roster, membership, self } = this.#ports
     const others = roster()
       .entries()
       .filter(({ peer }) => peer !== self && membership?.isMember(peer))
     const known = await this.#announcements.foldersListedBy(others)
-    for (const folder of this.#joined())
+    for (const folder of this.#listJoinedFolders())
       if (!known.has(folder.id)) known.set(folder.id, { ...folder, shares: new Map() })
     // Omit inboxes that their creator has left, because no device would receive the submitted files.
     return [...known.values()].filter(
       ({ id, isInbox, creator, shares }) =>
-        !isInbox || creator === self || shares.has(creator) || this.#joined().some(each => each.id === id)
+        !isInbox || creator === self || shares.has(creator) || this.#listJoinedFolders().some(each => each.id === id)
     )
   }
 
-  async #view(folder: KnownFolder): Promise<GroupFolder> {
+  async #renderFolder(folder: KnownFolder): Promise<GroupFolder> {
     const { id, name, isInbox, creator, shares } = folder
     const { self, follows } = this.#ports
-    const saved = this.#joined().find(each => each.id === id)
+    const saved = this.#listJoinedFolders().find(each => each.id === id)
     const followed = follows.list().filter(({ groupFolder }) => groupFolder === id)
     const peers = new Set([
       ...(saved?.subfolders ?? []).map(({ peer }) => peer),
@@ -463,7 +463,7 @@ export class GroupFolders implements GroupFoldersApi {
       .map((peer): Member => {
         const problem = this.#problems.get(`${id} ${peer}`)
         return {
-          ...this.#device(peer),
+          ...this.#describeDevice(peer),
           state: this.#stateOf(peer, shares.get(peer)),
           path: (saved && subfolderOf(saved, peer)) ?? null,
           follow: followed.find(({ author }) => author.peerId === peer) ?? null,
@@ -475,14 +475,14 @@ export class GroupFolders implements GroupFoldersApi {
     const extra = followed.flatMap(({ extra = [] }) => extra)
     const problem =
       own === undefined
-        ? saved && (await this.#ifMissing(folder, saved.path))
+        ? saved && (await this.#describeMissingSubfolder(folder, saved.path))
         : await this.#problemOf(folder, own, share)
     const kept = share !== null && this.#ports.shares.list().find(each => each.id === share)?.kept
     return {
       id,
       name,
       isInbox,
-      creator: { ...this.#device(creator), isSelf: creator === self },
+      creator: { ...this.#describeDevice(creator), isSelf: creator === self },
       isJoined: saved !== undefined,
       path: saved?.path ?? null,
       own: own === undefined ? null : { path: own, share, ...(kept && { kept }) },
@@ -506,7 +506,7 @@ export class GroupFolders implements GroupFoldersApi {
         reason: 'inbox-closed',
         message: `the creator of ${name} has left this inbox or is not a member of the group, so nobody receives your files`
       }
-    const missing = await this.#ifMissing(folder, own)
+    const missing = await this.#describeMissingSubfolder(folder, own)
     if (missing !== undefined || share !== null) return missing
     return {
       reason: 'own-subfolder-unshared',
@@ -514,7 +514,7 @@ export class GroupFolders implements GroupFoldersApi {
     }
   }
 
-  async #ifMissing(folder: KnownFolder, path: string): Promise<Problem | undefined> {
+  async #describeMissingSubfolder(folder: KnownFolder, path: string): Promise<Problem | undefined> {
     if (await this.#ports.files.stat(path)) return undefined
     return {
       reason: 'own-subfolder-unshared',
@@ -522,19 +522,19 @@ export class GroupFolders implements GroupFoldersApi {
     }
   }
 
-  #device(peer: PeerKey): Pick<Member, 'peerId' | 'nickname'> {
+  #describeDevice(peer: PeerKey): Pick<Member, 'peerId' | 'nickname'> {
     const { self, nickname, roster } = this.#ports
     return { peerId: peer, nickname: peer === self ? nickname : (roster().recordOf(peer)?.nickname ?? null) }
   }
 
-  #joined(): SavedGroupFolder[] {
+  #listJoinedFolders(): SavedGroupFolder[] {
     const id = this.#ports.membership?.view().id
     return this.#saved.filter(({ group, isJoined }) => isJoined && group === id)
   }
 
-  async #joinedNamed(named: string): Promise<[SavedGroupFolder, GroupFolder]> {
-    const saved = findFolderByIdOrName(named, this.#joined())
-    return [saved, await this.#view(findFolderByIdOrName(saved.id, await this.#known()))]
+  async #findJoinedFolder(named: string): Promise<[SavedGroupFolder, GroupFolder]> {
+    const saved = findFolderByIdOrName(named, this.#listJoinedFolders())
+    return [saved, await this.#renderFolder(findFolderByIdOrName(saved.id, await this.#listKnownFolders()))]
   }
 
   /**
@@ -551,6 +551,6 @@ export class GroupFolders implements GroupFoldersApi {
   #setSaved(saved: SavedGroupFolder[]): void {
     this.#saved = saved
     this.#ports.recoveries.forgottenShares = new Set(saved.flatMap(each => each.forgottenShare || []))
-    this.#ports.destinations.groupFolders = this.#joined()
+    this.#ports.destinations.groupFolders = this.#listJoinedFolders()
   }
 }

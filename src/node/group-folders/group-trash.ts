@@ -38,7 +38,7 @@ export class GroupTrash implements GroupTrashApi {
 
   add(folder: string, paths: readonly string[]): Promise<TrashPaths> {
     const { files, clock, onError } = this.#ports
-    return this.#change(folder, paths, async (root, found) => {
+    return this.#moveOwnFiles(folder, paths, async (root, found) => {
       const at = clock.now()
       const done: string[] = []
       try {
@@ -60,12 +60,12 @@ export class GroupTrash implements GroupTrashApi {
   }
 
   restore(folder: string, paths: readonly string[]): Promise<TrashPaths> {
-    return this.#change(folder, paths, (root, found) =>
+    return this.#moveOwnFiles(folder, paths, (root, found) =>
       Array.fromAsync(found, ({ path }) => this.#restoreFile(root, path))
     )
   }
 
-  #change(
+  #moveOwnFiles(
     named: string,
     paths: readonly string[],
     move: (root: string, found: OwnFile[]) => Promise<string[]>

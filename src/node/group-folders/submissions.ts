@@ -49,7 +49,10 @@ export class InboxReceipts {
     await Promise.all(this.#tasks.values().map(task => task.cancel()))
   }
 
-  /** Schedules a receipt. A follow is also updated whenever its author confirms the version, so a lost receipt is resent. */
+  /**
+   * Schedules a receipt. A follow is also updated whenever its author confirms that the folder version is current, so a lost
+   * receipt is resent.
+   */
   onFollowUpdated({ id, groupFolder, obstacle }: Follow): void {
     if (groupFolder !== undefined && obstacle !== 'author-unreachable')
       this.#schedule(id, () => this.#send(id))

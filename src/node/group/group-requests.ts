@@ -51,7 +51,7 @@ import type { Roster } from './roster.ts'
 import type { GroupStatements } from './statements.ts'
 
 const FOUNDER_LABEL = 'founder'
-/** How long a removal waits for the connected members to confirm it, in ms. */
+/** How long a member's removal waits for the connected members to confirm it, in ms. */
 const CONFIRMATION_MS = 5_000
 
 export interface GroupRequestPorts {
@@ -80,7 +80,10 @@ export interface GroupRequestPorts {
   isAddress(text: string): boolean
   /** Returns the state that the data folder has archived from an earlier membership of this group. */
   archivedState(group: PeerKey): Promise<GroupState | undefined>
-  /** Presents the ticket at these addresses, from a host that serves no content. Returns true if a member accepted it. */
+  /**
+   * Presents this node's membership ticket at these addresses, from a host that serves no content. Returns true if a member
+   * accepted it.
+   */
   probeMembership(membership: Membership, addresses: string[], usesDht: boolean): Promise<boolean>
   /** @throws NodeError `disk` if there is too little free space to restart the node after a network switch */
   checkDiskSpace(): Promise<void>
@@ -126,15 +129,15 @@ export class GroupRequests implements GroupApi {
   }
 
   create(input: string, options: Parameters<GroupApi['create']>[1] = {}): Promise<Group> {
-    return this.#change(async () => {
+    return this.#enqueueNetworkChange(async () => {
       const { statements, self } = this.#ports
       refuseInvitation('name', input)
       const name = checked('name', groupCreateSchema.shape.name, input)
       this.#refuseOtherGroup(undefined)
-      await this.#refuseStranding(options)
+      await this.#refuseLosingLastReplicas(options)
       const secret = statements.seals.newSecret()
       const id = await statements.seals.publicIdOf(secret)
-      // Members recognise the founder by an invitation that has the id of the group. It never becomes a link.
+      // Members recognise the founder by an invitation that has the id of the group. No link is ever issued for this invitation.
       const own = await statements.invite(secret, secret)
       const founder = { secret, invitations: [{ id: own.id, label: FOUNDER_LABEL }] }
       const ticket = await statements.issueTicket(id, own, self)
@@ -151,7 +154,7 @@ export class GroupRequests implements GroupApi {
   setInternet(isOn: boolean, { rendezvous }: PrivateDhtOptions = {}): Promise<Group> {
     return this.#enqueue(async () => {
       if (typeof isOn !== 'boolean') throw badInputError('on', '"on" must be true or false')
-      const membership = this.#membership()
+      const membership = this.#requireMembership()
       const { founder, internet: current } = membership.state
       if (!isOn && current?.isOn !== true) return membership.view()
       const next =
@@ -167,8 +170,8 @@ export class GroupRequests implements GroupApi {
 
   #withUserAnswer({ state: { name, internet: current } }: Membership, isYes: boolean): InternetState {
     if (current?.isOn === true) return { ...current, answer: { isYes, nodes: current.nodes } }
-    // A member that lost its connections when the option was turned off cannot learn that it is on again, so it may search the
-    // DHT that it last used.
+    // A member that lost its connections when the Internet option was turned off cannot learn that it is on again, so it may
+    // search the DHT that it last used.
     const isAlone = this.#ports.node().status().neighbours === 0
     const rendezvous = isAlone && current?.answer && { secret: current.secret, nodes: current.answer.nodes }
     const state = rendezvous ? stateAfterInvitation(rendezvous, current, true) : undefined
@@ -198,7 +201,7 @@ export class GroupRequests implements GroupApi {
   invite(input: string): Promise<Invitation> {
     return this.#enqueue(async () => {
       const label = checked('label', groupLabelSchema.shape.label, input)
-      const { membership, secret, invitations } = this.#founder('invite')
+      const { membership, secret, invitations } = this.#requireFounder('invite')
       if (invitations.some(each => each.label === label && !membership.removedInvitations.has(each.id)))
         throw conflictError(
           `${label} already has an invitation; choose another label, or revoke it with: p2pnode group remove ${/^[\w.-]+$/.test(label) ? label : 'LABEL'}`
@@ -228,18 +231,18 @@ export class GroupRequests implements GroupApi {
       values: [...new Set(node.values().map(({ name }) => name))],
       stranded:
         this.#ports.membership === undefined
-          ? (await this.#stranded()).map(({ cid, name, isOwn }) => ({ cid, name, isOwn }))
+          ? (await this.#findReplicasAtRisk()).map(({ cid, name, isOwn }) => ({ cid, name, isOwn }))
           : [],
       ...(rendezvous && { rendezvous: rendezvous.nodes })
     }
   }
 
   join(text: string, options: SwitchOptions = {}): Promise<JoinedGroup> {
-    return this.#change(async () => {
+    return this.#enqueueNetworkChange(async () => {
       const { statements, self, membership, onError } = this.#ports
       const { group: id, name, ...link } = await statements.readLink(text)
       this.#refuseOtherGroup(id)
-      if (membership === undefined) await this.#refuseStranding(options)
+      if (membership === undefined) await this.#refuseLosingLastReplicas(options)
       const earlier = membership?.state ?? (await this.#ports.archivedState(id))
       const addresses = link.addresses.filter(each => this.#ports.isAddress(each) && !each.endsWith(self))
       const ticket = await statements.issueTicket(id, link, self)
@@ -286,7 +289,7 @@ export class GroupRequests implements GroupApi {
 
   async members(): Promise<GroupMember[]> {
     const { self, nicknameOf, fileCountOf } = this.#ports
-    const membership = this.#membership()
+    const membership = this.#requireMembership()
     const roster = this.#ports.roster()
     const { founder, devices, hidden } = membership.state
     const labels = new Map(founder?.invitations.map(({ id, label }) => [id, label]))
@@ -326,7 +329,7 @@ export class GroupRequests implements GroupApi {
         await this.members(),
         checked('device', groupHideSchema.shape.device, input)
       )
-      await this.#membership().hide(device.peerId)
+      await this.#requireMembership().hide(device.peerId)
       return { ...device, isHidden: true }
     })
   }
@@ -335,7 +338,7 @@ export class GroupRequests implements GroupApi {
     return this.#enqueue(async () => {
       refuseInvitation('label', label)
       checked('label', groupMemberParamsSchema.shape.label, label)
-      const { membership, secret } = this.#founder('remove')
+      const { membership, secret } = this.#requireFounder('remove')
       const member = resolveMember(await this.members(), label, this.#ports.self)
       if (member.id === membership.invitation)
         throw badInputError(
@@ -353,7 +356,7 @@ export class GroupRequests implements GroupApi {
         throw new NodeError({
           code: 'conflict',
           field: 'force',
-          message: `removing ${label} would make the last copy of a file unreachable: no other node is known to have your ${this.#withRemedy(stranded)}; to proceed anyway, use --force`
+          message: `removing ${label} would make the last copy of a file unreachable: no other node is known to have your ${this.#formatPutsWithAdvice(stranded)}; to proceed anyway, use --force`
         })
       const ids = new Set([...membership.removedInvitations, member.id])
       await membership.mergeRemovalLists([await this.#ports.statements.signRemovalList(secret, ids)])
@@ -363,7 +366,7 @@ export class GroupRequests implements GroupApi {
     })
   }
 
-  /** Returns this node's puts of which the member may hold a replica, and no other holder has confirmed one. */
+  /** Returns this node's puts of which the member may hold a replica, and no other peer has confirmed a replica. */
   async #lastReplicasAt({ devices }: GroupMember): Promise<Replica[]> {
     const isTheirs = ({ peerId }: { peerId: PeerKey }): boolean =>
       devices.some(each => each.peerId === peerId)
@@ -381,7 +384,7 @@ export class GroupRequests implements GroupApi {
   }
 
   /** Formats the names of the puts, followed by instructions for restoring them. */
-  #withRemedy(puts: readonly Replica[]): string {
+  #formatPutsWithAdvice(puts: readonly Replica[]): string {
     const absent = puts.flatMap(put => (put.state === 'lost' ? this.#sourcesOf(put).map(peerName) : []))
     const wait =
       absent.length === 0
@@ -405,12 +408,12 @@ export class GroupRequests implements GroupApi {
   backup(path: string, { force = false }: SwitchOptions = {}): Promise<GroupBackup> {
     return this.#enqueue(async () => {
       refuseInvitation('path', path)
-      return await this.#ports.backup(path, this.#membership(), force)
+      return await this.#ports.backup(path, this.#requireMembership(), force)
     })
   }
 
   restore(path: string, options: RestoreOptions = {}): Promise<RestoredGroup> {
-    return this.#change(async () => {
+    return this.#enqueueNetworkChange(async () => {
       refuseInvitation('path', path)
       const restore = await this.#ports.planRestore(path, options)
       await this.#ports.checkDiskSpace()
@@ -420,10 +423,10 @@ export class GroupRequests implements GroupApi {
   }
 
   leave(options: SwitchOptions = {}): Promise<Group> {
-    return this.#change(async () => {
-      const group = this.#membership().view()
-      await this.#refuseStranding(options)
-      const hasMembers = [...this.#membership().devices].some(peer => peer !== this.#ports.self)
+    return this.#enqueueNetworkChange(async () => {
+      const group = this.#requireMembership().view()
+      await this.#refuseLosingLastReplicas(options)
+      const hasMembers = [...this.#requireMembership().devices].some(peer => peer !== this.#ports.self)
       const isWithdrawn = await this.#switchTo(
         undefined,
         `leaving the group ${group.name}`,
@@ -433,7 +436,7 @@ export class GroupRequests implements GroupApi {
     })
   }
 
-  async #change<T>(work: () => Promise<T>): Promise<T> {
+  async #enqueueNetworkChange<T>(work: () => Promise<T>): Promise<T> {
     this.#pendingChanges++
     try {
       return await this.#enqueue(work)
@@ -478,13 +481,13 @@ export class GroupRequests implements GroupApi {
     }
   }
 
-  #membership(): Membership {
+  #requireMembership(): Membership {
     if (this.#ports.membership !== undefined) return this.#ports.membership
     throw conflictError('this node is in the open network, not in a group; see: p2pnode group --help')
   }
 
-  #founder(verb: string): NonNullable<GroupState['founder']> & { membership: Membership } {
-    const membership = this.#membership()
+  #requireFounder(verb: string): NonNullable<GroupState['founder']> & { membership: Membership } {
+    const membership = this.#requireMembership()
     const { founder, name } = membership.state
     if (founder !== undefined) return { ...founder, membership }
     throw forbiddenError(`only the founder of ${name} can ${verb} members`)
@@ -500,7 +503,7 @@ export class GroupRequests implements GroupApi {
     )
   }
 
-  async #stranded(): Promise<Replica[]> {
+  async #findReplicasAtRisk(): Promise<Replica[]> {
     const { replicas } = await this.#ports.node().replicas.list()
     return replicas.filter(replica =>
       replica.isOwn
@@ -509,13 +512,13 @@ export class GroupRequests implements GroupApi {
     )
   }
 
-  async #refuseStranding({ force }: SwitchOptions): Promise<void> {
+  async #refuseLosingLastReplicas({ force }: SwitchOptions): Promise<void> {
     if (force === true) return
-    const stranded = await this.#stranded()
+    const stranded = await this.#findReplicasAtRisk()
     const own = stranded.filter(({ isOwn }) => isOwn)
     const held = formatPathList(stranded.flatMap(({ isOwn, name }) => (isOwn ? [] : name)))
     const reasons = [
-      own.length > 0 && `only other nodes are known to have your ${this.#withRemedy(own)}`,
+      own.length > 0 && `only other nodes are known to have your ${this.#formatPutsWithAdvice(own)}`,
       held && `this node may hold the last copy of ${held} (hand it over with: p2pnode leave)`
     ].filter(Boolean)
     if (reasons.length > 0)
@@ -528,8 +531,8 @@ export class GroupRequests implements GroupApi {
 }
 
 /**
- * Returns the holders that may have a replica of the put. A put also counts as lost while its holders are offline, and they may
- * return with an intact replica.
+ * Returns the peers that may have a replica of the put. A put also counts as lost while its replica hosts are offline, and they
+ * may return with an intact replica.
  */
 function possibleHolders({ state, holders }: Replica): Replica['holders'] {
   return state === 'lost' ? holders.filter(holder => holder.state === 'away' && !holder.isDamaged) : holders

@@ -6,13 +6,16 @@ import type { RendezvousPoint } from '../../wire/group-message.ts'
 import type { GroupInternetSetting } from '../../wire/members-message.ts'
 
 export interface InternetState extends GroupInternetSetting {
-  /** The option as signed by the group. Absent while the option is known only from an invitation. */
+  /** The Internet option as signed by the group. Absent while the option is known only from an invitation. */
   statement?: Uint8Array | undefined
   /** The user's answer to the consent prompt. It applies only to the DHT that it was given for. */
   answer?: { isYes: boolean; nodes: string[] } | undefined
 }
 
-/** Returns whether the user has accepted, declined or not yet answered the option. Undefined while the option is off. */
+/**
+ * Returns whether the user has accepted, declined or not yet answered the consent prompt of the Internet option. Undefined while
+ * the option is off.
+ */
 export function internetConsent(state: InternetState | undefined): 'on' | 'asking' | 'declined' | undefined {
   if (state?.isOn !== true) return undefined
   if (state.answer?.nodes.join() !== state.nodes.join()) return 'asking'
@@ -27,8 +30,8 @@ export function supersedes(option: GroupInternetSetting, known: GroupInternetSet
 }
 
 /**
- * Returns the option's state after joining. Using an invitation that names a DHT counts as consent to that DHT, until a member
- * sends the group's statement.
+ * Returns the Internet option's state after joining. Using an invitation that names a DHT counts as consent to that DHT, until a
+ * member sends the group's statement.
  *
  * @param isMember - whether the node is already in the group; if not, the user's answer from an earlier membership is discarded
  */

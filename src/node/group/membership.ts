@@ -11,7 +11,7 @@ import type { GroupState } from './group-ports.ts'
 import { type InternetState, internetConsent, supersedes } from './internet-option.ts'
 import type { GroupStatements } from './statements.ts'
 
-/** The maximum number of devices per invitation. The holder of an invitation can create any number of tickets. */
+/** The maximum number of devices per invitation. Anyone who has an invitation can create any number of tickets. */
 export const MAX_DEVICES = 256
 
 export interface MembershipPorts {
@@ -35,11 +35,11 @@ export class Membership {
   readonly #removed = new Set<PeerKey>()
   readonly #listeners: Array<(change: MembershipChange) => void> = []
   /**
-   * The number of removals covered by each past or current value of `digest`. Each digest covers a prefix of `#removed`, which
-   * only grows.
+   * The number of removals covered by each past or current value of `removalsDigest`. Each digest covers a prefix of `#removed`,
+   * which only grows.
    */
   readonly #removalCounts = new Map<string, number>()
-  /** How many of the removals each device has confirmed in this run. */
+  /** How many member removals each device has confirmed since this node started. */
   readonly #confirmed = new Map<PeerKey, number>()
   /** Notified when a device confirms more removals. */
   readonly confirmations = new ChangeSignal()
@@ -71,7 +71,7 @@ export class Membership {
     for (const envelope of state.removals) {
       const ids = await statements.readRemovalList(envelope, state.id)
       if (ids === undefined) throw new Error('its removal list is not signed by the group')
-      membership.#add(envelope, ids)
+      membership.#addRemovalList(envelope, ids)
     }
     return membership
   }
@@ -156,7 +156,7 @@ export class Membership {
       this.#confirmed.delete(idle)
     }
     this.#devices.set(peer, invitation)
-    this.#changed('devices')
+    this.#saveAndNotify('devices')
     return 'member'
   }
 
@@ -166,7 +166,7 @@ export class Membership {
       const ids = await this.#ports.statements.readRemovalList(envelope, this.#state.id)
       if (ids === undefined)
         this.#ports.onError(new Error('a peer sent a removal list that the group has not signed'))
-      else if (this.#add(envelope, ids)) this.#changed('removals')
+      else if (this.#addRemovalList(envelope, ids)) this.#saveAndNotify('removals')
     }
   }
 
@@ -182,7 +182,7 @@ export class Membership {
       )
     if (!supersedes(option, this.internetState)) return
     this.#state.internet = { ...option, statement, answer: this.internetState?.answer }
-    this.#changed('internet')
+    this.#saveAndNotify('internet')
   }
 
   /**
@@ -225,7 +225,7 @@ export class Membership {
   unhide(isBack: (peer: PeerKey) => boolean): void {
     if (!this.#state.hidden?.some(isBack)) return
     this.#state.hidden = this.#state.hidden.filter(peer => !isBack(peer))
-    this.#changed('devices')
+    this.#saveAndNotify('devices')
   }
 
   /** @throws NodeError `disk` */
@@ -252,7 +252,7 @@ export class Membership {
   }
 
   /** Adds a removal list. Returns false if it contains no new removal. */
-  #add(envelope: Uint8Array, ids: PeerKey[]): boolean {
+  #addRemovalList(envelope: Uint8Array, ids: PeerKey[]): boolean {
     if (ids.every(id => this.#removed.has(id))) return false
     const added = new Set(ids)
     const others = this.#lists.filter(list => list.ids.some(id => !added.has(id)))
@@ -263,7 +263,7 @@ export class Membership {
     return true
   }
 
-  #changed(change: MembershipChange): void {
+  #saveAndNotify(change: MembershipChange): void {
     // `save` logs its failure.
     this.save().catch(() => undefined)
     for (const listener of this.#listeners) listener(change)

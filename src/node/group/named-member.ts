@@ -65,7 +65,7 @@ export function shortId(id: string): string {
 }
 
 /**
- * Returns this node's member if it is the only device with the nickname `input`.
+ * Returns this node's member entry if this node is the only device with the nickname `input`.
  *
  * @throws NodeError `not-found` otherwise, listing the devices with that nickname
  */

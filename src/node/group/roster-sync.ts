@@ -53,10 +53,10 @@ export class RosterSync {
   readonly #pushes = new Map<PeerKey, Promise<void>>()
   /** The `internet` statement that each neighbour has been sent. */
   readonly #sentOption = new Map<PeerKey, Uint8Array>()
-  /** Connected peers whose version does not support the protocol. */
+  /** Connected peers whose p2pnode version does not support roster exchange. */
   readonly #unsupported = new Set<PeerKey>()
   #running = AbortSignal.abort()
-  /** The content of the record that was signed in this run. */
+  /** The content of this device's record, as last signed since the node started. */
   #signed: string | undefined
   #hasSupersededOwnRecord = false
   /** Whether a neighbour has confirmed that it has no record of this device that is newer than the local one. */
@@ -82,7 +82,7 @@ export class RosterSync {
     await store.save(roster.entries()).catch(onError)
   }
 
-  /** Schedules a sync, because the state may have changed. */
+  /** Schedules a sync, because the roster or the Internet option may have changed. */
   scheduleSync(): void {
     if (!this.#running.aborted) this.#syncing.scheduleWithin(BATCH_MS)
   }
@@ -164,8 +164,8 @@ export class RosterSync {
     // The ticket that a connected device has presented may be newer than the one in its record.
     if (peer !== self)
       return membership.isConnected(peer) || (await membership.admit(peer, ticket)) === 'member'
-    // This device signed the record in a run that it no longer remembers, so it signs a new one with a higher `seq`. It does so
-    // only once, because a node with the same identity would do likewise.
+    // This device signed the record but has since lost it, so it signs a new record with a higher `seq`. It does so only once,
+    // because a node with the same identity would do likewise.
     if (this.#hasSupersededOwnRecord) return false
     this.#hasSupersededOwnRecord = true
     this.#signed = undefined

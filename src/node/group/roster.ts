@@ -27,7 +27,7 @@ export interface SignedRecord extends Omit<DeviceRecord, 'ticket'> {
 
 export interface RosterEntry {
   peer: PeerKey
-  /** The device's signed record. Absent if its version does not publish records. */
+  /** The device's signed record. Absent if its p2pnode version does not publish records. */
   record?: SignedRecord | undefined
   /** The time when the device was last online, in ms since the epoch. */
   seenAt?: number | undefined
@@ -101,7 +101,7 @@ export class Roster {
 
   /** @returns the devices whose records this node lacks, or has in an older version */
   onDeviceStates(from: PeerKey, states: readonly DeviceState[], now: number): PeerKey[] {
-    const reported = this.#neighbour(from).hops
+    const reported = this.#ensureNeighbour(from).hops
     for (const { peer, hops, seenS } of states) {
       if (hops === 0 || hops > MAX_HOPS) reported.delete(peer)
       else if (reported.size < MAX_ROSTER_SIZE || reported.has(peer)) reported.set(peer, hops)
@@ -119,10 +119,10 @@ export class Roster {
   }
 
   onRecordsRequested(by: PeerKey, peers: readonly PeerKey[]): void {
-    for (const peer of peers) if (this.recordOf(peer) !== undefined) this.#neighbour(by).wanted.add(peer)
+    for (const peer of peers) if (this.recordOf(peer) !== undefined) this.#ensureNeighbour(by).wanted.add(peer)
   }
 
-  /** Marks all states for resending to a neighbour that may have missed a message. */
+  /** Marks all device states for resending to a neighbour that may have missed a message. */
   resendAll(neighbour: PeerKey): void {
     this.#neighbours.get(neighbour)?.sent.clear()
   }
@@ -165,7 +165,7 @@ export class Roster {
 
   /** Returns the next message for a neighbour and marks it as delivered. Both lists are empty if the neighbour is up to date. */
   updatesFor(neighbour: PeerKey, now: number): { states: DeviceState[]; records: Uint8Array[] } {
-    const { sent, wanted } = this.#neighbour(neighbour)
+    const { sent, wanted } = this.#ensureNeighbour(neighbour)
     const records: Uint8Array[] = []
     let bytes = 0
     for (const peer of [...wanted].slice(0, MAX_DEVICE_RECORDS)) {
@@ -174,7 +174,7 @@ export class Roster {
       if (bytes > MAX_RECORDS_BYTES) break
       if (record !== undefined) records.push(record.envelope)
       wanted.delete(peer)
-      // Resend the state, because the neighbour could not store the last-seen time before it had the record.
+      // Resend the device's state, because the neighbour could not store the last-seen time before it had the record.
       sent.delete(peer)
     }
     const states: DeviceState[] = []
@@ -200,7 +200,7 @@ export class Roster {
     return this.#entries.get(peer)
   }
 
-  #neighbour(peer: PeerKey): Neighbour {
+  #ensureNeighbour(peer: PeerKey): Neighbour {
     const neighbour = this.#neighbours.get(peer) ?? { hops: new Map(), sent: new Map(), wanted: new Set() }
     this.#neighbours.set(peer, neighbour)
     return neighbour

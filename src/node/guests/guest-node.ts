@@ -189,7 +189,7 @@ export class GuestNode implements GuestApi {
     const listedAt = request.listedAt ?? resolved?.listedAt
     const parents = request.parents && resolved ? parentFolderNamesOf({ target: resolved, listedAt }) : []
     const output = await this.#outputFor(name, parents)
-    // A request by path may join a download of another version.
+    // A request by path may join a download of another version of the content at that path.
     const earlier = new Set(this.#ports.downloads.list(place ? undefined : resolved?.cid).map(({ id }) => id))
     const account = this.#account
     const body = { ...request, target, output, listedAt, parents: resolved && request.parents, account }

@@ -21,7 +21,7 @@ import {
 import type { ListingState } from '../../wire/listing.ts'
 import { type MusicMetadata, tagTexts, withTags } from '../../wire/tags.ts'
 
-/** The soft size limit of a page. The item that exceeds it still fits into the frame. */
+/** The soft size limit of a listing page. The item that exceeds it still fits into the frame. */
 const PAGE_BYTES = MAX_LIBRARY_FRAME_BYTES / 2
 /** The approximate encoded size of an item, excluding its text. */
 const ITEM_BYTES = 80

@@ -53,7 +53,7 @@ export interface LibraryRange {
 
 type MatchOptions = Pick<LibraryRange, 'usesTags' | 'isUnannounced'>
 
-/** A held file whose digests are read from the index on demand. */
+/** A local file whose digests are read from the index on demand. */
 class IndexedFile implements LocalFile {
   readonly cid: string
   readonly file: FileMetadata
@@ -111,7 +111,7 @@ export class Library {
   }
 
   /**
-   * Returns the collections that the viewer may see, including those whose `isShown` is false.
+   * Returns the collections (shares, reshares and replicas) that the viewer may see, including those whose `isShown` is false.
    *
    * @param isUnannounced - return only the restricted ones
    */
@@ -128,7 +128,7 @@ export class Library {
     return states.has('scanning') ? 'scanning' : states.has('partial') ? 'partial' : 'whole'
   }
 
-  /** Whether the rows of a section belong in the catalog. */
+  /** Whether the rows of a file index section belong in the catalog. */
   isAnnounced(section: string): boolean {
     return this.#visibilityOf(visibilityFilterFor('public', 'name'), section) !== undefined
   }
@@ -233,7 +233,7 @@ export class Library {
       }
       for (const folder of index.foldersWithCid(cid)) {
         const options = this.#visibilityOf(filter, folder.section)?.collection.holdOptions
-        if (options !== undefined) yield { content: this.#served(folder, cid), options }
+        if (options !== undefined) yield { content: this.#createServedFolder(folder, cid), options }
       }
     } catch (error) {
       onError(error)
@@ -278,7 +278,7 @@ export class Library {
     return collection && visibility && { collection, visibility }
   }
 
-  #served(folder: FolderMatch, cid: string): ServedFile {
+  #createServedFolder(folder: FolderMatch, cid: string): ServedFile {
     const name = lastPartOf(folder.path)
     const read = async (slots?: readonly number[]): Promise<Uint8Array[]> => {
       const nodes = await this.#ports.index.directoryNodes(folder, cid, slots)

@@ -54,12 +54,12 @@ export class OfflineMemberLibrary {
   }
 
   byCid(cid: string): ProviderEntry[] {
-    return this.#shownWith(cid).filter(({ provider }) => this.#ports.isOffline(provider))
+    return this.#findEntriesByCid(cid).filter(({ provider }) => this.#ports.isOffline(provider))
   }
 
   /** Returns the entries with this cid in the stored catalogs of online members, which may be too large for the catalog cache. */
   onlineEntries(cid: string): ProviderEntry[] {
-    return this.#shownWith(cid).filter(({ provider }) => !this.#ports.isOffline(provider))
+    return this.#findEntriesByCid(cid).filter(({ provider }) => !this.#ports.isOffline(provider))
   }
 
   count(provider?: PeerKey): number {
@@ -82,7 +82,7 @@ export class OfflineMemberLibrary {
         ? []
         : path === ''
           ? this.#children(peer, '')
-          : [path, ...also].flatMap(each => this.#at(peer, each))
+          : [path, ...also].flatMap(each => this.#listItemsAt(peer, each))
     if (depth !== 'all') {
       const children = depth === 'children' && path !== '' ? this.#children(peer, path) : []
       return { items: [...tops, ...children], more: false, listing }
@@ -92,7 +92,7 @@ export class OfflineMemberLibrary {
     return { items: [...heads, ...files.map(fileItem)], more: files.length >= BATCH_FILES, listing }
   }
 
-  #shownWith(cid: string): ProviderEntry[] {
+  #findEntriesByCid(cid: string): ProviderEntry[] {
     const { catalog, store } = this.#ports
     return store.count() === 0
       ? []
@@ -112,9 +112,9 @@ export class OfflineMemberLibrary {
     ]
   }
 
-  #at(peer: PeerKey, path: string): FolderPageItem[] {
+  #listItemsAt(peer: PeerKey, path: string): FolderPageItem[] {
     const files = this.#ports.store.filesBetween(peer, path, pathAfter(path), BATCH_FILES)
-    return [...files.map(fileItem), this.#folder(peer, path)].filter(({ files }) => files > 0)
+    return [...files.map(fileItem), this.#buildFolderItem(peer, path)].filter(({ files }) => files > 0)
   }
 
   /** Lists a folder's children. Skips the content of each subfolder, and doubles the batch size while it finds only files. */
@@ -128,13 +128,13 @@ export class OfflineMemberLibrary {
       if (last === undefined) return items
       for (const file of nested < 0 ? found : found.slice(0, nested)) items.push(fileItem(file))
       const subfolder = nested < 0 ? undefined : last.slice(0, last.indexOf('/', prefix.length))
-      if (subfolder !== undefined) items.push(this.#folder(peer, subfolder))
+      if (subfolder !== undefined) items.push(this.#buildFolderItem(peer, subfolder))
       from = subfolder === undefined ? pathAfter(last) : rangeBelow(subfolder)[1]
       limit = subfolder === undefined ? Math.min(2 * limit, BATCH_FILES) : 1
     }
   }
 
-  #folder(peer: PeerKey, path: string): FolderPageItem {
+  #buildFolderItem(peer: PeerKey, path: string): FolderPageItem {
     const { store } = this.#ports
     const entries = path.includes('/') ? [] : store.foldersBetween(peer, path, pathAfter(path))
     return {

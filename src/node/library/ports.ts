@@ -137,7 +137,7 @@ export interface PageBuildRequest {
   /** The sections whose rows are announced. */
   sections: string[]
   blocked: string[]
-  /** Hashes of replaced pages that peers may still pull. */
+  /** Hashes of replaced catalog pages that peers may still pull. */
   keep: string[]
 }
 

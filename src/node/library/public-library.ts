@@ -33,7 +33,7 @@ export interface PublicLibraryPorts {
 
 export class PublicLibrary implements OwnCatalogPages {
   readonly #ports: PublicLibraryPorts
-  /** The announced sections, each with its number of rows. */
+  /** The announced sections of the file index, each with its number of rows. */
   #sections = new Map<string, number>()
   #count = 0
   #withdrawals = 0
@@ -73,12 +73,12 @@ export class PublicLibrary implements OwnCatalogPages {
     return this.#ports.library.listingState('public')
   }
 
-  /** Ids of the shares that have tags. */
+  /** Ids of the shares that publish music tags. */
   taggedShares(): string[] {
     return this.#ports.library.collections('public').flatMap(({ id, hasTags }) => (hasTags ? id : []))
   }
 
-  /** Whether any share has yet to decide whether to serve its rows from an earlier run. */
+  /** Whether it is still undetermined for any public share if its index rows from before the node started may be served. */
   hasUndecidedShares(): boolean {
     return this.#ports.library.collections('public').some(({ isUndecided }) => isUndecided)
   }
@@ -93,7 +93,7 @@ export class PublicLibrary implements OwnCatalogPages {
     const { index, blockedCids } = this.#ports
     for (;;) {
       this.#refresh()
-      // Leave the stored pages unchanged, in case the shares become available again.
+      // Leave the stored catalog pages unchanged, in case the shares become available again.
       if (this.#count === 0) return []
       const withdrawals = this.#withdrawals
       const pages = await index.updatePages({

@@ -8,12 +8,18 @@ import type { ListedShare } from './folder-pages.ts'
 
 /** A share, a reshare or the set of replicas, as the library sees it. Its properties are read for every request. */
 export interface Collection {
-  /** The id of the section that holds its files. `entriesSection` returns the section of its other entries. */
+  /**
+   * The id of the file index section that holds the collection's files. `entriesSection` returns the section of its other
+   * entries.
+   */
   readonly id: string
   readonly holdOptions: LocalContentOptions
-  /** False while the collection's rows from an earlier run are unconfirmed, or its disk has been missing for too long. */
+  /**
+   * False while the collection's index rows from before the node started are not trusted yet, or its disk has
+   * been missing for too long.
+   */
   readonly isShown: boolean
-  /** Whether the collection has yet to decide whether to show its rows from an earlier run. */
+  /** Whether it is still undetermined if the collection's index rows from before the node started may be shown. */
   readonly isUndecided?: boolean
   /** Whether only the collection's top folder is announced. Its files are still served. */
   readonly isUnlisted?: boolean | undefined

@@ -72,7 +72,7 @@ export class DownloadedFiles {
     const entries: ListedEntry[] = []
     const files = this.#filesOf(id, uneditedOnly, copy => this.#ports.placed.rows(copy))
     await forEachLimit(files, CONCURRENT_STATS, async file => {
-      const current = await this.#current(file, uneditedOnly)
+      const current = await this.#inspectFile(file, uneditedOnly)
       const [path, name] = [savedPathOf(file.row), basename(file.path)]
       if (current !== undefined) entries.push({ ...current, name, path, mime: this.#ports.mimeOf(name) })
     })
@@ -88,11 +88,11 @@ export class DownloadedFiles {
       code: 'not-found',
       message: `${path} was changed or removed after its download`
     })
-    const first = file && (await this.#current(file, uneditedOnly))
+    const first = file && (await this.#inspectFile(file, uneditedOnly))
     if (file === undefined || first === undefined) throw changedError
     const { cid, size } = first
     const check = async (): Promise<DownloadedFile> => {
-      if ((await this.#current(file, uneditedOnly))?.cid !== cid) throw changedError
+      if ((await this.#inspectFile(file, uneditedOnly))?.cid !== cid) throw changedError
       return file
     }
     const name = basename(path)
@@ -111,8 +111,8 @@ export class DownloadedFiles {
     }
   }
 
-  /** Returns a file's current cid, size and date. An edited file has no known cid, so its size and date are used as one. */
-  async #current(
+  /** Returns a file's current cid, size and date. An edited file has no known cid, so its size and date stand in for the cid. */
+  async #inspectFile(
     { path, row }: DownloadedFile,
     uneditedOnly: boolean
   ): Promise<Pick<ListedEntry, 'cid' | 'size' | 'modified'> | undefined> {

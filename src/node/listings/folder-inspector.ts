@@ -1,6 +1,6 @@
 /**
- * Determines the actual contents of the folders in a search result: from the cache if that is sufficient, and otherwise from
- * their providers.
+ * Determines the actual contents of the folders in a search result: from the cache of remote catalogs if that is sufficient, and
+ * otherwise from their providers.
  */
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import type { Clock, PeerKey } from '../../base/ports.ts'
@@ -77,7 +77,7 @@ export class FolderInspector {
         duplicateNames?.has(path.split('/', 1)[0] as string) === false &&
         !hits.some(({ hit }) => hit.restricted)
       const isOnline = this.#ports.isConnected(peer) && !absent.has(peer)
-      // A restricted share may have the name of a cached one.
+      // A restricted share may have the same name as a share in the peer's cached catalog.
       const requested = restricted.has(peer) && isOnline ? named : named.filter(each => !isInCache(each))
       const isKept = this.#ports.peerFolders.offlineOwner?.(peer, options) !== undefined
       const items = await this.#itemsOf(peer, absent.has(peer) && !isKept ? [] : requested, options)
@@ -120,8 +120,8 @@ export class FolderInspector {
   }
 
   /**
-   * Returns the names that are used by several cached shares of a provider. Undefined if the provider has too many shares to
-   * check.
+   * Returns the names that are used by several shares in a provider's cached catalog. Undefined if the provider has too many
+   * shares to check.
    */
   #duplicateNamesOf(provider: PeerKey): Set<string> | undefined {
     const { matches, cursor } = this.#ports.cache.search(

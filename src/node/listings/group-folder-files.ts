@@ -51,7 +51,7 @@ type MemberFile = Pick<FoundFile, 'path' | 'file'> & { content?: string | undefi
 
 export class GroupFolderFiles {
   readonly #ports: GroupFolderFilePorts
-  /** The dates recorded in the files, by version and path. Null if a file has none. */
+  /** The dates recorded in the files, by file version and path. Null if a file has none. */
   readonly #dates = new Map<string, number | null>()
 
   constructor(ports: GroupFolderFilePorts) {
@@ -64,7 +64,7 @@ export class GroupFolderFiles {
    * @throws NodeError `not-found`, `forbidden`
    */
   async entries(id: string, isGuest: boolean): Promise<TreeEntry[]> {
-    const folder = await this.#joined(id, isGuest)
+    const folder = await this.#requireJoinedFolder(id, isGuest)
     const strays = new Set(folder.strays)
     const entries: TreeEntry[] = []
     const shown = new Set<string>()
@@ -99,7 +99,7 @@ export class GroupFolderFiles {
   /** @throws NodeError `not-found`, `forbidden` */
   async open({ id, path }: { id: string; path: string }, isGuest: boolean): Promise<Content> {
     const { scanner, read, mimeOf } = this.#ports
-    const subfolders = this.#subfoldersOf(await this.#joined(id, isGuest))
+    const subfolders = this.#subfoldersOf(await this.#requireJoinedFolder(id, isGuest))
     const [top, ...parts] = path.split('/')
     const root = subfolders.find(each => basename(each.path).normalize() === top)?.path
     const isPlain =
@@ -129,7 +129,7 @@ export class GroupFolderFiles {
     }
   }
 
-  async #joined(id: string, isGuest: boolean): Promise<GroupFolder> {
+  async #requireJoinedFolder(id: string, isGuest: boolean): Promise<GroupFolder> {
     if (isGuest)
       throw new NodeError({ code: 'forbidden', message: 'only an administrator can open a group folder' })
     const folder = (await this.#ports.folders()).find(each => each.id === id)

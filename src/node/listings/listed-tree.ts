@@ -11,7 +11,9 @@ const KINDS = ['image', 'audio', 'video'] as const
 
 export type TreeEntry = ListedEntry &
   Pick<ListingItem, 'author' | 'tags'> & {
-    /** Set if another member of the group folder has the same content, in which case an album shows only that member's file. */
+    /**
+     * Set if another member of the group folder has the same content, in which case the album view shows only that member's file.
+     */
     isRepeat?: true
   }
 export type TreeItem = TreeEntry | TreeFolder
@@ -55,7 +57,7 @@ export class TreeFolder {
     }
     if (first !== undefined) return
     folder.#files.set(entry.name, entry)
-    for (const above of ancestors) above.#count(entry, 1)
+    for (const above of ancestors) above.#addToTotals(entry, 1)
   }
 
   /**
@@ -67,20 +69,20 @@ export class TreeFolder {
     const ancestors = this.#ensureFolders(entry.path.split('/'), entry)
     const own = ancestors.at(-1) as TreeFolder
     own.cid = entry.cid
-    if (totals !== undefined) for (const folder of ancestors) folder.#count(totals, totals.files)
+    if (totals !== undefined) for (const folder of ancestors) folder.#addToTotals(totals, totals.files)
   }
 
   #ensureFolders(parts: readonly string[], { restricted }: TreeEntry): TreeFolder[] {
     const ancestors: TreeFolder[] = [this]
     for (const part of parts) {
-      const folder = (ancestors.at(-1) as TreeFolder).#subfolder(part)
+      const folder = (ancestors.at(-1) as TreeFolder).#ensureSubfolder(part)
       folder.restricted ||= restricted
       ancestors.push(folder)
     }
     return ancestors
   }
 
-  #count({ size, modified }: Pick<TreeEntry, 'size' | 'modified'>, files: number): void {
+  #addToTotals({ size, modified }: Pick<TreeEntry, 'size' | 'modified'>, files: number): void {
     this.size += size
     this.files += files
     this.modified = Math.max(this.modified, modified)
@@ -139,7 +141,7 @@ export class TreeFolder {
     )
   }
 
-  #subfolder(name: string): TreeFolder {
+  #ensureSubfolder(name: string): TreeFolder {
     const folder = this.#folders.get(name) ?? new TreeFolder(this.path === '' ? name : `${this.path}/${name}`)
     this.#folders.set(name, folder)
     return folder

@@ -185,7 +185,7 @@ export class Listings {
           },
           ...(folder && { folder })
         }
-      // Not on the first attempt, whose listing may have come from the cache.
+      // Skip the ambiguity check on the first attempt, whose listing may have come from the cache.
       if (attempts > 0) assertUnambiguousShare(reading.root, item)
       if (!mayWait) throw stillScanningError(path)
     }
@@ -226,7 +226,7 @@ export class Listings {
     const local = parseLocalTarget(source)
     if (local !== undefined) {
       const entriesOf = local.isGroupFolder ? groupFolderEntries : downloadEntries
-      return await this.#cached(sourceKey, options, () =>
+      return await this.#getOrLoadListing(sourceKey, options, () =>
         entriesOf(local.id, publicOnly).then(readCompleteTree)
       )
     }
@@ -235,18 +235,18 @@ export class Listings {
       readFolder(folders.pages(peer, path, depth, { signal, publicOnly, offline }), path, depth)
     try {
       // A single item is not cached, because it is cheap to request, and a download needs its current cid.
-      if (depth !== 'item') return await this.#cached(`${sourceKey} ${depth} ${path}`, options, read)
+      if (depth !== 'item') return await this.#getOrLoadListing(`${sourceKey} ${depth} ${path}`, options, read)
       return await read(AbortSignal.any([options.signal, this.#stopped.signal]))
     } catch (error) {
       if (!(error instanceof ListUnsupportedError)) throw error
-      return await this.#cached(sourceKey, options, signal =>
+      return await this.#getOrLoadListing(sourceKey, options, signal =>
         readCompleteTree(folders.allEntries(peer, { signal, publicOnly }))
       )
     }
   }
 
   /** Returns a cached listing, or loads it. Loading continues if `signal` aborts, because other callers share it. */
-  #cached(
+  #getOrLoadListing(
     key: string,
     { signal }: AskOptions,
     load: (signal: AbortSignal) => Promise<LoadedFolder>

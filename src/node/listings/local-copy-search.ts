@@ -34,22 +34,22 @@ interface Candidate {
 
 export class LocalCopySearch {
   readonly #ports: DownloadedFilesPorts
-  /** The word filter of each block of rows. It is valid for one root, because it includes the root's name. */
+  /** The word filter of each range of index rows. It is valid for one root folder, because it includes the root's name. */
   readonly #filters = new WeakMap<RowRange, { root: string; filter: WordFilter }>()
 
   constructor(ports: DownloadedFilesPorts) {
     this.#ports = ports
   }
 
-  /** Yields the matches of each block of rows that it reads, even if there are none. */
+  /** Yields the matches in each range of index rows, and an empty array for a range without matches. */
   async *matchingEntries(query: ParsedQuery): AsyncGenerator<ListedEntry[]> {
     let hasDiskTimedOut = false
-    for (const copy of this.#copies())
-      for (const candidates of this.#candidates(copy, query)) {
+    for (const copy of this.#listSearchableCopies())
+      for (const candidates of this.#findCandidates(copy, query)) {
         const found = candidates.filter(({ entry }) => matches(query, entry))
         const present: ListedEntry[] | undefined = hasDiskTimedOut
           ? undefined
-          : await this.#onDisk(copy, found)
+          : await this.#statCandidates(copy, found)
         hasDiskTimedOut = present === undefined
         yield present ?? found.flatMap(asRecorded)
         if (this.#ports.stopped.aborted) return
@@ -57,7 +57,7 @@ export class LocalCopySearch {
   }
 
   /** Returns the local copies to search. Finished downloads are excluded, and can be found only through their reshares. */
-  #copies(): LocalCopy[] {
+  #listSearchableCopies(): LocalCopy[] {
     const { placed, downloads } = this.#ports
     const listed = new Set(
       downloads.list().flatMap(({ id, path, state }) => (state === 'done' ? [] : [id, path]))
@@ -65,26 +65,26 @@ export class LocalCopySearch {
     return placed.copies().filter(copy => copy.follow || listed.has(copy.id) || listed.has(copy.target))
   }
 
-  *#candidates(copy: LocalCopy, query: ParsedQuery): Generator<Candidate[]> {
+  *#findCandidates(copy: LocalCopy, query: ParsedQuery): Generator<Candidate[]> {
     const { placed, reshares } = this.#ports
     const { id, root } = copy
     const pending = reshares.isPublic(copy)
       ? placed.rowsWithState(id, ['pending'], ENTRIES_PER_FILTER)
       : undefined
     if (pending !== undefined && pending.length < ENTRIES_PER_FILTER)
-      return yield this.#describe(copy, pending)
+      return yield this.#buildCandidates(copy, pending)
     const mayMatch = wordFilterPredicate(query)
     for (const block of placed.rowRanges(id)) {
       const known = this.#filters.get(block)
       if (known?.root === root && !mayMatch(known.filter)) continue
-      const all = this.#describe(copy, placed.rowsIn(id, block))
+      const all = this.#buildCandidates(copy, placed.rowsIn(id, block))
       const filter = known?.root === root ? known.filter : wordFilterOf(all.map(({ entry }) => entry))
       this.#filters.set(block, { root, filter })
       yield mayMatch(filter) ? all.filter(({ row }) => pending === undefined || row.state === 'pending') : []
     }
   }
 
-  #describe(copy: LocalCopy, rows: readonly DownloadedFileRow[]): Candidate[] {
+  #buildCandidates(copy: LocalCopy, rows: readonly DownloadedFileRow[]): Candidate[] {
     return rows.flatMap(row => {
       const isNew = row.placing === row.wanted?.cid
       const { cid, size = 0 } = (isNew ? row.wanted : row.written) ?? {}
@@ -98,7 +98,7 @@ export class LocalCopySearch {
   }
 
   /** Returns the candidates that exist on disk, with their actual size and date. Undefined if the disk times out. */
-  async #onDisk({ root }: LocalCopy, candidates: readonly Candidate[]): Promise<ListedEntry[] | undefined> {
+  async #statCandidates({ root }: LocalCopy, candidates: readonly Candidate[]): Promise<ListedEntry[] | undefined> {
     if (candidates.length === 0) return []
     const { files, clock, stopped, onError } = this.#ports
     using limit = timeLimit(clock, DISK_TIMEOUT_MS, stopped)

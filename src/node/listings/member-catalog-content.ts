@@ -15,8 +15,8 @@ export interface MemberCatalogContent {
 }
 
 /**
- * Returns the content at a path. Undefined if the list is incomplete, lacks the path, or has conflicting content at it, because
- * only the owner can resolve it then.
+ * Returns the content at a path. Undefined if the member catalog is incomplete, lacks the path, or has conflicting content at it,
+ * because only the owner can resolve it then.
  */
 export async function memberCatalogContentAt(
   library: OfflineMemberLibrary | undefined,

@@ -129,7 +129,7 @@ export class NewFolders {
       const since = this.#dateOf(peer, item, Math.abs(skew) > SKEW_MS ? skew : 0)
       return { path, cid, files, size, since, restricted, content: cid ? known.get(cid) : undefined }
     })
-    // Version 0.5.0 does not report whether it truncated its list, and lists artwork folders separately from their albums.
+    // p2pnode 0.5.0 does not report whether it truncated its list, and lists artwork folders separately from their albums.
     response.isCut = page?.now === undefined ? items?.length === MAX_NEWEST_FOLDERS : page.isCut === true
     response.items = items
     try {

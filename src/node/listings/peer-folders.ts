@@ -31,17 +31,17 @@ import { timeLimit } from '../timing/time-limit.ts'
 import { sleep } from '../timing/timers.ts'
 import { pathMissingError, tooManyItemsError } from './listing-errors.ts'
 
-/** The timeout for one page, including retries while the peer is busy. A page takes 8 s at 128 kbit/s. */
+/** The timeout for one listing page, including retries while the peer is busy. A page takes 8 s at 128 kbit/s. */
 const PAGE_MS = 30_000
 const MIN_RETRY_MS = 10
 /** The maximum number of items in one listing. A peer could otherwise fill the disk with restricted cids. */
 const MAX_ITEMS = 3_000_000
 /**
- * The timeout for an optional unique-name request. It is short, because the download can start from other sources without the
- * response.
+ * The timeout for an optional request for a share's unique name. It is short, because the download can start from other sources
+ * without the response.
  */
 const OPTIONAL_NAME_TIMEOUT_MS = 2_000
-/** The timeout for a required unique-name request. `get` with several rows shows no progress meanwhile. */
+/** The timeout for a required request for a share's unique name. `get` with several row numbers shows no progress meanwhile. */
 const REQUIRED_NAME_TIMEOUT_MS = 8_000
 /** The `after` position of a `newest` request. It sorts last, so a peer that ignores `newest` returns an empty page. */
 const END = { path: '\uffff', share: 'z' }
@@ -80,7 +80,7 @@ export class PeerFolders {
     return options.offline ? this.#ports.memberCatalogOf?.(peer)?.owner : undefined
   }
 
-  /** Returns a function that reads the peer's pages locally, or undefined if the network is needed. */
+  /** Returns a function that reads the peer's listing pages locally, or undefined if the network is needed. */
   #localPages(peer: PeerKey, { offline }: AskOptions): PeerFoldersPorts['localFolderPage'] | undefined {
     const { self, localFolderPage, memberCatalogOf } = this.#ports
     return peer === self ? localFolderPage : offline ? memberCatalogOf?.(peer)?.page : undefined
@@ -125,7 +125,7 @@ export class PeerFolders {
   }
 
   /**
-   * Yields the items at each path, one for each share that has the path. Version 0.4.0 responds for only one path per request.
+   * Yields the items at each path, one for each share that has the path. p2pnode 0.4.0 responds for only one path per request.
    *
    * @throws the same errors as `pages`
    */

@@ -1,6 +1,6 @@
 /**
- * The block digests of held files. They come from the hash cache; a file is hashed again if the cache has lost them, for example
- * because the database was damaged.
+ * The block digests of the local files that this node serves. They come from the hash cache; a file is hashed again if the cache
+ * has lost them, for example because the database was damaged.
  */
 
 import { abortable } from '../../base/abort.ts'
@@ -35,7 +35,7 @@ export class BlockDigests {
 
   /** @throws NodeError `busy` while a large file is being hashed, or the hasher's error */
   async forFile(file: FileMetadata): Promise<Uint8Array> {
-    const known = this.#cached(file) ?? this.#rehashed.get(keyOf(file))
+    const known = this.#readCachedDigests(file) ?? this.#rehashed.get(keyOf(file))
     if (known !== undefined) return await known
     const digests = this.#rehash(file)
     setMostRecent(this.#rehashed, keyOf(file), digests, MAX_REHASHED)
@@ -46,7 +46,7 @@ export class BlockDigests {
     this.#stopped.abort(stoppingError())
   }
 
-  #cached(file: FileMetadata): Uint8Array | undefined {
+  #readCachedDigests(file: FileMetadata): Uint8Array | undefined {
     try {
       return this.#ports.cache.digests(file)
     } catch (error) {

@@ -18,9 +18,9 @@ export interface LocalContentOptions {
   audience: 'all' | ((requester: PeerKey) => boolean)
   /** Whether the content belongs to a share. Accounts of this node may read a share, regardless of its audience. */
   isShare?: boolean
-  /** Whether the holding has ended, so that its content is no longer served. */
+  /** Whether the content's registration has ended, so that it is no longer served. */
   isOver?: boolean
-  /** Called when a held file has changed or is missing. The file is not served in that state. */
+  /** Called when a registered file has changed or is missing. The file is not served in that state. */
   onStale?: StaleFileListener | undefined
 }
 
@@ -39,12 +39,12 @@ export class LocalContentRegistry implements BlockSource {
   readonly #reader: FileReader
   readonly #onWithdrawn: (() => void) | undefined
   readonly #shared: SharedContentLookup | undefined
-  /** The holdings of each cid. The same content may be held at several paths, and one path by several owners. */
+  /** The registrations of each cid. The same content may be registered at several paths, and one path by several owners. */
   readonly #byCid = new MultiMap<string, LocalContentItem>()
-  /** Number of holdings at each path. */
+  /** Number of registrations at each path. */
   readonly #paths = new Map<string, number>()
 
-  /** @param onWithdrawn - called after a holding has ended */
+  /** @param onWithdrawn - called after a registration of content has ended */
   constructor(self: PeerKey, reader: FileReader, shared?: SharedContentLookup, onWithdrawn?: () => void) {
     this.#self = self
     this.#reader = reader
@@ -52,13 +52,13 @@ export class LocalContentRegistry implements BlockSource {
     this.#onWithdrawn = onWithdrawn
   }
 
-  /** Serves content from now until the result is disposed. Other holdings of the same content are unaffected. */
+  /** Serves content from now until the result is disposed. Other registrations of the same content are unaffected. */
   register({ files = [], folders = [] }: LocalTree, options: LocalContentOptions): Disposable {
     const held = [...files, ...folders].map(content => ({ content, options }))
-    for (const holding of held) this.#index('add', holding)
+    for (const holding of held) this.#updateIndexes('add', holding)
     return {
       [Symbol.dispose]: () => {
-        for (const holding of held.splice(0)) this.#index('delete', holding)
+        for (const holding of held.splice(0)) this.#updateIndexes('delete', holding)
         this.#onWithdrawn?.()
       }
     }
@@ -72,11 +72,11 @@ export class LocalContentRegistry implements BlockSource {
   }
 
   /**
-   * Opens content that `requester` may read. Prefers the newest restricted holding, so that the `send` command delivers the dates
-   * and modes of its own files.
+   * Opens content that `requester` may read. Prefers the newest registration with a restricted audience, so that the `send`
+   * command delivers the dates and modes of its own files.
    */
   async find(cid: string, requester: PeerKey): Promise<ServedFile | undefined> {
-    const all = [...this.#visible(requester === this.#self ? 'owner' : { peer: requester }, cid)]
+    const all = [...this.#findVisibleContent(requester === this.#self ? 'owner' : { peer: requester }, cid)]
     const { open = [], closed = [] } = Object.groupBy(all, ({ options }) =>
       options.audience === 'all' ? 'open' : 'closed'
     )
@@ -86,7 +86,7 @@ export class LocalContentRegistry implements BlockSource {
 
   /** Opens public content only. Use it whenever a peer chose the cid and the bytes will be copied. */
   async findPublic(cid: string): Promise<ServedFile | undefined> {
-    const served = await this.#openFirst(this.#visible('public', cid))
+    const served = await this.#openFirst(this.#findVisibleContent('public', cid))
     return served && { ...served, restricted: false }
   }
 
@@ -105,17 +105,17 @@ export class LocalContentRegistry implements BlockSource {
 
   /** Whether a cid is registered as public. Does not check the disk. */
   isPublic(cid: string): boolean {
-    return this.#visible('public', cid).some(() => true)
+    return this.#findVisibleContent('public', cid).some(() => true)
   }
 
   /** Whether a cid is public or in a restricted share. False for content that only the `send` command serves. */
   isShared(cid: string): boolean {
-    return this.#visible('account', cid).some(() => true)
+    return this.#findVisibleContent('account', cid).some(() => true)
   }
 
   /** Whether a share serves this cid, to any audience. */
   isInShare(cid: string): boolean {
-    return this.#visible('owner', cid).some(({ options }) => options.isShare)
+    return this.#findVisibleContent('owner', cid).some(({ options }) => options.isShare)
   }
 
   /** Whether a share serves this content from this path. */
@@ -128,7 +128,7 @@ export class LocalContentRegistry implements BlockSource {
     return this.#paths.has(absolute)
   }
 
-  *#visible(viewer: Viewer, cid: string): Generator<LocalContentItem> {
+  *#findVisibleContent(viewer: Viewer, cid: string): Generator<LocalContentItem> {
     for (const holding of this.#byCid.get(cid).reverse()) if (mayRead(viewer, holding.options)) yield holding
     yield* this.#shared?.find(viewer, cid) ?? []
   }
@@ -141,7 +141,7 @@ export class LocalContentRegistry implements BlockSource {
     return undefined
   }
 
-  #index(operation: 'add' | 'delete', holding: LocalContentItem): void {
+  #updateIndexes(operation: 'add' | 'delete', holding: LocalContentItem): void {
     const { content } = holding
     this.#byCid[operation]('file' in content ? content.cid : content.root, holding)
     if (!('file' in content)) return

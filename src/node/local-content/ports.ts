@@ -1,6 +1,4 @@
-/**
- * The file system interfaces and types that the holdings registry depends on.
- */
+/** The file system interfaces and types that `LocalContentRegistry` depends on. */
 import type { PeerKey } from '../../base/ports.ts'
 import type { ServedFile } from '../../swarm/index.ts'
 import type { FileAttributes } from '../../wire/file-message.ts'
@@ -57,7 +55,7 @@ export interface FileReader {
   /** Returns some locations of a block, by its sha2-256. The locations may be out of date. */
   locate?(digest: Uint8Array): BlockLocation[]
   /**
-   * Opens a held file. Returns undefined if the file is missing or has changed.
+   * Opens a local file. Returns undefined if the file is missing or has changed.
    *
    * @param onStale - called when that is detected, now or during a later read
    */
@@ -71,13 +69,13 @@ export type FolderNodes = ReadonlyMap<string, Uint8Array[]>
 
 export interface FolderStore {
   /**
-   * Stores the nodes. The write is durable when the promise resolves.
+   * Stores a folder's directory nodes. The write is durable when the promise resolves.
    *
    * @throws NodeError `disk`
    */
   save(key: string, nodes: FolderNodes): Promise<void>
   /**
-   * Returns the stored nodes without verifying them, or undefined if none are stored.
+   * Returns the stored directory nodes without verifying them, or undefined if none are stored.
    *
    * @throws if the file is damaged
    */

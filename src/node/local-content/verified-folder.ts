@@ -6,7 +6,7 @@ import type { ServedFile } from '../../swarm/index.ts'
 import { runInSlices } from '../timing/run-in-slices.ts'
 import type { FolderNodes } from './ports.ts'
 
-/** The number of links processed between opportunities to yield to the event loop. */
+/** The number of directory links processed between opportunities to yield to the event loop. */
 const STEP_LINKS = 250
 
 export interface VerifiedFolder {

@@ -8,10 +8,10 @@ import { type DirectoryLink, decodeDirectoryNode } from '../../../content/index.
 export type NodeLookup = (slots: string) => Uint8Array | undefined
 
 export interface ChangedLinks {
-  /** The links that are new or have changed. */
+  /** The directory links that are new or have changed. */
   changed: DirectoryLink[]
   removed: string[]
-  /** The visited nodes of the new version, by slot path. Null for a shard that no longer exists. */
+  /** The visited nodes of the new folder version, by slot path. Null for a shard that no longer exists. */
   nodes: Map<string, Uint8Array | null>
 }
 

@@ -43,7 +43,7 @@ export interface JobOptions {
   size?: number | undefined
   /** Set for a file inside a folder. The folder's job has checked the destination, and syncs the directories. */
   folder?: {
-    /** The file's piece log, which other downloaders may follow before this job starts. */
+    /** The file's piece log, which other downloaders may subscribe to before this job starts. */
     log: PieceLog | undefined
     /** The run fails after this long without a source, in ms. */
     patienceMs: number
@@ -51,7 +51,7 @@ export interface JobOptions {
   }
 }
 
-/** The state once the manifest is known and the blocks from an earlier run have been verified. */
+/** The job's state once the manifest is known and the blocks from an earlier run have been verified. */
 interface Fetch {
   manifest: Manifest
   part: PartFile
@@ -100,7 +100,7 @@ export class DownloadJob implements Job {
     this.#fetcher = new BlockFetcher(task.cid, pool, {
       ...ports,
       isInFolder: options.folder !== undefined,
-      onSize: size => void this.#open(size).catch(this.#complete.reject),
+      onSize: size => void this.#openPartFileOnce(size).catch(this.#complete.reject),
       onManifest: verifier => this.#prepareOnce(verifier.size, verifier.manifest(verifier.size ?? 0)),
       onFault: this.#complete.reject
     })
@@ -233,7 +233,7 @@ export class DownloadJob implements Job {
    */
   async run(signal: AbortSignal): Promise<DownloadedFile> {
     const cancelTimer = this.#ports.clock.timers.every(TICK_MS, () => this.#tick(), KEEP_ALIVE)
-    const working = this.#work()
+    const working = this.#startFetching()
     try {
       const complete = await abortable(this.#complete.promise, signal)
       await this.#stop(working)
@@ -258,13 +258,13 @@ export class DownloadJob implements Job {
     if (this.#options.folder === undefined) this.#ports.progress.updateRecord({ size })
   }
 
-  async #work(): Promise<void> {
+  async #startFetching(): Promise<void> {
     const savedManifest = this.#options.manifest ?? (await this.#options.checkpoints?.manifest())
     // The error can be ignored here, because `#prepare` already fails the run with it.
     if (savedManifest !== undefined)
       await this.#prepareOnce(savedManifest.size, savedManifest).catch(() => undefined)
     else if (this.#options.size !== undefined)
-      await this.#open(this.#options.size).catch(this.#complete.reject)
+      await this.#openPartFileOnce(this.#options.size).catch(this.#complete.reject)
     if (!this.isEnding) this.#fetcher.start()
   }
 
@@ -319,7 +319,7 @@ export class DownloadJob implements Job {
   /** @param size - the file size in bytes; null for a single-block file until its block has arrived */
   async #prepare(size: number | null, manifest: Manifest): Promise<void> {
     try {
-      const part = await this.#open(size)
+      const part = await this.#openPartFileOnce(size)
       if (part === undefined) throw new Error('the file already exists')
       if (size !== null) this.#setSize(size)
       const flags = await this.#verifyPart(part, manifest)
@@ -329,7 +329,7 @@ export class DownloadJob implements Job {
       if (size !== null) await checkpoints?.saveManifest(manifest)
       const save = async (bytes: Uint8Array): Promise<void> => await checkpoints?.saveBitmap(bytes)
       const blocks = new VerifiedBlocks(flags, save, this.#complete.reject)
-      await this.#reuse({ manifest, part, blocks })
+      await this.#reuseLocalBlocks({ manifest, part, blocks })
       const swarm = new Swarm({ blocks: manifest.blocks, done: flags, sequential }, random)
       for (const [reader, block] of this.#readers) swarm.setReaderPosition(reader, block)
       const fetch: Fetch = { manifest, part, blocks, swarm }
@@ -354,28 +354,28 @@ export class DownloadJob implements Job {
    * Copies matching blocks from local files. Skipped if the complete file exists locally, because that file then acts as a
    * source.
    */
-  async #reuse(fetch: Omit<Fetch, 'swarm'>): Promise<void> {
+  async #reuseLocalBlocks(fetch: Omit<Fetch, 'swarm'>): Promise<void> {
     const [{ cid }, target] = [this.#task, this.#target]
     const { manifest, blocks } = fetch
     if (manifest.blocks === 1 || (await this.#ports.findLocal(cid)) !== undefined) return
     const save = (block: number, bytes: Uint8Array<ArrayBuffer>): Promise<boolean> =>
       this.#storeBlock(fetch, block, { kind: 'block', bytes })
-    await this.#verifying(
+    await this.#runInVerifyingPhase(
       reuseBlocks({ manifest, target, done: blocks.flags }, { ...this.#ports, save }, this.#ended.signal)
     )
   }
 
   /** Reserves disk space and opens the part file. Returns undefined if the file is already at its destination. */
-  #open(size: number | null): Promise<PartFile | undefined> {
-    this.#opening ??= this.#openOnce(size)
+  #openPartFileOnce(size: number | null): Promise<PartFile | undefined> {
+    this.#opening ??= this.#openPartFile(size)
     return this.#opening
   }
 
-  async #openOnce(size: number | null): Promise<PartFile | undefined> {
+  async #openPartFile(size: number | null): Promise<PartFile | undefined> {
     const { id, key } = this.#task
     const { files } = this.#ports
     const isStandalone = this.#options.folder === undefined
-    const found = isStandalone ? await this.#verifying(this.#plan(size)) : undefined
+    const found = isStandalone ? await this.#runInVerifyingPhase(this.#plan(size)) : undefined
     if (found === undefined) {
       // The size of a single-block file is unknown, but the disk reserve covers it.
       if (isStandalone) await this.#ports.reserve((size ?? 1) - this.#bytesDone)
@@ -425,13 +425,13 @@ export class DownloadJob implements Job {
     const flags =
       saved === undefined
         ? new Bitset(manifest.blocks)
-        : await this.#verifying(reverifyBlocks(part, manifest, saved, onBlock, this.#ended.signal))
+        : await this.#runInVerifyingPhase(reverifyBlocks(part, manifest, saved, onBlock, this.#ended.signal))
     // Until verification ends, `bytesDone` reports the earlier run's progress.
     this.#bytesDone = verifiedBytes
     return flags
   }
 
-  async #verifying<T>(work: Promise<T>): Promise<T> {
+  async #runInVerifyingPhase<T>(work: Promise<T>): Promise<T> {
     this.#phase = { step: 'verifying' }
     this.#ports.onChange()
     try {

@@ -17,7 +17,10 @@ import { DownloadJob, type JobOptions } from './download-job.ts'
 import type { FileToFetch, FolderPlan } from './folder-plan.ts'
 import { parseRootNode } from './root-node-job.ts'
 
-/** The time without a source after which a file yields to the other files, in ms. It is retried once they are saved. */
+/**
+ * The time without a source after which a file's job yields to the folder's other files, in ms. It is retried once those files
+ * are saved.
+ */
 const FILE_TIMEOUT_MS = 30_000
 
 export class FileJobs {

@@ -19,11 +19,11 @@ import type { FetchListing, LocalVersion } from './folder-listing.ts'
 
 export const MAX_FOLLOWED_FILES = 250_000
 
-/** The row states that a follow retries on every update. Rows in other states are checked only when their files change. */
+/** The index row states that a follow retries on every update. Rows in other states are checked only when their files change. */
 const RETRIED: readonly RowState[] = ['pending', 'waiting', 'skipped', 'unavailable']
 const UNSETTLED: readonly RowState[] = [...RETRIED, 'edited', 'conflict', 'orphan']
 
-/** Returns the local version that a new listing is compared with, or undefined while the local copy has no index rows. */
+/** Returns the local folder version that a new listing is compared with, or undefined while the local copy has no index rows. */
 export function baseVersionOf(
   record: DownloadRecord,
   copy: LocalCopy | undefined,
@@ -69,7 +69,7 @@ export function versionChangesOf(
   const empty = new Set(listing.folders.flatMap(({ source, isEmpty }) => (isEmpty ? source : [])))
   for (const row of rows.values()) if (isFolderRow(row)) row.note = empty.has(row.source) ? 'empty' : null
   const isWanted = pathFilterFor(listing.only)
-  // A file that was kept after the author deleted it stays kept, even if the follow's settings have changed.
+  // A file that was retained after the author deleted it is not removed later, even if the follow's settings have changed.
   const isOpen = (row: DownloadedFileRow): boolean =>
     !rows.has(row.source) && row.state !== 'kept' && (isFolderRow(row) || isWanted(row.path, row.source))
   for (const row of removedRows(copy, listing, placed)) if (isOpen(row)) want(row, null)
@@ -103,7 +103,7 @@ export function tooManyFilesError(name: string): NodeError {
   return new NodeError({ code: 'bad-input', field: 'target', reason: 'too-many-files', message })
 }
 
-/** Yields the rows that are, or may be, missing from the listing. */
+/** Yields the index rows whose files are, or may be, missing from the listing. */
 function* removedRows(
   { id }: LocalCopy,
   listing: FetchListing,

@@ -35,7 +35,7 @@ const STALL_MS = 2_000
 const CONCURRENT_FILES = 8
 /** The delay before files without a source are retried, in ms. */
 const RETRY_DELAY_MS = 10_000
-/** The minimum time for which a large file downloads before a newer version may interrupt the run, in ms. */
+/** The minimum time for which a large file downloads before a newer folder version may interrupt the run, in ms. */
 const MIN_UNINTERRUPTED_MS = 2_000
 /** The interval between saves of the record during a run, in ms. */
 const SAVE_EVERY_MS = 10_000
@@ -61,7 +61,7 @@ export class FolderJob implements Job {
   constructor(record: DownloadRecord, pool: SourcePool, ports: JobPorts) {
     this.#record = record
     this.pool = pool
-    this.#ports = { ...ports, plan: of => this.#locally(ports.plan(of)) }
+    this.#ports = { ...ports, plan: of => this.#awaitLocalWork(ports.plan(of)) }
     this.#lastSourceAt = ports.clock.steadyNow()
     this.#jobs = new FileJobs(record, pool, ports)
   }
@@ -142,15 +142,15 @@ export class FolderJob implements Job {
     return [
       ...new Set([
         ...swarm.usefulPeers(this.pool.remainingCandidates(peers)),
-        ...running.flatMap(([file, job]) => job.usefulPeers(this.#holdersOf(file, peers))),
-        ...next.flatMap(file => this.#holdersOf(file, peers))
+        ...running.flatMap(([file, job]) => job.usefulPeers(this.#filterPeersWithFile(file, peers))),
+        ...next.flatMap(file => this.#filterPeersWithFile(file, peers))
       ])
     ]
   }
 
   /**
    * Whether a large file has been downloading for longer than a new run would need to resume it. Interrupting only then ensures
-   * progress, however often new versions arrive.
+   * progress, however often new folder versions arrive.
    */
   get isSafeToInterrupt(): boolean {
     return this.#jobs.running
@@ -235,9 +235,9 @@ export class FolderJob implements Job {
       let plan = await this.#fetchAll(await this.#plan({ skipMissing: true }))
       const hasFetched = plan.files.length > 0
       // Everything available is saved. Wait for the rest, then continue as a resumed download does.
-      if (plan.unread.length > 0 || (await this.#locally(plan.placement.hasLostFiles())))
+      if (plan.unread.length > 0 || (await this.#awaitLocalWork(plan.placement.hasLostFiles())))
         plan = await this.#fetchAll(await this.#plan({ skipMissing: false }))
-      await this.#locally(plan.placement.finish())
+      await this.#awaitLocalWork(plan.placement.finish())
       const result = await resultOf(plan, this.#ports, this.#signal)
       // A killed run may have left part files for files that are now complete.
       if (isResumed && result.failure === undefined)
@@ -260,7 +260,7 @@ export class FolderJob implements Job {
     this.#groups?.tick()
   }
 
-  async #locally<T>(work: Promise<T>): Promise<T> {
+  async #awaitLocalWork<T>(work: Promise<T>): Promise<T> {
     this.#isLocal = true
     try {
       return await work
@@ -309,17 +309,17 @@ export class FolderJob implements Job {
       onFault
     })
     this.#groups = groups
-    await this.#locally(groups.start())
-    let left = this.#inOrder(
+    await this.#awaitLocalWork(groups.start())
+    let left = this.#sortFilesForFetching(
       plan.files.filter(file => files.isMissing(file)),
       plan
     )
     this.#unstarted = new Set(left.filter(({ isLarge }) => isLarge))
     // This rejects only when the run ends, which the file fetches also report.
     const grouped = groups.waitUntilDoneOrUnavailable().catch(() => undefined)
-    // Small files come first, unless that would leave a source idle that has only some of the files.
+    // Small files come first, unless that would idle a source that has only some of the files.
     const expected = this.#ports.expectedPeers()
-    if (left.every(file => this.#holdersOf(file, expected).length === expected.length)) await grouped
+    if (left.every(file => this.#filterPeersWithFile(file, expected).length === expected.length)) await grouped
     for (;;) {
       await forEachLimit(left, CONCURRENT_FILES, async file => {
         this.#unstarted.delete(file)
@@ -341,18 +341,18 @@ export class FolderJob implements Job {
   }
 
   /**
-   * Orders the files: first the large files that the most free sources have or, for a follow, the smallest. Small files come
-   * last, because one that no group delivers has probably changed at its owner.
+   * Orders the files: large files first, by descending number of sources with a free slot or, for a follow, by ascending size.
+   * Small files come last, because a small file that did not arrive with its group has probably changed at its owner.
    */
-  #inOrder(files: readonly FileToFetch[], { placement }: FolderPlan): FileToFetch[] {
+  #sortFilesForFetching(files: readonly FileToFetch[], { placement }: FolderPlan): FileToFetch[] {
     const free = this.#ports.expectedPeers().filter(this.#ports.hasSlot)
     const keyOf = (file: FileToFetch): number =>
-      placement.copy.follow ? file.size : -this.#holdersOf(file, free).length
+      placement.copy.follow ? file.size : -this.#filterPeersWithFile(file, free).length
     const large = files.filter(({ isLarge }) => isLarge).sort((a, b) => keyOf(a) - keyOf(b))
     return [...large, ...files.filter(({ isLarge }) => !isLarge)]
   }
 
-  #holdersOf({ cid }: FileToFetch, peers: readonly PeerKey[]): PeerKey[] {
+  #filterPeersWithFile({ cid }: FileToFetch, peers: readonly PeerKey[]): PeerKey[] {
     return peers.filter(peer => this.#ports.candidates.mayHave(peer, cid))
   }
 

@@ -295,7 +295,7 @@ interface Parent extends Pick<Links, 'isRemoved'> {
   apart: ReadonlyMap<string, string>
 }
 
-/** Returns the source path and the local path of each link. An entry that already exists locally keeps its path. */
+/** Returns the source path and the local path of each directory link. An entry that already exists locally keeps its path. */
 function pathsOf(
   links: readonly DirectoryLink[],
   { folder, path, isRemoved, apart }: Parent,

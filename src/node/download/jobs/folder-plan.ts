@@ -32,7 +32,7 @@ export interface FolderPlan extends Pick<FetchListing, 'nodes' | 'unread' | 'fol
   path: string
   /** The directory was just created, so it contains only files fetched in this run. */
   isNew: boolean
-  /** Whether other downloaders form the same groups of small files, so that they can exchange groups. */
+  /** Whether other downloaders form the same groups of small files, so that they can exchange those groups with this node. */
   isShared: boolean
   placement: LocalCopyUpdater
   /** The files that have to be fetched. */

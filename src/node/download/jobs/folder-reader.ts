@@ -13,10 +13,12 @@ import type { SourcePool } from '../sources/source-pool.ts'
 import { SourceRefusedError } from '../sources/source-requests.ts'
 import { changedShards, childSlotPath, type NodeLookup } from './changed-links.ts'
 
-/** Another peer is tried if this time passes, in ms, without a node and with fewer than `MIN_PROGRESS_BYTES` received. */
+/**
+ * Another peer is tried if this time passes, in ms, without a directory node and with fewer than `MIN_PROGRESS_BYTES` received.
+ */
 const NODE_TIMEOUT_MS = 15_000
 const MIN_PROGRESS_BYTES = 16 * 1024
-/** Limits on requesting changed shards individually. A folder with a million names has three levels. */
+/** Limits on requesting changed shards individually. A folder with a million names has three levels of shards. */
 const MAX_SINGLE_SHARDS = 256
 const MAX_SHARD_LEVELS = 6
 const CONCURRENT_SHARDS = 8

@@ -97,7 +97,7 @@ export class SmallFileFetcher {
     onChange()
   }
 
-  /** Resolves when the swarm is done or refused, or has been unable to request anything for `timeoutMs`. */
+  /** Resolves when the swarm is done, has been refused by its sources, or has been unable to request anything for `timeoutMs`. */
   async waitForSwarm(timeoutMs: () => number): Promise<void> {
     const { clock, signal } = this.#ports
     const { swarm } = (this.runner as SwarmRunner).plan
@@ -121,7 +121,7 @@ export class SmallFileFetcher {
     batch.written ??= this.#writing.run('', () => {
       if (this.#next === batch) this.#next = undefined
       const free = [...batch.leaves.keys()].filter(file => this.#files.canStart(file))
-      return this.#files.runOnce(free, remaining => this.#place(remaining, batch.leaves))
+      return this.#files.runOnce(free, remaining => this.#finalizeFiles(remaining, batch.leaves))
     })
     return batch.written
   }
@@ -138,10 +138,10 @@ export class SmallFileFetcher {
       if (leaf && leaf.manifest.root === file.cid) leaves.set(file, leaf)
     }
     await Promise.all(wanted.map(file => readLocal(file).catch(error => this.#files.onFailure(file, error))))
-    await this.#place([...leaves.keys()], leaves)
+    await this.#finalizeFiles([...leaves.keys()], leaves)
   }
 
-  async #place(
+  async #finalizeFiles(
     wanted: readonly FileToFetch[],
     leaves: ReadonlyMap<FileToFetch, SmallFileContent>
   ): Promise<void> {

@@ -44,18 +44,18 @@ export class VerifiedBlocks {
     if (this.#unsaved.bytes >= SAVE_FLAGS_BYTES) void this.#saveFlags()
   }
 
-  /** Saves the flags if a save is due. Must be called periodically. */
+  /** Saves the verified-block flags if a save is due. Must be called periodically. */
   tick(now: number): void {
     if (this.#unsaved.bytes > 0 && now - this.#unsaved.since >= SAVE_FLAGS_MS) void this.#saveFlags()
   }
 
-  /** Resolves when all flags have been saved, or saving has failed. */
+  /** Resolves when all verified-block flags have been saved, or saving has failed. */
   async flush(): Promise<void> {
     await this.#saving
     if (this.#unsaved.bytes > 0) await this.#saveFlags()
   }
 
-  /** Saves the flags. Saves run one at a time, after the data has been written. */
+  /** Saves the verified-block flags. Saves run one at a time, after the data has been written. */
   #saveFlags(): Promise<void> {
     this.#unsaved.bytes = 0
     if (this.flags.size < 2) return this.#saving

@@ -22,7 +22,7 @@ export interface PathContent {
 }
 
 export interface PathState {
-  /** The cid in the new version; undefined if that version does not contain the path. */
+  /** The file's cid in the new folder version; undefined if that version does not contain the path. */
   wanted: string | undefined
   /** The cid of the author's file that was last written to this path. */
   written: string | undefined
@@ -115,7 +115,7 @@ export function accumulateDeletions(
   if (series?.until === null) {
     const { lost = from - present, ...rest } = series
     if (removed === 0) return { ...rest, until, isDeclined: keepsDeleted }
-    // Adding files does not cancel a pending confirmation.
+    // Adding files does not cancel a pending request for the user's confirmation.
     const isPending = series.isDeclined || 2 * (lost + removed) > series.from || removesMostFiles(update)
     return isPending ? { ...rest, lost } : { ...rest, from, until }
   }

@@ -42,7 +42,7 @@ export class NeedsConfirmationError extends NodeError {
 }
 
 /**
- * Sets the action of the steps that need confirmation to `held`, and records the deletion series.
+ * Defers the steps that need the user's confirmation by setting their action to `held`, and records the deletion series.
  * @returns the confirmation request, if any
  */
 export async function holdUnconfirmedSteps(
@@ -104,7 +104,7 @@ function lostFiles({ copy, wanted, removals }: PlannedUpdate, placed: Downloaded
   return [...removed].flatMap(([cid, steps]) => (remains(cid) ? [] : steps))
 }
 
-/** Returns the additions whose path collides with a held file or with one of its parent folders. */
+/** Returns the additions whose path collides with a file whose deletion is on hold, or with one of that file's parent folders. */
 function blockedBy({ wanted, removals }: PlannedUpdate): PlanStep[] {
   const files = new Set(
     removals.flatMap(({ row, action }) => (action === 'held' ? pathKey(savedPathOf(row)) : []))

@@ -93,7 +93,7 @@ export async function checkFiles(
         ({ row, next }) =>
           !isSameRow(row, next) && !isLeftToRun(row) && (expectsRun || next?.state !== 'pending')
       )
-      // Skip rows that have changed, because a run may have started during the check.
+      // Skip index rows that have changed, because a download run may have started during the check.
       .filter(({ row }) => isDeepStrictEqual(row, ports.placed.row(copy.id, row.source)))
     const dropped = changed.flatMap(({ row, next }) => (next === undefined ? row.source : []))
     try {
@@ -219,7 +219,7 @@ function* rowsIn(
   yield* placed.rowsWithState(id, ['conflict']).filter(({ path }) => keys.has(pathKey(path)))
 }
 
-/** Returns the row updated with the result of the check, or undefined if the row is obsolete. */
+/** Returns the index row updated with the result of the check, or undefined if the row is obsolete. */
 async function updatedRow(
   copy: LocalCopy,
   row: DownloadedFileRow,

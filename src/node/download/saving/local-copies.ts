@@ -74,7 +74,7 @@ export function recordOrigin(
   placed.create({ id, target: '', root, isFolder: true, identity })
 }
 
-/** Whether this is a placeholder without rows, created by `recordOrigin`. */
+/** Whether the local copy is a placeholder without index rows, created by `recordOrigin`. */
 function isOrigin({ target, share, identity, cid }: LocalCopy): boolean {
   return target === '' && share === undefined && cid === undefined && identity !== undefined
 }

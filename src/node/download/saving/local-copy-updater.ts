@@ -65,7 +65,7 @@ export interface LocalCopyUpdaterPorts
   earlier: PreviouslyDownloadedFiles
 }
 
-/** The changes in a new version. `rows` lists the files and folders to process, with `wanted` taken from that version. */
+/** The changes in a new folder version. `rows` lists the files and folders to process, with `wanted` taken from that version. */
 export interface VersionChanges extends Pick<IndexChange, 'copy' | 'nodes' | 'cleared'> {
   rows: DownloadedFileRow[]
 }
@@ -79,7 +79,7 @@ interface StepOutcome extends PlanStep {
 
 export class LocalCopyUpdater {
   readonly copy: LocalCopy
-  /** The confirmation request for the steps that are held until the user confirms, if any. */
+  /** The confirmation request for the steps that are deferred until the user confirms, if any. */
   confirmation: NeedsConfirmationError | undefined
   readonly #record: DownloadRecord
   readonly #ports: LocalCopyUpdaterPorts
@@ -104,7 +104,7 @@ export class LocalCopyUpdater {
     this.#ports = ports
     this.#signal = signal
     this.#startedAt = ports.clock.now()
-    const prepareTrash = this.#oldFile.bind(this)
+    const prepareTrash = this.#prepareReplacedFile.bind(this)
     this.#planner = new UpdatePlanner(record, copy, { ...ports, prepareTrash }, signal)
   }
 
@@ -129,8 +129,8 @@ export class LocalCopyUpdater {
       await this.#planner.preserveReplacedFiles(wanted)
     }
     for (const step of steps) if (step.row.placing !== null) await this.#recoverOrigin(step)
-    await this.#confirm(wanted)
-    const donors = this.#donorsFor(wanted)
+    await this.#deferUnconfirmedSteps(wanted)
+    const donors = this.#findMovableFiles(wanted)
     // Delete the part files that an interrupted update may have left for these rows.
     for (const { row } of this.#deleted)
       if (row.state === 'pending' || (row.state === 'waiting' && row.note !== AWAITING_CONFIRMATION))
@@ -183,7 +183,7 @@ export class LocalCopyUpdater {
     )
   }
 
-  /** Whether an empty folder must not be created, e.g. because a held file still has its name. */
+  /** Whether an empty folder must not be created, e.g. because a file whose deletion is on hold has the same name. */
   isProtected(folder: string): Promise<boolean> {
     return this.#planner.isProtected(this.confirmation ? `${folder}/.` : folder)
   }
@@ -266,7 +266,7 @@ export class LocalCopyUpdater {
       const now = clock.now()
       const stats = await files.lstatAll(slice.map(({ file }) => file.placed))
       await forEachLimit([...slice.entries()], CONCURRENT_FILES, async ([i, { step, file }]) => {
-        if (await this.#check(step, file, stats[i], now)) return
+        if (await this.#verifySavedFile(step, file, stats[i], now)) return
         // An update lists the edit in its report.
         if (this.#record.update === undefined || step.action !== 'edited') changed.push(file.placed)
       })
@@ -292,7 +292,8 @@ export class LocalCopyUpdater {
     const steps = [...this.#wanted.values(), ...this.#deleted.filter(step => !isDropped(step))]
     const [kept, deleted] = [
       this.#folders.filter(({ wanted }) => wanted),
-      // Removed folders stay pending while any step is held, because they may contain held files.
+      // Removed folders stay pending while any step awaits confirmation, because they may contain files whose deletion is on
+      // hold.
       this.#folders.filter(({ wanted }) => !wanted && !this.confirmation)
     ]
     for (const row of kept)
@@ -353,8 +354,8 @@ export class LocalCopyUpdater {
   }
 
   /**
-   * Records a file's unplanned name. An update writes it to the index immediately, or the file would count as the user's after an
-   * interruption.
+   * Records that a file was saved under another name than planned. An update writes the name to the index immediately, or the
+   * file would count as the user's after an interruption.
    */
   #onSavedBeside(row: DownloadedFileRow, path: string): void {
     row.savedAs = this.#relative(path)
@@ -366,7 +367,7 @@ export class LocalCopyUpdater {
   }
 
   /** Returns the removed files whose content is wanted under another name, by cid. */
-  #donorsFor(wanted: readonly PlanStep[]): Map<string, PlanStep[]> {
+  #findMovableFiles(wanted: readonly PlanStep[]): Map<string, PlanStep[]> {
     const spare = this.#deleted.filter(({ action }) => action === 'remove' || action === 'kept')
     const needed = Map.groupBy(
       spare.length > 0 ? wanted.filter(({ action }) => !['keep', 'edited', 'held'].includes(action)) : [],
@@ -377,14 +378,17 @@ export class LocalCopyUpdater {
     return donors
   }
 
-  /** Holds the steps that need confirmation. @throws NeedsConfirmationError, except for a follow, which applies the other steps */
-  async #confirm(wanted: readonly PlanStep[]): Promise<void> {
+  /**
+   * Defers the steps that need the user's confirmation. @throws NeedsConfirmationError, except for a follow, which applies the
+   * other steps
+   */
+  async #deferUnconfirmedSteps(wanted: readonly PlanStep[]): Promise<void> {
     const { copy } = this
     const { update, only } = this.#record
     if (copy.shrinking && update?.isConfirmed)
       this.#ports.placed.write(copy.id, { copy: { shrinking: undefined } })
     if (update?.isConfirmed !== false) return
-    const donors = new Set([...this.#donorsFor(wanted).values()].flat())
+    const donors = new Set([...this.#findMovableFiles(wanted).values()].flat())
     const isPart = only !== undefined && copy.follow === undefined
     this.confirmation = await holdUnconfirmedSteps(
       { copy, wanted, removals: this.#deleted, donors, isPart, now: this.#startedAt },
@@ -504,7 +508,7 @@ export class LocalCopyUpdater {
     this.#signal.throwIfAborted()
     const path = this.#absolute(savedPathOf(step.row))
     try {
-      const old = await this.#oldFile(path, step.found as InspectedFile)
+      const old = await this.#prepareReplacedFile(path, step.found as InspectedFile)
       if (await this.#ports.files.trash.add(this.copy.root, path, old)) {
         this.#trashed.set(step, old.trashed)
         this.#report.removed.push(path)
@@ -553,7 +557,7 @@ export class LocalCopyUpdater {
     )
   }
 
-  /** Removes the empty folders that the version no longer has, deepest first. */
+  /** Removes the empty folders that the new folder version no longer has, deepest first. */
   async #removeFolders(rows: readonly DownloadedFileRow[]): Promise<void> {
     const paths = rows.flatMap(({ path, wanted }) => (wanted === null && path !== '' ? path : []))
     const kept = new Set(this.#folders.flatMap(({ path, wanted }) => (wanted ? path : [])))
@@ -566,7 +570,7 @@ export class LocalCopyUpdater {
    * Verifies a saved file, because other programs may modify files during a long download.
    * @returns whether the file is unchanged
    */
-  async #check(
+  async #verifySavedFile(
     step: StepOutcome,
     file: FolderFile,
     stats: TargetStats | undefined,
@@ -588,8 +592,8 @@ export class LocalCopyUpdater {
   }
 
   /**
-   * Deletes the fetched side of a conflict when the local file has the same content. If the mtimes match too, the local file is
-   * treated as an earlier download that is missing from the index.
+   * Deletes the downloaded file of a conflict when the local file has the same content. If the mtimes match too, the local file
+   * is treated as an earlier download that is missing from the index.
    */
   async #dropDuplicate(step: StepOutcome, file: FolderFile, fetched: TargetStats): Promise<void> {
     const { row } = step
@@ -621,12 +625,12 @@ export class LocalCopyUpdater {
   }
 
   async #prepareTrash(step: StepOutcome): Promise<ReplacedFile> {
-    const old = await this.#oldFile(this.#absolute(savedPathOf(step.row)), step.found as InspectedFile)
+    const old = await this.#prepareReplacedFile(this.#absolute(savedPathOf(step.row)), step.found as InspectedFile)
     this.#trashed.set(step, old.trashed)
     return old
   }
 
-  async #oldFile(path: string, found: InspectedFile): Promise<ReplacedFile> {
+  async #prepareReplacedFile(path: string, found: InspectedFile): Promise<ReplacedFile> {
     const { files, earlier } = this.#ports
     const trashed = await files.trash.prepare(this.copy.root, path, {
       at: this.#startedAt,

@@ -1,6 +1,4 @@
-/**
- * Migrates the file lists that legacy versions stored with each download into the index.
- */
+/** Migrates the file lists that older p2pnode versions stored with each download into the downloaded-file index. */
 import { basename, dirname, join, relative, resolve, sep } from 'node:path'
 import { type DownloadedFileRow, newRow } from '../../downloaded-files/downloaded-file-index.ts'
 import type { DownloadsOptions } from '../download-ports.ts'

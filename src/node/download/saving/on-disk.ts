@@ -30,7 +30,7 @@ export type InspectedPath = InspectedFile | 'other' | undefined
 
 export interface ExpectedContent {
   written?: WrittenContent | null | undefined
-  /** The size of another content that the file may have. */
+  /** A further expected size, besides the size of the content that was written. */
   size?: number | undefined
   /** Whether to hash the file regardless of its size. */
   hashesAnySize?: boolean

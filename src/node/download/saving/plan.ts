@@ -142,10 +142,7 @@ export class UpdatePlanner {
     }
   }
 
-  /**
-   * Rescues each file that would be replaced although the author may have lost its content in a restore, by moving it to a
-   * numbered name.
-   */
+  /** Moves each file that would be replaced to a numbered name, if the author may have lost its content by restoring a backup. */
   async preserveReplacedFiles(steps: readonly PlanStep[]): Promise<void> {
     const { files, placed } = this.#ports
     const { id, follow } = this.#copy
@@ -164,8 +161,8 @@ export class UpdatePlanner {
         () => Object.assign(step, { action: 'add', found: undefined }),
         error => {
           placed.write(id, { dropped: [path] })
-          // Failing only this step would overwrite the row's RESTORED note, so a retry would replace a file that was rescued
-          // earlier.
+          // Failing only this step would overwrite the row's RESTORED note, so a retry would replace a file that was preserved
+          // earlier, after the author had lost it.
           if (isLostByAuthor(row)) throw error
           Object.assign(step, { action: 'failed', error })
         }
@@ -290,7 +287,8 @@ export class UpdatePlanner {
   #isUnavailable({ wanted, source }: DownloadedFileRow): boolean {
     const { follow } = this.#copy
     if (wanted !== null || follow === undefined || follow.isDiverged) return false
-    // The unavailable-path marks of another version do not apply to this one, so its missing files are all left in place.
+    // If the list of unavailable paths belongs to another folder version, every file that the downloaded version lacks is left in
+    // place.
     return (
       follow.cid !== this.#record.cid ||
       isMarkedUnreadable(this.#unavailableMarks, source.split('/'), this.#ports.files.safeName)
@@ -360,8 +358,8 @@ export class UpdatePlanner {
   }
 
   /**
-   * Returns the replaceable rows of other downloads at `path`. A follow gets none, because it never modifies the files of another
-   * owner.
+   * Returns the replaceable index rows of other downloads at `path`. A follow gets none, because it never modifies the files of
+   * another owner.
    */
   #earlierRows(path: string): DownloadedFileRow[] {
     return this.#copy.follow === undefined ? this.#ports.earlier.rowsAt(path) : []
@@ -378,8 +376,8 @@ export class UpdatePlanner {
 }
 
 /**
- * Creates the row for a rescued file. The origin is preserved, so that the file is reshared again once its author has recovered
- * it.
+ * Creates the index row for a file that is retained because its author lost it in a restore. The origin is preserved, so that the
+ * file is reshared again once its author has recovered it.
  */
 function rescuedRow(
   path: string,

@@ -78,7 +78,7 @@ export class PreviouslyDownloadedFiles {
     try {
       for (const copy of this.#copies)
         for (const row of placed.rowsWithCid(copy.id, cid)) {
-          const found = isFolderRow(row) ? this.#folder(copy, row) : (await this.#open(copy, row))?.file
+          const found = isFolderRow(row) ? this.#openReusableFolder(copy, row) : (await this.#open(copy, row))?.file
           if (found !== undefined) return found
         }
     } catch (error) {
@@ -106,7 +106,7 @@ export class PreviouslyDownloadedFiles {
       .filter(row => savedPathOf(row) === inside && !isFolderRow(row))
   }
 
-  #folder(copy: LocalCopy, { source, wanted }: DownloadedFileRow): ServedFile | undefined {
+  #openReusableFolder(copy: LocalCopy, { source, wanted }: DownloadedFileRow): ServedFile | undefined {
     const nodes = mayReuseContent(copy.origin, this.#record) ? this.#ports.placed.nodes(copy.id, source) : []
     return wanted && nodes.length > 0 ? servedFolder(wanted.cid, source, nodes) : undefined
   }
@@ -123,7 +123,7 @@ export class PreviouslyDownloadedFiles {
     return await (after === before ? reading : read(after))
   }
 
-  /** Opens the file of a row if it is unchanged and may be reused. Never rejects. */
+  /** Opens the file of an index row if it is unchanged and may be reused. Never rejects. */
   async #open(
     copy: LocalCopy,
     row: DownloadedFileRow

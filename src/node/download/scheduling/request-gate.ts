@@ -46,7 +46,7 @@ export interface RequestGateHandle
 interface Client {
   download: DownloadPermissions
   wake(): void
-  /** The creation order. Within a download, the oldest swarm is served first. */
+  /** The swarm's sequence number, in order of creation. Within a download, the oldest swarm is served first. */
   serial: number
 }
 
@@ -54,7 +54,7 @@ class SourceQueue implements SourceLoad {
   openBytes = 0
   recentBytes = 0
   bulkAt = -Infinity
-  /** The client of each open bulk request. */
+  /** The swarm that sent each open bulk request. */
   readonly open = new Map<Permit, Client>()
   readonly waiting = new Set<Client>()
   readonly readers = new Set<Client>()
@@ -82,7 +82,7 @@ class SourceQueue implements SourceLoad {
 export class RequestGate {
   readonly #clock: Pick<Clock, 'steadyNow'>
   readonly #queues = new Map<PeerKey, SourceQueue>()
-  /** Clients that wait for the scheduler. */
+  /** The swarms that wait for the scheduler. */
   readonly #unscheduled = new Set<Client>()
   #count = 0
 
@@ -93,7 +93,7 @@ export class RequestGate {
   /** @param wake - makes the swarm repeat its requests */
   requester(download: DownloadPermissions, wake: () => void): RequestGateHandle {
     const client: Client = { download, wake, serial: this.#count++ }
-    /** The queues of the sources at which this client is waiting or has a reader. */
+    /** The queues of the sources at which this swarm is waiting or has a reader. */
     const queues = new Set<SourceQueue>()
     return {
       hasSlot: download.hasSlot,
@@ -103,7 +103,7 @@ export class RequestGate {
         this.#unscheduled.delete(client)
         for (const queue of queues) {
           queue.waiting.delete(client)
-          if (queue.readers.delete(client)) queueMicrotask(() => this.#serve(queue))
+          if (queue.readers.delete(client)) queueMicrotask(() => this.#wakeWaitingClients(queue))
         }
         queues.clear()
         for (const queue of awaited.map(peer => this.#queueOf(peer))) {
@@ -117,7 +117,7 @@ export class RequestGate {
           return void this.#unscheduled.add(client)
         const [queue, isPrompt] = [this.#queueOf(peer), isRead || download.isSmall()]
         if (queue.allows(client, isPrompt, this.#clock.steadyNow()))
-          return this.#open(queue, client, isPrompt, bytes)
+          return this.#issuePermit(queue, client, isPrompt, bytes)
         queue.waiting.add(client)
         queues.add(queue)
         return undefined
@@ -125,7 +125,7 @@ export class RequestGate {
     }
   }
 
-  /** Wakes the clients that wait for the scheduler. Called when the schedule has changed. */
+  /** Wakes the swarms that wait for the scheduler. Called when the schedule has changed. */
   wake(): void {
     for (const client of [...this.#unscheduled]) client.wake()
   }
@@ -147,12 +147,12 @@ export class RequestGate {
       if (queue.decayTo(this.#clock.steadyNow()).isIdle) this.#queues.delete(peer)
   }
 
-  #open(queue: SourceQueue, client: Client, isPrompt: boolean, bytes: number): Permit {
+  #issuePermit(queue: SourceQueue, client: Client, isPrompt: boolean, bytes: number): Permit {
     let remaining = isPrompt ? 0 : bytes
     const settle = (count: number): void => {
       queue.openBytes -= count
       remaining -= count
-      this.#serve(queue)
+      this.#wakeWaitingClients(queue)
     }
     const permit: Permit = {
       isPrompt,
@@ -173,8 +173,8 @@ export class RequestGate {
     return permit
   }
 
-  /** Wakes the waiting clients that may now send a request, in round-robin order by download. */
-  #serve(queue: SourceQueue): void {
+  /** Wakes the waiting swarms that may now send a request, in round-robin order by download. */
+  #wakeWaitingClients(queue: SourceQueue): void {
     if (queue.waiting.size === 0) return
     const servedAt = ({ download }: Client): number => queue.served.get(download) ?? 0
     for (const client of [...queue.waiting].sort((a, b) => servedAt(a) - servedAt(b) || a.serial - b.serial))

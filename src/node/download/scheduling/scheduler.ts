@@ -20,7 +20,7 @@ export const MAX_RUNNING_DOWNLOADS = 16
  * `file` downloads.
  */
 export const MAX_URGENT_DOWNLOADS = 8
-/** Replicas run only while fewer than this many downloads are running, but one replica may always run. */
+/** Replica downloads run only while fewer than this many downloads are running, but one replica download may always run. */
 const MAX_WITH_REPLICAS = 4
 /** The number of waiting downloads whose listings are prefetched, for each kind and set of candidate sources. */
 export const MAX_PREFETCHED_LISTINGS = 32
@@ -107,7 +107,7 @@ class Grants {
     const running = downloads.filter(isRunning)
     this.sourceSlots = new SourceSlots(running)
     this.#freeBytes = new Map(freeBytes)
-    for (const download of running) this.#occupy(download)
+    for (const download of running) this.#occupyPathAndRunSlot(download)
     for (const download of running.filter(hasReservedSpace)) this.#reserveSpace(download)
     for (const { status, path } of downloads)
       if ((status === 'ending' || status === 'restarting') && path !== undefined) this.#paths.push(path)
@@ -116,7 +116,7 @@ class Grants {
   decide(download: DownloadSnapshot): ScheduleDecision {
     const reason = this.#waitReasonOf(download)
     if (reason !== undefined) return { action: 'wait', reason }
-    if (!isRunning(download)) this.#occupy(download)
+    if (!isRunning(download)) this.#occupyPathAndRunSlot(download)
     if (!hasReservedSpace(download)) this.#reserveSpace(download)
     return { action: 'run', turns: this.sourceSlots.take(download) }
   }
@@ -132,7 +132,7 @@ class Grants {
       disk.bytes > Math.max(0, this.#freeBytes.get(disk.id) ?? Infinity)
     )
       return 'disk'
-    // A search may succeed immediately, so it starts only while its download could run.
+    // A source search may succeed immediately, so it starts only while its download could run.
     if (!hasSource) return status === 'waiting' && !this.#hasRunSlot(download) ? 'limit' : 'no-source'
     if (this.sourceSlots.mustWait(download)) return 'source-busy'
     return isStarting && !this.#hasRunSlot(download) ? 'limit' : undefined
@@ -143,7 +143,7 @@ class Grants {
     return kind === 'urgent' || this.#running < MAX_RUNNING_DOWNLOADS
   }
 
-  #occupy({ kind, path }: DownloadSnapshot): void {
+  #occupyPathAndRunSlot({ kind, path }: DownloadSnapshot): void {
     if (path !== undefined) this.#paths.push(path)
     if (kind === 'replica') this.#replicas++
     else if (kind !== 'urgent') this.#running++

@@ -5,16 +5,21 @@
 import type { DownloadSnapshot } from './scheduler-types.ts'
 
 export const MAX_SEARCHING_DOWNLOADS = 8
-/** The minimum time before a search is interrupted, in ms. Most sources respond within a second. */
+/** The minimum time before a source search is interrupted, in ms. Most sources respond within a second. */
 const MIN_SEARCH_MS = 3_000
-/** The time after which a search yields to another of equal rank, in ms. Long enough for a DHT lookup and a relayed dial. */
+/**
+ * The time after which a source search yields to another of equal rank, in ms. Long enough for a DHT lookup and a relayed dial.
+ */
 const SEARCH_SLICE_MS = 30_000
 
 interface Ranked {
   download: DownloadSnapshot
   /** The priority; the lowest value goes first. */
   rank: number
-  /** The tie-breaker: when the download last started a search. For a group's leader, the latest such time in its group. */
+  /**
+   * The tie-breaker: when the download last started a search. For the first of several downloads with the same candidate sources,
+   * the latest time among them.
+   */
   searchedAt: number
 }
 
@@ -57,8 +62,8 @@ export function chooseSourceSearches(
 }
 
 /**
- * Search ranks. `pressing` is for the leader of a group that a caller awaits or that has never searched. Other leaders move up by
- * `lead`.
+ * Search ranks. A group is the downloads with the same candidate sources, and its leader is the first of them. `pressing` is for
+ * the leader of a group that a caller awaits or that has never searched. Other leaders move up by `lead`.
  */
 const RANK = { begun: 0, pressing: 1, listing: 3, awaited: 5, other: 7, lead: 1 }
 

@@ -1,6 +1,6 @@
 /**
- * Allocates the slots of each source: one for a folder, plus a few for files and for follows. Readers, sends and replicas need no
- * slot. Pure.
+ * Allocates the slots of each source: one for a folder download, plus a few for file downloads and for follows. Readers, sends
+ * and replicas need no slot. Pure.
  */
 import type { PeerKey } from '../../../base/ports.ts'
 import type { DownloadKind, DownloadSnapshot } from './scheduler-types.ts'
@@ -16,12 +16,12 @@ export const SLOTS_PER_SOURCE: Readonly<Record<DownloadKind, number>> = {
 export class SourceSlots {
   /** The ids of the downloads that hold a slot, by kind and source. */
   readonly #holders = new Map<string, Set<string>>()
-  /** The account whose folder each source is serving. */
+  /** The account whose folder download each source is serving. */
   readonly #accounts = new Map<PeerKey, string>()
 
   /**
-   * A running file keeps its slots. The slots of a running folder are only reserved for its account, so an earlier folder of that
-   * account can preempt it.
+   * A running file download keeps its slots. The slots of a running folder download are only reserved for its account, so an
+   * earlier folder download of that account can preempt it.
    */
   constructor(running: readonly DownloadSnapshot[]) {
     for (const { id, kind, account, sources, turns } of running)

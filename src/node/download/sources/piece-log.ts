@@ -1,5 +1,5 @@
 /**
- * The pieces that a running download can serve, in the order in which it obtained them, for other downloaders to follow.
+ * The pieces that a running download can serve, in the order in which it obtained them, for other downloaders to subscribe to.
  * The pieces of a file are its blocks; those of a folder are groups of its small files.
  */
 import { Bitset } from '../../../base/bitset.ts'

@@ -1,12 +1,13 @@
 /**
- * Tracks the peers that may have a download or some files of its folder, and which of those peers have failed to deliver.
+ * Tracks the peers that may have a download's content or some files of its folder, and which of those peers have failed to
+ * deliver.
  */
 import type { PeerKey } from '../../../base/ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 
 /** The maximum number of a folder's files that are looked up in the catalog, sampled evenly. */
 const MAX_LOOKED_UP = 2_000
-/** The maximum number of holders of those files to use; the peers with the most files are chosen. */
+/** The maximum number of peers to use that have some of a folder's files; the peers with the most files are chosen. */
 const MAX_HOLDERS = 8
 const MAX_FOUND = 64
 

@@ -29,7 +29,9 @@ import {
 
 /** The maximum number of sessions per download, including sessions that are being opened. */
 const MAX_SESSIONS = 32
-/** Swarm peers are not admitted beyond this number of sessions, which leaves capacity for sources with the complete content. */
+/**
+ * Other downloaders are not admitted beyond this number of sessions, which leaves capacity for sources with the complete content.
+ */
 const MAX_SESSIONS_FOR_SWARM_PEERS = 24
 /** The number of neighbours that are tried with each network search. */
 const NEIGHBOURS_PER_SEARCH = 3
@@ -157,11 +159,11 @@ export class SourcePool {
       restrictedSignal,
       finder: {
         knownProviders: async () =>
-          (await this.#joinLocal())
+          (await this.#addLocalSource())
             ? [ports.self]
             : [
                 ...this.#chosen,
-                ...this.#joinFolder(),
+                ...this.#addFolderSwarmPeers(),
                 ...(this.allowsAnyPeer ? [...(await finder.knownProviders(cid)), ...peers] : [])
               ],
         // The name of an encrypted file is as secret as its key.
@@ -173,7 +175,7 @@ export class SourcePool {
         this.#swarmPeers.delete(peer)
         return this.addSource(peer)
       },
-      tryNeighbours: () => this.#joinNeighbours(),
+      tryNeighbours: () => this.#tryNeighbours(),
       hasRefusedOrIsBanned: peer => this.#isBanned(peer) || this.#retries.hasRefused(peer),
       sourcesHaveAllContent: () =>
         this.respondingCount > 0 && this.#ports.swarm?.()?.areAllMissingBlocksAvailable !== false
@@ -278,7 +280,7 @@ export class SourcePool {
       this.#receivedAt = this.#now()
       this.#ports.swarm?.()?.onBytes(peer, 0, this.#receivedAt)
     }
-    return this.#join(peer, signal => client.open(peer, { signal, onActivity, onRestricted }))
+    return this.#admitSource(peer, signal => client.open(peer, { signal, onActivity, onRestricted }))
   }
 
   /**
@@ -300,7 +302,7 @@ export class SourcePool {
     return [...this.#sources.values()].flatMap(({ peer, hasResponded }) => (hasResponded ? peer : []))
   }
 
-  /** Filters out the peers that have been tried without success, and swarm peers that have not responded. */
+  /** Filters out the peers that have been tried without success, and other downloaders that have not responded. */
   remainingCandidates(peers: readonly PeerKey[]): PeerKey[] {
     return peers.filter(
       peer =>
@@ -318,14 +320,17 @@ export class SourcePool {
    * Tries random neighbours as sources, only for the root node or listing. After that, the downloaders in a swarm find each
    * other.
    */
-  #joinNeighbours(): void {
+  #tryNeighbours(): void {
     const { neighbours, random, swarm, folderPool } = this.#ports
     if (neighbours === undefined || folderPool !== undefined || swarm?.() !== undefined) return
     for (const peer of sample(neighbours(), NEIGHBOURS_PER_SEARCH, random)) this.addSwarmPeer(peer)
   }
 
-  /** Adds the swarm peers of the folder's pool. @returns that pool's other sources, including recently failed ones */
-  #joinFolder(): PeerKey[] {
+  /**
+   * Adds the other downloaders from the folder download's source pool. @returns that pool's other sources, including recently
+   * failed ones
+   */
+  #addFolderSwarmPeers(): PeerKey[] {
     const { folderPool: folder } = this.#ports
     if (folder === undefined) return []
     const peers = folder.views().flatMap(({ peer, state }) => (state.status === 'banned' ? [] : peer))
@@ -337,11 +342,11 @@ export class SourcePool {
    * Adds this node as a source if it has the content, even if that was shared after the download began.
    * @returns whether no peer is needed
    */
-  async #joinLocal(): Promise<boolean> {
+  async #addLocalSource(): Promise<boolean> {
     const { local, self } = this.#ports
     const file = await local?.()
     if (file === undefined) return false
-    this.#join(self, async () => localSession(file))
+    this.#admitSource(self, async () => localSession(file))
     return !this.#departed.has(self)
   }
 
@@ -527,7 +532,7 @@ export class SourcePool {
     return this.#departed.get(peer)?.state.status === 'banned'
   }
 
-  #join(peer: PeerKey, open: (signal: AbortSignal) => Promise<BlockSession>): boolean {
+  #admitSource(peer: PeerKey, open: (signal: AbortSignal) => Promise<BlockSession>): boolean {
     if (this.isClosed || this.#sources.has(peer) || this.#sources.size >= MAX_SESSIONS) return false
     if (this.#isBanned(peer) || !this.#retries.mayTry(peer, this.#now())) return false
     const bytes = this.#departed.get(peer)?.bytes ?? 0
@@ -540,11 +545,11 @@ export class SourcePool {
       isSwarmPeer: this.#swarmPeers.has(peer)
     }
     this.#sources.set(peer, source)
-    this.track(this.#use(source, open).catch(error => this.removeFailedSource(source, error)))
+    this.track(this.#runSession(source, open).catch(error => this.removeFailedSource(source, error)))
     return true
   }
 
-  async #use(source: PooledSource, open: (signal: AbortSignal) => Promise<BlockSession>): Promise<void> {
+  async #runSession(source: PooledSource, open: (signal: AbortSignal) => Promise<BlockSession>): Promise<void> {
     const { signal } = source.ended
     const session = await open(signal)
     if (signal.aborted) return void (await session.close())

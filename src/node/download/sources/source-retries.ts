@@ -11,8 +11,8 @@ const CLOSED_BACKOFF_MS = 250
 /** The initial backoff for a useful source that timed out, in ms. */
 const TIMEOUT_BACKOFF_MS = 2_000
 /**
- * The initial backoff for a source that does not have the content, in ms. A file may be served only a moment after its link is
- * known.
+ * The initial backoff for a source that does not have the content, in ms. A file may become available a moment after its share
+ * link is known.
  */
 const REFUSED_BACKOFF_MS = 500
 const QUICK_REFUSALS = 4

@@ -14,7 +14,7 @@ const MIN_INTERVAL_MS = 1_000
 const MAX_INTERVAL_MS = 60_000
 /**
  * The network is searched when no known source has delivered for this long, in ms, or immediately when all have refused. A node
- * that restarts, or is dialled over a slow link, needs two or three seconds; `get` waits for 30.
+ * that restarts, or is dialled over a slow connection, needs two or three seconds; `get` waits for 30 s.
  */
 const NETWORK_SEARCH_DELAY_MS = 5_000
 /** The maximum interval between network searches, in ms. Unavailable content is searched for as long as the node runs. */

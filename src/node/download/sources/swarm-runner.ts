@@ -93,7 +93,7 @@ export class SwarmRunner {
     pool.onClosed(() => this.#requester.reset())
   }
 
-  /** The download rate in bytes/s. It includes unverified bytes, because one block can take a minute on a slow link. */
+  /** The download rate in bytes/s. It includes unverified bytes, because one block can take a minute on a slow connection. */
   get rate(): number {
     return this.#meter.rate(this.#now())
   }
@@ -120,12 +120,13 @@ export class SwarmRunner {
   /** Downloads from a source until it leaves the pool. @throws the error for which the source must be removed */
   async downloadFrom(source: PooledSource, session: BlockSession): Promise<void> {
     const { pieces, requestHave, isInFolder } = this.plan
-    // A folder discovers other downloaders even if it has few groups, because its large files need them too.
+    // A folder download discovers other downloaders even if it has few groups of small files, because its large files need those
+    // downloaders too.
     const isShared = pieces > 1 || requestHave === undefined
     if (source.isSwarmPeer && isShared) {
       // With many downloaders, the original source may be too busy to accept a connection.
       const finding = isInFolder ? undefined : this.#exchangePeers(source, session)
-      await Promise.all([finding, this.#follow(source, session)])
+      await Promise.all([finding, this.#trackSourcePieces(source, session)])
     } else {
       const requestedAt = this.#ports.clock.timers.uptime()
       const have = (await requestHave?.(session, source.ended.signal)) ?? 'all'
@@ -133,9 +134,9 @@ export class SwarmRunner {
       // Request the peer exchange first, or its response would queue behind the blocks.
       const finding = isShared ? this.#exchangePeers(source, session) : undefined
       const following = async (): Promise<void> => {
-        this.#add(source, have, hasRequested ? this.#ports.clock.timers.uptime() - requestedAt : undefined)
+        this.#addSource(source, have, hasRequested ? this.#ports.clock.timers.uptime() - requestedAt : undefined)
         if (hasRequested ? have !== 'all' : requestHave === undefined && this.#isPublic)
-          await this.#follow(source, session, true)
+          await this.#trackSourcePieces(source, session, true)
       }
       await Promise.all([finding, following()])
     }
@@ -210,7 +211,7 @@ export class SwarmRunner {
     return this.#ports.clock.steadyNow()
   }
 
-  #add(source: PooledSource, have: BlockAvailability, roundTripMs?: number): void {
+  #addSource(source: PooledSource, have: BlockAvailability, roundTripMs?: number): void {
     const { swarm } = this.plan
     source.ended.signal.throwIfAborted()
     if (!swarm.addSource(source.peer, have, this.#now())) throw new SourceRefusedError({ reason: 'busy' })
@@ -220,14 +221,14 @@ export class SwarmRunner {
   }
 
   /** Tracks the pieces that a source has. @param isAdded - whether the source is already in the swarm */
-  async #follow(source: PooledSource, session: BlockSession, isAdded = false): Promise<void> {
+  async #trackSourcePieces(source: PooledSource, session: BlockSession, isAdded = false): Promise<void> {
     const { cid, swarm, pieces, requestHave } = this.plan
     const { peer, ended, isSwarmPeer } = source
     const { signal } = ended
     let isKnown = isAdded
     const set = (have: BlockAvailability): void => {
       if (isKnown) swarm.onHave(peer, have)
-      else this.#add(source, have)
+      else this.#addSource(source, have)
       isKnown = true
     }
     let isFirst = true
@@ -309,7 +310,7 @@ export class SwarmRunner {
         this.pump()
         await this.#savePiece(source, session, piece, response)
       } else if (response.reason === 'not-found' && source.isSwarmPeer) {
-        // The peer reported having the piece, so its download has just finished or stopped. It is retried shortly.
+        // The peer reported having the piece, so its download has just finished or stopped. The peer is retried shortly.
         throw new SourceRefusedError(response)
       } else {
         swarm.onRefused(peer, [piece], response.reason, response.position, this.#now())
