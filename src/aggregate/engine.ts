@@ -214,7 +214,11 @@ export class AggregationEngine<Peer extends string | number> {
         this.drops.add('busy')
         this.#decline(from, id, 'busy')
       } else {
-        this.#openQuestion({ id, names, nonce, parent: from, hops: hops + 1, endsAt: now + timeLeftMs }, seen, now)
+        this.#openQuestion(
+          { id, names, nonce, parent: from, hops: hops + 1, endsAt: now + timeLeftMs },
+          seen,
+          now
+        )
       }
     }
   }
@@ -319,7 +323,11 @@ export class AggregationEngine<Peer extends string | number> {
     failed.addOmitted(answer.moreFailed)
   }
 
-  #rejectInvalidAnswer(question: OpenQuestion<Peer>, from: Peer, reason: 'bad-answer' | 'bad-signature'): void {
+  #rejectInvalidAnswer(
+    question: OpenQuestion<Peer>,
+    from: Peer,
+    reason: 'bad-answer' | 'bad-signature'
+  ): void {
     this.drops.add(reason)
     this.#strike(from, reason)
     this.#recordFailedLink(question, from, 'bad')

@@ -118,7 +118,12 @@ export class MemberCatalogs {
     for (const [provider, member] of [...this.#members]) {
       const senders = [...member.senders].reverse()
       if (member.kept === undefined || member.isMalformed || this.hasAllPagesOf(provider)) continue
-      if (!this.#init.isMember(provider) || !this.#hasCapacityFor(member.kept.head) || skip(provider, senders)) continue
+      if (
+        !this.#init.isMember(provider) ||
+        !this.#hasCapacityFor(member.kept.head) ||
+        skip(provider, senders)
+      )
+        continue
       yield { provider, seq: member.kept.head.seq, pages: this.#listMissingPages(member), senders }
     }
   }
@@ -263,7 +268,8 @@ export class MemberCatalogs {
     Object.assign(member, { kept, hashes: undefined, isMalformed: false })
     member.senders.clear()
     if (kept !== undefined && isRootOf(kept.head, before)) member.hashes = before
-    else if (kept === undefined ? keepsSeq === undefined : !this.#hasCapacityFor(kept.head)) this.#dropPages(provider)
+    else if (kept === undefined ? keepsSeq === undefined : !this.#hasCapacityFor(kept.head))
+      this.#dropPages(provider)
   }
 
   #storedHashes(provider: PeerKey): string[] {

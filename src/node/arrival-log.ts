@@ -79,7 +79,15 @@ export class ArrivalLog {
     if (files === 0) return
     const follow = this.#ports.follows().find(each => each.path === path)
     if (follow === undefined) this.#addArrival({ kind: 'download', id, name, path, files })
-    else this.#addArrival({ kind: 'follow', id: follow.id, name: follow.name, path, files, author: follow.author })
+    else
+      this.#addArrival({
+        kind: 'follow',
+        id: follow.id,
+        name: follow.name,
+        path,
+        files,
+        author: follow.author
+      })
   }
 
   #addArrival(added: Omit<Arrival, 'at'>): void {
@@ -93,7 +101,9 @@ export class ArrivalLog {
     )
     const before = earlier === undefined ? 0 : earlier.files
     const files = before === null || added.files === null ? null : before + added.files
-    this.#setArrivals([{ ...added, at, files }, ...this.#all.filter(each => each !== earlier)].slice(0, MAX_ARRIVALS))
+    this.#setArrivals(
+      [{ ...added, at, files }, ...this.#all.filter(each => each !== earlier)].slice(0, MAX_ARRIVALS)
+    )
   }
 
   #setArrivals(all: Arrival[]): void {

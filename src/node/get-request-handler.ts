@@ -40,7 +40,8 @@ export class GetRequestHandler {
     const { downloads } = this.#ports
     this.validate(request)
     const { kind, text } = parseTargetOrThrow(request.target)
-    if (kind === 'encrypted') return yield* this.#encryptedFiles.get({ ...request, target: text }, options.signal)
+    if (kind === 'encrypted')
+      return yield* this.#encryptedFiles.get({ ...request, target: text }, options.signal)
     const { gaps, ...target } = await this.#ports.targets.resolve(request.target, {
       ...options,
       findsName: true,

@@ -82,13 +82,16 @@ export class Lookups {
         if (event.type === 'done') {
           const absent = query ? unreachablePeersIn(event) : new Set<PeerKey>()
           const inspectOptions = { ...options, offline: request.offline, absent }
-          const results = view && (await this.#buildResultRows([...hits.values()], view, event, inspectOptions))
+          const results =
+            view && (await this.#buildResultRows([...hits.values()], view, event, inspectOptions))
           if (view && results) rows.replace(view.earlier.last, results)
           // Grouped results number only the folders that they show, so that a mistyped row number cannot download an entire
           // share.
           const numbered = request.group || request.rows ? [] : hitFolderRows(hits.values())
           const folders =
-            query && !view && (await this.#buildFolderResults([...hits.values()], query, numbered, inspectOptions))
+            query &&
+            !view &&
+            (await this.#buildFolderResults([...hits.values()], query, numbered, inspectOptions))
           const shown = new Set((folders || numbered).map(({ row }) => row))
           for (const folder of numbered) rows.set(folder.row, { ...folder, isHidden: !shown.has(folder.row) })
           if (event.next !== undefined) searches.skipRows(event.next, numbered.length)

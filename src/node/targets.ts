@@ -364,7 +364,9 @@ export class Targets {
         'this is a peer name; add a path (PEER/PATH), or list its files with: p2pnode browse PEER'
       )
     const kept =
-      (mayWait || isQueued) && identify === undefined && (await this.#resolveFromMemberCatalog(peer, cleanPath(path)))
+      (mayWait || isQueued) &&
+      identify === undefined &&
+      (await this.#resolveFromMemberCatalog(peer, cleanPath(path)))
     if (kept) return kept
     if (unanswered?.get(peer) === Infinity)
       throw unreachableError(`${this.nickname(peer) ?? peer} cannot be reached`, 'peer-unreachable')
@@ -375,7 +377,12 @@ export class Targets {
         throw error
       })
     const { cid, name = cid, restricted } = target
-    await this.#recordLinkProviders({ cid, name, ...(restricted && { restricted }), addresses: [`/p2p/${peer}`] })
+    await this.#recordLinkProviders({
+      cid,
+      name,
+      ...(restricted && { restricted }),
+      addresses: [`/p2p/${peer}`]
+    })
     return { ...target, from: peer }
   }
 

@@ -74,7 +74,9 @@ export class KnownProviders {
     const smallest = this.#providers().at(-1)
     const entries = smallest === undefined ? Infinity : this.#options.entriesOf(smallest)
     if (entries > this.limits.maxProviderEntries) return []
-    return this.#findNearbyProviders(node, entries).flatMap(({ provider, isCached }) => (isCached ? provider : []))
+    return this.#findNearbyProviders(node, entries).flatMap(({ provider, isCached }) =>
+      isCached ? provider : []
+    )
   }
 
   /** Returns the providers that `node` knows of: its neighbours, the cached providers, and the largest of the others. */

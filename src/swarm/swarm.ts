@@ -484,7 +484,11 @@ export class Swarm {
    * Among the blocks requested from other sources, returns the one that would arrive last, if `source` can deliver it in half the
    * time.
    */
-  #pickSlowestBlock(source: SwarmSource, now: number, isEligible: (block: number) => boolean): number | undefined {
+  #pickSlowestBlock(
+    source: SwarmSource,
+    now: number,
+    isEligible: (block: number) => boolean
+  ): number | undefined {
     let worst: number | undefined
     let worstMs = 2 * etaMs(source, source.requested.size + 1, now)
     for (const [block, { requestedFrom, held }] of this.#table.inFlight) {

@@ -170,13 +170,18 @@ export class Testnet implements AsyncDisposable {
     const apply = (): Promise<void> => this.#applyPartition(this.#runningNodes)
     this.#partitioning = this.#partitioning.then(apply, apply)
     await this.#partitioning
-    await this.#waitForEachNode(this.#runningNodes, 'to have no connection to another group', {}, async node => {
-      const peers = new Set((await node.peers()).map(({ peerId }) => peerId))
-      const across = this.nodes.filter(
-        ({ index, peerId }) => peers.has(peerId) && this.#partition.separates(node.index, index)
-      )
-      if (across.length > 0) throw new Error(`it is connected to ${across.map(nameOf).join(', ')}`)
-    })
+    await this.#waitForEachNode(
+      this.#runningNodes,
+      'to have no connection to another group',
+      {},
+      async node => {
+        const peers = new Set((await node.peers()).map(({ peerId }) => peerId))
+        const across = this.nodes.filter(
+          ({ index, peerId }) => peers.has(peerId) && this.#partition.separates(node.index, index)
+        )
+        if (across.length > 0) throw new Error(`it is connected to ${across.map(nameOf).join(', ')}`)
+      }
+    )
   }
 
   /**
@@ -246,10 +251,15 @@ export class Testnet implements AsyncDisposable {
   /** Waits until the catalog of every running node has `entries` entries, its own included. */
   async caughtUp(entries: number, within: number | WaitOptions = {}): Promise<void> {
     const options = typeof within === 'number' ? { within } : within
-    await this.#waitForEachNode(this.#runningNodes, `to have ${entries} catalog entries`, options, async node => {
-      const { catalogue } = await node.status()
-      if (catalogue.entries !== entries) throw new Error(`the catalog has ${catalogue.entries}`)
-    })
+    await this.#waitForEachNode(
+      this.#runningNodes,
+      `to have ${entries} catalog entries`,
+      options,
+      async node => {
+        const { catalogue } = await node.status()
+        if (catalogue.entries !== entries) throw new Error(`the catalog has ${catalogue.entries}`)
+      }
+    )
   }
 
   /** Waits until a cid is in the catalog of `nodes`; by default, of every running node. */

@@ -302,7 +302,7 @@ describe('a node that fetches files from hostile servers', () => {
     })
   }
 
-  it("saves a file in the downloads folder even if the name in the share link is a path traversal", async () => {
+  it('saves a file in the downloads folder even if the name in the share link is a path traversal', async () => {
     const offer = randomServedFile(100, 9)
     const host = await server(offer)
     const { path } = await siege.node.get({ target: linkTo(offer.manifest.root, host, '../../etc/passwd') })

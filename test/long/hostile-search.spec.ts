@@ -270,7 +270,7 @@ describe('a search link with a hostile peer', () => {
   })
 })
 
-describe("a node that enforces peer bans and a neighbour limit", () => {
+describe('a node that enforces peer bans and a neighbour limit', () => {
   let siege: Siege
   let laterMs = 0
   before(async () => {

@@ -314,7 +314,8 @@ export class SqliteDownloadedFileIndex implements DownloadedFileIndex {
 
   #ensureOpen(): OpenState {
     if (this.#isClosed) throw stoppingError()
-    if (this.#open === undefined) this.#withErrorHandling(() => this.#file.runWithRecovery(() => this.#file.connection))
+    if (this.#open === undefined)
+      this.#withErrorHandling(() => this.#file.runWithRecovery(() => this.#file.connection))
     return this.#open as OpenState
   }
 

@@ -108,7 +108,9 @@ export class PrivacyLedgerDatabase {
       if (statSync(path).size % PAGE_BYTES !== 0 && !existsSync(`${path}-wal`))
         return this.#file.quarantine(new Error(`${path} is truncated`))
       try {
-        const [json] = this.#runAfterReplay(() => this.#file.arrayRowStatement('select json from state').all()).flat()
+        const [json] = this.#runAfterReplay(() =>
+          this.#file.arrayRowStatement('select json from state').all()
+        ).flat()
         if (json !== undefined) this.state = JSON.parse(json as unknown as string)
       } catch (error) {
         if (error instanceof SyntaxError) this.#file.quarantine(error)

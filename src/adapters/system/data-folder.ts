@@ -51,7 +51,7 @@ export interface DataFolder {
 
 /**
  * @param onError - receives the error if the format number cannot be stored, which is not fatal: a node must start on a full disk
- * @throws NodeError `conflictError` for a newer format, or when another node uses the folder, naming its process; `disk` when it
+ * @throws NodeError `conflict` for a newer format, or when another node uses the folder, naming its process; `disk` when it
  *   cannot be used
  */
 export async function openDataFolder(path: string, onError?: (error: unknown) => void): Promise<DataFolder> {
@@ -81,7 +81,7 @@ export async function openDataFolder(path: string, onError?: (error: unknown) =>
   }
 }
 
-/** Returns a `conflictError` error, because systemd does not restart the node after that error's exit code. */
+/** Returns a `conflict` error, because systemd does not restart the node after that error's exit code. */
 function folderLostError(path: string): NodeError {
   const message = `the data folder ${path} was deleted, moved or replaced, so the node has stopped. Put the folder back before you start the node again; otherwise the next start creates a new identity outside any group`
   return conflictError(message, 'data-folder-lost')

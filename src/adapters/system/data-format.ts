@@ -13,7 +13,7 @@ export const DATA_FORMAT_VERSION = 5
 
 /**
  * @returns whether the current format number is stored. Releases up to 0.2.0 stored none.
- * @throws NodeError `conflictError` for a newer format; `disk` if the number cannot be read
+ * @throws NodeError `conflict` for a newer format; `disk` if the number cannot be read
  */
 export async function checkFormatVersion(folder: string): Promise<boolean> {
   const text = await readFormat(folder)

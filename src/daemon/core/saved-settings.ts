@@ -118,7 +118,7 @@ export class SavedSettings {
     }))
   }
 
-  /** @returns the name as `list` spells it. @throws NodeError `bad-input`, `conflictError` or `disk` */
+  /** @returns the name as `list` spells it. @throws NodeError `bad-input`, `conflict` or `disk` */
   async set(name: string, value: SettingValue): Promise<string> {
     const row = rowNamed(name)
     const fixedBy = this.#fixedBy(row)

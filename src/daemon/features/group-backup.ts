@@ -234,7 +234,11 @@ export class GroupBackups {
    * Merges the backup's group state with the data folder's state of the same group, which may have later invitations, member
    * removals and a later membership ticket.
    */
-  async #mergeGroupState({ state }: Membership, self: PeerKey, local: SavedGroup | undefined): Promise<Membership> {
+  async #mergeGroupState(
+    { state }: Membership,
+    self: PeerKey,
+    local: SavedGroup | undefined
+  ): Promise<Membership> {
     if (local === undefined) return await this.#openMembership(state, self)
     const isOwnTicket = (await statements.invitationOf(local.ticket, state.id, self)) !== undefined
     const founder = state.founder ?? local.founder

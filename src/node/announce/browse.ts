@@ -28,7 +28,7 @@ export interface BrowseInit {
  * Yields the entries of `peer` in page order. An entry that changes during the listing is yielded in either its old or its new
  * state.
  *
- * @throws NodeError `unreachableError` if the peer does not respond, `bad-content` if its response does not match its head
+ * @throws NodeError `unreachable` if the peer does not respond, `bad-content` if its response does not match its head
  */
 export async function* browse(peer: PeerKey, init: BrowseInit, signal: AbortSignal): AsyncGenerator<Entry> {
   const request = init.links.request.bind(init.links)
@@ -165,7 +165,7 @@ function entriesOf(peer: PeerKey, page: Uint8Array): Entry[] {
   }
 }
 
-/** Wraps a request failure as `unreachableError`. If this node aborted the request, the error is returned unchanged. */
+/** Wraps a request failure as `unreachable`. If this node aborted the request, the error is returned unchanged. */
 function requestFailed(peer: PeerKey, signal: AbortSignal, cause: unknown): unknown {
   if (signal.aborted) return cause
   return new NodeError(

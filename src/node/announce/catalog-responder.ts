@@ -82,7 +82,11 @@ export class CatalogResponder {
     return provider === self ? own.pageList() : others?.pageList(provider)
   }
 
-  async #buildPageListResponse(from: PeerKey, list: PageList | undefined, signal: AbortSignal): Promise<CatalogMessage> {
+  async #buildPageListResponse(
+    from: PeerKey,
+    list: PageList | undefined,
+    signal: AbortSignal
+  ): Promise<CatalogMessage> {
     if (list == null) {
       this.counts.add('unknown')
       return { type: 'unknown' }

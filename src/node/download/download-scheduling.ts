@@ -200,7 +200,11 @@ export class DownloadScheduling {
     if (hasGranted) this.#gate.wake()
   }
 
-  #describeLackOfSpace(item: DownloadItem, { disk }: DownloadSnapshot, all: readonly DownloadSnapshot[]): Problem {
+  #describeLackOfSpace(
+    item: DownloadItem,
+    { disk }: DownloadSnapshot,
+    all: readonly DownloadSnapshot[]
+  ): Problem {
     const { id, bytes } = disk as DiskClaim
     const running = all.filter(
       each => each.disk?.id === id && this.#schedule?.decisions.get(each.id)?.action === 'run'

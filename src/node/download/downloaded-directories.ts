@@ -122,7 +122,10 @@ export class DownloadedDirectories {
     return listed
   }
 
-  async #requestListing(place: RemotePath, apart: ReadonlyMap<string, string>): Promise<FolderContents | undefined> {
+  async #requestListing(
+    place: RemotePath,
+    apart: ReadonlyMap<string, string>
+  ): Promise<FolderContents | undefined> {
     const { files, remotePaths, clock, onError } = this.#ports
     if (this.#unreachable.has(place.peer)) return undefined
     using limit = timeLimit(clock, LIST_TIMEOUT_MS)

@@ -14,7 +14,7 @@ type Ports = Pick<DownloadsOptions, 'folder' | 'dataFolder'> & FolderSeparationP
 /**
  * Chooses the destination of a request.
  *
- * @throws NodeError `bad-input`, or `conflictError` if the download would replace the files of a follow
+ * @throws NodeError `bad-input`, or `conflict` if the download would replace the files of a follow
  */
 export async function chooseDestination(
   request: DownloadRequest,

@@ -96,7 +96,10 @@ export class FolderVersionServer {
    * @throws NodeError `disk`
    */
   restoreToHistory(version: FolderVersion): Promise<void> {
-    return this.#rewriteHistory(version.share, runs => [...runs, ...(version.history ?? [historyPointOf(version)])])
+    return this.#rewriteHistory(version.share, runs => [
+      ...runs,
+      ...(version.history ?? [historyPointOf(version)])
+    ])
   }
 
   #rewriteHistory(share: string, change: (runs: RunCheckpoint[]) => RunCheckpoint[]): Promise<void> {

@@ -97,7 +97,7 @@ export class FollowedCopy implements CopyObserver {
   /**
    * Switches to the new path of a local copy that was renamed.
    *
-   * @throws NodeError `conflictError` if the follow cannot continue there
+   * @throws NodeError `conflict` if the follow cannot continue there
    */
   async #relocate(signal: AbortSignal): Promise<void> {
     const { files, placed, destinations, downloads, reshares, save } = this.#ports

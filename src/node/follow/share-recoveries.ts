@@ -121,7 +121,7 @@ export class ShareRecoveries {
 
   /**
    * Starts a recovery, and resolves once the request is stored; the recovery continues in the background.
-   * @throws NodeError `not-found`, `conflictError` or `disk`
+   * @throws NodeError `not-found`, `conflict` or `disk`
    */
   async recover(target: string): Promise<Share> {
     const { shares, files, destinations } = this.#ports

@@ -61,7 +61,9 @@ export class GroupFolderDirectories {
         nameKey(basename(output)) === nameKey(safe) ||
         (await this.hasMarker({ id, path: output }))
       return await realPath(
-        isItself ? resolve(output) : ((await this.#findMarkedDirectory(output, id, safe)) ?? join(output, safe))
+        isItself
+          ? resolve(output)
+          : ((await this.#findMarkedDirectory(output, id, safe)) ?? join(output, safe))
       )
     }
     const marked = await this.#findMarkedDirectory(downloadsFolder, id, safe)
@@ -93,7 +95,7 @@ export class GroupFolderDirectories {
   /**
    * Finds the directory in `parent` that has the folder's marker. If several do, chooses the directory called `name`.
    *
-   * @throws NodeError `conflictError` if several have the marker and none is called `name`
+   * @throws NodeError `conflict` if several have the marker and none is called `name`
    */
   async #findMarkedDirectory(parent: string, id: string, name: string): Promise<string | undefined> {
     const marked: string[] = []

@@ -63,7 +63,7 @@ export function shortFolderId({ id }: { id: string }): string {
 /**
  * Finds a folder by id prefix or name.
  *
- * @throws NodeError `not-found`, or `conflictError` if several folders match
+ * @throws NodeError `not-found`, or `conflict` if several folders match
  */
 export function findFolderByIdOrName<Folder extends { id: string; name: string }>(
   text: string,

@@ -123,7 +123,9 @@ export class GroupFolders implements GroupFoldersApi {
   }
 
   async list(): Promise<GroupFolder[]> {
-    const views = await Promise.all((await this.#listKnownFolders()).map(folder => this.#renderFolder(folder)))
+    const views = await Promise.all(
+      (await this.#listKnownFolders()).map(folder => this.#renderFolder(folder))
+    )
     return views.sort((a, b) => a.name.localeCompare(b.name) || a.id.localeCompare(b.id))
   }
 
@@ -200,7 +202,9 @@ export class GroupFolders implements GroupFoldersApi {
   onReceipt(from: PeerKey, share: string, stored: Uint8Array): Promise<void> {
     const receipt = Buffer.from(stored).toString('hex')
     return this.#queue.run('all', async () => {
-      const saved = this.#listJoinedFolders().find(each => each.isInbox && each.creator === from && each.share === share)
+      const saved = this.#listJoinedFolders().find(
+        each => each.isInbox && each.creator === from && each.share === share
+      )
       if (saved === undefined || saved.receipt === receipt || !this.#isRunning) return
       await this.#store({ ...saved, receipt })
       this.#ports.onChange()
@@ -445,7 +449,10 @@ export class GroupFolders implements GroupFoldersApi {
     // Omit inboxes that their creator has left, because no device would receive the submitted files.
     return [...known.values()].filter(
       ({ id, isInbox, creator, shares }) =>
-        !isInbox || creator === self || shares.has(creator) || this.#listJoinedFolders().some(each => each.id === id)
+        !isInbox ||
+        creator === self ||
+        shares.has(creator) ||
+        this.#listJoinedFolders().some(each => each.id === id)
     )
   }
 

@@ -15,7 +15,7 @@ const SHORT_PEER = 4
  * @param input - a label (case-insensitive), an invitation's id or `~abcdef`, or a device: its PeerId, `ana~7f3k` or `~7f3k`. A
  *   bare nickname, which a device chooses itself, matches only an invitation whose label was lost.
  * @param self - this node, whose nickname matches its own invitation if nothing else matches
- * @throws NodeError `not-found`; `conflictError` if several invitations match, because a removal cannot be undone
+ * @throws NodeError `not-found`; `conflict` if several invitations match, because a removal cannot be undone
  */
 export function resolveMember(members: readonly GroupMember[], input: string, self?: string): GroupMember {
   const exact = members.filter(({ label, id, isRemoved }) => (label === input && !isRemoved) || id === input)
@@ -42,7 +42,7 @@ export function resolveMember(members: readonly GroupMember[], input: string, se
  * Returns the offline device that `input` identifies. Online matches are skipped, because a replaced device often has its
  * successor's nickname.
  *
- * @throws NodeError `not-found`, `conflictError`
+ * @throws NodeError `not-found`, `conflict`
  */
 export function resolveOfflineDevice(members: readonly GroupMember[], input: string): GroupDevice {
   const named = members

@@ -119,7 +119,8 @@ export class Roster {
   }
 
   onRecordsRequested(by: PeerKey, peers: readonly PeerKey[]): void {
-    for (const peer of peers) if (this.recordOf(peer) !== undefined) this.#ensureNeighbour(by).wanted.add(peer)
+    for (const peer of peers)
+      if (this.recordOf(peer) !== undefined) this.#ensureNeighbour(by).wanted.add(peer)
   }
 
   /** Marks all device states for resending to a neighbour that may have missed a message. */

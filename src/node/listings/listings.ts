@@ -235,7 +235,8 @@ export class Listings {
       readFolder(folders.pages(peer, path, depth, { signal, publicOnly, offline }), path, depth)
     try {
       // A single item is not cached, because it is cheap to request, and a download needs its current cid.
-      if (depth !== 'item') return await this.#getOrLoadListing(`${sourceKey} ${depth} ${path}`, options, read)
+      if (depth !== 'item')
+        return await this.#getOrLoadListing(`${sourceKey} ${depth} ${path}`, options, read)
       return await read(AbortSignal.any([options.signal, this.#stopped.signal]))
     } catch (error) {
       if (!(error instanceof ListUnsupportedError)) throw error

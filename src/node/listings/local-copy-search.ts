@@ -98,7 +98,10 @@ export class LocalCopySearch {
   }
 
   /** Returns the candidates that exist on disk, with their actual size and date. Undefined if the disk times out. */
-  async #statCandidates({ root }: LocalCopy, candidates: readonly Candidate[]): Promise<ListedEntry[] | undefined> {
+  async #statCandidates(
+    { root }: LocalCopy,
+    candidates: readonly Candidate[]
+  ): Promise<ListedEntry[] | undefined> {
     if (candidates.length === 0) return []
     const { files, clock, stopped, onError } = this.#ports
     using limit = timeLimit(clock, DISK_TIMEOUT_MS, stopped)

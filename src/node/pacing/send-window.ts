@@ -96,7 +96,8 @@ export class SendWindow {
     // Per round trip, the window at most halves or triples.
     if (rttMs > this.#targetMs)
       this.#resizeWindow(Math.max(fitting, Math.min(this.#size, inFlight) - acknowledged / 2))
-    else if (isLimited && fitting > this.#size) this.#resizeWindow(Math.min(fitting, this.#size + 2 * acknowledged))
+    else if (isLimited && fitting > this.#size)
+      this.#resizeWindow(Math.min(fitting, this.#size + 2 * acknowledged))
   }
 
   #measureRate(bytes: number, rttMs: number, now: number): void {

@@ -142,7 +142,7 @@ export function isLocalOnly({ isOnline, bootstrap = [], internet }: Reachability
   return !isOnline && bootstrap.length === 0 && internet?.state !== 'on'
 }
 
-/** Whether this node has a public address, but no evidence that peers can dial it. */
+/** Whether this node has a public address other than a WebSocket address, but no evidence that peers can dial it. */
 export function mayBeFirewalled({
   hasAddress,
   test,

@@ -147,7 +147,10 @@ export class HandOverPlan {
     this.#covered.push({ original, provider })
   }
 
-  async #recordCoveredFiles(original: Pick<OriginalFile, 'cid' | 'path'>, signal: AbortSignal): Promise<void> {
+  async #recordCoveredFiles(
+    original: Pick<OriginalFile, 'cid' | 'path'>,
+    signal: AbortSignal
+  ): Promise<void> {
     const { files, leftOut } = await this.#ports.originals.compareWithDisk(original, signal)
     this.#contents.set(original.cid, files)
     for (const { path, reason } of leftOut) this.excluded.set(path, reason)

@@ -91,7 +91,8 @@ export class HeldReplicas {
   resumeAndRehash(): void {
     const { files, clock, options } = this.#ports
     const replicas = files.heldReplicas()
-    for (const file of replicas) if (!file.copy.hasAll && !this.#removals.isBusy(file)) this.#resumeFetch(file)
+    for (const file of replicas)
+      if (!file.copy.hasAll && !this.#removals.isBusy(file)) this.#resumeFetch(file)
     for (const file of replicasDueForRehash(replicas, clock.now(), options.checkMs))
       if (this.#jobs.rehashState(file) !== 'running') this.#jobs.rehash(file)
   }

@@ -61,7 +61,8 @@ export class HolderPolls {
     const all = files.activeFiles().flatMap(file => file.holders.map(holder => ({ file, holder })))
     for (const [peer, until] of this.#pausedUntil) if (until <= uptime()) this.#pausedUntil.delete(peer)
     for (const [peer, held] of Map.groupBy(all, ({ holder }) => holder.peer))
-      if (!this.#rounds.isBusy(peer)) this.#rounds.run(peer, () => this.#pollDueReplicas(peer, held)).catch(onError)
+      if (!this.#rounds.isBusy(peer))
+        this.#rounds.run(peer, () => this.#pollDueReplicas(peer, held)).catch(onError)
     return all.some(each => each.holder.polledAt === undefined || isInProgress(each))
   }
 

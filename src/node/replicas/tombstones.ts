@@ -53,7 +53,7 @@ export class Tombstones {
     return (order.issuedAt ?? 0) <= (this.get(order)?.issuedAt ?? -1)
   }
 
-  /** Revokes one of this node's replica orders. @returns the holders that could not be reached */
+  /** Revokes one of this node's replica orders. @returns the holders that have not confirmed the revocation */
   async revoke({ order, holders }: ReplicatedFile): Promise<PeerKey[]> {
     const { signers, clock } = this.#ports
     const { cid, author, issuedAt = 0 } = order

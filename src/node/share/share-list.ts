@@ -24,7 +24,7 @@ import {
 import { containsRealPath, isInside, pathInside } from './share-refusals.ts'
 import { ShareUpdates } from './share-updates.ts'
 
-/** The interval between checks of the share roots, in ms. A remounted drive is detected within this time. */
+/** The interval between checks of the share roots, which detect a remounted drive, in ms. */
 const ROOT_CHECK_MS = 10_000
 /** The interval between full rescans, which find the changes that the watchers missed, in ms. */
 const RESCAN_MS = 5 * 60_000
@@ -357,7 +357,8 @@ export class ShareList {
     for (const share of this.all()) share.check(RESCAN_MS).catch(this.#onError)
     // Joining or leaving a group folder changes which downloads are announced without their individual files.
     this.#ports.library.refresh()
-    if (this.#ports.clock.timers.uptime() - this.#prunedAt >= PRUNE_MS) this.#pruneHashes().catch(this.#onError)
+    if (this.#ports.clock.timers.uptime() - this.#prunedAt >= PRUNE_MS)
+      this.#pruneHashes().catch(this.#onError)
   }
 
   readonly #onError = (error: unknown): void => this.#ports.onError?.(error)

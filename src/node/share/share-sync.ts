@@ -235,7 +235,12 @@ export class ShareSync implements ActiveShare {
     const ledgerGap = this.#wasIdle ? undefined : this.#ports.ledger.gapFor(this.saved)
     const files = this.#files.view(this.#state(), ledgerGap)
     const { notes } = this.#scan
-    const view = { ...files, ...notes, remarks: [...notes.remarks, ...files.remarks], ...this.#listWaitingFiles() }
+    const view = {
+      ...files,
+      ...notes,
+      remarks: [...notes.remarks, ...files.remarks],
+      ...this.#listWaitingFiles()
+    }
     if (this.saved.includeReceived) view.includeReceived = true
     // Without a file count, `kept` (the files that can be recovered from peers) is shown only while the files are being fetched
     // or the folder is missing.

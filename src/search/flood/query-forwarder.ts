@@ -65,7 +65,12 @@ export class QueryForwarder<Peer> {
     round.isRateLimited = isShort
   }
 
-  #forwardSweep(round: FloodRound<Peer>, fields: ForwardedFields, targets: readonly Peer[], now: number): void {
+  #forwardSweep(
+    round: FloodRound<Peer>,
+    fields: ForwardedFields,
+    targets: readonly Peer[],
+    now: number
+  ): void {
     const { onDropped, neighbours } = this.#options
     const { query } = round
     const cost = rateLimitCostOf({ ...fields, budget: 0, receipts: query.receipts })

@@ -15,7 +15,7 @@ import type { StoreSearch } from './store-search.ts'
 
 /**
  * The maximum overhead of an entry beyond `estimateEntryBytes`, in bytes: as an item of a `find` response, and as a flood hit, which a relay
- * measures as a separate frame.
+ * measures as a separate frame. A hit's nickname is counted separately.
  */
 const LISTED_BYTES = 48
 const HIT_BYTES = LISTED_BYTES + 72

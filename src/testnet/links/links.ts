@@ -53,7 +53,8 @@ export class Links implements Disposable {
   /** Sets the conditions of a link. Omitted options take the network's default. @throws RangeError for invalid conditions */
   set(a: number, b: number, options: LinkOptions): void {
     const conditions = conditionsOf(options, this.#default)
-    for (const direction of this.#bothDirections(a, b)) direction.updatePipe((pipe, now) => pipe.set(conditions, now))
+    for (const direction of this.#bothDirections(a, b))
+      direction.updatePipe((pipe, now) => pipe.set(conditions, now))
   }
 
   cut(a: number, b: number): void {

@@ -68,7 +68,7 @@ describe('readCaptureDate', () => {
     for (const file of [heif(0), heif(800_000), jpeg, png]) assert.equal(await dateOf(file), date)
   })
 
-  it("dates a video by its Apple creation date tag, or else by its header", async () => {
+  it('dates a video by its Apple creation date tag, or else by its header', async () => {
     const seconds = (date - Date.UTC(1904, 0)) / 1_000
     assert.equal(await dateOf(movie(seconds)), date)
     assert.equal(await dateOf(movie(seconds, apple)), Date.UTC(2021, 2, 4, 8))

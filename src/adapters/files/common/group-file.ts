@@ -1,6 +1,5 @@
 /**
- * Stores `group.json`. Unlike other state files, a damaged one is never reset, because the node would then start in the open
- * network.
+ * Stores `group.json`. A damaged file is never reset, because the node would then start in the open network.
  */
 import { readFile } from 'node:fs/promises'
 import * as z from 'zod'

@@ -104,7 +104,10 @@ export class WriteThread {
     await Promise.all(this.#threads.values().map(thread => thread.stop()))
   }
 
-  async #finalizeOnDisk(gate: DiskGate | undefined, files: FileToFinalize[]): Promise<BatchResponse['results']> {
+  async #finalizeOnDisk(
+    gate: DiskGate | undefined,
+    files: FileToFinalize[]
+  ): Promise<BatchResponse['results']> {
     // One buffer is transferred, instead of one being cloned for each file.
     const memory = Buffer.allocUnsafeSlow(files.reduce((sum, { bytes }) => sum + (bytes?.length ?? 0), 0))
     let end = 0

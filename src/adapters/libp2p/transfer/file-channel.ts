@@ -413,7 +413,8 @@ export class FileChannel {
     if ((pending.unwanted ?? 0) > MAX_UNWANTED_BYTES)
       throw new SourceError({ code: 'closed', reason: 'cancelled' })
     if ('restricted' in response && response.restricted && !pending.cancelled) pending.onRestricted?.()
-    const isLast = !(pending.cancelled && response.type === 'node') && this.#deliverResponse(pending, response, bytes)
+    const isLast =
+      !(pending.cancelled && response.type === 'node') && this.#deliverResponse(pending, response, bytes)
     if (isLast) this.#pending.delete(response.id)
     if (isLast && !pending.cancelled) this.#release(pending)
     if (!isLast && !pending.cancelled) return

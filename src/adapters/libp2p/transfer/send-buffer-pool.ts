@@ -2,7 +2,7 @@
  * Buffers for the blocks of one stream. A buffer is reused once the client must have received its content.
  *
  * libp2p does not report when it has released a buffer, and allocating 1 MiB per block is more than half of the cost of serving,
- * mostly in garbage collection. But the protocol (../../wire/SPEC.md, 5) guarantees that a client that requests more has received
+ * mostly in garbage collection. But the protocol (../../../wire/SPEC.md, 5) guarantees that a client that requests more has received
  * all its earlier blocks except the last MAX_STREAM_IN_FLIGHT_BYTES. The client may skip a block that was in flight when it was cancelled,
  * so that buffer is not reused. A client that violates the rule receives only bytes of other blocks sent to itself, because the
  * pool never holds another peer's data.

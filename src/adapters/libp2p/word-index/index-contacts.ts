@@ -86,8 +86,8 @@ export class IndexContacts {
   }
 
   /**
-   * Returns the addresses that the requester may see, narrowest scope first: private ones only for a requester on a local
-   * network, and loopback ones only for a requester on this machine.
+   * Returns up to MAX_CONTACT_ADDRESSES addresses that the requester may see, narrowest scope first: private ones only for a
+   * requester on a local network, and loopback ones only for a requester on this machine.
    */
   #visibleTo(known: readonly ScopedAddress[], requester: PeerKey): string[] {
     const scopes = scopesVisibleTo(this.#host, requester)

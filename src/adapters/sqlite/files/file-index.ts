@@ -115,7 +115,11 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
   async changeEntries(id: string, added: readonly Entry[], removed: readonly EntryKey[]): Promise<void> {
     const count = added.length + removed.length
     const section = { id, name: '', root: '' }
-    await this.#runSectionTask({ kind: 'entries', section, added, removed }, () => count <= INLINE_ROWS, count)
+    await this.#runSectionTask(
+      { kind: 'entries', section, added, removed },
+      () => count <= INLINE_ROWS,
+      count
+    )
   }
 
   async setTags(id: string, tags: ReadonlyArray<[id: number, tags: MusicMetadata]>): Promise<void> {

@@ -207,7 +207,11 @@ export class IndexReader {
   }
 
   *names(id: string, folder: string, from: string): Generator<string> {
-    const [[folderId] = []] = this.select<[number]>(FOLDER_ID.slice(1, -1), this.#getSectionNumber(id), folder)
+    const [[folderId] = []] = this.select<[number]>(
+      FOLDER_ID.slice(1, -1),
+      this.#getSectionNumber(id),
+      folder
+    )
     for (let next: string | undefined = escapeName(from); folderId !== undefined && next !== undefined; ) {
       const names: string[] = this.select<[string]>(
         `${NAMES} order by 1 limit ${GROUP_ROWS}`,

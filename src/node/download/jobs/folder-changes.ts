@@ -19,7 +19,7 @@ import type { FetchListing, LocalVersion } from './folder-listing.ts'
 
 export const MAX_FOLLOWED_FILES = 250_000
 
-/** The index row states that a follow retries on every update. Rows in other states are checked only when their files change. */
+/** The index row states that a follow retries on every update. An incremental update checks other rows only if they changed. */
 const RETRIED: readonly RowState[] = ['pending', 'waiting', 'skipped', 'unavailable']
 const UNSETTLED: readonly RowState[] = [...RETRIED, 'edited', 'conflict', 'orphan']
 

@@ -319,7 +319,8 @@ export class FolderJob implements Job {
     const grouped = groups.waitUntilDoneOrUnavailable().catch(() => undefined)
     // Small files come first, unless that would idle a source that has only some of the files.
     const expected = this.#ports.expectedPeers()
-    if (left.every(file => this.#filterPeersWithFile(file, expected).length === expected.length)) await grouped
+    if (left.every(file => this.#filterPeersWithFile(file, expected).length === expected.length))
+      await grouped
     for (;;) {
       await forEachLimit(left, CONCURRENT_FILES, async file => {
         this.#unstarted.delete(file)

@@ -625,7 +625,10 @@ export class LocalCopyUpdater {
   }
 
   async #prepareTrash(step: StepOutcome): Promise<ReplacedFile> {
-    const old = await this.#prepareReplacedFile(this.#absolute(savedPathOf(step.row)), step.found as InspectedFile)
+    const old = await this.#prepareReplacedFile(
+      this.#absolute(savedPathOf(step.row)),
+      step.found as InspectedFile
+    )
     this.#trashed.set(step, old.trashed)
     return old
   }

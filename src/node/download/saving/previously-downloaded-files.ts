@@ -78,7 +78,9 @@ export class PreviouslyDownloadedFiles {
     try {
       for (const copy of this.#copies)
         for (const row of placed.rowsWithCid(copy.id, cid)) {
-          const found = isFolderRow(row) ? this.#openReusableFolder(copy, row) : (await this.#open(copy, row))?.file
+          const found = isFolderRow(row)
+            ? this.#openReusableFolder(copy, row)
+            : (await this.#open(copy, row))?.file
           if (found !== undefined) return found
         }
     } catch (error) {

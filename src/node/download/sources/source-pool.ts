@@ -549,7 +549,10 @@ export class SourcePool {
     return true
   }
 
-  async #runSession(source: PooledSource, open: (signal: AbortSignal) => Promise<BlockSession>): Promise<void> {
+  async #runSession(
+    source: PooledSource,
+    open: (signal: AbortSignal) => Promise<BlockSession>
+  ): Promise<void> {
     const { signal } = source.ended
     const session = await open(signal)
     if (signal.aborted) return void (await session.close())

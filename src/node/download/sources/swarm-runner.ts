@@ -134,7 +134,11 @@ export class SwarmRunner {
       // Request the peer exchange first, or its response would queue behind the blocks.
       const finding = isShared ? this.#exchangePeers(source, session) : undefined
       const following = async (): Promise<void> => {
-        this.#addSource(source, have, hasRequested ? this.#ports.clock.timers.uptime() - requestedAt : undefined)
+        this.#addSource(
+          source,
+          have,
+          hasRequested ? this.#ports.clock.timers.uptime() - requestedAt : undefined
+        )
         if (hasRequested ? have !== 'all' : requestHave === undefined && this.#isPublic)
           await this.#trackSourcePieces(source, session, true)
       }

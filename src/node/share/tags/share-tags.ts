@@ -102,7 +102,8 @@ export class ShareTags {
   async #run(): Promise<void> {
     const { signal, onProgress } = this.#share
     try {
-      for (await yieldToOthers(); this.#hasWork(); await yieldToOthers()) await this.#read(this.#nextUntaggedRows(BATCH))
+      for (await yieldToOthers(); this.#hasWork(); await yieldToOthers())
+        await this.#read(this.#nextUntaggedRows(BATCH))
     } catch (error) {
       if (!signal.aborted) this.#ports.tags.onError(error)
       this.#hasFailed = true
