@@ -328,7 +328,7 @@ describe('the source code layers', () => {
       using(realTime)
         .filter(path => path.startsWith('node/'))
         .sort(),
-      ['node/timing/system-clock.ts', 'node/timing/real-time.ts']
+      ['node/timing/real-time.ts', 'node/timing/system-clock.ts']
     )
   })
 

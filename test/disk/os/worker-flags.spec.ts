@@ -17,7 +17,7 @@ describe('A worker thread', () => {
       const program = `
         const files = (await import('${PART_FILES}')).diskPartFiles()
         const file = { id: 'id', target: process.cwd() + '/a', onExists: 'fail', bytes: Buffer.from('a') }
-        const [answer] = await files.place([file])
+        const [answer] = await files.finalizeSmallFiles([file])
         console.log(answer.message ?? 'placed')`
       const inVariable = where === 'NODE_OPTIONS'
       const { stdout, stderr } = await promisify(execFile)(

@@ -76,7 +76,7 @@ describe('SqliteEntryStore', () => {
     damageRows()
     const all = new CombinedEntries({ self: 'ana', own, others })
     assert.deepEqual(matchingEntries(all, parseQuery('apple', NOW), { limit: 9 }), {
-      offers: [{ provider: 'bob', entry: entry('apple') }],
+      matches: [{ provider: 'bob', entry: entry('apple') }],
       isFailed: true
     })
   })
