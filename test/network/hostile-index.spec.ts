@@ -70,7 +70,7 @@ function hitsOf(count: number, word: string): IndexHit[] {
   }))
 }
 
-describe('the word index with a hostile peer', () => {
+describe('the distributed word index with a hostile peer', () => {
   let siege: Siege
   before(async () => {
     siege = await Siege.start({ smallNetwork: 0 })
@@ -98,7 +98,7 @@ describe('the word index with a hostile peer', () => {
     })
 
   for (const { name, bytes } of MALFORMED) {
-    it(`resets a stream that carries ${name}, and gives the sender a strike`, async () => {
+    it(`resets a stream that carries ${name}, and records a protocol violation by the sender`, async () => {
       const host = await siege.attacker()
       const stream = await host.open(INDEX)
       await siege.expectCounts('links', { 'strike-malformed': 1 }, async () => stream.send(bytes()))
@@ -129,7 +129,7 @@ describe('the word index with a hostile peer', () => {
     assert.deepEqual(taken, { type: 'taken', records: 2 })
   })
 
-  it('accepts no records from a legacy hand-over request', async () => {
+  it('accepts no records from the `hand-over` request of a legacy node', async () => {
     const host = await server(async () => {})
     assert.deepEqual(await sendRequest(host, { type: 'hand-over' }), { type: 'taken', records: 0 })
   })
@@ -175,7 +175,7 @@ describe('the word index with a hostile peer', () => {
     }
   ]
   for (const { name, bytes } of answers) {
-    it(`strikes an index server that responds with ${name}, and completes the search without that server`, async () => {
+    it(`records a protocol violation by an index server that responds with ${name}, and completes the search without that server`, async () => {
       const strikes = async () => (await siege.counts('links'))['strike-malformed'] ?? 0
       const before = await strikes()
       await serverResponding(bytes)

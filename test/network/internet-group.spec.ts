@@ -74,7 +74,7 @@ describe(`a group with the Internet option${ifDht}`, () => {
     assert.equal(await readFile(join(done.path, 'lake.txt'), 'utf8'), 'lake')
   })
 
-  it('gives no stream to a non-member or a removed member that knows a DHT key, and refuses a join with a revoked invitation', async () => {
+  it('refuses streams to a non-member or a removed member that knows a DHT key, and refuses a join with a revoked invitation', async () => {
     await using net = await SendNodes.create()
     const ana = await dht.start(net, 'ana')
     await ana.node.group.create('family', { internet: true })

@@ -21,7 +21,7 @@ async function download({ node }: RunningNode, target: string, more: Partial<Get
   return (await Array.fromAsync(node.get({ target, ...more }, { signal }))).at(-1)!
 }
 
-describe(`an Internet code${ifDht}`, () => {
+describe(`a transfer code for sending over the Internet${ifDht}`, () => {
   const dht = useDht()
 
   it('delivers a folder between two groups, under identities that neither node uses otherwise', async () => {

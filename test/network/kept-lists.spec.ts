@@ -9,7 +9,7 @@ import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
 const { signal } = new AbortController()
 const MEADOW = { '01 Dawn.mp3': 'd'.repeat(BLOCK_BYTES + 1), '02 Noon.mp3': 'noon' }
 
-describe('The stored catalogs of offline group members', () => {
+describe('The store for the catalogs of offline group members', () => {
   let net: BackupNodes
   let ana: BackupNode
   let ben: BackupNode
@@ -53,7 +53,7 @@ describe('The stored catalogs of offline group members', () => {
   })
   afterEach(() => net[Symbol.asyncDispose]())
 
-  it('let a new member search, browse and queue the files of a member that it has never connected to', async () => {
+  it('lets a new member search, browse and queue the files of a member that it has never connected to', async () => {
     const link = await invite('cleo')
     await share(ben, 'Ben', inside('Larks - Meadow', { ...MEADOW, 'rip.log': 'log' }))
     await share(ana, 'Music', { ...inside('Larks/Meadow', MEADOW), 'Larks/Harbour/01 Tide.mp3': 'tide' })
@@ -94,7 +94,7 @@ describe('The stored catalogs of offline group members', () => {
     assert.deepEqual(await net.read('cleo/downloads/Harbour'), { '01 Tide.mp3': 'tide' })
   })
 
-  it('let a member complete a partly downloaded album in its existing folder', async () => {
+  it('lets a member complete a partly downloaded album in its existing folder', async () => {
     const album = Object.fromEntries([1, 2, 3, 4].map(i => [`${i}.mp3`, `track ${i}`]))
     const cleo = await admit('cleo', await invite('cleo'), ben)
     await share(ana, 'Music', inside('Larks/Meadow', album))
@@ -109,7 +109,7 @@ describe('The stored catalogs of offline group members', () => {
     assert.deepEqual(await net.read('cleo/downloads'), inside('Meadow', album))
   })
 
-  it('let a folder download name the offline owner that it waits for, after another member has sent some files', async () => {
+  it('lets a folder download name the offline owner that it waits for, after another member has sent some files', async () => {
     const album = Object.fromEntries([1, 2, 3, 4].map(i => [`${i}.mp3`, `${i}`.repeat(BLOCK_BYTES + 1)]))
     const cleo = await admit('cleo', await invite('cleo'), ben)
     await share(ana, 'Music', inside('Larks/Meadow', album))
@@ -134,7 +134,7 @@ describe('The stored catalogs of offline group members', () => {
     await waiting
   })
 
-  it('are updated by pulling only the changed catalog pages, even after a restart', async () => {
+  it('pulls only the changed catalog pages, even after a restart', async () => {
     const files = Object.fromEntries(Array.from({ length: 600 }, (_, i) => [`${i % 7}/${i}`, `${i}`]))
     await share(ana, 'Music', files)
     await expectKeptEntries(ben, 601)
@@ -150,7 +150,7 @@ describe('The stored catalogs of offline group members', () => {
     assert.ok((await served()) - before <= 3)
   })
 
-  it('never restore a withdrawn share, even if another member serves the older catalog', async () => {
+  it('never restores a withdrawn share, even if another member serves the older catalog', async () => {
     let cleo = await admit('cleo', await invite('cleo'), ben)
     await share(ana, 'Music', { dawn: 'dawn' })
     await share(ana, 'Diary', { secret: 'secret' })
@@ -170,7 +170,7 @@ describe('The stored catalogs of offline group members', () => {
     assert.partialDeepStrictEqual(done.offlineMembers, [{ nickname: 'ana', list: 'partial' }])
   })
 
-  it('are deleted when their owner withdraws them or is removed, and when the node leaves the group', async () => {
+  it('deletes a catalog when its owner withdraws it or is removed, and all catalogs when the node leaves the group', async () => {
     const cleo = await admit('cleo', await invite('cleo'), ben)
     await share(ana, 'Music', { dawn: 'dawn' })
     await share(cleo, 'Films', { noon: 'noon' })

@@ -75,7 +75,7 @@ describe('A file library whose catalog is too large for peers to cache', functio
     })
     after(() => net[Symbol.asyncDispose]())
 
-    it('is searched completely, and counted without its restricted files', async () => {
+    it('is searched completely, and its reported file count excludes restricted files', async () => {
       const { hits, done } = await requester.search('nocturne')
       assert.deepEqual(
         hits.map(({ path }) => path),
@@ -177,7 +177,7 @@ describe('A file library whose catalog is too large for peers to cache', functio
     assert.equal((await (await net.restart(0)).wants())[0]?.network, true)
   })
 
-  it('is reported as a coverage gap of a saved search until its restricted files are matched', async () => {
+  it('is reported as not yet covered by a saved search until its restricted files are matched', async () => {
     await using net = await start({ nodes: 2 })
     await share(net.node(1), names(3, 'secret'), 'private', [net.node(0).peerId])
     await eventually(async () => (await net.node(0).search('secret')).hits.length === 3, SOON)
@@ -196,7 +196,7 @@ describe('A file library whose catalog is too large for peers to cache', functio
     )
   })
 
-  it('is reported as a coverage gap while the neighbour on its route is unresponsive, and searched again when the neighbour recovers', async () => {
+  it('is reported as not searched while the neighbour on its route is unresponsive, and searched again when the neighbour recovers', async () => {
     await using net = await start({ nodes: 3 })
     const requester = net.node(0)
     await net.shareFile(0, 'own waltz.txt')
@@ -246,7 +246,7 @@ describe('A file library whose catalog is too large for peers to cache', functio
     assert.deepEqual((await requester.search({ after: first.done.next })).hits, [])
   })
 
-  it('is reached by a flood over five slow connections', async () => {
+  it('is reached by a flooded query over five slow connections', async () => {
     await using net = await start({ nodes: 6 })
     await net.shareFile(5, 'distant.txt')
     for (let i = 0; i < 5; i++) net.setLink(i, i + 1, { delayMs: 200 })

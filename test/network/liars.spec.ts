@@ -91,7 +91,7 @@ describe('a node among lying peers', () => {
     { who: 'neighbour', begin: neighbour, strategy: 'auto' as const, stage: 'neighbours' },
     { who: 'holder', begin: holder, strategy: 'index' as const, stage: 'index' }
   ]) {
-    it(`hides the hits of a ${who} that matches every query, and stops querying it`, async () => {
+    it(`hides the hits of a peer that claims a match for every query, and stops querying it (peer role: ${who})`, async () => {
       const queries = await begin(fakeEntries)
       const { hits, done } = await siege.node.search({ text: 'unicorn', strategy, ttl: 1 })
       assert.deepEqual(hits, [])
@@ -101,7 +101,7 @@ describe('a node among lying peers', () => {
       assert.equal(queries.length, 2)
     })
 
-    it(`shows a file that only one ${who} has, once that peer has passed a decoy query`, async () => {
+    it(`shows a file that only one peer has, once that peer returns no hit for a made-up query (peer role: ${who})`, async () => {
       const queries = await begin(honestResponder('quagga'))
       const first = await siege.node.search({ text: 'quagga', strategy, ttl: 1 })
       assert.deepEqual(

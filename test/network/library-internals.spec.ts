@@ -62,7 +62,7 @@ async function echo(stream: Stream): Promise<void> {
   await response
 }
 
-describe('private members of the libp2p packages', () => {
+describe('the private libp2p API that the adapters rely on', () => {
   const resources = new AsyncDisposableStack()
   const traced: string[] = []
   let datastore: Datastore
@@ -97,7 +97,7 @@ describe('private members of the libp2p packages', () => {
   })
   after(() => resources.disposeAsync())
 
-  it('belong to packages that are pinned, and installed once', () => {
+  it('belongs to packages that are pinned, and installed once', () => {
     const read = (name: string): unknown =>
       JSON.parse(readFileSync(new URL(`../../${name}`, import.meta.url), 'utf8'))
     const wanted = member<Record<string, string>>(read('package.json'), 'dependencies')
@@ -108,13 +108,13 @@ describe('private members of the libp2p packages', () => {
     }
   })
 
-  it('that own-address-monitor, stale-connection-pruner, data-channel-connection and plain-socket use expose the socket of a connection', () => {
+  it('exposes the socket of a connection (for own-address-monitor, stale-connection-pruner, data-channel-connection and plain-socket)', () => {
     const socket = member(connection, 'maConn.socket')
     assert.ok(socket instanceof Socket)
     assert.equal(socket.listenerCount('data'), 1)
   })
 
-  it('that lan-tcp and tcp-socket use expose the server of a listener, and pass dial options to net.connect', async () => {
+  it('exposes the server of a listener, and passes dial options to net.connect (for lan-tcp and tcp-socket)', async () => {
     assert.ok(member(transportsOf(bob).getListeners()[0], 'server') instanceof Server)
     const [, port] = /\/tcp\/(\d+)/.exec(`${bob.getMultiaddrs()[0]}`) ?? []
     const options = {
@@ -128,7 +128,7 @@ describe('private members of the libp2p packages', () => {
     raw.abort(new Error('done'))
   })
 
-  it('that paced-connection uses expose the pings and streams of yamux', async () => {
+  it('exposes the pings and streams of yamux (for paced-connection)', async () => {
     const muxer = member(connection, 'muxer')
     const pingMuxer = member<() => Promise<number>>(muxer, 'ping').bind(muxer)
     // Joins the keep-alive ping, if one is in flight.
@@ -151,14 +151,14 @@ describe('private members of the libp2p packages', () => {
     assert.ok(member<number>(stream, 'recvWindowCapacity') <= member<number>(stream, 'recvWindow'))
   })
 
-  it('that the traffic module uses deliver the data of a stream through dispatchEvent', async () => {
+  it('delivers the data of a stream through dispatchEvent (for the traffic module)', async () => {
     const stream = await connection.newStream(ECHO)
     const events = spy(stream, 'dispatchEvent')
     await echo(stream)
     assert.ok(events.some(([event]) => member<string>(event, 'type') === 'message'))
   })
 
-  it('that peer-store-writes and recent-peers use record dial successes and failures in the peer store', async () => {
+  it('records dial successes and failures in the peer store (for peer-store-writes and recent-peers)', async () => {
     const host = await startStockHost(resources)
     const merges = spy(host.peerStore, 'merge')
     const merged = (): string[] =>
@@ -172,7 +172,7 @@ describe('private members of the libp2p packages', () => {
     assert.ok(merged().includes('metadata last-dial-failure'), `${merged()}`)
   })
 
-  it('that dht-view uses expose the buckets of the routing table', () => {
+  it('exposes the buckets of the routing table (for dht-view)', () => {
     const buckets = member<{ toIterable(): Iterable<unknown> }>(ann.services.dht, 'routingTable.kb')
     assert.deepEqual(
       Array.from(buckets.toIterable(), peer => `${member(peer, 'peerId')}`),
@@ -180,7 +180,7 @@ describe('private members of the libp2p packages', () => {
     )
   })
 
-  it('that address-filtering-dht, record-quota and dht-records use expose DHT requests, their handler and the record keys', async () => {
+  it('exposes DHT requests, their handler and the record keys (for address-filtering-dht, record-quota and dht-records)', async () => {
     assert.ok(traced.includes('libp2p.kadDHT.sendRequest'))
     assert.equal(typeof member(ann.services.dht, 'addEventListener'), 'function')
     const requests = spy(member(bob.services.dht, 'rpc'), 'handleMessage')
@@ -197,7 +197,7 @@ describe('private members of the libp2p packages', () => {
     assert.ok(deletes.some(([expired]) => `${expired}` === key))
   })
 
-  it('that announce-topic uses expose the mesh, the cache of seen messages and floodPublish', async () => {
+  it('exposes the gossip mesh, the cache of seen messages and floodPublish (for announce-topic)', async () => {
     const { pubsub } = ann.services
     for (const host of [ann, bob]) host.services.pubsub.subscribe('topic')
     const mesh = member<(topic: string) => string[]>(pubsub, 'getMeshPeers').bind(pubsub)
@@ -219,7 +219,7 @@ describe('private members of the libp2p packages', () => {
     assert.equal(member<Map<string, unknown>>(pubsub, 'seenCache.entries').size, 1)
   })
 
-  it('that relay-server and relay-reservations use expose the reservation stores and stopHop', async () => {
+  it('exposes the relay reservation stores and stopHop (for relay-server and relay-reservations)', async () => {
     const relay = await startStockHost(resources, { services: { relay: circuitRelayServer() } })
     const circuit = `${relay.getMultiaddrs()[0]}/p2p-circuit`
     const transports = () => [tcp(), circuitRelayTransport()]

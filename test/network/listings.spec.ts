@@ -119,7 +119,7 @@ describe('Folders of a peer', function () {
     assert.deepEqual(await get('1-2'), TRACKS.slice(0, 2))
   })
 
-  it('are searched by prefix as a fallback in text output, but not with --json', async () => {
+  it('are searched by word prefix if the exact word has no match, except with --json', async () => {
     const { code, out, err } = await ben.command('search', 'holiday')
     assert.deepEqual([code, out], [(await ben.command('search', 'absent')).code, ''])
     assert.match(err, /showing results for holiday\*:\n +1 .*holidays\.txt/)

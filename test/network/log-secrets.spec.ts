@@ -7,7 +7,7 @@ import { aProcessContext } from '../support/cli-context.ts'
 import { SendNodes } from './send-nodes.ts'
 
 describe('The log of a node', () => {
-  it('hides codes and keys', async () => {
+  it('redacts transfer codes and decryption keys', async () => {
     await using nodes = await SendNodes.create()
     const share = [EXAMPLE_CODE, `p2pe:cid+key=${'k'.repeat(43)}+size=1`, '2024-summer-holiday-photos']
     const flags = { share, lan: false, listen: ['/ip4/127.0.0.1/tcp/0'], api: '127.0.0.1:0' }

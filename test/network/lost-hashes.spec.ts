@@ -31,7 +31,7 @@ async function shareFilm(nodes: SendNodes) {
 }
 
 describe('A shared file whose block digests were lost', () => {
-  it('reaches a follower', async () => {
+  it('is delivered to a peer that follows its folder', async () => {
     await using nodes = await SendNodes.create()
     const { ben, bytes, folder } = await shareFilm(nodes)
     const { path } = await ben.node.follows.add({ target: folder })
@@ -39,7 +39,7 @@ describe('A shared file whose block digests were lost', () => {
     assert.ok(bytes.equals(await readFile(join(path, 'film'))))
   })
 
-  it('makes a follow report a stall until the file is rehashed and served', async () => {
+  it('makes a peer that follows its folder report a stalled update until the file is rehashed and served', async () => {
     await using nodes = await SendNodes.create()
     const { ana, ben, clock, folder } = await shareFilm(nodes)
     ana.node.pauseHashing()

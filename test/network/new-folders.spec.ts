@@ -6,7 +6,7 @@ import { eventually } from '../../src/testnet/index.ts'
 import { perTest } from '../support/per-test.ts'
 import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
 
-describe('the folders that peers have recently added', function () {
+describe('the list of folders that peers have recently added', function () {
   this.timeout(90_000)
   const test = perTest()
   const options = { signal: new AbortController().signal }
@@ -33,7 +33,7 @@ describe('the folders that peers have recently added', function () {
     await ana.cli('share', '--wait', nodes.path('Music'))
   })
 
-  it('keep their timestamps through a rescan, rename and restart, and lose them when the index is rebuilt', async () => {
+  it('preserves its timestamps through a rescan, rename and restart, and loses them when the file index is rebuilt', async () => {
     await add('Music/New/CD1/1.mp3', 'Music/New/Disc 2/1.mp3')
     const times = (await expectFolders(ben.api, 'Music/New', 'Music/Old')).map(({ since }) => since)
     await rename(nodes.path('Music/Old'), nodes.path('Music/Older'))
@@ -57,7 +57,7 @@ describe('the folders that peers have recently added', function () {
     await expectFolders(ben.api, 'Music/Newest')
   })
 
-  it('do not count as new again when artwork is added, or when their tracks are edited and renamed', async () => {
+  it('does not show a folder as new again when artwork is added, or when its tracks are edited and renamed', async () => {
     await add('Music/New/1.mp3')
     await expectFolders(ben.api, 'Music/New', 'Music/Old')
     await nodes.write('Music/Old/1.mp3', 'with other tags')
@@ -67,7 +67,7 @@ describe('the folders that peers have recently added', function () {
     await expectFolders(ben.api, 'Music/Newest', 'Music/New', 'Music/Old')
   })
 
-  it('exclude reshared downloads, and mark folders that this node already has', async () => {
+  it('excludes reshared downloads, and marks folders that this node already has', async () => {
     const [before] = await expectFolders(ben.api, 'Music/Old')
     assert.equal(before?.have, undefined)
     await ben.get({ target: `${ana.peerId}/Music/Old`, parents: true })
@@ -75,7 +75,7 @@ describe('the folders that peers have recently added', function () {
     await expectFolders(ana.api)
   })
 
-  it('are hidden from guests and from peers outside the audience if restricted, and from guests in the upload list too', async () => {
+  it('hides a restricted folder from peers outside its audience and, like the upload list, from non-admin accounts', async () => {
     const cleo = await nodes.start('cleo')
     await nodes.write('Tax/2025/return.txt')
     await ana.share(nodes.path('Tax'), { to: [ben.peerId] })
@@ -94,7 +94,7 @@ describe('the folders that peers have recently added', function () {
     [10, 20],
     [240, 9]
   ] as const)
-    it(`are listed in less than 16 KB with names of ${length} characters`, async () => {
+    it(`fits in less than 16 KB with names of ${length} characters`, async () => {
       await add(
         ...Array.from({ length: 60 }, (_, i) => `Music/${`${String(i).padEnd(length, 'x')}/`.repeat(3)}1.mp3`)
       )

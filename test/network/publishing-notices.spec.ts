@@ -6,7 +6,7 @@ import { startDaemon } from '../support/running-daemon.ts'
 import { SendNodes, send } from './send-nodes.ts'
 
 describe('A command that publishes as a side effect', () => {
-  it('prints a notice first, also with --quiet', async () => {
+  it('first warns that the files will be public, even with --quiet', async () => {
     await using nodes = await SendNodes.create()
     await using ana = await startDaemon(join(nodes.folder, 'ana'))
     const ben = await nodes.start('ben', [], {

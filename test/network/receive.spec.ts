@@ -48,7 +48,7 @@ describe('receiving from a browser', () => {
     return ann.node.entries().flatMap(({ name }) => (name === 'files' ? [] : name))
   }
 
-  it('saves beside existing files, under names that are neither paths nor hidden', async () => {
+  it('saves an upload without overwriting a file, and sanitises a name that is a path or a dotfile', async () => {
     await writeFile(join(folder, 'a.jpg'), 'mine')
     const { url, next } = await receive()
     assert.deepEqual(await upload(url, 'a.jpg', 'theirs'), { name: 'a (2).jpg' })
@@ -80,7 +80,7 @@ describe('receiving from a browser', () => {
     assert.deepEqual(await readdir(folder), [])
   })
 
-  it('keeps uploads out of an enclosing share', async () => {
+  it('does not publish uploads that are saved inside a shared folder', async () => {
     await writeFile(join(folder, 'public.txt'), 'public')
     await ann.node.share(folder)
     const { url } = await receive()

@@ -74,7 +74,7 @@ describe('A block that a peer rejects', () => {
     await eventually(() => assert.deepEqual(stale.sort(), ['3.bin content', '7.bin content']))
   })
 
-  it('changes nothing if it is intact, unknown or beyond the end of the file', async () => {
+  it('does not mark its file as damaged if the block is intact, unknown or beyond the end of the file', async () => {
     await using stack = new AsyncDisposableStack()
     const files = { good: content(2 * BLOCK_BYTES), bad: content(100, 2) }
     const { held, stale } = await openForServing(stack, files, { bad: 0 })

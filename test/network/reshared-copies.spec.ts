@@ -98,7 +98,7 @@ describe('A local copy of a folder', () => {
     await eventually(async () => (await hits(dan.node, 'map'))[0]?.providers[0]?.peerId === dan.peerId)
   })
 
-  it('is unshared together with its enclosing share, with a notice to the user', async () => {
+  it('is unshared together with its enclosing share, and the user is told so', async () => {
     const parent = join(copy, '..')
     await writeTree(parent, { own: 'own' })
     await ben.node.share(parent)
@@ -152,7 +152,7 @@ describe('A local copy of a folder', () => {
     await eventually(() => assert.deepEqual(sharedFileCounts(), [3]))
   })
 
-  it('keeps files whose deletion the user declined when the user confirms a later deletion', async () => {
+  it('retains files whose deletion the user declined, even after the user confirms another deletion', async () => {
     await writeTree(folder, Object.fromEntries(Array.from({ length: 30 }, (_, i) => [`old/${i}`, `${i}`])))
     await ana.node.scan(undefined, never)
     await follow()
@@ -176,7 +176,7 @@ describe('A local copy of a folder', () => {
     await eventually(() => assert.deepEqual(sharedFileCounts(), [3]))
   })
 
-  it('is reshared after the index of downloaded files is lost only if it was reshared before', async () => {
+  it('stays reshared or unshared, as it was before, when the index of downloaded files is lost', async () => {
     await follow()
     for (const isShared of [true, false]) {
       if (!isShared) await ben.node.unshare(copy)

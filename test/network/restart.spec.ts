@@ -96,7 +96,7 @@ describe('A restarted node', function () {
     assert.ok(again.node.status().warnings.some(warning => warning.includes('files.db.corrupt-1')))
   })
 
-  it('is protected from calls on its stopped predecessor, which would overwrite its saved data', async () => {
+  it('cannot have its saved data overwritten by calls on the old, stopped node object', async () => {
     const first = await start()
     const { node } = first
     const { access } = node

@@ -61,7 +61,7 @@ describe('Restoring a group member from a backup', function () {
   afterEach(() => nodes[Symbol.asyncDispose]())
 
   for (const kind of ['group backup', 'copy of the data folder'])
-    it(`leaves newer files on a follower after a ${kind} is restored, through later folder versions, until the user discards them`, async () => {
+    it(`does not delete newer files from a peer that follows its folder, even in later updates, until the user discards them (${kind})`, async () => {
       await ben.node.group.backup(at('group.key'))
       await ben.stop()
       await replace('ben', 'stick')
@@ -176,7 +176,7 @@ describe('Restoring a group member from a backup', function () {
     assert.equal(ownShare('new/downloads/Trip/new'), undefined)
   })
 
-  it('lists the files in a copied inbox as not shared on a device with a new invitation', async () => {
+  it('reports the files of a copied group inbox folder as not shared on a device with a new invitation', async () => {
     await ana.node.groupFolders.create('Essays', { inbox: true })
     await eventually(() => ben.node.groupFolders.join('Essays'))
     await ben.stop()
@@ -187,7 +187,7 @@ describe('Restoring a group member from a backup', function () {
     assert.deepEqual(strays, [at('new/downloads/Essays/ben')])
   })
 
-  it('resumes the inboxes that the member created or contributes to', async () => {
+  it('resumes syncing the group inbox folders that the member created or contributes to', async () => {
     await ana.node.groupFolders.create('Essays', { inbox: true })
     await ben.node.groupFolders.create('Forms', { inbox: true })
     await eventually(() => ben.node.groupFolders.join('Essays'))
@@ -207,7 +207,7 @@ describe('Restoring a group member from a backup', function () {
     await eventually(() => assert.equal(ownShare('new/downloads/Essays/ben').files, 1))
   })
 
-  it('withholds recovered files whose audience was narrower than the audience in the backup', async () => {
+  it('does not publish recovered files if their share was restricted after the backup', async () => {
     await writeTree(at('notes'), { open: 'open' })
     const { id } = await ben.node.share(at('notes'))
     await ben.node.group.backup(at('group.key'))

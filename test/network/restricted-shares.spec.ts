@@ -171,7 +171,7 @@ describe('A download that a source marks as restricted', () => {
   })
 
   for (const what of ['file', 'folder']) {
-    it(`is not announced at the former path of a public file, and withdraws no other file: a ${what}`, async () => {
+    it(`is not announced when it is saved at the former path of a public file, and withdraws no other file: a ${what}`, async () => {
       const files = [content(5, 1), content(MIB + 6, 2)]
       const folder = folderOf(files, ['a', 'b'])
       const secret = [folder, ...files.map(file => served(file))].map(file => ({ ...file, restricted: true }))

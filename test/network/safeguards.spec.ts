@@ -138,7 +138,7 @@ describe('A node that guards against data loss and exposure', () => {
     assert.doesNotMatch(listing, /oops/)
   })
 
-  it('keeps a download unshared after another `get`, a follow and a rename', async () => {
+  it('keeps a download unshared after it is downloaded again, followed and renamed', async () => {
     await share('Photos', ['a'])
     await run(ben, 'get', await linkOf('Photos'))
     await run(ben, 'unshare', net.path(COPY))
@@ -253,7 +253,7 @@ describe('A node that guards against data loss and exposure', () => {
     )
   })
 
-  it('continues a follow after its local copy is renamed', async () => {
+  it('continues to update a followed folder after its local copy is renamed', async () => {
     await follow(['a', 'sub/b'])
     const { ino } = statSync(net.path(`${COPY}/a`))
     mkdirSync(net.path('ben/downloads/Friends'))
@@ -322,7 +322,7 @@ describe('A node that guards against data loss and exposure', () => {
     })
   })
 
-  it('restores the name, follows, saved searches and a moved inbox from a group backup', async () => {
+  it('restores the name, followed folders, saved searches and a moved inbox folder from a group backup', async () => {
     await formGroup()
     await follow(['a'])
     await ben.api.groupFolders.create('Essays', { inbox: true })

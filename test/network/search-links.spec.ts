@@ -30,7 +30,7 @@ describe('searching over real connections', () => {
     { name: 'a ring of 6', nodes: 6, edges: ring(6), ttl: 7, copies: 7, reached: 5 }
   ]
   for (const { name, nodes, edges, ttl, copies, reached } of floods) {
-    it(`counts the messages of a classic flood exactly on ${name}, in repeated searches`, async () => {
+    it(`counts the messages of a flooded query exactly on ${name}, in repeated searches`, async () => {
       await using net = await SearchNet.start(nodes, edges)
       net.nodes.forEach((node, i) => {
         if (i > 0) node.share(i)
@@ -49,7 +49,7 @@ describe('searching over real connections', () => {
     })
   }
 
-  it('finds a file of a neighbour whose catalog head is unknown, and lists that neighbour by nickname as a confirmed provider', async () => {
+  it('finds a file of a neighbour whose catalog summary has not arrived, and lists that neighbour by nickname as a confirmed provider', async () => {
     await using net = await SearchNet.start(2, line(2))
     net.node(1).share(3)
     const events = await net.node(0).search({ text: 'file 3' })
@@ -76,7 +76,7 @@ describe('searching over real connections', () => {
   })
 })
 
-describe('search links to neighbours', () => {
+describe('search links (long-lived query streams between neighbours)', () => {
   it('measure their round-trip time immediately, and exchange nicknames', async () => {
     await using net = await SearchNet.start(2, line(2))
     const [ana, bob] = [net.node(0), net.node(1)]
@@ -171,7 +171,7 @@ describe('search links to neighbours', () => {
     frames.abort('done')
   })
 
-  it('close with a strike on a malformed frame, and block the peer for a while after three strikes', async () => {
+  it('close on a malformed frame, and block the peer for a while after three such violations', async () => {
     let now = 0
     await using ana = await startSearchNode('ana', { now: () => now })
     await using attacker = await startHostilePeer()

@@ -121,7 +121,7 @@ describe('Search results', function () {
         }
       })
 
-      it('count a folder as one result with its real totals, whose row downloads only that folder', async () => {
+      it('list a folder as one row with its full file count, and that row downloads only that folder', async () => {
         const { hits, done } = await ben.search({ text: 'love song', group: true, limit: 3 })
         assert.deepEqual(done.folders?.map(described), [
           'Music/Cure 2 ana',
@@ -231,7 +231,7 @@ describe('Search results', function () {
     })
   }
 
-  it('show the real totals of a folder in piped output, and no ancestor that does not match', async () => {
+  it('show the full file count and size of a folder in piped output, and no ancestor that does not match', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana'), await net.start('ben')]
     await share(net, ana, 'Music', [...tracks(3, 'Singer/Album'), 'Singer/Album/cover.txt', 'Band/other.txt'])

@@ -20,7 +20,7 @@ const listing = async (folder: string): Promise<string[]> =>
   (await readdir(folder, { recursive: true })).map(path => path.replaceAll(sep, '/')).sort()
 const modeOf = async (...path: string[]): Promise<number> => (await stat(join(...path))).mode & 0o777
 
-describe('the delivery of a send', () => {
+describe('the delivery of files sent with a transfer code', () => {
   let nodes: SendNodes
   let ann: RunningNode
   /** A rate-limited sender, whose transfers last long enough to be interrupted. */

@@ -10,7 +10,7 @@ import { getSent, receiverOf, SendNodes, send } from './send-nodes.ts'
 
 const { signal } = new AbortController()
 
-describe('A restart during a send', function () {
+describe('A restart while files are being sent with a transfer code', function () {
   this.timeout(90_000)
   let nodes: SendNodes
   let ana: RunningNode
@@ -37,7 +37,7 @@ describe('A restart during a send', function () {
   })
   afterEach(() => nodes[Symbol.asyncDispose]())
 
-  it('delivers the receipt for a file that was saved just before the restart, and then forgets the code', async () => {
+  it('still lets the receiver confirm a file that it had just saved, and then erase the stored code', async () => {
     const sent = await send(ana, [await nodes.write('note', 'note')])
     await restartWhenSaved(sent.code)
     await receiverOf(sent, ({ hasAll }) => hasAll)
@@ -46,7 +46,7 @@ describe('A restart during a send', function () {
     await eventually(async () => !(await readFile(record, 'utf8')).includes(sent.code))
   })
 
-  it('lets the receiver report a partial result and disconnect, so that the send can end', async () => {
+  it('lets the receiver report a partial result and disconnect, so that the sender can finish', async () => {
     await nodes.write('both/a', 'a')
     const sent = await send(ana, [dirname(await nodes.write('both/b', 'b'))])
     await restartWhenSaved(sent.code, ['a'])

@@ -35,7 +35,7 @@ function waitForOfferState(sent: Sent, state: string): Promise<void> {
   })
 }
 
-describe('a send to a device', () => {
+describe('a file transfer addressed to a device of the group', () => {
   it('writes nothing before it is accepted, and ends when the files are saved in a new folder', async () => {
     await using net = await SendNodes.create()
     const { ana, ben, offer, downloads } = await family(net)

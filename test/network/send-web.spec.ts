@@ -12,7 +12,7 @@ import { requires } from '../support/platform.ts'
 import { zipEntries } from '../support/zip-entries.ts'
 import { receiverOf, SendNodes, type Sent, send } from './send-nodes.ts'
 
-describe('a send to a browser', () => {
+describe('a file transfer to a browser', () => {
   let nodes: SendNodes
   let ann: RunningNode
   let skippedMs = 0

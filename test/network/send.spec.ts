@@ -10,7 +10,7 @@ import { TWO_BLOCKS } from './transfer-outcomes.ts'
 
 const neverAborted = new AbortController().signal
 
-describe('a send with a code', function () {
+describe('content sent with a transfer code', function () {
   this.timeout(60_000)
 
   const cases: Record<string, { paths: string[]; name: string; files: Record<string, string | Uint8Array> }> =
@@ -117,7 +117,7 @@ describe('a send with a code', function () {
     await assert.rejects(sent.ended, /enough/)
   })
 
-  it('serves several receivers with `keep`, until it is stopped', async () => {
+  it('is served to several receivers with the `keep` option, until the sender stops the transfer', async () => {
     await using nodes = await SendNodes.create()
     const ann = await nodes.start('ann')
     const bob = await nodes.start('bob', [ann])
@@ -233,7 +233,7 @@ describe('a transfer code', function () {
     assert.equal((await getSent(bob, sent.code)).type, 'done')
   })
 
-  it("leads to the right sender when two senders' codes have the same address", async () => {
+  it("leads to the right sender when two senders' codes begin with the same public part", async () => {
     await using nodes = await SendNodes.create()
     const senders = await Promise.all(
       ['ann', 'amy'].map((name, i) => nodes.start(name, [], { random: scriptedRandom([7, 7, i, i]) }))

@@ -3,10 +3,10 @@ import { complete, eventually, line, Testnet } from '../../src/testnet/index.ts'
 
 const NODES = 12
 
-describe('A sweep among real nodes', function () {
+describe('A sweep (a search flood for large networks) among real nodes', function () {
   this.timeout(120_000)
 
-  it('finds a file with at most one query per feeder to each node beyond two hops, and without report messages', async () => {
+  it('finds a file without report messages, while each node beyond two hops receives at most one query per upstream neighbour', async () => {
     await using net = await Testnet.start({
       nodes: NODES,
       // Nodes 2 and up are all linked. The first two hops end at node 2.

@@ -86,7 +86,7 @@ describe('the simulated network links of a Testnet', () => {
     await eventually(async () => assert.deepEqual(await names(1), ['node2']))
   })
 
-  it('keep their conditions and their trace when a node restarts or joins a group', async () => {
+  it('continue to delay and trace messages when a node restarts or joins a group', async () => {
     const net = test.use(await Testnet.start({ nodes: 2, node: { dial: true } }))
     net.setLink(0, 1, { delayMs: 20 })
     await net.restart(1)

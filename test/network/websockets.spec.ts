@@ -145,7 +145,7 @@ describe('A WebSocket listener', function () {
     await Promise.all([once(silent, 'close'), server.stop()])
   })
 
-  it('reports the HTTP error of a failing web server as the reason why a code is not found', async () => {
+  it('reports the HTTP error of a failing web server as the reason why a transfer code is not found', async () => {
     await using web = createWebServer((_, response) => response.writeHead(502).end())
     await once(web.listen(0, '127.0.0.1'), 'listening')
     const bootstrap = `ws://127.0.0.1:${(web.address() as AddressInfo).port}`

@@ -26,7 +26,7 @@ const NAMES: Array<[name: string, typed: string]> = [
 /** Together with a second word, this makes a query of 128 bytes. */
 const LONG_WORD = 'w'.repeat(123)
 
-describe('the word index of real nodes', function () {
+describe('the distributed word index of real nodes', function () {
   this.timeout(120_000)
   let net: Testnet
   const far = (): TestNode => net.node(NODES - 1)
@@ -82,7 +82,7 @@ describe('the word index of real nodes', function () {
     )
   }
 
-  it('finds a file by one word for a node that has no neighbours and has received no catalog head', async () => {
+  it('finds a file by one word for a node that has no neighbours and has received no catalog summary', async () => {
     await findInIndex('zanzibar')
     // The head can be published later than the words, and a node that receives it pulls the file list. In that case, the test
     // retries with a new node.
@@ -145,7 +145,7 @@ describe('the word index of real nodes', function () {
     }
   })
 
-  it('ends a search without a flood when the index servers have no matching records', async () => {
+  it('ends a search without flooding the query when the index servers have no matching records', async () => {
     const { hits, done } = await far().search('unheard-of')
     assert.deepEqual(hits, [])
     assert.deepEqual(

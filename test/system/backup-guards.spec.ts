@@ -90,7 +90,7 @@ async function scriptedPeer(
   }
 }
 
-describe('replica safeguards', () => {
+describe('replication', () => {
   const test = perTest()
   let net: BackupNodes
 
@@ -100,7 +100,7 @@ describe('replica safeguards', () => {
 
   afterEach(async () => await net[Symbol.asyncDispose]())
 
-  it('do not count a replica holder that serves wrong bytes, and replace it', async () => {
+  it('does not count the replica of a peer that serves wrong bytes, and replaces that peer', async () => {
     const ana = await net.start('ana')
     const file = content(1_000)
     test.use(
@@ -113,7 +113,7 @@ describe('replica safeguards', () => {
     assert.equal(ben.held().length, 1)
   })
 
-  it('make a replica holder download a damaged replica again if it cannot rehash, but only while an intact source exists', async function () {
+  it('makes a peer download a damaged replica again if it cannot rehash, but only while an intact source exists', async function () {
     requires(this, 'POSIX tools')
     const ana = await net.start('ana', FAST)
     const file = content(1_100_000)
@@ -136,7 +136,7 @@ describe('replica safeguards', () => {
     assert.equal(drops, 1)
   })
 
-  it('discard a replica that is larger than the size in its replica order', async () => {
+  it('discards a replica that is larger than its signed storage request states', async () => {
     const ben = await net.start('ben', HOLDER)
     for (const file of [content(5_000), content(1_100_000)]) {
       const author = test.use(await scriptedPeer(ben, served(file)))
@@ -159,7 +159,7 @@ describe('replica safeguards', () => {
     }
   })
 
-  it('allow only the author to drop or list a replica', async () => {
+  it('allows only the author to drop or list a replica', async () => {
     const ben = await net.start('ben', HOLDER)
     const ana = await net.start('ana')
     const { cid, author } = await ana.backUp(await net.write('a.txt'))
@@ -179,7 +179,7 @@ describe('replica safeguards', () => {
   })
 })
 
-describe(`storage pledged to the LAN${ifRouters}`, () => {
+describe(`replica storage offered to the LAN${ifRouters}`, () => {
   const test = perTest()
   skipWithoutRouters()
 

@@ -44,7 +44,7 @@ describe(`With a full data disk${whyNot === undefined ? '' : ` [skipped: ${whyNo
   this.timeout(120_000)
 
   for (const when of ['before it starts', 'while it runs'])
-    it(`a node still serves, cancels and unshares, and the changes survive a restart, if the disk fills ${when}`, async () => {
+    it(`a node still serves files, cancels downloads and removes shares, and the changes survive a restart, if the disk fills ${when}`, async () => {
       await using folder = await temporaryFolder()
       const home = folder.join('ana')
       await using _disk = await SmallDisk.mount(home, 0)

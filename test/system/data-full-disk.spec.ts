@@ -35,7 +35,7 @@ describe('When space is freed on a full data disk', function () {
   })
 
   for (const isRestricted of [false, true])
-    it(`a follow of a ${isRestricted ? 'restricted' : 'public'} folder resumes automatically`, async () => {
+    it(`syncing of a followed ${isRestricted ? 'restricted' : 'public'} folder resumes automatically`, async () => {
       await using stack = new AsyncDisposableStack()
       const { disk, nodes, ana, ben, folder } = await start(stack)
       await ana.node.share(folder, isRestricted ? { to: [ben.peerId] } : {})

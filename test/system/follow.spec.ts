@@ -136,7 +136,7 @@ describe('A followed folder', function () {
   })
 
   for (const answer of ['confirm', 'decline'] as const)
-    it(`counts the deletions of successive folder versions together, across a restart, until the user chooses to ${answer}`, async () => {
+    it(`sums the deletions of successive updates towards the confirmation threshold, across a restart, until the user chooses to ${answer}`, async () => {
       await follow(Object.fromEntries(Array.from({ length: 30 }, (_, i) => [`part${i % 3}/${i}`, `${i}`])))
       await rename(join(original, 'part0'), join(nodes.folder, 'part0'))
       await becomes()
@@ -240,7 +240,7 @@ describe('A followed folder', function () {
     await assert.rejects(ben.node.follows.resolve({ path: 'c.txt', keep: 'mine' }), /has no conflict/)
   })
 
-  it('lists an edited conflict file as an extra file by the time the follow is up to date', async () => {
+  it('lists an edited conflict file as an extra file by the time the folder is up to date', async () => {
     await follow({ 'a.txt': 'a' })
     await writeTree(localCopy, { 'a.txt': 'mine' })
     await writeTree(original, { 'a.txt': 'second' })
@@ -271,7 +271,7 @@ describe('A followed folder', function () {
   })
 
   for (const order of ['before', 'after'])
-    it(`uses a different folder from a download of the same name that arrives ${order} it`, async () => {
+    it(`is saved separately from a download of the same name that arrives ${order} it`, async () => {
       await writeTree(join(nodes.folder, 'other/Photos'), { 'received.txt': 'received' })
       const receive = async () =>
         await getSent(ben, (await send(ana, [join(nodes.folder, 'other/Photos')])).code)
@@ -473,7 +473,7 @@ describe('A followed folder', function () {
     await becomes()
   })
 
-  it('does not adopt the files of an ended follow of the same name whose downloads were cancelled', async () => {
+  it('does not adopt the files of a previously followed folder of the same name whose downloads were cancelled', async () => {
     await follow({ 'a.txt': 'a' })
     await ben.node.follows.remove('Photos')
     for (const { id } of ben.node.downloads()) await ben.node.cancel(id)
@@ -484,7 +484,7 @@ describe('A followed folder', function () {
     assert.deepEqual(await filesIn(localCopy), { 'a.txt': 'a' })
   })
 
-  it('reuses its output folder with a number suffix, and does not overwrite outdated files in an unrelated local copy', async () => {
+  it('reuses its numbered output folder when it is followed again, and does not overwrite outdated files in an unrelated local copy', async () => {
     await follow({ 'a.txt': 'a', 'b.txt': 'b' })
     const carried = join(nodes.folder, 'Photos from a disk', 'Photos')
     await cp(localCopy, carried, { recursive: true })

@@ -142,7 +142,7 @@ describe('a node in a group', () => {
     await other.connect(removed.address)
   })
 
-  it('reports that a join replaced its invitation, and explains how a founder can remove the invitation that it joined with', async () => {
+  it('reports when joining again replaces its invitation, and tells a founder how to revoke the invitation that the founder joined with', async () => {
     await using net = await startGroup(1, 0)
     const founder = net.node(0)
     const { link } = await founder.group.invite('bea')
@@ -238,7 +238,7 @@ describe('a node in a group', () => {
     await eventually(() => readFile(join(path, 'two.txt')))
   })
 
-  it('stores replicas for members, and refuses to leave with the last replica of a file unless forced', async () => {
+  it('stores replicas for members, and refuses to leave the group while it has the last replica of a file, unless forced', async () => {
     await using net = await startGroup(2, 1, { pledge: { size: 1_000_000, forAll: false, peers: [] } })
     const [author, holder] = [net.node(0), net.node(1)]
     const path = join(author.folder, 'thesis.txt')
@@ -288,7 +288,7 @@ describe('a node in a group', () => {
     assert.partialDeepStrictEqual((await node.replicas.list()).replicas, [{ state: 'short', copies: 0 }])
   })
 
-  it('pauses the follow of a removed author, and resumes it when the author joins again', async () => {
+  it('stops syncing a folder whose author was removed from the group, and resumes when the author rejoins', async () => {
     await using net = await startGroup(2, 1)
     const [founder, author] = [net.node(0), net.node(1)]
     const folder = join(author.folder, 'album')

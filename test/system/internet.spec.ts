@@ -8,7 +8,7 @@ describe(`two nodes behind NAT routers without a public node${whyNoHomes ? ` (sk
     if (whyNoHomes) this.skip()
   })
 
-  it('exchange a folder by code, while send behind a third router fails and reports that UDP is blocked', async () => {
+  it('exchange a folder by transfer code, while `send` behind a third router fails and reports that UDP is blocked', async () => {
     await using homes = await internetHomes('plain', 'plain', 'plain')
     homes.filter(2, 'meta l4proto udp', 'drop')
     const photos = join(homes.folder, 'photos')

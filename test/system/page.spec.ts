@@ -207,7 +207,7 @@ describe('the web interface', () => {
     assert.deepEqual(faults, [])
   }).timeout(120_000)
 
-  it('sends a folder from the folder picker by code, and lists the files that were left out', async () => {
+  it('sends a folder from the folder picker with a transfer code, and lists the files that were left out', async () => {
     const path = join(sharer.folder, 'mail')
     await mkdir(path)
     await writeFile(join(path, 'letter.txt'), 'dear friend')

@@ -127,7 +127,7 @@ describe('Publishing from the command line', function () {
     assert.match(node.printed.err, /papers is still shared/)
   })
 
-  it('keeps the shares of a stopped node offline during a send', async () => {
+  it('keeps the shares of a stopped node offline while `send` runs', async () => {
     const stopped = await nodes.start(user)
     await stopped.node.share(await nodes.write('holiday.jpg', 'holiday'))
     await stopped.node.share(await nodes.write('diary.txt', 'diary'), { to: [other.peerId] })
@@ -223,7 +223,7 @@ describe('Publishing from the command line', function () {
     assert.match(await output('scan'), /not shared: .*inbox.copy: it was received privately/)
   })
 
-  it('reports that a path is still shared after Ctrl-C', async () => {
+  it('reports that a path is still shared after Ctrl-C interrupts `share` or `put`', async () => {
     await using _node = await started(['start'])
     for (const args of [['share', '--wait'], ['put']]) {
       const path = await nodes.write(`slow-${args[0]}`, 'slow')

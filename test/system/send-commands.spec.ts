@@ -11,7 +11,7 @@ import { getSent, receiverOf, send } from '../network/send-nodes.ts'
 import { requires } from '../support/platform.ts'
 import { codeOf, type SendCommands, SOON_MS, sendCommands } from '../support/send-commands.ts'
 
-describe('send, get and cat with a code and no running node', function () {
+describe('the `send`, `get` and `cat` commands with a transfer code and no running node', function () {
   this.timeout(SOON_MS)
   let commands: SendCommands
   before(async () => {

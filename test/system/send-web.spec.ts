@@ -14,7 +14,7 @@ import { perTest } from '../support/per-test.ts'
 const SOON_MS = 60_000
 const run = promisify(execFile)
 
-describe(`send to a phone on the LAN${ifLan}`, function () {
+describe(`sending to a phone on the LAN${ifLan}`, function () {
   this.timeout(120_000)
   const test = perTest()
   let folder: string

@@ -15,7 +15,7 @@ import { perTest } from '../support/per-test.ts'
 
 const SOON_MS = 60_000
 
-describe(`send and get on two machines of a LAN${ifLan}`, function () {
+describe(`the send and get commands on two machines of a LAN${ifLan}`, function () {
   this.timeout(180_000)
   const test = perTest()
   let folder: string

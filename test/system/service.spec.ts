@@ -94,7 +94,7 @@ describe('p2pnode service', function () {
     return test.skip()
   }
 
-  it('is toggled through the API, keeps the flags of the running node, and leaves the data folder when uninstalled', async function () {
+  it('is toggled through the API, keeps the flags of the running node, and preserves the data folder when uninstalled', async function () {
     const [on, off] = [true, false].map(on => JSON.stringify({ available: true, on }))
     assert.deepEqual((await withSystemd(this, SWITCH_SCRIPT)).split('\n'), [
       ...[off, on, 'p2pnode.desktop p2pnode.service p2pnode.service', off, '', on],

@@ -40,7 +40,7 @@ describe('transfers between real nodes', () => {
       ['small', 60, 100_000],
       ['large', 2, 3 * MIB]
     ] as const)
-      it(`share a folder of ${what} files among downloaders that know only the source`, async () => {
+      it(`spread a folder of ${what} files among downloaders that know only the source`, async () => {
         await writeAlbum(files, bytes)
         const seed = await net.start('seed', { rates: { upload: 2 * MIB } })
         const { link } = await publish(seed, 'album')

@@ -9,7 +9,7 @@ describe('Testnet', () => {
   const test = perTest()
 
   for (const isolation of ['memory', 'process'] as const) {
-    it(`enforces a partition across dials and a restart, heals it, and aborts a get (${isolation})`, async () => {
+    it(`enforces a partition across dials and a restart, heals it, and lets a signal abort a download (${isolation})`, async () => {
       const net = test.use(await Testnet.start({ nodes: 2, isolation, node: { downloadRate: '8KiB' } }))
       const { address } = net.node(0)
       await net.node(0).kill()
@@ -103,7 +103,7 @@ describe('Testnet', () => {
   })
 })
 
-describe('eventually', () => {
+describe('the polling helper eventually()', () => {
   const never = (): Promise<never> => new Promise(() => undefined)
 
   it('needs no options, and returns the result', async () => {

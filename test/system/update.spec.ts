@@ -135,7 +135,7 @@ describe('updating a download', () => {
     assert.match(err, /would remove 20 of 30 files/)
   })
 
-  it('removes the duplicate after a plain get has saved the new version beside the old one', async () => {
+  it('removes the duplicate after a plain `get` has saved the new version beside the old one', async () => {
     await ben.get({ target: await publish('album', { 'a.txt': 'a1' }) })
     const next = await publish('album', { 'a.txt': 'a2' })
     await ben.get({ target: next })

@@ -48,8 +48,8 @@ function assertedIn(source: string): Reason[] {
   })
 }
 
-describe('assertions of reason codes @slow', () => {
-  it('cover every reason that is not exempt', () => {
+describe('the scan of the test suite for asserted error reason codes @slow', () => {
+  it('finds an assertion for every reason that is not exempt', () => {
     const asserted = globSync('**/*.spec.ts', { cwd: TESTS })
       .filter(path => !SAMPLE_TESTS.test(path.replaceAll(sep, '/')))
       .flatMap(path => assertedIn(readFileSync(join(TESTS, path), 'utf8')))
@@ -57,7 +57,7 @@ describe('assertions of reason codes @slow', () => {
     assert.ok(Object.keys(EXEMPT).length <= MAX_EXEMPT)
   })
 
-  it('exclude comments, sample data, other fields and negative assertions', () => {
+  it('ignores comments, sample data, other fields and negative assertions', () => {
     const source = `
       // assert.equal(error.reason, 'wrong-code')
       const sample = { reason: 'code-used' }

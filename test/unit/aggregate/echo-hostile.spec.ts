@@ -153,7 +153,7 @@ describe('an aggregate query (echo algorithm) with malicious nodes', () => {
     ]
   ]
   for (const [name, reason, forge] of refused) {
-    it(`refuses a contribution ${name}, strikes the sender and reports the connection as failed`, () => {
+    it(`refuses a contribution ${name}, records a protocol violation by the sender and reports the connection as failed`, () => {
       const { net, outcome } = runWithForgery(forge)
       assert.deepEqual([outcome.nodes, sumOf(outcome)], [2, '1'])
       assert.deepEqual(net.failures(outcome), [[1, 2, 'bad']])
@@ -262,7 +262,7 @@ describe('an aggregate query (echo algorithm) with malicious nodes', () => {
     assert.deepEqual([outcome.failed.length, outcome.moreFailed], [64, 7])
   })
 
-  it('does not respond to a repeated query, and strikes a neighbour that keeps repeating it', () => {
+  it('does not respond to a repeated query, and records a protocol violation by a neighbour that keeps repeating it', () => {
     const net = new EchoNetwork({ nodes: 3, edges: line(3) })
     const question = aQuestion()
     net.inject(0, 1, question)

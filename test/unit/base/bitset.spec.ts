@@ -22,7 +22,7 @@ describe('Bitset', () => {
     )
   })
 
-  it('refuses bytes of the wrong length, and indexes out of range', () => {
+  it('refuses a byte array of the wrong length and an out-of-range index', () => {
     assert.throws(() => Bitset.fromBytes(new Uint8Array(2), 17), RangeError)
     assert.throws(() => new Bitset(8).add(8), RangeError)
     assert.equal(new Bitset(8).has(8), false)

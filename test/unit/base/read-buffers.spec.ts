@@ -37,7 +37,7 @@ describe('read buffers of TLS sockets', () => {
     assert.deepEqual([...pooled, ...current], [1, 2, 3, 4, 5])
   })
 
-  it('do not include untracked buffers, such as those of a sender in the same process', () => {
+  it('are the only buffers freed: an untracked buffer, such as that of a sender in the same process, stays intact', () => {
     const bytes = Uint8Array.of(1, 2)
     move(bytes)
     assert.deepEqual([...bytes], [1, 2])

@@ -12,7 +12,7 @@ import { EXAMPLE_CODE, parseSendCode } from '../../../src/send/index.ts'
 const systemError = (code: string, syscall = 'open'): Error =>
   Object.assign(new Error(code), { code, syscall })
 
-describe('reason codes', () => {
+describe('error reason codes', () => {
   it('are all documented in errors.md, in the order of REASONS', async () => {
     const page = await readFile(new URL('../../../docs/reference/errors.md', import.meta.url), 'utf8')
     const table = page.slice(page.indexOf('## Reasons'))
@@ -54,7 +54,7 @@ describe('reason codes', () => {
     assert.throws(() => parseHostPort('api', 'no way'), { reason: 'invalid-address' })
   })
 
-  it('come from the first failure inside a SuppressedError, and recognise a full disk under LevelDB', () => {
+  it('are derived from the first failure inside a SuppressedError, such as a full-disk error of LevelDB', () => {
     const message = 'Error: IO error: /data/datastore/000003.log: No space left on device'
     const first = Object.assign(new Error(message), { code: 'ERR_PUT_FAILED' })
     const error = new SuppressedError(new Error('third'), new SuppressedError(new Error('second'), first))

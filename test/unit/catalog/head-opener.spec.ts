@@ -10,7 +10,7 @@ async function envelope(seq: number, provider = ANA): Promise<Uint8Array> {
   return (await signHead(fakeSeal(provider), head)).envelope
 }
 
-describe('HeadVerifier', () => {
+describe('HeadVerifier, which checks catalog heads (signed summaries),', () => {
   it('verifies the signature of a repeated head only once', async () => {
     let checks = 0
     const seal = fakeSeal(ANA)
@@ -24,7 +24,7 @@ describe('HeadVerifier', () => {
     assert.deepEqual([checks, opener.isCached(head)], [1, true])
   })
 
-  it('remembers the last two heads of a provider, even if each is opened twice concurrently', async () => {
+  it('caches the last two heads of a provider, even if each is verified twice concurrently', async () => {
     const opener = new HeadVerifier(fakeSeal(ANA))
     const heads = await Promise.all([1, 2, 3].map(seq => envelope(seq)))
     const other = await envelope(1, peer('bob'))

@@ -25,7 +25,7 @@ describe('RemoteCatalogs', () => {
       ])
     })
 
-    it('treats a head without a folder count as coming from a legacy node', () => {
+    it('treats a catalog summary without a folder count as coming from a legacy node', () => {
       const { catalogue } = known()
       const head = headOver('ana', ['00'.repeat(32)], NOW)
       catalogue.onHead({ head, envelope: Uint8Array.of(1) }, 0, peer('ana'), NOW)
@@ -44,7 +44,7 @@ describe('RemoteCatalogs', () => {
       assert.deepEqual(catalogue.providersToSearch(), [])
     })
 
-    it('gives a provider a cacheStamp only while its catalog is fully cached, and a new cacheStamp whenever its entries are replaced', async () => {
+    it('reports a cacheStamp (version marker) only for a fully cached catalog, and changes it whenever the entries are replaced', async () => {
       const { catalogue } = known()
       const ana = await publishedProvider('ana', 3)
       const stamp = () => catalogue.providersToSearch()[0]?.cacheStamp

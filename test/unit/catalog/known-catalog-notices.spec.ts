@@ -19,7 +19,7 @@ const IN_MESH = { hasForwarded: true }
 const WITH_LIBRARY = { hasLibrary: true }
 
 describe('RemoteCatalogs', () => {
-  describe('when it exchanges catalog heads with neighbours', () => {
+  describe('when it exchanges catalog heads (signed summaries) with neighbours', () => {
     it('sends each head once, with its hop count, but not to its sender or its provider', async () => {
       const { catalogue } = known()
       const { signed } = await publishAll(provider('ana'), NOW)
@@ -171,14 +171,14 @@ describe('RemoteCatalogs', () => {
     })
   })
 
-  describe('catalog heads whose sender has not cached their pages', () => {
+  describe('with head-only messages (catalog summaries whose sender has not cached the catalog pages)', () => {
     /** Returns the nicknames of the providers whose heads a new neighbour receives after `version`. */
     const sentNicknames = (catalogue: RemoteCatalogs, version = 0): string[] =>
       catalogue
         .headNotices(peer('bob'), version, NOW, WITH_LIBRARY)
         .heads.map(({ envelope }) => decodeHead(envelope.subarray(2 + (envelope[1] as number))).nickname)
 
-    it('go only to neighbours that support the library protocol, and are resent once the pages are cached', async () => {
+    it('sends them only to neighbours that support the library protocol, and resends the head once the pages are cached', async () => {
       const { catalogue } = known()
       const ana = await publishedProvider('ana', 3)
       const { envelope } = ana.currentHead as SignedHead
@@ -192,7 +192,7 @@ describe('RemoteCatalogs', () => {
       ])
     })
 
-    it('cause no page pull from their sender, which is notified once the pages are cached', async () => {
+    it('pulls no pages from their sender, and notifies that sender once the pages are cached', async () => {
       const { catalogue } = known()
       const ana = await publishedProvider('ana', 3)
       catalogue.onHead(ana.currentHead as SignedHead, 1, NEIGHBOUR, NOW, true)
@@ -204,7 +204,7 @@ describe('RemoteCatalogs', () => {
       assert.equal(catalogue.headNotices(NEIGHBOUR, 0, NOW, WITH_LIBRARY).heads.length, 1)
     })
 
-    it('are not inferred from an announcement without a delta if its forwarder has advertised the pages', async () => {
+    it('does not treat an announcement without a delta as head-only if its forwarder has advertised the pages', async () => {
       const { catalogue } = known()
       const ana = provider('ana')
       ana.change(entries(3), [])
@@ -214,7 +214,7 @@ describe('RemoteCatalogs', () => {
       assert.deepEqual(wantedOf(catalogue), [peer('ana')])
     })
 
-    it('are forwarded beyond the hop limit', async () => {
+    it('forwards them beyond the hop limit', async () => {
       const { catalogue } = known()
       const { envelope, head } = (await publishedProvider('ana', 3)).currentHead as SignedHead
       catalogue.onHead({ envelope, head }, MAX_HEAD_HOPS, NEIGHBOUR, NOW, true)
@@ -223,7 +223,7 @@ describe('RemoteCatalogs', () => {
       ])
     })
 
-    it('are sent for a provider whose catalog was evicted', async () => {
+    it('sends one for a provider whose catalog was evicted', async () => {
       const { catalogue } = known({ maxEntries: 5 })
       const [far, near] = [await publishedProvider('far', 3), await publishedProvider('near', 3)]
       catalogue.onHead(far.currentHead as SignedHead, 2, NEIGHBOUR, NOW)
@@ -241,7 +241,7 @@ describe('RemoteCatalogs', () => {
       )
     })
 
-    it('are sent to a reconnected neighbour, even if that neighbour previously advertised the pages', async () => {
+    it('sends them to a reconnected neighbour, even if that neighbour previously advertised the pages', async () => {
       const { catalogue } = known({ maxProviderEntries: 2 })
       catalogue.onHead((await publishedProvider('ana', 3)).currentHead as SignedHead, 1, peer('bob'), NOW)
       assert.deepEqual(sentNicknames(catalogue), [])
@@ -249,7 +249,7 @@ describe('RemoteCatalogs', () => {
       assert.deepEqual(sentNicknames(catalogue), ['ana'])
     })
 
-    it('are selected for sending by file count, round-robin across senders, and again when a slot is freed', async () => {
+    it('chooses which to forward by file count, round-robin across senders, and chooses again when a slot is freed', async () => {
       const { catalogue } = known({ maxUncachedHeads: 3 })
       for (const [name, files, sender] of [
         ['a', 7, 'liar'],
@@ -270,7 +270,7 @@ describe('RemoteCatalogs', () => {
       assert.deepEqual(sentNicknames(catalogue, version), ['a'])
     })
 
-    it('include the empty heads of departing providers only if they displace no provider with files', async () => {
+    it('forwards the empty heads of departing providers only if they displace no provider with files', async () => {
       const { catalogue } = known({ maxUncachedHeads: 2 })
       const receiveHead = async (name: string, files: number, sender: string) =>
         catalogue.onHead(

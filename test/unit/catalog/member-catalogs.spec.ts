@@ -127,7 +127,7 @@ describe('MemberCatalogs, which stores the catalogs of offline members', () => {
     assert.equal(await stateAfter('full disk', 10), 'no-room')
   })
 
-  it('drops a catalog that has more entries than its head declares', async () => {
+  it('drops a catalog that has more entries than its signed summary declares', async () => {
     const node = keeper()
     const { signed, pages } = await listOf(ANA, entries(300), NOW)
     node.offer({ pages, signed: { ...signed, head: { ...signed.head, files: 200 } } })

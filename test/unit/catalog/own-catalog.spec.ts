@@ -11,7 +11,7 @@ function own(lastSeq = 0) {
   return { catalogue: new TestCatalog('ana', 60, undefined, lastSeq) }
 }
 
-describe('OwnCatalog', () => {
+describe('OwnCatalog, which publishes catalog pages and their signed summary (head),', () => {
   it('counts its folders', async () => {
     const { catalogue } = own()
     catalogue.change([entry('kept', { mime: 'inode/directory' }), entry('kept/a')], [])

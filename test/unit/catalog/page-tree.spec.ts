@@ -35,8 +35,8 @@ function overPages(pages: Map<string, readonly Entry[]>, hashes: string[]): Page
   )
 }
 
-describe('PageTree', () => {
-  it('has no pages and the root of an empty list when it is empty', () => {
+describe('PageTree, which splits a catalog into pages,', () => {
+  it('has no pages when it is empty, and its root hash is that of an empty list', () => {
     const tree = new PageTree()
     assert.deepEqual(tree.hashes(), [])
     assert.deepEqual(tree.root(), pagesRoot([]))
@@ -136,7 +136,7 @@ describe('PageTree', () => {
   })
 })
 
-describe('PageTree.over', () => {
+describe('PageTree.over, which reopens a tree from stored catalog pages,', () => {
   const all = entries(600)
   const pages = new Map<string, readonly Entry[]>()
   const tree = new PageTree()

@@ -16,7 +16,7 @@ import {
   TTL_S
 } from './known-providers.ts'
 
-describe('RemoteCatalogs', () => {
+describe('RemoteCatalogs, which caches the catalog pages and signed summaries (heads) of peers,', () => {
   it('marks the catalog pages of a new head for pulling, and stores their entries once they arrive', async () => {
     const { store, catalogue } = known()
     const ana = await publishedProvider('ana', 600)

@@ -76,7 +76,7 @@ describe('RemotePageCache', () => {
     assert.deepEqual([isCached([all]), isCached(all.map(one => [one]))], [true, false])
   })
 
-  it('drops a catalog whose entries exceed the byte limit, and does not pull the pages of its next head', () => {
+  it('drops a catalog whose entries exceed the byte limit, and does not pull the pages of its next version', () => {
     const { store, pages } = foreign({ maxBytes: 10_000 })
     const sets = [entries(10), entries(10, `${'a'.repeat(100)}/`.repeat(20))]
     assert.deepEqual(deliver(pages, headOf('ana', 1, sets), sets), NO_ROOM)
@@ -94,7 +94,7 @@ describe('RemotePageCache', () => {
     assert.deepEqual([pages.isComplete(ANA), pages.missingPagesOf(ANA)], [false, hashesOf([few])])
   })
 
-  describe('with a head that misstates its file count', () => {
+  describe('with a catalog head (signed summary) that misstates its file count', () => {
     const sets = [entries(5, 'first'), entries(5, 'second')]
 
     for (const files of [1, 9, 11]) {

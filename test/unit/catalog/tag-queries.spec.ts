@@ -6,8 +6,8 @@ import { entriesDigest } from '../../../src/wire/receipt.ts'
 const FILE = { cid: '', name: 'Title: 03.mp3', path: 'Music/Title: 03.mp3', size: 1, mime: '', modified: 0 }
 const TRACK = { ...FILE, tags: { artist: 'Björk', album: 'Post Live', title: 'Army of Me' } }
 
-describe('Queries for tags', () => {
-  it('match plain words in any field, and a tag filter only in its tag', () => {
+describe('Searching by music tags', () => {
+  it('matches plain words in any field, and a tag filter only in its tag', () => {
     const matching = [
       'bjork 03',
       'ARTIST:bjö*',
@@ -31,13 +31,13 @@ describe('Queries for tags', () => {
     assert.throws(() => parseQuery('-artist:cher', 0), /nothing to search for/)
   })
 
-  it('restore the quotes that a shell has removed', () => {
+  it('restores the quotes that a shell has removed', () => {
     assert.equal(queryText(['album:post live']), 'album:"post live"')
     assert.equal(queryText(['army', '-album:post live']), 'army -album:"post live"')
     assert.equal(queryText(['artist:bjork ext:mp3']), 'artist:bjork ext:mp3')
   })
 
-  it('include tags in the entry digest of a search receipt', () => {
+  it('includes tags in the digest of entries that a provider signs for its search response', () => {
     assert.notEqual(entriesDigest([TRACK]), entriesDigest([FILE]))
   })
 })

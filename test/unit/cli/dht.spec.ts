@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { CID, PEER } from '../../support/api-samples.ts'
 import { type CliNode, startCliNode } from '../../support/cli-node.ts'
 
-describe('the teaching commands', () => {
+describe('the CLI commands for teaching distributed systems', () => {
   let cli: CliNode
   let folder: string
 

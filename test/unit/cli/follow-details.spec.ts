@@ -4,7 +4,7 @@ import { aFollow } from '../../support/api-samples.ts'
 
 const paths = (length: number) => Array.from({ length }, (_, i) => `/copy/${i}`)
 
-describe('A truncated file list of a follow', () => {
+describe('A truncated file list in the details of a followed folder', () => {
   for (const [lists, rest] of [
     [{ edited: paths(999) }, 'and 989 more'],
     [{ edited: paths(1_000) }, 'and at least 990 more'],

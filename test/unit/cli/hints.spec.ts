@@ -7,8 +7,8 @@ import { aProcessContext } from '../../support/cli-context.ts'
 
 const cwd = resolve(PROGRAM_PATH, '../..')
 
-describe('suggested commands', () => {
-  it('include the program path and the data folder, except in a pipe', () => {
+describe('a command suggested in CLI output', () => {
+  it('includes the program path and the data folder, except in a pipe', () => {
     const context = aProcessContext({ cwd }, true)
     const out = new Output(context, { json: false, quiet: false, verbose: false, dataFolder: '/a b' })
     const [text, pasteable] = ['see: p2pnode shares\n', "see: bin/p2pnode --data '/a b' shares\n"]
@@ -19,7 +19,7 @@ describe('suggested commands', () => {
     assert.deepEqual(context.printed, { err: pasteable, out: text + pasteable })
   })
 
-  it('get the program path for every subcommand, and in a list of commands', () => {
+  it('is rewritten to start with the program path, for every subcommand and within a list of commands', () => {
     const context = aProcessContext({ cwd })
     const { commands } = buildProgram(context, () => async () => undefined)
     for (const text of [
@@ -31,7 +31,7 @@ describe('suggested commands', () => {
       assert.equal(rewriteCommandHints(text, context), text.replaceAll('p2pnode', 'bin/p2pnode'))
   })
 
-  it('are not confused with file names', () => {
+  it('is rewritten without altering a file name that contains "p2pnode"', () => {
     const context = aProcessContext({ cwd })
     for (const name of [
       'a, p2pnode notes',
@@ -46,7 +46,7 @@ describe('suggested commands', () => {
     }
   })
 
-  it('leave the names in a result unchanged, even if one reads like a suggestion', () => {
+  it('is rewritten in a printed result without altering a share name that looks like a command', () => {
     const context = aProcessContext({ cwd }, true)
     Object.assign(context.stdout, { isTTY: true })
     const name = 'Lesson 2: p2pnode share'
@@ -55,7 +55,7 @@ describe('suggested commands', () => {
     assert.equal(context.printed.out, `${name}\nsee: bin/p2pnode shares\n`)
   })
 
-  it('stay unchanged if they are meant for another user, or are already complete', () => {
+  it('is not rewritten if it is meant for another user, or is already a full command line', () => {
     const context = aProcessContext({ cwd })
     for (const text of [
       'they run: p2pnode group join LINK',

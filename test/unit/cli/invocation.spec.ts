@@ -6,7 +6,7 @@ import { commandLineFor, PROGRAM_PATH, programInvocation } from '../../../src/cl
 import { aProcessContext } from '../../support/cli-context.ts'
 import { requires } from '../../support/platform.ts'
 
-describe('programInvocation', () => {
+describe('the command prefix returned by programInvocation', () => {
   let home: string
 
   before(async () => {

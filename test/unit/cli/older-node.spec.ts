@@ -21,7 +21,7 @@ const DESCRIPTION = {
   }
 }
 
-describe('commands for a running node of an older program version', () => {
+describe('when the running node has an older program version than the CLI', () => {
   let cli: CliNode
   let proxy: Server
   let access: ApiAccess
@@ -72,7 +72,7 @@ describe('commands for a running node of an older program version', () => {
       assert.deepEqual([code, requests], [2, ['GET /openapi.json']])
     })
 
-  it('work if the node supports the given route and options', async () => {
+  it('a command works if the node supports the given route and options', async () => {
     for (const line of ['get 1', 'search lake --strategy flood'])
       assert.equal((await cli.command(line)).code, 0, line)
     assert.deepEqual(
@@ -81,24 +81,24 @@ describe('commands for a running node of an older program version', () => {
     )
   })
 
-  it('config set advises a restart for a setting that the node lacks', async () => {
+  it('`config set` advises a restart for a setting that the node lacks', async () => {
     const { code, err } = await cli.command('config set port-mapping off')
     assert.equal(code, 2)
     assert.match(err, /does not support the setting port-mapping;.* restart --upgrade/)
   })
 
-  it('status works for a node that does not report its reachability', async () => {
+  it('`status` works for a node that does not report its reachability', async () => {
     const { code, out } = await cli.command('status')
     assert.deepEqual([code, /^peers /m.test(out), /^reachable /m.test(out)], [0, true, false])
   })
 
-  it('restart replaces a node that cannot restart itself, but only with --yes', async () => {
+  it('`restart` replaces a node that cannot restart itself, but only with --yes', async () => {
     const { code, err } = await cli.command('restart')
     assert.equal(code, 2)
     assert.match(err, /does not record all its flags.*add --yes/)
   })
 
-  it('skip the compatibility check if the node runs the current program version', async () => {
+  it('the compatibility check is skipped once the node reports the current program version', async () => {
     await writeApiFile(cli.data, access)
     assert.equal((await cli.command('downloads clear')).code, 0)
     assert.ok(!requests.includes('GET /openapi.json'))

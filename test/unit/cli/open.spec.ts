@@ -9,7 +9,7 @@ import { requires } from '../../support/platform.ts'
 
 const codeIn = (text: string): string | undefined => /#([\w-]{22})/.exec(text)?.[1]
 
-describe('open', () => {
+describe('the `open` command', () => {
   it('prints a URL with a login code', async () => {
     await using cli = await startCliNode()
     const { code, out } = await cli.command('open --print')
@@ -41,7 +41,7 @@ describe('open', () => {
     }
   })
 
-  it('passes a snap browser a loopback redirect URL that does not contain the login code', async function () {
+  it('passes a Snap-packaged browser a loopback redirect URL that does not contain the login code', async function () {
     requires(this, 'Linux')
     await using cli = await startCliNode()
     const seen = join(cli.data, 'seen')

@@ -10,7 +10,7 @@ describe('commands for peers and the node', () => {
   })
   after(async () => await cli[Symbol.asyncDispose]())
 
-  it('peers prints one line per peer within 80 columns', async () => {
+  it('`peers` prints one line per peer within 80 columns', async () => {
     let out = ''
     const stdout = { isTTY: true, columns: 80, rows: 24, write: (text: string | Uint8Array) => (out += text) }
     await cli.command('peers', { stdout })
@@ -20,7 +20,7 @@ describe('commands for peers and the node', () => {
     assert.match(lines[1] as string, /^ana~zBHj +neighbour +lan .* to \/ip4\/192\.168\.1\.5\/tcp\/4801$/)
   })
 
-  it('want without a subcommand lists the saved searches', async () => {
+  it('`want` without a subcommand lists the saved searches', async () => {
     await cli.command('want add summer')
     assert.match((await cli.command('want')).out, /^ID +MATCHES +GET +WORDS\n.* summer\n/)
   })
@@ -39,7 +39,7 @@ describe('commands for peers and the node', () => {
     })
   }
 
-  it('help --all shows commands in groups', async () => {
+  it('`help --all` shows commands in groups', async () => {
     const { out } = await cli.command('help --all')
     assert.match(out, /^Share files:\n {2}send .*[\s\S]*^Find and download files:\n {2}search /m)
   })
@@ -64,14 +64,14 @@ describe('commands for peers and the node', () => {
         )
     })
 
-  it('search refuses an empty --svg before it sends a query', async () => {
+  it('`search` refuses an empty --svg before it sends a query', async () => {
     const { code, err } = await cli.command('search summer --svg=')
     assert.equal(code, 2)
     assert.match(err, /--svg must be a path, got ""/)
     assert.ok(!cli.node.calls.some(([what]) => what === 'search'))
   })
 
-  it('connect adds the default port to a host, and shows an example for an invalid address', async () => {
+  it('`connect` adds the default port to a host, and shows an example for an invalid address', async () => {
     await cli.command('connect 192.168.1.20')
     assert.deepEqual(cli.node.calls.at(-1), ['connect', '/ip4/192.168.1.20/tcp/4801'])
     const { code, err } = await cli.command('connect bob')
@@ -79,7 +79,7 @@ describe('commands for peers and the node', () => {
     assert.match(err, /got "bob"; for example: 192\.168\.1\.5:4801\n$/)
   })
 
-  it('disconnect prints the command to reconnect on its own line', async () => {
+  it('`disconnect` prints the command to reconnect on its own line', async () => {
     const { err } = await cli.command('disconnect bob')
     assert.match(err, new RegExp(`\n {2}p2pnode connect /p2p/${PEER}\n$`))
   })

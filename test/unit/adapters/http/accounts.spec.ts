@@ -16,7 +16,7 @@ const PASSWORD = 'blue danube 1867'
 const LIGHT = { N: 2, r: 1, p: 1 }
 const nullStore = { load: async () => [], save: async () => undefined }
 
-describe('accounts', () => {
+describe('the account system of the HTTP API', () => {
   let now: number
   let api: Api
 
@@ -56,14 +56,14 @@ describe('accounts', () => {
   const status = async (token: string) =>
     (await api.inject({ url: '/api/v1/status', headers: { authorization: `Bearer ${token}` } })).statusCode
 
-  it('grant a session for the correct password', async () => {
+  it('grants a session for the correct password', async () => {
     await add('ana', 'viewer')
     const { token, role } = (await login('ana', PASSWORD)).json()
     assert.equal(role, 'viewer')
     assert.equal(await status(token), 200)
   })
 
-  it('lose their sessions when the password changes or the account is removed', async () => {
+  it('ends the sessions of an account when its password changes or it is removed', async () => {
     await add('ana', 'user')
     await add('bob', 'user')
     const [first, other] = [
@@ -84,7 +84,7 @@ describe('accounts', () => {
     )
   })
 
-  it('check only five of a hundred wrong passwords, and accept the correct one a minute later', async () => {
+  it('checks only five of a hundred wrong passwords, and accepts the correct one a minute later', async () => {
     await add('ana', 'user')
     const statuses: number[] = []
     for (let i = 0; i < 100; i++) statuses.push((await login('ana', `guess ${i}`, `10.0.0.${i}`)).statusCode)
@@ -95,7 +95,7 @@ describe('accounts', () => {
     assert.equal((await login('ana', PASSWORD)).statusCode, 200)
   })
 
-  it('limit login attempts per network, regardless of the user name', async () => {
+  it('limits login attempts per network, regardless of the user name', async () => {
     const codes: number[] = []
     for (let i = 0; i <= MAX_LOGIN_ATTEMPTS; i++)
       codes.push((await login(`name${i}`, 'guess', `2001:db8:1:2::${i + 1}`)).statusCode)
@@ -103,7 +103,7 @@ describe('accounts', () => {
     assert.equal((await login('name', 'guess', '2001:db8:1:3::1')).statusCode, 401)
   })
 
-  it('downgrade an admin to the user role if the password was sent in clear text over a network', async () => {
+  it('downgrades an admin to the user role if the password was sent in clear text over a network', async () => {
     await add('ana', 'admin')
     const proxy = (protocol: string) => ({ 'x-forwarded-for': '203.0.113.5', 'x-forwarded-proto': protocol })
     const roles = [
@@ -116,7 +116,7 @@ describe('accounts', () => {
     assert.deepEqual(roles, ['admin', 'user', 'user', 'admin', 'user'])
   })
 
-  it('accept forwarded headers from a trusted proxy only', async () => {
+  it('accepts forwarded headers from a trusted proxy only', async () => {
     await add('ana', 'admin')
     const roleVia = async (ip: string, protocol: string) => {
       const headers = { 'x-forwarded-for': '127.0.0.1, 203.0.113.5', 'x-forwarded-proto': protocol }
@@ -128,7 +128,7 @@ describe('accounts', () => {
     assert.equal(await roleVia('172.18.0.1', 'https'), 'user')
   })
 
-  it('evict only their own oldest sessions', async () => {
+  it('evicts the oldest sessions only of the account that has too many', async () => {
     await add('ana', 'viewer')
     const { code } = (await asOwner('POST', '/login/codes')).json()
     const owner = (await api.inject({ method: 'POST', url: '/api/v1/login', payload: { code } })).json().token
@@ -140,7 +140,7 @@ describe('accounts', () => {
     assert.equal(statuses.at(-1), 200)
   })
 
-  it('refuse short passwords, invalid names and roles, and duplicate names', async () => {
+  it('refuses short passwords, invalid names and roles, and duplicate names', async () => {
     await add('ana', 'user')
     const bad: [object, number][] = [
       [{ name: 'bob', password: 'short' }, 400],
@@ -151,7 +151,7 @@ describe('accounts', () => {
     for (const [body, code] of bad) assert.equal((await asOwner('POST', '/users', body)).statusCode, code)
   })
 
-  it('store passwords as hashes @slow', async () => {
+  it('stores passwords as hashes @slow', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'p2pnode-accounts-'))
     try {
       const path = join(folder, 'accounts.json')
@@ -164,7 +164,7 @@ describe('accounts', () => {
     }
   })
 
-  it('verify a hash created by another program @slow', async () => {
+  it('verifies a password hash created by another program @slow', async () => {
     // Python: hashlib.scrypt('contraseña'.encode(), salt=bytes(range(16)), n=2**15, r=8, p=3, maxmem=2**26, dklen=32)
     const hash = '$scrypt$ln=15,r=8,p=3$AAECAwQFBgcICQoLDA0ODw$mpVYYGMnfiuZtGH8sn4jxbZn5lL/f8rbifs9/fAJsuc'
     const passwords = new Passwords()

@@ -150,7 +150,7 @@ describe('GET content', () => {
     assert.equal((await request({ authorization: 'Bearer another' }, 'HEAD')).status, 401)
   })
 
-  describe('with a ticket in the URL', () => {
+  describe('with a ticket (a credential for one cid) in the URL', () => {
     const LINK = `p2p:${CID}?name=a%20film.mp4`
     const ticketed = async (target: string): Promise<string> => {
       const { body } = await request({}, 'GET', `/api/v1/content/${encodeURIComponent(target)}/ticket`)

@@ -60,7 +60,7 @@ describe('web interface sessions', () => {
     assert.equal((await post('/login/codes', await login())).statusCode, 403)
   })
 
-  it('end after 30 days or on logout, which also revokes their tickets', async () => {
+  it('end after 30 days or on logout, which also revokes the content URLs issued to them', async () => {
     const [token, other] = [await login(), await login()]
     const { path } = (await post('/tickets', token, { target: CID })).json()
     assert.notEqual((await api.inject({ url: path })).statusCode, 401)

@@ -87,7 +87,7 @@ describe('addresses', () => {
       { ip: '8.8.8.8', who: 'a machine on the Internet', isOn: false }
     ]
     for (const { ip, who, isOn, lan = WIFI, vpn = VPN } of lans) {
-      it(`${isOn ? 'counts' : 'does not count'} ${who}`, () => {
+      it(`${isOn ? 'counts' : 'does not count'} as a LAN peer: ${who}`, () => {
         const own = [
           ...interfacesOf('lo', '127.0.0.1/8 ::1/128', NO_HARDWARE),
           ...interfacesOf('wlan0', lan, '02:00:00:00:00:01'),
@@ -120,5 +120,5 @@ describe('subnetPrefixOf', () => {
     ['::1', '0:0:0'],
     ['2001:db8::', '2001:db8:0']
   ]
-  for (const [ip, group] of cases) it(`of ${ip} is ${group}`, () => assert.equal(subnetPrefixOf(ip), group))
+  for (const [ip, group] of cases) it(`maps ${ip} to ${group}`, () => assert.equal(subnetPrefixOf(ip), group))
 })

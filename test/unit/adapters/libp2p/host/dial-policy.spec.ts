@@ -43,7 +43,7 @@ describe('DialPolicy', () => {
     assert.deepEqual(await dialled(new DialPolicy({ dial: true })), [])
   })
 
-  it('dials a peer through a relay only while a caller has a dial permit for that peer', async () => {
+  it('dials a peer through a relay only while a caller holds the permit that allowRelay() returned for that peer', async () => {
     const peer = '12D3KooWSahP5pFRCEfaziPEba7urXGeif6T1y8jmodzdFUvzBHj'
     const relay = '12D3KooWKicMADXNUyrP3quWwEXTNqNyxUkri9NAKUmLfGTxuMee'
     const address = multiaddr(`/ip4/127.0.0.1/tcp/4801/p2p/${relay}/p2p-circuit/p2p/${peer}`)

@@ -71,20 +71,20 @@ async function requestNodes(folder: ServedFile, slots?: number[]): Promise<unkno
   }
 }
 
-describe('requests for single directory nodes', () => {
+describe('a request for a single directory node', () => {
   afterEach(closePairs)
 
-  it('get exactly the node at the path', async () => {
+  it('returns only the node at the given shard path', async () => {
     assert.deepEqual(await requestNodes(sharded, []), ['root'])
     assert.deepEqual(await requestNodes(sharded, [0, 255]), ['lower'])
   })
 
-  it('get all directory nodes if they specify no path, or if the folder cannot be served node by node', async () => {
+  it('returns all directory nodes if it specifies no path, or if the folder cannot be served node by node', async () => {
     assert.deepEqual(await requestNodes(sharded), Object.values(NODES))
     assert.deepEqual(await requestNodes(unsharded, [0]), Object.values(NODES))
   })
 
-  it('are refused for a missing shard and for a changed folder', async () => {
+  it('is refused for a missing shard and for a changed folder', async () => {
     assert.equal(await requestNodes(sharded, [7]), 'not-found')
     const changed = new ContentError({ code: 'changed', name: 'photos' })
     assert.equal(
@@ -93,14 +93,14 @@ describe('requests for single directory nodes', () => {
     )
   })
 
-  it('are rejected if their shard path is too long or has a slot number above 255', () => {
+  it('is rejected if its shard path is too long or has a slot number above 255', () => {
     const slots = new Uint8Array(MAX_SHARD_PATH_DEPTH + 1)
     const long = pb.FileMessage.encode({ getManifest: { id: 1, root: cidToBytes(ROOT, 'root'), slots } })
     assert.throws(() => decodeFileMessage(long), /slots/)
     assert.throws(() => encodeFileMessage({ type: 'get-manifest', id: 1, root: ROOT, slots: [256] }), /slots/)
   })
 
-  it('are served from the cache for large nodes, separately from the complete manifest', async () => {
+  it('is served from the cache for large nodes, separately from the complete manifest', async () => {
     const cache = new InnerNodeCache()
     const folder: ServedFile = { ...unsharded, directoryNode: async () => new Uint8Array(10_000) }
     const node = await cache.directoryNodeAt(folder, [])

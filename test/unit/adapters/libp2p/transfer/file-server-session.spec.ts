@@ -73,14 +73,14 @@ function readAll(client: Stream): { bytes: number } {
   return read
 }
 
-describe('FileServerSession timeouts', () => {
+describe('FileServerSession', () => {
   afterEach(() => {
     mock.timers.reset()
     mock.restoreAll()
     closePairs()
   })
 
-  it('reset the stream after two minutes without a request', async () => {
+  it('resets the stream after two minutes without a request', async () => {
     const { client, drops, running, pass } = await session()
     const read = readAll(client)
     await pass(60_000)
@@ -94,7 +94,7 @@ describe('FileServerSession timeouts', () => {
     await running.whenEnded
   })
 
-  it('end the session 30 seconds after the client stops reading in the middle of a response', async () => {
+  it('ends 30 seconds after the client stops reading in the middle of a response', async () => {
     const { client, drops, running, pass } = await session()
     requestBlocks(client, 1)
     client.pause()

@@ -31,7 +31,7 @@ describe('IndexContacts', () => {
     { from: '/ip4/127.0.0.1/tcp/1', told: [LOOPBACK, PRIVATE, PUBLIC] }
   ]
   for (const { from, told } of cases) {
-    it(`gives a requester connected from ${from ?? 'nowhere'} ${told.length} addresses, narrowest scope first`, () => {
+    it(`returns ${told.length} addresses, narrowest scope first, to a requester connected from ${from ?? 'nowhere'}`, () => {
       const known = contacts(from === undefined ? {} : { [REQUESTER]: from }, [LOOPBACK, PRIVATE, PUBLIC])
       known.add(PEER, [LOOPBACK, PUBLIC, PRIVATE])
       assert.deepEqual(known.addressesFor(PEER, REQUESTER), told)
