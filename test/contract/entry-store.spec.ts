@@ -136,7 +136,7 @@ export function entryStoreContract(
       assert.deepEqual(found(`cid:${cid} cid:${other}`, { limit: 9_000 }), paths(pages.flat()))
     })
 
-    it('returns each unchanged match once, no matter how catalog pages change between two steps of a search', () => {
+    it('returns each unchanged match once, however the catalog pages change between two calls of a paginated search', () => {
       const store = open()
       const [kept, removed] = [entries(20, 'apple'), entries(10, 'old apple')]
       store.putPage('ana', '0', kept.slice(0, 10))
@@ -160,7 +160,7 @@ export function entryStoreContract(
       )
     })
 
-    it('returns the matches that are moved or added between two steps of a search', () => {
+    it('returns the matches that are moved or added between two calls of a paginated search', () => {
       const store = open()
       store.putPage('ana', 'before', entries(10, 'here apple'))
       store.putPage('ana', 'kept', entries(4, 'apple'))

@@ -49,8 +49,8 @@ async function startMembers(resources: AsyncDisposableStack, validators: Validat
 
 const accept: Validator = () => 'accept'
 
-describe('the announcement topic', () => {
-  it('accepts a message from a second neighbour if the validator left the first delivery unread', async () => {
+describe('the gossipsub topic for catalog announcements', () => {
+  it('accepts a message from a second neighbour if the validator returned `unread` for the first delivery', async () => {
     await using resources = new AsyncDisposableStack()
     let deliveries = 0
     const validate: Validator = () => (++deliveries === 1 ? 'unread' : 'accept')

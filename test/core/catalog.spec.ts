@@ -12,8 +12,8 @@ import { pagesRoot } from '../../src/wire/page.ts'
 import { areMutuallySubscribed, connect, startBareHost, startCatalogNode } from '../network/catalog-hosts.ts'
 import { entries, entry } from '../unit/catalog/fixtures.ts'
 
-describe('catalogs of real nodes', () => {
-  it("learn of a shared file and of its removal, and drop all of a provider's entries when it leaves", async () => {
+describe('catalog synchronisation between real nodes', () => {
+  it('propagates a shared file and its removal, and drops all entries of a provider that leaves', async () => {
     await using ana = await startCatalogNode('ana')
     await using bob = await startCatalogNode('bob')
     await connect(ana, bob)
@@ -29,7 +29,7 @@ describe('catalogs of real nodes', () => {
     assert.equal(bob.sync.stats()['delta-applied'], 1)
   })
 
-  it('give a late joiner all entries, including those of a provider two hops away', async () => {
+  it('sends a late joiner all entries, including those of a provider two hops away', async () => {
     await using ana = await startCatalogNode('ana')
     await using bob = await startCatalogNode('bob')
     await using cleo = await startCatalogNode('cleo')
@@ -52,7 +52,7 @@ describe('catalogs of real nodes', () => {
     )
   })
 
-  it('tell a late joiner of a provider whose catalog is too large to cache, without a pull of the catalog pages', async () => {
+  it('tells a late joiner about a provider whose catalog is too large to cache, without transferring its entries', async () => {
     await using ana = await startCatalogNode('ana')
     await using bob = await startCatalogNode('bob', { maxProviderEntries: 10 })
     await using cleo = await startCatalogNode('cleo')
@@ -75,7 +75,7 @@ describe('catalogs of real nodes', () => {
     await eventually(() => assert.equal(cleo.store.count(ana.id), 11))
   })
 
-  it('can be browsed page by page', async () => {
+  it('lets a node browse all entries of a peer, page by page', async () => {
     await using ana = await startCatalogNode('ana')
     await using bob = await startCatalogNode('bob')
     const all = entries(600, 'ana/file')
@@ -88,14 +88,14 @@ describe('catalogs of real nodes', () => {
     assert.deepEqual(seen.sort(), all.map(({ path }) => path).sort())
   })
 
-  it('throw when browsing a peer that is not connected', async () => {
+  it('throws when a node browses a peer that is not connected', async () => {
     await using bob = await startCatalogNode('bob')
     const peer = peerIdFromPrivateKey(await generateKeyPair('Ed25519')).toString()
     const browsing = bob.sync.browse(peer, { signal: AbortSignal.timeout(30_000) })[Symbol.asyncIterator]()
     await assert.rejects(browsing.next(), { name: 'NodeError', message: `${peer} cannot be reached` })
   })
 
-  it("reject a hostile host's invalid announcements, and still accept those of other peers", async () => {
+  it("rejects a hostile host's invalid announcements, and still accepts announcements from other peers", async () => {
     await using bob = await startCatalogNode('bob')
     await using ana = await startCatalogNode('ana')
     const key = await generateKeyPair('Ed25519')
@@ -143,7 +143,7 @@ describe('catalogs of real nodes', () => {
     await evil.stop()
   })
 
-  it('record a strike against a host that sends garbage or an oversized frame', async () => {
+  it('records a protocol violation by a host that sends garbage or an oversized frame', async () => {
     await using bob = await startCatalogNode('bob')
     const evil = await startBareHost(await generateKeyPair('Ed25519'))
     const frames: Uint8Array[] = [new Uint8Array([9, 9, 9]), new Uint8Array(256 * 1024 + 1)]

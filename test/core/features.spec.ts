@@ -49,7 +49,7 @@ describe('A node assembled from features', () => {
     await assert.rejects(ben.node.replicas.list(), { code: 'conflict' })
   })
 
-  it('has a feature that supplies each API method, if it is a full node', async () => {
+  it('implements every API method when it has all features', async () => {
     const { running, runs } = await startNode(optionsOf('ana'))
     await using _running = running
     const unsupplied = METHODS.filter(
@@ -58,7 +58,7 @@ describe('A node assembled from features', () => {
     assert.deepEqual(unsupplied, [])
   })
 
-  it('lists its shares but neither scans nor serves them, if it is a temporary node', async () => {
+  it('lists its shares but neither scans nor serves them, if it was started only for a single transfer', async () => {
     const path = await nodes.write('lake.jpg', 'a lake')
     const full = await nodes.start('ana')
     await full.node.share(path)

@@ -43,7 +43,7 @@ function shared(nodes: number, topology: Topology): () => Testnet {
   return () => net
 }
 
-describe('a classic flood', () => {
+describe('a query flood limited by hop count', () => {
   describe('in a line topology', () => {
     const net = shared(7, line)
 
@@ -82,7 +82,7 @@ describe('a classic flood', () => {
       )
     })
 
-    it('ends a search that finds nothing', async () => {
+    it('runs, and lets the search finish, when no node has a match', async () => {
       const { hits, done } = await net().node(0).search('nowhere')
       assert.deepEqual(hits, [])
       assert.equal(done.hits, 0)

@@ -109,7 +109,7 @@ describe('A data folder left by a killed version 0.1.0 node', function () {
     assert.equal(done.sources.find(({ peerId }) => peerId === source.peerId)?.bytes, 4 * MIB)
   })
 
-  it('keeps the result rows of the last search', async () => {
+  it('keeps the numbered results of the last search', async () => {
     const { path } = await bob.get({ target: '5', output: join(folder, 'row-5.txt') })
     assert.equal(await readFile(path, 'utf8'), 'a unicorn\n')
   })

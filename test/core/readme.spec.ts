@@ -127,7 +127,7 @@ describe('the README', function () {
     await waitForOutput(paste(start, { P2PNODE_DATA: join(folder, 'ana') }), /join it\s+\S+ --bootstrap/)
   }).timeout(120_000)
 
-  it('shows a two-node session whose output matches and whose printed hints work', async function () {
+  it('shows a two-node session with its real output, and the commands that the output suggests work', async function () {
     requires(this, 'script of util-linux')
     const [, , start, stop] = await blocks('sh')
     const comparable = (text: string) =>

@@ -9,7 +9,7 @@ import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 import { BlockGate, content, served, startGetter, startSeed } from '../network/transfer-hosts.ts'
 import { fault, get, MIB, received } from '../network/transfer-outcomes.ts'
 
-describe('transfer', () => {
+describe('a file transfer', () => {
   for (const size of [0, 1, 4_096, MIB - 1, MIB, MIB + 1, 5 * MIB + 5]) {
     it(`fetches a file of ${size} bytes from one source`, async () => {
       const file = content(size)
@@ -76,7 +76,7 @@ describe('transfer', () => {
     await assert.rejects(get(alone, named), { message: 'no source of song.mp3 could be reached' })
   })
 
-  it('assembles a file from partial sources', async () => {
+  it('assembles a file from sources that each have only some blocks', async () => {
     const file = content(9 * MIB)
     await using even = await startSeed([served(file, { has: block => block % 2 === 0 })])
     await using odd = await startSeed([served(file, { has: block => block % 2 === 1 })])
@@ -228,7 +228,7 @@ describe('transfer', () => {
     assert.ok(!complete.has('finding'), [...complete].join())
   })
 
-  it('responds with busy to waiting peers, and serves them when a slot is free', async () => {
+  it('waits while its source responds with `busy`, and proceeds when an upload slot is free', async () => {
     const file = content(12 * MIB)
     const gate = new BlockGate(1)
     await using seed = await startSeed([gate.guard(served(file))], { slots: 1 })

@@ -37,7 +37,7 @@ describe('The index of downloaded files', () => {
     await rm(folder, { recursive: true })
   })
 
-  it('lists and counts each file of a local copy once, even across result pages', () => {
+  it('lists and counts each file of a downloaded folder once, even across result pages', () => {
     placed.create({ id: 'b', target: '/b', root: '/b', isFolder: true })
     placed.write('a', { rows: [...rowsOf(1_001, 'Sub/'), ...rowsOf(1, 'Sub2/')] })
     placed.write('b', { rows: rowsOf(3, 'Sub/') })
@@ -55,7 +55,7 @@ describe('The index of downloaded files', () => {
     assert.deepEqual([placed.copies(), damaged.length], [[], 1])
   })
 
-  it('marks a local copy as unfinished if a bulk change is interrupted', async () => {
+  it('marks a downloaded folder as unfinished if a bulk change is interrupted', async () => {
     const change = { copy: { cid: 'next' }, rows: rowsOf(2 * SLICE_ROWS) }
     const stop = new AbortController()
     const writing = writeInSlices(placed, 'a', change, stop.signal)
@@ -65,14 +65,14 @@ describe('The index of downloaded files', () => {
     assert.deepEqual([placed.localCopy('a')?.hasFinished, placed.localCopy('a')?.cid], [false, undefined])
   })
 
-  it('keeps a local copy marked as finished after a bulk change', async () => {
+  it('keeps a downloaded folder marked as finished after a bulk change', async () => {
     const change = { copy: { cid: 'next' }, rows: rowsOf(SLICE_ROWS + 1) }
     await writeInSlices(placed, 'a', change, new AbortController().signal)
     assert.partialDeepStrictEqual(placed.localCopy('a'), { cid: 'next', hasFinished: true })
     assert.equal(placed.totals('a').files, SLICE_ROWS + 1)
   })
 
-  it('refuses a folder version with too many files in a follow, but accepts it in a plain download', () => {
+  it('refuses too many files in a followed folder, but accepts them in a one-time download', () => {
     placed.totals = () => ({ files: MAX_FOLLOWED_FILES - 1, bytes: 0, written: 0 })
     const adding = (count: number, follow: boolean) => () => {
       const files = rowsOf(count).map(row => ({ ...row, ...row.wanted }))

@@ -85,7 +85,7 @@ describe('LocalContentRegistry', () => {
     await assert.rejects(served.read(3), RangeError)
   })
 
-  it('reports the private flag of a sent file that is also in a restricted share', async () => {
+  it('reports a file as private if only one of its two registrations is private', async () => {
     await using folder = await temporaryFolder()
     const { root: cid } = manifestOf(Buffer.from('x'))
     const file = await currentMetadata(await folder.write('a', 'x'))

@@ -61,7 +61,7 @@ describe('A folder update after the previous update was killed', () => {
   })
 
   for (const origin of ['public', 'local'] as const)
-    it(`moves a file that the killed update has finalized, and keeps its ${origin} origin`, async () => {
+    it(`moves a file that the killed update had completely saved, and keeps its ${origin} origin`, async () => {
       leaveKilledUpdate({ a: 'v2' })
       net.placed.write('copy', { copy: { origin } })
       const { record, copy, ports, row } = nextRun()

@@ -38,7 +38,7 @@ const JSON_LEDGER = {
   'witnesses/private-paths.json': '1'
 }
 
-describe('The database of the privacy ledger', () => {
+describe('The database that records privately received files', () => {
   let folder: TemporaryFolder
   let data: string
   let store: SqlitePrivacyLedgerStore
@@ -75,7 +75,7 @@ describe('The database of the privacy ledger', () => {
     assert.deepEqual([existsSync(join(data, 'private.db')), store.gap], [false, undefined])
   })
 
-  it('imports and deletes the JSON files, including their journal and their damage marker', async () => {
+  it('imports and deletes the legacy JSON files, including their journal and their damage marker', async () => {
     await reopen(() => writeTree(data, { ...JSON_LEDGER, 'private-files.damaged': 'restored' }))
     assert.deepEqual(await jsonFiles(), [])
     await reopen()

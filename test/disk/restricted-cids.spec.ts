@@ -23,7 +23,7 @@ async function open(
   return Object.assign(cids, { [Symbol.asyncDispose]: () => cids.stop() })
 }
 
-describe('Restricted cids', function () {
+describe('The cids of files that peers share with a restricted audience', function () {
   this.timeout(60_000)
 
   it('are all remembered after a restart, with each of their providers', async () => {

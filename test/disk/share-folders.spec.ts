@@ -48,8 +48,8 @@ class HeldHasher implements FileHasher {
   }
 }
 
-describe('Shares as folders', () => {
-  it('have the cid that IPFS tools give the folder, and announce it with the size of all files', async () => {
+describe('A shared folder', () => {
+  it('has the cid that IPFS tools compute for it, and is announced with the total size of its files', async () => {
     await using net = await ShareFixture.start()
     const files = { a: '1', 'sub/b': '22', 'sub/deep/c': '', large: Buffer.alloc(2 * BLOCK_BYTES + 5) }
     for (const [path, content] of Object.entries(files)) await net.folder.write(`s/${path}`, content)
@@ -64,7 +64,7 @@ describe('Shares as folders', () => {
     assert.equal(modified, Math.max(...[...net.announced.values()].map(file => file.modified)))
   })
 
-  it("serve each of their folders only to the share's audience", async () => {
+  it("serves each of its folders only to the share's audience", async () => {
     await using net = await ShareFixture.start()
     await net.folder.write('s/sub/b', '22')
     await net.shares.share(net.folder.join('s'), { to: ['ann'] })
@@ -80,7 +80,7 @@ describe('Shares as folders', () => {
     }
   })
 
-  it('list the root cids of public shares only', async () => {
+  it('is listed among the public root cids only if it is shared with everyone', async () => {
     await using net = await ShareFixture.start()
     await net.folder.write('s/sub/deep/b', '22')
     await net.folder.write('s/c', '3')
@@ -101,7 +101,7 @@ describe('Shares as folders', () => {
     assert.deepEqual(net.shares.content.openRoots(), [file])
   })
 
-  it('get a new cid when their content changes, and the previous cid when the change is undone', async function () {
+  it('changes its cid when its content changes, and reverts to the previous cid when the change is undone', async function () {
     requires(this, 'change events from subfolders')
     await using net = await ShareFixture.start()
     await net.folder.write('s/a', '1')
@@ -126,7 +126,7 @@ describe('Shares as folders', () => {
     assert.equal(net.folders.size, 0)
   })
 
-  it('resolve a shared path to its cid, and explain why another path is not shared', async () => {
+  it('resolves a shared path to its cid, and explains why another path is not shared', async () => {
     await using net = await ShareFixture.start()
     await net.folder.write('s/sub/b', '22')
     await net.folder.write('s/.hidden', '')
@@ -142,7 +142,7 @@ describe('Shares as folders', () => {
     await assert.rejects(net.shares.locate(net.folder.join('elsewhere')), /not shared/)
   })
 
-  it('report an unreadable .p2pignore in a reshared folder, but no errors for paths that were not downloaded', async function () {
+  it('reports an unreadable .p2pignore if the folder is a reshared download, but no errors for paths that were not downloaded', async function () {
     requires(this, 'symbolic links')
     await using net = await ShareFixture.start()
     const placed = await net.folder.write('f/sub/a', Buffer.alloc(5))
@@ -167,7 +167,7 @@ describe('Shares as folders', () => {
     assert.deepEqual(refused, { type: 'refused', path: 'f', message })
   })
 
-  it('preview the files to be shared and the reason for each ignored path, without sharing anything', async () => {
+  it('can be previewed before anything is shared, with its files and the reason for each ignored path', async () => {
     await using net = await ShareFixture.start()
     for (const name of ['s/a', 's/.git/x', 's/b.tmp', 's/c.log', 's/Thumbs.db'])
       await net.folder.write(name, 'xx')
@@ -190,7 +190,7 @@ describe('Shares as folders', () => {
     )
   })
 
-  it('preview an already shared folder, so that new ignore rules can be tested', async () => {
+  it('can be previewed while it is shared, so that new ignore rules can be tested', async () => {
     await using net = await ShareFixture.start()
     await net.folder.write('s/a.log')
     await net.folder.write('s/sub/b', '22')

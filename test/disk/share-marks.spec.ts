@@ -265,7 +265,7 @@ describe('A share whose published files become unavailable', () => {
     assert.deepEqual([net.paths.length, onlyShare(net).remarks], [3, []])
   })
 
-  it('keeps its warning about a damaged privacy ledger after `shares --confirm` if its disk was unmounted since the last scan', async () => {
+  it('keeps its warning about a damaged database of private files after `shares --confirm` if its disk was unmounted since the last scan', async () => {
     disks = ['usb']
     await share({ 'usb/one': '1' })
     await restart(() => net.folder.write('data/private-files.damaged', ''))

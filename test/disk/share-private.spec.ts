@@ -19,7 +19,7 @@ import { writeTree } from '../support/file-tree.ts'
 import { requires } from '../support/platform.ts'
 import { cidOf, onlyShare, ShareFixture } from './share-fixture.ts'
 
-describe('Private downloads in a share', () => {
+describe('Privately received files inside a shared folder', () => {
   let net: ShareFixture
   let root: string
   const stored = async (name: string) => JSON.parse(await readFile(net.folder.join('data', name), 'utf8'))
@@ -90,7 +90,7 @@ describe('Private downloads in a share', () => {
     assert.deepEqual(net.paths, ['other/own'])
   })
 
-  it('are included if received while includeReceived is set, unless they belong to a restricted follow', async () => {
+  it('are included if received while includeReceived is set, unless they belong to a followed folder with a restricted audience', async () => {
     await share()
     await receive(net.folder.join('earlier'), 'earlier')
     await share({ includeReceived: true })
@@ -114,7 +114,7 @@ describe('Private downloads in a share', () => {
     assert.deepEqual(net.shares.list(), [])
   })
 
-  it('stay withheld when the privacy ledger is damaged, along with all new files, until the owner runs `shares --confirm`', async () => {
+  it('stay unpublished when the database of private files is damaged, along with all new files, until the owner runs `shares --confirm`', async () => {
     await share()
     await writeFile(join(root, 'upload.part'), 'passport')
     await net.ledger.markPrivate(join(root, 'upload.part'), cidOf('passport'))
@@ -133,7 +133,7 @@ describe('Private downloads in a share', () => {
     assert.deepEqual(net.ledger.warnings(), [])
   })
 
-  it('are reported as withheld because the privacy ledger is damaged, and as published if `shares --confirm` runs during the first scan', async () => {
+  it('are reported as withheld because the database of private files is damaged, and as published if `shares --confirm` runs during the first scan', async () => {
     await share()
     await receive(join(root, 'passport'), 'passport')
     await net.scan()
@@ -151,7 +151,7 @@ describe('Private downloads in a share', () => {
     assert.partialDeepStrictEqual(errors, [{ path: 'passport', reason: 'private-list-damaged' }])
   })
 
-  it('stay withheld if `shares --confirm` is cancelled, or cannot check them because hashing is paused', async () => {
+  it('stay unpublished if `shares --confirm` is cancelled, or cannot check them because hashing is paused', async () => {
     await share()
     await receive(net.folder.join('passport'), 'passport')
     await restart(() => rm(net.folder.join('data/private.db')))
@@ -170,7 +170,7 @@ describe('Private downloads in a share', () => {
     ['into an empty folder', 'rm -r data && cp -a backup data'],
     ['by renaming it', 'rm -r data && mv backup data']
   ] as const)
-    it(`stay withheld after an older backup is restored ${how}`, async function () {
+    it(`stay unpublished after an older backup is restored ${how}`, async function () {
       requires(this, 'Linux')
       const shell = async (line: string) => execFileSync('sh', ['-c', line], { cwd: net.folder.path })
       await share()
@@ -191,7 +191,7 @@ describe('Private downloads in a share', () => {
       assert.deepEqual(await shared(), ['album/fresh', 'album/moved', 'album/own'])
     })
 
-  it('do not cause new files to be withheld after a chmod, or after a restore that loses no privacy ledger records', async function () {
+  it('do not cause new files to be withheld after a chmod, or after a restore that loses no record of a private file', async function () {
     requires(this, 'Linux')
     const shell = async (line: string) => execFileSync('sh', ['-c', line], { cwd: net.folder.path })
     await share()
@@ -216,7 +216,7 @@ describe('Private downloads in a share', () => {
     assert.equal(withheldWarnings(net.shares.list()).length, 1)
   })
 
-  it('stay withheld in a share that was missing when the owner ran `shares --confirm`', async () => {
+  it('stay unpublished in a share that was missing when the owner ran `shares --confirm`', async () => {
     await share()
     await receive(join(root, 'passport'), 'passport')
     await restart(async () => {
@@ -232,7 +232,7 @@ describe('Private downloads in a share', () => {
     assert.deepEqual(await shared(), ['album/fresh', 'album/own'])
   })
 
-  it('stay withheld when a share that was missing during `shares --confirm` is shared again under another name', async () => {
+  it('stay unpublished when a share that was missing during `shares --confirm` is shared again under another name', async () => {
     await share()
     await writeTree(net.folder.join('renamed'), { fresh: 'fresh' })
     await receive(join(root, 'passport'), 'passport')
@@ -299,7 +299,7 @@ describe('Private downloads in a share', () => {
     assert.deepEqual([await shared(), net.ledger.gap], [['album/fresh', 'album/own'], undefined])
   })
 
-  it('are recorded in a privacy ledger whose revision changes only when its records do', async () => {
+  it('are recorded in a database whose revision changes only when its records do', async () => {
     const seen = new Set([net.ledger.revision])
     const assertNew = (): void => {
       assert.ok(!seen.has(net.ledger.revision))
@@ -341,7 +341,7 @@ describe('Private downloads in a share', () => {
     assert.deepEqual(await shared(), ['album/never', 'album/note', 'album/own'])
   })
 
-  it('cause no full scan and no rewrite of the share record when they arrive through a restricted follow', async () => {
+  it('cause no full scan and no rewrite of the share record when they arrive in a followed folder with a restricted audience', async () => {
     const seen = { scans: 0, saves: 0 }
     const scanner = new (class extends Scanner {
       override scan(...[path, options]: Parameters<Scanner['scan']>): ReturnType<Scanner['scan']> {

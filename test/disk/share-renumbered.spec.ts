@@ -8,7 +8,7 @@ import { mountExfat } from '../support/fuse-disks.ts'
 import { requires } from '../support/platform.ts'
 import { cidOf, ShareFixture } from './share-fixture.ts'
 
-describe('A private download on an exFAT disk', function () {
+describe('A privately received file on an exFAT disk', function () {
   requires(this, 'root and exfat-fuse')
   this.timeout(60_000)
   let resources: AsyncDisposableStack
@@ -59,7 +59,7 @@ describe('A private download on an exFAT disk', function () {
   })
   afterEach(() => resources.disposeAsync())
 
-  it('stays withheld when edited, renamed and moved after a remount and restart, unlike the file that reuses its inode number', async () => {
+  it('stays unpublished when edited, renamed and moved after a remount and restart, unlike the file that reuses its inode number', async () => {
     const { revision } = net.ledger
     await restart(remount)
     assert.deepEqual([await shared(), net.ledger.revision], [['public/heir', 'public/menu'], revision])

@@ -90,7 +90,7 @@ describe('Shares after a restart', () => {
       ])
     })
 
-  it('serve nothing before the first scan if the privacy ledger is damaged', async () => {
+  it('serve nothing before the first scan if the database of privately received files is damaged', async () => {
     const folder = await stoppedWith('s/a')
     await folder.write('data/private.db', 'this is no database'.repeat(300))
     assert.deepEqual((await servedAroundScan(folder, 's/a'))[0], { paths: [], isServed: false })

@@ -85,7 +85,7 @@ describe('Shares whose disk is unmounted or fails', () => {
     assert.deepEqual(net.paths, [])
   })
 
-  it('keep the files of a downloaded folder that is temporarily unreadable', async () => {
+  it('still publish the files of a downloaded folder that is temporarily unreadable', async () => {
     await using net = await ShareFixture.start()
     const placed = await net.folder.write('got/sub/a', Buffer.alloc(5))
     await net.folder.write('got/sub/other')
@@ -182,7 +182,7 @@ describe('Shares whose disk is unmounted or fails', () => {
     assert.deepEqual(net.paths, [])
   })
 
-  it('keep the files of a temporarily unreadable folder, and withdraw other missing files', async () => {
+  it('still publish the files of a temporarily unreadable folder, and withdraw other missing files', async () => {
     const scanner = new Scanner()
     let isBroken = false
     const broken: ShareScanner = {

@@ -10,7 +10,7 @@ import { itUnprivileged } from '../support/unprivileged.ts'
 import { zeroManifest } from '../unit/content/files.ts'
 import { cidOf, onlyShare, ShareFixture } from './share-fixture.ts'
 
-describe('Shares', () => {
+describe('The Shares class', () => {
   it('announces the files of a folder, by their cids and paths in the share', async () => {
     await using net = await ShareFixture.start()
     await net.folder.write('music/a.mp3', 'aaa')
@@ -204,7 +204,7 @@ describe('Shares', () => {
     assert.deepEqual(net.events.at(-1), { type: 'share:removed', id: share.id, path: net.folder.join('s') })
   })
 
-  it('reports a notice, not an error, for a path that is too long to announce', async () => {
+  it('reports an informational message, not an error, for a path that is too long to announce', async () => {
     await using net = await ShareFixture.start()
     const deep = `s/${`${'x'.repeat(240)}/`.repeat(4)}`
     for (let i = 0; i < 103; i++) await net.folder.write(deep + i)

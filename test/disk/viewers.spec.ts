@@ -52,7 +52,7 @@ function seenBy({ library }: ShareFixture, viewer: Viewer) {
   }
 }
 
-describe('Search, list and lookup by cid', () => {
+describe('Access control for shared files', () => {
   let net: ShareFixture
   const scanner = new CountingScanner()
 
@@ -83,7 +83,7 @@ describe('Search, list and lookup by cid', () => {
   after(() => net[Symbol.asyncDispose]())
 
   for (const { viewer, sees, alsoByCid } of VIEWERS)
-    it(`return consistent results for the viewer ${JSON.stringify(viewer)}`, () => {
+    it(`is consistent across search, listing and lookup by cid for the viewer ${JSON.stringify(viewer)}`, () => {
       const byName = [...FOR_ALL, ...sees].sort()
       assert.deepEqual(seenBy(net, viewer), {
         search: byName,
@@ -95,7 +95,7 @@ describe('Search, list and lookup by cid', () => {
       })
     })
 
-  it('reflect a change of audience without a scan, and never fail for a peer that keeps its access', async () => {
+  it('applies a change of audience without a scan, and never refuses a peer that keeps its access', async () => {
     const [scans, hashed] = [scanner.scans, net.pool.bytesHashed]
     const has = (peer: string) => Object.values(seenBy(net, { peer })).map(names => names.includes('friends'))
     for (const to of [['friend', 'stranger'], 'all', ['friend']] as const) {

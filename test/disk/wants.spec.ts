@@ -74,7 +74,7 @@ describe('Saved searches', () => {
     await wants.stop()
   })
 
-  it('fetch the matches of every saved search, even if more are queued than a single saved search retains', async () => {
+  it('download all their matches, even if the total queued exceeds the match limit of one saved search', async () => {
     const { promise: released, resolve } = Promise.withResolvers<void>()
     const fetched = new Set<string>()
     const { wants } = await start(undefined, { fetch: cid => released.then(() => void fetched.add(cid)) })
@@ -291,7 +291,7 @@ describe('Saved searches', () => {
     assert.deepEqual(wants.list(), [])
   })
 
-  it('preserve a saved search from another release that this release cannot parse', async () => {
+  it('stay in the stored list if another release wrote them and this release cannot parse them', async () => {
     const store = new MemoryWantStore()
     const { wants: first } = await start(store)
     await first.add('summer')

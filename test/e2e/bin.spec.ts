@@ -57,7 +57,7 @@ describe('bin/p2pnode', () => {
     assert.deepEqual([code, err], [2, 'p2pnode: the current folder was deleted; change to another one\n'])
   })
 
-  it('prints a one-line hint if the user id has no name and no home folder', async function () {
+  it('prints a one-line error that suggests setting HOME if the user id has no name and no home folder', async function () {
     const nameless = [
       '--user',
       '--map-user=54321',

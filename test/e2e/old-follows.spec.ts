@@ -59,7 +59,7 @@ describe('Data folders written by version 0.2.0', function () {
     assert.match(follower.status().warnings.join('\n'), /^.*: letter.txt is withheld.*$/)
   })
 
-  it('keep a follow updating, without losing a locally edited file', async () => {
+  it('continue to update a followed folder, without losing a locally edited file', async () => {
     const follower = await start('follower')
     await start('author', follower)
     await writeFile(join(folder, 'album', 'cover.txt'), 'a new cover')

@@ -88,7 +88,7 @@ describe('Data folders of an author and a replica holder, written by a version b
     for (const node of [author, holder]) assert.deepEqual((await node.status()).warnings, [])
   })
 
-  it('show the link of a new encrypted put to administrators only', async () => {
+  it('show the share link of a new encrypted replica to administrators only', async () => {
     const { cid } = await author.put({ path: join(folder, 'diary.txt'), replicas: 1, encrypt: true })
     const shownTo = async (token: string): Promise<string> =>
       await (

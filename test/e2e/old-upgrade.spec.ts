@@ -132,7 +132,7 @@ for (const [release, fixture, names] of RELEASES)
     })
 
     if (fixture === 'data-5')
-      it('keeps its music tags, its follow and its reshares, and shows no private download to an unknown peer', async () => {
+      it('keeps its music tags, its followed folder and its reshared downloads, and shows no private download to an unknown peer', async () => {
         const ben = await startApi('ben')
         const run = start('stranger')
         await run.line(({ type }) => type === 'ready', WITHIN.within)

@@ -11,7 +11,7 @@ import { codeOf, type SendCommands, SOON_MS, sendCommands } from '../support/sen
 
 const { signal } = new AbortController()
 
-describe('Secrets', function () {
+describe('Secret data', function () {
   this.timeout(SOON_MS)
   let commands: SendCommands
   before(async () => {
@@ -25,7 +25,7 @@ describe('Secrets', function () {
     await eventually(check, { within: 30_000, what: `${pattern} in ${folder}: ${arePresent}` })
   }
 
-  it('such as send codes and encrypted links are refused as searches, saved searches and DHT keys, and cause no search event', async () => {
+  it('such as a transfer code or a link with a key is refused as a search, saved search or DHT key, and causes no search event', async () => {
     const { nodes, hub } = commands
     const { code } = await send(hub, [await nodes.write('note', 'note')])
     const link = formatEncryptedLink({
@@ -50,7 +50,7 @@ describe('Secrets', function () {
       if (event.type === 'search:started') return assert.equal(event.text, text)
   })
 
-  it('leave no piped text on disk when the sender is killed', async function () {
+  it('that is piped to `send` does not remain on disk when the sender is killed', async function () {
     requires(this, 'a POSIX shell')
     const TMPDIR = join(commands.nodes.folder, 'tmp')
     await mkdir(TMPDIR)
@@ -62,7 +62,7 @@ describe('Secrets', function () {
     await untilFiles(TMPDIR, /text\.txt/, false)
   })
 
-  it('leave no buffered content on disk when the receiver is killed', async function () {
+  it('does not remain buffered on disk when the receiver is killed', async function () {
     requires(this, 'a POSIX shell')
     const { nodes, hub, run } = commands
     const { code } = await send(hub, [await nodes.write('film', randomBytes(8 * 1024 * 1024))])

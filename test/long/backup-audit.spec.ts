@@ -4,7 +4,7 @@ import { eventually } from '../../src/testnet/index.ts'
 import { BackupNodes, FAST, HOLDER, nextAudit, WITHIN } from '../network/backup-nodes.ts'
 import { requires } from '../support/platform.ts'
 
-describe('replica audits', () => {
+describe('the integrity audit of replicas', () => {
   let net: BackupNodes
 
   beforeEach(async () => {
@@ -13,7 +13,7 @@ describe('replica audits', () => {
 
   afterEach(async () => await net[Symbol.asyncDispose]())
 
-  it('repair a corrupt block and a deleted file in a folder replica, without the original folder', async function () {
+  it('repairs a corrupt block and a deleted file in a folder replica, without the original folder', async function () {
     requires(this, 'POSIX tools')
     const ben = await net.start('ben', { ...HOLDER, ...FAST })
     const cem = await net.start('cem', { ...HOLDER, ...FAST })
@@ -30,7 +30,7 @@ describe('replica audits', () => {
     assert.deepEqual([ben.held().length, cem.held().length], [31, 31])
   })
 
-  it('are run by the holder itself when no peer requests them', async function () {
+  it('is run by the node that stores a replica when no peer requests an audit', async function () {
     requires(this, 'POSIX tools')
     const ben = await net.start('ben', { ...HOLDER, ...FAST })
     const ana = await net.start('ana')
@@ -40,7 +40,7 @@ describe('replica audits', () => {
     await eventually(async () => (await readFile(replicaPath, 'utf8')) === 'thesis.txt', WITHIN)
   })
 
-  it('keep a damaged last replica, and count it again once it is repaired', async function () {
+  it('does not delete a damaged last replica, and accepts it again once it is repaired', async function () {
     requires(this, 'POSIX tools')
     const replicaTimes = { ...FAST.replicaTimes, reserveMs: 100 }
     let ben = await net.start('ben', HOLDER)
@@ -65,7 +65,7 @@ describe('replica audits', () => {
     assert.deepEqual(await readFile(ben.held('rotten.txt')[0] as string), await readFile(rotten))
   })
 
-  it('do not count an offline holder after a restart, and recover from a damaged replicas.json at the holder', async () => {
+  it('ignores the replica on an offline peer after a restart, and recovers from a damaged replicas.json on that peer', async () => {
     const ben = await net.start('ben', HOLDER)
     let ana = await net.start('ana')
     const path = await net.write('thesis.txt')

@@ -5,7 +5,7 @@ import { eventually } from '../../src/testnet/index.ts'
 import { BackupNodes, FAST, HOLDER, nextAudit, WITHIN } from '../network/backup-nodes.ts'
 import { IS_WINDOWS } from '../support/platform.ts'
 
-describe('restoring and dropping replicas', () => {
+describe('a backup stored as replicas on peers', () => {
   let net: BackupNodes
 
   beforeEach(async () => {
@@ -14,7 +14,7 @@ describe('restoring and dropping replicas', () => {
 
   afterEach(async () => await net[Symbol.asyncDispose]())
 
-  it('restores the intact files of a folder, and lists the files that no holder has', async () => {
+  it('restores the intact files of a folder, and lists the files that no peer has', async () => {
     const ben = await net.start('ben', HOLDER)
     let ana = await net.start('ana')
     await net.write('ana/album/large.bin', Buffer.alloc(3_000_000, 1))
@@ -66,7 +66,7 @@ describe('restoring and dropping replicas', () => {
     assert.equal((await ana.downloads()).length, 2)
   })
 
-  it('warns that the original of an encrypted or dropped put is still shared', async () => {
+  it('warns that the original file is still shared when its replicas are encrypted or dropped', async () => {
     await net.start('ben', HOLDER)
     const ana = await net.start('ana')
     const path = await net.write('ana/diary.txt')
@@ -77,7 +77,7 @@ describe('restoring and dropping replicas', () => {
     assert.match(await encrypt(), /diary.txt has 1 copy.*unencrypted file is still shared/s)
   })
 
-  it('marks an encrypted put as outdated, and restores it with owner-only permissions', async () => {
+  it('restores an encrypted file with owner-only permissions, and is marked as outdated when the original changes', async () => {
     await net.start('ben', HOLDER)
     const ana = await net.start('ana')
     const { cid } = await ana.backUp(await net.write('ana/diary.txt', 'one'), { encrypt: true })
@@ -88,7 +88,7 @@ describe('restoring and dropping replicas', () => {
     assert.equal((await ana.replica(cid))?.hasChanged, true)
   })
 
-  it('reports replicas whose holder is known only from the catalog, and restores them once it is reachable', async () => {
+  it('reports replicas on a peer known only from the catalog, and restores them once that peer is reachable', async () => {
     const ben = await net.start('ben', HOLDER)
     let ana = await net.start('ana')
     const { cid } = await ana.backUp(await net.write('ana/thesis.txt'))
@@ -103,7 +103,7 @@ describe('restoring and dropping replicas', () => {
     assert.equal((await ana.cli('replicas', '--restore', net.path('back'))).code, 0)
   })
 
-  it('notifies an offline replica holder of a dropped put after both nodes have restarted', async () => {
+  it('is deleted from a peer that was offline during `replicas --drop`, after both nodes have restarted', async () => {
     const ben = await net.start('ben', HOLDER)
     let ana = await net.start('ana')
     const { cid } = await ana.backUp(await net.write('mistake.txt'))
@@ -117,7 +117,7 @@ describe('restoring and dropping replicas', () => {
     assert.match(err, /is offline; it deletes its copy when it reconnects/)
   })
 
-  it('propagates the drop of a put between replica holders and to an author that lost its disk, until the file is put again', async () => {
+  it('propagates its deletion between those peers and to an owner that lost its disk, until the file is backed up again', async () => {
     const holder = { ...HOLDER, replicaTimes: { ...FAST.replicaTimes, repairAfterMs: 5_000 } }
     let ben = await net.start('ben', holder)
     const cem = await net.start('cem', holder)

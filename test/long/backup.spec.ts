@@ -6,7 +6,7 @@ import { IS_SOAK } from './soak.ts'
 const PUTS = IS_SOAK ? 1_000 : 300
 
 describe('a node that uses replicas as a backup', () => {
-  it(`replicates ${PUTS} concurrent puts, and restores them with only its identity key`, async () => {
+  it(`replicates ${PUTS} files concurrently, and restores them with only its identity key`, async () => {
     await using net = await BackupNodes.create()
     await net.start('ben', HOLDER)
     const ana = await net.start('ana')

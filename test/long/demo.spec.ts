@@ -31,7 +31,7 @@ describe('p2pnode demo', () => {
     assert.deepEqual(await readdir(folder), [])
   })
 
-  it('gives the last node two directly connected sources at any network size, so that one can be killed', () => {
+  it('connects the downloading node directly to two sources at any network size, so that one source can be killed', () => {
     for (let nodes = 2; nodes <= 64; nodes++) {
       const getter = nodes - 1
       const edges = DEMO_NETWORK.topology(nodes, seededRandom(DEMO_NETWORK.seed))

@@ -19,7 +19,7 @@ const LABEL = '<i>Ben/..'
 const FOLDER = 'Photos &amp; more'
 const chromium = await findChromium()
 
-describe(`the web UI for groups and follows${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, () => {
+describe(`the web UI for groups and followed folders${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, () => {
   it('closes the audience dialog for a dropped file when the node leaves its group', async function () {
     if (chromium === undefined) return this.skip()
     await using resources = new AsyncDisposableStack()

@@ -107,7 +107,7 @@ describe(`a group of nodes behind separate NAT routers${ifRouters}`, () => {
 })
 
 describe('a group on the command line', () => {
-  it('joins with an invitation link from stdin, and sends files by code inside and outside the group', async () => {
+  it('joins with an invitation link from stdin, and sends files by transfer code inside and outside the group', async () => {
     await using net = await Testnet.start({ nodes: 3, topology: () => [], isolation: 'process' })
     const [founder, member, outsider] = net.nodes as [ProcessNode, ProcessNode, ProcessNode]
     assert.equal((await founder.cli('group', 'create', 'family')).code, 0)

@@ -15,7 +15,7 @@ import { BAD_PAGES, BAD_REQUESTS, multihash, PAGE, REFUSED } from '../network/ho
 import { CATALOG, type Counts, Siege } from '../network/siege.ts'
 import { type Bytes, HostileProvider, pageOf, rawEntry, utf8 } from '../support/hostile-catalogue.ts'
 
-describe('the catalog with hostile providers', () => {
+describe('the catalog, when hostile providers send entries and heads (signed catalog summaries),', () => {
   let siege: Siege
   before(async () => {
     siege = await Siege.start()
@@ -70,7 +70,7 @@ describe('the catalog with hostile providers', () => {
   }
 
   for (const { name, bytes, strikes, end } of BAD_REQUESTS) {
-    it(`${strikes > 0 ? 'resets a stream, with a strike, for' : 'answers "unknown" to'} ${name}`, async () => {
+    it(`${strikes > 0 ? 'resets a stream and records a protocol violation for' : 'answers "unknown" to'} ${name}`, async () => {
       const host = await siege.attacker()
       const stream = await host.open(CATALOG)
       await siege.expectCounts('links', { 'strike-malformed': strikes }, async () => {

@@ -45,7 +45,7 @@ describe('a node that serves files to hostile clients', () => {
   afterEach(async () => await siege.endAttack())
 
   for (const { name, counts, strikes, deaf = false, bytes } of BAD_REQUESTS) {
-    it(`resets a stream for ${name}${strikes > 0 ? ', with a strike' : ''}`, async () => {
+    it(`resets a stream for ${name}${strikes > 0 ? ', and records a protocol violation' : ''}`, async () => {
       const host = await siege.attacker()
       const stream = await host.open(FILE)
       if (deaf) stream.stopReading()

@@ -29,7 +29,7 @@ import { garbage, type HostileHost, type RawStream } from '../support/hostile-ho
 /** Returns the counts of dropped hits that a search reports for its flood stage. */
 const droppedBy = ({ done }: SearchOutcome) => done.stages.find(({ stage }) => stage === 'flood')?.droppedHits
 
-describe('a search link with a hostile peer', () => {
+describe('a search stream with a hostile peer', () => {
   let siege: Siege
   before(async () => {
     siege = await Siege.start()
@@ -38,7 +38,7 @@ describe('a search link with a hostile peer', () => {
   afterEach(async () => await siege.endAttack())
 
   for (const { name, bytes } of NO_HELLO) {
-    it(`is reset with a strike if it opens with ${name}`, async () => {
+    it(`is reset, and a protocol violation is recorded, if it opens with ${name}`, async () => {
       const host = await siege.attacker()
       const stream = await host.open(SEARCH)
       await siege.expectCounts('links', { 'strike-malformed': 1 }, async () => stream.send(bytes()))
@@ -48,7 +48,7 @@ describe('a search link with a hostile peer', () => {
   }
 
   for (const { name, bytes } of MALFORMED) {
-    it(`is reset with a strike after ${name}`, async () => {
+    it(`is reset, and a protocol violation is recorded, after ${name}`, async () => {
       const { host, link } = await siege.neighbour()
       await siege.expectCounts('links', { 'strike-malformed': 1, 'link-malformed': 1 }, async () =>
         link.send(bytes())
@@ -58,7 +58,7 @@ describe('a search link with a hostile peer', () => {
     })
   }
 
-  it('drops a query of nine words without forwarding it, and counts a strike', async () => {
+  it('drops a query of nine words without forwarding it, and records a protocol violation', async () => {
     const { link } = await siege.neighbour()
     const before = await siege.counts('search', siege.honest)
     await siege.expectCounts('links', { 'strike-malformed': 1 }, async () =>
@@ -69,7 +69,7 @@ describe('a search link with a hostile peer', () => {
     assert.deepEqual(await siege.counts('search', siege.honest), before)
   })
 
-  it('counts an unparsable query as unreadable, and keeps the neighbour', async () => {
+  it('increments `query-unreadable` for an unparsable query, and keeps the neighbour', async () => {
     const { host, link } = await siege.neighbour()
     await siege.expectCounts('search', { 'query-unreadable': 1 }, async () =>
       link.sendFrame(query({ text: text('size:huge') }))
@@ -165,7 +165,7 @@ describe('a search link with a hostile peer', () => {
     assert.deepEqual(droppedBy(await outcome), { 'not-matching': 1, own: 1 })
   })
 
-  it("accepts one flood report per neighbour, and caps its counts at the query's budget", async () => {
+  it("accepts one report of flood statistics per neighbour, and caps the reported numbers at the query's message budget", async () => {
     const { link } = await siege.neighbour()
     const outcome = siege.node.search({ text: 'nowhere', wide: true })
     let asked = await nextOf(link, 'query')
@@ -197,7 +197,7 @@ describe('a search link with a hostile peer', () => {
     assert.ok(await siege.isNeighbour(host))
   })
 
-  it('drops queries over the rate limit, keeps serving the honest neighbour, and counts a strike only far above the limit', async () => {
+  it('drops queries over the rate limit, keeps serving the honest neighbour, and records a violation only far above the limit', async () => {
     const { host, link } = await siege.neighbour()
     const before = await siege.counts('links')
     const droppedBefore = (await siege.counts('search'))['over-rate'] ?? 0
@@ -279,7 +279,7 @@ describe('a node that enforces peer bans and a neighbour limit', () => {
   after(async () => await siege[Symbol.asyncDispose]())
   afterEach(async () => await siege.endAttack())
 
-  it('bans a peer from all protocols for ten minutes at its third strike', async () => {
+  it('bans a peer from all protocols for ten minutes at its third protocol violation', async () => {
     const host = await siege.attacker()
     await siege.expectCounts('links', { 'strike-malformed': 3 }, async () => {
       for (let i = 0; i < 3; i++) {
@@ -299,7 +299,7 @@ describe('a node that enforces peer bans and a neighbour limit', () => {
     assert.ok(await siege.isNeighbour(host))
   })
 
-  it('disconnects a neighbour at its third flooding strike, and keeps serving the honest neighbour', async () => {
+  it('disconnects a neighbour at its third recorded violation for query flooding, and keeps serving the honest neighbour', async () => {
     const { host, link } = await siege.neighbour()
     await siege.expectCounts('links', { 'strike-flooding': 3 }, async () => {
       // 40 x 513 is just above four times 512/s for 10 s.
@@ -309,7 +309,7 @@ describe('a node that enforces peer bans and a neighbour limit', () => {
     await siege.assertUnharmed()
   })
 
-  it('counts the strikes of all protocols together', async () => {
+  it("adds up a peer's violations across all protocols", async () => {
     const host = await siege.attacker()
     for (const protocol of [SEARCH, CATALOG, FILE]) {
       const stream = await host.open(protocol)

@@ -37,7 +37,7 @@ describe(`nodes behind NAT routers without a public node${whyNoHomes ? ` (skippe
     ['from a home with random ports', 'random-ports', 'plain'],
     ['over a 128 kbit/s link', 'plain', 'plain', 128]
   ] as const)
-    it(`send a folder by code ${name}`, async () => {
+    it(`send a folder by transfer code ${name}`, async () => {
       await using homes = await internetHomes(from, to)
       if (kbit !== undefined) for (const home of [0, 1]) await homes.net.internet.limit(home, kbit)
       const photos = join(homes.folder, 'photos')
@@ -50,7 +50,7 @@ describe(`nodes behind NAT routers without a public node${whyNoHomes ? ` (skippe
       assert.equal((await sending.ended).code, 0)
     })
 
-  it('continue a send after each side gets a new public address', async () => {
+  it('continue a `send` transfer after the public address of each side changes', async () => {
     await using homes = await internetHomes('plain', 'plain')
     await homes.net.internet.limit(0, 8_000)
     const film = join(homes.folder, 'film.mov')
@@ -66,7 +66,7 @@ describe(`nodes behind NAT routers without a public node${whyNoHomes ? ` (skippe
     assert.equal((await sending.ended).code, 0)
   })
 
-  it('keep a pending send code and a group working through each kind of network change', async () => {
+  it('keep a pending transfer code and a group working through each kind of network change', async () => {
     await using homes = await internetHomes(...Array(8).fill('plain'))
     const { internet } = homes.net
     const [bensHome, vacantHome] = [6, 7]
@@ -174,7 +174,7 @@ describe(`members behind two NAT routers with a public founder${whyNoHomes ? ` (
     if (whyNoHomes) this.skip()
   })
 
-  it('see each other by name, and are dialled by browse, get and follow', async () => {
+  it('see each other by name, and are dialled by the `browse`, `get` and `follow` commands', async () => {
     await using net = await HomeNodes.create({ homes: ['plain', 'plain'], servers: 1 })
     const server = await net.start({ server: 0 }, 'server')
     await server.group.create('team')

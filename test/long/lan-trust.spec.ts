@@ -7,7 +7,7 @@ import { ifLan, LanNodes, skipWithoutLan, untilNeighbours } from '../network/lan
 import { perTest } from '../support/per-test.ts'
 import { rights, warnings } from '../system/lan-rights.ts'
 
-describe(`trusted networks${ifLan}`, function () {
+describe(`the network trust policy${ifLan}`, function () {
   this.timeout(300_000)
   const test = perTest()
   skipWithoutLan()

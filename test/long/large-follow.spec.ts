@@ -17,7 +17,7 @@ function fill(root: string, from: number, to: number): void {
   }
 }
 
-describe(`A follow of ${FILES} files`, () => {
+describe(`A followed folder of ${FILES} files`, () => {
   it(`is updated${IS_SOAK ? ', refuses a folder version above the file limit' : ''}, and can be limited to a subfolder`, async function () {
     if (process.platform === 'win32') this.skip()
     await using net = await Testnet.start({ nodes: 2, isolation: 'process' })

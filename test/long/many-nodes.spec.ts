@@ -57,7 +57,7 @@ describe(`${NODES} nodes`, () => {
     }
   })
 
-  it('drop the entries of a killed node when its catalog head expires, and keep all other entries', async () => {
+  it('drop the entries of a killed node when its signed catalog summary expires, and keep all other entries', async () => {
     const clock = new SkippingClock()
     // Advances in steps small enough not to be detected as a clock change. Nodes check the clock every 30 s.
     const advance = async (seconds: number): Promise<void> => {

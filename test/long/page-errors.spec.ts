@@ -43,7 +43,7 @@ describe(`the Spanish web UI${chromium === undefined ? ' [skipped: no chromium i
     assert.equal(await page.getByText(detail).first().getAttribute('lang'), 'en')
   }
 
-  it('explains bad links and codes', async () => {
+  it('explains invalid share links and transfer codes', async () => {
     await searchFor(page, 'p2p:abc')
     await shows(/not a content id/, /^El enlace no es válido/)
     await searchFor(page, 'p2pe:abc')

@@ -142,7 +142,7 @@ describe(`TCP hole punching${ifRouters}`, () => {
     assert.notEqual(await connects(ben, ana, PUNCHED), first)
   })
 
-  it('delivers a download and a send by code over a 128 kbit/s link', async function () {
+  it('delivers a download and a `send` transfer over a 128 kbit/s link', async function () {
     if (delaySkipReason !== undefined) this.skip()
     await using net = await homes('plain', 'plain')
     await net.internet.delay(1, 300)

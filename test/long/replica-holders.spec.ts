@@ -49,7 +49,7 @@ describe('replicated files', () => {
     assert.match(got.path, /diary\.txt$/)
   })
 
-  it('survive a kill and restart of their holder without being sent again', async () => {
+  it('survive a kill and restart of the peer that stores them, without being sent again', async () => {
     const net = test.use(await Testnet.start({ nodes: 2, node: { pledge: PLEDGE, replicaTimes: TIMES } }))
     const [author, holder] = net.nodes as [TestNode, TestNode]
     const folder = join(author.folder, 'tapes')
@@ -73,7 +73,7 @@ describe('replicated files', () => {
     assert.equal(await sha256Of(join(path, 'b', 'side.flac')), hash)
   })
 
-  it('fail the put if they change before replication, and can be put again', async () => {
+  it('make `put` fail if they change before replication finishes, and are accepted by the next `put`', async () => {
     const rates = { upload: 400_000 }
     const net = test.use(
       await Testnet.start({ nodes: 2, node: { pledge: PLEDGE, replicaTimes: TIMES, rates } })
@@ -144,7 +144,7 @@ describe('replicated files', () => {
     await survivesChurn({ ...churn, isolation: 'memory' })
   }).timeout(180_000)
 
-  it('are reported as missing if the handover times out', async () => {
+  it('are reported as missing if their handover to other nodes times out', async () => {
     const net = test.use(
       await Testnet.start({ nodes: 2, node: { pledge: PLEDGE, rates: { upload: 10_000 } } })
     )

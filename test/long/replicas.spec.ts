@@ -63,7 +63,7 @@ describe('four processes that hold replicas for each other', () => {
       assert.equal(await sha256Of((await net.node(1).get({ target: cid })).path), sums.get(name))
   })
 
-  it('stay within their pledged disk space when 20 files are put concurrently', async () => {
+  it('stay within their pledged disk space when 20 files are replicated concurrently', async () => {
     await using net = await start(1e7)
     const paths = Array.from({ length: 20 }, (_, i) => join(net.node(0).folder, `${i}.bin`))
     await Promise.all(paths.map((path, i) => writeNoise(path, 9e5, i)))

@@ -15,7 +15,7 @@ import { getSent } from '../network/send-nodes.ts'
 import { codeOf, SOON_MS, sendCommands } from '../support/send-commands.ts'
 import { zipEntries } from '../support/zip-entries.ts'
 
-describe('a long-running send by code', () => {
+describe('a long-running `send` transfer', () => {
   it('survives a sender that is suspended for two minutes', async () => {
     await using commands = await sendCommands()
     const { nodes, run } = commands

@@ -12,11 +12,11 @@ import { IS_SOAK } from './soak.ts'
 const CATALOG_NODES = IS_SOAK ? 1_000 : 300
 
 describe('the steady state that the simulator constructs for a large network', () => {
-  it('matches the catalogs that result from exchanging catalog heads and pages, in a random topology', () => {
+  it('matches the catalogs that result from exchanging catalog summaries and pages, in a random topology', () => {
     compareCatalogues({ nodes: CATALOG_NODES, topology: 'random', maxEntries: IS_SOAK ? 1_600 : 800 })
   })
 
-  it('matches the catalogs that result from exchanging catalog heads and pages, in a power-law topology', () => {
+  it('matches the catalogs that result from exchanging catalog summaries and pages, in a power-law topology', () => {
     compareCatalogues({ nodes: CATALOG_NODES, topology: 'power-law', maxEntries: 4 * CATALOG_NODES })
   })
 

@@ -14,7 +14,7 @@ import type { Audience } from '../../src/node/api/api.ts'
 import { Caller, serve, until } from './api-nodes.ts'
 import { getSent, SendNodes, send } from './send-nodes.ts'
 
-describe('accounts', () => {
+describe('non-administrator accounts', () => {
   const resources = new AsyncDisposableStack()
   const { signal } = new AbortController()
   let nodes: SendNodes
@@ -53,7 +53,7 @@ describe('accounts', () => {
 
   after(() => resources.disposeAsync())
 
-  it("see none of the owner's sends, private downloads or searches in any list or event", async () => {
+  it("see none of the owner's `send` transfers, private downloads or searches in any list or event", async () => {
     const streams = await Promise.all([user, viewer].map(guest => guest.listen('GET', 'events?since=0')))
     await share(ana, 'marker.txt', 'all')
     await until(() => streams.every(({ text }) => text.includes('marker.txt')))
@@ -112,7 +112,7 @@ describe('accounts', () => {
       assert.equal((await user.call('GET', `content/${link}${query}`)).status, 404)
   })
 
-  it('get no more rights from a content ticket than from their role', async () => {
+  it('cannot use a content ticket (access token in a URL) to read a file that their role forbids', async () => {
     const ticket = contentTicket(createHash('sha256').update(viewer.token).digest('base64url'), publicCid)
     assert.equal((await viewer.call('GET', `content/${publicCid}?ticket=${ticket}`)).status, 403)
   })
@@ -181,7 +181,7 @@ describe('accounts', () => {
     )
   })
 
-  it('have their downloads by code and their saved searches hidden from other accounts', async () => {
+  it('have their downloads by transfer code and their saved searches hidden from other accounts', async () => {
     const { json } = await user.call('POST', 'downloads', { target: await codeFor(ben, 'for-cem.txt') })
     await user.call('POST', 'wants', { text: 'for-cem' })
     await until(async () => (await user.call('GET', `content/${json.cid}`)).text === 'text of for-cem.txt')

@@ -87,7 +87,7 @@ class Pair implements AsyncDisposable {
   }
 }
 
-describe('aggregate streams', () => {
+describe('the streams for aggregate queries', () => {
   it('open with the first message, and then carry messages in both directions', async () => {
     await using pair = await Pair.start()
     assert.equal(pair.streams(), 0)

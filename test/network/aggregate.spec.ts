@@ -43,7 +43,7 @@ describe('an aggregate query to a ring of three nodes', () => {
     }
   })
 
-  it("lists each node's contribution to the operation when audited", async () => {
+  it("lists each node's partial result when the `audit` option is set", async () => {
     const { contributions } = await net.node(1).aggregate({ op: 'max', name: 'kept', audit: true })
     const byNode = contributions?.map(({ peerId, ...rest }) => ({
       node: net.nodes.find(node => node.peerId === peerId)?.index,

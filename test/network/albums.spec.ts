@@ -28,10 +28,10 @@ async function read(
   }
 }
 
-describe('albums', function () {
+describe('a photo album', function () {
   this.timeout(90_000)
 
-  it("fetch only the first block of a peer's photo for a sparse read", async () => {
+  it("fetches only the first block of a peer's photo when its start is read with the `sparse` option", async () => {
     await using net = await SendNodes.create()
     const ana = await net.start('ana')
     const ben = await net.start('ben', [ana], { dial: true })
@@ -53,7 +53,7 @@ describe('albums', function () {
     assert.ok((await read(ben.node.asGuest('guest'), large!)).equals(photos[0]!))
   })
 
-  it("list all members' pictures by date, even after a member is removed, and deny access to guests", async () => {
+  it("lists all members' pictures by date, even after a member is removed, and denies access to non-administrators", async () => {
     await using net = await SendNodes.create()
     const ana = await net.start('ana', [], { reshare: false })
     await ana.node.group.create('family')

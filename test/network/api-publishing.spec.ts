@@ -79,7 +79,7 @@ describe('publishing through the API', () => {
     await rm(dirname(path), { recursive: true })
   })
 
-  it('never republishes withdrawn files with an upload, an alias or an encrypted put', async () => {
+  it('never republishes withdrawn files as a side effect of an upload, POST /put or an encrypted replication', async () => {
     const path = await nodes.write('diary.txt', 'diary')
     for (const add of [
       () => api.call('PUT', 'files?path=passport.txt', 'passport'),
@@ -210,7 +210,7 @@ describe('publishing through the API', () => {
     assert.equal((await api.call('POST', 'shares', { path, yes: true })).status, 201)
   })
 
-  it('refuses an audience on calls that would ignore it', async () => {
+  it('refuses the `to` (audience) field on routes that would ignore it', async () => {
     const body = { path: await nodes.write('lan.txt', 'lan'), name: 'lan.txt', content: 'lan', to: 'lan' }
     for (const route of ['replicas', '/upload_file', '/put'])
       assert.equal((await api.call('POST', route, body)).json.field, 'to')
@@ -218,7 +218,7 @@ describe('publishing through the API', () => {
     assert.deepEqual(ana.node.shares(), [])
   })
 
-  it('lists served sends and replicas without revealing codes', async () => {
+  it('lists the `send` transfers and replicas that the node serves, without revealing transfer codes', async () => {
     const sent = await send(ana, [await nodes.write('offer.txt', 'offer')])
     await Array.fromAsync(
       ben.node.replicas.put({ path: await nodes.write('thesis.txt', 'thesis'), replicas: 1 }, { signal })
@@ -230,7 +230,7 @@ describe('publishing through the API', () => {
     assert.deepEqual((await ana.node.served()).sends, [])
   })
 
-  it('never echoes a code, key or ticket in an error', async () => {
+  it('never echoes a transfer code, decryption key or access ticket in an error', async () => {
     const code = '4821-tadpole-arachnid-shyness'
     const link = `p2pe:bafk+key=${'K'.repeat(43)}`
     for (const [method, path, body] of [

@@ -59,7 +59,7 @@ describe('Files never reach an unintended audience', () => {
     assert.deepEqual(await publishedNames(), ['menu.txt', 'salary.txt'])
   })
 
-  it('when a share is created above or inside a restricted follow', async () => {
+  it('when a share is created above or inside a followed folder that has a restricted audience', async () => {
     const ben = await nodes.start('ben', [ana])
     const staff = dirname(dirname(await nodes.write('Staff/pay/list.txt', 'list')))
     await ben.node.share(staff, { to: [ana.peerId] })

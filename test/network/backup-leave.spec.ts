@@ -6,7 +6,7 @@ import { eventually } from '../../src/testnet/index.ts'
 import { requires } from '../support/platform.ts'
 import { BackupNodes, HOLDER, WITHIN } from './backup-nodes.ts'
 
-describe('the leave command', () => {
+describe('the `leave` command, which hands files over to peers,', () => {
   let net: BackupNodes
 
   beforeEach(async () => {
@@ -18,7 +18,7 @@ describe('the leave command', () => {
   const namesIn = (out: string): string[] =>
     (JSON.parse(out) as { leftOut: LeftOut[] }).leftOut.map(({ path }) => basename(path)).sort()
 
-  it('counts no replica that is corrupt or on a dead peer, and hands over the replicas stored for other nodes', async function () {
+  it('relies on no replica that is corrupt or on a dead peer, and hands over the replicas stored for other nodes', async function () {
     requires(this, 'POSIX tools')
     const ben = await net.start('ben', HOLDER)
     const ana = await net.start('ana')
@@ -65,7 +65,7 @@ describe('the leave command', () => {
     ])
   })
 
-  it('counts another provider as a replica only if its file is verified, and replicates single files of a folder too large for any peer', async function () {
+  it('accepts another provider as a replica only if its file is verified, and replicates single files of a folder too large for any peer', async function () {
     requires(this, 'POSIX tools')
     const ben = await net.start('ben', { pledge: { ...HOLDER.pledge, size: 100 } })
     const ana = await net.start('ana')
@@ -86,7 +86,7 @@ describe('the leave command', () => {
     assert.equal(ben.held('small.txt').length, 1)
   })
 
-  it('neither reports an encrypted put as left out of the handover nor replicates it twice', async () => {
+  it('neither reports an encrypted backup as left out of the handover nor replicates it twice', async () => {
     const ben = await net.start('ben', HOLDER)
     const ana = await net.start('ana')
     await ana.backUp(await net.write('diary.txt'), { encrypt: true })
@@ -97,7 +97,7 @@ describe('the leave command', () => {
     assert.equal(ben.held().length, 1)
   })
 
-  it('is not blocked by an empty share, or by a put whose original was deleted', async () => {
+  it('is not blocked by an empty share, or by a replicated file whose original was deleted', async () => {
     await net.start('ben', HOLDER)
     const ana = await net.start('ana')
     await mkdir(net.path('empty'))

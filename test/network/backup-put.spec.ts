@@ -6,7 +6,7 @@ import { eventually } from '../../src/testnet/index.ts'
 import { IS_WINDOWS, requires } from '../support/platform.ts'
 import { type BackupNode, BackupNodes, HOLDER, type PutDone, WITHIN } from './backup-nodes.ts'
 
-describe('put', () => {
+describe('the `put` command, which stores replicas on peers,', () => {
   let net: BackupNodes
   let ana: BackupNode
   let ben: BackupNode
@@ -63,7 +63,7 @@ describe('put', () => {
     assert.deepEqual(ben.held('letter.txt'), [])
   })
 
-  it('suggests --pledge if too few holders have free space', async () => {
+  it('suggests --pledge if too few peers have free space', async () => {
     const { code, err } = await ana.cli('put', await net.write('wide.txt'), '--replicas', '2')
     assert.equal(code, 9)
     assert.match(err, /1 more copy is needed.*--pledge/)
@@ -97,7 +97,7 @@ describe('put', () => {
     assert.equal(await readFile(ben.held('again.txt')[0] as string, 'utf8'), 'again.txt')
   })
 
-  it('creates a replica for each of many concurrent puts, and emits events', async () => {
+  it('creates a replica for each of many files submitted concurrently, and emits events', async () => {
     const paths = await Promise.all(Array.from({ length: 30 }, (_, i) => net.write(`many/${i}.note`)))
     const cids = new Set(
       (await Promise.all([...paths, ...paths.slice(0, 3)].map(path => ana.backUp(path)))).map(
@@ -116,7 +116,7 @@ describe('put', () => {
     await assert.rejects(ana.backUp(path, { encrypt: true }), /changed while it was being encrypted/)
   })
 
-  it('keeps the key of an interrupted encrypted put, even if replicas.json is damaged', async () => {
+  it('retains the encryption key after an interruption, even if replicas.json is damaged', async () => {
     const path = await net.write('diary.txt', 'dear diary')
     let cid = ''
     for await ({ cid } of ana.api.replicas.put(

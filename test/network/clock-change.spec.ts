@@ -51,7 +51,7 @@ describe('A node whose clock is changed', () => {
       assert.deepEqual(await readdir(path), ['note'])
     })
 
-  it('starts a follow update queued behind stalled downloads after the clock is set back', async () => {
+  it("starts a followed folder's update that is queued behind stalled downloads after the clock is set back", async () => {
     await using nodes = await SendNodes.create()
     const { ben, clock, link } = await startPair(nodes)
     const lost = Array.from({ length: 4 }, () => cidText('raw', randomBytes(32)))
@@ -73,7 +73,7 @@ describe('A node whose clock is changed', () => {
     await eventually(() => asOf() <= Date.now(), SOON)
   })
 
-  it('replaces a stalled follow update with a newer folder version after the clock is set back', async () => {
+  it('replaces the stalled update of a followed folder with a newer folder version after the clock is set back', async () => {
     await using nodes = await SendNodes.create()
     const { ana, ben, clock, link } = await startPair(nodes, { rates: { upload: 1e6 } })
     const film = await nodes.write('Trip/film', randomBytes(20e6))

@@ -14,7 +14,7 @@ import { eventually } from '../../src/testnet/index.ts'
 
 const WITHIN = 30_000
 
-describe('the course-project endpoints', function () {
+describe('the HTTP API for course projects', function () {
   this.timeout(120_000)
   let folder: string
   const running: RunningNode[] = []
@@ -59,7 +59,7 @@ describe('the course-project endpoints', function () {
     return { status: response?.statusCode, body: response?.json() }
   }
 
-  it('put a text on one node, and get it by name on another', async () => {
+  it('stores a text with /put on one node, and returns it by name with /get on another', async () => {
     // This folder's path is a prefix of the path of the folder in which the text is stored.
     const other = await mkdir(join(folder, 'ana-down'), { recursive: true })
     assert.equal((await call(0, '/upload_file', { path: other as string })).status, 200)
@@ -82,7 +82,7 @@ describe('the course-project endpoints', function () {
     assert.equal((await call(1, '/get?file=nowhere.txt')).status, 404)
   })
 
-  it('order the nodes in a ring', async () => {
+  it('reports successors and predecessors that arrange the nodes in a ring', async () => {
     const ids = running.map(({ peerId }) => peerId)
     for (const [i, id] of ids.entries()) {
       const { successor } = (await call(i, '/get_successor')).body as Ring
@@ -97,7 +97,7 @@ describe('the course-project endpoints', function () {
     }
   })
 
-  it('query the DHT for the peers closest to a key, and for the providers of a cid', async () => {
+  it('queries the DHT for the peers closest to a key, and for the providers of a cid', async () => {
     const { body } = await call(0, `/api/v1/dht/closest?key=${running[1]?.peerId}`)
     assert.equal(body.peers[0].peerId, running[1]?.peerId)
     const cid = (await call(0, '/index')).body.files[0].cid
@@ -125,7 +125,7 @@ describe('the course-project endpoints', function () {
   const namesAt = async (at: number): Promise<string[]> =>
     (await call(at, '/index')).body.files.map(({ name }: { name: string }) => name)
 
-  it('share the files of a multipart form, and list them at a neighbour', async () => {
+  it('shares the files of a multipart form, and lists them at a neighbour', async () => {
     const name = 'año nuevo, día 1 - a b c d e f g h i j k.txt'
     const files = [new File(['feliz'], name), new File([new Uint8Array(3e6)], 'zeros.bin')]
     const { status, body } = await postForm('/upload_file', [
@@ -151,7 +151,7 @@ describe('the course-project endpoints', function () {
     assert.equal((await call(1, '/get', { filename: name })).body.content, 'feliz')
   })
 
-  it('share nothing from a form that is truncated, or that names an audience after its file', async () => {
+  it('shares nothing from a form that is truncated, or that names an audience after its file', async () => {
     const file = new File(['private'.repeat(100)], 'passport.txt')
     assert.equal((await postForm('/upload_file', [['file', file]], 200)).status, 400)
     assert.equal(
@@ -167,7 +167,7 @@ describe('the course-project endpoints', function () {
     assert.ok(!(await namesAt(0)).includes('passport.txt'))
   })
 
-  it('let a user upload a file, but not share a path', async () => {
+  it('lets a user upload a file, but not share a path', async () => {
     const account = { name: 'uma', password: 'blue danube' }
     await apis[0]!.inject({
       method: 'POST',
@@ -183,14 +183,14 @@ describe('the course-project endpoints', function () {
     )
   })
 
-  it('connect to a peer by HOST:PORT, and by separate ip and port fields', async () => {
+  it('connects to a peer by HOST:PORT, and by separate ip and port fields', async () => {
     const port = running[1]!.node.status().addresses[0]!.split('/')[4]!
     const forms: Record<string, string>[] = [{ address: `127.0.0.1:${port}` }, { ip: '127.0.0.1', port }]
     for (const fields of forms)
       assert.equal((await call(0, '/register_peer', fields)).body.peerId, running[1]!.peerId)
   })
 
-  it('look up all distinct files with a given name, and keep the row numbers of the last search', async () => {
+  it('looks up all distinct files with a given name, without renumbering the results of the last search', async () => {
     for (const at of [0, 1]) await call(at, '/put', { filename: 'Twin.txt', content: `of node ${at}` })
     const { row, cid } = (await call(2, '/search_file?filename=lake.txt')).body.hits[0]
     const hasBoth = async () => (await call(2, '/api/v1/lookup?name=twin.txt')).body.files.length === 2
@@ -204,7 +204,7 @@ describe('the course-project endpoints', function () {
     assert.equal(content.cid, cid)
   })
 
-  it('find content under each of its names, and return bytes that are not UTF-8 intact', async () => {
+  it('finds content under each of its names, and returns non-UTF-8 bytes intact', async () => {
     const file = new File([Buffer.from('año', 'latin1')], 'latin.txt')
     for (const _ of [1, 2]) await postForm('/upload_file', [['file', file]])
     for (const filename of ['latin.txt', 'latin (2).txt']) {
@@ -213,14 +213,14 @@ describe('the course-project endpoints', function () {
     }
   })
 
-  it('refuse a deeply nested body', async () => {
+  it('refuses a deeply nested body', async () => {
     const headers = { authorization: 'Bearer ana', 'content-type': 'application/json' }
     const payload = `{"path":${'['.repeat(20_000)}${']'.repeat(20_000)}}`
     const response = await apis[0]!.inject({ method: 'POST', url: '/api/v1/shares', headers, payload })
     assert.deepEqual([response.statusCode, /nested/.test(response.body)], [400, true])
   })
 
-  it('abort an endless upload when the node stops', async () => {
+  it('aborts an endless upload when the node stops', async () => {
     const folders = { data: join(folder, 'slow'), downloads: join(folder, 'slow-downloads') }
     const slow = await createNode({ ...folders, lan: false, listen: '127.0.0.1:0' })
     const { signal } = new AbortController()
@@ -238,7 +238,7 @@ describe('the course-project endpoints', function () {
     await refused
   })
 
-  it('accept passwords by POST only', async () => {
+  it('accepts passwords by POST only', async () => {
     assert.equal((await call(0, '/login?user=ana&password=blue')).status, 405)
     assert.equal((await call(0, '/login', { user: 'ana', password: 'blue' })).status, 401)
   })

@@ -84,7 +84,7 @@ describe('a batch of downloads', () => {
     assert.deepEqual(names(await ben.downloads()), ['b', 'a'])
   })
 
-  it('resolves all row numbers against the result list as it was at the time of the request', async () => {
+  it('resolves all search result numbers against the result list as it was at the time of the request', async () => {
     const lectures = Array.from({ length: 40 }, (_, i) => `lectures/${10 + i}.txt`)
     await share(ana, 'Files', [...lectures, ...lectures.map(path => path.replace('lectures/', 'films/f'))])
     await browse(ben.api, 'Files/lectures')
@@ -97,7 +97,7 @@ describe('a batch of downloads', () => {
     )
   })
 
-  it('keeps a running `get` on its original result rows when a new search replaces them', async () => {
+  it('downloads the results that `get` originally selected, even if a new search replaces the result list', async () => {
     await share(ana, 'Files', ['lectures/1.txt', 'lectures/2.txt', 'films/x.txt', 'films/y.txt'])
     await share(ben, 'Own', ['films/x.txt', 'films/y.txt'])
     await browse(ben.api, 'Files/lectures')
@@ -175,7 +175,7 @@ describe('a batch of downloads', () => {
     assert.match(await refused.text(), /at most 20000 items can be queued at once/)
   })
 
-  it('gives an account its own result rows and downloads, and no restricted content', async () => {
+  it('uses a separate result list and download list for an account, and refuses that account restricted content', async () => {
     await using cleo = await startWithAccount()
     await share(ana, 'Music', JAZZ)
     await share(ana, 'Diary', ['secret.txt'], [cleo.peerId])
@@ -294,7 +294,7 @@ describe('a batch of downloads', () => {
       assert.deepEqual(await saved(), ['May/a.txt', 'May/b.txt', 'Music/1.txt', 'Music/2.txt'])
     })
 
-    it('gets the files from the correct share when two shares have the same name', async () => {
+    it('downloads the files from the correct share when two shares have the same name', async () => {
       await share(ana, 'one/Music', ['Live/1.txt', 'Live/2.txt'])
       await share(ana, 'two/Music', ['Live/3.txt', 'Live/4.txt'])
       const hits = await eventually(async () => {
@@ -312,7 +312,7 @@ describe('a batch of downloads', () => {
       assert.deepEqual(await saved(), ['Live/3.txt', 'Live/4.txt'])
     })
 
-    it('gets the files from another peer while their owner is offline', async () => {
+    it('downloads the files from another peer while their owner is offline', async () => {
       await share(ana, 'Music', JAZZ)
       const items = await selection('Music/Queen/Jazz')
       await ana.kill()

@@ -114,7 +114,7 @@ describe('Downloads that keep their parent folders', () => {
   })
 })
 
-describe('A reshare with the same name as a share', () => {
+describe('A reshared download with the same name as a share', () => {
   it('is listed with a suffix, so that the share keeps the plain name', async () => {
     await using net = await BackupNodes.create()
     const { ben, cleo, get } = await startPeers(net)

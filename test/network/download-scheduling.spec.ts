@@ -65,7 +65,7 @@ describe('The download scheduler, with real nodes', function () {
     assert.equal(b().state, 'done')
   })
 
-  it('lets a small file, a small folder, a follow and a folder moved to the front overtake a running folder download', async () => {
+  it('lets a small file, a small folder, a followed folder and a folder moved to the front overtake a running folder download', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana', uploading(600_000)), await net.start('ben')]
     await share(net, ana, 'Music', {
@@ -236,7 +236,7 @@ describe('The download scheduler, with real nodes', function () {
     assert.deepEqual(await net.read('ben/downloads'), await net.read('Music'))
   })
 
-  it('tells the user to get one path at a time when given several', async () => {
+  it('tells the user to pass one path at a time when `get` is given several', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana'), await net.start('ben')]
     await share(net, ana, 'Music', { 'A/1.mp3': 9, 'B/1.mp3': 9 })

@@ -20,7 +20,7 @@ function withoutFolder(text: string, cid?: string): string {
   return formatLink({ ...link, cid: cid ?? link.cid })
 }
 
-describe('The remote folder of a follow', function () {
+describe('The remote folder that a node follows', function () {
   this.timeout(90_000)
   let nodes: SendNodes
   let ana: RunningNode

@@ -12,7 +12,7 @@ const SOON = { within: 30_000 }
 const LOOP = { reason: 'follow-loop', message: /group folder/ }
 const { signal } = new AbortController()
 
-describe('Follows that form a loop', function () {
+describe('Folder subscriptions (follows) that form a loop', function () {
   this.timeout(90_000)
   let nodes: SendNodes
   let all: Map<string, RunningNode>

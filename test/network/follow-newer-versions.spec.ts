@@ -15,7 +15,7 @@ const SLOW = { rates: { download: BLOCK_BYTES } }
 const FILM_BYTES = 64 * BLOCK_BYTES
 const { signal } = new AbortController()
 
-describe('A follow that is fetching a large file', () => {
+describe('A folder subscription (follow) that is fetching a large file', () => {
   let nodes: SendNodes
   let ana: RunningNode
   let ben: RunningNode

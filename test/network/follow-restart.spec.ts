@@ -8,7 +8,7 @@ import { SendNodes } from './send-nodes.ts'
 const SOON = { within: 20_000 }
 const { signal } = new AbortController()
 
-describe('A follow after a crash', () => {
+describe('A folder subscription (follow) after a crash', () => {
   it('finishes an update whose files were complete before its record was saved', async () => {
     await using nodes = await SendNodes.create()
     const ana = await nodes.start('ana')

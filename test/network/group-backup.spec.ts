@@ -165,7 +165,7 @@ describe('a group founder on a new machine', function () {
     await node.group.restore(await nodes.write('crlf', text.replaceAll('\n', '\r\n')))
   })
 
-  it('refuses a restore that would orphan the puts of the current identity, unless forced', async () => {
+  it('refuses a restore that would orphan the replicas that peers store for the current identity, unless forced', async () => {
     await ana.node.group.backup(file)
     const { node } = await nodes.start('new', [await nodes.start('holder', [], { pledge: '1MB' })])
     const path = await nodes.write('will.txt', 'my will')

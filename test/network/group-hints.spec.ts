@@ -3,7 +3,7 @@ import { mkdir } from 'node:fs/promises'
 import { eventually } from '../../src/testnet/index.ts'
 import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
 
-describe('the messages of group and block commands', () => {
+describe('the output of the `group` and `block` commands', () => {
   let net: BackupNodes
   let ana: BackupNode
   const refusal = async (...words: string[]): Promise<string> => {
@@ -19,7 +19,7 @@ describe('the messages of group and block commands', () => {
   })
   after(() => net[Symbol.asyncDispose]())
 
-  it('list only ids that `group members` prints when a name is ambiguous', async () => {
+  it('lists only ids that `group members` prints when a name is ambiguous', async () => {
     await ana.api.group.invite('Ben')
     await ana.api.group.invite('BEN')
     const ids = (await refusal('group', 'remove', 'ben')).match(/~\w{6}/g) ?? []
@@ -27,16 +27,16 @@ describe('the messages of group and block commands', () => {
     for (const id of ids) assert.match((await ana.cli('group', 'members')).out, new RegExp(id))
   })
 
-  it("recognise the founder's name case-insensitively", async () => {
+  it("recognises the founder's name case-insensitively", async () => {
     for (const name of ['ana', 'ANA', 'Founder'])
       assert.match(await refusal('group', 'remove', name), /this node uses that invitation/)
   })
 
-  it('report an empty name', async () => {
+  it('reports an empty name', async () => {
     for (const name of ['', ' ']) assert.match(await refusal('group', 'remove', name), /must not be empty/)
   })
 
-  it('explain why a backup path is invalid', async () => {
+  it('explains why a backup path is invalid', async () => {
     await mkdir(net.path('stick'))
     for (const flags of [[], ['--force']]) {
       const backUp = (path: string): Promise<string> => refusal('group', 'backup', net.path(path), ...flags)
@@ -45,7 +45,7 @@ describe('the messages of group and block commands', () => {
     }
   })
 
-  it('name the peer to unblock, and the peer that was unblocked', async () => {
+  it('names the peer to unblock, and the peer that was unblocked', async () => {
     const cy = await net.start('cy', { dial: true }, [])
     await cy.api.group.join((await ana.api.group.invite('cy')).link)
     await net.write('notes/a.txt')

@@ -3,7 +3,7 @@ import { eventually } from '../../src/testnet/index.ts'
 import { requires } from '../support/platform.ts'
 import { type BackupNode, BackupNodes, FAST, HOLDER, WITHIN } from './backup-nodes.ts'
 
-describe('a put by a group member that has unshared the original file', () => {
+describe('a file that a group member has replicated to a peer and then unshared', () => {
   let net: BackupNodes
   let ana: BackupNode
   let ben: BackupNode
@@ -42,7 +42,7 @@ describe('a put by a group member that has unshared the original file', () => {
     await ana.api.group.leave()
   })
 
-  it('names the replica holder to wait for when that holder is offline but still a member', async () => {
+  it('blocks leaving the group and removing its offline replica holder, with an error that names the holder', async () => {
     await ben.kill()
     await untilLost()
     const refusal = { field: 'force', message: new RegExp(`~${ben.peerId.slice(-4)} cannot be reached now`) }

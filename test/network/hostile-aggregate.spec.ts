@@ -189,7 +189,7 @@ describe('an aggregate query among hostile peers', () => {
     }
   ]
   for (const { name, strike, lie } of attacks) {
-    it(`excludes ${name}, immediately lists the sender as missing, and gives it a strike`, async () => {
+    it(`excludes ${name}, immediately lists the sender as missing, and records a protocol violation`, async () => {
       const { host } = await siege.neighbour()
       await serveAggregates(host, async (question, stream) => void (await lie(host, question, stream)))
       await siege.expectCounts('links', { [strike]: 1 }, async () => {

@@ -83,7 +83,7 @@ describe('The hashes in the file index', () => {
     assert.equal(index.cidOf({ ...smallFile, status: '3 b' }), small.root)
   })
 
-  it('follow a renamed file, even if its index row is removed first, but are uncertain if its ctime has changed', async () => {
+  it('are reused for a renamed file, even if its index row is removed first, but are not trusted if its ctime has changed', async () => {
     await using index = await filled()
     await index.write(section, [], ['large'])
     const renamed = { ...largeFile, absolute: '/s/other' }

@@ -101,7 +101,7 @@ describe('An open database', function () {
 
   for (const [name, open] of Object.entries(STORES)) {
     for (const [harm, command] of Object.entries(CORRUPTIONS))
-      it(`${name} counts as damaged when it is ${harm}, and stores later changes`, async () => {
+      it(`named ${name} is reported as damaged when it is ${harm}, and stores later changes`, async () => {
         await using folder = await temporaryFolder()
         let damages = 0
         const store = open(folder.join(name), () => damages++)
@@ -117,7 +117,7 @@ describe('An open database', function () {
         assert.deepEqual([store.has('third'), existsSync(folder.join(name)), damages], [true, true, 1])
       })
 
-    it(`${name} does not count as damaged after a backup or a chmod`, async () => {
+    it(`named ${name} is not reported as damaged after a backup or a chmod`, async () => {
       await using folder = await temporaryFolder()
       const store = open(folder.join(name), assert.fail)
       await using _closed = { [Symbol.asyncDispose]: async () => void (await store.close()) }
@@ -128,7 +128,7 @@ describe('An open database', function () {
     })
   }
 
-  it('others.db counts as damaged when it is overwritten with a larger copy from an earlier run', async () => {
+  it('named others.db is reported as damaged when it is overwritten with a larger copy from an earlier run', async () => {
     await using folder = await temporaryFolder()
     let damages = 0
     for (const count of [5, 1]) {
@@ -141,7 +141,7 @@ describe('An open database', function () {
     assert.equal(damages, 1)
   })
 
-  it('files.db counts as damaged when it is deleted while its thread writes', async () => {
+  it('named files.db is reported as damaged when it is deleted while its thread writes', async () => {
     await using folder = await temporaryFolder()
     let damages = 0
     await using index = openIndex(folder.join('files.db'), { onCorrupt: () => damages++, onError: () => {} })

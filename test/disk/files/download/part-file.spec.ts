@@ -34,7 +34,7 @@ async function finished(
   return await part.finish(3, onExists)
 }
 
-describe('part files that belong to no download', () => {
+describe('partial (.part) files that belong to no download', () => {
   it("are deleted, but never another node's part files or the user's own files", async () => {
     await using folder = await temporaryFolder()
     const self = '12D3KooWzBHj'

@@ -55,7 +55,7 @@ describe('small downloaded files', () => {
     })
   }
 
-  it('leave no part file when they fail, and the rest of the batch is finalized', async () => {
+  it('leave no part file when they fail, and the rest of the batch is saved', async () => {
     await using folder = await temporaryFolder()
     await folder.write('a.txt', 'old')
     await folder.write('file')
@@ -107,10 +107,10 @@ async function placeInWorker(
   }
 }
 
-describe('files that a worker finalizes', () => {
+describe('downloaded files that a worker moves to their final names', () => {
   const names = ['a', 'failing', 'b']
 
-  it('are all synced before any is finalized, and a file that fails to sync is not finalized', async () => {
+  it('are all synced before the first move, and a file that fails to sync is not moved', async () => {
     await using folder = await temporaryFolder()
     const { calls, results } = await placeInWorker(
       names.map(name => ({

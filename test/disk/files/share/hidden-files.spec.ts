@@ -61,7 +61,7 @@ describe('files with the hidden attribute', () => {
     assert.equal(listings, 1 + 9)
   })
 
-  it('are shared, with a notice, when the command that lists hidden files fails', async () => {
+  it('are shared, with a message to the user, when the command that lists hidden files fails', async () => {
     await using folder = await temporaryFolder()
     await folder.write('a')
     const found = await files(new Scanner(() => Promise.reject(new Error('no cmd'))), folder.path)

@@ -28,7 +28,7 @@ async function errors(folder: TemporaryFolder): Promise<string[]> {
 const utf16 = (text: string): Buffer => Buffer.from(text, 'utf16le')
 const latin1 = (text: string): Buffer => Buffer.from(text, 'latin1')
 
-describe('Ignore files', () => {
+describe('.p2pignore files', () => {
   const rules = 'secret.txt\r\nMüller.txt\r\n'
   const saved: Record<string, Uint8Array> = {
     'in UTF-8': Buffer.from(rules),
@@ -163,13 +163,13 @@ describe('Ignore files', () => {
   })
 })
 
-describe('Notices about ignore files', () => {
+describe('The diagnostic report on .p2pignore rules', () => {
   async function remarks(folder: TemporaryFolder): Promise<string[]> {
     const found = await Array.fromAsync(new Scanner().scan(folder.path, { signal }))
     return found.flatMap(item => (item.kind === 'remark' ? item.message : []))
   }
 
-  it('list rules that match nothing, such as typos and paths relative to another folder', async () => {
+  it('lists rules that match nothing, such as typos and paths relative to another folder', async () => {
     await using folder = await temporaryFolder()
     for (const name of ['secret.txt', 'sub/deep/x', 'sub/a b', 'private/x', 'é']) await folder.write(name)
     const good = 'secret.txt\n/secret.txt\ndeep/\n/sub/deep/x\na b  \nprivate/x\né\nprivate/\n'
@@ -186,7 +186,7 @@ describe('Notices about ignore files', () => {
     ])
   })
 
-  it('are limited in number, however many rules match nothing', async () => {
+  it('is limited in length, however many rules match nothing', async () => {
     await using folder = await temporaryFolder()
     await folder.write('.p2pignore', Array.from({ length: 100 }, (_, i) => `typo${i}`).join('\n'))
     const messages = await remarks(folder)
@@ -196,7 +196,7 @@ describe('Notices about ignore files', () => {
     )
   })
 
-  it('are shown on a share until the rules are fixed', async () => {
+  it('is shown on a share until the rules are fixed', async () => {
     await using net = await ShareFixture.start()
     await net.folder.write('s/secret.txt')
     await net.folder.write('s/.p2pignore', 'secrt.txt')
@@ -208,7 +208,7 @@ describe('Notices about ignore files', () => {
     assert.deepEqual(net.paths, [])
   })
 
-  it('show how a rule that is not valid UTF-8 is interpreted', async () => {
+  it('shows how a rule that is not valid UTF-8 is interpreted', async () => {
     await using folder = await temporaryFolder()
     await folder.write('Müller.txt')
     await folder.write('.p2pignore', latin1('Müller.txt\r\n'))

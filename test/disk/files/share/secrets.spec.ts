@@ -28,7 +28,7 @@ async function scan(folder: TemporaryFolder, inside = '', leaveOutSecrets = true
   return { shared, told }
 }
 
-describe('Secrets in a share', () => {
+describe('Secret files (such as private keys) in a share', () => {
   const secrets: Record<string, [kind: string, content: string | Uint8Array]> = {
     'server.pem': ['a private key', privatePem],
     'chain.crt': ['a private key', `${certificate}${privatePem}`],
@@ -60,7 +60,7 @@ describe('Secrets in a share', () => {
     })
   }
 
-  it('do not include certificates, public keys, presentations or notes', async () => {
+  it('are not confused with certificates, public keys, presentations or notes', async () => {
     await using folder = await temporaryFolder()
     await folder.write('cert.pem', certificate)
     await folder.write('id_rsa.pub', 'ssh-rsa AAAA')
