@@ -5,8 +5,8 @@ import { parseOptions } from '../../src/daemon/core/library-options.ts'
 
 const FOLDERS = { data: 'data', downloads: 'got' }
 
-describe('the library options', () => {
-  it('accept the same text as the command-line flags', () => {
+describe('the parser of the library’s options', () => {
+  it('accepts the same text as the command-line flags', () => {
     const options = parseOptions({
       ...FOLDERS,
       bootstrap: ['127.0.0.1:7000'],
@@ -24,7 +24,7 @@ describe('the library options', () => {
     assert.deepEqual(options.pledge, { size: 1e9, forAll: true, peers: [] })
   })
 
-  it('pass already parsed values through, including values that no command-line flag accepts', () => {
+  it('passes already parsed values through, including values that no command-line flag accepts', () => {
     const pledge = { size: 5, forAll: false, peers: ['12D3KooWSahP5pFRCEfaziPEba7urXGeif6T1y8jmodzdFUvzBHj'] }
     const options = parseOptions({
       ...FOLDERS,
@@ -41,7 +41,7 @@ describe('the library options', () => {
     )
   })
 
-  it('accept host names, and name the invalid field in errors', () => {
+  it('accepts host names, and names the invalid field in errors', () => {
     assert.deepEqual(
       parseOptions({ ...FOLDERS, bootstrap: ['my_nas', 'león.example', 'wss://nas'] }).bootstrap,
       ['/dns/my_nas/tcp/4801', '/dns/xn--len-hna.example/tcp/4801', '/dns/nas/tcp/443/tls/ws']

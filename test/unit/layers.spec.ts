@@ -172,7 +172,7 @@ function findCycle(next: ReadonlyMap<string, ReadonlySet<string>>): string[] | u
   return undefined
 }
 
-describe('the source code layers', () => {
+describe('the source code', () => {
   let all: Module[] = []
   before(async () => {
     await init
@@ -182,11 +182,11 @@ describe('the source code layers', () => {
   const using = (pattern: RegExp): string[] =>
     all.filter(({ code }) => pattern.test(code)).map(({ path }) => path.replaceAll(sep, '/'))
 
-  it('include every folder of src', () => {
+  it('has every folder of src assigned to a layer', () => {
     for (const { folder } of all) assert.ok(folder in MAY_IMPORT, `src/${folder} has no place in the layers`)
   })
 
-  it('are imported inwards only', () => {
+  it('never imports an outer layer from an inner layer', () => {
     for (const module of all) {
       for (const specifier of module.imports) {
         const target = inside(module, specifier)
@@ -199,7 +199,7 @@ describe('the source code layers', () => {
     }
   })
 
-  it('have no import cycles between folders, at any depth @slow', () => {
+  it('has no import cycles between folders, at any depth @slow', () => {
     const parents = new Map<string, Map<string, Set<string>>>()
     for (const module of all) {
       for (const specifier of module.imports) {
@@ -218,7 +218,7 @@ describe('the source code layers', () => {
     }
   })
 
-  it('keep the core of the daemon free of its features', () => {
+  it('does not import daemon/features from daemon/core', () => {
     const isIn = (part: string, path = '') => path.startsWith(join('daemon', part, sep))
     const files = all.filter(({ path }) => isIn('', path) && !isIn('features', path))
     assert.ok(files.length > 0)
@@ -229,7 +229,7 @@ describe('the source code layers', () => {
     }
   })
 
-  it('have no import cycle between the files of downloads, types included', () => {
+  it('has no import cycle among the download modules, even through type imports', () => {
     const files = all.filter(({ path }) => path.startsWith(join('node', 'download', sep)))
     assert.ok(files.length > 0)
     const importsOf = (file: Module): Set<string> =>
@@ -237,7 +237,7 @@ describe('the source code layers', () => {
     assert.equal(findCycle(new Map(files.map(file => [file.path, importsOf(file)])))?.join(' -> '), undefined)
   })
 
-  it('let the web interface import only from src/base and src/typed, and types from node/api', () => {
+  it('lets the web interface import only from src/base and src/typed, and types from node/api', () => {
     const page = join(SRC, 'page')
     const files = readdirSync(page, { recursive: true, encoding: 'utf8' }).filter(path =>
       /\.tsx?$/.test(path)
@@ -253,7 +253,7 @@ describe('the source code layers', () => {
     }
   })
 
-  it('register every protocol through the registry, which checks access', () => {
+  it('registers every protocol through the registry, which checks access', () => {
     const direct = all.filter(({ code }) => /(?<!protocols)\.handle\(/.test(code)).map(({ path }) => path)
     // Identify is the library's protocol; its adapter only chooses between two of the library's handlers.
     assert.deepEqual(
@@ -262,7 +262,7 @@ describe('the source code layers', () => {
     )
   })
 
-  it('keep adapters from importing one another, except for adapters/os', () => {
+  it('has no imports between adapters, except imports of adapters/os', () => {
     for (const module of all.filter(({ folder }) => folder === 'adapters')) {
       for (const specifier of module.imports) {
         const target = inside(module, specifier)
@@ -277,23 +277,23 @@ describe('the source code layers', () => {
     }
   })
 
-  it('let the test network use no adapter except adapters/os', () => {
+  it('lets the test network use no adapter except adapters/os', () => {
     for (const module of all.filter(({ folder }) => folder === 'testnet'))
       for (const specifier of module.imports)
         assert.doesNotMatch(specifier, /\/adapters\/(?!os\/)/, module.path)
   })
 
-  it('let adapters/os import only its own files and Node.js built-ins', () => {
+  it('lets adapters/os import only its own files and Node.js built-ins', () => {
     for (const module of all.filter(({ path }) => dirname(path) === join('adapters', 'os')))
       for (const specifier of module.imports)
         assert.match(specifier, /^(node:|\.\/)/, `${module.path} must not import ${specifier}`)
   })
 
-  it('spawn programs from a single module, which never searches the current folder', () => {
+  it('spawns programs from a single module, which never searches the current folder', () => {
     assert.deepEqual(using(/child_process|node:cluster|\bexecve\b/), ['adapters/os/programs.ts'])
   })
 
-  it('let the launchers, which cannot load programs.ts, spawn only Node from an absolute path', () => {
+  it('lets the launchers in bin/, which cannot load programs.ts, spawn only Node from an absolute path', () => {
     const launcher = (name: string): string => readFileSync(join(SRC, '..', 'bin', name), 'utf8')
     assert.deepEqual(readdirSync(join(SRC, '..', 'bin')).sort(), [
       'icon.png',
@@ -308,11 +308,11 @@ describe('the source code layers', () => {
     assert.doesNotMatch(launcher('p2pnode.cmd'), /^@?node\b/m)
   })
 
-  it('start worker threads from a single module, which drops the flags of the host program', () => {
+  it('starts worker threads from a single module, which drops the flags of the host program', () => {
     assert.deepEqual(using(/\bnew (\w+\.)?Worker\(/), ['adapters/os/workers.ts'])
   })
 
-  it('let adapters rename files only with the retries that Windows needs', () => {
+  it('lets adapters rename files only with the retries that Windows needs', () => {
     const direct = using(/(?<![.#])\brename(Sync)?\(/).filter(path => path.startsWith('adapters/'))
     const retrying = using(/\bretryWhileFileInUse\(/)
     assert.deepEqual(
@@ -321,7 +321,7 @@ describe('the source code layers', () => {
     )
   })
 
-  it('let the node read time only through its clock, except to measure work and to yield', () => {
+  it('lets the node read time only through its clock, except to measure work and to yield', () => {
     const realTime =
       /\b(set(Timeout|Interval)|performance\.|Date\.now|new Date\(\)|AbortSignal\.timeout|hrtime|system-clock)/
     assert.deepEqual(
@@ -332,7 +332,7 @@ describe('the source code layers', () => {
     )
   })
 
-  it('keep pure folders free of packages that do I/O', () => {
+  it('imports no I/O package in its side-effect-free folders', () => {
     for (const module of all.filter(({ folder }) => PURE.includes(folder))) {
       for (const specifier of module.imports.filter(name => !name.startsWith('.'))) {
         assert.match(specifier, PURE_PACKAGES, `${module.path} must not import ${specifier}`)
@@ -340,7 +340,7 @@ describe('the source code layers', () => {
     }
   })
 
-  it('keep pure folders free of clocks, randomness, timers and the process object', () => {
+  it('uses no clock, randomness, timer or process object in its side-effect-free folders', () => {
     for (const module of all.filter(
       ({ folder, path }) => PURE.includes(folder) && !path.includes('generated')
     )) {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { type CliNode, startCliNode } from '../../support/cli-node.ts'
 import { aReplica } from '../../support/fake-replicas.ts'
 
-describe('the put, replicas and leave commands', () => {
+describe('the replication commands (put, replicas, leave)', () => {
   let cli: CliNode
 
   beforeEach(async () => {
@@ -11,7 +11,7 @@ describe('the put, replicas and leave commands', () => {
 
   afterEach(async () => await cli[Symbol.asyncDispose]())
 
-  it('put prints a link, and exits with 9 if there are fewer replicas than requested', async () => {
+  it('`put` prints a share link, and exits with 9 if there are fewer replicas than requested', async () => {
     const complete = await cli.command('put a.txt --replicas 2')
     assert.deepEqual([complete.code, complete.out], [0, `p2p:${aReplica().cid}\n`])
     assert.match(complete.err, /a\.txt has 2 copies elsewhere: bob/)

@@ -139,7 +139,7 @@ describe('the CLI', () => {
     assert.match((await command('search img --from ana')).err, /ana shares no public files\n$/)
   })
 
-  it('search passes --more without words, --all and --from to the node', async () => {
+  it('search passes --more, --all and --from to the node, and needs no query with --more', async () => {
     await command('search --more')
     assert.match((await command('search img --from ana --all')).out, /^ {2}1 /)
     assert.deepEqual(node.calls, [

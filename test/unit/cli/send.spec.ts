@@ -6,7 +6,7 @@ import { EXIT_CODES } from '../../../src/client/exit-codes.ts'
 import { EXAMPLE_CODE } from '../../../src/send/index.ts'
 import { type CliNode, startCliNode } from '../../support/cli-node.ts'
 
-describe('send', () => {
+describe('the send command', () => {
   let cli: CliNode
   beforeEach(async () => {
     cli = await startCliNode()
@@ -34,7 +34,7 @@ describe('send', () => {
     assert.equal((await cli.command(`${line} --json`)).objects()[0].command, command)
   })
 
-  it('prints the code first and `done` last with --json', async () => {
+  it('prints the access code first and `done` last with --json', async () => {
     const { out, err } = await cli.command('send photo.jpg --json')
     const lines = out
       .trimEnd()
@@ -72,7 +72,7 @@ describe('send', () => {
     assert.doesNotMatch(err, /arrived/)
   })
 
-  it('suggests a share when there are many concurrent receivers', async () => {
+  it('suggests the share command when there are many concurrent receivers', async () => {
     const { send } = cli.node
     assert.doesNotMatch((await cli.command('send photo.jpg --keep')).err, /share is faster/)
     cli.node.send = async function* (request, options) {
@@ -125,8 +125,8 @@ describe('send', () => {
   })
 })
 
-describe('get', () => {
-  it('accepts a code with spaces or from a pipe, and refuses other extra arguments', async () => {
+describe('the get command', () => {
+  it('accepts a sender’s access code typed with spaces or piped in, and refuses other extra arguments', async () => {
     await using cli = await startCliNode()
     const { code, err } = await cli.command('get 4821 apricot fox violin')
     assert.equal(code, EXIT_CODES.done)

@@ -32,7 +32,7 @@ describe('the service command', function () {
     ])
   })
 
-  it('uses the full path for a checkout, and quotes arguments for systemd', () => {
+  it('uses the full program path when run from a source checkout, and quotes arguments for systemd', () => {
     assert.deepEqual(command('/a$b%c', ['--name=$HOME "%h"\\\n']), [
       'Environment="PATH=/opt/node 24/bin:/a$b%%c"',
       `ExecStart=/usr/bin/env "${PROGRAM_PATH}" "start" "--name=$$HOME \\"%%h\\"\\\\\\x0a"`

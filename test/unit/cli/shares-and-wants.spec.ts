@@ -145,7 +145,7 @@ describe('commands for shares and saved searches', () => {
     assert.match((await command('share /music')).err, /being listed and hashed; see: p2pnode shares/)
   })
 
-  it('share suggests --moved to keep the followers of a paused share with the same name', async () => {
+  it('share suggests --moved if a paused share has the same name, so that the paused share’s subscribers are not lost', async () => {
     const old = await node.share(resolve('/old/music'))
     assert.doesNotMatch((await command('share /other/music')).err, /followers/)
     Object.assign(old, { state: 'paused' })
@@ -277,7 +277,7 @@ describe('commands for shares and saved searches', () => {
     )
   })
 
-  it('shares prints the path of an edited download that is a single file', async () => {
+  it('shares prints the full path of a single downloaded file that was edited and is no longer shared', async () => {
     const [file] = [await node.share('/a.txt'), await node.share('/films')]
     Object.assign(file, {
       name: 'a.txt',
@@ -401,14 +401,14 @@ describe('commands for shares and saved searches', () => {
     }
   })
 
-  it('want add prints existing matches with their peers', async () => {
+  it('`want add` prints the files that already match the new saved search, with their peers', async () => {
     const addWant = node.addWant.bind(node)
     const match = { cid: CID, name: 'b.flac', path: 'x', size: 12, mime: '', peerId: PEER, at: 1 }
     node.addWant = async text => Object.assign(await addWant(text), { count: 1, matches: [match] })
     assert.match((await command('want add summer')).out, /b\.flac, 12 B, ana~zBHj/)
   })
 
-  it('want add, ls and rm manage a list of queries', async () => {
+  it('`want add`, `want ls` and `want rm` create, list and remove saved searches', async () => {
     assert.equal((await command('want add summer -live ext:flac --get')).code, 0)
     assert.deepEqual(node.calls, [['addWant', { text: 'summer -live ext:flac', get: true }]])
     const match = { cid: CID, name: 'a\u202eb.flac', path: 'x', size: 12, mime: '', peerId: PEER, at: 1 }

@@ -45,7 +45,7 @@ describe('startArguments', () => {
     'default options': {},
     'all options set': { ...env, ...off }
   })) {
-    it(`reproduces the options in another folder and environment: ${what}`, () => {
+    it(`returns flags that reproduce the daemon options in another working directory and environment: ${what}`, () => {
       const options = daemonOptions(
         {},
         resolve('/data'),

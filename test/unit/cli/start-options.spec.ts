@@ -33,7 +33,7 @@ describe('daemonOptions', () => {
     })
   })
 
-  it('refuses an empty invitation, which would start the node in the open network', () => {
+  it('refuses an empty --join, which would start the node in the public network instead of a private group', () => {
     assert.throws(
       () => daemonOptions({ join: '' }, '/data', aProcessContext()),
       /--join must be an invitation link/

@@ -78,7 +78,7 @@ describe('transfer commands', () => {
     assert.equal((await cli.command('cancel d1')).out, 'Trip: cancelled; complete files remain in /dl/Trip\n')
   })
 
-  it('downloads includes departed sources in the source count only for a download that has stopped', async () => {
+  it('`downloads` counts disconnected sources for a finished download, but not for a running download', async () => {
     await using cli = await startCliNode()
     const sources = ['active', 'left: gone'].map(state => ({ peerId: state, bytes: 1, rate: 0, state }))
     cli.node.running = [
@@ -146,7 +146,7 @@ describe('transfer commands', () => {
     assert.equal(await notes(true), 'Trip: the files were already there, so nothing was downloaded\n')
   })
 
-  it('get prints its best queue position among the sources', async () => {
+  it('get prints the download’s best position in the upload queues of its sources', async () => {
     await using cli = await startCliNode()
     const busy = { peerId: 'bob', bytes: 0, rate: 0, state: 'busy' }
     const sources = [4, 2].map(position => ({ ...busy, position }))

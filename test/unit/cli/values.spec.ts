@@ -104,7 +104,7 @@ describe('option value parsing', () => {
     ...['', '/', '/ip4', 'x/ip4/1'].map(text => [text, undefined] as [string, undefined])
   ]
   for (const [text, address] of nodes) {
-    it(`reads ${JSON.stringify(text)} as ${address === undefined ? 'no node' : `the node ${address}`}`, () => {
+    it(`parses ${JSON.stringify(text)} as ${address === undefined ? 'an invalid node address' : `the node address ${address}`}`, () => {
       if (address !== undefined) assert.equal(parseMultiaddr('address', text, ''), address)
       else
         assert.throws(

@@ -289,7 +289,7 @@ describe('DirectoryVerifier', () => {
     }
   ]
   for (const { name, node, expect } of cases) {
-    it(`${expect === 'none' ? 'takes' : 'refuses'} ${name}`, () => {
+    it(`${expect === 'none' ? 'accepts' : 'rejects'} ${name}`, () => {
       assert.equal(
         flawOf(() => verifyRoot(node)),
         expect

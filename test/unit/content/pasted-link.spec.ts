@@ -13,8 +13,8 @@ const ADDRESS = '/ip4/10.0.0.1/tcp/4801/p2p/12D3KooWBtp1AcgwQyaJ7ZWyKQ3HRDUYdKdU
 const LINK: Link = { cid: CID, name: 'café (2009) & co.txt', size: 7, addresses: [ADDRESS] }
 const PLAIN = `p2p:${CID}+p=${ADDRESS.slice(1)}+size=7+name=caf:C3:A9:20:282009:29:20:26:20co.txt`
 
-describe('pasted links', () => {
-  it('put the essential fields first and contain no shell metacharacters', () => {
+describe('a pasted share link', () => {
+  it('starts with the essential fields and contains no shell metacharacters', () => {
     assert.equal(formatPlainLink(LINK), PLAIN)
     assert.equal(formatPlainLink({ cid: CID, addresses: [] }), `p2p:${CID}`)
     const restricted = { ...LINK, restricted: true } as const
@@ -22,7 +22,7 @@ describe('pasted links', () => {
     assert.deepEqual(parsePastedLink(formatPlainLink(restricted)), restricted)
   })
 
-  it('round-trip with any file name', () => {
+  it('round-trips with any file name', () => {
     const links = fc.record(
       {
         cid: fc.constant(CID),
@@ -41,13 +41,13 @@ describe('pasted links', () => {
     )
   })
 
-  it('end before a sentence on the next line', () => {
+  it('is parsed without the sentence that follows it on the next line', () => {
     for (const link of [PLAIN, `${PLAIN.slice(0, -20)}\n${PLAIN.slice(-20)}`, formatLink(LINK)])
       assert.deepEqual(parsePastedLink(`${link}\nthe terminal is too small for a QR code`), LINK)
     assert.equal(parsePastedLink(`p2p:${CID}?name=my own tax papers&restricted=1`).restricted, true)
   })
 
-  it('still yield the cid and any complete address when truncated', () => {
+  it('still yields the cid and any complete address when truncated', () => {
     for (let end = `p2p:${CID}`.length; end < PLAIN.length; end++) {
       const { cid, addresses } = parsePastedLink(PLAIN.slice(0, end))
       assert.equal(cid, CID)
@@ -75,7 +75,7 @@ describe('pasted links', () => {
       `> ${half}\r\n> ${rest}`
     ]
     for (const text of pasted)
-      it(`are parsed from ${JSON.stringify(text)}`, () => assert.deepEqual(parsePastedLink(text), LINK))
+      it(`is parsed from ${JSON.stringify(text)}`, () => assert.deepEqual(parsePastedLink(text), LINK))
   }
 
   const cids = [
@@ -102,7 +102,7 @@ describe('pasted links', () => {
     [`https://example.org/${CID}`, /not a content id/]
   ]
   for (const [text, message] of wrong)
-    it(`are rejected if invalid: ${text}`, () =>
+    it(`is rejected if invalid: ${text}`, () =>
       assert.throws(
         () => parsePastedLink(text),
         (error: Error) => error instanceof ContentError && message.test(error.message)

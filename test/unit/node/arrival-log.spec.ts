@@ -3,7 +3,7 @@ import type { Arrival, Download, Follow, ReceiveEvent } from '../../../src/node/
 import { ARRIVAL_MERGE_WINDOW_MS, ArrivalLog, MAX_ARRIVALS } from '../../../src/node/arrival-log.ts'
 import { completeClock } from '../../../src/node/timing/system-clock.ts'
 
-describe('the log of recent arrivals', () => {
+describe('the log of recently received files', () => {
   const author = { peerId: 'ben', nickname: 'Ben' }
   let now: number
   let stored: Arrival[]
@@ -54,7 +54,7 @@ describe('the log of recent arrivals', () => {
     ])
   })
 
-  it('lists uploads across a restart', async () => {
+  it('still lists the files uploaded to this node after a restart', async () => {
     async function* upload(): AsyncGenerator<ReceiveEvent> {
       yield { type: 'ready', url: '', folder: '/in' }
       for (const name of ['a.jpg', 'b.jpg']) yield { type: 'received', name, path: `/in/${name}`, size: 1 }

@@ -4,7 +4,7 @@ import { fileStampOf } from '../../../src/node/local-content/file-stamp.ts'
 
 const FILE = { absolute: '/a', size: 5, mtimeNs: 6n, inode: 7n, birthtimeNs: 8n }
 
-describe('The stamp of a file', () => {
+describe('A file stamp (size, times and inode number, used to detect changes)', () => {
   it('has the stored format, with a signed inode number', () => {
     assert.equal(fileStampOf(FILE), '5-6-7-8')
     assert.equal(fileStampOf({ ...FILE, inode: 2n ** 64n - 3n }), '5-6--3-8')

@@ -18,7 +18,7 @@ describe('the table of stored state', () => {
     assert.deepEqual(Object.fromEntries(documented), Object.fromEntries(declared))
   })
 
-  it('is the only source of paths in a data folder', () => {
+  it('is the only place in src that builds paths inside the data folder', () => {
     const sources = readdirSync(join(ROOT, 'src'), { recursive: true, encoding: 'utf8' }).filter(
       path => path.endsWith('.ts') && !path.startsWith('testnet')
     )

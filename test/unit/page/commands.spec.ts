@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises'
 import { noSourceError } from '../../../src/node/api/errors.ts'
 import { CLI_COMMAND_PATTERN, withoutCliCommands } from '../../../src/page/ui/commands.ts'
 
-describe('node messages shown in the web interface', () => {
+describe('a node message shown in the web interface', () => {
   const cases = {
     'a is blocked on this node; see: p2pnode blocks': 'a is blocked on this node',
     'Ben already has an invitation; choose another label, or revoke it with: p2pnode group remove Ben':
@@ -18,9 +18,9 @@ describe('node messages shown in the web interface', () => {
     '--update cannot be combined with --on-exists': ''
   }
   for (const [message, shown] of Object.entries(cases))
-    it(`omit the CLI hint in “${message}”`, () => assert.equal(withoutCliCommands(message), shown))
+    it(`omits the suggested CLI command in “${message}”`, () => assert.equal(withoutCliCommands(message), shown))
 
-  it('keep paths and sentences that merely mention the program', () => {
+  it('is unchanged if it mentions p2pnode only in a path or an ordinary sentence', () => {
     for (const message of [
       '/home/ana/Downloads/p2pnode share is not a folder',
       'its older p2pnode ignores private modes; a--b.txt (2) stays'
@@ -28,7 +28,7 @@ describe('node messages shown in the web interface', () => {
       assert.equal(withoutCliCommands(message), message)
   })
 
-  it('keep the reason why a download has no source', () => {
+  it('still states the reason why a download has no source', () => {
     for (const problem of ['not-dialled', 'behind-router', 'relay-used-up'] as const) {
       const shown = withoutCliCommands(noSourceError('a.txt', problem).message)
       assert.match(shown, /a\.txt/)
@@ -36,7 +36,7 @@ describe('node messages shown in the web interface', () => {
     }
   })
 
-  it('contain no CLI command in the English or Spanish UI strings', async () => {
+  it('contains no CLI command in the English or Spanish UI strings', async () => {
     for (const file of ['en.ts', 'es.ts', 'es-causes.ts']) {
       const text = await readFile(new URL(`../../../src/page/words/${file}`, import.meta.url), 'utf8')
       assert.doesNotMatch(text.replace(/[“«]/g, ' '), CLI_COMMAND_PATTERN, file)

@@ -50,7 +50,7 @@ describe('file list rows', () => {
   const folder = (path: string, files = 1, size = 1, place = 'ana') =>
     folderRow(place, path, 0, { files, size })
 
-  it('need the user’s confirmation if they total over 1,000 files or 5 GB, or have no size', () => {
+  it('need the user’s confirmation before download if they total over 1,000 files or 5 GB, or have no size', () => {
     assert.equal(needsDownloadConfirmation([folder('a', 1_000, 5e9)]), false)
     for (const rows of [
       [folder('a', 1_000), folder('b')],
@@ -60,7 +60,7 @@ describe('file list rows', () => {
       assert.ok(needsDownloadConfirmation(rows))
   })
 
-  it('count once if a selected folder contains them', () => {
+  it('are left out of a selection that already includes a folder containing them', () => {
     const rows = [folder('a/b/c'), folder('a'), folder('ab'), folder('a/b', 1, 1, 'ben')]
     assert.deepEqual(outermostRows(rows), rows.slice(1))
   })
@@ -95,8 +95,8 @@ describe('file list rows', () => {
   })
 })
 
-describe('download groups', () => {
-  it('list running downloads first, then follow each peer’s queue order', () => {
+describe('the grouped download list', () => {
+  it('shows running downloads first, then each peer’s downloads in queue order', () => {
     const downloads = (
       [
         ['done', 'ana', 'A/1', 0],

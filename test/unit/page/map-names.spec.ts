@@ -15,7 +15,7 @@ describe('node labels on the network map', () => {
   const layout = mapLayout('me', deliveries, size)
   const widthOf = ({ name, rest }: LabelText): number => 8 * (name.length + rest.length)
 
-  it('omit the name rather than the count when space runs out', () => {
+  it('omit the peer’s name rather than the number beside it when space runs out', () => {
     const labels = labelsFor(layout, size, () => ({ name: 'a rather long one', rest: '7' }), widthOf)
     assert.ok(labels.some(({ name }) => name !== ''))
     assert.ok(labels.some(({ name }) => name === ''))

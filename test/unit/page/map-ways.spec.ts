@@ -5,7 +5,7 @@ describe('inferred routes to aggregate contributors', () => {
   const visit = (peer: string, from: string, hops: number) => ({ peer, from, hops, hits: 0, again: false })
   const contribution = (peerId: string) => ({ peerId, values: 1, value: '1' })
 
-  it('follow the trace of the last search for routes that start at a neighbour that is still connected', () => {
+  it('are taken from the last search trace if their first hop is still a neighbour', () => {
     const visits = [visit('cat', 'ann', 2), visit('ann', 'me', 1), visit('old', 'gone', 2)]
     const answer = { contributions: ['me', 'ann', 'cat', 'old'].map(contribution), failedLinks: [] }
     const routes = inferRoutes('me', ['ann'], visits, answer).map(({ peer, from, hops }) => [

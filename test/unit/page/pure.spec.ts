@@ -48,7 +48,7 @@ describe('SVG paths in the web interface', () => {
     assert.notEqual(avatarPath(PEER, 10), avatarPath(`${PEER}x`, 10))
   })
 
-  it('group pieces by state', () => {
+  it('are separate for the missing, arriving and verified pieces in a progress bar', () => {
     const { missing, arriving, checked } = progressStripPaths('2010')
     assert.deepEqual(
       [checked, missing, arriving].map(path => path.match(/M\d+/g)),

@@ -37,7 +37,7 @@ describe('relay circuits', () => {
     }
   })
 
-  it('of a network with few circuits are evicted after a long idle period, but not a short one', () => {
+  it('are evicted from a network with few circuits only after a long idle period', () => {
     const paused: Circuit = { ends: ['ben', 'ana'], network: 'home', usedAt: 5_000 }
     const open = [paused, ...circuits(MAX_CIRCUITS - 1, i => `to${i}`)]
     const next = { ends: ['hog', 'eve'], network: 'hog' } as const

@@ -22,7 +22,7 @@ function holding(size: number, copies = 1): RemoteReplica {
 }
 
 describe('the replica audit schedule', () => {
-  it('lengthens its interval with the rehashed bytes, the sampled bytes and the number of replicas', () => {
+  it('lengthens its interval as the number of replicas, or of bytes to rehash or sample, grows', () => {
     assert.equal(auditIntervalMs([holding(100 * MIB)], 1), 1)
     assert.equal(auditIntervalMs([holding(100 * 1024 * MIB, 3)], 1), 75)
     assert.equal(auditIntervalMs(Array(320).fill(holding(2 * MIB)), 1), 10)

@@ -24,8 +24,8 @@ function acceptedClaims(
   return claims
 }
 
-describe('a storage pledge', () => {
-  it('never exceeds its size, and gives an unknown peer or its network at most a tenth', () => {
+describe('a storage pledge (disk space offered for other peers’ replicas)', () => {
+  it('is never exceeded, and allots at most a tenth of its space to an unknown peer or that peer’s network', () => {
     fc.assert(
       fc.property(fc.array(anyOffer, { maxLength: 60 }), offers => {
         const claims = acceptedClaims(offers)

@@ -69,7 +69,7 @@ describe('NeighbourRateLimiter: the send allowance', () => {
   })
 })
 
-describe('NeighbourRateLimiter: received traffic', () => {
+describe('NeighbourRateLimiter (a strike is a recorded violation): received traffic', () => {
   it('is accepted up to the burst, dropped above it, and earns a strike above four times the rate over ten seconds', () => {
     const link = rates()
     assert.equal(link.receive(4_096, 0), 'carry')
@@ -89,7 +89,7 @@ describe('NeighbourRateLimiter: received traffic', () => {
     assert.equal(link.receive(20_480, 20_000), 'drop')
   })
 
-  it('is refunded against both the rate limit and the strike threshold', () => {
+  it('no longer counts towards the rate limit or a strike once its cost is refunded', () => {
     const link = rates()
     link.receive(4_096, 0)
     link.refundReceived(4_000, 0)

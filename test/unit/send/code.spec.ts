@@ -14,7 +14,7 @@ import { parseTarget } from '../../../src/typed/parse-target.ts'
 
 const isCode = (text: string): boolean => parseTarget(text).kind === 'code'
 
-describe('a send code', () => {
+describe('a send code (the access phrase of a transfer)', () => {
   it('has four digits and three words, of which the last two are the secret', () => {
     const random = seededRandom(7)
     const codes = Array.from({ length: 300 }, () => newCode(random))
@@ -29,7 +29,7 @@ describe('a send code', () => {
     assert.deepEqual([address, secret], ['4821-apricot', 'fox-violin'])
   })
 
-  it('has its address hashed as specified in SPEC.md', () => {
+  it('has its public part (the address) hashed as specified in SPEC.md', () => {
     const digest = sha256(Buffer.from('p2pnode/send/1 4821-apricot'))
     assert.equal(addressCid({ address: '4821-apricot' }), cidText('raw', digest))
   })
@@ -60,7 +60,7 @@ describe('a send code', () => {
     assert.equal(parseSendCode('0007-ozone-Yo-Yo-fox').secret, 'yoyo-fox')
   })
 
-  it('is drawn from at least 1,200 known words, without the unpleasant ones', () => {
+  it('is drawn from at least 1,200 words of the word list, excluding unpleasant words such as "obituary"', () => {
     const codes = Array.from({ length: CODE_WORDS.length }, (_, i) =>
       newCode({ next: () => 0, bytes: () => Buffer.from(i.toString(16).padStart(12, '0'), 'hex') })
     )

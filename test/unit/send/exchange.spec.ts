@@ -30,7 +30,7 @@ function run(sender: ExchangeResponder, asker: PeerKey, secret = SECRET, now = 0
   return side.isValidSenderTag(tag) ? 'proved' : 'no proof'
 }
 
-describe('the code exchange', () => {
+describe('the handshake that verifies a transfer’s access code', () => {
   it('proves to both sides that the other knows the code, and authorises only that requester', () => {
     const sender = guard()
     assert.equal(sender.isAuthorised('bob'), false)
@@ -75,7 +75,7 @@ describe('the code exchange', () => {
   })
 })
 
-describe('a send code', () => {
+describe('a send code (the access phrase of a transfer)', () => {
   it('is revoked after five wrong confirmation tags, even for a peer that knows it', () => {
     const sender = guard()
     for (let i = 0; i < MAX_WRONG_CODE_ATTEMPTS; i++)
@@ -125,7 +125,7 @@ describe('a send code', () => {
     assert.equal(sender.onTag('bob', bob.prove(shares[0]!)), 'used')
   })
 
-  it('serves several peers with `keep`, until it expires', () => {
+  it('can be used by several peers until it expires, if the `keep` option is set', () => {
     const sender = guard({ keep: true })
     assert.deepEqual(
       ['bob', 'carl'].map(peer => run(sender, peer)),

@@ -15,7 +15,7 @@ describe('classifyReceipt', () => {
     ['an older receiver of empty folders', { hasEmptyFolders: true }, 'no-empty-folders']
   ]
   for (const [name, given, verdict] of cases) {
-    it(`classifies ${name} as ${verdict}`, () => {
+    it(`classifies the delivery report for ${name} as ${verdict}`, () => {
       const receipt = { bytes: 10, all: true, size: 10, hasEmptyFolders: false, hasStarted: true, ...given }
       assert.equal(classifyReceipt(receipt, receipt), verdict)
     })

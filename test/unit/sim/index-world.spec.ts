@@ -34,7 +34,7 @@ describe('contacts of a virtual node', () => {
     }
   })
 
-  it('are about 12 % dead with one-hour sessions, and all alive without churn', () => {
+  it('include about 12 % offline peers with one-hour sessions, and none without churn', () => {
     const all = Array.from({ length: 200 }, (_, node) => known(node)).flat()
     const dead = all.filter(peer => !churn.isAlive(peer)).length / all.length
     assert.ok(dead > 0.09 && dead < 0.15, `${dead}`)

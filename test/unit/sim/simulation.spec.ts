@@ -94,7 +94,7 @@ describe('virtual nodes with heavy-tailed libraries', () => {
       assert.deepEqual([allFound, truncated], [1, 0])
   })
 
-  it('find files with a single provider by a sweep of 900 nodes, and show few fake hits despite 10 % spammers @slow', function () {
+  it('find files with a single provider by flooding 900 nodes, and show few fake hits despite 10 % spammers @slow', function () {
     this.timeout(240_000)
     const world = new World({ nodes: 900, filesPerNode: 'heavy', spammers: 0.1 })
     const results = sampleQueries(world, 'singleton', 5).flatMap(query =>
@@ -106,7 +106,7 @@ describe('virtual nodes with heavy-tailed libraries', () => {
     assert.ok(results.reduce((sum, { fakesShown }) => sum + fakesShown, 0) <= results.length)
   })
 
-  it('yield the statistically expected number of matches, although most files are not stored', () => {
+  it('yield the statistically expected number of matches, although the simulator holds under 1 % of their files in memory', () => {
     const { library } = new World({ nodes: 300, filesPerNode: 'heavy' })
     const files = Array.from({ length: 300 }, (_, node) => library.fileCountOf(node)).reduce((a, b) => a + b)
     assert.ok(library.files < files / 100)
@@ -160,7 +160,7 @@ describe('a virtual flood', () => {
 
 describe('virtual nodes that return fake hits', () => {
   for (const gang of [false, true]) {
-    it(`are detected${gang ? ' although they are a gang' : ''}, so few fakes are shown and real files are found @slow`, () => {
+    it(`are detected${gang ? ' although they collude' : ''}, so few fakes are shown and real files are found @slow`, () => {
       const report = reportOf({
         nodes: 400,
         seed: 2,
@@ -182,7 +182,7 @@ describe('virtual nodes that return fake hits', () => {
     assert.ok((report.strategies[0]?.classes[0]?.fakesShown ?? 0) > 0.5)
   })
 
-  it('cause no fake hits and no missed files in a control simulation that has no such nodes @slow', () => {
+  it('are the only cause of fake hits and missed files: a simulation without these nodes has neither @slow', () => {
     const report = reportOf({ nodes: 400, seed: 2, strategies: [AUTO_STRATEGY], queries: 20 })
     assert.deepEqual(
       report.strategies[0]?.classes.map(({ fakesShown, success }) => [fakesShown, success]),

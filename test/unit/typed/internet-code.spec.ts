@@ -7,8 +7,8 @@ import { parseTarget, rendezvousAddressesIn } from '../../../src/typed/parse-tar
 const LAN = '4821-apricot-fox-violin'
 const INTERNET = '4821-apricot-laptop-fox-violin'
 
-describe('an Internet code', () => {
-  it('has a second address word and, unlike a LAN code, a DHT topic', () => {
+describe('an Internet code (the access phrase of a transfer beyond the LAN)', () => {
+  it('has a second word in its public part and, unlike a LAN code, a DHT topic', () => {
     const code = newCode({ next: Math.random, bytes: length => randomBytes(length) }, 'internet')
     assert.deepEqual(parseSendCode(formatCode(code)), code)
     assert.deepEqual(parseSendCode(INTERNET), { address: '4821-apricot-laptop', secret: 'fox-violin' })

@@ -30,8 +30,8 @@ const LARGEST = {
   unreadable: Array(MAX_UNREADABLE_PATHS).fill('0123456789abcdef')
 }
 
-describe('follow messages', () => {
-  it('survive a round trip', () => {
+describe('the codec for folder subscription messages', () => {
+  it('round-trips its messages', () => {
     const messages: FollowMessage[] = [
       { type: 'ask', author: PEER, folder: { cid: CID, name: 'Fotos ñ' }, after: 0, wait: false },
       { type: 'ask', author: PEER, folder: { share: 'a1', path: '2026/May' }, after: 2 ** 45, wait: true },
@@ -63,14 +63,14 @@ describe('follow messages', () => {
       assert.deepEqual(decodeFollowMessage(encodeFollowMessage(message)), message)
   })
 
-  it('fit the largest folder version into an envelope', () => {
+  it('encodes the largest folder version within the size limit of a signed envelope', () => {
     assert.deepEqual(decodeVersion(encodeVersion(LARGEST)), LARGEST)
     const forLegacy = { ...LARGEST, unreadable: LARGEST.unreadable.slice(0, DEFAULT_MAX_UNREADABLE_PATHS) }
     assert.ok(encodeVersion(forLegacy).length + ENVELOPE_OVERHEAD <= MAX_ENVELOPE_BYTES)
     assert.ok(encodeVersion(LARGEST).length + ENVELOPE_OVERHEAD <= MAX_VERSION_ENVELOPE_BYTES)
   })
 
-  it('reject a folder version that exceeds a limit', () => {
+  it('rejects a folder version that exceeds a limit', () => {
     const wire = pb.Version.decode(encodeVersion(LARGEST))
     const faults = [
       { share: new Uint8Array() },

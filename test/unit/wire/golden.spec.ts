@@ -195,7 +195,7 @@ describe('the wire format', () => {
     assert.notEqual(aggregateQueryId(NONCE, ['ab', 'c']), aggregateQueryId(NONCE, ['a', 'bc']))
   })
 
-  it('prefixes a statement with the protocol and the aggregate query id for signing', () => {
+  it('prefixes the signed bytes of an aggregate contribution with the protocol id and the query id', () => {
     const bytes = Buffer.from(bytesToSign(ID_HEX, Uint8Array.of(1, 2)))
     assert.equal(bytes.subarray(0, 25).toString(), '/p2pnode/aggregate/1.0.0\n')
     assert.equal(bytes.subarray(25).toString('hex'), `${ID_HEX}0102`)
@@ -205,14 +205,14 @@ describe('the wire format', () => {
     assert.equal(queryId(NONCE, 'blue whale'), ID_HEX)
   })
 
-  it('signs a receipt together with its query, with each part length-prefixed', () => {
+  it('signs a provider’s response confirmation (receipt) together with its query, with each part length-prefixed', () => {
     assert.equal(
       Buffer.from(receiptPayload(ID, { wholeText: 'ñ', cursor: 'a:9' }, RECEIPT)).toString(),
       `/p2pnode/receipt/1\n32:${ID_HEX}2:ñ3:a:91:132:${'55'.repeat(16)}1:11:13:3003:a:7`
     )
   })
 
-  it('digests the entries of a receipt independently of their order', () => {
+  it('digests the entries of a provider’s response confirmation (receipt) independently of their order', () => {
     const other = { ...ENTRY, size: 1 }
     const lines = [1, 300].map(size =>
       [CID_TEXT, 'music/ñ.txt', size, 'text/plain', '1700000000000\0'].join('\0')

@@ -37,7 +37,7 @@ describe('decoders', () => {
     assert.deepEqual(inFound({ listing: 9 }), { type: 'found', entries: [], listing: 'partial', files: 0 })
   })
 
-  it('cap the waiting time of a query, and ignore a request for receipts without ownOnly', () => {
+  it('cap the waiting time of a query, and ignore its `receipts` field unless `ownOnly` is set', () => {
     const receipts = { wholeText: zeros(0), only: zeros(0), cursor: zeros(0) }
     assert.deepEqual(inQuery({ waitMs: 30_001, receipts }), { ...inQuery({}), waitMs: 30_000 })
   })

@@ -91,12 +91,12 @@ describe('replica protocol messages', () => {
     })
   }
 
-  it('have a stable encoding: a replica order', () => {
+  it('have a stable encoding: a request to store replicas', () => {
     assert.equal(Buffer.from(encodeOrder(ORDER)).toString('hex'), GOLDEN_ORDER)
     assert.deepEqual(decodeOrder(Buffer.from(GOLDEN_ORDER, 'hex')), ORDER)
   })
 
-  it('have a stable encoding: a dated replica order and a revocation', () => {
+  it('have a stable encoding: a dated request to store replicas, and a revocation', () => {
     const order = { ...ORDER, issuedAt: 5, origins: [{ pathId: '01'.repeat(8), name: 'a', putAt: 4 }] }
     assert.equal(
       Buffer.from(encodeOrder(order)).toString('hex'),

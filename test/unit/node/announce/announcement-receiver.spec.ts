@@ -33,7 +33,7 @@ function receiver() {
   }
 }
 
-describe('AnnouncementReceiver', () => {
+describe('AnnouncementReceiver (handles gossiped catalog changes)', () => {
   it('stores a new announcement and accepts it for forwarding', async () => {
     const { heads, verdicts } = receiver()
     const { announcement } = await publishAll(ownCatalog('ana'), NOW)
@@ -41,7 +41,7 @@ describe('AnnouncementReceiver', () => {
     assert.deepEqual(verdicts, ['learned'])
   })
 
-  it('forwards the delta of an uncached provider, and reports the added entries as hints', async () => {
+  it('forwards the delta of a provider whose catalog is not cached, and reports the added entries without storing them', async () => {
     const { known, heads, hints } = receiver()
     const [ana, cleo] = [ownCatalog('ana'), ownCatalog('cleo')]
     ana.change(entries(3), [])
@@ -148,7 +148,7 @@ describe('AnnouncementReceiver', () => {
     assert.equal(known.isComplete(), true)
   })
 
-  it('drops the rest of a message after a head that its provider did not sign', async () => {
+  it('drops the rest of a message after a catalog summary that its provider did not sign', async () => {
     const { known, heads } = receiver()
     const ana = (await publishAll(ownCatalog('ana'), NOW)).signed.envelope
     const cleo = (await publishAll(ownCatalog('cleo'), NOW)).signed.envelope

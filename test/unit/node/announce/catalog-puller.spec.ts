@@ -91,7 +91,7 @@ async function* broken(): AsyncGenerator<CatalogMessage> {
   yield await Promise.reject(new Error('the stream was reset'))
 }
 
-describe('CatalogPuller', () => {
+describe('CatalogPuller (fetches the catalog described by a head, a provider’s signed summary)', () => {
   const senders: Array<{ name: string; bad: (honest: RequestHandler) => RequestHandler }> = [
     { name: 'does not have the pages', bad: () => () => respondWith({ type: 'unknown' }) },
     { name: 'resets the stream', bad: () => () => broken() },

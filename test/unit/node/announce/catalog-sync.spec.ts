@@ -98,7 +98,7 @@ async function headsOfAna(): Promise<PublishedHead[]> {
   return [first, await publishAll(own, NOW)]
 }
 
-describe('CatalogSync', () => {
+describe('CatalogSync (exchanges heads, the signed summaries of catalogs)', () => {
   it('renews its catalog head after the machine has slept past the refresh interval', async () => {
     await using node = await isolatedNode()
     node.pages.change([entry('share/a')], [])
@@ -202,7 +202,7 @@ describe('CatalogSync', () => {
     assert.equal(node.sync.census().hasHorizon, true)
   })
 
-  describe('with a changing listing state', () => {
+  describe('as its file list changes between scanning, partial and complete', () => {
     async function withShares(first: ListingState, options: Partial<CatalogSyncInit> = {}) {
       let listing = first
       const node = await isolatedNode({ listingState: () => listing, ...options })
@@ -257,7 +257,7 @@ describe('CatalogSync', () => {
       assert.deepEqual(await node.listings(), ['0 scanning', '1 scanning', '2 scanning', '2 whole'])
     })
 
-    it('announces a withdrawal immediately, even during a scan', async () => {
+    it('announces the removal of an entry immediately, even during a scan', async () => {
       await using node = await withShares('whole')
       const first = entry('first')
       node.pages.change([first], [])
@@ -270,7 +270,7 @@ describe('CatalogSync', () => {
       assert.equal((await node.listings()).at(-1), '999 scanning')
     })
 
-    it('announces that its listing has become partial, although no entry changed', async () => {
+    it('announces that its file list has become partial, although no entry changed', async () => {
       await using node = await withShares('whole')
       node.pages.change([entry('share', { mime: 'inode/directory' }), entry('share/a')], [])
       await node.clock.advance(5_000)
@@ -279,7 +279,7 @@ describe('CatalogSync', () => {
       assert.deepEqual(node.sync.ownCatalogSummary(), { files: 1, listing: 'partial' })
     })
 
-    it('renews a head without entries while its listing is unfinished', async () => {
+    it('renews the head of an empty catalog while its file list is partial', async () => {
       await using node = await withShares('partial')
       await node.clock.advance(5_000)
       const before = (await node.listings()).length

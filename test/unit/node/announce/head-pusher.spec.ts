@@ -76,7 +76,7 @@ function pusher(mesh: string[] = [], { hasLibrary = false, count = HEADS } = {})
   }
 }
 
-describe('HeadPusher', () => {
+describe('HeadPusher (sends heads, the signed summaries of catalogs)', () => {
   it('pushes all catalog heads to a neighbour in batches of 100', async () => {
     const { clock, pushes, pushed, stopping } = pusher()
     pushes.start(stopping.signal)
@@ -141,7 +141,7 @@ describe('HeadPusher', () => {
     await pushes.stop()
   })
 
-  it('pushes its first head directly even if the gossip topic delivers it, and leaves later heads to the topic', async () => {
+  it('pushes its first head directly even if the gossip topic delivers it, and relies on gossip for later heads', async () => {
     const { clock, pushes, pushed, own, stopping, change } = pusher(['ann'])
     const current = own.currentHead
     Object.assign(own, { currentHead: undefined })

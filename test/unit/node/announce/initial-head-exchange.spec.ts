@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { InitialHeadExchange } from '../../../../src/node/announce/initial-head-exchange.ts'
 
-describe('InitialHeadExchange', () => {
+describe('InitialHeadExchange (a head is the signed summary of a catalog)', () => {
   it('waits at most 30 seconds for the first neighbour to finish sending its catalog heads', () => {
     const exchange = new InitialHeadExchange()
     assert.equal(exchange.isUnfinished(0), false)
@@ -28,7 +28,7 @@ describe('InitialHeadExchange', () => {
     assert.deepEqual([exchange.isUnfinished(999), exchange.isUnfinished(1_000)], [true, false])
   })
 
-  it('counts heads that arrive before the neighbour link is established, but not heads from an earlier link', () => {
+  it('stops waiting if the heads arrived just before the neighbour link opened, but waits again after a reconnect', () => {
     const exchange = new InitialHeadExchange()
     exchange.onFinished('ana')
     exchange.onJoined('ana', true, 0)

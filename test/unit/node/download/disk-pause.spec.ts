@@ -8,7 +8,7 @@ function pause(disk: typeof FULL | undefined, faults = 1): DiskPause {
   return new DiskPause({ disk, bytes: 100, faults }, 0)
 }
 
-describe('DiskPause', () => {
+describe('DiskPause (the pause of a download after a disk error)', () => {
   it('lengthens with each consecutive failure on a disk that has free space', () => {
     const lengths = [1, 2, 3, 4].map(faults => {
       let now = 0

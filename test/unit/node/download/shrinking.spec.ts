@@ -34,7 +34,7 @@ describe('a series of deletions in a followed folder', () => {
     assert.equal(firstConfirmation([30, 0, 0, 30], 4 * MINUTE_MS), -1)
   })
 
-  it('does not accumulate deletions that are offset by additions', () => {
+  it('needs no confirmation if as many files are added between the deletions', () => {
     assert.equal(firstConfirmation([30, -30, 30, -30, 30], MINUTE_MS), -1)
   })
 

@@ -51,10 +51,10 @@ async function pollWith(envelope: Uint8Array, follow: Partial<SavedFollow> = {})
   return { ...seen, seq: watch.latest?.seq, confirmedAt: watch.confirmedAt }
 }
 
-describe('a folder version received from another follower', () => {
+describe('a version of a subscribed folder, received from another subscriber', () => {
   const refused = { asked: 1, strikes: 1, seq: 5, confirmedAt: null }
 
-  it("is accepted if it is newer, and counts as current as of the author's timestamp", async () => {
+  it("is accepted if it is newer, and is considered up to date as of the author's timestamp", async () => {
     assert.deepEqual(await pollWith(await signed(ana, { seq: 6 })), {
       asked: 1,
       strikes: 0,
@@ -67,7 +67,7 @@ describe('a folder version received from another follower', () => {
     assert.deepEqual(await pollWith(await signed(ana, { seq: 4 })), { ...refused, strikes: 0 })
   })
 
-  it('earns its sender a strike if it is forged, altered, for another folder or signed for another purpose', async () => {
+  it('is recorded as its sender’s protocol violation if it is forged, altered, for another folder or signed for another purpose', async () => {
     const altered = await signed(ana, { seq: 6 })
     altered[altered.length - 1]! ^= 1
     const envelopes = [

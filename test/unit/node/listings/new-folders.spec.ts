@@ -5,9 +5,9 @@ import { ManualClock } from '../../../support/manual-clock.ts'
 
 const HOUR = 3_600_000
 
-describe('New folders', () => {
+describe('A folder listed as new', () => {
   for (const reportsTime of [true, false])
-    it(`from a peer whose clock is ahead still age, if the peer ${reportsTime ? 'reports' : 'omits'} its time`, async () => {
+    it(`still ages if its peer's clock is ahead and that peer ${reportsTime ? 'reports' : 'omits'} its time`, async () => {
       const clock = new ManualClock()
       await clock.advance(HOUR)
       const { signal } = new AbortController()

@@ -7,7 +7,7 @@ const keysDue = (book: DialBook, now: number): string[] =>
   book.dueCandidates(now, skipNone).map(({ key }) => key)
 
 describe('DialBook', () => {
-  it('makes new candidates due immediately, with user-specified addresses first', () => {
+  it('schedules new peers for immediate dialling, with user-specified addresses first', () => {
     const book = new DialBook(seededRandom(1))
     book.add({ peer: 'ann', source: 'referral' }, 0)
     book.add({ address: '/ip4/1.2.3.4/tcp/1', source: 'user' }, 0)

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { BAN_MS, StrikeList } from '../../../../src/node/peers/strike-list.ts'
 
-describe('StrikeList', () => {
+describe('StrikeList (a strike is a recorded protocol violation)', () => {
   it('bans a peer for ten minutes at the third strike', () => {
     const list = new StrikeList()
     assert.deepEqual([list.add('eve', 0), list.add('eve', 1), list.add('eve', 2)], [false, false, true])

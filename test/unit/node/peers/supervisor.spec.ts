@@ -189,7 +189,7 @@ describe('ConnectionSupervisor', () => {
     assert.deepEqual([[...network.linked], network.supervisor.warnings()], [['seed'], []])
   })
 
-  it('passes the referrer along with referred addresses, and does not dial them if they are untrusted', async () => {
+  it('reports which peer suggested an address, and does not dial the address if that peer is untrusted', async () => {
     await using network = new FakeNetwork({ bootstrap: ['/dns4/seed/tcp/1/p2p/seed'] })
     network.alive.add('seed').add('ann')
     const addresses = ['/ip4/127.0.0.1/tcp/1/p2p/ann']

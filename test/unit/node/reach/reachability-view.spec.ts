@@ -73,7 +73,7 @@ describe("a node's reachability", () => {
   }
 })
 
-describe("doctor's connectivity diagnosis for", () => {
+describe("doctor's connectivity diagnosis covers the case of", () => {
   const bootstrap = [{ address: '/ip4/11.1.0.1/tcp/4801', isConnected: false }]
   const online = { isOnline: true, relays: ['cy'] }
   const cases: Array<[what: string, facts: Partial<ReachabilityStatus>, expected: RegExp, absent: RegExp]> = [
@@ -149,7 +149,7 @@ describe("doctor's connectivity diagnosis for", () => {
   }
 })
 
-it('advises forwarding the port that the node listens on', () => {
+it('the port forwarding advice names the port that the node listens on', () => {
   const { advice } = reachabilityView({ ...none, isOnline: true, port: 5903 }, String, NOW)
   assert.match(advice ?? '', /port 5903 .*YOUR-PUBLIC-IP:5903$/)
 })

@@ -45,7 +45,7 @@ describe('nodes that store replicas for each other', () => {
       await eventually(async () => cy.has.has(file.order.cid) && (await isSafe()), WITHIN)
     })
 
-    it(`ignore forwarded replica orders and revocations, and cancel unfinished replicas, when their author ${port}`, async () => {
+    it(`ignore forwarded storage requests and their revocations, and cancel unfinished replicas, when their author ${port}`, async () => {
       const excluded = new Set<string>()
       const cluster = test.use(new ReplicaCluster())
       const ann = await cluster.add()
@@ -198,7 +198,7 @@ describe('nodes that store replicas for each other', () => {
     assert.equal((await bob.replicas.list()).pledge?.used, 200)
   })
 
-  it("repair a non-LAN author's file on nodes that allow that author, but not on LAN-only nodes", async () => {
+  it("re-replicate the file of an author outside the LAN to nodes that allow that author, but not to LAN-only nodes", async () => {
     const cluster = test.use(new ReplicaCluster())
     const ann = await cluster.add({ pledge: undefined })
     cluster.outsideLan.add(ann.peer)

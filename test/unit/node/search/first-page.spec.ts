@@ -36,7 +36,7 @@ describe('Searches: the first result page', () => {
     assert.equal(foldersOf(await net.search(LOVE_SONG))[0], 'album')
   })
 
-  it('ranks the exact match first even with more providers than it can test with decoys', async () => {
+  it('ranks the exact match first even with more providers than it can test with decoy queries for nonexistent files', async () => {
     await using net = new VirtualSearches(31, star(31))
     for (let i = 1; i <= 30; i++) net.node(i).share(i === 30 ? [EXACT] : scattered(5, `n${i}`))
     net.gossip()
@@ -107,7 +107,7 @@ describe('Searches: the first result page', () => {
   })
 
   for (const pauseMs of [3_000, 15_000])
-    it(`continues with a provider that pauses for ${pauseMs / 1_000} s between two pages`, async () => {
+    it(`returns all hits of a provider that pauses for ${pauseMs / 1_000} s between two result pages`, async () => {
       await using net = new VirtualSearches(2, line(2))
       net.node(1).share(scattered(600, 'large'))
       net.gossip()

@@ -27,7 +27,7 @@ function foldersShown(text: string, paths: string[]): string[] {
   return hitFolderRows(hits).flatMap(({ row, path }) => (shown.includes(path) ? `${row} ${path}` : []))
 }
 
-describe('Folders in search results', () => {
+describe('The grouping of search hits by folder', () => {
   it('omits folders with a single hit, and ancestors that do not match', () => {
     const paths = Array.from({ length: 20 }, (_, i) => `Music/Band ${i}/Album/rain.mp3`)
     assert.deepEqual(foldersShown('rain', paths), [])

@@ -52,15 +52,15 @@ function search(
   return { rows, numbering, lines }
 }
 
-describe('Search result rows', () => {
-  it('assign disc folders to their album, but leave similarly named albums alone', () => {
+describe('The grouping of search hits into rows', () => {
+  it('assigns disc folders such as CD1 to their album, but does not mistake "Disco 2000" for a disc folder', () => {
     for (const disc of ['CD1', 'Disc 2 - Encore', '1-CD', 'Live CD1', 'Live (Disc Two)'])
       assert.equal(albumOf(`Larks/Live/${disc}`), 'Larks/Live')
     for (const album of ['Larks/Disco 2000', 'Larks/Live CD1', 'Larks/ACD 1'])
       assert.equal(albumOf(album), album)
   })
 
-  it("keep an album named like an artwork folder, and hide an artist's picture", () => {
+  it("shows an album named like an artwork folder, and hides an artist's picture", () => {
     const ana = [
       'M/Larks/artist.jpg',
       'M/Larks/single.mp3',
@@ -75,7 +75,7 @@ describe('Search result rows', () => {
     ])
   })
 
-  it('do not merge two rips that share only their cover scans', () => {
+  it('does not merge two album rips that share only their cover scans', () => {
     const rip = (name: string) => [
       ...tracks('M/Meadow', 2, name),
       ...[1, 2, 3].map(i => `M/Meadow/Scans/${i}.jpg`)
@@ -86,7 +86,7 @@ describe('Search result rows', () => {
     ])
   })
 
-  it('merge a small partial copy into its album, but do not merge an album into a larger compilation', () => {
+  it('merges a small partial copy into its album, but does not merge an album into a larger compilation', () => {
     const { lines } = search('music', {
       ana: tracks('Music/Meadow', 6),
       ben: tracks('Music/1999 Meadow', 2),
@@ -101,7 +101,7 @@ describe('Search result rows', () => {
     )
   })
 
-  it('prefer an offline provider only if no reachable provider has a file that this node lacks', () => {
+  it('prefers an offline provider only if no reachable provider has a file that this node lacks', () => {
     const libraries = { away: tracks('M/Meadow', 5), ana: tracks('M/Meadow', 4) }
     assert.deepEqual(
       [0, 4, 5].flatMap(count => search('meadow', libraries, tracks('Mine', count)).lines),
@@ -110,13 +110,13 @@ describe('Search result rows', () => {
     assert.equal(search('meadow', libraries).rows[0]?.offlineFiles, 5)
   })
 
-  it('do not mark an album as fully owned if another provider has a track that this node lacks', () => {
+  it('does not mark an album as fully owned if another provider has a track that this node lacks', () => {
     const edition = (bonus: string) => [...tracks('M/Meadow', 3), `M/Meadow/${bonus}.mp3`]
     const { lines } = search('meadow', { ana: edition('live'), ben: edition('demo') }, edition('live'))
     assert.deepEqual(lines, ['1 folder ben,ana M/Meadow some'])
   })
 
-  it('number the matches inside a non-matching folder, and continue the numbering on the next page', () => {
+  it('numbers the matches inside a non-matching folder, and continues the numbering on the next result page', () => {
     const first = search('rain', { ana: ['M/A/rain1.mp3', 'M/A/rain2.mp3'] })
     assert.partialDeepStrictEqual(first.rows, [{ row: 1, matches: [{ row: 2 }, { row: 3 }] }])
     const ana = ['M/A/rain3.mp3', 'M/A/rain4.mp3', 'M/B/rain5.mp3']

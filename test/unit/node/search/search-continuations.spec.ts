@@ -11,7 +11,7 @@ function searchOf(rows: number): { progress: SearchProgress } {
 }
 
 describe('SearchContinuations', () => {
-  it('evicts the oldest search above 32 MiB, and issues no token for a search over that limit @slow', () => {
+  it('evicts the oldest search when the total exceeds 32 MiB, and issues no continuation token for a search over that limit @slow', () => {
     const continuations = new SearchContinuations(seededRandom(1))
     const search = searchOf(100_000)
     const [first = '', ...later] = [1, 2, 3].map(now => continuations.add(search, now))

@@ -37,7 +37,7 @@ const outcomeOf = (searched: Searched) => [searched.hits.length, ...gapsOf(searc
 const queriedNodes = (net: VirtualSearches): number[] =>
   net.finds.flatMap(({ to, text }) => (text === 'song' ? to : []))
 
-describe('Searches: coverage', () => {
+describe('Searches: coverage (a gap is a reported reason why results may be incomplete)', () => {
   it('queries no peer when the cache covers every provider, and floods only if the result is empty', async () => {
     await using net = netOf([1, 2, 3])
     net.gossip(() => true)
@@ -79,7 +79,7 @@ describe('Searches: coverage', () => {
     neighbour: [0, 0],
     'flooded provider': [0, 0, 0]
   })) {
-    it(`finds a phrase behind 5,000 other candidates of a ${where} @slow`, async () => {
+    it(`finds a phrase among 5,000 files with the same words in another order (source: ${where}) @slow`, async () => {
       await using net = netOf(songs, NO_DIAL)
       net.nodes.at(-1)?.share([entry('blue whale.txt'), ...entries(5_000, 'whale blue')])
       net.gossip(() => where === 'cache')
@@ -140,9 +140,9 @@ describe('Searches: coverage', () => {
   })
 })
 
-describe('Searches: coverage gaps', () => {
+describe('Searches: gaps (reported reasons why results may be incomplete)', () => {
   for (const listing of ['scanning', 'partial'] as const) {
-    it(`reports a provider whose listing is ${listing}, whether it is cached, queried, flooded or this node`, async () => {
+    it(`reports a provider whose file list has the state "${listing}", whether it is this node or is searched by cache, request or flood`, async () => {
       await using net = netOf([1, 1, 1, 1])
       for (const node of net.nodes) node.listing = listing
       net.gossip(node => node === 3)
@@ -169,7 +169,7 @@ describe('Searches: coverage gaps', () => {
   })
 
   for (const [way, options] of Object.entries({ dials: {}, floods: NO_DIAL })) {
-    it(`retries a busy provider by ${way}, and reports providers that stay busy`, async () => {
+    it(`retries a busy provider with further ${way}, and reports providers that stay busy`, async () => {
       await using net = netOf([0, 0, 1, 1, 1], options)
       net.node(2).budget.recordUsage('somebody', 1_500, net.now)
       for (const node of [3, 4]) net.node(node).budget.recordUsage('somebody', 1_000_000, net.now)
@@ -203,7 +203,7 @@ describe('Searches: coverage gaps', () => {
     dead: (net: VirtualSearches) => net.kill(2),
     frozen: (net: VirtualSearches) => Object.assign(net.node(2), { isFrozen: true })
   })) {
-    it(`waits for a ${failure} provider once, and again only when it has a new catalog head`, async () => {
+    it(`waits for a ${failure} provider once, and again only when it announces its catalog anew`, async () => {
       await using net = netOf([1, 0, 1])
       fail(net)
       assert.deepEqual(outcomeOf(await net.search(SONG)), [1, 'unreachable n2'])
@@ -224,7 +224,7 @@ describe('Searches: coverage gaps', () => {
     'a dial': {},
     'a later search, if dialling is off': NO_DIAL
   })) {
-    it(`retries an absent provider by ${how}`, async () => {
+    it(`retries a previously unreachable provider through ${how}`, async () => {
       await using net = netOf([1, 0, 1], options)
       const retry = async (afterMs: number): Promise<void> => {
         await net.advance(afterMs)
@@ -272,7 +272,7 @@ describe('Searches: coverage gaps', () => {
   })
 })
 
-describe('Searches: receipts', () => {
+describe('Searches: receipts (signed confirmations that a provider responded)', () => {
   const changeReceipt = (change: Partial<SearchReceipt>) => (message: HitsMessage) => ({
     ...message,
     receipt: message.receipt && { ...message.receipt, ...change }
@@ -323,7 +323,7 @@ describe('Searches: receipts', () => {
 describe('Searches: result pages', () => {
   const isExpired = ({ fault }: NodeError): boolean => fault.code === 'bad-input' && fault.field === 'after'
 
-  it('gives each provider an equal share of the page, even while providers are still being tested with decoys', async () => {
+  it('gives each provider an equal share of the page, even while providers are still being tested with decoy queries', async () => {
     await using net = netOf([0, 100, 100, 100], { latencyMs: (_, b) => 20 * b }, star(4))
     for (const search of ['first', 'second']) {
       const { hits } = await net.search({ ...SONG, limit: 30 })
@@ -332,14 +332,14 @@ describe('Searches: result pages', () => {
     }
   })
 
-  it('fills a later page although a provider not yet tested with a decoy repeats earlier results', async () => {
+  it('fills a later page although a provider not yet tested with a decoy query repeats earlier results', async () => {
     await using net = netOf([250, 30])
     net.node(1).share(net.node(0).entries)
     const first = await net.search({ ...SONG, limit: 250 })
     assert.deepEqual(outcomeOf(await net.search({ after: first.done.next, limit: 50 })), [30])
   })
 
-  it('addresses a continuation flood only to the provider that has more hits', async () => {
+  it('addresses the flood for the next page only to the provider that has more hits', async () => {
     await using net = netOf([0, 0, 120, 0, 0], { latencyMs: a => (a < 2 ? 5 : 400), canDial: false })
     const first = await net.search(SONG)
     net.clear()
@@ -381,7 +381,7 @@ describe('Searches: result pages', () => {
     })
   }
 
-  it('stops querying a provider that returns hits for a decoy, even if it sends cursors', async () => {
+  it('stops querying a provider that returns hits for a nonexistent file (a decoy query), even if it sends cursors', async () => {
     await using net = netOf([1, 1])
     let files = 0
     net.node(1).server = (_from, request) => {
@@ -484,7 +484,7 @@ describe('Searches in a large network', () => {
     return net
   }
 
-  it('queries only the 32 largest providers in the background, and reports the rest as a `horizon` gap', async () => {
+  it('queries only the 32 largest providers in the background, and reports the rest as not searched (reason `horizon`)', async () => {
     await using net = largeNet()
     const { done } = await net.search({ ...SONG, limit: 100 }, { isBackground: true })
     assert.deepEqual([queriedNodes(net).length, Math.min(...queriedNodes(net))], [32, 10])

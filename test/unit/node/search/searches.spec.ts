@@ -103,7 +103,7 @@ describe('Searches', () => {
     assert.equal(searched.done.truncated, false)
   })
 
-  it("returns only each node's own files, not cached entries, in a classic flood", async () => {
+  it("returns only each node's own files, not cached entries, with the strategy `flood`", async () => {
     const net = chainOf(2)
     net.node(0).share(filesOf(1))
     net.node(1).share(filesOf(2))
@@ -281,7 +281,7 @@ describe('Searches', () => {
       assert.deepEqual([hit?.stage, hit?.providers[0]?.how], ['catalogue', 'index'])
     })
 
-    it('skips the index in a classic flood, and always uses it with the strategy `index`', async () => {
+    it('skips the index with the strategy `flood`, and always uses it with the strategy `index`', async () => {
       const { index, done } = fakeIndex([], 0)
       const net = chainOf(2, { index })
       await net.search({ text: 'file', strategy: 'flood' })

@@ -8,8 +8,8 @@ import type { Entry } from '../../../../src/wire/entry.ts'
 import { MemoryEntryStore } from '../../../support/memory-entry-store.ts'
 import { entry } from '../../catalog/fixtures.ts'
 
-describe('UnlistedMatches', () => {
-  it('returns the catalog matches without waiting for a slow source, and then each unlisted match once, in steps @slow', async () => {
+describe('UnlistedMatches (matching files that the catalog does not list)', () => {
+  it('returns the catalog matches without waiting for a slow disk, and then each unlisted match once, in batches @slow', async () => {
     const store = new MemoryEntryStore()
     store.putPage('me', 'page', [entry('listed song')])
     const search = new StoreSearch({

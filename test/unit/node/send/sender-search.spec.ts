@@ -28,7 +28,7 @@ function streamToImpostor(peer: string, onTag: () => void): SendStream {
 }
 
 describe('SenderSearch', () => {
-  it('lets at most five peers test a guess of the code @slow', async () => {
+  it('allows at most five peers that pose as the sender to try a guess of the access code @slow', async () => {
     const tested: string[] = []
     let now = 0
     const search = new SenderSearch({

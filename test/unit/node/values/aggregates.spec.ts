@@ -143,8 +143,8 @@ const refused = (code: string, message: RegExp) => (error: unknown) => {
   return true
 }
 
-describe('aggregate queries', () => {
-  it('return the answer in the API format', async () => {
+describe('a network-wide aggregate query', () => {
+  it('returns the answer in the API format', async () => {
     const chain = new Row(3)
     const answer = await chain.query(1, { op: 'mean', name: 'a', audit: true })
     assert.deepEqual(answer, {
@@ -168,7 +168,7 @@ describe('aggregate queries', () => {
     assert.ok(!chain.isTicking)
   })
 
-  it('support the built-in names files, bytes and nodes', async () => {
+  it('supports the built-in names files, bytes and nodes', async () => {
     const chain = new Row(4)
     const query = async (op: 'sum' | 'count' | 'max', name: string) =>
       (await chain.query(0, { op, name })).value
@@ -183,7 +183,7 @@ describe('aggregate queries', () => {
     )
   })
 
-  it('query the network every time, and reuse a cached answer only at the rate limit', async () => {
+  it('is sent to the network every time, and is answered from the cache only at the rate limit', async () => {
     const chain = new Row(2)
     await chain.query(0)
     chain.held[1] = ['100']
@@ -195,7 +195,7 @@ describe('aggregate queries', () => {
     assert.deepEqual([again.value, again.ageMs, chain.sent.length], ['100', 5, messages])
   })
 
-  it("discard cached and in-flight answers for later callers when this node's values change", async () => {
+  it("reuses no cached or in-flight answer after this node's values change", async () => {
     const chain = new Row(2)
     const before = chain.query(0)
     await Promise.resolve()
@@ -212,7 +212,7 @@ describe('aggregate queries', () => {
     assert.deepEqual([(await again).value, (await other).value], ['52', '2'])
   })
 
-  it('are deduplicated and batched when issued concurrently', async () => {
+  it('is deduplicated and batched with concurrent queries', async () => {
     const chain = new Row(2)
     const answers = await Promise.all(
       ['a', 'b', 'a', 'c', 'b'].map(name => chain.query(0, { name, op: name === 'c' ? 'count' : 'sum' }))
@@ -230,7 +230,7 @@ describe('aggregate queries', () => {
     assert.equal(chain.sent.length, 2)
   })
 
-  it('are not cached if the answer is incomplete', async () => {
+  it('is not cached if the answer is incomplete', async () => {
     const chain = new Row(3)
     ;(chain.links[1] as TestLinks).isMute = true
     const lost = chain.query(0, { timeoutMs: 1_000 })
@@ -243,7 +243,7 @@ describe('aggregate queries', () => {
     assert.equal((await chain.query(0)).value, '6')
   })
 
-  it('report a neighbour that disconnects during the query', async () => {
+  it('reports a neighbour that disconnects during the query', async () => {
     const chain = new Row(2)
     ;(chain.links[1] as TestLinks).isMute = true
     const lost = chain.query(0)
@@ -261,7 +261,7 @@ describe('aggregate queries', () => {
     [{ timeoutMs: 120_001 }, 'timeoutMs', /from 1 to 120000/]
   ]
   for (const [request, field, message] of wrong) {
-    it(`are rejected for an invalid ${field}: ${JSON.stringify(request).slice(0, 40)}`, async () => {
+    it(`is rejected for an invalid ${field}: ${JSON.stringify(request).slice(0, 40)}`, async () => {
       await assert.rejects(new Row(1).query(0, request), error => {
         refused('bad-input', message)(error)
         assert.equal((error as NodeError & { fault: { field: string } }).fault.field, field)
@@ -270,7 +270,7 @@ describe('aggregate queries', () => {
     })
   }
 
-  it("are rejected while the neighbours' rate limit is exhausted", async () => {
+  it("is rejected while the neighbours' rate limit is exhausted", async () => {
     const chain = new Row(2)
     for (let i = 0; i < 50; i++) await chain.query(0, { name: `${i}` })
     await assert.rejects(chain.query(0, { name: 'one more' }), refused('conflict', /again in 2 s/))
@@ -278,7 +278,7 @@ describe('aggregate queries', () => {
     assert.equal((await chain.query(0, { name: 'one more' })).value, '3')
   })
 
-  it('are rejected when too many queries are running', async () => {
+  it('is rejected when too many queries are running', async () => {
     const chain = new Row(1)
     // A neighbour that never responds, so that no query ends.
     chain.links[0]?.join(new TestLinks(peerId(100), () => {}))
@@ -293,7 +293,7 @@ describe('aggregate queries', () => {
     await Promise.all(queries)
   })
 
-  it('reject for a caller that aborts, and continue for other callers', async () => {
+  it('fails only for the caller that aborts it, and completes for other callers', async () => {
     const chain = new Row(2)
     const controller = new AbortController()
     const given = chain.query(0, {}, controller.signal)
@@ -304,7 +304,7 @@ describe('aggregate queries', () => {
     await assert.rejects(chain.query(0, {}, controller.signal), /enough/)
   })
 
-  it('are rejected when the node stops', async () => {
+  it('is rejected when the node stops', async () => {
     const chain = new Row(2)
     ;(chain.links[1] as TestLinks).isMute = true
     const lost = assert.rejects(chain.query(0), /stopping/)
@@ -316,7 +316,7 @@ describe('aggregate queries', () => {
     await assert.rejects(chain.query(0), /stopping/)
   })
 
-  it('are rejected on a node with --aggregate off', async () => {
+  it('is rejected on a node with --aggregate off', async () => {
     const node = new Aggregates({
       self: peerId(0),
       neighbours: new TestLinks(peerId(0), () => {}),

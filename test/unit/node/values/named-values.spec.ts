@@ -32,7 +32,7 @@ const badInput = (field: string, message: RegExp) => (error: unknown) => {
   return true
 }
 
-describe('the values of a node', () => {
+describe('the numbers that a node stores for aggregate queries', () => {
   it('are stored in canonical form, under the given name or under `value`', async () => {
     const { store, values, changes } = await started()
     assert.deepEqual(await values.add(undefined, ['12.50', '-03']), [
@@ -64,7 +64,7 @@ describe('the values of a node', () => {
     assert.equal(values.summaryOf('b').values, 0)
   })
 
-  it('are removed individually in any notation, or all under one name', async () => {
+  it('can be removed singly by numeric value (1.00 matches 1), or all together by name', async () => {
     const { values } = await started()
     await values.add('a', ['1', '1.0', '2'])
     await values.add('b', ['1'])
@@ -94,7 +94,7 @@ describe('the values of a node', () => {
     ['an exponent', ['1e9'], /not a number/]
   ]
   for (const [name, texts, message] of wrong) {
-    it(`reject ${name} and add nothing`, async () => {
+    it(`are unchanged when add() rejects ${name}`, async () => {
       const { values, changes } = await started()
       await assert.rejects(values.add('a', texts), badInput('values', message))
       assert.deepEqual([values.list(), changes()], [[], 0])

@@ -68,7 +68,7 @@ describe('WordIndex: words at the record limit', () => {
     { full: 'concert', keys: [['concert'], ['live', 'concert'], ['live']] }
   ]
   for (const { full, keys } of oneFull) {
-    it(`get no two-word key if only '${full}' is at the limit, because the other word finds the file @slow`, async () => {
+    it(`are not published under a two-word key if only '${full}' is at the limit, because the other word finds the file @slow`, async () => {
       const cluster = await fullCluster(full)
       cluster.share(0, rare)
       await cluster.advance(20_000)

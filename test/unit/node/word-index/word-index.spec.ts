@@ -34,7 +34,7 @@ describe('WordIndex', () => {
     assert.equal(node.search.canLookUp(query, false), true)
   })
 
-  it('needs DHT provider records but no index at 200 providers or more, or if the catalog cache stays incomplete', async () => {
+  it('needs DHT provider records, but no word index, once there are 200 providers or the catalog cache stays incomplete', async () => {
     const cluster = await IndexCluster.of(4)
     const [node] = cluster.nodes as [WordIndex]
     const needs = async (facts: IndexCluster['catalogState'], afterMs: number): Promise<boolean> => {

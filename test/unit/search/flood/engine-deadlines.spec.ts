@@ -37,7 +37,7 @@ describe('SearchEngine: deadlines', () => {
     [100, 9_800],
     [null, 9_200]
   ] as const) {
-    it(`gives ${waitMs} of 10,000 ms to a neighbour whose round-trip time is ${rttMs}`, () => {
+    it(`passes ${waitMs} ms of a 10,000 ms timeout to a neighbour whose round-trip time is ${rttMs}`, () => {
       const [forwarded] = sentTo(originEngine({ rttMs }).startFlood(REQUEST, 0).actions, 1)
       assert.equal(forwarded?.type === 'query' && forwarded.waitMs, waitMs)
     })
@@ -83,7 +83,7 @@ describe('SearchEngine: deadlines', () => {
   })
 })
 
-describe('SearchEngine: receipts', () => {
+describe('SearchEngine: receipts (signed confirmations that a provider responded)', () => {
   const receiptOf = (node: number): SearchReceipt => ({
     provider: peerId(node),
     count: 0,

@@ -11,7 +11,7 @@ import { engine, feedHits, hitsSent, many, query, report, sentTo, strikes } from
 import { sizeOf, VirtualNetwork } from './virtual-network.ts'
 
 describe('SearchEngine: forwarding for busy neighbours', () => {
-  it('stays within the next hop’s rate limit and gets no strike while eleven neighbours send at their limit @slow', () => {
+  it('stays within the next hop’s rate limit and is not penalised while eleven neighbours send at their limit @slow', () => {
     const forwarder = engine(12)
     const next = new SearchEngine<number>({ respond: () => [], sizeOf, random: seededRandom(2) }, 0)
     // The next hop's other neighbours never respond, so it reports the cost of each query late.
@@ -42,7 +42,7 @@ describe('SearchEngine: forwarding for busy neighbours', () => {
 })
 
 describe('SearchEngine: dropped messages', () => {
-  it('forwards a query id at most twice as its ttl grows, and counts the rest as drops', () => {
+  it('forwards a query at most twice when it is repeated with a growing ttl, and counts further repeats as drops', () => {
     const node = engine(3)
     const first = query({ ttl: 2 })
     const sent = [2, 3, 4, 5, 6].map(ttl => {

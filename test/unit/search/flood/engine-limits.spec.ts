@@ -33,14 +33,14 @@ describe('SearchEngine: malformed and unsolicited messages', () => {
     { name: 'a non-integer ttl', message: query({ ttl: 1.5 }) }
   ]
   for (const { name, message } of malformed) {
-    it(`gives a strike for ${name}`, () => {
+    it(`records a protocol violation for ${name}`, () => {
       const node = engine()
       assert.deepEqual(node.onMessage(1, message, 0), [{ kind: 'strike', peer: 1, reason: 'malformed' }])
       assert.equal(node.drops.get('malformed'), 1)
     })
   }
 
-  it('drops a query of nine words, and gives a strike to its origin but not to a forwarder', () => {
+  it('drops a query of nine words, and penalises its origin but not a forwarder', () => {
     const node = engine(2)
     const text = 'a b c d e f g h i'
     assert.deepEqual(node.onMessage(1, query({ text }), 0), [
@@ -144,7 +144,7 @@ describe('SearchEngine: drop notifications', () => {
 })
 
 describe('SearchEngine: rate limits', () => {
-  it('drops queries above a neighbour’s rate, and gives a strike only at four times the rate', () => {
+  it('drops queries above a neighbour’s rate, and records a protocol violation only at four times the rate', () => {
     const node = engine(2)
     let struck = 0
     let dropped = 0
@@ -266,7 +266,7 @@ describe('SearchEngine: relaying hits', () => {
     assert.equal(node.drops.get('hit-limit'), 30)
   })
 
-  it('tolerates hits that were in flight when the query was cancelled, but gives a strike for an excessive number of them @slow', () => {
+  it('tolerates hits that were in flight when the query was cancelled, but records a protocol violation for an excessive number of them @slow', () => {
     const node = engine(2)
     const search = node.startFlood({ text: 'file', ttl: 2, budget: 9, ownOnly: false, report: true }, 0)
     node.cancel(search.id, 0)
@@ -279,7 +279,7 @@ describe('SearchEngine: relaying hits', () => {
     assert.equal(node.drops.get('cancelled'), 200)
   })
 
-  it('gives a strike for an excessive number of hits beyond the query’s limit @slow', () => {
+  it('records a protocol violation for an excessive number of hits beyond the query’s limit @slow', () => {
     const node = engine(2)
     const search = node.startFlood({ text: 'file', ttl: 2, budget: 9, ownOnly: false, report: true }, 0)
     let struck = 0

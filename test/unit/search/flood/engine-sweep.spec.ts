@@ -65,7 +65,7 @@ describe('A sweep (the flood of a large network)', () => {
     assert.deepEqual(receivers(engine.onMessage(4, late, 0)), [1, 2, 5])
   })
 
-  it('relays a bounded number of receipts from one neighbour, without a strike for the rest', () => {
+  it('relays a bounded number of providers’ response confirmations from one neighbour, without penalising it for the excess', () => {
     const [engine, incoming] = [node(), sweep(3)]
     engine.onMessage(3, incoming, 0)
     const summary = { count: 0, digest: '00'.repeat(16), busy: false, listing: 'whole', files: 1 } as const
@@ -77,7 +77,7 @@ describe('A sweep (the flood of a large network)', () => {
   })
 })
 
-describe('The upstream neighbours that send sweeps to a node', () => {
+describe('The upstream neighbours that send a node sweeps (the floods of a large network)', () => {
   it('are the four neighbours with the lowest random `lot` number among those that forward sweeps', () => {
     const links = [5, 1, 7, 3, 6, 4, 2].map(lot => ({ lot, wantsSweeps: lot === 2 ? undefined : false }))
     const feeders = links.filter(link => link.wantsSweeps !== undefined && isSweepUpstream(link, links))

@@ -62,7 +62,7 @@ describe('SearchEngine: remembered query ids', () => {
   })
 })
 
-describe('SearchEngine: open own queries', () => {
+describe('SearchEngine: running queries that this node started', () => {
   const request = { text: 'file', ttl: 3, budget: 9, ownOnly: false, report: true }
 
   it('are limited to 256: another query ends the oldest and sends a cancel for it', () => {
@@ -96,7 +96,7 @@ describe('SearchEngine: open own queries', () => {
 describe('SearchEngine: neighbours that send queries at the maximum rate', () => {
   const request = { text: 'file', ttl: 3, budget: 512, ownOnly: false, report: true }
 
-  it('do not evict an open own query @slow', () => {
+  it('do not evict a running query that this node started @slow', () => {
     const node = engine(5)
     const { id } = node.startFlood(request, 0)
     for (let i = 0; i < MAX_SEEN_QUERIES; i++) node.onMessage(2 + (i % 4), query({ ttl: 1, budget: 0 }), 20)
@@ -210,7 +210,7 @@ describe('SearchEngine: a neighbour that exceeds its query rate limit', () => {
     }
   }
 
-  it('is disconnected at its third strike, while an honest neighbour loses no queries', () => {
+  it('is disconnected at its third recorded violation, while an honest neighbour loses no queries', () => {
     const {
       struck,
       dropped,
@@ -224,7 +224,7 @@ describe('SearchEngine: a neighbour that exceeds its query rate limit', () => {
     assert.ok(disconnectedAt >= 2_500 && disconnectedAt <= 3_500, `after ${disconnectedAt} ms`)
   })
 
-  it('loses only the excess queries, without a strike, at three times its rate', () => {
+  it('loses only the excess queries, without a penalty, at three times its rate', () => {
     const { struck, dropped, honestDrops } = flood({ perSecond: 3 * 512, seconds: 60 })
     assert.deepEqual([struck, honestDrops], [0, 0])
     assert.ok(dropped > 400, `${dropped} dropped`)
@@ -232,7 +232,7 @@ describe('SearchEngine: a neighbour that exceeds its query rate limit', () => {
 })
 
 describe('SearchEngine: a neighbour that repeats a query', () => {
-  it('is charged one token per duplicate, or the query’s full cost once over its rate limit, and eventually gets a strike', () => {
+  it('is charged one token per duplicate, or the query’s full cost once over its rate limit, and is eventually penalised', () => {
     const node = engine(2)
     const again = query({ ttl: 2, budget: 500 })
     node.onMessage(1, again, 0)

@@ -37,7 +37,7 @@ function search(reputation = new Reputation(0)) {
   }
 }
 
-describe('HitVerifier', () => {
+describe('HitVerifier (a decoy is a query for a nonexistent file; a liar returns hits for it)', () => {
   it('immediately shows hits from a sender that cannot be tested with a decoy', () => {
     const { send, due } = search()
     assert.deepEqual(send('a', 'ann', 0, 'catalogue'), ['a'])
@@ -119,7 +119,7 @@ describe('HitVerifier', () => {
     assert.deepEqual(search(reputation).send('d', 'ann', 1_200), ['d'], 'in the next search')
   })
 
-  it('never shows a liar’s hits, even at the end, and counts them', () => {
+  it('never shows a liar’s hits, even when the search ends, and counts them as fake', () => {
     const { trust, send, due, lies, reputation } = search()
     send('fake', 'liar')
     send('true', 'ann')
@@ -259,7 +259,7 @@ describe('HitVerifier', () => {
   })
 })
 
-describe('Reputation', () => {
+describe('Reputation (a decoy test queries a nonexistent file; a liar returns hits for it)', () => {
   it('forgets a passed decoy test after minutes and a lie after an hour, so that peers are tested again', () => {
     const reputation = new Reputation(0)
     reputation.record('ann', 'passed', 1_000)

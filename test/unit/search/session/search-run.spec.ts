@@ -111,7 +111,7 @@ function stageOf(events: SessionEvent[], name: string) {
   return done?.stages.find(({ stage }) => stage === name) ?? assert.fail(`no stage ${name}`)
 }
 
-describe('SearchRun', () => {
+describe('SearchRun (a decoy is a query for a nonexistent file)', () => {
   it('sends a decoy to a single neighbour, with the same fields as a real query', () => {
     const { sent, answerAsAnn } = searchOf()
     answerAsAnn()

@@ -12,7 +12,7 @@ import {
   session
 } from './session-fixture.ts'
 
-describe('SearchSession: decoys', () => {
+describe('SearchSession: a decoy (a query for a nonexistent file, to test a peer’s honesty)', () => {
   const withIndex = { ...initialState(), hasIndex: true }
   const decoysOf = ({ commands }: SessionStep) =>
     commands.flatMap(command =>
@@ -23,7 +23,7 @@ describe('SearchSession: decoys', () => {
   const mallory = { peer: 'mallory', way: 'probe' as const, stage: 'neighbours' as const }
   const holder = { peer: 'stranger', way: 'index' as const, stage: 'index' as const }
 
-  it('delay an untested peer’s results, which are numbered only when shown', () => {
+  it('delays an untested peer’s results, which are numbered only when shown', () => {
     const search = session()
     search.begin(withIndex)
     assert.deepEqual(shownOf(search.onIndexHits([hitOf('x', 'stranger')], 10, 100)), [])
@@ -35,7 +35,7 @@ describe('SearchSession: decoys', () => {
     assert.deepEqual([hit.cid, hit.row, hit.stage, hit.elapsedMs], ['x', 2, 'index', 480])
   })
 
-  it('go to both neighbours and index servers once no more hits can arrive, and a hit for a decoy marks its sender as a liar', () => {
+  it('is sent to both neighbours and index servers once no more hits can arrive, and exposes a peer that returns a hit for it', () => {
     const search = session()
     search.begin(withIndex)
     search.hits([hitOf('x', 'mallory')], 100, 100)
@@ -53,7 +53,7 @@ describe('SearchSession: decoys', () => {
     )
   })
 
-  it('keep a search open until they are answered, for at most a second', () => {
+  it('keeps the search open for at most a second while its response is pending', () => {
     const search = session()
     search.begin(withIndex)
     search.onIndexHits([hitOf('x', 'stranger')], 10, 100)
@@ -65,7 +65,7 @@ describe('SearchSession: decoys', () => {
     assert.equal(done(end)?.hits, 1)
   })
 
-  it('prevent fake hits from ending a search, so that a flood follows if there are no real hits', () => {
+  it('prevents fake hits from ending a search, so that a flood follows if there are no real hits', () => {
     const search = session()
     search.begin(withIndex)
     for (let i = 0; i < 8; i++) search.hits(hitsFrom(5, `liar ${i}`), 10, 50)
@@ -83,7 +83,7 @@ describe('SearchSession: decoys', () => {
     assert.equal(search.fakeHitCount, 40)
   })
 
-  it('are skipped if there are enough trusted hits', () => {
+  it('is skipped if there are enough trusted hits', () => {
     const search = session()
     search.begin(initialState(hitsFrom(12, SELF)))
     search.hits([hitOf('x', 'mallory')], 10, 100)
@@ -93,21 +93,21 @@ describe('SearchSession: decoys', () => {
     assert.equal(done(end)?.hits, 13)
   })
 
-  it('are not sent in a classic flood', () => {
+  it('is not sent in a classic flood', () => {
     const search = session({ strategy: 'flood' })
     search.begin(initialState())
     assert.deepEqual(shownOf(search.hits([hitOf('x', 'mallory')], 10, 100)), ['x'])
     assert.deepEqual(decoysOf(search.ended(report, 9_000)), [])
   })
 
-  it('are not sent in a search by cid', () => {
+  it('is not sent in a search by cid', () => {
     const search = session({ isByCid: true })
     search.begin(withIndex)
     assert.deepEqual(shownOf(search.hits([hitOf('x', 'mallory')], 10, 100)), ['x'])
     assert.deepEqual(decoysOf(search.tick(1_000)), [])
   })
 
-  it('are abandoned at the search timeout, when the withheld hits are shown', () => {
+  it('is abandoned at the search timeout, when the withheld hits are shown', () => {
     const search = session({ timeoutMs: 900 })
     search.begin(withIndex)
     search.onIndexHits([hitOf('x', 'stranger')], 10, 100)
@@ -121,7 +121,7 @@ describe('SearchSession: decoys', () => {
     )
   })
 
-  it('that cannot be sent defer the untested peer’s results to the end of the search, without triggering a flood', () => {
+  it('defers the peer’s results to the end of the search if it cannot be sent, and triggers no flood', () => {
     const search = session()
     search.begin(initialState())
     search.hits([hitOf('x', 'mallory')], 10, 100)
@@ -166,7 +166,7 @@ describe('SearchSession: dropped hits', () => {
     assert.deepEqual(stagesOf(search.tick(200)).neighbours?.droppedHits, { 'row-full': 1, denied: 1 })
   })
 
-  it('counts an untested peer’s hits that are left for the next result page', () => {
+  it('counts withheld hits that exceed the result limit once their sender passes the check for fake hits', () => {
     const search = session({ limit: 2 })
     search.begin(initialState())
     search.hits(hitsFrom(5, 'stranger'), 10, 5)

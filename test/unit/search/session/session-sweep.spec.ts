@@ -30,8 +30,8 @@ function page(
   return { session, progress, flood: flood as NeighbourQuery }
 }
 
-describe('SearchSession: sweeps', () => {
-  it('replace the flood only for an untraced seven-hop search in a large network', () => {
+describe('SearchSession: a sweep (the flood of a large network)', () => {
+  it('replaces the ordinary flood only for an untraced seven-hop search in a large network', () => {
     const { ttl, budget, report, receipts } = page().flood.request
     assert.deepEqual([ttl, budget, report, receipts?.sweep !== undefined], [7, 0, false, true])
     const legacyNeighbours = () => [{ peer: 'n0', rttMs: 10, hasLibrary: true }]
@@ -45,7 +45,7 @@ describe('SearchSession: sweeps', () => {
       assert.deepEqual([flood.request.report, flood.request.receipts?.sweep], [true, undefined])
   })
 
-  it('end a second after the last hit, but not before the wait for all hops has passed', () => {
+  it('ends one second after the last hit, but not before the wait for all hops has passed', () => {
     const { session, flood } = page()
     session.onQuerySent(flood, { queries: 1, bytes: 50 })
     session.onHits(flood, { hits: hitsFrom(1, 'ann'), bytes: 90, receipts: [] }, 100)
@@ -55,7 +55,7 @@ describe('SearchSession: sweeps', () => {
     assert.equal(done(session.tick(3_200))?.hits, 2)
   })
 
-  it('report a `busy` gap if every neighbour link is at its rate limit, and are retried for the next result page', () => {
+  it('reports incomplete results (`busy`) if every neighbour link is at its rate limit, and is retried for the next result page', () => {
     const { session, flood, progress } = page()
     session.onQuerySent(flood, { queries: 0, bytes: 0 })
     assert.deepEqual(
@@ -66,7 +66,7 @@ describe('SearchSession: sweeps', () => {
     assert.notEqual(page({}, {}, progress).flood.request.receipts?.sweep, undefined)
   })
 
-  it('report a provider that sent no receipt as a coverage gap, but do not remember it as absent', () => {
+  it('reports a provider that did not confirm the query as not searched, but does not remember it as unreachable', () => {
     const far = { peer: 'far', nickname: 'far', seq: 1, files: 9_000, listing: 'whole', hops: 3 } as const
     const providers = [{ ...far, isLegacy: false, via: 'n0', cacheStamp: undefined }]
     const absences = new MissingProviders()
@@ -82,7 +82,7 @@ describe('SearchSession: sweeps', () => {
     assert.equal(absences.get('far', 1), undefined)
   })
 
-  it('leave the hits of an untested provider for the next result page once a liar is found', () => {
+  it('defers an unverified provider’s hits to the next result page once another provider has returned fake hits', () => {
     const { session, flood } = page({}, { canDial: true })
     session.onQuerySent(flood, { queries: 1, bytes: 50 })
     session.onHits(flood, { hits: hitsFrom(5, 'liar'), bytes: 90, receipts: [] }, 100)

@@ -113,7 +113,7 @@ describe('SearchSession: stages', () => {
     { rtt: null, ms: 1_000 }
   ]
   for (const { rtt, ms } of deadlines) {
-    it(`gives neighbours ${ms} ms when the slowest round trip is ${rtt}`, () => {
+    it(`waits ${ms} ms for the neighbours when the slowest round trip is ${rtt}`, () => {
       const search = session()
       search.begin(initialState([hitOf('a')], 3, rtt))
       assert.equal(done(search.tick(ms - 1)), undefined)
@@ -181,7 +181,7 @@ describe('SearchSession: the word index', () => {
     assert.equal(done(end)?.hits, 0)
   })
 
-  it('lets neighbours’ hits arrive after their deadline while its lookup is still running', () => {
+  it('extends the deadline for neighbours’ hits for as long as its lookup is running', () => {
     const search = session()
     search.begin(withIndex())
     search.tick(200)

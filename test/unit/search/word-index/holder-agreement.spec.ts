@@ -17,7 +17,7 @@ describe('HolderAgreement', () => {
     assert.equal(agreement.record('ana', ['a', 'a']), 1)
   })
 
-  it('ignores results from liars, even if they are exposed later', () => {
+  it('ignores results from index servers that return fake hits, even if those servers are exposed only later', () => {
     const liars = new Set(['mallory'])
     const agreement = new HolderAgreement<string>(peer => liars.has(peer))
     assert.equal(agreement.record('ann', ['a']), 0)

@@ -173,7 +173,7 @@ describe('IndexPublisher', () => {
     assert.equal(harness.stores.length, 5)
   })
 
-  it('republishes a quarter as often if all index servers respond `enough`', () => {
+  it('republishes a quarter as often if all index servers respond that the file has `enough` providers', () => {
     const harness = new PublisherHarness()
     harness.verdict = words => (words.includes('popular') ? 'enough' : 'stored')
     harness.add(item('popular', 'singular'))

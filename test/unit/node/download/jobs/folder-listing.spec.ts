@@ -43,7 +43,7 @@ describe('listFolder', () => {
     'was recovered after a lost index': { placing: ROOT },
     'has a conflict': { wanted: { cid: ROOT, size: 1 }, savedAs: 'a (2) (2)' }
   }))
-    it(`does not give a file the numbered name of another file that ${what}`, async () => {
+    it(`does not resolve a name collision with "a (2)" if that name belongs to another file that ${what}`, async () => {
       const rows = [{ ...newRow('a (2)', 'a (2)'), ...state }]
       const base: LocalVersion = {
         rowBySourcePath: source => rows.find(row => row.source === source),

@@ -130,7 +130,7 @@ describe('the download scheduler', () => {
     assert.deepEqual(outcomes([...busy, download('a', 'a'), download('e', 'e')]).slice(-2), ['limit', 'run'])
   })
 
-  it('searches for sources of a second offline peer’s download before further downloads from the first offline peer', () => {
+  it('prefers the source search for another offline peer’s download when one offline peer’s downloads fill all search slots', () => {
     const searching = many('song', '', 8, { group: 'a', status: 'searching', startedAt: 90_000 })
     const decided = outcomes([
       ...searching,

@@ -74,7 +74,7 @@ describe('SourcePool', () => {
     await pool.close()
   })
 
-  it('searches for the blocks that its sources lack', async () => {
+  it('searches for more providers when its sources lack some blocks', async () => {
     let found = 0
     const swarm = new Swarm({ blocks: 2 }, seededRandom(1))
     const pool = await poolWithAnn({

@@ -65,7 +65,7 @@ async function sourcesWith(response: 'busy' | 'piece'): Promise<number> {
 }
 
 describe('SwarmRunner', () => {
-  it('uses six sources, not counting a source that has queued the request', async () => {
+  it('downloads from six sources, and adds a seventh if a source responds `busy`', async () => {
     assert.deepEqual([await sourcesWith('piece'), await sourcesWith('busy')], [6, 7])
   })
 })
