@@ -103,7 +103,7 @@ export interface ResolveOptions extends Partial<AskOptions> {
   mayWait?: boolean
   /** Rejects the number of a result row that the search did not show. */
   ifShown?: boolean | undefined
-  /** Looks up `Target.folder` if the text does not specify it. */
+  /** Looks up `DownloadTarget.folder` if the text does not specify it. */
   identify?: (author: PeerKey, folder: FolderByName) => Promise<FolderId | undefined>
 }
 

@@ -47,7 +47,7 @@ export type CopyDifferences = Required<Pick<Follow, 'edited' | 'waiting' | 'unav
 
 export class FollowedCopy implements CopyObserver {
   differences: CopyDifferences = { edited: [], waiting: [], unavailable: [], extra: [], kept: [] }
-  /** The `uptime` at which `check` will next examine every file. */
+  /** The `uptime` at which `checkLocalChanges` will next examine every file. */
   checkAt = 0
   /** Whether every file has been checked since the node started. */
   isChecked = false

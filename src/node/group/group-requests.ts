@@ -98,7 +98,10 @@ export interface GroupRequestPorts {
   backup(path: string, membership: Membership, replace: boolean): Promise<GroupBackup>
   /** Validates a restore. Returns a function that restarts the node with the identity and group of the backup. */
   planRestore(path: string, options: RestoreOptions): Promise<() => Promise<RestoredGroup>>
-  /** Waits a few seconds for the first connection to a member after a network switch. */
+  /**
+   * Waits for the first connection to a member after a network switch: up to 10 s if `isExpected`, otherwise up to 3 s (not at
+   * all with `lan: false`).
+   */
   waitForFirstContact(isExpected: boolean): Promise<boolean>
   onError(error: unknown): void
 }

@@ -27,7 +27,7 @@ export interface ListingClient {
 export interface RestrictedCid {
   cid: string
   name?: string | undefined
-  /** The peers that share this cid with this node. */
+  /** The peers that have shared this cid with this node. Only the first 16 are kept. */
   peers: PeerKey[]
 }
 

@@ -263,7 +263,10 @@ export class ShareEntries implements ListedContent {
     this.#removeAt(row.path)
   }
 
-  /** Marks an index row as outdated, because its file has changed and will get a new row. */
+  /**
+   * Marks an index row as outdated, because its file has changed and will get a new row. Removes the row immediately if
+   * `oldRows` are not shown.
+   */
   markRowOutdated(row: FileRow): void {
     if (!this.oldRows.isShown) {
       this.removeRow(row)

@@ -21,7 +21,7 @@ const UNREAD_WARNING = 'some tags could not be read or saved; retrying every min
 const MIN_SUGGESTED = 5
 /** Matches audio media types, except playlists and MIDI. */
 const MUSIC = /^audio\/(?!.*(?:mpegurl|scpls|midi))/
-/** Matches the extensions of music formats without a known media type. */
+/** Matches the extensions of music formats that do not map to an audio media type. */
 const OTHER_MUSIC = /\.(?:ape|wv|mpc|dsf|dff)$/i
 
 export interface ShareTagsPorts {
