@@ -33,7 +33,7 @@ type Variants<Message extends { type: string }, Wire> = {
 }
 
 /**
- * Returns the form of a message with named fields. Undefined fields are omitted, so that a decoded message equals the one that
+ * Returns the codec of a message with named fields. Undefined fields are omitted, so that a decoded message equals the one that
  * was sent.
  */
 export function record<Value, Wire>(
@@ -58,7 +58,7 @@ export function record<Value, Wire>(
 }
 
 /**
- * Returns the form of a `oneof`; e.g. the type `get-pages` maps to the field `getPages`.
+ * Returns the codec of a `oneof`; e.g. the type `get-pages` maps to the field `getPages`.
  * @param unknown - the result of decoding an unknown type
  */
 export function oneOf<Message extends { type: string }, Wire>(
@@ -115,7 +115,7 @@ export function list<Value, Wire>(
   }
 }
 
-/** Returns the form of a list that is encoded with one byte for each item. */
+/** Returns the codec of a list that is encoded with one byte for each item. */
 export function byteList<Value>(item: FieldCodec<Value, number>, max: number) {
   const { toWire, fromWire } = list(item, max)
   return {
@@ -124,7 +124,7 @@ export function byteList<Value>(item: FieldCodec<Value, number>, max: number) {
   }
 }
 
-/** Returns a form that allows undefined, for a nested message or a protobuf `optional` field. */
+/** Returns a codec that allows undefined, for a nested message or a protobuf `optional` field. */
 export function optional<Value, Wire>(
   form: FieldCodec<Value, Wire>
 ): FieldCodec<Value | undefined, Wire | undefined> {
@@ -135,7 +135,7 @@ export function optional<Value, Wire>(
   }
 }
 
-/** Returns a form that allows undefined, for a plain protobuf field, which is 0 or empty when the value is absent. */
+/** Returns a codec that allows undefined, for a plain protobuf field, which is 0 or empty when the value is absent. */
 export function optionalAsEmpty<Value, Wire extends number | { length: number }>(
   form: FieldCodec<Value, Wire>,
   empty: NoInfer<Wire>
@@ -148,7 +148,7 @@ export function optionalAsEmpty<Value, Wire extends number | { length: number }>
   }
 }
 
-/** Adds a validation rule to a form. `check` throws, or returns false for a malformed value. */
+/** Adds a validation rule to a codec. `check` throws, or returns false for a malformed value. */
 export function checked<Value, Wire>(
   form: FieldCodec<Value, Wire>,
   check: (value: Value) => unknown
@@ -168,7 +168,7 @@ export function checked<Value, Wire>(
   }
 }
 
-/** Returns a form that passes a value through the same function in both directions. */
+/** Returns a codec that passes a value through the same function in both directions. */
 export function symmetric<Value, Wire extends Value = Value>(
   pass: (value: Value, field: string) => Wire
 ): FieldCodec<Value, Wire> {
@@ -179,7 +179,7 @@ export function integer(min: number, max: number): FieldCodec<number, number> {
   return symmetric((value, field) => fields.checkedInteger(value, field, min, max))
 }
 
-/** Returns the form of a byte string of 1 to `max` bytes. */
+/** Returns the codec of a byte string of 1 to `max` bytes. */
 export function bytes(max: number): FieldCodec<Uint8Array, Bytes> {
   return symmetric((value, field) => fields.nonEmptyBytes(value, field, max))
 }
@@ -209,7 +209,7 @@ export function enumOf<Word extends string>(words: readonly Word[]): FieldCodec<
   }
 }
 
-/** Returns the form of a peer with its addresses. */
+/** Returns the codec of a peer with its addresses. */
 export function contact(
   maxAddresses: number
 ): FieldCodec<{ peer: string; addresses: string[] }, { peer: Bytes; addresses: Bytes[] }> {

@@ -90,15 +90,15 @@ describe('A shared folder', () => {
     await net.shares.share(net.folder.join('s'))
     await net.shares.share(net.folder.join('secret'), { to: ['ann'] })
     await net.shares.share(net.folder.join('e'))
-    assert.deepEqual(net.shares.content.openRoots(), [])
+    assert.deepEqual(net.shares.content.publicRootCids(), [])
     net.shares.resumeHashing()
     await net.scan()
     const cidOf = async (path: string): Promise<string> =>
       (await net.shares.locate(net.folder.join(path))).cid
     const [root, file] = await Promise.all(['s', 'e'].map(cidOf))
-    assert.deepEqual(net.shares.content.openRoots(), [root, file])
+    assert.deepEqual(net.shares.content.publicRootCids(), [root, file])
     await net.shares.unshare(net.folder.join('s'))
-    assert.deepEqual(net.shares.content.openRoots(), [file])
+    assert.deepEqual(net.shares.content.publicRootCids(), [file])
   })
 
   it('changes its cid when its content changes, and reverts to the previous cid when the change is undone', async function () {

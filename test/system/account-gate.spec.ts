@@ -49,7 +49,7 @@ async function errorOf(call: () => unknown): Promise<NodeError | undefined> {
   }
 }
 
-describe("the gate that admits calls to the API of a node", () => {
+describe('the gate that admits calls to the API of a node', () => {
   let resources: AsyncDisposableStack
   let folder: string
   let daemon: Daemon

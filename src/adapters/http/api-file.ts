@@ -21,7 +21,7 @@ export interface ApiAccess {
   args?: string[] | undefined
   /** The folder of the program that runs the node. Absent up to version 0.2.0. */
   program?: string | undefined
-  /** The version of that program. Absent up to version 0.5.0. */
+  /** The version of the program that runs the node. Absent up to version 0.5.0. */
   version?: string | undefined
 }
 

@@ -82,7 +82,7 @@ async function start(context: Context, flags: RunFlags) {
   }
 }
 
-/** Starts the daemon with an API for toggling start at login, and repairs the login entry after an upgrade. */
+/** Starts the daemon with an API for toggling start at login, and repairs the autostart entry after an upgrade. */
 async function startWithLoginService(
   context: Context,
   options: DaemonOptions,

@@ -33,7 +33,7 @@ export class LoginService {
     )
   }
 
-  /** Returns the login entry if it belongs to this data folder. */
+  /** Returns the autostart entry if it belongs to this data folder. */
   async entryForDataFolder(): Promise<LoginEntry | undefined> {
     const entry = this.#context.proc.home === '' ? undefined : await this.manager.read()
     return entry !== undefined && dataFolderOf(entry) === this.#context.dataFolder ? entry : undefined
@@ -87,7 +87,7 @@ export class LoginService {
     }
   }
 
-  /** Points the login entry to this program if the program that it references has moved or is older. */
+  /** Points the autostart entry to this program if the program that it references has moved or is older. */
   async repair(): Promise<void> {
     const entry = await this.entryForDataFolder()
     if (entry === undefined) return

@@ -32,26 +32,26 @@ export interface ServiceState {
 }
 
 export interface ServiceManager {
-  /** The file path or registry key where the login entry is stored. */
+  /** The file path or registry key where the autostart entry is stored. */
   readonly location: string
   /** Returns the log location for this data folder's node: a path or a command. */
   logLocation(dataFolder: string): string
   /** Returns a hint on where to find details after a failure. */
   logHint(dataFolder: string): string
-  /** Reads the login entry. This only reads a file, so it is cheap enough to call on every start. */
+  /** Reads the autostart entry. This only reads a file, so it is cheap enough to call on every start. */
   read(): Promise<LoginEntry | undefined>
   /** Returns the environment variables that `write` stored. */
   envVariables(): Promise<EnvVariables>
   /** @throws CliError `no-systemd` */
   state(): Promise<ServiceState>
-  /** Points the login entry to this program. Does not start the node or enable a disabled entry. */
+  /** Points the autostart entry to this program. Does not start the node or enable a disabled entry. */
   write(args: readonly string[], variables: EnvVariables): Promise<void>
-  /** Enables the login entry, even if the user had disabled it. */
+  /** Enables the autostart entry, even if the user had disabled it. */
   enable(): Promise<void>
   /** Starts or restarts the node, without necessarily waiting until it is ready. */
   start(): Promise<void>
   stop(): Promise<void>
-  /** Removes the login entry without stopping a running node. */
+  /** Removes the autostart entry without stopping a running node. */
   remove(): Promise<void>
 }
 

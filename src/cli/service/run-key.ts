@@ -26,12 +26,12 @@ const APPROVAL_KEY = 'HKCU\\Software\\Microsoft\\Windows\\CurrentVersion\\Explor
 const NAME = 'p2pnode'
 const MAX_COMMAND_LENGTH = 260
 
-/** The login entry as stored in service.json, which inherits the permissions of the user's profile. */
+/** The autostart entry as stored in service.json, which inherits the permissions of the user's profile. */
 interface StoredEntry extends LoginEntry {
   variables?: EnvVariables
 }
 
-/** Returns the folder for the stored login entry and the menu icon. Uninstalling removes it. */
+/** Returns the folder for the stored autostart entry and the menu icon. Uninstalling removes it. */
 export function serviceFolder({ env, home }: Pick<ProcessContext, 'env' | 'home'>): string {
   return join(env.LOCALAPPDATA ?? join(home, 'AppData', 'Local'), 'p2pnode-service')
 }

@@ -7,7 +7,7 @@ import type { WireHit } from '../../wire/search-message.ts'
 
 export interface ContentSource {
   /** Returns the cids for which this node publishes provider records in the DHT. */
-  openRoots?(): string[]
+  publicRootCids?(): string[]
   /** Returns the hit for a query about content that is in no catalog. */
   respond?(text: string): WireHit | undefined
   /** Partially downloaded content, of which only some blocks exist locally. */

@@ -148,7 +148,9 @@ export function createSearch(
     new ProviderRecords({
       routing: dht,
       sharedCids: () =>
-        contentSources.collect(source => source.openRoots?.()).filter(cid => !network.access.isBlocked(cid)),
+        contentSources
+          .collect(source => source.publicRootCids?.())
+          .filter(cid => !network.access.isBlocked(cid)),
       // With dialling disabled, no provider records are published, but those from before the last restart are still withdrawn.
       isNeeded: () => dial && index.needsProviderRecords,
       clock,

@@ -84,7 +84,7 @@ export function createSendFeature(base: FeatureBase): Feature & { open: ActiveSe
     random
   })
   const { incoming, protocol } = createIncomingOffers(base, receiving)
-  contentSources.add({ openRoots: () => sends.addresses, respond: text => sends.hitFor(text) })
+  contentSources.add({ publicRootCids: () => sends.addresses, respond: text => sends.hitFor(text) })
   const open = new ActiveSends(() => context.events.emit({ type: 'sends:changed' }))
   return {
     open,

@@ -237,7 +237,7 @@ export class GroupFolders implements GroupFoldersApi {
         'name',
         `a device can join at most ${MAX_GROUP_FOLDERS} group folders; leave one first`
       )
-    const folder = await this.#withPath(announced, before, output)
+    const folder = await this.#chooseDirectory(announced, before, output)
     await this.#directories.check(folder, others)
     await this.#directories.adoptSubfolders(folder)
     const sharesSubfolder = !isInbox || creator !== self
@@ -309,7 +309,7 @@ export class GroupFolders implements GroupFoldersApi {
   }
 
   /** Returns the folder's state with its directory chosen. Without `output`, a previously joined folder reuses its directory. */
-  async #withPath(
+  async #chooseDirectory(
     { id, name, isInbox, creator, envelope }: AnnouncedGroupFolder,
     before: SavedGroupFolder | undefined,
     output: string | undefined

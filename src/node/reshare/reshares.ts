@@ -51,7 +51,7 @@ export class Reshares {
   }
 
   /** Returns the root cids of public folder reshares. Single files are omitted, because there may be thousands. */
-  openRoots(): string[] {
+  publicRootCids(): string[] {
     return this.#allReshares().flatMap(
       each => (each.isFolder && each.saved.to === 'all' && each.entries.root?.cid) || []
     )

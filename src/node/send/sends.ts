@@ -1,6 +1,6 @@
 /**
- * Manages this node's sends with codes. It responds to lookups of a code, and serves the files to peers that prove that they know
- * the code.
+ * Manages the outgoing transfers that a receiver claims with a code. It responds to lookups of a code, and serves the files to
+ * peers that prove that they know the code.
  */
 
 import { abortable } from '../../base/abort.ts'

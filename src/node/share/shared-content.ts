@@ -39,7 +39,7 @@ export class SharedContent {
   }
 
   /** Returns the root cids of the user's public shares. */
-  openRoots(): string[] {
+  publicRootCids(): string[] {
     return this.#list
       .all('share')
       .flatMap(({ saved, entries }) => (saved.to === 'all' && entries.root?.cid) || [])

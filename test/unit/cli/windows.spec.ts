@@ -61,7 +61,8 @@ describe('the command line on Windows', () => {
       ['"A B\\" "C D E" --yes', ['A B" C', 'D', 'E --yes'], ['A B\\', 'C D E', '--yes']]
     ]
     for (const [typed, received, restored] of cases)
-      it(`is restored from the misparsed arguments of ${typed}`, () => assert.deepEqual(restoreTrailingBackslashes(received), restored))
+      it(`is restored from the misparsed arguments of ${typed}`, () =>
+        assert.deepEqual(restoreTrailingBackslashes(received), restored))
 
     it('is not confused with a quoted phrase in a search query', () => {
       const argv = ['search', '"blue danube" waltz', 'waltz "blue danube"', '']

@@ -43,7 +43,7 @@ describe('resolveMember', () => {
     assert.throws(() => resolveMember([{ ...removed, isRemoved: false }, ana], 'ana'), /several invitations/)
   })
 
-  it("rejects a bare device name with an error that names the invitation used by that device", () => {
+  it('rejects a bare device name with an error that names the invitation used by that device', () => {
     assert.throws(() => resolveMember(all, 'Laptop'), /laptop~1111 uses the invitation ana/)
   })
 })

@@ -62,7 +62,7 @@ describe('Resolving a search result row that refers to a share', () => {
     assert.equal(await savedName(['x', 'ana/Notes'], 60_000), 'Notes')
   })
 
-  it("names the download after the row if the peer cannot list folders", async () => {
+  it('names the download after the row if the peer cannot list folders', async () => {
     assert.equal(await savedName(['x', 'y'], 0, { type: 'unsupported' }), 'Notes')
   })
 })

@@ -18,7 +18,8 @@ describe('a node message shown in the web interface', () => {
     '--update cannot be combined with --on-exists': ''
   }
   for (const [message, shown] of Object.entries(cases))
-    it(`omits the suggested CLI command in “${message}”`, () => assert.equal(withoutCliCommands(message), shown))
+    it(`omits the suggested CLI command in “${message}”`, () =>
+      assert.equal(withoutCliCommands(message), shown))
 
   it('is unchanged if it mentions p2pnode only in a path or an ordinary sentence', () => {
     for (const message of [

@@ -81,7 +81,7 @@ export class ReachabilityProber {
   async run(signal: AbortSignal): Promise<void> {
     const { dialBacks, clock, onDebug } = this.#options
     for (const own of this.ownAddresses()) {
-      const testers = this.#testers(own)
+      const testers = this.#dialBackPeersFor(own)
       const requestedAt = clock.now()
       const tester = own.reachability.nextDialBackPeer(testers, requestedAt)
       if (tester === undefined) continue
@@ -93,7 +93,7 @@ export class ReachabilityProber {
     }
   }
 
-  #testers(own: OwnAddress): (DialBackPeer & { connection: Connection })[] {
+  #dialBackPeersFor(own: OwnAddress): (DialBackPeer & { connection: Connection })[] {
     const { host } = this.#options
     const testers = []
     for (const connection of host.getConnections()) {

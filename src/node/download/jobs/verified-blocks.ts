@@ -14,8 +14,8 @@ import type { DownloadRecord } from '../download-record.ts'
 const SAVE_FLAGS_MS = 500
 const SAVE_FLAGS_BYTES = 8 * 1024 * 1024
 /**
- * The number of blocks after a verified block that are checked even if they are not flagged. This recovers blocks written since
- * the flags were last saved, which usually follow flagged blocks because a source sends in file order.
+ * The number of blocks after a verified block that are checked even if they are not recorded as downloaded. This recovers blocks
+ * written since progress was last saved, which usually follow recorded blocks because a source sends in file order.
  */
 const UNFLAGGED_BLOCKS = 4
 

@@ -198,7 +198,7 @@ describe('nodes that store replicas for each other', () => {
     assert.equal((await bob.replicas.list()).pledge?.used, 200)
   })
 
-  it("re-replicate the file of an author outside the LAN to nodes that allow that author, but not to LAN-only nodes", async () => {
+  it('re-replicate the file of an author outside the LAN to nodes that allow that author, but not to LAN-only nodes', async () => {
     const cluster = test.use(new ReplicaCluster())
     const ann = await cluster.add({ pledge: undefined })
     cluster.outsideLan.add(ann.peer)
