@@ -44,7 +44,7 @@ describe('the delivery of files sent with a transfer code', () => {
     return join(nodes.folder, 'files', name)
   }
 
-  it('includes dotfiles, partial files and empty folders, also of a shared folder', async () => {
+  it('includes dotfiles, .part files and empty folders, even if a share of the same folder omits them', async () => {
     const folder = await tree('project', ['main.c', '.git/HEAD', '.env.example', 'gear.part', 'Thumbs.db'])
     await mkdir(join(folder, 'uploads/new'), { recursive: true })
     await ann.node.share(folder)
@@ -57,7 +57,7 @@ describe('the delivery of files sent with a transfer code', () => {
     await empty.ended
   })
 
-  it('lists every omitted path in the event that carries the code', async function () {
+  it("lists every omitted path in the sender's first event, and again in the final result", async function () {
     requires(this, 'POSIX tools')
     requires(this, 'symbolic links')
     requires(this, 'distinct NFC and NFD names')
@@ -86,7 +86,7 @@ describe('the delivery of files sent with a transfer code', () => {
     assert.deepEqual(await listing(path), await listing(folder))
   })
 
-  it('adds a number to the name of a file if another argument has the same name', async () => {
+  it("adds a number to a file's name if another sent file has the same name", async () => {
     const files = ['a/x.txt', 'b/x.txt', 'x (2).txt']
     const folder = await tree('twins', files)
     const sent = await send(
@@ -195,7 +195,7 @@ describe('the delivery of files sent with a transfer code', () => {
     assert.ok((await readFile((await get(await send(ann, [path]))).path)).equals(await readFile(path)))
   })
 
-  it('notifies the receiver when the sender stops', async () => {
+  it('fails with an explanation for the receiver if the sender stops the transfer midway', async () => {
     const sent = await send(slow, [await film('stopped')])
     const failing = assert.rejects(get(sent), /the sender has stopped/)
     await waitForProgress(sent)

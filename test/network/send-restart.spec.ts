@@ -10,7 +10,7 @@ import { getSent, receiverOf, SendNodes, send } from './send-nodes.ts'
 
 const { signal } = new AbortController()
 
-describe('A restart while files are being sent with a transfer code', function () {
+describe('A node that receives files with a transfer code', function () {
   this.timeout(90_000)
   let nodes: SendNodes
   let ana: RunningNode
@@ -37,7 +37,7 @@ describe('A restart while files are being sent with a transfer code', function (
   })
   afterEach(() => nodes[Symbol.asyncDispose]())
 
-  it('still lets the receiver confirm a file that it had just saved, and then erase the stored code', async () => {
+  it('confirms delivery to the sender and erases the stored code, even if it restarts right after saving the file', async () => {
     const sent = await send(ana, [await nodes.write('note', 'note')])
     await restartWhenSaved(sent.code)
     await receiverOf(sent, ({ hasAll }) => hasAll)
@@ -46,14 +46,14 @@ describe('A restart while files are being sent with a transfer code', function (
     await eventually(async () => !(await readFile(record, 'utf8')).includes(sent.code))
   })
 
-  it('lets the receiver report a partial result and disconnect, so that the sender can finish', async () => {
+  it('reports a partial download to the sender and disconnects, even if it restarts right after saving the selected files', async () => {
     await nodes.write('both/a', 'a')
     const sent = await send(ana, [dirname(await nodes.write('both/b', 'b'))])
     await restartWhenSaved(sent.code, ['a'])
     await receiverOf(sent, ({ problem, isThere }) => problem?.includes('did not save every file') && !isThere)
   })
 
-  it('fails a download that has not reported any progress yet, if the sender restarts', async () => {
+  it('fails its download with `sender-stopped` if the sender stops before the first progress event', async () => {
     const sent = await send(ana, [await nodes.write('note', 'note')])
     using undo = new DisposableStack()
     const { get } = Downloads.prototype
@@ -70,7 +70,7 @@ describe('A restart while files are being sent with a transfer code', function (
   })
 
   for (const isOffline of [false, true])
-    it(`fails the download of a receiver that is ${isOffline ? 'offline' : 'online'} if the sender restarts; a new code resumes it`, async () => {
+    it(`fails its download if it is ${isOffline ? 'offline' : 'online'} while the sender restarts, and resumes the download with a new code`, async () => {
       const path = await nodes.write('film', randomBytes(24 * 1024 * 1024))
       const sent = await send(ana, [path])
       const failing = assert.rejects(getSent(ben, sent.code))

@@ -53,7 +53,7 @@ describe('a file transfer addressed to a device of the group', () => {
     assert.ok(film.equals(await readFile(join(downloads, 'trip (2)', 'film.mp4'))))
   })
 
-  it('ends when it is declined, stopped, not saved, or the sender restarts', async () => {
+  it('ends if the receiver declines or cannot save the files, or if the sender cancels or restarts', async () => {
     await using net = await SendNodes.create()
     const { ana, ben, offer, downloads } = await family(net)
     const declined = await offer()
@@ -79,7 +79,7 @@ describe('a file transfer addressed to a device of the group', () => {
     await waitForOffers(ben, 0)
   })
 
-  it('waits for an offline device, and resumes after its restart without a second prompt', async () => {
+  it('waits for an offline receiver and, once accepted, resumes without a second prompt after the receiver restarts', async () => {
     await using net = await SendNodes.create()
     const { ana, ben, offer } = await family(net)
     await ben.stop()
@@ -130,7 +130,7 @@ describe('a file transfer addressed to a device of the group', () => {
     )
   })
 
-  it('is addressed to exactly one current group member, and pending offers are limited', async () => {
+  it('refuses an ambiguous, unknown or removed recipient, and reports `busy` if the recipient has too many pending offers', async () => {
     await using net = await SendNodes.create()
     const { ana, ben, member, file, offer } = await family(net)
     const namesake = await member('carla', { name: 'Ben' })

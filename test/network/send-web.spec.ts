@@ -36,7 +36,7 @@ describe('a file transfer to a browser', () => {
   }
 
   for (const content of ['ticket', '']) {
-    it(`serves ${content.length} bytes again after a complete response, and ends when idle`, async () => {
+    it(`serves a file of ${content.length} bytes repeatedly, and ends after the idle timeout`, async () => {
       const sent = await offer(await nodes.write(`ticket${content.length}`, content))
       for (let i = 0; i < 3; i++) {
         assert.equal((await request(sent)).body.toString(), content)

@@ -72,7 +72,7 @@ describe('content sent with a transfer code', function () {
     assert.deepEqual(eve.node.uploads(), [])
   })
 
-  it('can be completed from other peers when it is requested by its cid', async () => {
+  it("finishes downloading from another peer's share if the sender stops and the receiver requests the content by cid", async () => {
     await using nodes = await SendNodes.create()
     const content = randomBytes(6 * 1024 * 1024)
     const ann = await nodes.start('ann')
@@ -223,7 +223,7 @@ describe('a transfer code', function () {
     await assert.rejects(sent.ended, { reason: 'code-expired' })
   })
 
-  it('is found through a node that both sides know', async () => {
+  it('leads the receiver to the sender when they are connected only through a third node', async () => {
     const tcp = { listen: ['/ip4/127.0.0.1/tcp/0'], dht: true, dial: true }
     await using nodes = await SendNodes.create()
     const eve = await nodes.start('eve', [], tcp)

@@ -74,7 +74,7 @@ describe('the simulated network links of a Testnet', () => {
     assert.ok(!direct().some(({ type }) => type === 'hello'))
   })
 
-  it('do not reveal a crash to a peer whose link is cut', async () => {
+  it("hide a node's crash from a peer until the cut link between the two is restored", async () => {
     const net = test.use(await Testnet.start({ nodes: 3 }))
     const names = async (index: number) =>
       (await net.node(index).peers()).map(({ nickname }) => nickname).sort()

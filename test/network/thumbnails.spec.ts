@@ -40,7 +40,7 @@ describe('thumbnails', () => {
   const cached = () =>
     existsSync(join(ana.data, 'thumbnails')) ? readdirSync(join(ana.data, 'thumbnails')) : []
 
-  it('are upright, never enlarged, without metadata, and made only on request', async () => {
+  it('are generated only on request, rotated upright, stripped of EXIF data, and never larger than the original', async () => {
     const files = await share('Photos', {
       'turned.jpg': cameraJpeg(landscape(1), { orientation: 6, taken: '2024:07:01 12:00:00', bytes: 1.5e6 }),
       'wide.png': picture(1, 2_000, 1_000),
@@ -54,7 +54,7 @@ describe('thumbnails', () => {
     assert.deepEqual([cached().length, ben.api.downloads(), ana.api.uploads()], [3, [], []])
   })
 
-  it('show the cover of a folder, including an embedded cover and the cover of a download', async () => {
+  it("show the cover art of a shared or downloaded folder, taken from an image file or from a track's tags", async () => {
     await share('Music', {
       'Embedded/1.mp3': taggedMp3(
         { cover: Buffer.concat([picture(3, 300, 100), Buffer.alloc(2.5e6)]) },

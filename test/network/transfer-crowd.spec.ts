@@ -43,7 +43,7 @@ describe('A downloader in a swarm', () => {
     ['file', FILE.manifest.root, FILE],
     ['folder', FOLDER.cid, PHOTOS['1.bin']!]
   ] as const)
-    it(`keeps serving a downloaded ${kind} until it has been added as a reshare`, async () => {
+    it(`keeps serving a downloaded ${kind} to peers while the finished download is being turned into a share`, async () => {
       const files = [FILE, ...Object.values(PHOTOS)].map(each => served(each))
       const seed = test.use(await startSeed([servedFolder(FOLDER), ...files]))
       const find = (cid: string) => getter.downloads.find(cid, seed.peer)

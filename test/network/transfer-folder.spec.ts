@@ -320,7 +320,7 @@ describe('a folder download', () => {
     assert.deepEqual(await readFile(join(path, '2.bin')), Buffer.from(files['2.bin']?.bytes ?? []))
   })
 
-  it('serves its files to readers, prioritises the file being read, and fetches no block twice', async () => {
+  it('prioritises a file that a client is streaming, and fetches no block twice', async () => {
     const files = numbered(12, 2_000_000)
     const folder = folderOf(files)
     const last = files['12.bin'] as Content

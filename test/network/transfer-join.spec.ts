@@ -10,7 +10,7 @@ const HANGING = 'a peer that hangs up slowly'
 const newEvent = () => Promise.withResolvers<void>()
 
 describe('a download that is being paused', () => {
-  it('is restarted by a new request, and completes for the earlier caller too', async () => {
+  it('restarts when a second caller requests the same file, and completes for both callers', async () => {
     const file = content(2 * MIB)
     await using seed = await startSeed([served(file)])
     const [opened, ending, hungUp] = [newEvent(), newEvent(), newEvent()]

@@ -63,7 +63,7 @@ describe('the rate of a transfer', () => {
     assert.ok(tookMs >= 450, `${tookMs} ms`)
   })
 
-  it('is updated during a slow block, whose source is not treated as silent', async () => {
+  it('is updated several times while a single block arrives slowly', async () => {
     const file = content(MIB)
     await using seed = await startSeed([served(file)], { bytesPerSecond: MIB / 2 })
     await using ann = await startGetter([seed])
@@ -170,7 +170,7 @@ describe('data that exists locally', () => {
     }
   })
 
-  it('is verified immediately after a restart, and can be read without any source', async () => {
+  it('is readable without any source after a restart interrupts its download', async () => {
     const file = content(12 * MIB)
     const data = await mkdtemp(join(tmpdir(), 'p2pnode-kept-'))
     try {

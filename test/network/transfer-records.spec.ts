@@ -36,7 +36,7 @@ describe('a download whose node is killed right after accepting it', () => {
     )
   })
 
-  it('is also stored as unfinished after it was paused and requested again', async () => {
+  it('is stored as unfinished, not as paused, if the accepted request resumed a paused download', async () => {
     await using getter = await startGetter([])
     const id = await requestDownload(getter)
     await getter.downloads.pause(id)

@@ -8,7 +8,7 @@ import { eventually } from '../../src/testnet/index.ts'
 import { content, startGetter, startHostile } from './transfer-hosts.ts'
 
 describe('a source that resets every stream', () => {
-  it('causes the request to fail, and is not redialled forever', async () => {
+  it("makes the downloader's request fail after at most two streams", async () => {
     await using source = await startHostile(async frames => frames.abort('refused'))
     await using getter = await startGetter([])
     await getter.host.dial(source.host.getMultiaddrs())

@@ -61,7 +61,7 @@ describe('a node that receives false claims about files', () => {
   after(async () => await siege[Symbol.asyncDispose]())
   afterEach(async () => await siege.endAttack())
 
-  it('marks hits as denied if their provider denies having files that it announced', async () => {
+  it('marks search hits as `denied` if their provider announced the files but responds that it does not have them', async () => {
     const { host } = await siege.neighbour()
     const requested = await denyAll(host)
     const provider = await HostileProvider.on(host)
@@ -93,7 +93,7 @@ describe('a node that receives false claims about files', () => {
     await provider.withdraw()
   })
 
-  it('marks hits as denied if a neighbour falsely attributes them to an honest peer', async () => {
+  it('marks search hits as `denied` if a neighbour attributes them to an honest peer that does not have the files', async () => {
     const { link } = await siege.neighbour()
     const requested: string[] = []
     const files = ['quagga 1.iso', 'quagga 2.iso', 'quagga 3.iso', 'okapi honest.iso'].map(entryOf)

@@ -148,7 +148,7 @@ describe('typed and pasted download targets', () => {
     for (const text of textsOf('file')) assert.equal((await command(['link', text])).name, 'beach.txt')
   })
 
-  it('are refused by `link` if they are secret, and are not echoed in the error', async () => {
+  it('are refused by the `link` command if they contain a secret, which the error does not repeat', async () => {
     for (const text of textsOf('code', 'encrypted', 'invitation', 'damaged', 'doubtful')) {
       if (text.startsWith('p2p:')) continue
       for (const error of [await command(['link', '--', text]), await command(['link', '-'], text)]) {
@@ -160,7 +160,7 @@ describe('typed and pasted download targets', () => {
     assert.equal((await command(['link', '-'])).code, 'usage')
   })
 
-  it('are resolved as file names even if they resemble a secret', async () => {
+  it('resolve to a shared file whose name only resembles a transfer code or a key', async () => {
     const path = join(folder, 'banana-waffle')
     await mkdir(join(path, 'coconut'), { recursive: true })
     await writeFile(join(path, 'coconut', 'fox'), 'recipe')
@@ -175,7 +175,7 @@ describe('typed and pasted download targets', () => {
     await eventually(async () => assert.equal((await ben.command('cat', random)).out, 'random'))
   })
 
-  it('may name the node itself', async () => {
+  it('may name the local node in `link` and `cat`, whereas `browse` and `follow` report that the target is local', async () => {
     for (const name of ['ana', ana.peerId]) {
       assert.match((await ana.command('link', `${name}/Photos/cover.txt`)).out, /name=cover\.txt/)
       assert.equal((await ana.command('cat', `${name}/Photos/cover.txt`)).out, 'cover')
@@ -201,7 +201,7 @@ describe('typed and pasted download targets', () => {
     for (const name of names) assert.match((await ana.command('browse', name)).err, /shares no files|get ROW/)
   })
 
-  it('are recognised as an invitation if they contain one, which `get` refuses', async () => {
+  it('are recognised as group invitations if they contain an invitation link, and `get` then suggests `group join`', async () => {
     for (const text of textsOf('invitation')) {
       assert.equal(
         (await ben.client.request('POST /group/preview', { body: { link: text } })).name,
@@ -215,7 +215,7 @@ describe('typed and pasted download targets', () => {
     }
   })
 
-  it('are never sent as a query, unless they are plain words', async () => {
+  it('are never sent to peers as a search query if they may contain a secret', async () => {
     for (const text of textsOf('code', 'encrypted', 'invitation', 'damaged')) {
       assert.notEqual(classifyInput(text).action, 'search', text)
       for (const words of [['search'], ['want', 'add'], ['dht', 'closest'], ['follow'], ['browse']]) {

@@ -10,7 +10,7 @@ import { SendNodes } from './send-nodes.ts'
 const { signal } = new AbortController()
 const [ALPHA, BETA] = ['Music/Alpha/Disc', 'Music/Beta/Disc']
 
-describe('The download that an update replaces', function () {
+describe('An update of an earlier download', function () {
   this.timeout(90_000)
   let nodes: SendNodes
   let ana: RunningNode
@@ -56,7 +56,7 @@ describe('The download that an update replaces', function () {
     [peerPath, link],
     [link, peerPath]
   ] as const)
-    it(`is the same folder, fetched by ${first.name} and updated by ${second.name}`, async () => {
+    it(`changes only the requested one of two folders with the same name (download target: ${first.name}, update target: ${second.name})`, async () => {
       for (const path of [ALPHA, BETA]) await get(await first(path), merging())
       await publish({ [`${ALPHA}/list`]: 'a2' })
       await get(await second(ALPHA), { update: true })
@@ -64,14 +64,14 @@ describe('The download that an update replaces', function () {
     })
 
   for (const target of [peerPath, link, cid, row])
-    it(`is the same file, fetched and updated by ${target.name}`, async () => {
+    it(`changes only the requested one of two files with the same name (target: ${target.name})`, async () => {
       for (const path of [ALPHA, BETA]) await get(await target(`${path}/list`))
       await publish({ [`${ALPHA}/list`]: 'a2' })
       await get(await target(`${ALPHA}/list`), { update: true })
       assert.deepEqual(await texts(''), ['a2', 'b1'])
     })
 
-  it('is found by its files if its record has no remote path, as in legacy records', async () => {
+  it('identifies the download to replace by its files if the legacy download records have no remote path', async () => {
     for (const path of [ALPHA, BETA]) await get(await peerPath(path), merging())
     await ben.stop()
     const records = join(nodes.folder, 'ben/data/downloads')
@@ -85,7 +85,7 @@ describe('The download that an update replaces', function () {
     assert.deepEqual(await texts(), ['a', 'a2', 'b', 'b1'])
   })
 
-  it('is never a download of another path or author, even if no other download exists', async () => {
+  it('never replaces a folder of the same name that came from another remote path or another peer', async () => {
     const cy = await nodes.start('cy', [ben])
     await publish({ 'Disc/c': 'c' }, 'Disc', cy)
     await get(await link(BETA))
@@ -94,7 +94,7 @@ describe('The download that an update replaces', function () {
     assert.deepEqual(await texts(), ['a', 'a1', 'b', 'b1', 'c'])
   })
 
-  it('may come from another share with the same name only if the user confirms the update', async () => {
+  it("replaces a folder from the peer's other share of the same name only after the user confirms with --yes", async () => {
     for (const name of ['x', 'y']) await publish({ [`${name}/Disc/${name}`]: name }, `${name}/Disc`)
     await get(await link('x/Disc'))
     await assert.rejects(get(await link('y/Disc'), { update: true }), /same name.*--yes/)

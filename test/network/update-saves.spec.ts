@@ -58,12 +58,12 @@ async function assertKept(
 
 describe('A file that the user saves while its download is being updated', () => {
   for (const how of SAVES)
-    it(`becomes a conflict when saved ${how}`, () => assertKept(path => void save(path, TEXT, how)))
+    it(`retains the user's content and is reported as a conflict when saved ${how}`, () => assertKept(path => void save(path, TEXT, how)))
 
-  it('is listed as edited when it already had the new content', () =>
+  it('is reported as edited, not as a conflict, if the user saves it after the update has replaced it', () =>
     assertKept(path => (path.endsWith('small') ? () => save(path, TEXT, 'in place') : undefined), 'edit'))
 
-  it('is restored from the trash if a program had it open and wrote to it', () =>
+  it("retains the user's content if the editor writes through a descriptor that it opened before the file was replaced", () =>
     assertKept(path => {
       const fd = openSync(path, 'r+')
       return () => {

@@ -14,7 +14,7 @@ describe('the warnings of a node', () => {
     await eventually(() => assert.deepEqual(api.status().warnings, []), WITHIN)
   })
 
-  it('are summarised as a count beyond the first 20, and are cleared when the missing path that they report is shared', async () => {
+  it('list 20 missing share paths and a count of the rest, and omit a path once it exists and is shared', async () => {
     await using nodes = await BackupNodes.create()
     const { api } = await nodes.start('ana', {
       shares: Array.from({ length: 22 }, (_, i) => nodes.path(`missing ${i}`))

@@ -132,7 +132,7 @@ describe('A WebSocket listener', function () {
       assert.equal(server.node.peers()[0]!.address.split('/')[2], expected)
     })
 
-  it('refuses an oversized frame at its header, and stops despite a silent socket', async () => {
+  it('closes a connection as soon as a frame header declares an oversized frame, and shuts down without waiting for an idle client', async () => {
     const { server, port } = await startServer()
     assert.match(server.node.status().warnings.join(), /--announce wss/)
     const silent = connect(port, '127.0.0.1').resume()
@@ -163,7 +163,7 @@ describe('Proxy environment variables', () => {
   const via = (host: string, NO_PROXY = '', HTTPS_PROXY = 'proxy:3128') =>
     proxyFor({ host, port: 443 }, { HTTPS_PROXY, NO_PROXY })?.href
 
-  it('exempt domains, ports, subnets and loopback', () => {
+  it('do not apply to loopback addresses, or to the domains, ports and subnets in NO_PROXY', () => {
     for (const list of ['*', 'x, Example.org', '.example.org', '*.example.org', 'a.example.org:443'])
       assert.equal(via('a.example.org', list), undefined, list)
     for (const list of ['', 'ample.org', 'a.example.org:80', '10.0.0.0/8'])

@@ -132,7 +132,7 @@ describe('the distributed word index of real nodes', function () {
     }
   })
 
-  it('filters by the whole query', async () => {
+  it('returns only files that match every word and filter of the query', async () => {
     assert.equal((await far().search({ text: 'zanzibar ext:pdf', strategy: 'index' })).hits.length, 0)
     assert.equal((await far().search({ text: 'zanzibar winter', strategy: 'index' })).hits.length, 0)
     assert.equal((await findInIndex('zanzibar ext:txt size:<1kB')).hit.name, 'zanzibar holiday.txt')

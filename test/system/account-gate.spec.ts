@@ -49,7 +49,7 @@ async function errorOf(call: () => unknown): Promise<NodeError | undefined> {
   }
 }
 
-describe('the gate that admits calls to the API of a node', () => {
+describe('a node that restarts or switches networks', () => {
   let resources: AsyncDisposableStack
   let folder: string
   let daemon: Daemon
@@ -88,7 +88,7 @@ describe('the gate that admits calls to the API of a node', () => {
     }
   }
 
-  it('runs, defers or refuses each method as its gate rule specifies while the node joins a group, for every role', async () => {
+  it('runs, defers or refuses each administrator or guest API call during a group join, as the rule for that method specifies', async () => {
     const guest = daemon.node.asGuest('kim')
     assert.deepEqual(
       Object.keys(guest).sort(),
@@ -120,7 +120,7 @@ describe('the gate that admits calls to the API of a node', () => {
     assert.deepEqual([daemon.node.shares(), daemon.node.wants(), guest.downloads()], [[], [], []])
   })
 
-  it('refuses searches and uploads from accounts while the node joins a group, but still lists the shares', async () => {
+  it('refuses searches and uploads from accounts during a group join, but still lists its shares', async () => {
     const tokens = []
     for (const role of ['admin', 'user', 'viewer']) {
       await daemon.request('POST', '/users', { name: role, password: 'blue danube', role })
@@ -162,7 +162,7 @@ describe('the gate that admits calls to the API of a node', () => {
     await joining.finish()
   })
 
-  it('rejects a pending call with the reason when the node restarts or switches networks', async () => {
+  it('rejects a pending `get` call with a `stopping` error that names the restart or the switch', async () => {
     const target = 'bafkreihdwdcefgh4dqkjv67uzcmw7ojee6xedzdetojuzjevtenxquvyku'.replace('hdw', 'aaa')
     for (const [change, message] of [
       [() => daemon.node.restart(), /is restarting|has restarted/],
@@ -194,14 +194,14 @@ describe('the gate that admits calls to the API of a node', () => {
     await daemon.node.addValues('age', ['7'])
   })
 
-  it('reports that leaving a group was saved even if the restart in the open network fails', async () => {
+  it('reports that `group leave` was saved, even if the node then fails to start in the open network', async () => {
     await daemon.node.group.create('family')
     await writeFile(join(daemon.data, 'blocks.json'), '{')
     const { err } = await daemon.command('group', 'leave')
     assert.match(err, /has stopped: .*the change is saved, and the node will start in the open network/)
   })
 
-  it('shows a group join in progress', async () => {
+  it('reports an unfinished group join in the output of the `group` and `status` commands', async () => {
     const joining = await beginJoin()
     assert.equal((await daemon.command('group')).out, 'open network (a change of network is in progress)\n')
     assert.equal(JSON.parse((await daemon.command('group', '--json')).out).isSwitching, true)
@@ -220,7 +220,7 @@ describe('the gate that admits calls to the API of a node', () => {
       daemon = resources.use(await startDaemon(join(folder, 'small')))
     })
 
-    it('refuses to change the network, and keeps running', async () => {
+    it('refuses to create, join or leave a group, and keeps running', async () => {
       const refuses = async (...words: string[]): Promise<void> => {
         const before = daemon.node.group.current()
         await disk.fill()

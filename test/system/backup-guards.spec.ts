@@ -113,7 +113,7 @@ describe('replication', () => {
     assert.equal(ben.held().length, 1)
   })
 
-  it('makes a peer download a damaged replica again if it cannot rehash, but only while an intact source exists', async function () {
+  it('makes a peer that cannot rehash its damaged replica download it again, unless the original file is damaged too', async function () {
     requires(this, 'POSIX tools')
     const ana = await net.start('ana', FAST)
     const file = content(1_100_000)

@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises'
 import { BackupNodes, HOLDER } from '../network/backup-nodes.ts'
 
 describe('a backup', () => {
-  it('restores every file name and file version from the node key alone, and reports encrypted files that need their share links', async () => {
+  it('restores every version of every unencrypted file from the node key alone, and reports that encrypted files need their share links', async () => {
     await using net = await BackupNodes.create()
     await net.start('ben', HOLDER)
     let ana = await net.start('ana')

@@ -116,7 +116,7 @@ describe(`the web interface of a node among music-sharing peers${chromium === un
     await row(page, 'Meadowlark').waitFor()
   })
 
-  it('corrects a typo in a search, and plays an album with its subfolders in every view', async () => {
+  it('suggests a correction for a misspelled search, and keeps playing the album found while the user switches views', async () => {
     await page.evaluate(`window.keys = {}
       navigator.mediaSession.setActionHandler = function (name, handler) {
         keys[name] = handler
@@ -197,7 +197,7 @@ describe(`the web interface of a node among music-sharing peers${chromium === un
     await button(page, 'Clear').click()
   })
 
-  it('queues three albums, moves one to the front of the queue, and saves each under its artist', async () => {
+  it("queues three albums, lets the user start one first, and saves each album in its artist's folder", async () => {
     for (const i of [1, 2, 3, 4])
       await post(ben, '/downloads', { target: `${cleo.peerId}/Music/Films/${i}.bin` })
     await searchFor(page, 'greatest hits')

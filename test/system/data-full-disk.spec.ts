@@ -55,7 +55,7 @@ describe('When space is freed on a full data disk', function () {
     })
 
   for (const kind of ['follow', 'download'])
-    it(`a ${kind} that was running resumes automatically`, async () => {
+    it(`a transfer that the full disk paused resumes automatically (transfer type: ${kind})`, async () => {
       await using stack = new AsyncDisposableStack()
       const { disk, nodes, ana, ben, folder } = await start(stack)
       for (let i = 0; i < 4; i++) await nodes.write(`Trip/${i}.bin`, randomBytes(1e6))
@@ -77,7 +77,7 @@ describe('When space is freed on a full data disk', function () {
         await eventually(() => assert.equal(ben.node.follows.list()[0]?.state, 'up-to-date'), SOON)
     })
 
-  it('restricted cids learned while the disk was full are persisted without waiting for another write', async () => {
+  it('the node automatically saves its record of the restricted files that it found while the disk was full', async () => {
     await using stack = new AsyncDisposableStack()
     const { disk, data, ana, ben, folder } = await start(stack)
     await ana.node.share(folder, { to: [ben.peerId] })

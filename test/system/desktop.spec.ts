@@ -31,7 +31,7 @@ describe('on a desktop', function () {
   const p2pnode = from(ROOT)
   const status = async () => JSON.parse((await p2pnode('status', '--json')).out)
 
-  it('two double clicks start one node and open its web interface, while --print and --json start none', async () => {
+  it('two concurrent launches start a single node and open its web interface, whereas `open --print` and `open --json` start no node', async () => {
     for (const flag of ['--print', '--json']) assert.equal((await p2pnode('open', flag)).code, 7)
     const both = await Promise.all([p2pnode('open', '--desktop'), p2pnode('open', '--desktop')])
     for (const { code, err } of both) assert.equal(code, 0, err)
@@ -58,7 +58,7 @@ describe('on a desktop', function () {
     }
   })
 
-  it('a data folder of a newer format is left unchanged, and the browser shows why', async () => {
+  it('the launcher refuses a data folder written by a newer p2pnode, and shows the reason in the browser', async () => {
     await mkdir(desktop.data, { recursive: true })
     await writeFile(join(desktop.data, 'format.json'), '{"format":99}')
     const opening = p2pnode('open', '--desktop')
@@ -89,7 +89,7 @@ describe('on a desktop', function () {
     assert.deepEqual([(await fetch(url)).status, (await status()).nickname], [200, 'ana'])
   })
 
-  it('an upgrade of a node without recorded flags keeps the settings that the node reports', async () => {
+  it("`restart --upgrade --yes` preserves the running node's settings even if its command-line flags were not recorded", async () => {
     await p2pnode('start', '--background', '--name', 'ana', '--no-reshare', '--upload-rate', '1MB')
     const settings = async () => (await p2pnode('config', 'show', '--json')).out
     const [before, file] = [await settings(), join(desktop.data, 'api.json')]

@@ -32,7 +32,7 @@ function limitFileSize(bytes: number): Disposable {
 describe(`On a real disk, the error reason${whyNot === undefined ? '' : ` [skipped: ${whyNot}]`}`, function () {
   this.pending = whyNot !== undefined
 
-  it('is disk-low in the doctor report and recipient-disk-full at the sender when the disk is full', async () => {
+  it('is `disk-low` in the `doctor` report of a node with a full disk, and `recipient-disk-full` for a peer that sends it a file', async () => {
     await using stack = new AsyncDisposableStack()
     const { disk, ana, ben, film } = await start(stack)
     await disk.fill()

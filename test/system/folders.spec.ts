@@ -86,7 +86,7 @@ describe('A folder download', () => {
     })
   })
 
-  it("fetches the peer's complete folder for a folder result row, after a partial download", async () => {
+  it('fetches the whole remote folder when given its search result number, even if an earlier download fetched only some files', async () => {
     await using net = await Testnet.start({ nodes: 2, topology: line })
     const [ann, bob] = [net.node(0), net.node(1)]
     const files = { 'a.wav': 'a', 'b.wav': 'b', 'c.mp3': 'c' }
@@ -108,7 +108,7 @@ describe('A folder download', () => {
     assert.deepEqual(await readTree(path), files)
   })
 
-  it('fetches a subfolder of a share by its current cid, or by the cid that p2pnode 0.1.0 gave a folder with many subfolders', async () => {
+  it('fetches a large subfolder both by its current cid and by the different cid that p2pnode 0.1.0 computed', async () => {
     await using net = await Testnet.start({ nodes: 2, topology: line })
     const [ann, bob] = [net.node(0), net.node(1)]
     // The links, of 291 bytes each, exceed the 256 KiB sharding threshold. Version 0.1.0 did not count subfolder links towards

@@ -40,7 +40,7 @@ async function filesIn(root: string, hidden = '.p2pnode-trash'): Promise<Record<
   )
 }
 
-describe('A followed folder', function () {
+describe('A followed folder (a synced local copy of a folder that another node, the author, shares)', function () {
   this.timeout(90_000)
   let nodes: SendNodes
   let ana: RunningNode
@@ -136,7 +136,7 @@ describe('A followed folder', function () {
   })
 
   for (const answer of ['confirm', 'decline'] as const)
-    it(`sums the deletions of successive updates towards the confirmation threshold, across a restart, until the user chooses to ${answer}`, async () => {
+    it(`asks for confirmation when successive updates together delete most files, even across a restart, and lets the user ${answer}`, async () => {
       await follow(Object.fromEntries(Array.from({ length: 30 }, (_, i) => [`part${i % 3}/${i}`, `${i}`])))
       await rename(join(original, 'part0'), join(nodes.folder, 'part0'))
       await becomes()
@@ -171,7 +171,7 @@ describe('A followed folder', function () {
     assert.equal(Object.keys(await filesIn(localCopy)).length, 32)
   })
 
-  it('loses nothing when the share is missing or withdrawn', async () => {
+  it("retains its files when the author's folder goes missing or is no longer shared", async () => {
     await follow({ 'a.txt': 'a' })
     await rename(original, `${original}-away`)
     await ana.node.scan(undefined, { signal })
@@ -216,7 +216,7 @@ describe('A followed folder', function () {
     assert.deepEqual([stateOf(ben).edited, stateOf(ben).conflicts], [[join(localCopy, 'a.txt')], []])
   })
 
-  it('keeps only the latest conflict file, until the user chooses the local or the remote file', async () => {
+  it("saves only the author's latest version beside a locally edited file, until the user chooses between the two", async () => {
     await follow({ 'a.txt': 'a', 'b.txt': 'b' })
     await writeTree(localCopy, { 'a.txt': 'my a', 'b.txt': 'my b', 'own.txt': 'own' })
     await reaches(ben, {
@@ -240,7 +240,7 @@ describe('A followed folder', function () {
     await assert.rejects(ben.node.follows.resolve({ path: 'c.txt', keep: 'mine' }), /has no conflict/)
   })
 
-  it('lists an edited conflict file as an extra file by the time the folder is up to date', async () => {
+  it('lists the saved remote version of a conflicting file under `extra` once the user has edited that version', async () => {
     await follow({ 'a.txt': 'a' })
     await writeTree(localCopy, { 'a.txt': 'mine' })
     await writeTree(original, { 'a.txt': 'second' })
@@ -260,7 +260,7 @@ describe('A followed folder', function () {
     assert.deepEqual(await readdir(localCopy), ['new'])
   })
 
-  it('keeps deleted files with keepDeleted', async () => {
+  it('retains files that the author deletes if `keepDeleted` is set', async () => {
     const target = await share({ 'a.txt': 'a', 'b.txt': 'b' })
     localCopy = (await ben.node.follows.add({ target, keepDeleted: true })).path
     await becomes()
@@ -271,7 +271,7 @@ describe('A followed folder', function () {
   })
 
   for (const order of ['before', 'after'])
-    it(`is saved separately from a download of the same name that arrives ${order} it`, async () => {
+    it(`does not mix its files with a folder of the same name that is downloaded ${order} syncing begins`, async () => {
       await writeTree(join(nodes.folder, 'other/Photos'), { 'received.txt': 'received' })
       const receive = async () =>
         await getSent(ben, (await send(ana, [join(nodes.folder, 'other/Photos')])).code)
@@ -346,7 +346,7 @@ describe('A followed folder', function () {
   })
 
   for (const how of ['moved', 'lost its index', 'has an outdated index'])
-    it(`continues without conflicts in a local copy that ${how}`, async () => {
+    it(`resumes syncing without conflicts if the local copy ${how}`, async () => {
       const target = await follow({ 'a.txt': 'a', 'b.txt': 'b', 'sub/c.txt': 'c' })
       const [data, backup] = [join(nodes.folder, 'ben/data'), join(nodes.folder, 'backup')]
       if (how === 'has an outdated index') {
@@ -373,7 +373,7 @@ describe('A followed folder', function () {
     })
 
   for (const to of ['all', 'ben'])
-    it(`distinguishes local edits from updates after its index is lost and both sides have changed files, when shared with ${to}`, async () => {
+    it(`distinguishes local edits from the author's changes after the index of downloaded files is lost (audience: ${to})`, async () => {
       const files = { 'a.txt': 'a', 'b.txt': 'b', 'both.txt': 'old', 'sub/c.txt': 'c', 'same.txt': 'same' }
       await follow(files, to === 'all' ? to : [ben.peerId])
       await writeTree(localCopy, { 'both.txt': 'mine' })
@@ -395,7 +395,7 @@ describe('A followed folder', function () {
       )
     })
 
-  it('continues in a renamed local copy, but not in a folder that merely contains some identical files', async () => {
+  it('resumes syncing in its renamed local copy, but syncs into a subfolder if the output folder merely contains some identical files', async () => {
     const target = await follow({ 'a.txt': 'a', 'b.txt': 'b', 'c.txt': 'c' })
     const [moved, other] = [join(nodes.folder, 'Holiday'), join(nodes.folder, 'Pictures')]
     await ben.node.follows.remove('Photos')
@@ -423,7 +423,7 @@ describe('A followed folder', function () {
     await becomes()
   })
 
-  it('does not make the author read all shards of a large folder for one change', async () => {
+  it('receives a one-file change without making the author read the entire listing of a large folder', async () => {
     const nameOf = (i: number) => `${i}`.padEnd(150, 'x')
     await follow(Object.fromEntries(Array.from({ length: 1_400 }, (_, i) => [nameOf(i), `${i}`])))
     const nodes = mock.method(IndexReader.prototype, 'directoryNodes')
@@ -446,7 +446,7 @@ describe('A followed folder', function () {
     return await share(files)
   }
 
-  it('continues in the folder given by -o after the author has shared it again', async () => {
+  it('resumes syncing in the existing local copy given by -o after the author recreates the share', async () => {
     await follow({ 'a.txt': 'a', 'b.txt': 'b' })
     await writeTree(localCopy, { 'b.txt': 'mine' })
     const target = await shareAgain({ 'a.txt': 'changed' })
@@ -464,7 +464,7 @@ describe('A followed folder', function () {
     assert.deepEqual(await filesIn(localCopy), { 'a.txt': 'a', 'Music/song.txt': 'song' })
   })
 
-  it('becomes up to date when only part of a moved local copy is selected', async () => {
+  it('becomes up to date when the user moves the local copy and follows the share again with an `only` filter', async () => {
     const target = await follow({ 'a.txt': 'a', 'b.jpg': 'b' })
     const output = join(nodes.folder, 'Holiday')
     await ben.node.follows.remove('Photos')
@@ -473,7 +473,7 @@ describe('A followed folder', function () {
     await becomes()
   })
 
-  it('does not adopt the files of a previously followed folder of the same name whose downloads were cancelled', async () => {
+  it("does not touch the files of an unfollowed folder of the same name, even after that folder's downloads were cancelled", async () => {
     await follow({ 'a.txt': 'a' })
     await ben.node.follows.remove('Photos')
     for (const { id } of ben.node.downloads()) await ben.node.cancel(id)
@@ -484,7 +484,7 @@ describe('A followed folder', function () {
     assert.deepEqual(await filesIn(localCopy), { 'a.txt': 'a' })
   })
 
-  it('reuses its numbered output folder when it is followed again, and does not overwrite outdated files in an unrelated local copy', async () => {
+  it('reuses its "Photos (2)" folder when followed again, and does not overwrite outdated files in a folder that the user copied', async () => {
     await follow({ 'a.txt': 'a', 'b.txt': 'b' })
     const carried = join(nodes.folder, 'Photos from a disk', 'Photos')
     await cp(localCopy, carried, { recursive: true })
@@ -498,7 +498,7 @@ describe('A followed folder', function () {
     await becomes({ 'a.txt': 'a', 'a (2).txt': 'changed', 'b.txt': 'b' })
   })
 
-  it('adds a number to the name of a retained file if a new folder needs that name, and keeps retained files after keepDeleted is turned off', async () => {
+  it('renames a file retained by `keepDeleted` if a new folder needs its name, and preserves retained files after the option is turned off', async () => {
     const target = await share({ a: 'a', b: 'b', c: 'c', d: 'd' })
     localCopy = (await ben.node.follows.add({ target, keepDeleted: true })).path
     await becomes()
@@ -531,7 +531,7 @@ describe('A followed folder', function () {
     assert.deepEqual(stateOf(ben).renamed, [{ name: 'a:b.txt', path: join(localCopy, 'a_b.txt') }])
   })
 
-  it("is not stored if the caller aborts while the peer's files are being listed", async () => {
+  it("is not added if the caller aborts the request while the author's files are being listed", async () => {
     await share({ 'sub/a.txt': 'a' })
     const caller = new AbortController()
     const adding = ben.node.follows.add({ target: `${ana.peerId}/Photos/sub` }, { signal: caller.signal })
@@ -612,7 +612,7 @@ describe('A followed folder', function () {
     )
   })
 
-  it('receives the edits of an author that has lost a version counter which was ahead of its clock', async () => {
+  it("still receives edits after the author loses its folder version counter, even if the counter was ahead of the author's clock", async () => {
     const counter = join(nodes.folder, 'ana', 'data', 'version-seq.json')
     await writeFile(counter, String(Date.now() + 24 * 3_600_000))
     await follow({ 'a.txt': 'a' })
@@ -623,7 +623,7 @@ describe('A followed folder', function () {
     await becomes()
   })
 
-  it('stays private when its share is restricted', async () => {
+  it("is not served to peers outside the audience of the author's restricted share", async () => {
     const target = await follow({ 'a.txt': 'secret' }, [ben.peerId])
     await writeTree(original, { 'b.txt': 'more' })
     await becomes()

@@ -40,7 +40,7 @@ describe('a node in a group', () => {
     ['memory', {}],
     ['TCP', TCP]
   ] as const)
-    it(`lets members search, fetch and sum over ${transport}, and refuses non-members`, async () => {
+    it(`lets members search, download files and sum stored values over ${transport}, and refuses connections from non-members`, async () => {
       await using net = await startGroup(3, 1, options)
       const [founder, member, outsider] = [net.node(0), net.node(1), net.node(2)]
       const { cid } = await shareText(founder, 'holiday.txt', 'x'.repeat(3_000_000))
@@ -93,7 +93,7 @@ describe('a node in a group', () => {
     await node.share(path)
   })
 
-  it('refuses a share request that was queued behind the same restart as a network switch', async () => {
+  it('refuses a share request if that request and a network switch are both waiting for a restart to finish', async () => {
     await using net = await Testnet.start({ nodes: 1 })
     const { folder } = net.node(0)
     const [data, downloads, path] = [join(folder, 'own'), join(folder, 'got'), join(folder, 'secret.txt')]
@@ -142,7 +142,7 @@ describe('a node in a group', () => {
     await other.connect(removed.address)
   })
 
-  it('reports when joining again replaces its invitation, and tells a founder how to revoke the invitation that the founder joined with', async () => {
+  it('tells a founder to rejoin with a new invitation before revoking the one in use, and reports the replacement on rejoining', async () => {
     await using net = await startGroup(1, 0)
     const founder = net.node(0)
     const { link } = await founder.group.invite('bea')
@@ -217,7 +217,7 @@ describe('a node in a group', () => {
     assert.equal((await founder.group.join(link)).isFounder, true)
   })
 
-  it('follows a folder in a group, withholds it after leaving, and catches up after joining again', async () => {
+  it('does not serve a folder synced from a member after leaving the group, and resumes syncing after rejoining', async () => {
     await using net = await startGroup(3, 1)
     const [author, follower, outsider] = [net.node(0), net.node(1), net.node(2)]
     const folder = join(author.folder, 'album')
@@ -264,7 +264,7 @@ describe('a node in a group', () => {
     await eventually(async () => (await group.members())[2]?.confirmations?.confirmed === 1)
   })
 
-  it('refuses to remove the member that stores the last replica of a file until the file is restored, then stops counting that replica', async () => {
+  it('refuses to remove the member that stores the last replica of a file until the user has restored the file', async () => {
     await using nodes = await SendNodes.create()
     const { node } = await nodes.start('ana', [], { dial: true })
     const ben = await nodes.start('ben', [], { dial: true, pledge: '1MB' })

@@ -9,7 +9,7 @@ describe(`LAN trust${ifLan}`, function () {
   const test = perTest()
   skipWithoutLan()
 
-  it('trusts the first private network, but not the same subnet behind another router', async () => {
+  it('is granted to the first private network that the node sees, and withdrawn if that subnet appears behind a different router', async () => {
     // The router is a third host: a node distrusts its own interface for a few seconds after that has changed.
     const net = test.use(await LanNodes.create({ hosts: 3 }))
     await net.lan.ip(0, 'route', 'add', 'default', 'via', '10.77.0.3')

@@ -84,7 +84,7 @@ describe('the scripting reference', function () {
   requires(this, 'a POSIX shell')
   const hasJq = spawnSync('jq', ['--version']).status === 0
 
-  it(`runs a command once after each download${hasJq ? '' : ' (skipped: needs jq)'}`, async function () {
+  it(`contains a working script that runs a command once after each download${hasJq ? '' : ' (skipped: needs jq)'}`, async function () {
     if (!hasJq) this.skip()
     await using folder = await project([])
     await using net = await Testnet.start({ nodes: 2, isolation: 'process' })

@@ -6,7 +6,7 @@ import { requires } from '../support/platform.ts'
 describe('a random sequence of user actions and faults', function () {
   this.timeout(300_000)
 
-  it('never reports false success and neither loses nor exposes anything', async function () {
+  it('never makes a node report a false success, lose data or expose private content', async function () {
     requires(this, 'POSIX file names')
     const counts = await runSequence(fc.readConfigureGlobal().seed!, 10)
     assert.ok(counts.size >= 4, `only these steps ran: ${[...counts.keys()]}`)

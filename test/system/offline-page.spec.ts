@@ -53,7 +53,7 @@ describe(`an offline member's library in the web interface${chromium === undefin
   const row = (name: string) =>
     page.locator('.lines li').filter({ has: page.getByLabel(`Select ${name}`, { exact: true }) })
 
-  it('shows one row for each album or different rip', async () => {
+  it('appears in search results as one row per album, with a separate row for a different encoding of the same album', async () => {
     await searchFor(page, 'larks')
     await page.getByText('last seen').waitFor()
     const names = await page.locator('.line:not(.heading) .name').allTextContents()

@@ -26,7 +26,7 @@ describe('the package', function () {
   requires(this, 'POSIX tools')
   const test = perTest()
 
-  it('runs with only its declared dependencies, as a program under Node 20 and as a library that requires Node 24.15', async function () {
+  it('runs with only its declared dependencies; the program also starts under Node 20, but the library requires Node 24.15', async function () {
     if (!existsSync(join(ROOT, '.git'))) {
       ;(this.test as { title: string }).title += ' [skipped: this is no git checkout]'
       this.skip()

@@ -106,7 +106,7 @@ describe('the web interface', () => {
   const audienceOf = async (name: string): Promise<unknown> =>
     (await sharer.shares()).find(each => each.name === name)?.to
 
-  it('shows the search coverage, finds more results, and keeps a possibly secret query out of the URL', async () => {
+  it('shows how many files were searched, loads more results on request, and omits a query that resembles a secret from the URL', async () => {
     const net = test.use(await Testnet.start({ nodes: 2, isolation: 'process', node: { cachedEntries: 1 } }))
     const [owner, searcher] = net.nodes as [ProcessNode, ProcessNode]
     const names = ['banana-waffle.txt', ...Array.from({ length: 70 }, (_, i) => `${i}/waltz.txt`)]
@@ -245,7 +245,7 @@ describe('the web interface', () => {
     assert.equal(await readFile(join(downloader.folder, 'downloads/mail/letter.txt'), 'utf8'), 'dear friend')
   }).timeout(120_000)
 
-  it('joins the bootstrap node of a pasted command to find the sender', async () => {
+  it('downloads a sent file when the user pastes a `get` command whose --bootstrap address leads to the sender', async () => {
     const path = join(sharer.folder, 'far.txt')
     await writeFile(path, 'from afar')
     const [data, downloads] = [join(sharer.folder, 'far-data'), join(sharer.folder, 'far-downloads')]
@@ -261,7 +261,7 @@ describe('the web interface', () => {
     assert.equal(await readFile(join(downloader.folder, 'downloads/far.txt'), 'utf8'), 'from afar')
   })
 
-  it('asks for the audience of dropped files, lists each file, and does not reshare an unshared file on a later drop', async () => {
+  it('asks who may see files uploaded by drag and drop, and does not change the sharing of earlier uploads', async () => {
     const { page } = await open(sharer)
     const questions: string[] = []
     page.removeAllListeners('dialog').on('dialog', dialog => {
@@ -296,7 +296,7 @@ describe('the web interface', () => {
     await page.getByText('postcard.txt was left out: it does not exist').waitFor()
   }).timeout(120_000)
 
-  it('sends a file dropped on the send area without sharing it, and deletes the temporary file afterwards', async () => {
+  it('sends a drag-and-dropped file with a transfer code without making it searchable, then deletes the temporary upload', async () => {
     const { page } = await open(sharer, 'es-ES')
     await page.getByRole('button', { name: /^node0/ }).waitFor()
     await drop(page.getByRole('button', { name: 'Elegir un archivo' }), 'passport.txt')

@@ -291,7 +291,7 @@ describe(`port mapping${process.platform === 'linux' ? '' : ' (skipped: needs 12
     assert.deepEqual([keeper.obstacle, router.own()], [{ kind: 'tcp-only' }, ['TCP 4801']])
   })
 
-  it('releases the mapping behind double NAT', async () => {
+  it("releases the mapping when the router's external address reveals a second NAT", async () => {
     await refresh(0)
     router.ip = '100.64.0.7'
     await refresh(10)

@@ -127,7 +127,7 @@ describe('Publishing from the command line', function () {
     assert.match(node.printed.err, /papers is still shared/)
   })
 
-  it('keeps the shares of a stopped node offline while `send` runs', async () => {
+  it("does not serve a stopped node's shares while `send` runs on that node's data folder", async () => {
     const stopped = await nodes.start(user)
     await stopped.node.share(await nodes.write('holiday.jpg', 'holiday'))
     await stopped.node.share(await nodes.write('diary.txt', 'diary'), { to: [other.peerId] })
@@ -151,7 +151,7 @@ describe('Publishing from the command line', function () {
     assert.deepEqual(await sharedNames(), ['diary.txt', 'holiday.jpg'])
   })
 
-  it("fetches a share that is restricted to this node's PeerId, although this node is stopped", async () => {
+  it("lets `get` use the stopped local node's identity to fetch a share that is restricted to that node", async () => {
     const stopped = await nodes.start(user)
     await stopped.stop()
     const { path } = await other.node.share(await nodes.write('letter', 'dear you'), { to: [stopped.peerId] })
@@ -161,7 +161,7 @@ describe('Publishing from the command line', function () {
     assert.equal(await readFile(printed.out.trim(), 'utf8'), 'dear you')
   })
 
-  it('withholds a private download after a rename, a copy, a new share and a restart', async function () {
+  it('excludes a privately received file from shares, even after the file is renamed, copied or edited and the node restarts', async function () {
     requires(this, 'file creation times')
     const pub = dirname(await nodes.write('pub/mine.txt', 'also mine'))
     const moved = `${pub}2`
@@ -194,7 +194,7 @@ describe('Publishing from the command line', function () {
     assert.match(await output('share', moved, '--with-private', '--wait'), /pub2 +4 /)
   })
 
-  it('reports which content stays public after `put`, and withholds duplicates of decrypted downloads', async () => {
+  it('warns when unshared or restricted content remains public elsewhere, and excludes copies of a decrypted download from shares', async () => {
     const [listed, put] = [await nodes.write('listed', 'listed'), await nodes.write('put', 'put')]
     await using _node = await started(['start', '--config', await nodes.write('l.yaml', 'share: [listed]')])
     await output('scan')
@@ -239,7 +239,7 @@ describe('Publishing from the command line', function () {
     }
   })
 
-  it('reports at start that a restricted share stays restricted, and in `link` that a cid is blocked', async () => {
+  it('warns that `start --share` does not make a restricted share public, and warns when `link` names a blocked file', async () => {
     const earlier = await nodes.start(user)
     const { path } = await earlier.node.share(await nodes.write('few', 'few'), { to: [other.peerId] })
     await earlier.stop()

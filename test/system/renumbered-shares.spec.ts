@@ -101,14 +101,14 @@ describe('A shared file that is edited in place, keeps its date and is renamed',
     ['at its end', LARGE, LARGE - 128]
   ] as const
   for (const [where, size, offset] of EDITS)
-    it(`has its new content after a scan, if the edit is ${where}`, async () => {
+    it(`is served under a new cid after a scan, if the edit is ${where}`, async () => {
       await using nodes = await SendNodes.create()
       const { ben, bytes, oldCid, cid } = await editAndRename(nodes, size, offset)
       assert.notEqual(cid, oldCid)
       assert.ok(bytes.equals(await readFile((await getSent(ben, cid)).path)))
     })
 
-  it('has its new content once a peer has rejected a block, if the edit is in its middle', async () => {
+  it('is served under a new cid at the latest when a peer rejects a block, if the edit is in the middle of the file', async () => {
     await using nodes = await SendNodes.create()
     const { ana, ben, bytes, path, oldCid, cid } = await editAndRename(nodes, LARGE, BLOCK_BYTES + 10)
     if (cid === oldCid) await assert.rejects(getSent(ben, cid, 5_000))

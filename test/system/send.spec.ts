@@ -41,7 +41,7 @@ describe(`the send and get commands on two machines of a LAN${ifLan}`, function 
     return (await sending.line<{ code: string }>(({ type }) => type === 'code', SOON_MS)).code
   }
 
-  it('need no node, no address and no account', async () => {
+  it("transfer a file with only its transfer code, without a running node or the sender's address", async () => {
     const path = join(folder, 'film')
     const content = Buffer.alloc(20 * 1024 * 1024, 'f')
     await writeFile(path, content)

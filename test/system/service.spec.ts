@@ -94,7 +94,7 @@ describe('p2pnode service', function () {
     return test.skip()
   }
 
-  it('is toggled through the API, keeps the flags of the running node, and preserves the data folder when uninstalled', async function () {
+  it("can be turned on and off through the API, reuses the running node's flags, and preserves the data folder when uninstalled", async function () {
     const [on, off] = [true, false].map(on => JSON.stringify({ available: true, on }))
     assert.deepEqual((await withSystemd(this, SWITCH_SCRIPT)).split('\n'), [
       ...[off, on, 'p2pnode.desktop p2pnode.service p2pnode.service', off, '', on],
@@ -102,7 +102,7 @@ describe('p2pnode service', function () {
     ])
   })
 
-  it('installs a node that restarts after a crash, but not after stop or an invalid flag', async function () {
+  it('installs a systemd unit that restarts the node after a crash, but not after `p2pnode stop` or an invalid flag', async function () {
     const out = await withSystemd(this, SCRIPT)
     const log = await readFile(join(home, 'systemd.log'), 'utf8')
     assert.doesNotMatch(log, /p2pnode\.service:\d+:/, 'what systemd says of a line of the unit')

@@ -16,7 +16,7 @@ const ISOLATED_FLAGS = [
 ]
 
 describe('p2pnode start', () => {
-  it('reports that it is ready, refuses a second node, and keeps its identity after kill -9', async () => {
+  it('reports readiness, refuses a second node on the same data folder, and reuses the PeerId after kill -9', async () => {
     await using resources = new AsyncDisposableStack()
     const folder = await mkdtemp(join(tmpdir(), 'p2pnode-start-'))
     resources.defer(() => rm(folder, { recursive: true, maxRetries: 5 }))

@@ -69,7 +69,7 @@ describe('transfers between real nodes', () => {
       return { ben, cem }
     }
 
-    it('serve a partial folder with its modification times, and fail when no peer has the rest', async () => {
+    it('deliver the files, with their modification times, from a peer that has downloaded only part of a folder', async () => {
       const { ben, cem } = await downloadFromPartialSource(true)
       await eventually(async () => (await bytesDone(cem)) === (await bytesDone(ben)), WITHIN)
       const photos = async (name: string) =>

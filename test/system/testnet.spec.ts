@@ -9,7 +9,7 @@ describe('Testnet', () => {
   const test = perTest()
 
   for (const isolation of ['memory', 'process'] as const) {
-    it(`enforces a partition across dials and a restart, heals it, and lets a signal abort a download (${isolation})`, async () => {
+    it(`keeps partitioned nodes apart until heal(), even across a restart, and aborts get() on a signal (isolation: ${isolation})`, async () => {
       const net = test.use(await Testnet.start({ nodes: 2, isolation, node: { downloadRate: '8KiB' } }))
       const { address } = net.node(0)
       await net.node(0).kill()
@@ -30,7 +30,7 @@ describe('Testnet', () => {
     })
   }
 
-  it('replaces one partition with another, hides files across it, and reconnects a node that was stopped during heal()', async () => {
+  it('hides files between partitioned nodes, lets a new partition replace the old one, and reconnects a node that was offline during heal()', async () => {
     const net = test.use(await Testnet.start({ nodes: 3, node: { dial: true } }))
     const sizes = (): Promise<number[]> =>
       Promise.all(net.nodes.map(async node => (await node.status()).neighbours))
@@ -106,7 +106,7 @@ describe('Testnet', () => {
 describe('the polling helper eventually()', () => {
   const never = (): Promise<never> => new Promise(() => undefined)
 
-  it('needs no options, and returns the result', async () => {
+  it('repeats a check until it returns a truthy value, and returns that value', async () => {
     let calls = 0
     assert.equal(await eventually(() => ++calls > 1 && calls), 2)
   })

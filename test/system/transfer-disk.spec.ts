@@ -125,7 +125,7 @@ describe('a download whose disk is full', () => {
     await eventually(() => downloader.downloads.list()[0]?.state === 'done', { within: 30_000 })
   })
 
-  it('verifies its blocks again if the part file was modified while it was paused', async () => {
+  it('verifies the saved blocks again on resuming if the part file was modified during the pause', async () => {
     await using seed = await startSeed([served(file)])
     await using downloader = await startGetter([seed], { files: disk.files })
     const done = startDownload(downloader, target)

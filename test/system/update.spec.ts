@@ -66,7 +66,7 @@ describe('updating a download', () => {
     })
   })
 
-  it('replaces and removes the files that the author changed, keeps the old files in the trash, and reports the changes', async () => {
+  it("applies and reports the author's changes, and moves replaced and deleted files to the trash", async () => {
     await ben.get({ target: await publish('album', { same: 'same', changed: 'old', 'sub/gone': 'gone' }) })
     await net.write('ben/downloads/album/mine', 'mine')
     const next = await publish('album', { same: 'same', changed: 'new', added: 'added' })
@@ -89,7 +89,7 @@ describe('updating a download', () => {
       if (event.type === 'code') return assert.match(JSON.stringify(event.errors), /p2pnode-trash/)
   })
 
-  it('keeps edited files, and saves the new version beside them once', async () => {
+  it("preserves a locally edited file, and saves the author's version beside it only once across repeated updates", async () => {
     await ben.get({ target: await publish('album', { 'a.txt': 'a1', 'b.txt': 'b1' }) })
     await net.write('ben/downloads/album/a.txt', 'A!')
     await net.write('ben/downloads/album/b.txt', 'B!')
@@ -102,7 +102,7 @@ describe('updating a download', () => {
     assert.deepEqual(await saved(), { files: { 'a.txt': 'A!', 'a (2).txt': 'a2', 'b.txt': 'B!' }, trash: [] })
   })
 
-  it('reports an edited file that the author deleted when a failed update is repeated', async () => {
+  it('reports a conflict for a locally edited file that the author deleted, even when retrying a failed update', async () => {
     await ben.get({ target: await publish('album', { a: 'a1', b: 'b1' }) })
     await net.write('ben/downloads/album/b', 'B!')
     const next = await publish('album', { a: 'a2' })
@@ -127,7 +127,7 @@ describe('updating a download', () => {
     assert.match(err, /so far: 1 replaced, 1 removed; the old files are in .*\.p2pnode-trash/)
   })
 
-  it('counts only the files that are still on disk when it checks for a large deletion', async () => {
+  it('ignores files that the user already deleted when it counts how many files it would remove', async () => {
     const files = Array.from({ length: 50 }, (_, i) => [`part${Math.floor(i / 20)}/${i}`, `${i}`] as const)
     await ben.get({ target: await publish('album', Object.fromEntries(files)) })
     await rm(net.path('ben/downloads/album/part0'), { recursive: true })
@@ -135,7 +135,7 @@ describe('updating a download', () => {
     assert.match(err, /would remove 20 of 30 files/)
   })
 
-  it('removes the duplicate after a plain `get` has saved the new version beside the old one', async () => {
+  it('leaves only the new version of a file if an earlier `get` without --update saved that version beside the old one', async () => {
     await ben.get({ target: await publish('album', { 'a.txt': 'a1' }) })
     const next = await publish('album', { 'a.txt': 'a2' })
     await ben.get({ target: next })
@@ -189,7 +189,7 @@ describe('updating a download', () => {
     assert.deepEqual((await saved()).files, { f0: '0' })
   })
 
-  it('returns to an older version of the same size when that version is requested again', async () => {
+  it("restores a file's earlier content when the author reverts an edit that did not change the size", async () => {
     for (const text of ['one', 'two', 'one']) await update(await publish('a.txt', text))
     assert.deepEqual(await saved(''), { files: { 'a.txt': 'one' }, trash: ['one', 'two'] })
   })
@@ -211,7 +211,7 @@ describe('updating a download', () => {
     assert.deepEqual((await saved()).files, { 'a.jpg': 'a2' })
   })
 
-  it('accepts a conflict that the user resolved by renaming, and preserves the file mode 0600', async function () {
+  it("replaces a file without a new conflict after the user renames the author's version over it, and preserves its mode 0600", async function () {
     requires(this, 'POSIX file modes')
     await ben.get({ target: await publish('album', { 'a.txt': 'a1' }) })
     const path = await net.write('ben/downloads/album/a.txt', 'mine')
@@ -230,7 +230,7 @@ describe('updating a download', () => {
   })
 
   for (const kind of ['file', 'folder'])
-    it(`still tracks a ${kind} after many updates without a change, and lists at most two downloads`, async () => {
+    it(`still replaces a changed ${kind} after 11 updates that changed nothing, and lists at most two downloads`, async () => {
       const version = (text: string) => (kind === 'file' ? publish('a', text) : publish('album', { a: text }))
       const first = await version('one')
       for (let i = 0; i < 11; i++) await ben.get({ target: first, update: true })
@@ -240,7 +240,7 @@ describe('updating a download', () => {
     })
 
   for (const ending of ['a restart', 'cancel'])
-    it(`takes over from an interrupted update after ${ending}`, async () => {
+    it(`replaces or removes the files that an interrupted update wrote (interrupted by: ${ending})`, async () => {
       const slow = await net.start('cem', { rates: { upload: 100_000 } })
       await ben.get({ target: await publish('album', { a: 'a1' }, slow) })
       const stuck = await publish('album', { a: 'a2', extra: 'x', large: randomBytes(3 * MIB) }, slow)
@@ -253,7 +253,7 @@ describe('updating a download', () => {
       assert.deepEqual((await saved()).files, { a: 'a3' }, err)
     })
 
-  it('fetches only the changed block of a file, and nothing of a renamed file', async () => {
+  it('fetches only the changed block of an edited file, and does not fetch a renamed file again', async () => {
     const [disk, photo] = [randomBytes(4 * MIB), randomBytes(100_000)]
     await ben.get({ target: await publish('album', { disk, 'photo.jpg': photo }) })
     const changed = Buffer.concat([disk.subarray(0, MIB), randomBytes(MIB), disk.subarray(2 * MIB)])
@@ -268,7 +268,7 @@ describe('updating a download', () => {
     assert.ok((await readFile(net.path('ben/downloads/album/moved/disk'))).equals(changed))
   })
 
-  it('reuses the blocks of a public share under any name', async () => {
+  it('copies matching blocks from a publicly shared local file instead of fetching them, even if that file has another name', async () => {
     const known = randomBytes(3 * MIB)
     await publish('mine.bin', known, ben)
     const { path } = await ben.get({
@@ -291,7 +291,7 @@ describe('updating a download', () => {
     }
   }
   for (const [what, prepare] of Object.entries(PRIVATE))
-    it(`reuses no blocks of ${what}`, async () => {
+    it(`fetches every block from the peer, although matching blocks exist locally in ${what}`, async () => {
       await mkdir(net.path('ben/downloads'), { recursive: true })
       const secret = randomBytes(2 * MIB)
       await prepare(secret)

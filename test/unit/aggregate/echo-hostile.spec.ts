@@ -161,7 +161,7 @@ describe('an aggregate query (echo algorithm) with malicious nodes', () => {
     })
   }
 
-  it('reports how many nodes it counted from an unverified subtotal', () => {
+  it("accepts a neighbour's subtotal, and reports the nodes that it covers as unverified", () => {
     const { net, outcome } = runWithForgery(({ id }) =>
       anAnswer(id, { subtotal: { nodes: MAX_SUBTOTAL_NODES - 2, figures: [summaryOf('7')] } })
     )
@@ -239,7 +239,7 @@ describe('an aggregate query (echo algorithm) with malicious nodes', () => {
     assert.deepEqual(net.engine(0).drops.toJSON(), { 'unasked-answer': 1, 'unknown-question': 1 })
   })
 
-  it('ignores reports of failed connections to nodes that were counted', () => {
+  it('ignores a reported connection failure if the result includes the nodes at both ends', () => {
     const { net, outcome } = runWithForgery((answer, { keys }) => {
       const [a, b, c] = [keys[0], keys[1], keys[3]] as [string, string, string]
       const failed = [
@@ -253,7 +253,7 @@ describe('an aggregate query (echo algorithm) with malicious nodes', () => {
     assert.deepEqual(net.strikes, [])
   })
 
-  it('lists a limited number of failed connections, and counts the rest', () => {
+  it('lists 64 failed connections individually, and reports only the number of further failures', () => {
     const unknownPeers = Array.from({ length: 64 }, (_, i) => peerId(1_000 + i))
     const { outcome } = runWithForgery((answer, { keys }) => {
       const failed = unknownPeers.map(to => ({ from: keys[2] as string, to, reason: 'silent' as const }))
@@ -344,7 +344,7 @@ describe('an aggregate query (echo algorithm) with malicious nodes', () => {
     assert.deepEqual([outcome.nodes, net.failures(outcome)], [2, [[1, 2, 'declined']]])
   })
 
-  it('omits a neighbour that falsely claims to be counted elsewhere', () => {
+  it('completes without the value of a node that falsely claims to have answered through another neighbour', () => {
     const net: EchoNetwork = new EchoNetwork({
       nodes: 3,
       edges: line(3),

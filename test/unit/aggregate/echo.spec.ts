@@ -108,7 +108,7 @@ describe('an aggregate query (echo algorithm)', () => {
     )
   })
 
-  it('aggregates count, sum, minimum and maximum of several names without extra messages', () => {
+  it('computes the count, sum, minimum and maximum of several named values in one query, with two messages per connection', () => {
     const values = (node: number, name: string) =>
       name === 'a' ? ['1.5', `${-node}`] : name === 'b' && node === 3 ? ['7'] : []
     const net = new EchoNetwork({ nodes: 5, edges: ring(5), values })
@@ -151,7 +151,7 @@ describe('an aggregate query (echo algorithm)', () => {
     assert.equal(net.sent.length, 50 * 2 * edges.length)
   })
 
-  it('can run 50 times concurrently from one initiator, and the 51st query is reported as unsent', () => {
+  it('succeeds 50 times concurrently from one initiator, whose rate limit then blocks the 51st query and reports it as `unsent`', () => {
     const net = new EchoNetwork({ nodes: 3, edges: line(3) })
     const ids = Array.from({ length: 51 }, (_, i) => {
       assert.equal(net.engine(0).rateLimitWaitMs(0) > 0, i === 50)
@@ -177,13 +177,13 @@ describe('an aggregate query (echo algorithm)', () => {
     assert.deepEqual(net.failures(outcome), [[64, 65, 'too-far']])
   })
 
-  it('does not report a connection beyond the hop limit if its far node is counted by another route @slow', () => {
+  it('reports no failure at the hop limit if the next node is reached by another route @slow', () => {
     const net = new EchoNetwork({ nodes: 129, edges: ring(129), latency: () => 1 })
     const outcome = net.runQuestion(0, ['value'], 60_000)
     assert.deepEqual([outcome.nodes, outcome.failed], [129, []])
   })
 
-  it('uses subtotals above 256 nodes, and reports how many nodes are unverified @slow', () => {
+  it('replaces individually signed values with subtotals in a network of over 256 nodes, and reports how many nodes are unverified @slow', () => {
     const run = (nodes: number, options: Partial<EchoOptions> = {}) =>
       new EchoNetwork({ nodes, edges: tree(nodes), ...options }).runQuestion(0)
     const all = run(256)
@@ -212,7 +212,7 @@ describe('an aggregate query (echo algorithm)', () => {
     assert.ok(outcome.trusted > 0)
   })
 
-  it('does not report a connection as failed if the query could not be sent over it but later arrives over it', () => {
+  it('reports no failure if a rate limit stops a node from querying a neighbour that later sends it the same query', () => {
     const names = Array.from({ length: 8 }, (_, i) => `name ${i}`)
     // The values are so long that three contributions become a subtotal, which hides the identity of node 2.
     const values = () => ['9'.repeat(1_000)]
@@ -291,7 +291,7 @@ describe('an aggregate query (echo algorithm) when nodes die', () => {
     assert.ok((outcome?.at ?? 0) < 200, 'nobody waits for the dead')
   })
 
-  it('reports only the first broken connection of a chain, because the nodes behind it are unknown', () => {
+  it('reports only the connection leading to the dead node in a line topology, and omits the nodes beyond it', () => {
     const net = new EchoNetwork({ nodes: 6, edges: line(6), latency: () => 10 })
     const id = net.startQuestion(0)
     net.at(35, () => net.kill(2))
@@ -354,7 +354,7 @@ describe('an aggregate query (echo algorithm) when nodes die', () => {
     assert.ok(net.engines.every(engine => engine.nextDeadline === undefined))
   })
 
-  it('is accepted by a node that declined it over the rate limit, when another neighbour forwards it', () => {
+  it('still includes a node that declined the query from a rate-limited neighbour, if another neighbour forwards the query', () => {
     const net = new EchoNetwork({ nodes: 3, edges: ring(3), latency: (a, b) => (a + b === 1 ? 1 : 30) })
     // Node 0 exhausts its rate limit at node 1.
     for (let i = 0; i < 50; i++) {

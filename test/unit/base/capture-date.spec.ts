@@ -54,7 +54,7 @@ describe('readCaptureDate', () => {
     )
   )
 
-  it('dates a HEIF, JPEG or PNG picture that has only the tag DateTime', async () => {
+  it('reads the date of a HEIF, JPEG or PNG picture whose only EXIF date tag is DateTime', async () => {
     const jpeg = joined(hex('ffd8 ffe1 0036'), 'Exif\0\0', onlyDateTime, Buffer.alloc(20_000))
     const png = joined(
       hex('89504e47 0d0a1a0a'),
@@ -68,7 +68,7 @@ describe('readCaptureDate', () => {
     for (const file of [heif(0), heif(800_000), jpeg, png]) assert.equal(await dateOf(file), date)
   })
 
-  it('dates a video by its Apple creation date tag, or else by its header', async () => {
+  it("reads a video's date from its Apple creation date tag, and falls back to the movie header", async () => {
     const seconds = (date - Date.UTC(1904, 0)) / 1_000
     assert.equal(await dateOf(movie(seconds)), date)
     assert.equal(await dateOf(movie(seconds, apple)), Date.UTC(2021, 2, 4, 8))

@@ -33,13 +33,13 @@ describe('the cover of a folder', () => {
     ['a.pdf, b.pdf, diagram.png', undefined],
     ['Album/1.mp3, Album/cover.jpg, Other/1.mp3', undefined]
   ] as const)
-    it(`${folder ?? 'M/A'} with ${files} is ${expected}`, async () => {
+    it(`is ${expected} for the folder ${folder ?? 'M/A'}, given the files ${files}`, async () => {
       assert.equal(await coverOf(files, folder), expected)
     })
 })
 
-describe('the kind of a folder', () => {
-  it('is derived from its files and disc subfolders', () => {
+describe('the media kind of a folder (audio, image, video or document)', () => {
+  it('is derived from the types of its files, including the files in disc subfolders such as CD1', () => {
     const kindOf = (files: string) =>
       folderKind(
         'A',

@@ -176,7 +176,7 @@ describe('a decimal', () => {
     )
   })
 
-  it('divided by a product of twos and fives always gives an exact quotient', () => {
+  it('is divided without rounding if the divisor has no prime factors other than 2 and 5', () => {
     fc.assert(
       fc.property(anyDecimal, fc.nat({ max: 12 }), fc.nat({ max: 8 }), (dividend, twos, fives) => {
         assert.ok(divideDecimal(dividend, 2 ** twos * 5 ** fives).exact)

@@ -26,7 +26,7 @@ describe('readExif', () => {
     }
   })
 
-  it('finds the date in a HEIC file, and nothing in other files', () => {
+  it('reads the date from a HEIC file, and returns undefined for an unrecognised file or a file without EXIF data', () => {
     const heic = Buffer.concat([Buffer.from('\0\0\0\x18ftypheicExif\0\0..'), cameraJpeg(paint, dated)])
     assert.equal(readExif(heic)?.taken, Date.UTC(2024, 6, 31, 16, 5))
     for (const other of [Buffer.alloc(0), heic.subarray(8), thumbnail])

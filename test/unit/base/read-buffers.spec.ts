@@ -23,7 +23,7 @@ describe('read buffers of TLS sockets', () => {
     assert.ok(first.buffer.detached && second.buffer.detached)
   })
 
-  it('are not freed while they hold a byte for another reader', () => {
+  it('are not freed while any of their bytes has not been copied', () => {
     const bytes = filled()
     assert.deepEqual(move(bytes.subarray(0, 1), bytes.subarray(2)), [1, 3, 4])
     assert.equal(bytes[1], 2)
@@ -37,7 +37,7 @@ describe('read buffers of TLS sockets', () => {
     assert.deepEqual([...pooled, ...current], [1, 2, 3, 4, 5])
   })
 
-  it('are the only buffers freed: an untracked buffer, such as that of a sender in the same process, stays intact', () => {
+  it('are not confused with buffers from other sources, which stay intact after being copied', () => {
     const bytes = Uint8Array.of(1, 2)
     move(bytes)
     assert.deepEqual([...bytes], [1, 2])

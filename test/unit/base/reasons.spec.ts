@@ -26,7 +26,7 @@ describe('error reason codes', () => {
     assert.equal(reasonOf(systemError('ENOENT', 'spawn systemctl')), undefined)
   })
 
-  it('exclude values that are not in REASONS', () => {
+  it("are omitted by problemOf() if the error's `reason` is not listed in REASONS", () => {
     assert.deepEqual(problemOf({ message: 'text', reason: 'toString', code: 'constructor' }), {
       message: 'text'
     })
@@ -45,7 +45,7 @@ describe('error reason codes', () => {
     assert.deepEqual(new NodeError(fault, { cause }).fault, fault)
   })
 
-  it('are set for refused input', () => {
+  it('are attached to the errors for an invalid transfer code, size, rate or address, and for a misplaced secret', () => {
     assert.throws(() => parseSendCode('4821-apricot'), { reason: 'incomplete-code' })
     assert.throws(() => parseSendCode('4821-apricot-fox-qqqqq'), { reason: 'misspelled-code' })
     assert.throws(() => refuseSecrets('text', EXAMPLE_CODE), { reason: 'misplaced-secret' })

@@ -27,7 +27,7 @@ describe('AnnounceBudget', () => {
     assert.equal(budget.take('c', 1, 1_000), 'over-budget')
   })
 
-  it('does not charge a neighbour for bytes that the total budget refused', () => {
+  it("does not reduce a neighbour's allowance when it refuses an announcement because the total budget is spent", () => {
     const budget = new AnnounceBudget(0)
     for (const from of ['a', 'b']) budget.take(from, 128 * KIB, 0)
     assert.equal(budget.take('c', 64 * KIB, 0), 'over-budget')

@@ -46,7 +46,7 @@ describe('ClockSkewEstimate, which reads the timestamps of catalog heads (signed
     })
   }
 
-  it('does not treat a possibly old catalog head as evidence of a slow clock', () => {
+  it('ignores a past timestamp in a head that may be old, but treats a future timestamp as evidence of clock skew', () => {
     const clocks = new ClockSkewEstimate()
     clocks.onHead('ana', NOW - 11 * MINUTE_MS, NOW, false)
     assert.equal(clocks.differenceMs(['ana']), 0)

@@ -30,7 +30,7 @@ describe('RemoteCatalogs', () => {
       assert.deepEqual([catalogue.isComplete(), catalogue.stats().partial], [false, 1])
     })
 
-    it('pulls a catalog only if it fits or its provider is fewer hops away than a cached provider, and reconsiders when space is freed', async () => {
+    it('requests a catalog that does not fit only if its provider is fewer hops away than a cached provider, or once space is freed', async () => {
       const { catalogue } = known({ maxEntries: 100 })
       const receiveHead = async (name: string, count: number, hops: number) => {
         const own = await publishedProvider(name, count)
@@ -46,7 +46,7 @@ describe('RemoteCatalogs', () => {
       assert.deepEqual(wantedOf(catalogue), ['near', 'equal', 'small'].map(peer))
     })
 
-    it('drops a catalog whose delta does not fit, and reports the change', async () => {
+    it('evicts a cached catalog when an announced update makes it too large, and reports the catalog as changed and incomplete', async () => {
       const { store, catalogue } = known({ maxBytes: 800 })
       const ana = await publishedProvider('ana', 3)
       catalogue.onHead(ana.currentHead as SignedHead, 0, peer('ana'), NOW)
@@ -78,7 +78,7 @@ describe('RemoteCatalogs', () => {
       assert.deepEqual([store.count(peer('f')), store.count()], [0, 760])
     })
 
-    it('limits the space for page lists whose catalog pages never arrive, and evicts those lists for pages that do arrive @slow', async () => {
+    it('still caches a real catalog after other providers send huge lists of catalog pages that they never deliver @slow', async () => {
       const { store, catalogue } = known({ maxBytes: 4_100_000 })
       const list = (name: string) => {
         const hashes = Array.from({ length: MAX_PAGES }, (_, i) =>

@@ -128,7 +128,7 @@ describe('the account system of the HTTP API', () => {
     assert.equal(await roleVia('172.18.0.1', 'https'), 'user')
   })
 
-  it('evicts the oldest sessions only of the account that has too many', async () => {
+  it("evicts old sessions of an account that exceeds its session limit, without ending the owner's session", async () => {
     await add('ana', 'viewer')
     const { code } = (await asOwner('POST', '/login/codes')).json()
     const owner = (await api.inject({ method: 'POST', url: '/api/v1/login', payload: { code } })).json().token

@@ -104,7 +104,7 @@ describe('the HTTP API', () => {
     }
   })
 
-  it('returns each list under its plural name', async () => {
+  it('wraps each list in an object with one key, such as `shares` for GET /shares', async () => {
     node.running.push(aDownload())
     for (const name of ['shares', 'entries', 'downloads', 'uploads', 'peers', 'wants']) {
       const { status, json } = await request('GET', `/api/v1/${name}`)
@@ -141,9 +141,9 @@ describe('the HTTP API', () => {
     assert.deepEqual(node.shareList, [])
   })
 
-  describe('refuses', () => {
+  describe('returns an error response for', () => {
     const cases: [string, InjectOptions['method'], string, object | undefined, number, object][] = [
-      ['hops out of range', 'GET', '/api/v1/search?text=a&ttl=9', undefined, 400, { field: 'ttl' }],
+      ['a search whose ttl is out of range', 'GET', '/api/v1/search?text=a&ttl=9', undefined, 400, { field: 'ttl' }],
       ['a search without words', 'GET', '/api/v1/search', undefined, 400, { field: 'text' }],
       [
         'a search text that is too long',
@@ -153,7 +153,7 @@ describe('the HTTP API', () => {
         400,
         { field: 'text' }
       ],
-      ['a relative path', 'POST', '/api/v1/shares', { path: 'music' }, 400, { field: 'path' }],
+      ['a request to share a relative path', 'POST', '/api/v1/shares', { path: 'music' }, 400, { field: 'path' }],
       ['a request without a body', 'POST', '/api/v1/peers', undefined, 400, { code: 'bad-input' }],
       [
         'input that the node rejects',
@@ -163,7 +163,7 @@ describe('the HTTP API', () => {
         400,
         { field: 'text' }
       ],
-      ['the id of an unknown share', 'DELETE', '/api/v1/shares/s9', undefined, 404, { code: 'not-found' }],
+      ['a request to remove an unknown share', 'DELETE', '/api/v1/shares/s9', undefined, 404, { code: 'not-found' }],
       [
         'a download without a source',
         'POST',
@@ -172,7 +172,7 @@ describe('the HTTP API', () => {
         504,
         { code: 'no-source' }
       ],
-      ['browsing an unreachable peer', 'GET', '/api/v1/browse/x', undefined, 504, { code: 'unreachable' }],
+      ['a request to browse an unreachable peer', 'GET', '/api/v1/browse/x', undefined, 504, { code: 'unreachable' }],
       [
         'a body over 64 KiB',
         'POST',
@@ -242,7 +242,7 @@ describe('the HTTP API', () => {
     assert.equal(done.type, 'done')
   })
 
-  it('sorts collected hits by row number, but puts a hit last if all its providers deny having the file', async () => {
+  it('sorts the hits of a JSON search response by result number, but lists a hit last if all its providers deny having the file', async () => {
     node.hits = hitsToOrder()
     const { hits } = (await request('GET', '/api/v1/search?text=a')).json()
     assert.deepEqual(hits, [node.hits[1], node.hits[2], node.hits[0]])
@@ -256,7 +256,7 @@ describe('the HTTP API', () => {
     assert.deepEqual(response.json(), aDownload({ path: '/tmp/x' }))
   })
 
-  it('streams the progress of a download, and why it failed', async () => {
+  it('streams a download as server-sent events that end with `done` or with the error', async () => {
     const headers = { accept: 'text/event-stream' }
     const good = await request('POST', '/api/v1/downloads', { payload: { target: CID }, headers })
     assert.deepEqual(
@@ -301,7 +301,7 @@ describe('the HTTP API', () => {
     assert.equal(events(body).length, 1)
   })
 
-  it('ends a failing stream with a "failed" event, which is distinct from the error event of an EventSource', async () => {
+  it('sends a `failed` event before the final `error` event, whose name EventSource also uses for connection errors', async () => {
     const headers = { accept: 'text/event-stream' }
     const { body } = await request('POST', '/api/v1/downloads', { payload: { target: 'broken' }, headers })
     const data = 'data: {"type":"error","code":"bad-content","message":"wrong bytes"}'
@@ -339,7 +339,7 @@ describe('the HTTP API', () => {
     assert.equal((await request('POST', '/api/v1/leave')).status, 202)
   })
 
-  it('fails readyz but passes healthz while the node cannot report its status', async () => {
+  it('responds with 503 on /readyz and 200 on /healthz while the node cannot report its status', async () => {
     node.status = () => {
       throw new Error('stopped')
     }

@@ -168,7 +168,7 @@ describe('GET content', () => {
       }
     })
 
-    it('grants access only to the content of the ticket', async () => {
+    it('responds with 401 if the ticket is used for another cid, another route or a DELETE request', async () => {
       const query = new URL(await ticketed(CID), server.url).search
       for (const path of [
         `/api/v1/content/${encodeURIComponent(LINK)}${query}`,
@@ -188,14 +188,14 @@ describe('GET content', () => {
       assert.equal(await status(await ticketed(CID), { origin: 'http://elsewhere.example' }), 403)
     })
 
-    it('rejects the ticket after the token changes', async () => {
+    it('rejects the ticket after the server restarts with a new API token', async () => {
       const path = await ticketed(CID)
       await server.close()
       server = await startApi({ node, token: 'a new one', host: '127.0.0.1', port: 0, explicit: true })
       assert.equal(await status(path), 401)
     })
 
-    it('refuses to issue a ticket without the token, or for a search row number', async () => {
+    it('refuses to issue a ticket if the request lacks the API token or names a search result number instead of a cid', async () => {
       const { status } = await request({ authorization: '' }, 'GET', `${PATH}/ticket`)
       assert.equal(status, 401)
       assert.equal((await request({}, 'GET', '/api/v1/content/1/ticket')).status, 400)

@@ -30,7 +30,7 @@ describe('the file routes', () => {
     assert.equal((await api.inject({ method: 'PUT', url, headers: type, payload })).statusCode, 401)
   })
 
-  it('replicate an uploaded file on request', async () => {
+  it('request replicas of an uploaded file if the `replicas` parameter is set', async () => {
     const type = { 'content-type': 'application/octet-stream' }
     const url = '/api/v1/files?path=lake.jpg&replicas=2'
     const response = await api.inject({ method: 'PUT', url, headers: { ...headers, ...type }, payload: 'x' })

@@ -76,7 +76,7 @@ describe('the HTTP API for values and aggregates', () => {
     field: string
   ][] = [
     ['a JSON number, which could lose digits', 'POST', '/values', { values: [12] }, 'values'],
-    ['no values', 'POST', '/values', { values: [] }, 'values'],
+    ['a request to add an empty list of values', 'POST', '/values', { values: [] }, 'values'],
     ['a non-numeric value', 'POST', '/values', { values: ['abc'] }, 'values'],
     ['an empty name', 'POST', '/values', { name: '', values: ['1'] }, 'name'],
     ['a removal without values', 'DELETE', '/values', { name: 'a' }, 'values'],

@@ -40,7 +40,7 @@ describe('a paced connection', () => {
     assert.ok(windowUpdates < frames / 2, `${windowUpdates} answers`)
   })
 
-  it('fails a new stream when the connection closes before the stream is announced', async () => {
+  it('refuses writes to a new stream if the connection closed while the stream was opening', async () => {
     using ends = connected()
     const opening = ends.client.createStream()
     await ends.here.close()

@@ -19,11 +19,11 @@ async function writesOf(...lengths: number[]): Promise<number[][]> {
 }
 
 describe('coalesceWrites', () => {
-  it('sends a header, its content and a ping together', async () => {
+  it('combines consecutive small writes into one batch', async () => {
     assert.deepEqual(await writesOf(12, 5_000, 12), [[12, 5_000, 12]])
   })
 
-  it('sends a large block by itself, in order', async () => {
+  it('writes a 1 MiB block separately from the small writes around it, and preserves their order', async () => {
     assert.deepEqual(await writesOf(12, 12, 2 ** 20, 12), [[12, 12], [2 ** 20], [12]])
   })
 })

@@ -158,7 +158,7 @@ describe('LAN trust on macOS', () => {
   })
 
   describe('with --trust-lan', () => {
-    it('warns of a subnet that matches no local network, and does not advise trusting another', async () => {
+    it('warns if the given subnet matches no local network, without suggesting the `lan trust` command', async () => {
       const laptop = await new Laptop({ router: HOME }).start(['192.168.77.0/24'])
       assert.equal(laptop.trustsPeer, false)
       const warnings = await laptop.warnings()
@@ -190,7 +190,7 @@ describe('LAN trust on macOS', () => {
       'the node restarts': laptop => laptop.start()
     }
     for (const [event, happen] of Object.entries(endings))
-      it(`is temporary, with a warning, and ends when ${event}`, async () => {
+      it(`is granted temporarily with a warning, and is withdrawn when ${event}`, async () => {
         const laptop = await new Laptop({}).start()
         await laptop.pass(120)
         assert.equal(laptop.trustsPeer, true)
@@ -208,7 +208,7 @@ describe('LAN trust on macOS', () => {
       })
 
     for (const savedGateway of [HOME, null])
-      it(`ignores but retains trust that was saved with the gateway ${savedGateway}`, async () => {
+      it(`neither applies nor deletes the saved record of a trusted network (saved router MAC address: ${savedGateway})`, async () => {
         const laptop = await new Laptop({ savedGateway }).start()
         assert.equal(laptop.trustsPeer, false)
         assert.match(await laptop.warnings(), /router's MAC address/)
@@ -241,7 +241,7 @@ describe('LAN trust on macOS', () => {
     })
   })
 
-  it('identifies a network without a gateway by its subnet, but distrusts that subnet behind an unknown router', async () => {
+  it('is granted to a network without a router, and withdrawn if the same subnet later has an unidentified router', async () => {
     const laptop = await new Laptop({ hasGateway: false }).start()
     await laptop.start()
     assert.deepEqual([laptop.trustsPeer, await laptop.warnings()], [true, ''])
@@ -260,7 +260,7 @@ describe('LAN trust on macOS', () => {
   })
 
   for (const router of [HOME, CAFE])
-    it(`does not trust a new connection based on a stale ARP reading (${router})`, async () => {
+    it(`is withheld from a new connection until a stale ARP table has been read again (router MAC address: ${router})`, async () => {
       const laptop = await new Laptop({ router: HOME }).start()
       await laptop.pass(1_000)
       laptop.router = router
@@ -270,7 +270,7 @@ describe('LAN trust on macOS', () => {
       assert.equal(laptop.trustsPeer, router === HOME)
     })
 
-  it('delays new connections in the connection gater until one shared read of the route and ARP tables completes', async () => {
+  it('makes concurrent inbound connections wait for a single read of the route and ARP tables', async () => {
     const laptop = await new Laptop({ router: HOME }).start()
     await laptop.pass(1_000)
     const before = laptop.processes

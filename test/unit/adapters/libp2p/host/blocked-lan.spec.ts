@@ -99,7 +99,7 @@ async function discover(
 }
 
 describe('LAN diagnostics', () => {
-  it('warn once about the macOS permission, until a packet is sent', async () => {
+  it('show one warning about the macOS Local Network permission while discovery cannot send, and clear it once sending succeeds', async () => {
     await using resources = new AsyncDisposableStack()
     let code: string | undefined = 'EHOSTUNREACH'
     const discovery = await discover(resources, 'darwin', [WIFI, IPV6], () => code)
@@ -119,13 +119,13 @@ describe('LAN diagnostics', () => {
     await eventually(() => discovery.warnings().length === 0)
   })
 
-  it('point to the firewall on systems other than macOS, also on a LAN without IPv4', async () => {
+  it('suggest a firewall or VPN as the cause when discovery cannot send on an IPv6-only Linux machine', async () => {
     await using resources = new AsyncDisposableStack()
     const discovery = await discover(resources, 'linux', [IPV6], () => 'EHOSTUNREACH')
     assert.match(discovery.warnings().join(), /from fe80::5 .*firewall or VPN/)
   })
 
-  it('report nothing for a tunnel or an IPv6-only interface beside a working LAN', async () => {
+  it('ignore send failures on a tunnel or an IPv6-only interface while discovery works on another interface', async () => {
     await using resources = new AsyncDisposableStack()
     const codeFor = (from: string): string | undefined => (from === WIFI.address ? undefined : 'EHOSTUNREACH')
     assert.deepEqual((await discover(resources, 'darwin', [WIFI, TUNNEL, IPV6], codeFor)).warnings(), [])

@@ -110,7 +110,7 @@ describe('MdnsSchedule, by RFC 6762,', () => {
     { who: 'on another machine', from: '10.0.0.3' },
     { who: 'on the same machine', from: unfinished.from }
   ]) {
-    it(`still answers a second querier ${who} (section 7.2)`, () => {
+    it(`answers the truncated query of a second querier ${who}, although the first querier already knows this node (section 7.2)`, () => {
       const link = newSchedule()
       link.onQuery(unfinished, 0)
       link.onQuery({ ...unfinished, from }, 0)

@@ -11,7 +11,7 @@ describe('the quota of provider records', () => {
     assert.equal(quota.add('e', 'large'), 'd')
   })
 
-  it('counts a renewed record once, as the newest, and frees the slot of a deleted record', () => {
+  it('treats a renewed record as the newest without using a second slot, and frees the slot of a deleted record', () => {
     const quota = new RecordQuota(2)
     const evicted = ['a', 'b', 'a', 'c'].map(record => quota.add(record, 'one'))
     assert.deepEqual(evicted, [undefined, undefined, undefined, 'b'])

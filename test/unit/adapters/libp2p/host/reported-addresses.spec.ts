@@ -25,7 +25,7 @@ describe('addresses that one peer reports for another', () => {
     { who: 'a peer on this machine', from: '/ip4/127.0.0.1/tcp/1', kept: [LOOPBACK, NAME, PRIVATE, PUBLIC] }
   ]
   for (const { who, from, kept } of cases) {
-    it(`are accepted in ${kept.length} of 4 cases when ${who} reports them`, () => {
+    it(`are filtered from four (loopback, DNS, private, public) to ${kept.length} when ${who} reports them`, () => {
       assert.deepEqual(accepted([LOOPBACK, NAME, PRIVATE, PUBLIC], from), kept)
     })
   }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { multiaddr } from '@multiformats/multiaddr'
 import { dialableAddressGroups } from '../../../../../src/adapters/libp2p/reach/dial-backs.ts'
 
-it('dial-back requests prefer IPv4 to IPv6 addresses, and never include LAN addresses', () => {
+it('the addresses that a peer is asked to dial back list IPv4 before IPv6, and exclude LAN addresses', () => {
   const [lan, six, four] = [
     '/ip4/192.168.1.2/tcp/4801',
     '/ip6/2a00:1::2/tcp/4801',

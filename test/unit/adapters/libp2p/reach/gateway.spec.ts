@@ -37,7 +37,7 @@ it('the default route with the lowest metric wins', () => {
   assert.deepEqual([linux, windows].map(parseDefaultGateway), ['192.168.1.1', '192.168.1.1'])
 })
 
-it('addresses are sorted: default route, public, bridges, loopback', () => {
+it("sortDefaultRouteFirst puts the address in the default gateway's subnet first, then public, other private and loopback addresses", () => {
   const ips = ['192.168.1.20', '11.2.0.1', '192.168.56.1', '127.0.0.1']
   const own = ips.map(address => ({ address, cidr: `${address}/24`, family: 'IPv4' }) as InterfaceAddress)
   const addresses = ips.map(ip => multiaddr(`/ip4/${ip}/tcp/4801`))

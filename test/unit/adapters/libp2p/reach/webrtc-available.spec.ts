@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { isWebRtcAvailable } from '../../../../../src/adapters/libp2p/reach/direct/webrtc-hole-puncher.ts'
 
-it('node-datachannel counts as installed only with its binary', async () => {
+it('isWebRtcAvailable returns true only if both node-datachannel and its native binary package are installed', async () => {
   const binary = `@node-datachannel/${process.platform}-${process.arch}`
   for (const packages of [[], ['node-datachannel'], ['node-datachannel', binary]]) {
     await using folder = await mkdtempDisposable(join(tmpdir(), 'p2pnode-packages-'))

@@ -100,7 +100,7 @@ describe('a request for a single directory node', () => {
     assert.throws(() => encodeFileMessage({ type: 'get-manifest', id: 1, root: ROOT, slots: [256] }), /slots/)
   })
 
-  it('is served from the cache for large nodes, separately from the complete manifest', async () => {
+  it("reuses a large node cached under the same shard path, without affecting requests for all of the folder's nodes", async () => {
     const cache = new InnerNodeCache()
     const folder: ServedFile = { ...unsharded, directoryNode: async () => new Uint8Array(10_000) }
     const node = await cache.directoryNodeAt(folder, [])

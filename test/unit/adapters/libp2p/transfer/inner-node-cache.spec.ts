@@ -31,7 +31,7 @@ describe('InnerNodeCache', () => {
     assert.deepEqual(built, ['a', 'b'])
   })
 
-  it('evicts the least recently used file when full, but never the newest', async () => {
+  it('evicts the least recently used file when full, but retains the newest file even if it alone exceeds the capacity', async () => {
     const [cache, built] = [new InnerNodeCache(100), [] as string[]]
     for (const root of ['a', 'b', 'a', 'c', 'a', 'b']) await cache.innerNodesOf(fileOf(root, 40, built))
     assert.deepEqual(built, ['a', 'b', 'c', 'b'])

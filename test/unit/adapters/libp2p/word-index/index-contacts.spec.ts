@@ -71,7 +71,7 @@ describe('IndexContacts', () => {
     assert.equal(viaLoopback.dialableAddresses(PEER).length, 1)
   })
 
-  it('groups peers by subnet, preferring the observed address', () => {
+  it("derives a peer's subnet from the address of its connection, or from a reported public address if it is not connected", () => {
     const known = contacts({ [REQUESTER]: '/ip4/8.8.8.8/tcp/1' })
     known.add(REQUESTER, ['/ip4/1.1.1.1/tcp/1'])
     known.add(PEER, [PRIVATE, '/ip4/8.8.8.9/tcp/1'])
