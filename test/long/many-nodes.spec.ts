@@ -44,7 +44,7 @@ async function entriesOf(node: TestNode): Promise<number> {
 }
 
 describe(`${NODES} nodes`, () => {
-  it('all drop the entry of a deleted file', async () => {
+  it('all remove a file from their catalogs and search results after its provider deletes it', async () => {
     await using net = await Testnet.start({ nodes: NODES, topology: random(3), seed: 11 })
     const folder = await folderOf(net.node(17), 3, 'orchid')
     await everywhere(net.nodes, async node => (await entriesOf(node)) === 4)

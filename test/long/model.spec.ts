@@ -7,7 +7,7 @@ import { IS_SOAK } from './soak.ts'
 
 const MINUTES = IS_SOAK ? 15 : 0
 
-describe('random user actions and faults', function () {
+describe('nodes under random user actions and faults', function () {
   this.timeout((MINUTES + 30) * 60_000)
 
   itUnprivileged('never report false success and neither lose nor expose anything', async () => {
@@ -26,10 +26,10 @@ describe('random user actions and faults', function () {
   })
 })
 
-describe('random everyday actions', function () {
+describe('nodes under random everyday user actions', function () {
   this.timeout(20 * 60_000)
 
-  it('never cause a deferred change or a confirmation prompt, and leave followers with the same files as the author', async () => {
+  it('never defer a change or ask for confirmation, and keep every copy of a followed folder identical to the original', async () => {
     const why = (await unavailableSteps()).get('fullDisk')
     if (why !== undefined) console.log(`      skipped remount: ${why}`)
     const end = performance.now() + (IS_SOAK ? 10 * 60_000 : 0)
@@ -40,10 +40,10 @@ describe('random everyday actions', function () {
   })
 })
 
-describe('random changes to followed folders', () => {
+describe('nodes under random faults and random changes to followed folders', () => {
   for (const isGroup of [false, true])
     for (const offset of IS_SOAK ? [0, 1, 2] : isGroup ? [] : [0])
-      it(`reach every follower and lose no edit ${isGroup ? 'in a group' : 'in the open network'}, run ${offset + 1}`, async () => {
+      it(`deliver the changes to every follower and lose no edit ${isGroup ? 'in a group' : 'in the open network'}, run ${offset + 1}`, async () => {
         await runSequence(fc.readConfigureGlobal().seed! + offset, IS_SOAK ? 14 : 8, {
           isGroup,
           onlyFollows: true,
@@ -52,7 +52,7 @@ describe('random changes to followed folders', () => {
       })
 })
 
-describe('random restores, replaced devices and moves', () => {
+describe('nodes under random restores, device replacements and moves', () => {
   for (const isGroup of [false, true])
     it(`keep every file that no user deleted ${isGroup ? 'in an album' : 'in a followed folder'}`, async () => {
       await runSequence(fc.readConfigureGlobal().seed!, IS_SOAK ? 12 : 4, {

@@ -54,7 +54,7 @@ describe('a node whose machine moves from Wi-Fi to a cable', () => {
     assert.deepEqual([isOpen(old), isOpen(other)], [false, true])
   })
 
-  it('dials its peers from the new address, and they drop the dead connection to the old address', async () => {
+  it('causes a peer to close the dead connection to its old address by dialling that peer from the new address', async () => {
     const [ann, bob] = [await startHost(), await startHost()]
     const movedPeers = new StaleConnectionPruner({ host: ann })
     movedPeers.start()

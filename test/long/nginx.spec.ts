@@ -21,7 +21,7 @@ const SOON_MS = 60_000
 const UPLOAD_BYTES = 512 * 1024 ** 2
 
 describe(`a node served by nginx under a subpath${NGINX ? '' : ' [skipped: needs nginx]'}`, () => {
-  it('redirects, logs in, and streams events and a large upload', async function () {
+  it('redirects /p2p to /p2p/, accepts a login, and streams events and a large upload without buffering', async function () {
     if (NGINX === undefined) return this.skip()
     await using running = new AsyncDisposableStack()
     const folder = await mkdtemp(join(tmpdir(), 'p2pnode-nginx-'))

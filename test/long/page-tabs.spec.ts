@@ -109,7 +109,7 @@ describe(`the web UI in a browser${chromium === undefined ? ' [skipped: no chrom
     await first.getByText('glacier.txt is now available.').waitFor()
   })
 
-  it("sends text, and refuses a transfer that would use the browser's last connection", async () => {
+  it("sends text by transfer code from two tabs, and refuses a third transfer, which would occupy the browser's last free connection", async () => {
     const first = await openWithoutLocks()
     const [second, third] = [await tabAt(first, ''), await tabAt(first, '')]
     for (const tab of [first, second, third]) {

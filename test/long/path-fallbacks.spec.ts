@@ -34,7 +34,7 @@ describe(`two nodes behind separate NAT routers${ifRouters}`, function () {
     assert.match((await ben.peers()).find(({ peerId }) => peerId === ana.peerId)?.address ?? '', /webrtc/)
   })
 
-  it('fetch by a share link that has only a LAN address, although both LANs use the same private range', async () => {
+  it('transfer a file whose share link contains only a LAN address, although both LANs use the same private address range', async () => {
     await using net = await HomeNodes.create({ homes: ['plain', 'plain'], servers: 1 })
     const server = await net.start({ server: 0 }, 'server')
     const offline = await net.start({ home: 0 }, 'ana')

@@ -110,7 +110,7 @@ describe(`the web UI with media files${chromium === undefined ? ' [skipped: no c
     assert.equal(most, 1)
   })
 
-  it("serves a real PDF to the browser's viewer, but not another file type named .pdf", async () => {
+  it('serves a real PDF as application/pdf, and serves other content named .pdf as application/octet-stream', async () => {
     const headers = async (name: string) => {
       await searchFor(page, name)
       await button(page, `${name}.pdf`).click()
@@ -125,7 +125,7 @@ describe(`the web UI with media files${chromium === undefined ? ' [skipped: no c
     assert.equal((await headers('page'))['content-type'], 'application/octet-stream')
   })
 
-  it('plays by disc and track number, with the embedded cover', async () => {
+  it('plays an album in disc and track order, and shows its embedded cover art', async () => {
     await playAll('Double', 'First')
     await eventually(() => page.evaluate("document.querySelector('.player img')?.naturalWidth === 111"), SOON)
     for (const title of ['Second', 'Third']) {

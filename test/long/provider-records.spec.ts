@@ -52,7 +52,7 @@ describe('provider records in the DHT', () => {
     assert.equal((await late.status()).catalogue.entries, 0)
   })
 
-  it('are withdrawn for a file deleted while the node was stopped, even if no peer is reachable', async () => {
+  it('are withdrawn by a restarted node for files that were deleted while it was stopped, even if no peer is reachable', async () => {
     await using net = await Testnet.start({ nodes: 2, topology: line, node })
     const ann = net.node(0)
     const paths = ['kept.txt', 'deleted.txt'].map(name => join(ann.folder, name))

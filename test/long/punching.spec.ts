@@ -104,7 +104,7 @@ describe(`TCP hole punching${ifRouters}`, () => {
     assert.match(await addressOf(ana, ben), PUNCHED)
   })
 
-  it('reports a router with random ports, and moves a running download to a direct path once the router is replaced', async () => {
+  it("reports that a router's random ports force relaying, and switches to a direct connection when that router is replaced during a download", async () => {
     await using net = await homes('plain', 'random-ports')
     await net.internet.limit(0, 2_000)
     const { ana, ben } = await start(net)

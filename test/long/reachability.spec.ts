@@ -71,7 +71,7 @@ describe(`nodes behind NAT routers${ifRouters}`, () => {
     }
   })
 
-  it('dial back a requester that has a public address, even after their relay has restarted', async () => {
+  it('connect directly to a downloader that has a public address, even after their relay has restarted', async () => {
     await using net = await HomeNodes.create({ homes: ['random-ports'], servers: 2 })
     const server = await net.start({ server: 0 }, 'server')
     const ana = await net.start({ home: 0 }, 'ana', server)
@@ -110,7 +110,7 @@ describe(`nodes behind NAT routers${ifRouters}`, () => {
     assert.equal((await ana.status()).reach.test?.succeeded, true)
   })
 
-  it('do not treat an inbound connection to another address as proof that the announced address is reachable', async () => {
+  it('do not report their announced address as reachable when a peer connects to them at a different address', async () => {
     await using net = await HomeNodes.create({ homes: ['forwarding', 'plain'], servers: 0 })
     const ana = await net.start({ home: 0 }, 'ana', undefined, { announce: ['/ip4/11.2.0.9/tcp/4801'] })
     const bootstrap = [`/ip4/11.2.0.1/tcp/4801/p2p/${ana.peerId}`]

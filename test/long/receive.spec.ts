@@ -104,7 +104,7 @@ describe('p2pnode receive', function () {
     folder
   ]
 
-  it(`reports a full disk and an unmounted one${canMount ? '' : ' [skipped: needs mount namespaces]'}`, async function () {
+  it(`refuses an upload and reports the cause when the destination disk is full or unmounted${canMount ? '' : ' [skipped: needs mount namespaces]'}`, async function () {
     if (!canMount) this.skip()
     const { receiving, url } = await receive(onSmallDisk())
     const disk = `/proc/${receiving.pid}/root${folder}`

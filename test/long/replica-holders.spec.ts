@@ -10,10 +10,10 @@ import { perTest } from '../support/per-test.ts'
 const TIMES = { pollMs: 200, repairAfterMs: 1_500, checkMs: 500, reserveMs: 10_000 }
 const PLEDGE = { size: 100_000_000, forAll: false, peers: [] }
 
-describe('replicated files', () => {
+describe('file replication', () => {
   const test = perTest()
 
-  it('can be found and downloaded after their author is killed', async () => {
+  it('lets peers find and download a file after the node that published it is killed', async () => {
     const node = { pledge: PLEDGE, replicaTimes: TIMES }
     const net = test.use(await Testnet.start({ nodes: 4, node }))
     const author = net.node(0)
@@ -30,7 +30,7 @@ describe('replicated files', () => {
     assert.equal(await sha256Of((await other.get({ target: put.cid })).path), hash)
   })
 
-  it('are readable only with their share link if they are encrypted', async () => {
+  it('makes an encrypted file readable only with its share link', async () => {
     const net = test.use(await Testnet.start({ nodes: 3, node: { pledge: PLEDGE, replicaTimes: TIMES } }))
     const path = join(net.node(0).folder, 'diary.txt')
     await writeFile(path, 'dear diary, '.repeat(200_000))
@@ -49,7 +49,7 @@ describe('replicated files', () => {
     assert.match(got.path, /diary\.txt$/)
   })
 
-  it('survive a kill and restart of the peer that stores them, without being sent again', async () => {
+  it('does not send a file again after the peer that stores its replica is killed and restarted', async () => {
     const net = test.use(await Testnet.start({ nodes: 2, node: { pledge: PLEDGE, replicaTimes: TIMES } }))
     const [author, holder] = net.nodes as [TestNode, TestNode]
     const folder = join(author.folder, 'tapes')
@@ -73,7 +73,7 @@ describe('replicated files', () => {
     assert.equal(await sha256Of(join(path, 'b', 'side.flac')), hash)
   })
 
-  it('make `put` fail if they change before replication finishes, and are accepted by the next `put`', async () => {
+  it('fails if the file changes while `put` is running, and succeeds when `put` is run again', async () => {
     const rates = { upload: 400_000 }
     const net = test.use(
       await Testnet.start({ nodes: 2, node: { pledge: PLEDGE, replicaTimes: TIMES, rates } })
@@ -93,7 +93,7 @@ describe('replicated files', () => {
     assert.equal((await net.node(0).put({ path, replicas: 1 })).size, 'a third'.length)
   })
 
-  it('exist on other nodes once reported as handed over, even if their node is killed during the handover', async () => {
+  it('leaves at least as many files on peers as a departing node reported handed over, even if that node is killed midway', async () => {
     const net = test.use(await Testnet.start({ nodes: 3, node: { replicaTimes: TIMES, pledge: PLEDGE } }))
     const [leaving, ...others] = net.nodes as [TestNode, ...TestNode[]]
     const folder = join(leaving.folder, 'album')
@@ -118,7 +118,7 @@ describe('replicated files', () => {
     for (const cid of [...replicatedCids].slice(0, 5)) await others[0]?.get({ target: cid })
   })
 
-  it('reach a new holder before its space reservation expires, even if the holder named as the source is dead', async () => {
+  it('delivers a file to a new replica host on the first attempt, even if the existing replica host has just been killed', async () => {
     // With the default polling interval, the author has not yet noticed that the holder is dead.
     const node = { pledge: PLEDGE, replicaTimes: { reserveMs: 20_000 } }
     const net = test.use(await Testnet.start({ nodes: 2, node }))
@@ -139,12 +139,12 @@ describe('replicated files', () => {
     assert.equal(acceptedAt.size, 1)
   }).timeout(60_000)
 
-  it('all survive when half of the nodes are killed one by one', async () => {
+  it('loses no file when half of the nodes are killed one by one', async () => {
     const churn = { nodes: 6, files: 6, copies: 2, size: 1_500_000, left: 3, seed: 4 }
     await survivesChurn({ ...churn, isolation: 'memory' })
   }).timeout(180_000)
 
-  it('are reported as missing if their handover to other nodes times out', async () => {
+  it('lists a file as missing when a departing node cannot hand it over to a peer within the time limit', async () => {
     const net = test.use(
       await Testnet.start({ nodes: 2, node: { pledge: PLEDGE, rates: { upload: 10_000 } } })
     )

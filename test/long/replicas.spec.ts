@@ -29,7 +29,7 @@ describe('four processes that hold replicas for each other', () => {
       node: { pledge: { size, forAll: false, peers: [] }, replicaTimes: { pollMs: 1_000 } }
     })
 
-  it('make three replicas of a 1 GB file that its author sends once, and warn when all are lost', async () => {
+  it('make three replicas of a 1 GB file while its owner uploads at most 1.3 GB, and warn the owner when every copy is lost', async () => {
     await using net = await start()
     const [author, ...holders] = net.nodes as [ProcessNode, ...ProcessNode[]]
     const path = join(author.folder, 'film.mov')

@@ -42,7 +42,7 @@ describe('a download', () => {
   const start = async () => test.use(await Testnet.start({ nodes: 2 }))
 
   for (const isInShare of [false, true]) {
-    it(`keeps the cid of a folder with renamed files, and withdraws that cid after an edit, ${isInShare ? 'inside a share' : 'by itself'}`, async function () {
+    it(`reshares a folder under its original cid despite sanitized file names, until a file is edited, when the folder is saved ${isInShare ? 'inside a share' : 'by itself'}`, async function () {
       requires(this, 'POSIX file names')
       const net = await start()
       const { link, cid } = await shared(net.node(0), 'songs', ODD)
@@ -70,7 +70,7 @@ describe('a download', () => {
     })
   }
 
-  it('reports files that it skips or saves beside an older version, and creates no duplicates', async () => {
+  it('reports each file that it skips or renames because the name is taken, and saves no further copy when it is repeated', async () => {
     const net = await start()
     const getter = net.node(1)
     const { link: target } = await shared(net.node(0), 'report', { 'figures.csv': 'new', 'text.md': 'text' })
@@ -87,7 +87,7 @@ describe('a download', () => {
     assert.equal((await readTree(path))['figures.csv'], 'new')
   })
 
-  it('charges small files to the rate limit by their size', async () => {
+  it('completes under a very low rate limit if its files are tiny, because only their actual size counts against the limit', async () => {
     const net = test.use(await Testnet.start({ nodes: 2, node: { rates: { download: 1 } } }))
     const tree = { a: '1', b: '2', c: '3', d: '4' }
     const { link } = await shared(net.node(0), 'small', tree)
@@ -124,7 +124,7 @@ describe('a download', () => {
     assert.deepEqual(await readTree((await getter.get({ target })).path), { a: 'a' })
   })
 
-  it('stays private inside a public share, also after an edit and a restart', async () => {
+  it('does not publish a private file that it saves inside a public share, even after the file is edited and the node restarts', async () => {
     const net = await start()
     await shared(net.node(1), 'downloads', { 'pay/may.txt': 'mine', 'pay/same.txt': 'same' })
     const path = await writeTree(join(net.folder, 'pay'), { 'may.txt': 'private', 'same.txt': 'same' })
@@ -146,7 +146,7 @@ describe('a download', () => {
     assert.deepEqual(await readTree((await net.node(1).get({ target: link })).path), tree)
   })
 
-  it('is decrypted even after its caller disconnects and the node restarts, and then discards the key', async () => {
+  it('decrypts an encrypted file even after the client disconnects and the node restarts, and then deletes the stored key', async () => {
     const net = await start()
     const [key, plain] = [randomBytes(32), randomBytes(3 * MIB + 5)]
     const { cid, addresses } = await shared(
@@ -180,7 +180,7 @@ describe('a download', () => {
     )
   })
 
-  it('of a replica obeys the rate limit, is not listed, and resumes after a restart', async function () {
+  it('that fetches a replica for a peer obeys the rate limit, stays out of the download list, and resumes after a restart', async function () {
     requires(this, 'POSIX file names')
     const node = { pledge: { size: 100 * MIB, forAll: true, peers: [] }, replicaTimes: { pollMs: 100 } }
     const net = test.use(await Testnet.start({ nodes: 2, node }))

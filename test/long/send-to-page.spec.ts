@@ -8,7 +8,7 @@ import { button, GroupPages, inspect } from '../support/group-pages.ts'
 const chromium = await findChromium()
 
 describe(`sending to a device from the web UI${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, () => {
-  it('offers a file to a member, who declines it, then chooses to always accept, then revokes that choice', async function () {
+  it("lets the recipient decline an offered file, choose to always accept the sender's files, and revoke that choice", async function () {
     if (chromium === undefined) return this.skip()
     await using resources = new AsyncDisposableStack()
     const pages = await GroupPages.start(chromium, resources)

@@ -4,8 +4,8 @@ import { eventually } from '../../src/testnet/index.ts'
 import { BackupNodes, WITHIN } from '../network/backup-nodes.ts'
 import { SlowLink } from '../support/slow-link.ts'
 
-describe('a 128 kbit/s network link', () => {
-  it('carries a folder download without reconnecting, and a dead peer is still detected', async () => {
+describe('a node on a 128 kbit/s network link', () => {
+  it('downloads a folder without reconnecting, and disconnects from the provider once the link stops carrying data', async () => {
     await using net = await BackupNodes.create()
     await net.write('album/large.bin', randomBytes(1_100_000))
     await net.write('album/small.bin', randomBytes(600_000))

@@ -162,7 +162,7 @@ describe('p2pnode start', function () {
       assert.equal((await cli('status')).code, 0)
     })
 
-    it('reports not-running after kill -9, and restarts with the same identity and shares', async () => {
+    it("restores the node's identity and shares after kill -9; until then, `status` fails with not-running", async () => {
       const path = join(folder, 'poem.txt')
       await writeFile(path, 'roses are red')
       const before = await start('ann')
@@ -262,7 +262,7 @@ describe('p2pnode start', function () {
       assert.match(error.message as string, /the port is in use/)
     })
 
-    it('to share a missing path, but warns and shares the other paths', async () => {
+    it('a --share path that does not exist with only a warning, and still shares the other paths', async () => {
       const existing = join(folder, 'there')
       await mkdir(existing)
       await writeFile(join(existing, 'a.txt'), 'a')

@@ -55,7 +55,7 @@ function probe(path: string): Tags {
 }
 
 describe('music tags', () => {
-  it(`agree with ffprobe, and are not parsed again after a restart${hasFfmpeg ? '' : ' [skipped: needs ffmpeg and ffprobe]'}`, async function () {
+  it(`appear in search results with the values that ffprobe reads, and are not parsed again after a restart${hasFfmpeg ? '' : ' [skipped: needs ffmpeg and ffprobe]'}`, async function () {
     if (!hasFfmpeg) this.skip()
     await using net = await Testnet.start({ nodes: 2, topology: line, isolation: 'process' })
     const music = await writeFiles(join(net.node(0).folder, 'Music'), { 'notes.txt': 'no music' })

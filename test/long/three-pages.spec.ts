@@ -57,7 +57,7 @@ describe(`the web UIs of three nodes${chromium === undefined ? ' [skipped: no ch
     await page.keyboard.press('Enter')
   }
 
-  it("show how a query spreads and which nodes have hits, and map the nodes' values", async () => {
+  it('show on the network map how a query spreads, which nodes have results, and the number that each node stores', async () => {
     const path = join(sharer.folder, 'iceland.txt')
     await writeFile(path, 'cold')
     await sharer.share(path)
@@ -155,7 +155,7 @@ describe(`the web UIs of three nodes${chromium === undefined ? ' [skipped: no ch
     assert.equal(await cancel.count(), 0)
   })
 
-  it('request replicas, show their holders, and let a holder delete its replica', async () => {
+  it('let a user request replicas of a file and see which peer stores one, and let that peer delete its replica', async () => {
     const path = join(requester.folder, 'thesis.pdf')
     await writeFile(path, 'three years')
     await requester.share(path)

@@ -18,7 +18,7 @@ describe(`a transfer of ${SIZE_MIB} MiB between processes`, () => {
   it('bans and reports a source that sends corrupt blocks, and ends with the correct file', () =>
     sourceSendsCorruptBlocks(test, SIZE))
 
-  it('resumes automatically after each of three kill -9, and refetches at most 16 MiB', async () => {
+  it('resumes automatically all three times that the downloader is killed and restarted, and refetches at most 16 MiB', async () => {
     const losses = await getterDies(test, SIZE, BYTES_PER_SECOND, [0.3, 0.6, 0.9])
     console.log(`      fetched again: ${losses.map(loss => `${(loss / 1048576).toFixed(1)} MiB`).join(', ')}`)
   })

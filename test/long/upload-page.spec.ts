@@ -127,7 +127,7 @@ describe(`the upload page${chromium === undefined ? ' [skipped: no chromium in P
     assert.ok(other.equals(await readFile(join(inbox, 'film.mp4'))))
   })
 
-  it('saves a photo only once if the response is lost or the photo is picked again', async () => {
+  it('creates no duplicate of a photo when the upload response is lost or the user selects the photo again', async () => {
     await open()
     await writeFiles(phone, { 'a.jpg': 'photo' })
     const taken = new Date(2020, 1, 2)
@@ -174,7 +174,7 @@ describe(`the upload page${chromium === undefined ? ' [skipped: no chromium in P
     assert.deepEqual(await saved(), ['a.jpg', 'c.jpg'])
   })
 
-  it('shows a notice when its address has expired', async () => {
+  it('reports that its URL has expired and disables the file chooser once the expiry time passes', async () => {
     await open({ expiresInMs: 600_000 })
     await page.clock.fastForward(600_000)
     await shows('This address has expired')

@@ -23,10 +23,10 @@ const REFUSED = [
   ['POST', '/leave']
 ]
 
-describe('an account in the web UI', () => {
+describe('a view-only account in the web UI', () => {
   const test = perTest()
 
-  it("lets a viewer see the node's state, but refuses all actions", async function () {
+  it("sees the node's shares without any action buttons, and receives HTTP 403 for API requests outside its role", async function () {
     const chromium = await findChromium()
     if (chromium === undefined) {
       if (this.test) this.test.title += ' [skipped: no chromium, chromium-browser or google-chrome in PATH]'

@@ -97,7 +97,7 @@ describe('non-administrator accounts', () => {
     }
   })
 
-  it("can list this node's restricted shares, and read them with the user role", async () => {
+  it("can list this node's restricted shares with the viewer role, and can read those shares' files with the user role", async () => {
     const cid = await share(ana, 'family.txt', [ben.peerId])
     assert.match((await viewer.call('GET', 'shares')).text, /family\.txt/)
     assert.equal((await user.call('GET', `content/${cid}`)).text, 'text of family.txt')
@@ -117,7 +117,7 @@ describe('non-administrator accounts', () => {
     assert.equal((await viewer.call('GET', `content/${publicCid}?ticket=${ticket}`)).status, 403)
   })
 
-  it("cannot use the owner's search result rows, saved searches or private downloads", async () => {
+  it("cannot open the owner's search results by row number, or delete the owner's saved searches or private downloads", async () => {
     const guest = await owner.account('eva', 'user')
     await owner.call('GET', 'search?text=public&timeoutMs=50')
     assert.equal((await guest.call('GET', 'content/1')).status, 400)
@@ -181,7 +181,7 @@ describe('non-administrator accounts', () => {
     )
   })
 
-  it('have their downloads by transfer code and their saved searches hidden from other accounts', async () => {
+  it('cannot see the saved searches of another account, or the downloads that it started with a transfer code', async () => {
     const { json } = await user.call('POST', 'downloads', { target: await codeFor(ben, 'for-cem.txt') })
     await user.call('POST', 'wants', { text: 'for-cem' })
     await until(async () => (await user.call('GET', `content/${json.cid}`)).text === 'text of for-cem.txt')
@@ -202,7 +202,7 @@ describe('non-administrator accounts', () => {
     assert.equal(json.path, join(minutes.path, '../../from accounts/shared'))
   })
 
-  it('cannot merge a folder into a share with a saved search', async () => {
+  it('receive a folder that their saved search downloads under "from accounts", so it cannot merge into a share of the same name', async () => {
     await owner.call('PUT', 'files?path=agenda.txt', 'agenda')
     const { id, path } = await ben.node.share(dirname(await nodes.write('other/shared/extra.txt', 'extra')))
     await ben.node.scan(id, { signal })

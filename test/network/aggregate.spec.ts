@@ -18,7 +18,7 @@ const AMPLE_MS = 120_000
 const onTcp = { listen: ['/ip4/127.0.0.1/tcp/0'] }
 
 describe('an aggregate query to the whole network', () => {
-  it('returns the exact sum from any node, with two messages per neighbour link, as links are added', () =>
+  it('returns the exact sum whichever node starts it, and costs two messages per neighbour link, in increasingly connected topologies', () =>
     assertSumsAsLinksAreAdded(10, AMPLE_MS))
 })
 
@@ -154,7 +154,7 @@ describe('an aggregate query to a network with failures', () => {
     })
   })
 
-  it('immediately reports a node with aggregates disabled as missing, and is refused on that node', async () => {
+  it('immediately lists a node that has disabled aggregates as missing, and fails if that node starts the query', async () => {
     await using net = await Testnet.start({ nodes: 2 })
     const off = await net.add([0, 1], { aggregate: false })
     await eventually(async () => (await off.status()).neighbours === 2)

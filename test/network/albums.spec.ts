@@ -53,7 +53,7 @@ describe('a photo album', function () {
     assert.ok((await read(ben.node.asGuest('guest'), large!)).equals(photos[0]!))
   })
 
-  it("lists all members' pictures by date, even after a member is removed, and denies access to non-administrators", async () => {
+  it("lists all group members' photos by date, still lists a removed member's photos, and denies access to non-administrator accounts", async () => {
     await using net = await SendNodes.create()
     const ana = await net.start('ana', [], { reshare: false })
     await ana.node.group.create('family')

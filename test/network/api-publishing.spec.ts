@@ -49,7 +49,7 @@ describe('publishing through the API', () => {
     return await caller.call('POST', `drops/${id}/share`, { to })
   }
 
-  it('resumes an upload at its offset, saves it once, and publishes no part of a cancelled one', async () => {
+  it('resumes a partial upload at the stored offset, saves no duplicate on a retry, and publishes nothing from a cancelled upload', async () => {
     await using app = buildApi({ node: ana.node, token: 't' })
     const put = async (id: string, more = {}, payload = '') => {
       const headers = {
@@ -93,7 +93,7 @@ describe('publishing through the API', () => {
     }
   })
 
-  it('shares each dropped item separately, without secrets or the files of an earlier upload of the same name', async () => {
+  it('creates one share per item of a drag-and-drop upload, leaving out secrets and the files of an earlier upload with the same name', async () => {
     await drop(['trip/old.txt'], 'all')
     await withdrawAll()
     assert.equal((await drop(['.p2pignore', 'trip/draft.txt'], 'all')).status, 400)
@@ -109,7 +109,7 @@ describe('publishing through the API', () => {
     )
   })
 
-  it('keeps dropped files with a restricted audience out of public shares', async () => {
+  it('never exposes a drag-and-drop upload through a public share when the upload has a restricted audience', async () => {
     await rm((await drop(['scan.txt'], 'all')).json.paths[0])
     assert.equal((await drop(['scan.txt'], [ben.peerId])).status, 200)
     assert.deepEqual(await announced(), [])
@@ -120,7 +120,7 @@ describe('publishing through the API', () => {
     assert.ok(!(await announced()).includes('tax.txt'))
   })
 
-  it('does not publish dropped files that are withdrawn or restricted, even if a parent folder is shared', async () => {
+  it('does not publish a restricted drag-and-drop upload after it is unshared, even if a parent folder is then shared publicly', async () => {
     const { downloads } = ana.node.status()
     await drop(['salary.txt', 'clinic/scan.txt'], 'lan')
     await withdrawAll()
@@ -138,14 +138,14 @@ describe('publishing through the API', () => {
     )
   })
 
-  it('does not store dropped files that it excludes from sharing, except ignore files', async () => {
+  it('discards the secrets and hidden files in a drag-and-drop upload, but saves its .p2pignore file', async () => {
     const files = ['main.c', '.env', '.git/config', 'keys/id_rsa', '.p2pignore'].map(name => `app/${name}`)
     const { json } = await drop(files, 'all')
     const kept = await readdir(json.paths[0], { recursive: true })
     assert.deepEqual(kept.sort(), ['.p2pignore', 'keys', 'main.c'])
   })
 
-  it('reports which files dropped for a restricted audience are already public', async () => {
+  it('reports which files of a restricted drag-and-drop upload are already shared publicly', async () => {
     await drop(['menu.txt', 'cafe/map.txt'], 'all')
     // A public drop returns before its files are hashed.
     await until(async () => (await announced()).join() === 'map.txt,menu.txt')
@@ -162,7 +162,7 @@ describe('publishing through the API', () => {
     assert.deepEqual((await api.call('DELETE', 'users/eva')).json.stillShared, [kept, added])
   })
 
-  it('changes an audience in one step, and keeps excluded files excluded', async () => {
+  it('changes the audience of a reshared download without making it briefly public or publishing files that the user added to it', async () => {
     const album = await ben.node.share(dirname(await nodes.write('album/song.txt', 'song')))
     await ben.node.scan(album.id, { signal })
     const { path } = await getSent(ana, (await ben.node.link(album.path)).link)
@@ -179,7 +179,7 @@ describe('publishing through the API', () => {
     assert.deepEqual(await announced(), ['song.txt'])
   })
 
-  it('neither lists, shares nor retains a previewed file, but shares the file once it is downloaded', async () => {
+  it('creates no download, share or permanent copy for a previewed file, but shares the file once the user downloads it', async () => {
     const { id, path } = await ben.node.share(await nodes.write('film.txt', 'film'.repeat(600_000)))
     await ben.node.scan(id, { signal })
     const { link: target } = await ben.node.link(path)

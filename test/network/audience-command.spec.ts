@@ -58,7 +58,7 @@ describe('share --to for an existing share', () => {
     assert.deepEqual(await answering('y'), [0, 'all'])
   })
 
-  it('keeps the share and its followers, and applies the other flags', async () => {
+  it("changes the audience and applies --tags without changing the share's id or interrupting a peer that follows the folder", async () => {
     const { id } = await current()
     const follower = await nodes.start('cy', [], {
       listen: ['127.0.0.1:0'],
@@ -87,7 +87,7 @@ describe('share --to for an existing share', () => {
     await eventually(() => existsSync(join(path, 'next.txt')), SOON)
   })
 
-  it('is refused for a subfolder, a missing --to or an unchanged audience, and through POST /shares', async () => {
+  it('exits with 2 if the path is a subfolder or no new audience is given, and POST /shares cannot change the audience either', async () => {
     for (const words of [[join(notes, 'old'), '--to', 'all'], [notes], [notes, '--to', ben]]) {
       const { code, err } = await ana.command('share', ...words, '--yes')
       assert.equal(code, 2)

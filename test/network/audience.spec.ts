@@ -84,7 +84,7 @@ describe('Files never reach an unintended audience', () => {
     assert.deepEqual(await publishedNames(), ['menu.txt'])
   })
 
-  it('when the second node (used for transfers outside the group) has received them', async () => {
+  it('when they are copied into a share after the auxiliary node for transfers outside the group received them privately', async () => {
     await copyFile(
       await receive(await nodes.start('outside', [], { data: inData('outside') })),
       join(papers, 'copy.txt')
@@ -169,7 +169,7 @@ describe('Files never reach an unintended audience', () => {
     assert.doesNotMatch(warnings(), /another network/)
   })
 
-  it("when they are newer than a restored backup, except in the node's own subfolder of a group folder", async () => {
+  it("when a group backup is restored: newer files need the user's confirmation, unless they are in the node's own part of a group folder", async () => {
     const backup = join(nodes.folder, 'family.key')
     await ana.node.group.create('family')
     const { own } = await ana.node.groupFolders.create('Holiday')
@@ -184,7 +184,7 @@ describe('Files never reach an unintended audience', () => {
     assert.deepEqual(await publishedNames(), ['beach.jpg', 'essay.txt', 'menu.txt'])
   })
 
-  it('when a group backup has an ordinary name, or an earlier release has published it', async () => {
+  it('when a share contains a group backup under an ordinary file name, even if that backup was published before', async () => {
     const backup = join(nodes.folder, 'family.key')
     await ana.node.group.create('family')
     await ana.node.group.backup(backup)

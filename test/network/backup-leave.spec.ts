@@ -18,7 +18,7 @@ describe('the `leave` command, which hands files over to peers,', () => {
   const namesIn = (out: string): string[] =>
     (JSON.parse(out) as { leftOut: LeftOut[] }).leftOut.map(({ path }) => basename(path)).sort()
 
-  it('relies on no replica that is corrupt or on a dead peer, and hands over the replicas stored for other nodes', async function () {
+  it('does not count a replica that is corrupt or on a dead peer, and also hands over replicas that it stores for other nodes', async function () {
     requires(this, 'POSIX tools')
     const ben = await net.start('ben', HOLDER)
     const ana = await net.start('ana')
@@ -65,7 +65,7 @@ describe('the `leave` command, which hands files over to peers,', () => {
     ])
   })
 
-  it('accepts another provider as a replica only if its file is verified, and replicates single files of a folder too large for any peer', async function () {
+  it('counts a file that a peer shares as a replica only if intact, and hands over files individually when their folder fits on no peer', async function () {
     requires(this, 'POSIX tools')
     const ben = await net.start('ben', { pledge: { ...HOLDER.pledge, size: 100 } })
     const ana = await net.start('ana')
@@ -86,7 +86,7 @@ describe('the `leave` command, which hands files over to peers,', () => {
     assert.equal(ben.held('small.txt').length, 1)
   })
 
-  it('neither reports an encrypted backup as left out of the handover nor replicates it twice', async () => {
+  it('does not report a file that already has an encrypted replica as left out, and does not replicate that file again', async () => {
     const ben = await net.start('ben', HOLDER)
     const ana = await net.start('ana')
     await ana.backUp(await net.write('diary.txt'), { encrypt: true })

@@ -40,7 +40,7 @@ describe('the `put` command, which stores replicas on peers,', () => {
     await assert.rejects(ana.backUp(net.path('music/x.part')), /left out of the share/)
   })
 
-  it('reports added and edited files in a reshared download as left out of the replica', async () => {
+  it('reports that the replica of a downloaded, reshared folder omits the files that the user has since added or edited', async () => {
     for (const name of ['10:30.txt', 'plain.txt', 'edited.txt']) await net.write(`notes/${name}`)
     await ben.share(net.path('notes'))
     const { link } = await eventually(() => ben.link(net.path('notes')), WITHIN)
@@ -69,7 +69,7 @@ describe('the `put` command, which stores replicas on peers,', () => {
     assert.match(err, /1 more copy is needed.*--pledge/)
   })
 
-  it('lists the replicated versions of a file with dates, and marks a version as old once no path has its content', async () => {
+  it('marks a replica as old once the file is replicated with new content, and clears the mark if the old content is replicated again', async () => {
     const versions = async (...puts: PutDone[]): Promise<unknown[]> =>
       await Promise.all(puts.map(async ({ cid }) => (await ana.replica(cid))?.isOld))
     const monday = await ana.backUp(await net.write('db/dump.sql', 'monday'))

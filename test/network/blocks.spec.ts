@@ -9,7 +9,7 @@ import { failsWith } from './transfer-outcomes.ts'
 
 const SLOW = { rates: { upload: 20_000 } }
 
-describe('blocking and withdrawing', () => {
+describe("a node's access control", () => {
   let net: BackupNodes
 
   beforeEach(async () => {
@@ -29,7 +29,7 @@ describe('blocking and withdrawing', () => {
     return [...new Set(searches.flatMap(({ hits }) => hits.map(({ name }) => name)))].sort()
   }
 
-  it('disconnects a blocked peer and hides its entries when other peers forward them, also after a restart', async () => {
+  it("disconnects a blocked peer and hides that peer's catalog entries even when others forward them, also after a restart", async () => {
     const [hub, eve] = [await net.start('hub'), await net.start('eve')]
     let ana = await net.start('ana')
     await share(eve, 'spam one.txt')
@@ -115,7 +115,7 @@ describe('blocking and withdrawing', () => {
     await ben.get({ target: own.link })
   })
 
-  it("refuses a blocked author's replicas when another holder offers them", async () => {
+  it("refuses to store replicas of a blocked peer's files, even when an unblocked peer hands them over", async () => {
     const ben = await net.start('ben', { ...HOLDER, ...FAST })
     const eve = await net.start('eve')
     await eve.backUp(await net.write('spam.txt'))
@@ -148,7 +148,7 @@ describe('blocking and withdrawing', () => {
     await getting
   })
 
-  it('exits with 2 and changes nothing if sharing again would narrow the audience', async () => {
+  it('makes `share --to lan` exit with 2 and list who would lose access when the file is already public and --yes is missing', async () => {
     const ana = await net.start('ana')
     await share(ana, 'tax.txt')
     const { code, err } = await ana.cli('share', net.path('tax.txt'), '--to', 'lan')

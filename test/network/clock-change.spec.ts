@@ -25,7 +25,7 @@ async function startPair(nodes: SendNodes, anaOptions = {}) {
 }
 
 describe('A node whose clock is changed', () => {
-  it('warns when its neighbours agree on another time', async () => {
+  it('warns that its clock is wrong when three neighbours agree on a different time', async () => {
     await using nodes = await SendNodes.create()
     const others = await Promise.all(['ana', 'cy', 'dan'].map(name => nodes.start(name)))
     const ben = await nodes.start('ben', others, { clock: { now: () => Date.now() - DAY_MS } })
@@ -61,7 +61,7 @@ describe('A node whose clock is changed', () => {
     await eventually(() => assert.equal(ben.node.follows.list()[0]!.state, 'up-to-date'), SOON)
   })
 
-  it('does not keep a future date for "up to date as of" after the clock is corrected', async () => {
+  it('stops showing a future "up to date as of" time for a followed folder after the clock is corrected', async () => {
     await using nodes = await SendNodes.create()
     const { ben, clock, link } = await startPair(nodes)
     const asOf = () => ben.node.follows.list()[0]!.asOf!

@@ -151,7 +151,7 @@ describe('the HTTP API for course projects', function () {
     assert.equal((await call(1, '/get', { filename: name })).body.content, 'feliz')
   })
 
-  it('shares nothing from a form that is truncated, or that names an audience after its file', async () => {
+  it('shares nothing from a multipart form that is truncated, or whose `to` (audience) field comes after the file', async () => {
     const file = new File(['private'.repeat(100)], 'passport.txt')
     assert.equal((await postForm('/upload_file', [['file', file]], 200)).status, 400)
     assert.equal(

@@ -101,7 +101,7 @@ describe('connect', () => {
     }
   })
 
-  it("reports the node's own address, a PeerId mismatch and an unknown address", async () => {
+  it("explains whether it failed because the address is this node's own, the PeerId does not match, or the peer's address is unknown", async () => {
     assert.match(await failure(endpointOf(ann)), /: that address belongs to this node$/)
     const named = `${endpointOf(bob)}/p2p/${PEER}`
     assert.equal(

@@ -114,7 +114,7 @@ describe('TLS directly on the socket handle', () => {
   })
 
   for (const other of ['direct', 'stock'] as const) {
-    it(`runs over a stream when bytes are already buffered, and interoperates with a ${other} peer`, async () => {
+    it(`falls back to TLS over a stream when the connection already has buffered bytes, and interoperates with a ${other} peer`, async () => {
       for (const isDialled of [false, true]) {
         await using ann = await start('direct', { hasBufferedBytes: true })
         await using bob = await start(other)

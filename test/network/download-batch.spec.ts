@@ -175,7 +175,7 @@ describe('a batch of downloads', () => {
     assert.match(await refused.text(), /at most 20000 items can be queued at once/)
   })
 
-  it('uses a separate result list and download list for an account, and refuses that account restricted content', async () => {
+  it("resolves a non-administrator's row numbers against that account's own results, and hides restricted content and the owner's downloads from the account", async () => {
     await using cleo = await startWithAccount()
     await share(ana, 'Music', JAZZ)
     await share(ana, 'Diary', ['secret.txt'], [cleo.peerId])
@@ -212,7 +212,7 @@ describe('a batch of downloads', () => {
     ])
   })
 
-  it('accepts `names` only for a folder, and without `only` or `update`', async () => {
+  it('rejects the `names` file selection if the target is not a folder, or if `only` or `update` is also set', async () => {
     await share(ana, 'Music', JAZZ)
     const folder = 'ana/Music/Queen/Jazz'
     for (const request of [
@@ -258,7 +258,7 @@ describe('a batch of downloads', () => {
       assert.deepEqual(await saved(), JAZZ)
     })
 
-    it('saves the files separately from an unrelated folder, and saves a later single file in the same directory', async () => {
+    it('renames the destination if an unrelated folder has its name, and saves a file requested later in the renamed directory', async () => {
       await share(ana, 'Music', JAZZ)
       await share(await net.start('cleo'), 'Songs', ['Queen/Jazz/other.txt'])
       await ben.get({ target: 'cleo/Songs/Queen/Jazz', parents: true })
@@ -270,7 +270,7 @@ describe('a batch of downloads', () => {
       assert.equal(downloads[0]?.path, dirname(single.downloads[0]?.path ?? ''))
     })
 
-    it('requests a file separately if the folder has different content under its name', async () => {
+    it("downloads an item separately if its content differs from the folder's file of the same name", async () => {
       await share(ana, 'Music', JAZZ)
       await share(ana, 'Other', ['x/other.txt'])
       const items = await selection('Music/Queen/Jazz')
@@ -284,7 +284,7 @@ describe('a batch of downloads', () => {
       )
     })
 
-    it('combines the files into one download at the top level of a share too, but not in a restricted share', async () => {
+    it('combines the top-level files of a public share into one download, but downloads the files of a restricted share individually', async () => {
       await share(ana, 'Music', ['1.txt', '2.txt'])
       await share(ana, 'Diary', ['May/a.txt', 'May/b.txt'], [ben.peerId])
       const items = [...(await selection('Music')), ...(await selection('Diary/May'))]

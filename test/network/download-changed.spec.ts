@@ -30,8 +30,8 @@ async function savedAndTrashed(net: BackupNodes): Promise<[Files, string[]]> {
   return [Object.fromEntries(all.filter(each => !isTrashed(each))), trashed.map(([, text]) => text).sort()]
 }
 
-describe('A folder that changes during its download', () => {
-  it('moves outdated files that the download saved to the trash, and keeps all other files', async () => {
+describe('A download whose source folder changes midway', () => {
+  it('moves outdated files that it has saved to the trash, and keeps all other files', async () => {
     await using net = await BackupNodes.create()
     await net.write(`${BARN}/mine.txt`, 'old mine.txt')
     await net.write(`${BARN}/taken.txt`, 'my own')
@@ -62,7 +62,7 @@ describe('A folder that changes during its download', () => {
     ])
   })
 
-  it('moves the outdated files of each folder version to the trash, and reports the trash after a restart', async () => {
+  it('moves an outdated file to the trash each time the source changes, and still reports the trash folder after a restart', async () => {
     await using net = await BackupNodes.create()
     const { ana, ben, id } = await beginBarn(net, ['1.txt'])
     for (const label of ['second', 'third']) {
@@ -82,7 +82,7 @@ describe('A folder that changes during its download', () => {
     ])
   })
 
-  it('reports no trash folder if the download replaced no file', async () => {
+  it('reports no trash folder if it replaced no file', async () => {
     await using net = await BackupNodes.create()
     const { ana, ben, id } = await beginBarn(net, ['1.txt'])
     await change(net, ana, { 'Barn/long.bin': 'short' })

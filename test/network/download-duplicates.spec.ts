@@ -6,7 +6,7 @@ import { startOwner, tracks } from './saving-nodes.ts'
 const ALBUM = tracks('cd', 'Larks/Hits')
 
 describe('A file that is already at its destination', () => {
-  it('is not saved again by a download of its album folder or artist folder, in any order', async () => {
+  it('is not duplicated when the user downloads the file, its album folder and its artist folder one after another', async () => {
     await using net = await BackupNodes.create()
     await startOwner(net, 'ana', ALBUM)
     const ben = await net.start('ben')
@@ -16,7 +16,7 @@ describe('A file that is already at its destination', () => {
   })
 
   for (const deleted of ['1.txt', '1 (2).txt'])
-    it(`is found under its numbered name after ${deleted} was deleted`, async () => {
+    it(`is not duplicated by later downloads when it was saved as "1 (3).txt" and the conflicting ${deleted} has since been deleted`, async () => {
       await using net = await BackupNodes.create()
       await startOwner(net, 'ana', ALBUM)
       const ben = await net.start('ben')

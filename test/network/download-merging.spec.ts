@@ -28,7 +28,7 @@ describe('A folder download that overlaps an earlier download', () => {
   for (const parents of [true, false]) {
     const how = parents ? 'with its parents' : 'without its parents'
 
-    it(`renames only the album that conflicts with a separately downloaded album, ${how}`, async () => {
+    it(`adds the provider's name only to the album folder whose content differs from the album saved earlier, ${how}`, async () => {
       await using net = await BackupNodes.create()
       const { ben, saved } = await startPeers(net)
       for (const album of ['Meadow', 'Hits'])
@@ -40,7 +40,7 @@ describe('A folder download that overlaps an earlier download', () => {
       ])
     })
 
-    it(`merges two collections of an artist, and reshares both rips of an album, ${how}`, async () => {
+    it(`merges two peers' folders for the same artist, and reshares both editions of an album that differs between them, ${how}`, async () => {
       await using net = await BackupNodes.create()
       const { ana, ben, cleo, saved } = await startPeers(net)
       for (const owner of ['ana', 'cleo']) await ben.get({ target: `${owner}/Music/Larks`, parents })
@@ -55,7 +55,7 @@ describe('A folder download that overlaps an earlier download', () => {
       assert.deepEqual(await net.read('dan/downloads'), CLEO)
     })
 
-    it(`reuses its directories for a repeated get, an update, and a get of one album or track, ${how}`, async () => {
+    it(`writes to the same directories when the user repeats it, updates it, or requests one of its albums or tracks, ${how}`, async () => {
       await using net = await BackupNodes.create()
       const { ana, ben, cleo, saved } = await startPeers(net)
       const target = 'cleo/Music/Larks'
@@ -79,7 +79,7 @@ describe('A folder download that overlaps an earlier download', () => {
     })
   }
 
-  it("saves a different rip of an album beside the first in the artist's folder, and reuses that directory for an identical rip", async () => {
+  it('saves a second edition of an album beside the first, and creates no third directory when another peer provides that second edition', async () => {
     await using net = await BackupNodes.create()
     const { ben, saved } = await startPeers(net)
     await startOwner(net, 'dan', CLEO)
@@ -108,7 +108,7 @@ describe('A folder download that overlaps an earlier download', () => {
       assert.deepEqual(await saved(), expected)
     })
 
-  it('renames the deepest conflicting folder, but renames a multi-disc album instead of its disc folders', async () => {
+  it('resolves a name conflict by renaming the deepest folder, except that it renames a multi-disc album rather than CD1 and CD2', async () => {
     await using net = await BackupNodes.create()
     const albums = ['Pop/Larks/Hits', 'Pop/Owls/Live/CD1', 'Pop/Owls/Live/CD2']
     const { ben, saved } = await startPeers(net, tracks('cd', ...albums), tracks('vinyl', ...albums))
@@ -128,7 +128,7 @@ describe('A folder download that overlaps an earlier download', () => {
     assert.deepEqual(await net.read('ben/downloads/Music'), MERGED)
   })
 
-  it('is saved separately from an unrelated folder with subfolders, and from another rip with the same cover scans', async () => {
+  it('uses a separate directory if the two folders have only subfolder names or cover scans in common', async () => {
     await using net = await BackupNodes.create()
     const withScans = (rip: string) => ({ ...tracks(rip, 'Rare'), 'Rare/Scans/front.txt': 'scan' })
     const { ben, cleo } = await startPeers(
@@ -147,7 +147,7 @@ describe('A folder download that overlaps an earlier download', () => {
     assert.deepEqual([await get('ana/Music'), await get('cleo/Music')], ['Music', 'Music (cleo)'])
   })
 
-  it('does not rename a subfolder to the name of another subfolder', async () => {
+  it('appends a number when the new name for a conflicting subfolder already belongs to another subfolder', async () => {
     await using net = await BackupNodes.create()
     const { ben, saved } = await startPeers(net, ANA, { ...CLEO, ...tracks('tape', 'Larks/Hits (cleo)') })
     for (const owner of ['ana', 'cleo']) await ben.get({ target: `${owner}/Music/Larks` })

@@ -29,7 +29,7 @@ async function startPeers(net: BackupNodes) {
   return { ana, ben, cleo, downloads, get, offered }
 }
 
-describe('Downloads that keep their parent folders', () => {
+describe('Downloads that recreate their parent folders (--parents)', () => {
   it('are reshared as one tree, without private or unrelated files, also after a restart', async () => {
     await using net = await BackupNodes.create()
     const { ana, ben, cleo, downloads, get, offered } = await startPeers(net)
@@ -79,7 +79,7 @@ describe('Downloads that keep their parent folders', () => {
     assert.equal((await offered()).length, 2)
   })
 
-  it('do not mix with a different folder at, above or below their path', async () => {
+  it("use a common artist folder for two peers' albums, but save different albums of the same name in separate directories", async () => {
     await using net = await BackupNodes.create()
     const { cleo, downloads, get } = await startPeers(net)
     await share(net, cleo, 'Records', ['Queen/Hits/c1.txt', 'ABBA/Hits/c2.txt', 'ABBA/Live/c3.txt'])
@@ -96,7 +96,7 @@ describe('Downloads that keep their parent folders', () => {
     assert.equal(await get('--parents', 'ana/Music/Queen/Hits'), 'Queen/Hits')
   })
 
-  it('rename or refuse each path component that is in use, unsafe or the data folder', async () => {
+  it("rename a parent folder whose name is taken or unsafe, and refuse a path that leads into the node's data folder", async () => {
     await using net = await BackupNodes.create()
     const { ana, ben, downloads, get } = await startPeers(net)
     assert.equal((await ben.cli('follow', 'ana/Music/Queen')).code, 0)

@@ -80,7 +80,7 @@ describe('The download queue', function () {
     assert.ok(!running(ben).includes(rows[4] as string))
   })
 
-  it('batches the database syncs of many small downloads, and keeps a download and a share for each', async () => {
+  it('batches the database syncs of 40 concurrent small downloads, and still lists and reshares each download separately', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana'), await net.start('ben')]
     await share(net, ana, 'Clips', films(40))
@@ -272,7 +272,7 @@ describe('The download queue', function () {
     assert.deepEqual([await getHits('Wrens'), await getHits('Larks')], ['Hits', 'Hits (Larks)'])
   })
 
-  it('saves another folder separately from the files of a cancelled download, also after a restart', async () => {
+  it("does not save an unrelated folder of the same name into a cancelled download's directory, even after a restart", async () => {
     await using net = await BackupNodes.create()
     const [ana, cleo] = [await net.start('ana', SLOW), await net.start('cleo')]
     let ben = await net.start('ben')

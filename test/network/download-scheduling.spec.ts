@@ -101,7 +101,7 @@ describe('The download scheduler, with real nodes', function () {
     assert.partialDeepStrictEqual((await queue(ben, 'ana/Photos/5.mp3'))(), BUSY)
   })
 
-  it('fetches the album files that an idle peer has, and the rest once the busy owner is free', async () => {
+  it('fetches the album files that an idle peer also has from that peer, and fetches the remaining files once the busy owner is free', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben, cleo] = [
       await net.start('ana', uploading(600_000)),
@@ -223,7 +223,7 @@ describe('The download scheduler, with real nodes', function () {
     assert.ok(!(await readdir(net.path('disk'))).some(name => name.endsWith('.part')))
   })
 
-  it('reports that a partly downloaded album was moved, and fetches all of it again on resume', async () => {
+  it("reports an error when the user moves a partly downloaded album's folder, and fetches the whole album again on resume", async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana', uploading(3_000_000)), await net.start('ben')]
     await share(net, ana, 'Music', album('Cave', 8, TRACK))
@@ -265,7 +265,7 @@ describe('The download scheduler, with real nodes', function () {
     await eventually(() => filmBytes() > (seen[7] as number), WITHIN)
   })
 
-  it('gives no priority to a prefetched track', async () => {
+  it('does not delay a running download for a track that the player is only prefetching', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana', uploading(4_000_000)), await net.start('ben')]
     await share(net, ana, 'Media', { 'next.flac': 6 * BLOCK_BYTES, 'film.mkv': 20 * BLOCK_BYTES })

@@ -24,9 +24,9 @@ const selection = (names: string[], more: { parents?: boolean; update?: boolean 
   ...more
 })
 
-describe('A download of named files of a folder', () => {
+describe('A download of selected files from a folder', () => {
   for (const parents of [true, false])
-    it(`fetches and reshares exactly the named files, ${parents ? 'with' : 'without'} parent folders`, async () => {
+    it(`fetches and reshares exactly the selected files, ${parents ? 'with' : 'without'} parent folders`, async () => {
       await using net = await BackupNodes.create()
       const ana = await startOwner(net, 'ana', BARN)
       await change(net, ana, {
@@ -44,7 +44,7 @@ describe('A download of named files of a folder', () => {
       await assert.rejects(ben.get(selection(['Live', 'typo'])), /none of the selected files/)
     })
 
-  it('uses the same directory as other partial or complete downloads of the folder, but not as a different rip of the album', async () => {
+  it('saves into the same directory as other downloads of that folder, and stays out of a same-named directory with different content', async () => {
     await using net = await BackupNodes.create()
     await startOwner(net, 'ana', BARN)
     await startOwner(net, 'cleo', tracks('vinyl', 'Larks/Barn'))
@@ -70,7 +70,7 @@ describe('A download of named files of a folder', () => {
     )
   })
 
-  it('keeps its list of names across a restart', async () => {
+  it('remembers which files were selected across a restart', async () => {
     await using net = await BackupNodes.create()
     const owner = await startOwner(net, 'ana', BARN, SLOW)
     const node = await net.start('ben')
@@ -81,7 +81,7 @@ describe('A download of named files of a folder', () => {
     assert.deepEqual(await net.read('ben/downloads'), { 'Barn/2.txt': 'barn 2.txt' })
   })
 
-  it('is completed by an update of the folder', async () => {
+  it('also fetches the unselected files when the user later requests the folder with the `update` option', async () => {
     await using net = await BackupNodes.create()
     const ana = await startOwner(net, 'ana', tracks('old', 'Larks/Barn', 'Larks/Barn/Live'))
     const ben = await net.start('ben')

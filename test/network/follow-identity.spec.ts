@@ -20,7 +20,7 @@ function withoutFolder(text: string, cid?: string): string {
   return formatLink({ ...link, cid: cid ?? link.cid })
 }
 
-describe('The remote folder that a node follows', function () {
+describe('A request to follow a remote folder', function () {
   this.timeout(90_000)
   let nodes: SendNodes
   let ana: RunningNode
@@ -47,7 +47,7 @@ describe('The remote folder that a node follows', function () {
   })
   afterEach(() => nodes[Symbol.asyncDispose]())
 
-  it('is resolved from an outdated share link, even without a share id and after a restart', async () => {
+  it("finds the folder from a share link that predates an edit and the owner's restart, even if the link has no share id", async () => {
     const link = await linkTo('Work/Photos')
     assert.deepEqual(parsePastedLink(link).folder, { share: ana.node.shares()[0]!.id, path: 'Photos' })
     await change({ 'Work/Photos/later': 'later' })
@@ -55,7 +55,7 @@ describe('The remote folder that a node follows', function () {
     for (const target of [link, withoutFolder(link)]) await followAndExpect(target, ['later', 'site'])
   })
 
-  it('is found by name only if no other folder has that name', async () => {
+  it('falls back to the folder name if the share link identifies no folder otherwise, and fails if several folders have that name', async () => {
     await followAndExpect(withoutFolder(await linkTo('Work'), UNRECORDED), ['Photos', 'plan'])
     const target = withoutFolder(await linkTo('Photos'), UNRECORDED)
     await assert.rejects(
@@ -64,7 +64,7 @@ describe('The remote folder that a node follows', function () {
     )
   })
 
-  it('is resolved from PEER/PATH when another folder has the same name and content', async () => {
+  it('finds the folder given as PEER/PATH even if another folder has the same name and content', async () => {
     await change({ 'Work/a/Same/x': 'x', 'Work/b/Same/x': 'x' })
     await eventually(() => followAndExpect(`${ana.peerId}/Work/b/Same`, ['x']), SOON)
     await change({ 'Work/b/Same/y': 'y' })
@@ -74,7 +74,7 @@ describe('The remote folder that a node follows', function () {
     )
   })
 
-  it("is not confused with a follower's folder of the same name while the author is offline", async () => {
+  it("does not select another follower's folder of the same name while the owner is offline", async () => {
     const [holiday, work] = [await linkTo('Photos'), await linkTo('Work/Photos')]
     await change({ 'Photos/later': 'later' })
     await followAndExpect(holiday, ['beach', 'later'])

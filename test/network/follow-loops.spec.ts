@@ -12,7 +12,7 @@ const SOON = { within: 30_000 }
 const LOOP = { reason: 'follow-loop', message: /group folder/ }
 const { signal } = new AbortController()
 
-describe('Folder subscriptions (follows) that form a loop', function () {
+describe('Loop detection for folder subscriptions (follows)', function () {
   this.timeout(90_000)
   let nodes: SendNodes
   let all: Map<string, RunningNode>
@@ -45,13 +45,13 @@ describe('Folder subscriptions (follows) that form a loop', function () {
   afterEach(() => nodes[Symbol.asyncDispose]())
 
   for (const into of ['Docs', 'Docs/in'])
-    it(`are refused when each node follows the other's Docs into ${into}`, async () => {
+    it(`refuses to let two nodes each follow the other's Docs into ${into}`, async () => {
       await follow('ana/Docs', `ben/${into}`)
       await assert.rejects(follow('ben/Docs', `ana/${into}`), LOOP)
       await follow('ben/Docs', 'ana/elsewhere')
     })
 
-  it('are refused between restricted shares', async () => {
+  it('refuses a loop between restricted shares', async () => {
     for (const name of all.keys())
       await owner(name).setAudience(
         at(`${name}/Docs`),
@@ -61,7 +61,7 @@ describe('Folder subscriptions (follows) that form a loop', function () {
     await assert.rejects(follow('ben/Docs', 'ana/Docs'), LOOP)
   })
 
-  it('are refused when the loop runs through a third node, although a chain of follows without a loop is allowed', async () => {
+  it('refuses a loop that runs through a third node, but allows a chain of subscriptions that forms no loop', async () => {
     await start('cy')
     await follow('ana/Docs', 'ben/Docs')
     await follow('ben/Docs', 'cy/Docs')
@@ -69,14 +69,14 @@ describe('Folder subscriptions (follows) that form a loop', function () {
     await assert.rejects(follow('cy/Docs', 'ana/Docs'), LOOP)
   })
 
-  it('are not reported for subfolders that do not feed into each other', async () => {
+  it('lets two nodes follow each other when the chosen subfolders cannot pass a file around endlessly', async () => {
     await follow('ana/Docs', 'ben/Docs')
     await follow('ben/Docs/out', 'ana/Docs/in')
     await arrives('ben/Docs/in/ben')
   })
 
   for (const into of ['Docs', 'Docs/in'])
-    it(`pause when files return to ${into} and peers do not support loop detection, as in version 0.3.0`, async () => {
+    it(`pauses a subscription when a node's own files come back into ${into} through a peer that ignores loop checks, as version 0.3.0 does`, async () => {
       using undo = new DisposableStack()
       const { respond } = LoopDetector.prototype
       undo.defer(() => void Object.assign(LoopDetector.prototype, { respond }))
@@ -91,7 +91,7 @@ describe('Folder subscriptions (follows) that form a loop', function () {
       )
     })
 
-  it('pause if the loop formed while an author was offline, and resume when the loop is broken', async () => {
+  it("pauses a subscription whose loop formed while a folder's owner was offline, and resumes the subscription when the loop is broken", async () => {
     await follow('ana/Docs', 'ben/Docs')
     const target = await link('ben/Docs')
     await all.get('ben')!.stop()

@@ -60,7 +60,7 @@ describe('A folder subscription (follow) that is fetching a large file', () => {
     assert.deepEqual(await readdir(join(copy, 'films')), [part])
   })
 
-  it('serves nothing once its local copy is unshared, whether during an update or a first download', async () => {
+  it('stops serving its unfinished update or first download to peers once the user unshares the local copy', async () => {
     const cai = await nodes.start('cai', [ana, ben], SLOW)
     const first = await cai.node.follows.add({ target: (await ana.node.link(folder)).plainLink })
     await eventually(() => (cai.node.downloads()[0]?.bytesDone ?? 0) > BLOCK_BYTES, SOON)
@@ -76,7 +76,7 @@ describe('A folder subscription (follow) that is fetching a large file', () => {
     assert.equal(dan.node.downloads()[0]?.bytesDone, 0)
   })
 
-  it('serves none of its running download once a file or subfolder is unshared or restricted, in an update or a first download', async () => {
+  it('stops serving its entire unfinished download to peers once the user unshares one file or restricts one subfolder', async () => {
     const cai = await nodes.start('cai', [ana, ben], SLOW)
     const first = await cai.node.follows.add({ target: (await ana.node.link(folder)).plainLink })
     await eventually(() => (cai.node.downloads()[0]?.bytesDone ?? 0) > BLOCK_BYTES, SOON)

@@ -9,7 +9,7 @@ const SOON = { within: 20_000 }
 const { signal } = new AbortController()
 
 describe('A folder subscription (follow) after a crash', () => {
-  it('finishes an update whose files were complete before its record was saved', async () => {
+  it('becomes up to date if all files were written but the download had not yet been recorded as finished', async () => {
     await using nodes = await SendNodes.create()
     const ana = await nodes.start('ana')
     let ben = await nodes.start('ben', [ana])

@@ -44,7 +44,7 @@ describe('a group founder on a new machine', function () {
   })
   afterEach(() => nodes[Symbol.asyncDispose]())
 
-  it('keeps its members, followers, invitations and keys, at another address and path', async () => {
+  it('recovers its members, followers, invitations and encryption keys from a backup, although its address and share path have changed', async () => {
     const ben = await member('ben')
     const { link } = await ana.node.group.invite('cy')
     const photos = await sharePhotos()
@@ -87,7 +87,7 @@ describe('a group founder on a new machine', function () {
     assert.equal((await restoreDataFolder(dataOf('new'), file, { moved }, log)).shares[0]?.path, to)
   })
 
-  it('learns of members removed since its backup, and can remove members added since, after a restore into a running node', async () => {
+  it('learns which members were removed after the backup, and can remove members added after it, when it restores the backup while running', async () => {
     const ben = await member('ben')
     await ana.node.group.backup(file)
     const cy = await member('cy')
@@ -175,7 +175,7 @@ describe('a group founder on a new machine', function () {
   })
 
   for (const key of ['missing', 'new'])
-    it(`is still the founder with only group.json and a ${key} key, while a member gets instructions to rejoin`, async () => {
+    it(`can still invite members with only group.json and a ${key} identity key, whereas an ordinary member with the same loss must rejoin`, async () => {
       let ben = await member('ben')
       for (const name of ['ana', 'ben']) {
         await mkdir(dataOf(`${name}2`), { recursive: true })

@@ -83,7 +83,7 @@ describe('a group folder', function () {
     assert.equal((await folderOf(renamed)).own?.path, atBen.own?.path)
   })
 
-  it('watches a local copy once, lists it without a scan, and finds and reshares its intact files', async () => {
+  it("tracks the copy of another member's files with one watcher and no scan, and keeps only the unedited files searchable and reshared", async () => {
     const [watch, scan] = [mock.method(Watcher.prototype, 'watch'), mock.method(Scanner.prototype, 'scan')]
     using _spies = { [Symbol.dispose]: () => mock.restoreAll() }
     await using net = await SendNodes.create()
@@ -188,7 +188,7 @@ describe('a group folder', function () {
     await expectFiles(path, 'ben/one.jpg', 'ben/two.jpg')
   })
 
-  it('has exclusive use of its directory, and needs an id if two group folders have the same name', async () => {
+  it('keeps downloads and other group folders out of its directory, and must be joined by id if its name is ambiguous', async () => {
     await using net = await SendNodes.create()
     const { ana, member } = await family(net)
     const ben = await member('ben')
@@ -233,7 +233,7 @@ describe('a group folder', function () {
     await eventually(async () => assert.equal((await folderOf(ben)).problem?.reason, 'inbox-closed'))
   })
 
-  it("reports that this member's subfolder is missing, and deletes no files at other members when it is joined again", async () => {
+  it("reports that a member's local directory is missing, and does not delete that member's files on other nodes when the member rejoins", async () => {
     await using net = await SendNodes.create()
     const { ana, member } = await family(net)
     const ben = await member('ben')
@@ -280,7 +280,7 @@ describe('a group folder', function () {
     assert.equal((await folderOf(laptop)).own?.path, join(to, 'Holiday/ben'))
   })
 
-  it("propagates the deletion of a member's last file, in an inbox and then in an album", async () => {
+  it("propagates the deletion of a member's only file to the folder's creator, in both inbox mode and album mode", async () => {
     await using net = await SendNodes.create()
     const { ana, member } = await family(net)
     for (const [name, inbox] of [
@@ -303,7 +303,7 @@ describe('a group folder', function () {
     await eventually(() => ana.node.shares().some(({ reshared, files }) => reshared && files === 1))
   })
 
-  it('is not recreated after a rename, and continues under its new name', async () => {
+  it('does not recreate a local directory that the user renamed, and resumes syncing once the user rejoins with the new path', async () => {
     await using net = await SendNodes.create()
     const { ana, member } = await family(net)
     const ben = await member('ben')
@@ -324,7 +324,7 @@ describe('a group folder', function () {
       await expectFiles(root, 'ana/one.jpg', 'ana/two.jpg', 'ben/three.jpg')
   })
 
-  it('can be created with a maximum-length name, up to the limit on group folders', async () => {
+  it('can have a maximum-length name, and cannot be created once 32 group folders exist', async () => {
     await using net = await SendNodes.create()
     const { ana, member } = await family(net)
     const create = (i: number) => ana.node.groupFolders.create(`${'夏'.repeat(62)}${i}`, { inbox: true })
@@ -340,7 +340,7 @@ describe('a group folder', function () {
     ['downloads/Holiday', 'ben', false],
     ['Pictures/Summer', 'ana', true]
   ] as const)
-    it(`continues on a new device named ${name}, with ${copy ?? 'no copy'}${isMarked ? '' : ', without its hidden files'}`, async () => {
+    it(`resumes syncing on a member's replacement device named ${name} that, of the old device's files, has ${copy ?? 'no copy'}${isMarked ? '' : ', without its hidden files'}`, async () => {
       await using net = await SendNodes.create()
       const { ana } = await family(net)
       const invited = { dial: true, join: (await ana.node.group.invite('ben')).link }
@@ -394,7 +394,7 @@ describe('a group folder', function () {
       )
     })
 
-  it('shows a pupil which files the teacher has received, also offline and on a new device', async () => {
+  it('in inbox mode shows a member which submitted files the creator has received, even on a new device or while the creator is offline', async () => {
     await using net = await SendNodes.create()
     const { ana } = await family(net)
     const invited = { dial: true, join: (await ana.node.group.invite('ben')).link }

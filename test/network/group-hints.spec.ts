@@ -19,7 +19,7 @@ describe('the output of the `group` and `block` commands', () => {
   })
   after(() => net[Symbol.asyncDispose]())
 
-  it('lists only ids that `group members` prints when a name is ambiguous', async () => {
+  it('lists the candidates for an ambiguous member name by the same ids that `group members` prints', async () => {
     await ana.api.group.invite('Ben')
     await ana.api.group.invite('BEN')
     const ids = (await refusal('group', 'remove', 'ben')).match(/~\w{6}/g) ?? []
@@ -45,7 +45,7 @@ describe('the output of the `group` and `block` commands', () => {
     }
   })
 
-  it('names the peer to unblock, and the peer that was unblocked', async () => {
+  it("suggests the exact `unblock` command when a followed peer is blocked, and shows the peer's name once it is unblocked", async () => {
     const cy = await net.start('cy', { dial: true }, [])
     await cy.api.group.join((await ana.api.group.invite('cy')).link)
     await net.write('notes/a.txt')

@@ -55,7 +55,7 @@ describe('the members of a group', () => {
     await expectDevices(dan, 'ana seen', 'ben seen', 'carla seen', 'dan connected')
   })
 
-  it('start in the group with --join-file, which is harmless to repeat and refuses another group', async () => {
+  it('can join at startup with --join-file and restart with the same flag, but fail to start with an invitation to another group', async () => {
     await using net = await SendNodes.create()
     const [ana, outsider] = [await net.start('ana'), await net.start('outsider')]
     await ana.node.group.create('family')

@@ -29,7 +29,7 @@ describe('the trash of a group folder', () => {
     ])
   })
 
-  it("deletes nothing unless every given path is a file in this member's own subfolder", async () => {
+  it("rejects a whole deletion request if any path in it is not a file in the requesting member's own subfolder", async () => {
     await using net = await SendNodes.create()
     const { trash, root, read } = await album(net, {
       'ana/a.jpg': 'a',

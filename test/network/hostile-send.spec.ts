@@ -90,7 +90,7 @@ describe('a transfer code among hostile peers', function () {
     assert.equal(tags, 1)
   })
 
-  it('is reported as busy while unfinished handshakes use up all allowed guesses', async () => {
+  it("fails with code-busy for the real receiver while attackers' unfinished handshakes occupy all the attempts that the sender allows", async () => {
     await using nodes = await SendNodes.create()
     await using hosts = new AsyncDisposableStack()
     const ann = await nodes.start('ann', [], TCP)

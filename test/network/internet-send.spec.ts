@@ -97,7 +97,7 @@ describe(`a transfer code for sending over the Internet${ifDht}`, () => {
     assert.throws(() => loadHyperDht(join(net.folder, 'program.js')), { reason: 'rendezvous-not-installed' })
   })
 
-  it('is not needed for a non-member on the same network, and an ordinary code is marked as local-only', async () => {
+  it('is not needed to send from a group to a non-member on the local network, and `send` marks an ordinary code as local-only', async () => {
     await using net = await SendNodes.create()
     const ben = await net.start('ben', [], { dial: true })
     const ana = await net.start('ana', [], { bootstrap: ben.node.status().addresses, dial: true })

@@ -109,7 +109,7 @@ describe('The store for the catalogs of offline group members', () => {
     assert.deepEqual(await net.read('cleo/downloads'), inside('Meadow', album))
   })
 
-  it('lets a folder download name the offline owner that it waits for, after another member has sent some files', async () => {
+  it('lets a folder download report which offline member it is waiting for, after an online member has supplied some of the files', async () => {
     const album = Object.fromEntries([1, 2, 3, 4].map(i => [`${i}.mp3`, `${i}`.repeat(BLOCK_BYTES + 1)]))
     const cleo = await admit('cleo', await invite('cleo'), ben)
     await share(ana, 'Music', inside('Larks/Meadow', album))

@@ -49,10 +49,10 @@ async function untilFilesKnown(node: TestNode, files: number): Promise<void> {
   }, SOON)
 }
 
-describe('A file library whose catalog is too large for peers to cache', function () {
+describe('A node whose catalog is too large for peers to cache', function () {
   this.timeout(90_000)
 
-  describe('three hops from a requester that does not dial', () => {
+  describe('when it is three hops from a requester that opens no new connections', () => {
     const FILES = 325
     let net: Testnet
     let requester: TestNode
@@ -75,7 +75,7 @@ describe('A file library whose catalog is too large for peers to cache', functio
     })
     after(() => net[Symbol.asyncDispose]())
 
-    it('is searched completely, and its reported file count excludes restricted files', async () => {
+    it('lets a search cover all its public files, and omits its restricted files from the hits and the file count', async () => {
       const { hits, done } = await requester.search('nocturne')
       assert.deepEqual(
         hits.map(({ path }) => path),
@@ -111,7 +111,7 @@ describe('A file library whose catalog is too large for peers to cache', functio
       )
     })
 
-    it('shows restricted matches to their audience', async () => {
+    it('returns matching restricted files to a peer that they are shared with', async () => {
       const { hits, done } = await net.node(2).search({ text: 'waltz', all: true, limit: 90 })
       assert.deepEqual(
         [hits.length, hits.filter(({ restricted }) => restricted).length, done.gaps],
@@ -156,7 +156,7 @@ describe('A file library whose catalog is too large for peers to cache', functio
     })
   })
 
-  it('matches the saved searches of its neighbours, and those of more distant peers only with the network option', async () => {
+  it("supplies matches for a neighbour's saved search, but supplies them to a more distant peer only if that search sets the `network` option", async () => {
     await using net = await start({ nodes: 3 })
     const [far, near, owner] = net.nodes as [TestNode, TestNode, TestNode]
     await share(owner, ['old sonata.txt', ...names(CACHED, 'waltz')])
@@ -177,7 +177,7 @@ describe('A file library whose catalog is too large for peers to cache', functio
     assert.equal((await (await net.restart(0)).wants())[0]?.network, true)
   })
 
-  it('is reported as not yet covered by a saved search until its restricted files are matched', async () => {
+  it("appears as busy in a peer's new saved search until that search has checked the files shared privately with the peer", async () => {
     await using net = await start({ nodes: 2 })
     await share(net.node(1), names(3, 'secret'), 'private', [net.node(0).peerId])
     await eventually(async () => (await net.node(0).search('secret')).hits.length === 3, SOON)
@@ -196,7 +196,7 @@ describe('A file library whose catalog is too large for peers to cache', functio
     )
   })
 
-  it('is reported as not searched while the neighbour on its route is unresponsive, and searched again when the neighbour recovers', async () => {
+  it("is listed as not searched while the requester's route to it is cut, and returns hits again once the route is restored", async () => {
     await using net = await start({ nodes: 3 })
     const requester = net.node(0)
     await net.shareFile(0, 'own waltz.txt')
@@ -214,7 +214,7 @@ describe('A file library whose catalog is too large for peers to cache', functio
     )
   })
 
-  it('returns further result pages after its owner restarts, but not after the requester restarts', async () => {
+  it('returns further result pages after it restarts, but not after the requester restarts', async () => {
     await using net = await start({ nodes: 2 })
     await share(net.node(1), names(300, 'waltz'))
     await untilFilesKnown(net.node(0), 300)
@@ -229,7 +229,7 @@ describe('A file library whose catalog is too large for peers to cache', functio
     await assert.rejects((await net.restart(0)).search({ after: first.done.next }), /expired/)
   })
 
-  it('still returns files that move to another share between two result pages, but no hits once its owner is blocked', async () => {
+  it('omits no file that moves to another share between two result pages, and contributes no further hits once the requester blocks it', async () => {
     await using net = await start({ nodes: 2 })
     const [requester, owner] = net.nodes as [TestNode, TestNode]
     await share(owner, names(500, 'old/waltz'))

@@ -7,7 +7,7 @@ import { eventually, Testnet, type Topology } from '../../src/testnet/index.ts'
 const unconnected: Topology = () => []
 
 describe('Share links passed between nodes that do not know each other', () => {
-  it('resolve to the only source, even when truncated after the source address or quoted in an email', async () => {
+  it('let the recipient download the file even if they are cut off after the source address, quoted in an email or HTML-escaped', async () => {
     await using net = await Testnet.start({ nodes: 4, topology: unconnected })
     const [ann, ...others] = net.nodes
     assert.ok(ann !== undefined)

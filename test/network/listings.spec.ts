@@ -105,7 +105,7 @@ describe('Folders of a peer', function () {
     assert.equal(ben.node.downloads().at(-1)?.restricted, true)
   })
 
-  it('are filtered by `get --only` with a path in the form that `browse` prints', async () => {
+  it('can be downloaded in part by passing `get --only` a path exactly as `browse` prints it', async () => {
     assert.deepEqual(await get('ana/Music', '--only', `${ALBUM}/2 tide.mp3`), ['2 tide.mp3'])
     assert.deepEqual(await get(`${ana.peerId}/${ALBUM}`, '--only', `${ALBUM}/*.jpg`), ['cover.jpg'])
   })
@@ -127,7 +127,7 @@ describe('Folders of a peer', function () {
     assert.match((await ben.command('search', 'ferr', '--limit', '1')).err, /there may be more matches/)
   })
 
-  it('are downloaded as a ZIP without a token, and without adding a download', async () => {
+  it('can be fetched as a ZIP from a URL that needs no API token, without adding an entry to the download list', async () => {
     const before = ben.node.downloads().length
     const { path } = await ben.client.request('POST /archives', {
       body: { place: ana.peerId, path: 'Music', names: ['Ana [live]'] }
@@ -162,7 +162,7 @@ describe('Folders of a peer', function () {
     assert.equal((await zipEntries(join(folder, 'b.zip')))['film.bin']?.size, 1_500_000)
   })
 
-  it('are read from disk after a download that is not reshared', async () => {
+  it('are listed and read from the local disk once downloaded, even if the download is not reshared', async () => {
     await get(`${ana.peerId}/${ALBUM}`)
     const { id, path } = ben.node.downloads().at(-1)!
     const { items } = await list({ place: `download:${id}`, kind: 'image' })
@@ -179,7 +179,7 @@ describe('Folders of a peer', function () {
     await eventually(async () => assert.deepEqual(await names({ place: `download:${id}` }), TRACKS))
   })
 
-  it('have a file previewed from the peer if its downloaded copy was edited', async () => {
+  it("supply a file's original content for a preview when the user has edited the downloaded copy", async () => {
     await get('holidays.txt')
     const { cid, path, size } = ben.node.downloads().at(-1)!
     await writeFile(path, 'x'.repeat(size!))
@@ -218,7 +218,7 @@ describe('Folders of a peer', function () {
     assert.deepEqual((await ben.command('browse', `ana/${ALBUM}`)).out.match(/Music.*\/$/gm), [`${ALBUM}/`])
   })
 
-  it('are marked as incomplete if they change between two pages of a listing, and are withdrawn immediately when their audience changes', async () => {
+  it("are reported as incomplete if they change during a listing, and become unlistable as soon as the owner revokes the requester's access", async () => {
     const many = join(folder, 'Many')
     await writeTree(
       many,

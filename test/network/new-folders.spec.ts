@@ -33,7 +33,7 @@ describe('the list of folders that peers have recently added', function () {
     await ana.cli('share', '--wait', nodes.path('Music'))
   })
 
-  it('preserves its timestamps through a rescan, rename and restart, and loses them when the file index is rebuilt', async () => {
+  it('keeps the time at which each folder was added across a rescan, rename and restart, but starts empty when the provider rebuilds its file index', async () => {
     await add('Music/New/CD1/1.mp3', 'Music/New/Disc 2/1.mp3')
     const times = (await expectFolders(ben.api, 'Music/New', 'Music/Old')).map(({ since }) => since)
     await rename(nodes.path('Music/Old'), nodes.path('Music/Older'))
@@ -75,7 +75,7 @@ describe('the list of folders that peers have recently added', function () {
     await expectFolders(ana.api)
   })
 
-  it('hides a restricted folder from peers outside its audience and, like the upload list, from non-admin accounts', async () => {
+  it('hides a restricted folder from peers outside its audience, and from non-admin accounts, which cannot see its name in the upload list either', async () => {
     const cleo = await nodes.start('cleo')
     await nodes.write('Tax/2025/return.txt')
     await ana.share(nodes.path('Tax'), { to: [ben.peerId] })

@@ -41,12 +41,12 @@ describe('private content', () => {
     await assert.rejects(get((await victim()).getter, { target: FOLDER }), NO_SOURCE)
   })
 
-  it('is not copied into a replica, whether its source is this node or a peer that restricts it', async () => {
+  it("is not copied into a replica, either from this node's own disk or from a peer that serves it as restricted", async () => {
     const { getter } = await victim([served(SECRET, { restricted: true })])
     await assert.rejects(get(getter, { target, owner: 'replica' }), NO_SOURCE)
   })
 
-  it("is copied at the local user's request, but not into a share", async () => {
+  it('can be copied by a download that the local user starts, unless the destination is inside a public share', async () => {
     const { local, getter } = await victim()
     await assert.rejects(get(getter, { target, output: local.folder.join('public/new/copy') }), NO_SOURCE)
     assert.equal((await get(getter, { target, timeoutMs: 20_000 })).at(-1)?.restricted, true)

@@ -18,7 +18,7 @@ import { SendNodes } from './send-nodes.ts'
 
 const never = { signal: new AbortController().signal }
 
-describe('receiving from a browser', () => {
+describe('the server that receives uploads from a browser', () => {
   let nodes: SendNodes
   let ann: RunningNode
   let folder: string
@@ -69,7 +69,7 @@ describe('receiving from a browser', () => {
     assert.deepEqual((await readdir(folder)).sort(), ['a (2).jpg', 'a.jpg', ...Object.values(names)].sort())
   })
 
-  it('responds only under its secret path, and closes when the caller stops iterating', async () => {
+  it('responds only under its secret URL path, and closes when the caller stops reading its events', async () => {
     const { url, stop } = await receive()
     const wrong = uploadUrl(`${new URL(url).origin}/${'A'.repeat(22)}`, 'a')
     assert.equal((await fetch(wrong, { method: 'PUT', body: 'a' })).status, 404)
@@ -88,7 +88,7 @@ describe('receiving from a browser', () => {
     assert.deepEqual(await shared(), ['public.txt'])
   })
 
-  it('keeps uploads and their copies out of a later share, after a rename and a restart', async () => {
+  it('keeps renamed or copied uploads private when the user shares their folder after a restart', async () => {
     const { url } = await receive()
     for (const size of [5, BLOCK_BYTES, 2 * BLOCK_BYTES + 1]) {
       await upload(url, 'upload', randomBytes(size))
@@ -188,7 +188,7 @@ describe('receiving from a browser', () => {
     await hasFiles(1)
   })
 
-  it('saves identical content only once per name, even if it was saved under a numbered name', async () => {
+  it('discards an upload as a duplicate if its name and content match an earlier file, even one that was saved as "a (2).jpg"', async () => {
     await writeFile(join(folder, 'a.jpg'), 'mine')
     const { url } = await receive()
     const twins = await Promise.all([upload(url, 'a.jpg', 'ours'), upload(url, 'a.jpg', 'ours')])

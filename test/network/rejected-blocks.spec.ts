@@ -53,9 +53,9 @@ async function rejectBlocks(
   await session.close()
 }
 
-describe('A block that a peer rejects', () => {
+describe('A provider whose block a downloader rejects as corrupt', () => {
   for (const size of [1_000, 3 * BLOCK_BYTES])
-    it(`is checked by its source, which detects the damage, in a file of ${size} bytes`, async () => {
+    it(`verifies the block and detects that its own file of ${size} bytes is damaged`, async () => {
       await using stack = new AsyncDisposableStack()
       const file = content(size)
       const { held, stale } = await openForServing(stack, { film: file }, { film: size / 2 })
@@ -64,7 +64,7 @@ describe('A block that a peer rejects', () => {
       await eventually(() => assert.deepEqual(stale, ['film content']))
     })
 
-  it('is detected as damaged among the small files of a folder', async () => {
+  it("identifies exactly which of a folder's small files are damaged", async () => {
     await using stack = new AsyncDisposableStack()
     const files = numbered(10, 1_000)
     const folder = folderOf(files)
@@ -74,7 +74,7 @@ describe('A block that a peer rejects', () => {
     await eventually(() => assert.deepEqual(stale.sort(), ['3.bin content', '7.bin content']))
   })
 
-  it('does not mark its file as damaged if the block is intact, unknown or beyond the end of the file', async () => {
+  it('does not mark the file as damaged if the rejected block is intact, unknown or beyond the end of the file', async () => {
     await using stack = new AsyncDisposableStack()
     const files = { good: content(2 * BLOCK_BYTES), bad: content(100, 2) }
     const { held, stale } = await openForServing(stack, files, { bad: 0 })
@@ -91,7 +91,7 @@ describe('A block that a peer rejects', () => {
     assert.equal((await fetched(getter, root)).state, 'done')
   })
 
-  it("is checked at a bounded rate, and does not wait behind another peer's rejections", async () => {
+  it("verifies rejected blocks at a limited rate, and does not make one peer's rejection wait behind another peer's backlog", async () => {
     await using stack = new AsyncDisposableStack()
     const checks: Array<{ block: number; at: number }> = []
     const verify = async (block: number) => void checks.push({ block, at: performance.now() })

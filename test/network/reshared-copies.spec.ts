@@ -15,7 +15,7 @@ async function hits(node: Pick<RunningNode['node'], 'search'>, text: string): Pr
   return events.filter(event => event.type === 'hit')
 }
 
-describe('A local copy of a folder', () => {
+describe("A downloaded copy of a peer's folder", () => {
   let nodes: SendNodes
   let ana: RunningNode
   let ben: RunningNode
@@ -58,7 +58,7 @@ describe('A local copy of a folder', () => {
     assert.equal((await ben.node.list({ place: 'shares' }, never)).total, 1)
   })
 
-  it('is found only by the local user if it is restricted and the author is offline', async () => {
+  it("appears in the local user's searches while the owner is offline, but is hidden from peers and non-admin accounts if the folder is restricted", async () => {
     await ana.node.setAudience(folder, [ben.peerId])
     await ana.node.scan(undefined, never)
     await follow()
@@ -73,7 +73,7 @@ describe('A local copy of a folder', () => {
     for (const other of [cai.node, ben.node.asGuest('guest')]) assert.deepEqual(await hits(other, 'sub'), [])
   })
 
-  it('is not reshared as complete once a file is edited, and the files that a peer does receive are searchable', async () => {
+  it('stops serving a file that the user edited, so a peer must fetch that file elsewhere or report the folder as incomplete', async () => {
     await getSent(ben, await link())
     await writeTree(copy, { 'sub/plan': 'edited' })
     await ben.node.scan(undefined, never)
@@ -131,7 +131,7 @@ describe('A local copy of a folder', () => {
     await assert.rejects(ben.node.pause(ben.node.downloads()[0]!.id), /paused only until the node restarts/)
   })
 
-  it('is withheld from peers if it is newer than a restored data folder, until the user confirms the shares', async () => {
+  it('is withheld from peers until the user confirms the shares, if the data folder was restored from a backup older than the download', async () => {
     const [data, backup] = [join(nodes.folder, 'ben/data'), join(nodes.folder, 'backup')]
     await ben.stop()
     // Lets time pass, because file timestamps distinguish a restored data folder from the original.

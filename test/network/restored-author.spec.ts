@@ -61,7 +61,7 @@ describe('Restoring a group member from a backup', function () {
   afterEach(() => nodes[Symbol.asyncDispose]())
 
   for (const kind of ['group backup', 'copy of the data folder'])
-    it(`does not delete newer files from a peer that follows its folder, even in later updates, until the user discards them (${kind})`, async () => {
+    it(`leaves files newer than the backup on a peer that follows the member's folder, until that peer's user discards them (${kind})`, async () => {
       await ben.node.group.backup(at('group.key'))
       await ben.stop()
       await replace('ben', 'stick')
@@ -107,7 +107,7 @@ describe('Restoring a group member from a backup', function () {
     await eventually(() => assert.equal(ana.node.shares().find(({ path }) => path === at(COPY))?.files, 3))
   })
 
-  it('recovers a missing subfolder when the member rejoins the album, but not deleted files that an outdated member still has', async () => {
+  it("recovers the member's files from peers when it rejoins an album, without bringing back deleted files from a peer's outdated copy", async () => {
     const join = (await ana.node.group.invite('cai')).link
     let cai = await nodes.start('cai', [], { dial: true, join })
     await eventually(() => cai.node.groupFolders.join('Trip'))
@@ -135,7 +135,7 @@ describe('Restoring a group member from a backup', function () {
     await waitForFiles({ diary: 'edited' })
   })
 
-  it('continues a recovery after the album is moved, and does not duplicate a renumbered file', async () => {
+  it("keeps recovering an album's files after the user moves the album, and saves only one numbered copy of a file whose name is taken", async () => {
     const [name, film] = [process.platform === 'win32' ? 'film' : 'film 10:30', 'frame'.repeat(300_000)]
     const others = { may: 'may', [name.replace(':', '_')]: film }
     await writeTree(at(OWN), { [name]: film })
@@ -176,7 +176,7 @@ describe('Restoring a group member from a backup', function () {
     assert.equal(ownShare('new/downloads/Trip/new'), undefined)
   })
 
-  it('reports the files of a copied group inbox folder as not shared on a device with a new invitation', async () => {
+  it("reports the member's old subfolder in a copied group inbox as not shared, if the new device joined with a new invitation", async () => {
     await ana.node.groupFolders.create('Essays', { inbox: true })
     await eventually(() => ben.node.groupFolders.join('Essays'))
     await ben.stop()
@@ -234,7 +234,7 @@ describe('Restoring a group member from a backup', function () {
     assert.ok(!isPublished())
   })
 
-  it('recovers lost files while a file that is not in the backup stays unshared, pending confirmation', async () => {
+  it("recovers a share's lost files from a follower, and still withholds a local file that is newer than the backup", async () => {
     await writeTree(at('notes'), { old: 'old' })
     const { id } = await ben.node.share(at('notes'))
     await eventually(() => ana.node.follows.add({ target: 'ben/notes' }))

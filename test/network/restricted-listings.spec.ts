@@ -86,7 +86,7 @@ describe('A restricted share', function () {
     owner.node.resumeHashing()
   })
 
-  it('is downloaded through a saved search or by an unlisted cid without querying peers outside its audience, and is not reshared', async () => {
+  it('causes no query to peers outside its audience when a permitted peer downloads it by cid or saved search, and is not reshared', async () => {
     const before = queriesAtOutsider()
     const { path } = await getSent(friend, await share(await nodes.write('will.txt', 'will')))
     assert.equal(await readFile(path, 'utf8'), 'will')
@@ -101,7 +101,7 @@ describe('A restricted share', function () {
     assert.deepEqual([queriesAtOutsider(), friend.node.shares()], [before, []])
   })
 
-  it('is listed according to its current audience, and not when its cid is blocked', async () => {
+  it('is visible only to the new audience after an audience change, and is hidden while the owner or the requester blocks its cid', async () => {
     const path = await nodes.write('contract.txt', 'contract')
     const cid = await share(path)
     await owner.node.setAudience(path, [outsider.peerId])

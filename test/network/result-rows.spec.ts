@@ -66,7 +66,7 @@ describe('Search results from peers with overlapping files', function () {
     return files.flatMap(file => (file.isFile() ? file.name : [])).sort()
   }
 
-  it('have one line for each album and audio format, and mark files that the user has under any name', async () => {
+  it('show one line per album and audio format, and mark albums whose files the user already has, even under other names', async () => {
     const lines = await terminal('larks')
     assert.deepEqual(
       lines.map(line => Number.parseInt(line, 10)),

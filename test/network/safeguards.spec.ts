@@ -80,7 +80,7 @@ describe('A node that guards against data loss and exposure', () => {
     return id
   }
 
-  it('defers only a large deletion and the changes that depend on it, however many files are added', async () => {
+  it('waits for confirmation before applying a bulk deletion to a followed folder, and applies unrelated additions and edits in the meantime', async () => {
     const [good, bad, added] = [numbered('good', 10), numbered('bad/', 15), numbered('new', 20)]
     await follow([...good, ...bad])
     move('Photos/bad', 'bad')
@@ -138,7 +138,7 @@ describe('A node that guards against data loss and exposure', () => {
     assert.doesNotMatch(listing, /oops/)
   })
 
-  it('keeps a download unshared after it is downloaded again, followed and renamed', async () => {
+  it('does not reshare a downloaded folder that the user unshared, even if the user downloads it again, follows it or renames it', async () => {
     await share('Photos', ['a'])
     await run(ben, 'get', await linkOf('Photos'))
     await run(ben, 'unshare', net.path(COPY))
@@ -233,7 +233,7 @@ describe('A node that guards against data loss and exposure', () => {
     )
   })
 
-  it('keeps followers updating after a share is renamed, and warns if it is moved to an unrelated folder', async () => {
+  it('keeps updating followers after `share --moved` points a share to its renamed folder, and warns if the new folder has none of the shared files', async () => {
     await follow(['a', 'b', 'c'])
     move('Photos', 'Renamed')
     remove('Renamed/a')
@@ -280,7 +280,7 @@ describe('A node that guards against data loss and exposure', () => {
     assert.equal((await sharedPaths(await net.start('ana', {}, []))).length, 2)
   })
 
-  it("shares the user's own file although the same content was received privately, but withholds a copy of a received file", async () => {
+  it("shares the user's pre-existing file even if identical content later arrives privately, but withholds a file copied from the private download", async () => {
     await net.write('Course/sheet', 'Work/sheet')
     await share('Work', ['sheet', 'answer'], '--to', 'ben')
     await run(ben, 'get', await linkOf('Work'))
@@ -291,7 +291,7 @@ describe('A node that guards against data loss and exposure', () => {
     assert.partialDeepStrictEqual(ben.api.status().warningDetails, [{ reason: 'files-withheld' }])
   })
 
-  it('ignores a chmod in the data folder, and withholds new files after the data folder is copied, until the user confirms each share', async () => {
+  it('withholds new files pending confirmation after its data folder is replaced by a copy, and does not mistake a chmod for a replacement', async () => {
     for (const root of ['ana/downloads/A', 'ana/downloads/B', 'Photos']) await share(root, ['old', 'x', 'y'])
     await ana.kill()
     // Longer than the tolerance for coarse timestamps.

@@ -45,7 +45,7 @@ describe('Saved settings', function () {
     assert.deepEqual(ana.node.settings.list(), before)
   })
 
-  it('apply immediately or after a restart, which keeps the listen address and does not restore removed shares', async () => {
+  it('change the download rate immediately and the nickname after a restart, and the restart neither changes the listen address nor restores removed shares', async () => {
     const music = join(folder, 'music')
     await mkdir(music)
     await using ana = await startDaemon(join(folder, 'ana'), { share: [music] })

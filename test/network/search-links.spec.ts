@@ -118,7 +118,7 @@ describe('search links (long-lived query streams between neighbours)', () => {
     assert.deepEqual(left, [[bob.id, name]])
   })
 
-  it('free a slot for a peer from another network when one network holds all slots', async () => {
+  it('are rebalanced when peers of one network occupy every slot: one link closes to admit a peer from another network', async () => {
     let homePeer = ''
     await using hub = await startSearchNode('hub', {
       maxNeighbours: 2,

@@ -140,7 +140,7 @@ describe('Search results', function () {
         ])
       })
 
-      it('match a number however it is written', async () => {
+      it('include Lab03.txt for the queries "lab 3", "lab3" and "LAB 003"', async () => {
         for (const text of ['lab 3', 'lab3', 'LAB 003', 'lab -3'])
           assert.deepEqual(
             (await ben.search(text)).hits.map(({ name }) => name),
@@ -166,7 +166,7 @@ describe('Search results', function () {
       })
     })
 
-  it("select the most complete copy of a folder among online providers, under its provider's path", async () => {
+  it('show similar folders as one row, with the path of the most complete copy that an online provider has', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben, cleo] = [
       await net.start('ana'),
@@ -191,7 +191,7 @@ describe('Search results', function () {
   })
 
   for (const way of ['cached', 'uncached']) {
-    it(`compare the complete content of ${way} folders, not only their matching files`, async () => {
+    it(`merge two providers' folders into one row based on all their files, not only the files that match the query (${way} catalogs)`, async () => {
       await using net = await BackupNodes.create()
       const ben = await net.start('ben', SEARCH_MODES[way]?.searcher)
       const [ana, cleo, dan] = [await net.start('ana'), await net.start('cleo'), await net.start('dan')]
@@ -206,7 +206,7 @@ describe('Search results', function () {
       ])
     })
 
-    it(`keep equally named ${way} shares apart`, async () => {
+    it(`list a provider's two shares of the same name as separate rows (${way} catalog)`, async () => {
       await using net = await BackupNodes.create()
       const [ana, ben] = [
         await net.start('ana'),
@@ -231,7 +231,7 @@ describe('Search results', function () {
     })
   }
 
-  it('show the full file count and size of a folder in piped output, and no ancestor that does not match', async () => {
+  it("show a folder's total file count and size in piped output, and omit parent folders that do not match the query", async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana'), await net.start('ben')]
     await share(net, ana, 'Music', [...tracks(3, 'Singer/Album'), 'Singer/Album/cover.txt', 'Band/other.txt'])
@@ -245,7 +245,7 @@ describe('Search results', function () {
     ])
   })
 
-  it('skip parent folders that piped output did not show when a row range is downloaded, unless their rows are named explicitly', async () => {
+  it('exclude parent folder rows that were never printed from a range such as `get 3-6`, unless the user also lists those rows individually', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana'), await net.start('ben')]
     await share(net, ana, 'Music', [...tracks(3, 'Singer/Album'), 'Band/other.txt'])
