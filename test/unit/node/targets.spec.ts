@@ -45,24 +45,24 @@ async function savedName(cids: string[], delayMs: number, response = LISTED) {
   return name
 }
 
-describe('Resolving a search result row that refers to a share', () => {
-  it('waits for a slow peer if another row has the same name', async () => {
+describe('Choosing the download name for a shared folder in the search results', () => {
+  it('waits for a slow provider and adds a suffix to the name if another result has the same name', async () => {
     assert.equal(await savedName(['x', 'y'], 7_000), 'Notes~x')
   })
 
-  it('fails if another row has the same name and the peer does not respond', async () => {
+  it('fails and suggests `get -o` if another result has the same name and the provider does not respond', async () => {
     await assert.rejects(
       savedName(['x', 'y'], 10_000),
       /ana .*did not answer.*: p2pnode get x -o DIRECTORY\/$/
     )
   })
 
-  it("does not wait for the peer if the row's name is unambiguous", async () => {
+  it("uses the result's name without waiting for the provider if that name is unambiguous", async () => {
     assert.equal(await savedName(['x'], 60_000), 'Notes')
     assert.equal(await savedName(['x', 'ana/Notes'], 60_000), 'Notes')
   })
 
-  it('names the download after the row if the peer cannot list folders', async () => {
+  it("uses the result's name if the provider does not support folder listings", async () => {
     assert.equal(await savedName(['x', 'y'], 0, { type: 'unsupported' }), 'Notes')
   })
 })

@@ -24,7 +24,7 @@ describe('ThumbnailQueue', () => {
     started = []
   })
 
-  it('runs one step at a time, round-robin across requesters, and skips aborted steps', async () => {
+  it('runs one task at a time, round-robin across requesters, and skips aborted tasks', async () => {
     const controller = new AbortController()
     for (const requester of 'aaabbc') void add(requester)
     const abandoned = assert.rejects(add('d', 500, controller.signal))
@@ -36,13 +36,13 @@ describe('ThumbnailQueue', () => {
     await abandoned
   })
 
-  it('is busy for at most 30 seconds per minute', async () => {
+  it('spends at most 30 seconds per minute running tasks', async () => {
     for (let i = 0; i < 200; i++) void add(`peer ${i % 7}`)
     await clock.advanceInSteps(60_000, 250)
     assert.ok(started.length > 40 && started.length <= 60, `${started.length} steps`)
   })
 
-  it('continues after a step that hangs', async () => {
+  it('rejects a task that never finishes, and starts the next task', async () => {
     const hanging = assert.rejects(queue.run('a', () => new Promise(() => {}), never))
     void add('b')
     await clock.advanceInSteps(11_000, 500)

@@ -15,7 +15,7 @@ describe('album track order', () => {
     assert.deepEqual(order('-3', '-1'), ['-1', '-3'])
   })
 
-  it('keeps the name order if a number is missing or repeated', () => {
+  it('leaves the tracks in their given order if a disc or track number is missing, or two tracks have the same position', () => {
     for (const positions of [
       ['1-2', '1-', '1-1'],
       ['2-1', '-2'],

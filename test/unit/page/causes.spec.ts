@@ -3,8 +3,8 @@ import { diskError } from '../../../src/adapters/files/common/disk-error.ts'
 import { noSourceError } from '../../../src/node/api/errors.ts'
 import { es } from '../../../src/page/words/es.ts'
 
-describe('Spanish error causes', () => {
-  it('identify the disk error, regardless of the file name', () => {
+describe('the Spanish explanation of an error', () => {
+  it('describes the actual disk error, even if the file is named “the disk is full.txt”', () => {
     const causes = {
       ENOSPC: /lleno/,
       EDQUOT: /lleno/,
@@ -18,7 +18,7 @@ describe('Spanish error causes', () => {
     }
   })
 
-  it('distinguish every reason why a download has no source', () => {
+  it('is different for each reason why a download can have no source', () => {
     const problems = [
       'lied',
       'refused',

@@ -29,7 +29,7 @@ describe('a node message shown in the web interface', () => {
       assert.equal(withoutCliCommands(message), message)
   })
 
-  it('still states the reason why a download has no source', () => {
+  it('names the file, and contains no CLI command or flag, when it reports that a download has no source', () => {
     for (const problem of ['not-dialled', 'behind-router', 'relay-used-up'] as const) {
       const shown = withoutCliCommands(noSourceError('a.txt', problem).message)
       assert.match(shown, /a\.txt/)

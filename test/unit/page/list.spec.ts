@@ -25,7 +25,7 @@ const result = (row: number, path: string, more: Partial<ResultRow> = {}): Resul
 })
 
 describe('search result rows', () => {
-  it('are grouped under their heading, and merge matches from several result pages', () => {
+  it('appear once under their heading, with their matching files merged, when a later page of results repeats them', () => {
     const album = (name: string) => ({ parent: 1, have: 'some' as const, matches: [result(9, name)] })
     const results = [
       result(1, 'M', { kind: 'heading' }),
@@ -50,7 +50,7 @@ describe('file list rows', () => {
   const folder = (path: string, files = 1, size = 1, place = 'ana') =>
     folderRow(place, path, 0, { files, size })
 
-  it('need the user’s confirmation before download if they total over 1,000 files or 5 GB, or have no size', () => {
+  it('need the user’s confirmation before download if they total over 1,000 files or 5 GB, or their size is unknown', () => {
     assert.equal(needsDownloadConfirmation([folder('a', 1_000, 5e9)]), false)
     for (const rows of [
       [folder('a', 1_000), folder('b')],
@@ -65,7 +65,7 @@ describe('file list rows', () => {
     assert.deepEqual(outermostRows(rows), rows.slice(1))
   })
 
-  it('are deselected with their parent folders, while their siblings stay selected', () => {
+  it('stay selected when the user deselects a sibling row, although their parent folders become deselected', () => {
     const shown = ['a', 'a/b', 'a/b/1', 'a/b/2', 'a/c', 'd'].map(path => folder(path))
     assert.deepEqual(
       withoutRows([folder('a')], [folder('a/b/1')], shown).map(({ path }) => path),
@@ -74,7 +74,7 @@ describe('file list rows', () => {
     assert.deepEqual(withoutRows(shown, [folder('a')], shown), [folder('d')])
   })
 
-  it('can be deselected from a partly loaded folder only after that folder is listed', () => {
+  it('require the complete listing of a selected but partly loaded parent folder before they can be deselected', () => {
     const rows = ['a/b/1', 'a/b/2'].map(path => folder(path, 1))
     const toList = (files: number, removed = rows.slice(1)) =>
       foldersToListBeforeDeselect([folder('a', files)], removed, [folder('a/b', files), ...rows]).map(
@@ -83,7 +83,7 @@ describe('file list rows', () => {
     assert.deepEqual([toList(2), toList(3), toList(3, [folder('a'), ...rows])], [[], ['a/b', 'a'], []])
   })
 
-  it('keep their index when a folder above them expands', () => {
+  it('keep their top-level index when an expanded folder inserts its children above them', () => {
     const lines = visibleRowsOf([folder('a'), undefined, folder('a/b')], (_, { path }) =>
       path === 'a' ? { rows: [folder('a/b')], lack: { more: 3 } } : undefined
     )
@@ -122,8 +122,8 @@ describe('the grouped download list', () => {
   })
 })
 
-describe('a download of selected files', () => {
-  it('is identified by its files, not by their folder', () => {
+describe('targetsOfDownload', () => {
+  it('returns the paths of the matched files instead of the folder if only some of a folder’s files are downloaded', () => {
     const place = { peerId: 'ana', path: 'M/A', isFolder: true }
     assert.deepEqual(targetsOfDownload(aDownload({ cid: 'c', place })), ['c', 'ana/M/A'])
     const selection = aDownload({ place, names: ['1', '2', 'gone'], unmatched: ['gone'], filtered: true })

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { inferRoutes } from '../../../src/page/network/map/infer-routes.ts'
 
-describe('inferred routes to aggregate contributors', () => {
+describe('the network map’s inferred routes to peers in an aggregate query', () => {
   const visit = (peer: string, from: string, hops: number) => ({ peer, from, hops, hits: 0, again: false })
   const contribution = (peerId: string) => ({ peerId, values: 1, value: '1' })
 
-  it('are taken from the last search trace if their first hop is still a neighbour', () => {
+  it('follow the last search’s trace, except where a traced route starts at a peer that is no longer a neighbour', () => {
     const visits = [visit('cat', 'ann', 2), visit('ann', 'me', 1), visit('old', 'gone', 2)]
     const answer = { contributions: ['me', 'ann', 'cat', 'old'].map(contribution), failedLinks: [] }
     const routes = inferRoutes('me', ['ann'], visits, answer).map(({ peer, from, hops }) => [

@@ -10,8 +10,8 @@ import { en } from '../../../src/page/words/en.ts'
 import { es } from '../../../src/page/words/es.ts'
 import { PEER } from '../../support/api-samples.ts'
 
-describe('search hits in the web interface', () => {
-  it('are filtered by the node, as part of the query', () => {
+describe('the search filters of the web interface', () => {
+  it('become part of the search request, so that the node does the filtering', () => {
     const query = (change: object) => filteredQuery('night', { ...NO_FILTER, ...change })
     assert.deepEqual(query({}), { text: 'night' })
     assert.deepEqual(query({ kind: 'video', size: 'small' }), { text: 'mime:video size:<=10MB night' })
@@ -48,7 +48,7 @@ describe('SVG paths in the web interface', () => {
     assert.notEqual(avatarPath(PEER, 10), avatarPath(`${PEER}x`, 10))
   })
 
-  it('are separate for the missing, arriving and verified pieces in a progress bar', () => {
+  it('draw a progress bar as three shapes, one each for missing, arriving and verified pieces', () => {
     const { missing, arriving, checked } = progressStripPaths('2010')
     assert.deepEqual(
       [checked, missing, arriving].map(path => path.match(/M\d+/g)),
@@ -93,7 +93,7 @@ describe('localised UI strings', () => {
     assert.equal(es.shared(['Ana'], 1, 5), 'Ana y otra persona comparten 5 elementos contigo.')
   })
 
-  it('explain an excluded file without command-line advice', () => {
+  it('explain why a file was excluded from a share, without suggesting a command-line flag', () => {
     const errors = [
       { reason: 'possible-secret', rule: 'a private key' },
       { reason: 'ignored', rule: 'hidden' },

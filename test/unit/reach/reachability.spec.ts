@@ -8,7 +8,7 @@ const [ANA, AMY, BEN] = [
 ] as const
 
 describe('the reachability check', () => {
-  it('requests a dial-back from a second network immediately after a failure, and reports `unreachable` only if both fail', () => {
+  it('asks a peer in another network immediately after a failed dial-back, and reports `unreachable` only if the second dial-back also fails', () => {
     const own = new Reachability()
     assert.equal(own.nextDialBackPeer([ANA, AMY, BEN], 0), ANA)
     own.onDialBackFailed('ana', 0)
@@ -18,7 +18,7 @@ describe('the reachability check', () => {
     assert.equal(own.verdict, 'unreachable')
   })
 
-  it('retries the only dial-back peer as soon as its rate limit allows, then backs off', () => {
+  it('repeats a failed dial-back request to the only available peer every 31 s at first, and then backs off', () => {
     const own = new Reachability()
     const testedAt: number[] = []
     for (let s = 0; s < 1_000; s++)

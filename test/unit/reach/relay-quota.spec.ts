@@ -5,7 +5,7 @@ const MIB = 1024 * 1024
 const DAY_MS = 24 * 60 * 60_000
 
 describe('the relay quota', () => {
-  it('grants each network 64 MiB a day, then only enough for a search', () => {
+  it('grants each network 64 MiB a day, and after that limits its circuits to 128 KiB and two minutes', () => {
     const quota = new RelayQuota(1024 * MIB, 0)
     const ends = ['5.6.7.8', '5.6.7.9']
     assert.deepEqual(quota.grant(ends, 0), { bytes: 64 * MIB })

@@ -13,7 +13,7 @@ const anyPeers = fc.uniqueArray(
 )
 
 describe('replica placement', () => {
-  it('is independent of input order, and stable when a peer leaves', () => {
+  it('ranks peers identically for any input order, and preserves the ranking of the remaining peers when one leaves', () => {
     fc.assert(
       fc.property(anyOrder, anyPeers, fc.nat(), (order, peers, at) => {
         const ranked = inPlacementOrder(peers, order)

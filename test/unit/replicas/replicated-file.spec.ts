@@ -50,7 +50,7 @@ describe('a replicated file', () => {
     )
   })
 
-  it('needs another replica host after one is silent for an hour, and keeps the best-ranked hosts when the silent host returns', () => {
+  it('needs a replacement host after a host is silent for an hour, and needs only the best-ranked hosts once the silent host returns', () => {
     const replicated = file([holder('bea'), holder('cay')])
     assert.equal(repairPlanOf(replicated, 'ann', REPLICA_DEFAULTS).missing, 0)
     recordMissedPoll(replicated, 'bea', HOUR_MS / 2, REPLICA_DEFAULTS)
@@ -69,7 +69,7 @@ describe('a replicated file', () => {
     )
   })
 
-  it('drops a replica host that reports no replica, or that goes silent with an incomplete replica', () => {
+  it('forgets a host that reports its replica as gone, or that has an incomplete replica and is silent for an hour', () => {
     const replicated = file([holder('bea'), holder('cay', { hasAll: false }), holder('dan')])
     applyPollResponse(replicated, 'bea', { state: 'gone', bytes: 0 })
     recordMissedPoll(replicated, 'cay', HOUR_MS, REPLICA_DEFAULTS)
@@ -80,7 +80,7 @@ describe('a replicated file', () => {
     )
   })
 
-  it('has a surplus replica only if the lease has expired and enough online hosts have complete replicas', () => {
+  it('treats the local replica as surplus only if its lease has expired and enough other online hosts have complete replicas', () => {
     const others = [holder('cay'), holder('dan')]
     assert.ok(isReplicaSurplus(file(others, { leaseUntil: 5 }), 6))
     assert.ok(!isReplicaSurplus(file(others, { leaseUntil: 5 }), 4))

@@ -70,7 +70,7 @@ describe('NeighbourRateLimiter: the send allowance', () => {
 })
 
 describe('NeighbourRateLimiter (a strike is a recorded violation): received traffic', () => {
-  it('is accepted up to the burst, dropped above it, and earns a strike above four times the rate over ten seconds', () => {
+  it('is dropped beyond the burst limit, and earns a strike once it exceeds four times the allowed rate over ten seconds', () => {
     const link = rates()
     assert.equal(link.receive(4_096, 0), 'carry')
     assert.equal(link.receive(1, 0), 'drop')
@@ -98,7 +98,7 @@ describe('NeighbourRateLimiter (a strike is a recorded violation): received traf
     assert.equal(link.receive(1, 0), 'strike')
   })
 
-  it('counts towards a strike if unsolicited, but does not consume the query rate', () => {
+  it('counts towards a strike, but not towards the query rate limit, if it is unsolicited', () => {
     const link = rates()
     assert.equal(link.receiveUnsolicited(20_480, 0), false)
     assert.equal(link.receive(1, 0), 'strike')

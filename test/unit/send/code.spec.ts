@@ -49,13 +49,13 @@ describe('a send code (the access phrase of a transfer)', () => {
     'letters swapped': '4821-apricot-fox-voilin'
   }
   for (const [what, text] of Object.entries(typed)) {
-    it(`is parsed with ${what}`, () => {
+    it(`parses to the intended code when typed with ${what}`, () => {
       assert.ok(isCode(text))
       assert.equal(formatCode(parseSendCode(text)), EXAMPLE_CODE)
     })
   }
 
-  it('is parsed with y and z swapped by the keyboard layout, and with a dash in yo-yo', () => {
+  it('parses to the intended code if the keyboard layout swaps y and z, or if “yoyo” is typed as “Yo-Yo”', () => {
     assert.equal(parseSendCode('0007-oyone-cozote-zozo').secret, 'coyote-yoyo')
     assert.equal(parseSendCode('0007-ozone-Yo-Yo-fox').secret, 'yoyo-fox')
   })
@@ -70,7 +70,7 @@ describe('a send code (the access phrase of a transfer)', () => {
     assert.equal(parseSendCode('0000-fox-leukemia-obituary').secret, 'leukemia-obituary')
   })
 
-  it('with one typo is corrected to the intended word or rejected, never miscorrected', () => {
+  it('never parses to a different code if a word has one typo: the parser corrects the word or rejects the code', () => {
     for (const word of CODE_WORDS.filter((_, i) => i % 40 === 0)) {
       const swapped = `${word[1]}${word[0]}${word.slice(2)}`
       for (const typo of [word.slice(1), `${word}x`, `q${word.slice(1)}`, swapped]) {
@@ -92,7 +92,7 @@ describe('a send code (the access phrase of a transfer)', () => {
     )
   })
 
-  it('tolerates two swapped letters only if nothing else differs', () => {
+  it('has two swapped letters in a word corrected only if that word has no other typo', () => {
     assert.equal(parseSendCode('4821-apricot-ofx-officex').secret, 'fox-office')
     assert.throws(() => parseSendCode('4821-apricot-violin-ofanythingx'), CodeError)
   })

@@ -64,7 +64,7 @@ describe('the handshake that verifies a transfer’s access code', () => {
     assert.deepEqual([sender.isAuthorised('mallory'), sender.wrongTagCount], [false, 1])
   })
 
-  it('rejects the sender’s own confirmation tag when it is reflected', () => {
+  it('fails if a requester echoes the sender’s confirmation tag back as its own', () => {
     const sender = guard()
     const own = initiator('ann', 'ann')
     const share = sender.onRequest('ann', own.request, 0) as Uint8Array
@@ -76,7 +76,7 @@ describe('the handshake that verifies a transfer’s access code', () => {
 })
 
 describe('a send code (the access phrase of a transfer)', () => {
-  it('is revoked after five wrong confirmation tags, even for a peer that knows it', () => {
+  it('is revoked after five wrong guesses, after which even a peer with the correct code is refused', () => {
     const sender = guard()
     for (let i = 0; i < MAX_WRONG_CODE_ATTEMPTS; i++)
       assert.equal(run(sender, `eve${i}`, `fox-${i}`), 'wrong')
@@ -96,7 +96,7 @@ describe('a send code (the access phrase of a transfer)', () => {
     assert.equal(run(sender, 'eve100'), 'over')
   })
 
-  it('does not count the attempt of a peer that leaves without a confirmation tag, and ignores a tag from a peer that began no attempt', () => {
+  it('records no wrong guess when a peer abandons its handshake, or sends a confirmation tag without having started a handshake', () => {
     const sender = guard()
     for (let i = 0; i < MAX_WRONG_CODE_ATTEMPTS; i++)
       sender.onRequest(`eve${i}`, initiator(`eve${i}`).request, 0)
@@ -106,7 +106,7 @@ describe('a send code (the access phrase of a transfer)', () => {
     assert.deepEqual([run(sender, 'bob'), sender.wrongTagCount], ['proved', 0])
   })
 
-  it('is bound to the first peer that uses it, which may use it again', () => {
+  it('can be reused by the first peer that used it, and is refused to every other peer', () => {
     const sender = guard()
     assert.deepEqual(
       [run(sender, 'bob'), run(sender, 'carl'), run(sender, 'bob')],
@@ -114,7 +114,7 @@ describe('a send code (the access phrase of a transfer)', () => {
     )
   })
 
-  it('is bound to the faster of two peers that know it', () => {
+  it('authorises only the peer that finishes its handshake first when two peers use it concurrently', () => {
     const sender = guard()
     const [bob, carl] = [initiator('bob'), initiator('carl')]
     const shares = [

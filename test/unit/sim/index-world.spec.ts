@@ -34,7 +34,7 @@ describe('contacts of a virtual node', () => {
     }
   })
 
-  it('include about 12 % offline peers with one-hour sessions, and none without churn', () => {
+  it('are about 12 % offline if peer sessions last an hour, and all online if there is no churn', () => {
     const all = Array.from({ length: 200 }, (_, node) => known(node)).flat()
     const dead = all.filter(peer => !churn.isAlive(peer)).length / all.length
     assert.ok(dead > 0.09 && dead < 0.15, `${dead}`)

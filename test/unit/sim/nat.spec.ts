@@ -34,7 +34,7 @@ describe('a virtual network with NAT', () => {
     }
   })
 
-  it('fills a single public node to its neighbour and relay reservation limits, preferring distinct networks', () => {
+  it('fills the only public node to its neighbour and relay reservation limits, with every neighbour from a different network', () => {
     const network = aNetwork(400, 0.999)
     const { graph, natNodes, routers } = network
     assert.deepEqual(network.publicNodes, [0])
@@ -49,7 +49,7 @@ describe('a virtual network with NAT', () => {
   })
 })
 
-describe('the path to a virtual provider', () => {
+describe('NAT traversal in the simulator', () => {
   const world = new World({ nodes: 1_000, filesPerNode: 1, nat: 0.8, sessionMs: 3_600_000 })
   const nat = world.nat as NatNetwork
   const all = [...nat.publicNodes, ...nat.natNodes]
@@ -84,25 +84,25 @@ describe('the path to a virtual provider', () => {
     ['punchable', 'symmetric', 'relayed'],
     ['symmetric', 'punchable', 'relayed']
   ] as const) {
-    it(`is ${path} from router "${from}" to router "${to}"`, () => {
+    it(`yields the path type "${path}" for a requester with NAT type "${from}" and a provider with NAT type "${to}"`, () => {
       const { provider, routes } = aPair(from, to)
       assert.equal(routes.pathTo(provider, 1_000_000), path)
     })
   }
 
-  it("does not exist for a relayed file beyond the relay's quota", () => {
+  it("finds no path to a provider that needs a relay if the file exceeds the relay's quota", () => {
     const { provider, routes } = aPair('symmetric', 'symmetric')
     assert.equal(routes.pathTo(provider, DEFAULT_RELAY_BYTES / 2), 'none')
   })
 
-  it('does not exist while all known relays have left, until newer addresses arrive', () => {
+  it("finds no path to a provider whose known relays have all left, until the requester learns the provider's current addresses", () => {
     const { provider, routes } = aPair('none', 'punchable', Number.MAX_VALUE)
     assert.equal(routes.pathTo(provider, 1), 'none')
     routes.recordAddressAge(provider, 0)
     assert.equal(routes.pathTo(provider, 1), 'direct')
   })
 
-  it('costs a second dial, a second message and more time through a relay circuit', () => {
+  it('charges a relayed request two dials, two messages and more time than a direct request', () => {
     const { asker, provider, routes } = aPair('punchable', 'punchable')
     const [direct, relayed] = [undefined, routes].map(known => {
       const network = new VirtualNetwork({ world, nodeAt: () => undefined, onEngineEvent: () => {} })
@@ -120,7 +120,7 @@ describe('the path to a virtual provider', () => {
     assert.ok(Number(relayed?.ms) > Number(direct?.ms))
   })
 
-  it('never leads to a NATed node as an index server', () => {
+  it('is never needed for index servers, because only public nodes serve the index', () => {
     const { contacts, keySpace } = world.index
     const servers = contacts.nearest(nat.natNodes[0] as number, keySpace.keyOf([1]), 64)
     assert.equal(servers.length, 64)

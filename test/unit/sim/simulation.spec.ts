@@ -131,7 +131,7 @@ describe('a virtual flood', () => {
     assert.equal(far.targetMs, null)
   })
 
-  it('is limited only by its ttl, whereas a real flood also has a budget @slow', () => {
+  it('reaches all 700 nodes with the simulator’s unbudgeted flood strategy, but is truncated under the real budget of 4,096 messages @slow', () => {
     const wide = new World({ nodes: 700, seed: 1, filesPerNode: 3 })
     const [query] = sampleQueries(wide, 'none', 1) as [SimQuery]
     const free = new QueryRun(wide, query, floodStrategy(7)).run()
@@ -196,20 +196,20 @@ describe('virtual nodes that return fake hits', () => {
   })
 })
 
-describe('report statistics', () => {
-  it('use the median and the 99th percentile', () => {
+describe('the simulation report', () => {
+  it('summarises measurements by their median and 99th percentile', () => {
     assert.deepEqual(quantiles([]), { p50: null, p99: null })
     assert.deepEqual(quantiles([null, 7]), { p50: 7, p99: 7 })
     assert.deepEqual(quantiles(Array.from({ length: 200 }, (_, i) => 200 - i)), { p50: 100, p99: 198 })
   })
 
-  it('include a Wilson confidence interval', () => {
+  it('includes a Wilson confidence interval', () => {
     // The Wilson score interval for 10 of 10 starts at 0.7225.
     assert.deepEqual(wilsonInterval(10, 10), [0.7225, 1])
     assert.deepEqual(wilsonInterval(0, 10), [0, 0.2775])
   })
 
-  it('cover only valid strategy names', () => {
+  it('accepts a strategy name such as `flood-4`, but not an unknown name or a ttl outside 1 to 7', () => {
     assert.equal(strategyOf('flood-4')?.session.ttl, 4)
     for (const name of ['flood-0', 'flood-8', 'flood', 'best', '']) assert.equal(strategyOf(name), undefined)
   })

@@ -5,7 +5,7 @@ import { Swarm, UnsentBlocksFirstPolicy, UploadBacklog } from '../../../src/swar
 import { BLOCK_BYTES } from '../../../src/wire/limits.ts'
 
 describe('UnsentBlocksFirstPolicy', () => {
-  it('admits only one repeat upload of a block while its first upload is in flight', () => {
+  it('refuses a third concurrent upload of the same block, unless the requester has no other source', () => {
     const copies = new UnsentBlocksFirstPolicy()
     const first = copies.claim('ann', 'a', true)
     const repeat = copies.claim('bob', 'a', true)
@@ -16,7 +16,7 @@ describe('UnsentBlocksFirstPolicy', () => {
     assert.ok(copies.claim('cid', 'a', true))
   })
 
-  it('counts a block as unsent when it was cancelled, or its receiver has left', () => {
+  it('treats a block as unsent again if its upload was cancelled or its receiver has left', () => {
     const copies = new UnsentBlocksFirstPolicy()
     copies.claim('ann', 'a', true)?.(false)
     copies.claim('bob', 'b', true)?.(true)
@@ -29,7 +29,7 @@ describe('UnsentBlocksFirstPolicy', () => {
 })
 
 describe('UploadBacklog', () => {
-  it('admits the next peer on a slow uplink when half of the current block is sent', () => {
+  it('admits a second peer’s request for a file on a slow uplink only after half of the first peer’s block is sent', () => {
     const backlog = new UploadBacklog(0)
     backlog.add('ann', 'film', 0)
     assert.equal(backlog.admits('bob', 'film', 0), false)
@@ -45,7 +45,7 @@ describe('UploadBacklog', () => {
     assert.equal(backlog.admits('bob', 'film', 1_000), true)
   })
 
-  it('lets a peer queue several blocks, except while other peers’ requests are refused', () => {
+  it('lets a peer queue several blocks, unless another peer’s request for the same file was recently refused', () => {
     const backlog = new UploadBacklog(0)
     backlog.add('ann', 'film', 0)
     assert.equal(backlog.admits('ann', 'film', 0), true)
@@ -67,7 +67,7 @@ describe('a swarm among many concurrent downloaders', () => {
   const requested = (swarm: Swarm, now: number) =>
     swarm.tick(now).flatMap(action => (action.kind === 'request' ? action.blocks : []))
 
-  it('immediately requests another block when one is refused as `taken`, and backs off when all are refused', () => {
+  it('immediately requests a different block when a source refuses a block as `taken`, and backs off once the source has refused every block', () => {
     const swarm = new Swarm({ blocks: 4 }, seededRandom(1))
     swarm.addSource('seed', 'all', 0)
     const seen: number[] = []

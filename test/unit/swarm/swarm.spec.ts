@@ -62,7 +62,7 @@ describe('Swarm', () => {
     assert.ok(wasted <= 4, `${wasted} blocks came twice`)
   })
 
-  it('does not wait for the slowest source at the end', () => {
+  it('finishes a download from a fast source instead of waiting for the blocks requested from a slow source', () => {
     const scripts = [
       { peer: 'fast', rate: 8 * MIB },
       { peer: 'slow', rate: MIB / 16 }
@@ -81,7 +81,7 @@ describe('Swarm', () => {
     assert.deepEqual(dropped, [{ peer: 'liar', reason: 'bad-block' }])
   })
 
-  it('requests a bad block from another source after its sender has left', () => {
+  it('requests a block again from another source if the block fails verification after its sender has left', () => {
     const swarm = new Swarm({ blocks: 1 }, seededRandom(1))
     swarm.addSource('liar', 'all', 0)
     swarm.tick(0)
@@ -272,7 +272,7 @@ describe('Swarm', () => {
     { rate: 80 * MIB, roundTripMs: 1, expect: MAX_REQUEST_WINDOW }
   ]
   for (const { rate, roundTripMs, expect } of windows) {
-    it(`keeps ${expect} blocks in flight for a source with ${rate / MIB} MiB/s and ${roundTripMs} ms`, () => {
+    it(`keeps ${expect} blocks in flight for a source with a rate of ${rate / MIB} MiB/s and a round trip of ${roundTripMs} ms`, () => {
       assert.equal(windowAt(rate, roundTripMs), expect)
     })
   }

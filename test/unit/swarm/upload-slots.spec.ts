@@ -18,7 +18,7 @@ describe('UploadSlots', () => {
     assert.deepEqual(slots.request('ann', 1), { kind: 'go' })
   })
 
-  it('gives a free slot to the head of the queue, not to the next peer that requests one', () => {
+  it('reserves a freed slot for the first peer in the queue, even if a peer behind it retries sooner', () => {
     const slots = new UploadSlots(1)
     slots.request('ann', 0)
     slots.request('bob', 0)
@@ -46,7 +46,7 @@ describe('UploadSlots', () => {
     assert.deepEqual(slots.request('cleo', QUEUE_IDLE_MS + 1), { kind: 'go' })
   })
 
-  it('keeps a slot whose blocks are still being sent', () => {
+  it('does not expire a peer’s slot as idle while blocks are still being sent to that peer', () => {
     const slots = new UploadSlots(1)
     slots.request('ann', 0)
     slots.onStreamActivity('ann', 'begins', 0)

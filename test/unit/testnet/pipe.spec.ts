@@ -16,7 +16,7 @@ describe('an emulated network link', () => {
     assert.equal(pipe.nextReadAt, undefined)
   })
 
-  it('delivers a large write gradually, and saves no credit while it is idle', () => {
+  it('delivers a large write at the configured rate, with no initial burst after an idle period', () => {
     const pipe = new Pipe({ delayMs: 0, rate: 100_000 })
     write(pipe, 100_000, 60_000)
     assert.deepEqual([read(pipe, 60_000), read(pipe, 60_250), read(pipe, 61_000)], [0, 25_000, 75_000])
@@ -68,7 +68,7 @@ describe('an emulated network link', () => {
 })
 
 describe('a message trace', () => {
-  it('keeps the latest messages in order, and throws for a period whose messages were partly dropped', () => {
+  it('returns the messages since a given time in order, and throws if it has already evicted some of those messages', () => {
     const trace = new Trace(3)
     const times = (since: number) => trace.since(since).map(({ at }) => at)
     for (const at of [1, 2]) trace.add({ at, from: 0, to: 1, protocol: '/a/1', type: 'ping', bytes: 1 })

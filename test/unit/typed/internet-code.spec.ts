@@ -8,7 +8,7 @@ const LAN = '4821-apricot-fox-violin'
 const INTERNET = '4821-apricot-laptop-fox-violin'
 
 describe('an Internet code (the access phrase of a transfer beyond the LAN)', () => {
-  it('has a second word in its public part and, unlike a LAN code, a DHT topic', () => {
+  it('has two words in its non-secret address and maps to a DHT topic, whereas a LAN code maps to no topic', () => {
     const code = newCode({ next: Math.random, bytes: length => randomBytes(length) }, 'internet')
     assert.deepEqual(parseSendCode(formatCode(code)), code)
     assert.deepEqual(parseSendCode(INTERNET), { address: '4821-apricot-laptop', secret: 'fox-violin' })
@@ -48,7 +48,7 @@ describe('an Internet code (the access phrase of a transfer beyond the LAN)', ()
       assert.equal(parseTarget(text).text, LAN)
     })
 
-  it('is flagged as one of several codes if the text also has a LAN code', () => {
+  it('is chosen over a LAN code in the same text, and the parse result is flagged `isOneOfSeveral`', () => {
     assert.deepEqual(parseTarget(`${LAN} or ${INTERNET}`), {
       kind: 'code',
       text: INTERNET,
@@ -63,7 +63,7 @@ describe('an Internet code (the access phrase of a transfer beyond the LAN)', ()
     assert.equal(withoutSecrets(`get ${LAN} failed`), 'get [hidden] failed')
   })
 
-  it('can be pasted as a command, from which the --rendezvous addresses are read', () => {
+  it('can be pasted inside a `get` command, and the parser then extracts that command’s --rendezvous addresses', () => {
     assert.deepEqual(
       rendezvousAddressesIn(`get ${INTERNET} --bootstrap a:1 --rendezvous b:2 --rendezvous=c:3`),
       ['b:2', 'c:3']

@@ -45,7 +45,7 @@ describe('parsing typed or pasted text', () => {
     })
   })
 
-  it('treats text as a name unless it resembles a send code or a cid', () => {
+  it('classifies ordinary file names as plain words, but a mistyped send code as a code and a truncated cid as a link', () => {
     const names = [
       'Makefile',
       '01 intro song.mp3',
@@ -110,7 +110,7 @@ describe('parsing typed or pasted text', () => {
     for (const text of queries) assert.equal(parseQueryOrTarget(text).kind, 'words', text)
   })
 
-  it('rarely treats a short fragment of a key or an invitation as a query', () => {
+  it('treats at most 5 % of random key fragments as search queries, but still treats random-looking file names as queries', () => {
     for (const length of [24, 30, 36]) {
       const pieces = Array.from({ length: 1_000 }, (_, i) =>
         createHash('sha256').update(String(i)).digest('base64url').slice(0, length)

@@ -186,7 +186,7 @@ describe('the size of an aggregate answer', () => {
     }
   })
 
-  it('leaves space for the largest subtotal with the maximum number of failed neighbour links', () => {
+  it('stays within one frame even with the largest possible subtotal and the maximum of 64 failed neighbour links', () => {
     const subtotal = {
       nodes: 1_000_000_000,
       figures: Array(8).fill({ ...widest, sum: widest.max, min: widest.max, values: 1 })

@@ -205,7 +205,7 @@ describe('the wire format', () => {
     assert.equal(queryId(NONCE, 'blue whale'), ID_HEX)
   })
 
-  it('signs a provider’s response confirmation (receipt) together with its query, with each part length-prefixed', () => {
+  it('builds the signed bytes of a provider’s response confirmation (receipt) from the length-prefixed fields of the query and the receipt', () => {
     assert.equal(
       Buffer.from(receiptPayload(ID, { wholeText: 'ñ', cursor: 'a:9' }, RECEIPT)).toString(),
       `/p2pnode/receipt/1\n32:${ID_HEX}2:ñ3:a:91:132:${'55'.repeat(16)}1:11:13:3003:a:7`

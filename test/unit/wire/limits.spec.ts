@@ -19,7 +19,7 @@ describe('decoders', () => {
     assert.throws(() => inSearch({ hits: { id, hits: Array(51).fill(wireHit) } }), isFault)
   })
 
-  it('treat a backslash as an ordinary character', () => {
+  it('treat a backslash in a path as part of the file name, not as a separator', () => {
     assert.equal(inPath('a\\..\\b').added[0]?.name, 'a\\..\\b')
   })
 
@@ -32,7 +32,7 @@ describe('decoders', () => {
     assert.deepEqual(decodeLibraryMessage(Uint8Array.of(122, 0)), { type: 'unsupported' })
   })
 
-  it('decode an unknown listing state as partial', () => {
+  it('decode an unknown value of the `listing` field as `partial`', () => {
     assert.equal(inHead({ listing: 9 }).listing, 'partial')
     assert.deepEqual(inFound({ listing: 9 }), { type: 'found', entries: [], listing: 'partial', files: 0 })
   })

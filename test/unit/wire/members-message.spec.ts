@@ -63,7 +63,7 @@ describe('group member messages', () => {
     )
   })
 
-  it('carry DHT nodes in an invitation, but only as HOST:PORT', () => {
+  it('can list DHT nodes in an invitation, which is rejected if a node address is not a valid HOST:PORT', () => {
     const link = {
       invitation: bytes(100),
       secret: bytes(32),

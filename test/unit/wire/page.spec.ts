@@ -17,17 +17,17 @@ import { CID_TEXT, cidOf, ENTRY, entries, HASH } from './samples.ts'
 const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString('hex')
 const sha256 = (data: string | Uint8Array) => hash('sha256', data, 'hex')
 
-describe('pageKey', () => {
+describe('pageKey (the sort key of an entry in a catalog page)', () => {
   it('is the cid’s digest followed by the path’s digest', () => {
     assert.equal(hex(pageKey({ cid: CID_TEXT, path: 'a/ñ' })), sha256('') + sha256('a/ñ'))
   })
 
-  it('hashes a cid whose digest is not 32 bytes long', () => {
+  it('starts with the SHA-256 of the whole cid if the cid’s own digest is not 32 bytes long', () => {
     const bytes = Uint8Array.of(1, 0x55, 0x00, 2, 7, 7)
     assert.equal(hex(pageKey({ cid: base32.encode(bytes), path: 'a' })), sha256(bytes) + sha256('a'))
   })
 
-  it('orders by unsigned bytes', () => {
+  it('is compared with other keys byte by byte, with each byte unsigned', () => {
     assert.ok(comparePageKeys(Uint8Array.of(1, 0x80), Uint8Array.of(1, 0x7f)) > 0)
     assert.ok(comparePageKeys(Uint8Array.of(0, 9), Uint8Array.of(1, 0)) < 0)
     assert.equal(comparePageKeys(Uint8Array.of(5), Uint8Array.of(5)), 0)

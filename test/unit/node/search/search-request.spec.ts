@@ -3,7 +3,7 @@ import { linkToCidQuery } from '../../../../src/node/search/search-request.ts'
 
 const CID = 'bafkreihdwdcefgh4dqkjv67uzcmw7ojee6xedzdetojuzjevtenxquvyku'
 
-describe('the query text after link normalisation', () => {
+describe('linkToCidQuery', () => {
   for (const [given, text] of [
     [CID, `cid:${CID}`],
     [`p2p:${CID}+p=ip4/10.0.0.1/tcp/4801+size=7`, `cid:${CID}`],
@@ -14,5 +14,5 @@ describe('the query text after link normalisation', () => {
     ['banana', 'banana'],
     ['p2p: how it works', 'p2p: how it works']
   ] as const)
-    it(`is ${text} for ${given}`, () => assert.equal(linkToCidQuery(given), text))
+    it(`returns the query “${text}” for the search text “${given}”`, () => assert.equal(linkToCidQuery(given), text))
 })

@@ -141,7 +141,7 @@ describe('Searches', () => {
     assert.equal(net.node(0).searches.stats()['hit-not-matching'], 1)
   })
 
-  it('checks cached providers while querying the neighbours, and marks providers that deny having the file', async () => {
+  it('checks providers from the catalog cache while querying the neighbours, and marks a provider as `denied` if it lacks the file', async () => {
     const checked: string[] = []
     const providers = {
       has: async (peer: string) => {
@@ -195,7 +195,7 @@ describe('Searches', () => {
   })
 
   describe('with a word index', () => {
-    it('sets wholeWordsOnly only if a search in a large network went beyond the local catalog', async () => {
+    it('reports `wholeWordsOnly` when a prefix search has to query a large network, but not when local hits suffice or the network is small', async () => {
       const net = chainOf(2, { index: fakeIndex([], 2).index })
       net.node(0).share(THIRTY)
       assert.equal((await net.search({ text: 'whal*' })).done.wholeWordsOnly, true)
@@ -240,7 +240,7 @@ describe('Searches', () => {
       return { index, done }
     }
 
-    it('returns hits from index servers, confirmed only if the provider itself responded', async () => {
+    it('returns hits from index servers, and marks a provider as confirmed only if that provider sent the hit itself', async () => {
       const { index, done } = fakeIndex(
         [
           { from: 8, hits: hits(7, 9, 5) },
@@ -275,7 +275,7 @@ describe('Searches', () => {
       assert.equal(net.node(0).searches.stats()['index-hit-not-matching'], 1)
     })
 
-    it('returns locally stored index records as hits of the catalog stage', async () => {
+    it('returns matches from the index records that this node stores, and attributes them to the local catalog stage of the search', async () => {
       const { index } = fakeIndex([], 3, hits(7, 9))
       const [hit] = (await chainOf(1, { index }).search({ text: 'file 7' })).hits
       assert.deepEqual([hit?.stage, hit?.providers[0]?.how], ['catalogue', 'index'])

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { AcceptedSenders, MAX_DAILY_BYTES } from '../../../../src/node/send/accepted-senders.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
-describe('senders whose transfers are accepted automatically', () => {
-  it('each have a daily byte limit, after which even empty transfers are not accepted automatically', async () => {
+describe('AcceptedSenders', () => {
+  it("stops automatically accepting a sender's transfers, even empty ones, once that sender reaches its daily byte limit", async () => {
     const clock = new ManualClock()
     const senders = new AcceptedSenders({ load: async () => ['ana', 'ben'], save: async () => {} }, clock)
     await senders.start()

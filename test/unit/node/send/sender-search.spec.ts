@@ -28,7 +28,7 @@ function streamToImpostor(peer: string, onTag: () => void): SendStream {
 }
 
 describe('SenderSearch', () => {
-  it('allows at most five peers that pose as the sender to try a guess of the access code @slow', async () => {
+  it('fails with `wrong-code` after five peers have posed as the sender, so that no further peer can guess the access code @slow', async () => {
     const tested: string[] = []
     let now = 0
     const search = new SenderSearch({

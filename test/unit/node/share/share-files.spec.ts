@@ -3,7 +3,7 @@ import { ShareFiles } from '../../../../src/node/share/share-files.ts'
 import type { SavedShare } from '../../../../src/node/share/share-ports.ts'
 
 describe('ShareFiles', () => {
-  it('lists a repeated error once, and keeps it until its path is cleared', () => {
+  it('lists a repeated file error once, and removes it when the errors of its folder or of the whole share are cleared', () => {
     const saved: SavedShare = { id: 's', path: '/s', name: 's', kind: 'share', to: 'all' }
     const files = new ShareFiles(saved)
     const unreadable = { path: 'a/b', message: 'it cannot be read' }

@@ -26,7 +26,7 @@ describe('StallAwareClock', () => {
     assert.equal(stallAware.now(), real - 1_000)
   })
 
-  it('keeps running while no timer is expected', () => {
+  it('does not treat the time after stopExpectingTick() as an event-loop stall', () => {
     const stallAware = clock()
     stallAware.expectTick(25)
     stallAware.stopExpectingTick()

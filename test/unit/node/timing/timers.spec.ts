@@ -14,7 +14,7 @@ describe('the timers of a clock', () => {
     assert.deepEqual(fired, ['tick', 'tick'])
   })
 
-  it('fire in order when a manual clock advances, and not when it jumps', async () => {
+  it('fire in order of due time during ManualClock.advance(), and ignore the time that ManualClock.jump() skips', async () => {
     const clock = new ManualClock(1_000)
     const { timers } = completeClock(clock)
     const fired: string[] = []
@@ -30,10 +30,10 @@ describe('the timers of a clock', () => {
   })
 })
 
-describe('the clock of a node', () => {
+describe("a node's clock, which wraps a caller-supplied clock", () => {
   const supplying = (manual: ManualClock) => nodeClock({ now: () => manual.now(), timers: manual.timers })
 
-  it('fires each timeout once, in real time or when the supplied clock advances', async () => {
+  it('fires a timeout once, as soon as its delay has passed either in real time or on the supplied clock', async () => {
     const manual = new ManualClock(1_000)
     const clock = supplying(manual)
     const fired: string[] = []
@@ -48,7 +48,7 @@ describe('the clock of a node', () => {
     assert.ok(clock.steadyNow() - before >= 3_600_000)
   })
 
-  it('does not fire an interval twice if the supplied timers run in real time', async () => {
+  it("does not double an interval's ticks if the supplied clock's timers also run in real time", async () => {
     let [supplied, fired] = [0, 0]
     const every: typeof systemClock.timers.every = (ms, task) =>
       systemClock.timers.every(ms, () => {

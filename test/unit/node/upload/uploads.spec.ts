@@ -31,7 +31,7 @@ describe('Uploads', () => {
     assert.equal(uploads.sendWaitMs('bob', MIB / 2), 0)
   })
 
-  it('sends unsplit blocks without a rate limit, and smaller parts at lower rates', () => {
+  it('splits blocks into chunks only under a rate limit, and chooses smaller chunks for a lower limit', () => {
     assert.equal(new Uploads({ clock }).chunkBytes, undefined)
     assert.equal(new Uploads({ clock, bytesPerSecond: 64 * 1024 }).chunkBytes, 8 * 1024)
     assert.equal(new Uploads({ clock, peerBytesPerSecond: 100 * MIB }).chunkBytes, 64 * 1024)
@@ -52,7 +52,7 @@ describe('Uploads', () => {
     assert.deepEqual(began, ['ann', 'bob'])
   })
 
-  it('lists active and queued uploads, and expires both', () => {
+  it('lists active and queued uploads, and removes them after a minute without activity', () => {
     const uploads = new Uploads({ clock, slots: 1 })
     uploads.requestSlot('ann', file)
     uploads.onSent('ann', file, 5)
@@ -75,7 +75,7 @@ describe('Uploads', () => {
     assert.deepEqual(uploads.list(), [])
   })
 
-  it('keeps listing files that were sent completely or that the peer now shares', () => {
+  it('still lists an upload an hour later if every byte was sent or the recipient began to share the file', () => {
     const offered = new Set<string>()
     const uploads = new Uploads({ clock, isProvider: (peer, root) => offered.has(`${peer} ${root}`) })
     const states = () => uploads.list().map(({ peerId, state, sentAt }) => `${peerId} ${state} ${sentAt}`)

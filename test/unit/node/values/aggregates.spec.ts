@@ -183,7 +183,7 @@ describe('a network-wide aggregate query', () => {
     )
   })
 
-  it('is sent to the network every time, and is answered from the cache only at the rate limit', async () => {
+  it('fetches a fresh answer each time it is repeated, and returns the cached answer only once the rate limit is reached', async () => {
     const chain = new Row(2)
     await chain.query(0)
     chain.held[1] = ['100']
@@ -212,7 +212,7 @@ describe('a network-wide aggregate query', () => {
     assert.deepEqual([(await again).value, (await other).value], ['52', '2'])
   })
 
-  it('is deduplicated and batched with concurrent queries', async () => {
+  it('shares one request and one response with concurrent queries, even those for other value names', async () => {
     const chain = new Row(2)
     const answers = await Promise.all(
       ['a', 'b', 'a', 'c', 'b'].map(name => chain.query(0, { name, op: name === 'c' ? 'count' : 'sum' }))
@@ -270,7 +270,7 @@ describe('a network-wide aggregate query', () => {
     })
   }
 
-  it("is rejected while the neighbours' rate limit is exhausted", async () => {
+  it('is rejected with a retry delay when this node has sent as many queries as its neighbours allow', async () => {
     const chain = new Row(2)
     for (let i = 0; i < 50; i++) await chain.query(0, { name: `${i}` })
     await assert.rejects(chain.query(0, { name: 'one more' }), refused('conflict', /again in 2 s/))

@@ -54,7 +54,7 @@ describe('the numbers that a node stores for aggregate queries', () => {
     assert.equal(formatDecimal(again.values.summaryOf('a').sum), '3')
   })
 
-  it('have a summary for each name that reflects every change', async () => {
+  it('are summarised per name as count, sum, minimum and maximum, and the summary reflects additions and removals', async () => {
     const { values } = await started()
     await values.add('a', ['1', '-2', '4'])
     const { values: count, sum, min, max } = values.summaryOf('a')

@@ -95,7 +95,7 @@ describe('ProviderRecords', () => {
   })
 
   for (const facts of [{ isReady: false }, { isNeeded: false }]) {
-    it(`publishes nothing with ${JSON.stringify(facts)}, and withdraws stale records from before a restart`, async () => {
+    it(`publishes nothing with ${JSON.stringify(facts)}, but withdraws leftover records of unshared cids once the shares are scanned`, async () => {
       const { clock, records, own, written } = writer({
         ...facts,
         left: ['folder', 'one', 'gone', 'gone, too']

@@ -38,7 +38,7 @@ const holdersIn = (cluster: IndexCluster): number[] =>
   cluster.nodes.flatMap((_, node) => (cluster.records(node) > 0 ? [node] : []))
 
 describe('WordIndex statistics', () => {
-  it('count located, stored and withdrawn words at both the provider and the index servers @slow', async () => {
+  it("count a provider's server lookups, and count its store and withdraw requests on both the sending and the receiving side @slow", async () => {
     const cluster = await clusterWithOneFile()
     const provider = (name: string): number => count(cluster, 0, name)
     assert.deepEqual(
@@ -72,7 +72,7 @@ describe('WordIndex statistics', () => {
     assert.equal(cluster.totalRecords() - cluster.records(dead), 15)
   })
 
-  it('count each unparsable query, whose response lists only closer servers', async () => {
+  it('count an unparsable query as `unreadable`, while the server still responds with closer servers and no hits', async () => {
     const cluster = await clusterWithOneFile()
     const [holder] = holdersIn(cluster).filter(node => node > 1) as [number]
     const text = 'whale size:>huge'

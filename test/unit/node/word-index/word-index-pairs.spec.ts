@@ -41,13 +41,13 @@ function fill(cluster: IndexCluster, word: string): void {
   }
 }
 
-describe('WordIndex: words at the record limit', () => {
+describe('WordIndex with a limit on records per word', () => {
   const TEXT = 'live concert size:>1kB'
   const rare: Entry = { ...(files('live concert.txt', 1, 9_999)[0] as Entry), size: 5_000 }
   const queriedKeys = (cluster: IndexCluster): string[] =>
     cluster.requests.flatMap(message => (message.type === 'find' && message.text !== '' ? [message.key] : []))
 
-  it('are published and looked up under two-word keys @slow', async () => {
+  it('publishes and finds a file under a two-word key if both words of its name have reached the limit @slow', async () => {
     const cluster = await fullCluster('live', 'concert')
     cluster.share(0, rare)
     await cluster.advance(20_000)
@@ -68,7 +68,7 @@ describe('WordIndex: words at the record limit', () => {
     { full: 'concert', keys: [['concert'], ['live', 'concert'], ['live']] }
   ]
   for (const { full, keys } of oneFull) {
-    it(`are not published under a two-word key if only '${full}' is at the limit, because the other word finds the file @slow`, async () => {
+    it(`publishes no two-word key if only '${full}' has reached the limit, because a lookup of the name's other word finds the file @slow`, async () => {
       const cluster = await fullCluster(full)
       cluster.share(0, rare)
       await cluster.advance(20_000)
@@ -82,7 +82,7 @@ describe('WordIndex: words at the record limit', () => {
     })
   }
 
-  it('have their two-word keys withdrawn when the file is no longer shared @slow', async () => {
+  it("withdraws a file's records under two-word keys when the file is no longer shared @slow", async () => {
     const cluster = await fullCluster('live', 'concert')
     cluster.share(0, rare)
     await cluster.advance(20_000)

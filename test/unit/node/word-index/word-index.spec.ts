@@ -18,7 +18,7 @@ describe('WordIndex', () => {
     assert.ok(holders >= 3 && sent <= 6, `${holders} holders, ${sent} requests`)
   })
 
-  it('neither publishes nor looks up words in a small, fully cached network', async () => {
+  it('by default neither publishes nor looks up words while the network is small enough to cache every catalog', async () => {
     const cluster = await IndexCluster.of(4)
     cluster.catalogState.providers = 3
     cluster.share(0, entry('blue whale.txt'))
@@ -34,7 +34,7 @@ describe('WordIndex', () => {
     assert.equal(node.search.canLookUp(query, false), true)
   })
 
-  it('needs DHT provider records, but no word index, once there are 200 providers or the catalog cache stays incomplete', async () => {
+  it('sets needsProviderRecords, yet publishes no words, when the network has 200 providers or the catalog cache stays incomplete', async () => {
     const cluster = await IndexCluster.of(4)
     const [node] = cluster.nodes as [WordIndex]
     const needs = async (facts: IndexCluster['catalogState'], afterMs: number): Promise<boolean> => {
@@ -52,7 +52,7 @@ describe('WordIndex', () => {
     assert.equal(cluster.totalRecords(), 0)
   })
 
-  it('sets the `full` flag in its responses in a small network, so that a legacy node still floods', async () => {
+  it('flags its lookup responses as `full` below 512 providers, so that a legacy requester falls back to flooding', async () => {
     const cluster = await IndexCluster.of(2)
     const isFull = (providers: number): boolean => {
       cluster.catalogState.providers = providers
@@ -63,7 +63,7 @@ describe('WordIndex', () => {
     assert.deepEqual([isFull(511), isFull(512)], [true, false])
   })
 
-  it('publishes 2,000 files of a library of 30,000, and none of a larger one @slow', async () => {
+  it('publishes the newest 2,000 files if the node shares 30,000, and publishes nothing if it shares more @slow', async () => {
     const published: boolean[] = []
     for (const count of [30_000, 30_001]) {
       const cluster = await IndexCluster.of(2)
@@ -88,7 +88,7 @@ describe('WordIndex', () => {
     assert.deepEqual(published, [true, false])
   })
 
-  it('cannot look up a query of only stop words, or any query without other servers', async () => {
+  it('reports that no lookup is possible if the query has only stop words or the node knows no other index server', async () => {
     const cluster = await IndexCluster.of(2)
     assert.equal(cluster.nodes[0]?.search.canLookUp(parseQuery('the of mp3', 0), true), false)
     const alone = await IndexCluster.of(1)
@@ -118,7 +118,7 @@ describe('WordIndex', () => {
     assert.equal(cluster.nodes[1]?.stats()['store-over-rate'] ?? 0, 0)
   })
 
-  it('keeps the hits of a response even if storing its addresses fails', async () => {
+  it("returns the hits of a lookup even if saving their providers' addresses fails", async () => {
     const cluster = await IndexCluster.of(7)
     cluster.share(0, entry('blue whale.txt'))
     await cluster.advance(5_000)

@@ -37,13 +37,13 @@ describe('SearchEngine: deadlines', () => {
     [100, 9_800],
     [null, 9_200]
   ] as const) {
-    it(`passes ${waitMs} ms of a 10,000 ms timeout to a neighbour whose round-trip time is ${rttMs}`, () => {
+    it(`gives a neighbour ${waitMs} ms of a flood’s 10,000 ms timeout to respond if the neighbour’s rttMs is ${rttMs}`, () => {
       const [forwarded] = sentTo(originEngine({ rttMs }).startFlood(REQUEST, 0).actions, 1)
       assert.equal(forwarded?.type === 'query' && forwarded.waitMs, waitMs)
     })
   }
 
-  it('pings a silent downstream neighbour, abandons it, and waits for it again only after it sends a message', () => {
+  it('stops waiting for a neighbour that ignores a ping, in this flood and later floods, until that neighbour sends a message', () => {
     const node = originEngine()
     node.startFlood(REQUEST, 0)
     assert.deepEqual(tickUntilEnd(node), { pings: [450], endedAt: 1_450, truncated: true })
@@ -67,7 +67,7 @@ describe('SearchEngine: deadlines', () => {
     assert.equal(tickUntilEnd(node, () => link.bytesRead++).endedAt, 10_000)
   })
 
-  it('waits for a legacy downstream neighbour only for its fixed timeout, and flags it in the report', () => {
+  it('stops waiting for a legacy neighbour after a fixed timeout even if it responds to pings, and flags reports that involve a legacy node', () => {
     const node = originEngine({ hasLibrary: false })
     node.startFlood({ ...REQUEST, receipts: {} }, 0)
     assert.equal(tickUntilEnd(node, now => node.onMessage(1, { type: 'pong', nonce: 0 }, now)).endedAt, 2_600)
@@ -75,7 +75,7 @@ describe('SearchEngine: deadlines', () => {
     assert.equal(endOf(node.onMessage(1, report(id), 3_010))?.released, true)
   })
 
-  it('reports a query that exceeds its neighbour link’s rate limit as busy', () => {
+  it('responds with a `busy` report to a query that exceeds its sender’s rate limit', () => {
     const node = engine()
     node.onMessage(1, query({ budget: 4_000, waitMs: 5_000 }), 0)
     const refusal = reportTo(node.onMessage(1, query({ budget: 4_000, waitMs: 5_000 }), 0), 1)
@@ -118,7 +118,7 @@ describe('SearchEngine: receipts (signed confirmations that a provider responded
     assert.equal(relayed(node, incoming.id, 1), 0)
   })
 
-  it('does not hold back hits in a flood that targets one provider', () => {
+  it('relays all hits immediately, without buffering, if the query is addressed to a single provider', () => {
     const node = engine(4)
     const incoming = query({ receipts: { only: peerId(2) } })
     node.onMessage(1, incoming, 0)

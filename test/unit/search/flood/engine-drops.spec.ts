@@ -70,7 +70,7 @@ describe('SearchEngine: dropped messages', () => {
     assert.equal(node.drops.get('no-budget'), 2)
   })
 
-  it('ends a query when all its senders have disconnected, and counts later hits as drops', () => {
+  it('cancels a forwarded query once every neighbour that sent it has disconnected, and counts later hits as dropped', () => {
     const node = engine(3)
     const first = query({ ttl: 3, report: false })
     node.onMessage(1, first, 0)
@@ -125,7 +125,7 @@ describe('SearchEngine: a neighbour that silently drops queries', () => {
     assert.deepEqual(flood(node, 300_000, [2]), [10, 10])
   })
 
-  it('costs a flood only its own share of the budget', () => {
+  it('wastes only its own share of a flood’s message budget, and that share goes to the other neighbour after five floods', () => {
     // Node 1 drops every query. Node 2 has 20 more neighbours, enough to use the entire budget.
     const edges: Array<readonly [number, number]> = [
       [0, 1],

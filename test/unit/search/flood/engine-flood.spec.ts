@@ -81,7 +81,7 @@ describe('SearchEngine: flood coverage and reports', () => {
     }
   })
 
-  it('gets hits from the neighbours again in the flood that follows a one-hop query', () => {
+  it('receives hits from every node in a flood, including neighbours that have just responded to the same search as a one-hop query', () => {
     const net = new VirtualNetwork({ nodes: 6, edges: ring(6), sharers: everyoneShares(6) })
     net.ask(0, { ttl: 1, report: false })
     net.run()
@@ -181,7 +181,7 @@ describe('SearchEngine: message budget', () => {
     assert.deepEqual(budgets, [26, 26, 25, 25])
   })
 
-  it('caps the budget of a non-classic query at 512', () => {
+  it('caps an incoming query’s message budget at 512 if its `ownOnly` flag is false', () => {
     const net = new VirtualNetwork({ nodes: 3, edges: line(3) })
     net.apply(
       1,

@@ -40,7 +40,7 @@ describe('SearchEngine: malformed and unsolicited messages', () => {
     })
   }
 
-  it('drops a query of nine words, and penalises its origin but not a forwarder', () => {
+  it('drops a query of more than eight words, and penalises the sender only if the sender started that query', () => {
     const node = engine(2)
     const text = 'a b c d e f g h i'
     assert.deepEqual(node.onMessage(1, query({ text }), 0), [
@@ -111,7 +111,7 @@ describe('SearchEngine: drop notifications', () => {
         : []
     )
 
-  it('are emitted for unsolicited, excess and late hits of own queries', () => {
+  it('are emitted when this node drops unsolicited, excess or late hits for a query that it started', () => {
     const node = engine(2)
     const { id } = node.startFlood({ ...own, exclude: [2] }, 0)
     assert.deepEqual(dropsOf(feedHits(node, 2, id, many(2, 3))), ['hits-dropped unasked-hits 3'])
@@ -242,7 +242,7 @@ describe('SearchEngine: relaying hits', () => {
     assert.equal(released.at(-1)?.kind === 'send' && sentTo(released, 1).at(-1)?.type, 'report')
   })
 
-  it('relays only the new providers of a cid', () => {
+  it('removes already relayed providers from a repeated hit, and drops the hit if no provider remains', () => {
     const node = engine(3)
     const search = query()
     node.onMessage(1, search, 0)

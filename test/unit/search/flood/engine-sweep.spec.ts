@@ -39,14 +39,14 @@ describe('A sweep (the flood of a large network)', () => {
     assert.equal(engine.hasDeadlines, false)
   })
 
-  it('can be started five times in a burst, and again after a second', () => {
+  it('is not sent if this node has just started five sweeps, but can be started again a second later', () => {
     const engine = node()
     const queriesSent = (now: number) => engine.startFlood({ ...TERMS, text: 'file', ttl: 7 }, now).queries
     assert.deepEqual([0, 0, 0, 0, 0, 0, 1_000].map(queriesSent), [5, 5, 5, 5, 5, 0, 5])
   })
 
   for (const hops of [0, 1, 3])
-    it(`from an honest neighbour is forwarded while another neighbour floods sweeps that claim ${hops} hops`, () => {
+    it(`is still forwarded for an honest neighbour while another neighbour sends excessive sweeps with a hop count of ${hops}`, () => {
       const engine = node()
       const forwarded = { greedy: 0, honest: 0 }
       for (let now = 0; now < 60_000; now += 50) {
@@ -77,14 +77,14 @@ describe('A sweep (the flood of a large network)', () => {
   })
 })
 
-describe('The upstream neighbours that send a node sweeps (the floods of a large network)', () => {
-  it('are the four neighbours with the lowest random `lot` number among those that forward sweeps', () => {
+describe('A node that takes part in sweeps (the floods of a large network)', () => {
+  it('requests sweeps from the four sweep-forwarding neighbours that have the lowest random `lot` number', () => {
     const links = [5, 1, 7, 3, 6, 4, 2].map(lot => ({ lot, wantsSweeps: lot === 2 ? undefined : false }))
     const feeders = links.filter(link => link.wantsSweeps !== undefined && isSweepUpstream(link, links))
     assert.deepEqual(feeders.map(({ lot }) => lot).sort(), [1, 3, 4, 5])
   })
 
-  it('are usable only if more than a third of the neighbours forward sweeps', () => {
+  it('can start a sweep only if more than a third of its neighbours forward sweeps', () => {
     assert.equal(canSweep([{ wantsSweeps: false }, {}, {}]), false)
     assert.equal(canSweep([{ wantsSweeps: false }, {}]), true)
   })

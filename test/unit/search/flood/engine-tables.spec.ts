@@ -143,7 +143,7 @@ describe('SearchEngine: departed neighbours', () => {
 })
 
 describe('SearchEngine: undeliverable messages', () => {
-  it('counts hits whose requester left after the report separately from hits of a cancelled query', () => {
+  it('counts dropped hits as `no-way-back` if the requester disconnected after the query’s final report, and as `cancelled` if it disconnected earlier', () => {
     const node = engine(3)
     const incoming = query({ report: true })
     const hits = (): SearchAction<number>[] =>
@@ -224,7 +224,7 @@ describe('SearchEngine: a neighbour that exceeds its query rate limit', () => {
     assert.ok(disconnectedAt >= 2_500 && disconnectedAt <= 3_500, `after ${disconnectedAt} ms`)
   })
 
-  it('loses only the excess queries, without a penalty, at three times its rate', () => {
+  it('has its excess queries dropped, but is not penalised, when it sends at three times the limit', () => {
     const { struck, dropped, honestDrops } = flood({ perSecond: 3 * 512, seconds: 60 })
     assert.deepEqual([struck, honestDrops], [0, 0])
     assert.ok(dropped > 400, `${dropped} dropped`)
@@ -232,7 +232,7 @@ describe('SearchEngine: a neighbour that exceeds its query rate limit', () => {
 })
 
 describe('SearchEngine: a neighbour that repeats a query', () => {
-  it('is charged one token per duplicate, or the query’s full cost once over its rate limit, and is eventually penalised', () => {
+  it('pays one rate-limit token per duplicate while within its limit, then pays the query’s full cost per duplicate until it is penalised', () => {
     const node = engine(2)
     const again = query({ ttl: 2, budget: 500 })
     node.onMessage(1, again, 0)

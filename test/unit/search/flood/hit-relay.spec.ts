@@ -33,7 +33,7 @@ function take(
 }
 
 describe('HitRelay', () => {
-  it('buffers no hits from a query’s only source, which may use the entire hit limit', () => {
+  it('relays hits immediately, up to the query’s entire hit limit, if only one source can send hits', () => {
     const relay = new HitRelay<string>()
     assert.deepEqual(take(relay, 'a', many(1, 210)), { passed: MAX_QUERY_HITS, repeated: 0, dropped: 10 })
     assert.equal(relay.bufferedBytes, 0)
@@ -65,7 +65,7 @@ describe('HitRelay', () => {
     })
   }
 
-  it('releases buffered hits only once, up to the hit limit', () => {
+  it('relays buffered hits up to the hit limit on flush() and drops the rest, so that a second flush() relays nothing', () => {
     const relay = new HitRelay<string>()
     take(relay, 'a', many(1, 450), { sources: 4 })
     take(relay, 'b', many(2, 50), { sources: 4 })

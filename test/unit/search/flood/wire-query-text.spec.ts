@@ -25,7 +25,7 @@ describe('the query text sent to peers', () => {
     }
   ]
   for (const { typed, asked } of cases) {
-    it(`is ${asked} for ${typed}`, () => {
+    it(`is “${asked}” when the user types “${typed}”`, () => {
       assert.equal(wireQueryText(parseQuery(typed, NOW), none), asked)
     })
   }
@@ -36,7 +36,7 @@ describe('the query text sent to peers', () => {
     assert.equal(wireQueryText(parseQuery(title, NOW), frequency), 'one two three four five six seven eight')
   })
 
-  it('includes all values of a filter, or none', () => {
+  it('omits a filter entirely if its list of values is too long to fit', () => {
     const exts = Array.from({ length: 20 }, (_, i) => `ending${i}`)
     assert.equal(
       wireQueryText(parseQuery(`beach ext:${exts.join(',')} size:>1MB`, NOW), none),

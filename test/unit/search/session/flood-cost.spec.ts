@@ -28,10 +28,10 @@ function charged(given: Partial<FloodReport>, queried: number): StageReport {
 
 describe('peersByHop', () => {
   const cases: Array<{ name: string; visits: Visit[]; expect: number[] }> = [
-    { name: 'no peers without visits', visits: [], expect: [] },
+    { name: 'no peers if the search trace is empty', visits: [], expect: [] },
     { name: 'each peer once', visits: [visit('a', 1), visit('b', 2), visit('c', 2)], expect: [1, 2] },
     {
-      name: 'a peer at its shortest route, even if that query arrived late',
+      name: 'a peer at its lowest hop count, even if the query reached it by a longer route first',
       visits: [visit('a', 3), visit('a', 1, true)],
       expect: [1]
     },
@@ -46,8 +46,8 @@ describe('peersByHop', () => {
   }
 })
 
-describe('the cost of a flood', () => {
-  it('has a per-hop count only for the neighbours if there is no trace, and a total for the other peers', () => {
+describe('the cost summary of a flood', () => {
+  it('lists the neighbours as the first hop, and all other reached peers as one total, if the flood has no trace', () => {
     const { peersByHop, peersUntold } = charged({ nodes: 61 }, 8)
     assert.deepEqual([peersByHop, peersUntold], [[8], 53])
   })
@@ -59,16 +59,16 @@ describe('the cost of a flood', () => {
   })
 
   const queryCases = [
-    { name: 'all are accounted for', report: { queries: 7, nodes: 5, duplicates: 2 }, expect: undefined },
-    { name: 'two got lost', report: { queries: 9, nodes: 5, duplicates: 2 }, expect: { 'no-report': 2 } },
+    { name: 'no lost queries if the report accounts for every query sent', report: { queries: 7, nodes: 5, duplicates: 2 }, expect: undefined },
+    { name: 'two lost queries if the report accounts for seven of nine queries sent', report: { queries: 9, nodes: 5, duplicates: 2 }, expect: { 'no-report': 2 } },
     {
-      name: 'a peer overstates its counts',
+      name: 'no lost queries if the report claims more queries received than sent',
       report: { queries: 3, nodes: 5, duplicates: 2 },
       expect: undefined
     }
   ]
   for (const { name, report, expect } of queryCases) {
-    it(`counts unreported queries when ${name}`, () => {
+    it(`counts ${name}`, () => {
       assert.deepEqual(charged(report, 1).droppedCopies, expect)
     })
   }

@@ -65,7 +65,7 @@ describe('HitVerifier (a decoy is a query for a nonexistent file; a liar returns
     assert.deepEqual(due(10_000), ['ann'])
   })
 
-  it('sends one decoy to the only peer that returned a file, after waiting for a second peer', () => {
+  it('waits for a second peer to corroborate a peer’s hits, and sends the first peer a single decoy if none does', () => {
     const { send, due } = search()
     send('a', 'ann', 100)
     send('b', 'ann', 200)
@@ -152,7 +152,7 @@ describe('HitVerifier (a decoy is a query for a nonexistent file; a liar returns
     assert.deepEqual(send('a', 'liar', 1_200), [])
   })
 
-  it('shows an index server’s hits last if it does not respond to its decoy', () => {
+  it('withholds an index server’s hits until the search ends if the server does not respond to its decoy', () => {
     for (const isSilent of [true, false]) {
       const { trust, send, due, answer, reputation } = search()
       send('a', 'mute')
@@ -168,7 +168,7 @@ describe('HitVerifier (a decoy is a query for a nonexistent file; a liar returns
     }
   })
 
-  it('trusts a neighbour that stays silent on a decoy for twice the latency of its hits', () => {
+  it('shows a neighbour’s hits once a decoy has gone unanswered for twice as long as those hits took to arrive', () => {
     for (const { tookMs, patienceMs } of [
       { tookMs: 10, patienceMs: 200 },
       { tookMs: 300, patienceMs: 600 },
@@ -192,7 +192,7 @@ describe('HitVerifier (a decoy is a query for a nonexistent file; a liar returns
     assert.deepEqual(send('b', 'late', 1_400), [])
   })
 
-  it('accepts an index server’s decoy response after the timeout', () => {
+  it('still classifies an index server as honest or as a liar if its response to a decoy arrives after the timeout', () => {
     const { trust, send, due, answer, lies, reputation } = search()
     send('a', 'slow')
     send('b', 'liar')
@@ -203,7 +203,7 @@ describe('HitVerifier (a decoy is a query for a nonexistent file; a liar returns
     assert.equal(reputation.verdictOf('liar', 2_500), 'liar')
   })
 
-  it('sends decoys only for the first ten results, and for further results if some prove fake', () => {
+  it('sends decoys only to the senders of the first ten results, and tests the next sender when one of them proves a liar', () => {
     const { send, due, answer } = search()
     for (const from of ['ann', 'bob', 'cid']) for (let i = 0; i < 5; i++) send(`${from} ${i}`, from)
     assert.deepEqual(due(1_000), ['ann', 'bob'])
@@ -277,7 +277,7 @@ describe('Reputation (a decoy test queries a nonexistent file; a liar returns hi
     assert.equal(reputation.verdictOf('liar', 1_000), 'liar')
   })
 
-  it('uses bounded memory, and never evicts a liar for peers that passed a decoy test', () => {
+  it('limits how many peers it remembers, and never forgets a liar to make space for peers that passed a decoy test', () => {
     const reputation = new Reputation(0)
     reputation.record('liar', 'liar', 0)
     for (let i = 0; i < 20_000; i++) reputation.record(`peer ${i}`, 'passed', 0)

@@ -123,7 +123,7 @@ describe('SearchRun (a decoy is a query for a nonexistent file)', () => {
     assert.deepEqual(fieldsOf(decoy?.message), fieldsOf(first?.message))
   })
 
-  it('counts only hits that match the decoy as lies', () => {
+  it('treats a response to a decoy as a lie only if one of its hits matches the decoy’s text', () => {
     const { search, sent, counts, answerAsAnn } = searchOf()
     answerAsAnn()
     const id = sent[2]?.message.id ?? ''
@@ -178,12 +178,12 @@ describe('SearchRun (a decoy is a query for a nonexistent file)', () => {
   })
 
   const servers: Array<{ name: string; answer: (decoy: string) => IndexHit[] | null; counted: string }> = [
-    { name: 'is honest', answer: () => [indexHit('casino.exe')], counted: 'decoy-passed' },
-    { name: 'answers everything', answer: decoy => [indexHit(`${decoy}.exe`)], counted: 'decoy-bitten' },
-    { name: 'does not answer', answer: () => null, counted: 'decoy-unanswered' }
+    { name: 'passed if the server returns only unrelated hits', answer: () => [indexHit('casino.exe')], counted: 'decoy-passed' },
+    { name: 'failed if the server returns a hit for the nonexistent file', answer: decoy => [indexHit(`${decoy}.exe`)], counted: 'decoy-bitten' },
+    { name: 'unanswered if the server does not respond', answer: () => null, counted: 'decoy-unanswered' }
   ]
   for (const { name, answer, counted } of servers) {
-    it(`tests an index server that ${name}`, () => {
+    it(`counts an index server’s decoy test as ${name}`, () => {
       const { counts, pass: advance } = searchOf({ answer, hasIndex: true })
       advance(DECOY_DELAY_MS)
       assert.ok(counts.get(counted) > 0)

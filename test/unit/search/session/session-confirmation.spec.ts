@@ -17,7 +17,7 @@ describe('SearchSession: confirming that providers have a file', () => {
       return [{ cid: command.cid, peer: command.peer }]
     })
 
-  it('queries three providers for each of the first ten results reported by third parties', () => {
+  it('requests confirmation from three providers of each of the first ten results that a peer reported on other peers’ behalf', () => {
     const search = session()
     search.begin(canConfirm())
     const rows = Array.from({ length: 12 }, (_, i) => claims(`c${i}`, 'p1', 'p2', 'p3', 'p4'))
@@ -31,7 +31,7 @@ describe('SearchSession: confirming that providers have a file', () => {
     assert.deepEqual(confirmsOf(search.hits([claims('c1', 'p9')], 10, 6)), [])
   })
 
-  it('skips own files, confirmed providers, classic floods and searches on a node that cannot query providers', () => {
+  it('requests no confirmation for this node’s own files, for already confirmed providers, with the strategy `flood`, or without `canConfirm`', () => {
     const known = session()
     const own = hitOf('a', SELF)
     own.providers.push(...hitOf('a', 'ann').providers)
@@ -50,7 +50,7 @@ describe('SearchSession: confirming that providers have a file', () => {
     return { ...(all[0] as Hit), providers: all.flatMap(each => each.providers) }
   }
 
-  it('queries the providers of the first catalog results one at a time, until one confirms', () => {
+  it('asks up to three providers of each of the first ten catalog results, one at a time, until a provider confirms', () => {
     const search = session()
     const rows = Array.from({ length: 12 }, (_, i) => known(`c${i}`, ['p1'], ['p2'], ['p3'], ['p4']))
     const requests = confirmsOf(search.begin({ ...canConfirm(), hits: rows }))
@@ -86,7 +86,7 @@ describe('SearchSession: confirming that providers have a file', () => {
     })
   })
 
-  it('waits for catalog providers only as long as for the neighbours’ responses, and skips them if there are enough hits', () => {
+  it('never prolongs a search to wait for confirmations of catalog results, and requests none if there are already enough hits', () => {
     const search = session()
     search.begin({ ...canConfirm(), hits: [known('a', ['p1'])] })
     assert.equal(done(search.tick(200))?.elapsedMs, 200)

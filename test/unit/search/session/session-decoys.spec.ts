@@ -23,7 +23,7 @@ describe('SearchSession: a decoy (a query for a nonexistent file, to test a peer
   const mallory = { peer: 'mallory', way: 'probe' as const, stage: 'neighbours' as const }
   const holder = { peer: 'stranger', way: 'index' as const, stage: 'index' as const }
 
-  it('delays an untested peer’s results, which are numbered only when shown', () => {
+  it('must be answered before an untested index server’s hits are shown and given their row numbers', () => {
     const search = session()
     search.begin(withIndex)
     assert.deepEqual(shownOf(search.onIndexHits([hitOf('x', 'stranger')], 10, 100)), [])
@@ -35,7 +35,7 @@ describe('SearchSession: a decoy (a query for a nonexistent file, to test a peer
     assert.deepEqual([hit.cid, hit.row, hit.stage, hit.elapsedMs], ['x', 2, 'index', 480])
   })
 
-  it('is sent to both neighbours and index servers once no more hits can arrive, and exposes a peer that returns a hit for it', () => {
+  it('goes to untested neighbours and index servers once no more hits can arrive, and a peer that claims the file has its hits dropped', () => {
     const search = session()
     search.begin(withIndex)
     search.hits([hitOf('x', 'mallory')], 100, 100)
@@ -65,7 +65,7 @@ describe('SearchSession: a decoy (a query for a nonexistent file, to test a peer
     assert.equal(done(end)?.hits, 1)
   })
 
-  it('prevents fake hits from ending a search, so that a flood follows if there are no real hits', () => {
+  it('exposes fake hits, so that a search that has found only fake hits continues with a flood', () => {
     const search = session()
     search.begin(withIndex)
     for (let i = 0; i < 8; i++) search.hits(hitsFrom(5, `liar ${i}`), 10, 50)
@@ -107,7 +107,7 @@ describe('SearchSession: a decoy (a query for a nonexistent file, to test a peer
     assert.deepEqual(decoysOf(search.tick(1_000)), [])
   })
 
-  it('is abandoned at the search timeout, when the withheld hits are shown', () => {
+  it('is abandoned if it is unanswered at the search timeout, and the tested peer’s withheld hits are then shown', () => {
     const search = session({ timeoutMs: 900 })
     search.begin(withIndex)
     search.onIndexHits([hitOf('x', 'stranger')], 10, 100)
@@ -121,7 +121,7 @@ describe('SearchSession: a decoy (a query for a nonexistent file, to test a peer
     )
   })
 
-  it('defers the peer’s results to the end of the search if it cannot be sent, and triggers no flood', () => {
+  it('is abandoned if it cannot be sent, and the search then ends with the untested peer’s hits instead of flooding', () => {
     const search = session()
     search.begin(initialState())
     search.hits([hitOf('x', 'mallory')], 10, 100)
@@ -152,12 +152,12 @@ describe('SearchSession: dropped hits', () => {
     assert.deepEqual(index?.droppedHits, { limit: 1, repeated: 1 })
   })
 
-  it('counts catalog hits beyond the limit', () => {
+  it('counts catalog hits beyond the result limit as dropped', () => {
     const { catalogue } = stagesOf(session({ limit: 2 }).begin(initialState(hitsFrom(7, SELF))))
     assert.deepEqual(catalogue?.droppedHits, { limit: 5 })
   })
 
-  it('counts providers beyond the limit per result, and providers that deny having the file', () => {
+  it('counts a provider as dropped if its result already lists 32 providers, or if it denies having the file', () => {
     const search = session()
     search.begin({ ...initialState(), canConfirm: true })
     for (let i = 0; i < 32; i++) search.hits([hitOf('a', 'ann', { provider: `p${i}` })], 10, 5)
@@ -166,7 +166,7 @@ describe('SearchSession: dropped hits', () => {
     assert.deepEqual(stagesOf(search.tick(200)).neighbours?.droppedHits, { 'row-full': 1, denied: 1 })
   })
 
-  it('counts withheld hits that exceed the result limit once their sender passes the check for fake hits', () => {
+  it('counts hits beyond the result limit as dropped, even if they were first withheld while their sender’s honesty was tested', () => {
     const search = session({ limit: 2 })
     search.begin(initialState())
     search.hits(hitsFrom(5, 'stranger'), 10, 5)

@@ -45,7 +45,7 @@ describe('SearchSession: a sweep (the flood of a large network)', () => {
       assert.deepEqual([flood.request.report, flood.request.receipts?.sweep], [true, undefined])
   })
 
-  it('ends one second after the last hit, but not before the wait for all hops has passed', () => {
+  it('waits long enough for responses from the farthest hop, and then ends once no hit has arrived for a second', () => {
     const { session, flood } = page()
     session.onQuerySent(flood, { queries: 1, bytes: 50 })
     session.onHits(flood, { hits: hitsFrom(1, 'ann'), bytes: 90, receipts: [] }, 100)
@@ -66,7 +66,7 @@ describe('SearchSession: a sweep (the flood of a large network)', () => {
     assert.notEqual(page({}, {}, progress).flood.request.receipts?.sweep, undefined)
   })
 
-  it('reports a provider that did not confirm the query as not searched, but does not remember it as unreachable', () => {
+  it('reports a provider that did not acknowledge the query as unreachable, but does not record it as missing for later searches', () => {
     const far = { peer: 'far', nickname: 'far', seq: 1, files: 9_000, listing: 'whole', hops: 3 } as const
     const providers = [{ ...far, isLegacy: false, via: 'n0', cacheStamp: undefined }]
     const absences = new MissingProviders()

@@ -66,7 +66,7 @@ describe('SearchSession: stages', () => {
     })
   })
 
-  it('floods immediately with the given ttl in a wide search, even if there are hits', () => {
+  it('floods immediately with the requested ttl if the `wide` option is set, even if the catalog has hits', () => {
     const search = session({ wide: true, ttl: 3 })
     assert.deepEqual(queriesOf(search.begin(initialState(hitsFrom(40, SELF)))).at(-1), {
       ttl: 3,
@@ -122,14 +122,14 @@ describe('SearchSession: stages', () => {
   }
 })
 
-describe('SearchSession: the word index', () => {
+describe('SearchSession with a word index', () => {
   const withIndex = (hits: Hit[] = [], neighbours = 3) => ({
     ...initialState(hits, neighbours),
     hasIndex: true
   })
   const looksUp = (step: SessionStep): boolean => step.commands.some(({ kind }) => kind === 'lookup')
 
-  it('is queried immediately, along with the neighbours, if the catalog has no hits', () => {
+  it('queries the index immediately, along with the neighbours, if the catalog has no hits', () => {
     const step = session().begin(withIndex())
     assert.deepEqual(
       step.commands.map(({ kind }) => kind),
@@ -137,7 +137,7 @@ describe('SearchSession: the word index', () => {
     )
   })
 
-  it('is queried after 150 ms if the catalog has hits', () => {
+  it('queries the index after 150 ms if the catalog has hits', () => {
     const search = session()
     assert.equal(looksUp(search.begin(withIndex([hitOf('a')]))), false)
     assert.equal(looksUp(search.tick(149)), false)
@@ -145,11 +145,11 @@ describe('SearchSession: the word index', () => {
     assert.equal(looksUp(search.tick(151)), false)
   })
 
-  it('is queried immediately if there are no neighbours', () => {
+  it('queries the index immediately if there are no neighbours', () => {
     assert.equal(looksUp(session().begin(withIndex([hitOf('a')], 0))), true)
   })
 
-  it('is not queried if the neighbours returned enough hits', () => {
+  it('does not query the index if the neighbours returned enough hits', () => {
     const search = session()
     search.begin(withIndex(hitsFrom(10, SELF)))
     for (const from of ['a', 'b', 'c', 'd']) search.hits(hitsFrom(5, from), 10, 20)
@@ -157,7 +157,7 @@ describe('SearchSession: the word index', () => {
     assert.equal(looksUp(search.tick(200)), false)
   })
 
-  it('reports its hits and costs as a separate stage', () => {
+  it('reports the hits and costs of the index lookup as a separate search stage', () => {
     const search = session()
     search.begin(withIndex())
     search.stages.addCost('index', 2, 100)
@@ -172,7 +172,7 @@ describe('SearchSession: the word index', () => {
     ])
   })
 
-  it('is trusted when two index servers have no hits, so no flood follows', () => {
+  it('ends without a flood if two index servers respond that they have no hits', () => {
     const search = session()
     search.begin(withIndex())
     search.onIndexEnded(2, 100)
@@ -181,7 +181,7 @@ describe('SearchSession: the word index', () => {
     assert.equal(done(end)?.hits, 0)
   })
 
-  it('extends the deadline for neighbours’ hits for as long as its lookup is running', () => {
+  it('accepts late hits from neighbours while the index lookup is still running', () => {
     const search = session()
     search.begin(withIndex())
     search.tick(200)
@@ -193,7 +193,7 @@ describe('SearchSession: the word index', () => {
   })
 
   for (const holders of [0, 1]) {
-    it(`is not trusted when ${holders} index servers responded, so a flood follows`, () => {
+    it(`falls back to a flood if the index lookup ends with no hits and ${holders} of the two required server responses`, () => {
       const search = session()
       search.begin(withIndex())
       search.tick(200)
@@ -204,13 +204,13 @@ describe('SearchSession: the word index', () => {
     })
   }
 
-  it('is also queried in a wide search', () => {
+  it('also queries the index if the `wide` option is set', () => {
     const search = session({ wide: true })
     search.begin(withIndex(hitsFrom(40, SELF)))
     assert.equal(looksUp(search.tick(150)), true)
   })
 
-  it('counts at most 5 hits per index server towards ending the search', () => {
+  it('counts at most 5 hits per index server when deciding whether it has enough hits to end early', () => {
     const search = session({ limit: 50 })
     search.begin(withIndex())
     for (const from of ['a', 'b', 'c', 'd', 'e']) search.onIndexHits(hitsFrom(8, from), 10, 5)
@@ -271,13 +271,13 @@ describe('SearchSession: result rows', () => {
   })
 })
 
-describe('SearchSession: the threshold for ending early', () => {
-  it('is 30 hits from this node’s own files', () => {
+describe('SearchSession: ending a search early', () => {
+  it('ends immediately if at least 30 of this node’s own files match', () => {
     assert.equal(done(session().begin(initialState(hitsFrom(29, SELF)))), undefined)
     assert.equal(done(session().begin(initialState(hitsFrom(30, SELF))))?.hits, 30)
   })
 
-  it('counts at most 5 hits per sender', () => {
+  it('counts at most 5 hits per sender when deciding whether it has enough hits', () => {
     const peers = ['a', 'b', 'c', 'd', 'e', 'f']
     const search = session({ limit: 50 })
     search.begin(initialState())
@@ -289,7 +289,7 @@ describe('SearchSession: the threshold for ending early', () => {
     assert.equal(search.isDone, true)
   })
 
-  it('rises with the requested limit', () => {
+  it('requires more hits before ending if the caller requests a higher result limit', () => {
     assert.equal(done(session({ limit: 100 }).begin(initialState(hitsFrom(60, SELF)))), undefined)
   })
 })

@@ -85,7 +85,7 @@ describe('IndexHolder: storage limits', () => {
     assert.equal(holder.drops.get('full-store'), 3)
   })
 
-  it('allow 15 MB, exceeded by at most one record', () => {
+  it('allow new records until the stored records total 15 MB, so that at most one record overshoots that size', () => {
     const { holder, put } = newHolder()
     const bytes = 10_000
     const { stored = 0, full = 0 } = put('ann', files(1_600, 'large', bytes))
@@ -155,7 +155,7 @@ describe('IndexHolder: the `full` flag', () => {
 })
 
 describe('IndexHolder: rate limits', () => {
-  it('count one drop per record of a refused request, and one drop for a refused request without records', () => {
+  it('add each record of a refused request to the drop counter, and add one if the request has no records', () => {
     const { holder } = newHolder({})
     const put = (count: number) =>
       holder.put({ from: 'ann', key: 'k', items: files(count, 'a'), lifeMs: 1 }, 0)

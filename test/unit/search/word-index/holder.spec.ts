@@ -72,12 +72,12 @@ describe('IndexHolder', () => {
   })
 
   const limits: Array<{ name: string; limits: Partial<HolderLimits>; drop: 'full-word' | 'full-store' }> = [
-    { name: 'words', limits: { perKey: 3 }, drop: 'full-word' },
-    { name: 'records', limits: { records: 3 }, drop: 'full-store' },
-    { name: 'bytes', limits: { bytes: 600 }, drop: 'full-store' }
+    { name: 'records per word', limits: { perKey: 3 }, drop: 'full-word' },
+    { name: 'total records', limits: { records: 3 }, drop: 'full-store' },
+    { name: 'total bytes', limits: { bytes: 600 }, drop: 'full-store' }
   ]
   for (const { name, limits: given, drop } of limits) {
-    it(`responds \`full\` at its limit for ${name}, but still renews records`, () => {
+    it(`refuses a new record as \`full\` at its limit on ${name}, but still renews existing records`, () => {
       const { put, holder, store } = newHolder(given)
       assert.deepEqual(put('ann', many(4)), ['stored', 'stored', 'stored', 'full'])
       assert.deepEqual(put('ann', many(3), { now: 1_000 }), ['stored', 'stored', 'stored'])
@@ -161,7 +161,7 @@ describe('IndexHolder', () => {
     assert.notEqual(put('ann', many(20), { now: 1_000 }), 'over-rate')
   })
 
-  it('reports peers that send find or store requests at four times the rate limit over ten seconds, but tolerates bursts', () => {
+  it('reports a peer as abusive only when its find or store requests exceed four times the rate limit over ten seconds', () => {
     const { put, find, holder, flooders } = newHolder()
     for (let i = 0; i < 560; i += 20) put('honest', many(20, `${i}`))
     for (let i = 0; i < 400; i++) holder.find({ from: 'honest', key: 'k' }, i)

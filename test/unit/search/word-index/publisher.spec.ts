@@ -62,7 +62,7 @@ describe('IndexPublisher', () => {
     assert.equal(harness.words().length, 15)
   })
 
-  it('republishes to the same index servers without a new lookup, spread over each period', () => {
+  it('spreads the republishing of its words over each refresh period, and reuses their index servers without a new lookup', () => {
     const harness = new PublisherHarness()
     harness.add(...Array.from({ length: 50 }, (_, i) => item(`word${i}`)))
     harness.run(MINUTE)
@@ -134,7 +134,7 @@ describe('IndexPublisher', () => {
     assert.ok(harness.stores.some(({ to }) => to === 6))
   })
 
-  it('resets its lookup backoff after it has had enough index servers', () => {
+  it('replaces a failed index server within seconds, even if its lookups had backed off during an earlier shortage of servers', () => {
     const harness = new PublisherHarness()
     harness.holders = [1, 2]
     harness.add(item('blue'))
@@ -284,7 +284,7 @@ describe('IndexPublisher', () => {
     assert.equal(harness.stores.length, storeCount)
   })
 
-  it('does not withdraw a file that was never published or was added again', () => {
+  it('sends no withdrawal for a file that is removed before being published, or is removed and immediately added again', () => {
     const harness = new PublisherHarness()
     const toggled = item('blue')
     harness.add(toggled)

@@ -73,7 +73,7 @@ describe('RemoteLookup', () => {
     assert.equal(search.completeResponseCount, 0)
   })
 
-  it('queries the second word after the two-word key, because a word below its record limit has no two-word keys', () => {
+  it('also queries the second-rarest word if the rarest word is at its record limit and the two-word key has no hits', () => {
     const servers = new VirtualServers(60)
     for (const peer of servers.nearest(WORD, 3)) servers.set(peer, answer({ found: 2, full: true }))
     const search = lookup(servers, KEYS, servers.peers)
@@ -115,7 +115,7 @@ describe('RemoteLookup', () => {
     { name: 'the query has only one word', keys: [WORD], hasEnough: false }
   ]
   for (const { name, keys, hasEnough } of single) {
-    it(`queries no further key when ${name}`, () => {
+    it(`queries only the first key, although its index servers respond \`full\`, when ${name}`, () => {
       const servers = new VirtualServers(500)
       for (const peer of servers.nearest(WORD, 3)) servers.set(peer, answer({ found: 2, full: true }))
       run(servers, lookup(servers, keys, servers.peers.slice(0, 10), hasEnough))
@@ -152,7 +152,7 @@ describe('lookupKeys', () => {
     { words: ['live', 'concert', '2024'], keys: ['live', 'live concert', 'concert'] }
   ]
   for (const { words, keys } of cases) {
-    it(`returns for ${words.length} words: ${keys.join(', ') || 'none'}`, () => {
+    it(`returns these index keys for a ${words.length}-word query: ${keys.join(', ') || 'none'}`, () => {
       assert.deepEqual(
         lookupKeys(words, some => some.join(' ')),
         keys

@@ -12,7 +12,7 @@ const referred = { isProven: false }
 const far = (count: number, from = 0): number[] =>
   Array.from({ length: count }, (_, i) => (0x8000_0000 + from + i) >>> 0)
 
-describe('ServerTable', () => {
+describe('ServerTable (a referred peer is known only from other servers’ responses)', () => {
   it('returns the closest peers, closest first', () => {
     const peerIds = fc.uniqueArray(fc.nat({ max: 0xffff_ffff }), { maxLength: 60 })
     fc.assert(
@@ -70,7 +70,7 @@ describe('ServerTable', () => {
     known.onFailed(3)
   })
 
-  it('readmits a failed peer only on direct contact, not on a referral', () => {
+  it('adds a recently failed peer again after direct contact with it, but not when another server refers to it', () => {
     const known = table()
     known.onFailed(5)
     known.add(5, referred)
@@ -92,7 +92,7 @@ describe('ServerTable', () => {
     assert.ok(knows(known, 1))
   })
 
-  it('replaces a peer whose last request failed with a directly contacted peer, if the bucket has no merely referred peer', () => {
+  it('replaces a failed peer in a full bucket with a directly contacted peer, but never with a referred peer', () => {
     const known = table()
     for (const peer of far(PEERS_PER_BUCKET)) known.add(peer, proven)
     const [silent] = far(1, 7) as [number]

@@ -188,7 +188,7 @@ describe('IndexWalk', () => {
     )
   })
 
-  it('keeps the servers that it has queried, even if 64 closer ones are added', () => {
+  it('accepts responses from already queried servers, even after closer servers have filled its list of 64 candidates', () => {
     const servers = new VirtualServers(100)
     const sorted = servers.nearest(KEY, 100)
     const farthest = sorted.slice(-3)

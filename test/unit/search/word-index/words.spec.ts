@@ -39,7 +39,7 @@ describe('indexWords', () => {
     ['Hangul', '한국어 노래.mp3', '한국']
   ]
   for (const [script, name, typed] of scripts) {
-    it(`includes the lookup word of a query for a name in ${script}`, () => {
+    it(`indexes a file name in ${script} under the word that a matching query looks up`, () => {
       const query = parseQuery(typed, 0)
       const [word = ''] = lookupWords(query, never)
       assert.ok(indexWords(`share/${name}`).includes(word), `${word} of ${typed}`)
@@ -52,7 +52,7 @@ describe('indexWords', () => {
     assert.deepEqual(indexWords(`share/${'a'.repeat(129)} ${'b'.repeat(128)}`), ['share', 'b'.repeat(128)])
   })
 
-  it('includes every lookup word of a matching query', () => {
+  it('indexes any path under every word that a matching query looks up', () => {
     const names = fc
       .string({ unit: 'grapheme', minLength: 1, maxLength: 20 })
       .filter(name => !/[/\0]/.test(name))
@@ -120,8 +120,8 @@ describe('index keys', () => {
   })
 })
 
-describe('the word index threshold', () => {
-  it('is 512 known peers, unless overridden', () => {
+describe('needsWordIndex', () => {
+  it('returns true from 512 known peers upwards, unless the caller passes another threshold', () => {
     assert.deepEqual([needsWordIndex(511), needsWordIndex(512), needsWordIndex(3, 3)], [false, true, true])
   })
 })
@@ -133,7 +133,7 @@ describe('the republish interval', () => {
     assert.equal(refreshIntervalMs(50 * HOUR), HOUR)
   })
 
-  it('assumes one-hour sessions at first, then learns from ended sessions and long ongoing ones', () => {
+  it('uses a median peer session length that starts at one hour, and then reflects ended sessions and long ongoing sessions', () => {
     const sessions = new SessionLengthEstimator()
     assert.equal(sessions.medianMs(), HOUR)
     for (let i = 0; i < 9; i++) sessions.add(10 * MINUTE)

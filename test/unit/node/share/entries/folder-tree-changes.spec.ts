@@ -67,7 +67,7 @@ function longName(i: number): string {
   return `${['a', 'é', '\uffee', '😀'][i % 4]}${i}`.padEnd(826, '-')
 }
 
-describe('FolderTree: directory nodes', () => {
+describe('FolderTree', () => {
   for (const { title, count, suffix, rule } of [
     { title: 'files at the sharding threshold', count: 299, suffix: '', rule: isSharded },
     { title: 'subfolders at the sharding threshold', count: 299, suffix: '/a', rule: isSharded },
@@ -78,7 +78,7 @@ describe('FolderTree: directory nodes', () => {
       rule: isShardedLegacy
     }
   ]) {
-    it(`match a build from scratch, with ${title} @slow`, async () => {
+    it(`encodes the same directory nodes after incremental changes as a build from scratch, for ${title} @slow`, async () => {
       const hasShards = new Set<boolean>()
       for (let size = count - 12; size <= count + 12; size += 4) {
         const files: Files = new Map()
@@ -106,7 +106,7 @@ describe('FolderTree: directory nodes', () => {
     })
   }
 
-  it('have the same cid as in ipfs-unixfs-importer, with and without shards @slow', async () => {
+  it('computes the same folder cid as ipfs-unixfs-importer, for sharded and unsharded folders @slow', async () => {
     for (const [seed, count] of [900, 400, 700, 100].entries()) {
       const picked = fc.sample(fc.uniqueArray(fc.nat(1_500), { minLength: count, maxLength: count }), {
         seed,
@@ -119,7 +119,7 @@ describe('FolderTree: directory nodes', () => {
     }
   })
 
-  it('are undefined for a HAMT slot path that leads to no shard', async () => {
+  it('returns no directory nodes for a HAMT slot path that leads to no shard', async () => {
     const [small, large] = [new FolderTree(), new FolderTree()]
     small.set('a', fileOf(Buffer.from('a')))
     assert.equal(await build(small).directoryNode!([0]), undefined)

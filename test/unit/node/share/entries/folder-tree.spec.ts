@@ -16,7 +16,7 @@ async function ticksUntil(isOver: AbortSignal): Promise<number> {
 }
 
 describe('FolderTree', () => {
-  it('is built in steps, whether it has many folders or one with many files', () => {
+  it('splits build() into several steps, whether 2,000 files are in one folder or spread over a hundred', () => {
     for (const folderOf of [(i: number) => `folder ${i % 100}/`, () => '']) {
       const tree = new FolderTree()
       for (let i = 0; i < 2_000; i++) tree.set(`${folderOf(i)}file ${i}`, { cid: CID, size: i })
@@ -50,7 +50,7 @@ describe('FolderTree', () => {
     assert.equal(one.cid, other.cid)
   })
 
-  it('is also served under the cid that version 0.1.0 computed @slow', async () => {
+  it('also finds a large folder by the different cid that p2pnode 0.1.0 computed for it @slow', async () => {
     const tree = new FolderTree()
     // More than 256 KiB of links, all to folders, which that version did not count.
     for (let i = 0; i < 5_000; i++) tree.set(`in/folder-${String(i).padStart(5, '0')}/a.txt`, FILE)

@@ -51,7 +51,7 @@ describe('HashQueue', () => {
     }
   })
 
-  it('reports an error thrown by a metadata check, and continues @slow', async () => {
+  it("passes an error from reading a file's metadata to onError, then retries and hashes the file @slow", async () => {
     const errors: unknown[] = []
     const bug = new Error('a bug')
     const checks = [() => Promise.reject(bug), async () => fresh]
@@ -62,7 +62,7 @@ describe('HashQueue', () => {
     queue.stop()
   })
 
-  it('reports an error thrown by a `done` callback, and continues', async () => {
+  it("passes an error from a job's `done` callback to onError, and still runs the next job", async () => {
     const errors: unknown[] = []
     const bug = new Error('a bug')
     const scanner = { metadata: async () => undefined }
