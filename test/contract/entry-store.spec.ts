@@ -63,7 +63,7 @@ export function entryStoreContract(
       assert.equal(store.count('ana'), 1)
     })
 
-    it('finds entries by size or time alone, even if thousands were stored after them @slow', () => {
+    it('finds entries by a size or age filter alone, even if thousands of other entries were stored later @slow', () => {
       const store = open()
       const old = { size: 10, modified: NOW - 2 * 86_400_000 }
       store.putPage('ana', '01', [
@@ -110,7 +110,7 @@ export function entryStoreContract(
       assert.deepEqual(counts('pear', 1), [0])
     })
 
-    it('finds a phrase among more than 5,000 candidates, in bounded steps @slow', () => {
+    it('splits a phrase search into several calls when more than 5,000 entries contain the words, and finds every match @slow', () => {
       const store = open()
       store.putPage('ana', 'first', [entry('red apple 1')])
       store.batch(() => {
@@ -228,7 +228,7 @@ export function entryStoreContract(
       assert.deepEqual(store.byCid(cidOf('unknown')), [])
     })
 
-    it('lists all entries with a cid, or at least every provider if there are thousands @slow', () => {
+    it('returns all of 256 entries that have the same cid, and at least one entry per provider if thousands have that cid @slow', () => {
       const store = open()
       const cid = cidOf('empty')
       store.putPage('bob', 'first', fullPageOf('a', 0, { cid }))
@@ -304,7 +304,7 @@ export function entryStoreContract(
       assert.deepEqual([store.hasPage('ana', '01'), store.hasPage('ana', '02')], [true, false])
     })
 
-    it("applies writes inside a batch as it does outside, and returns the callback's result", () => {
+    it("lets a batch() callback read its own writes, and returns the callback's result", () => {
       const store = open()
       const apple = entry('apple')
       const result = store.batch(() => {

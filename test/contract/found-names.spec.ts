@@ -63,7 +63,7 @@ const stores: Record<string, EntryStore> = {
   SqliteEntryStore: sqlite
 }
 
-describe('File names in an EntryStore', () => {
+describe('A search by file name', () => {
   before(() => {
     const entries = NAMES.map(name => entry(name))
     for (const store of Object.values(stores)) store.putPage('ana', '01', entries)
@@ -76,7 +76,7 @@ describe('File names in an EntryStore', () => {
 
   for (const [kind, store] of Object.entries(stores)) {
     for (const { text, finds } of QUERIES) {
-      it(`are matched correctly against the query ${text} in a ${kind}`, () => {
+      it(`returns exactly the expected files for the query ${text} in a ${kind}`, () => {
         const hits = allMatches(store, text).map(({ entry }) => NAMES.indexOf(entry.path))
         assert.deepEqual(hits.sort(), finds)
       })

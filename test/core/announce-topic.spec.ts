@@ -50,7 +50,7 @@ async function startMembers(resources: AsyncDisposableStack, validators: Validat
 const accept: Validator = () => 'accept'
 
 describe('the gossipsub topic for catalog announcements', () => {
-  it('accepts a message from a second neighbour if the validator returned `unread` for the first delivery', async () => {
+  it('delivers a message again from a second neighbour if the validator skipped the first delivery by returning `unread`', async () => {
     await using resources = new AsyncDisposableStack()
     let deliveries = 0
     const validate: Validator = () => (++deliveries === 1 ? 'unread' : 'accept')

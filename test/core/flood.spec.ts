@@ -63,7 +63,7 @@ describe('a query flood limited by hop count', () => {
       assert.equal(four.messages, 4 + 4 + (4 + 3 + 2 + 1))
     })
 
-    it('reports the number of peers reached at each hop when traced, and otherwise only for the first hop', async () => {
+    it('reports a peer count for every hop if tracing is on, and only for the first hop if tracing is off', async () => {
       const plain = await flood(net(), 1, 3)
       assert.deepEqual([plain.peersByHop, plain.peersUntold], [[2], 2])
       const traced = await flood(net(), 1, 3, true)
@@ -74,7 +74,7 @@ describe('a query flood limited by hop count', () => {
       assert.deepEqual([wide?.stage, wide?.peersByHop, wide?.peersUntold], ['flood', [1, 1, 1], undefined])
     })
 
-    it('is the fallback of a search when no nearby peer has the file', async () => {
+    it('lets an ordinary search find a file that only a distant node shares', async () => {
       const { hits } = await net().node(0).search('"flooded 6"')
       assert.deepEqual(
         hits.map(({ name }) => name),
@@ -82,7 +82,7 @@ describe('a query flood limited by hop count', () => {
       )
     })
 
-    it('runs, and lets the search finish, when no node has a match', async () => {
+    it('ends the search with zero results when no node has a matching file', async () => {
       const { hits, done } = await net().node(0).search('nowhere')
       assert.deepEqual(hits, [])
       assert.equal(done.hits, 0)
@@ -90,7 +90,7 @@ describe('a query flood limited by hop count', () => {
     })
   })
 
-  it('reaches every node of a ring once, with duplicate queries on the far side', async () => {
+  it('collects one result from every node of a ring, and counts the duplicate queries that arise where both directions meet', async () => {
     await using net = await flooded(6, ring)
     const { found, nodes, duplicates, truncated } = await flood(net, 0, 7)
     assert.deepEqual(found, [0, 1, 2, 3, 4, 5])
@@ -113,7 +113,7 @@ describe('a query flood limited by hop count', () => {
   describe('in a fully connected network', () => {
     const net = shared(5, complete)
 
-    it("crosses every search link in both directions, except the requester's links", async () => {
+    it('reaches every node, and counts the duplicate queries that the recipients forward to each other', async () => {
       const { found, nodes, duplicates = 0 } = await flood(net(), 0, 7)
       assert.deepEqual(found, [0, 1, 2, 3, 4])
       assert.equal(nodes, 4)
@@ -141,7 +141,7 @@ describe('a query flood limited by hop count', () => {
       assert.ok(untraced.done.stages.every(({ visits }) => visits === undefined))
     })
 
-    it('is not needed when a search has already reached its hit limit', async () => {
+    it('does not add results beyond the limit that the search requested', async () => {
       const { hits, done } = await net().node(0).search({ text: 'flooded', limit: 2 })
       assert.equal(hits.length, 2)
       assert.equal(done.hits, 2)

@@ -15,7 +15,7 @@ const MIB = 1024 * 1024
 const BOB = '12D3KooWHx7ccYtXcMqBMQv38DbjM7ayPXq99BpA2kE8Yq1XyXqk'
 const ANN = '12D3KooWFCnCeKfs1jQjtyMKjynh6jrbT4z1W4K6m8aV4RGzoY4r'
 
-describe('A data folder left by a killed version 0.1.0 node', function () {
+describe('A node that starts on the data folder of a killed version 0.1.0 node', function () {
   requires(this, 'POSIX paths')
   this.timeout(60_000)
   let folder: string
@@ -50,7 +50,7 @@ describe('A data folder left by a killed version 0.1.0 node', function () {
     assert.deepEqual((await bob.status()).warnings, [])
   })
 
-  it('keeps all shares, with their audiences', async () => {
+  it('restores every share, including who may access it', async () => {
     const ready = await eventually(async () => {
       const shares = await bob.shares()
       assert.ok(shares.every(({ cid, state }) => cid !== null && state === 'ready'))
@@ -109,12 +109,12 @@ describe('A data folder left by a killed version 0.1.0 node', function () {
     assert.equal(done.sources.find(({ peerId }) => peerId === source.peerId)?.bytes, 4 * MIB)
   })
 
-  it('keeps the numbered results of the last search', async () => {
+  it('downloads a file by its row number in the last search that version 0.1.0 ran', async () => {
     const { path } = await bob.get({ target: '5', output: join(folder, 'row-5.txt') })
     assert.equal(await readFile(path, 'utf8'), 'a unicorn\n')
   })
 
-  it("makes the node's own files searchable, including restricted files", async () => {
+  it('finds its own files in a search, including files shared only with the LAN or with named peers', async () => {
     const { hits } = await bob.search('txt -row')
     assert.deepEqual(hits.map(({ name }) => name).sort(), [
       'january.txt',
@@ -127,7 +127,7 @@ describe('A data folder left by a killed version 0.1.0 node', function () {
     ])
   })
 
-  it('keeps its peer id if some files are damaged, and the node reports the files it set aside', async () => {
+  it('keeps its peer id if the datastore and accounts file are damaged, and warns that it moved both aside', async () => {
     const other = join(folder, 'damaged')
     await mkdir(other)
     const data = await unpackOldData(other)

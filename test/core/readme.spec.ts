@@ -127,7 +127,7 @@ describe('the README', function () {
     await waitForOutput(paste(start, { P2PNODE_DATA: join(folder, 'ana') }), /join it\s+\S+ --bootstrap/)
   }).timeout(120_000)
 
-  it('shows a two-node session with its real output, and the commands that the output suggests work', async function () {
+  it('shows the real output of a two-node session, in which the suggested next commands also work', async function () {
     requires(this, 'script of util-linux')
     const [, , start, stop] = await blocks('sh')
     const comparable = (text: string) =>
@@ -173,7 +173,7 @@ describe('the README', function () {
     await waitForOutput(shell, /1 passing/)
   }).timeout(120_000)
 
-  it('leads to a tutorial whose ring of three nodes gives the same sum from each node', async () => {
+  it('leads to a tutorial whose script starts three nodes in a ring, which all compute the same network-wide sum', async () => {
     const [ring] = (await blocks('sh', 'docs/teaching/sums.md')) as [string]
     const shell = paste(ring, { PATH: `${join(ROOT, 'bin')}:${process.env.PATH}` })
     assert.equal(await exitCodeOf(shell), 0, shell.output())

@@ -85,7 +85,7 @@ describe('a file transfer', () => {
     assert.ok((await readFile(path)).equals(file.bytes))
   })
 
-  it('serves verified blocks while it downloads', async () => {
+  it('makes its verified blocks available to other peers before the file is complete', async () => {
     const file = content(16 * MIB)
     const gate = new BlockGate(8)
     await using seed = await startSeed([gate.guard(served(file))])
@@ -155,7 +155,7 @@ describe('a file transfer', () => {
     assert.ok((await readFile(path)).equals(file.bytes))
   })
 
-  it('pauses, resumes and cancels', async () => {
+  it('can be paused and resumed, and leaves no file behind when it is cancelled', async () => {
     const file = content(16 * MIB)
     await using seed = await startSeed([new BlockGate(1).guard(served(file))])
     await using getter = await startGetter([seed])
@@ -177,7 +177,7 @@ describe('a file transfer', () => {
     { onExists: 'fail', names: ['a.bin'], isMine: true, told: undefined }
   ]
   for (const { onExists, names, isMine, told } of taken) {
-    it(`applies onExists: ${onExists} when a file with its name appears during the download`, async () => {
+    it(`applies the onExists policy "${onExists}" when another file appears at the output path during the download`, async () => {
       const file = content(5 * MIB)
       const gate = new BlockGate(1)
       await using seed = await startSeed([gate.guard(served(file))])

@@ -44,8 +44,8 @@ function follow(
     Array.fromAsync(search.matchingEntries(parseQuery(text, 0)), group => group.map(({ name }) => name))
 }
 
-describe('A search of followed folders', () => {
-  it('rereads only the index rows that may match or have changed', async () => {
+describe("A search of the local mirrors of other nodes' folders", () => {
+  it('skips the parts of the file index that cannot match, but finds files added or renamed since the previous search', async () => {
     await using net = await ShareFixture.start()
     const find = follow(net)
     for (const name of ['scan n70', 'old will', 'new will']) await net.folder.write(name, 'x')
@@ -55,7 +55,7 @@ describe('A search of followed folders', () => {
     assert.deepEqual((await find('will')).sort(), [['new will'], ['old will']])
   })
 
-  it('times out only once on a hung disk, and then lists the files recorded in the index', async () => {
+  it('waits for only one timeout if the disk hangs, and then returns the indexed files without checking them on disk', async () => {
     await using net = await ShareFixture.start()
     const clock = new ManualClock()
     const found = follow(net, { clock, files: { ...net.files, lstat: () => new Promise(() => {}) } })('scan')

@@ -34,7 +34,7 @@ async function inWorker(code: string): Promise<string> {
 }
 
 describe('The lock on a data folder', () => {
-  it('survives refused locking attempts from the same process', async () => {
+  it('still excludes other processes after its own process has tried and failed to lock the folder again', async () => {
     await using folder = await temporaryFolder()
     const data = folder.join('data')
     const first = await openDataFolder(data)
@@ -81,7 +81,7 @@ describe('The lock on a data folder', () => {
     await (await openDataFolder(folder.path)).close()
   })
 
-  it('works when its files are damaged', async () => {
+  it('can be acquired, and blocks a second attempt, even if the lock files contain garbage', async () => {
     await using folder = await temporaryFolder()
     for (const name of ['GUARD', 'OWNER']) await folder.write(`peers/${name}`, 'x'.repeat(4_096))
     const first = await openDataFolder(folder.path)

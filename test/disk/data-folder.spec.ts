@@ -24,7 +24,7 @@ async function createFilledStore(folder: TemporaryFolder): Promise<string> {
   return folder.join('peers')
 }
 
-describe('A data folder', () => {
+describe('openDataFolder', () => {
   const corruptions: Record<string, (path: string) => Promise<void>> = {
     'truncated by half': async path => {
       const bytes = await readFile(path)
@@ -40,7 +40,7 @@ describe('A data folder', () => {
     for (const [harm, corrupt] of Object.entries(corruptions)) {
       // Without a CURRENT file, LevelDB treats the folder as a new database.
       if (harm === 'gone' && what === 'CURRENT file') continue
-      it(`with a ${what} that is ${harm} still opens, and the damaged store is set aside`, async () => {
+      it(`moves a LevelDB store aside and creates an empty store if the ${what} is ${harm}`, async () => {
         await using folder = await temporaryFolder()
         const store = await createFilledStore(folder)
         const name = (await readdir(store)).find(name => file.test(name)) as string
@@ -59,7 +59,7 @@ describe('A data folder', () => {
     }
   }
 
-  it('that another node uses is refused, and nothing is set aside', async () => {
+  it('refuses a folder that another node is using, without treating its databases as damaged', async () => {
     await using folder = await temporaryFolder()
     const first = await openDataFolder(folder.path)
     await assert.rejects(openDataFolder(folder.path), /another node uses the data folder/)
@@ -67,7 +67,7 @@ describe('A data folder', () => {
     await first.close()
   })
 
-  it('that LevelDB cannot write to is refused with the reason, and nothing is set aside', async () => {
+  it('reports why LevelDB cannot open its lock file, without treating the database as damaged', async () => {
     await using folder = await temporaryFolder()
     const store = await createFilledStore(folder)
     await rm(join(store, 'LOCK'))
@@ -78,7 +78,7 @@ describe('A data folder', () => {
     assert.deepEqual(await readdir(folder.path), ['datastore', 'format.json', 'group-datastore', 'peers'])
   })
 
-  it('on Windows on ARM is refused with the advice to use Node for x64', async () => {
+  it('fails on Windows on ARM, and advises installing the x64 version of Node.js', async () => {
     await using folder = await temporaryFolder()
     const program = `import('${import.meta.resolve('../../src/adapters/system/data-folder.ts')}').then(m => {
       Object.defineProperties(process, { platform: { value: 'win32' }, arch: { value: 'arm64' } })
@@ -90,7 +90,7 @@ describe('A data folder', () => {
     assert.match(stdout, /Windows on ARM: install the x64 version of Node\.js/)
   })
 
-  it('on a network disk without file locks is refused for that reason, not as in use by another node', async () => {
+  it('advises choosing a local disk, instead of blaming another node, if the disk does not support file locks', async () => {
     // LevelDB's message is simulated, because no disk on a test machine causes this error.
     const message = 'IO error: lock /home/ann/data/datastore/LOCK: No locks available'
     const { fault } = await toOpenError(
@@ -102,8 +102,8 @@ describe('A data folder', () => {
   })
 })
 
-describe('The format number of a data folder', () => {
-  it('is not treated as missing when it is unreadable', async () => {
+describe('An unreadable format.json in a data folder', () => {
+  it('prevents the folder from opening, instead of being treated as a missing file', async () => {
     await using folder = await temporaryFolder()
     await mkdir(folder.join('format.json'))
     await assert.rejects(openDataFolder(folder.path), /cannot be used: .*format\.json/)

@@ -48,14 +48,14 @@ describe('The index of downloaded files', () => {
     assert.deepEqual(placed.totals('a'), { files: 1_001, bytes: 10_010, written: 0 })
   })
 
-  it('is set aside when it is damaged', async () => {
+  it('reports a damaged database file, and starts again empty', async () => {
     const damaged: string[] = []
     reopen(path => damaged.push(path))
     await writeFile(join(folder, 'placed.db'), 'not a database'.repeat(100))
     assert.deepEqual([placed.copies(), damaged.length], [[], 1])
   })
 
-  it('marks a downloaded folder as unfinished if a bulk change is interrupted', async () => {
+  it('marks a downloaded folder as unfinished if an index update that spans several batches is interrupted', async () => {
     const change = { copy: { cid: 'next' }, rows: rowsOf(2 * SLICE_ROWS) }
     const stop = new AbortController()
     const writing = writeInSlices(placed, 'a', change, stop.signal)
@@ -65,14 +65,14 @@ describe('The index of downloaded files', () => {
     assert.deepEqual([placed.localCopy('a')?.hasFinished, placed.localCopy('a')?.cid], [false, undefined])
   })
 
-  it('keeps a downloaded folder marked as finished after a bulk change', async () => {
+  it('marks a downloaded folder as finished once an index update that spans several batches completes', async () => {
     const change = { copy: { cid: 'next' }, rows: rowsOf(SLICE_ROWS + 1) }
     await writeInSlices(placed, 'a', change, new AbortController().signal)
     assert.partialDeepStrictEqual(placed.localCopy('a'), { cid: 'next', hasFinished: true })
     assert.equal(placed.totals('a').files, SLICE_ROWS + 1)
   })
 
-  it('refuses too many files in a followed folder, but accepts them in a one-time download', () => {
+  it('limits a continuously mirrored folder to 250,000 files, but lets a one-time download exceed that limit', () => {
     placed.totals = () => ({ files: MAX_FOLLOWED_FILES - 1, bytes: 0, written: 0 })
     const adding = (count: number, follow: boolean) => () => {
       const files = rowsOf(count).map(row => ({ ...row, ...row.wanted }))

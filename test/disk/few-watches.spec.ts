@@ -6,8 +6,8 @@ import { promisify } from 'node:util'
 const run = promisify(execFile)
 const SCRIPT = fileURLToPath(new URL('few-watches.ts', import.meta.url))
 
-describe("Shares that exceed the system's inotify watch limit", () => {
-  it('show a warning, poll only the unwatched folders, and watch them once the limit is raised', async function () {
+describe("A node whose shared folders exceed the system's inotify watch limit", () => {
+  it('shows a warning and polls only the unwatched folders, until the limit is raised', async function () {
     try {
       await run('unshare', [
         '--user',

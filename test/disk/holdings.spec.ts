@@ -48,7 +48,7 @@ describe('LocalContentRegistry', () => {
     return new LocalContentRegistry('me', reader)
   }
 
-  it('keeps separate audiences for two registrations of the same path', async () => {
+  it('still serves a file to the permitted peer of a private registration after the public registration of the same path is removed', async () => {
     await using folder = await temporaryFolder()
     const { root } = manifestOf(Buffer.from('x'))
     const file = await currentMetadata(await folder.write('a', 'x'))
@@ -65,7 +65,7 @@ describe('LocalContentRegistry', () => {
     assert.deepEqual(await restricted(), [undefined, undefined, undefined])
   })
 
-  it('serves the blocks and inner DAG nodes of a file in place', async () => {
+  it("serves a registered file's blocks from its original location, along with the hash tree nodes that verify them", async () => {
     await using folder = await temporaryFolder()
     const manifest = manifestOf(BIG)
     const file = await currentMetadata(await folder.write('big.bin', BIG))
@@ -137,7 +137,7 @@ describe('LocalContentRegistry', () => {
     { name: 'touched', change: file => utimes(file.absolute, 1, 1) }
   ]
   for (const { name, change } of changes) {
-    it(`refuses a file that is ${name}, before and while it is served`, async () => {
+    it(`fails further reads of a file that is ${name} while being served, and omits that file from later lookups`, async () => {
       await using folder = await temporaryFolder()
       const { root } = manifestOf(MEDIUM)
       const file = await currentMetadata(await folder.write('a', MEDIUM))
@@ -221,7 +221,7 @@ describe('LocalContentRegistry', () => {
     await assert.rejects((await files.find(manifest.root, 'ann'))!.innerNodes(), isFault('changed'))
   })
 
-  it('keeps reading an open file that has just been moved, but no longer finds it', async () => {
+  it('lets an existing reader continue after its file is moved, but omits that file from later lookups', async () => {
     await using folder = await temporaryFolder()
     const { root } = manifestOf(MEDIUM)
     const file = await currentMetadata(await folder.write('a', MEDIUM))

@@ -7,7 +7,7 @@ import { loadIdentity } from '../../src/adapters/libp2p/host/identity.ts'
 import { IS_WINDOWS, requires } from '../support/platform.ts'
 import { temporaryFolder } from './files/temporary.ts'
 
-describe('The identity key', () => {
+describe("The node's identity key file", () => {
   it('is created once, and is readable only by its owner', async () => {
     await using folder = await temporaryFolder()
     const key = await loadIdentity(folder.join('key'))
@@ -16,7 +16,7 @@ describe('The identity key', () => {
     if (!IS_WINDOWS) assert.equal((await stat(folder.join('key'))).mode & 0o777, 0o600)
   })
 
-  it('with a flipped bit never yields a different identity, and is left unmodified', async () => {
+  it('either loads as the same key or is reported as damaged after a bit flip, and is never overwritten', async () => {
     await using folder = await temporaryFolder()
     const key = await loadIdentity(folder.join('key'))
     const original = await readFile(folder.join('key'))

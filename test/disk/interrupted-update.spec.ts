@@ -12,7 +12,7 @@ import { newRow } from '../../src/node/downloaded-files/downloaded-file-index.ts
 import { systemClock } from '../../src/node/timing/system-clock.ts'
 import { cidOf, ShareFixture } from './share-fixture.ts'
 
-describe('A folder update after the previous update was killed', () => {
+describe('An update of a downloaded folder that runs after the previous update was killed', () => {
   const { signal } = new AbortController()
   const content = (text: string) => ({ cid: cidOf(text), size: text.length, stamp: null, digests: null })
   let net: ShareFixture
@@ -47,7 +47,7 @@ describe('A folder update after the previous update was killed', () => {
     assert.equal(placement.missingFiles()[0]?.target, join(root, name))
   }
 
-  it('replaces the conflict copy that was created beside a concurrently saved file', async () => {
+  it('overwrites the conflict copy "a (2)" that the killed update wrote beside a user-edited file, instead of creating another copy', async () => {
     leaveKilledUpdate({ a: 'v1' })
     const { record, copy, ports, row } = nextRun()
     const killed = new LocalCopyUpdater(record, copy, ports, signal)
@@ -61,7 +61,7 @@ describe('A folder update after the previous update was killed', () => {
   })
 
   for (const origin of ['public', 'local'] as const)
-    it(`moves a file that the killed update had completely saved, and keeps its ${origin} origin`, async () => {
+    it(`reuses a file that the killed update had fully written when the source renames that file, and remembers its ${origin} origin`, async () => {
       leaveKilledUpdate({ a: 'v2' })
       net.placed.write('copy', { copy: { origin } })
       const { record, copy, ports, row } = nextRun()
@@ -78,12 +78,12 @@ describe('A folder update after the previous update was killed', () => {
       )
     })
 
-  it("leaves the user's own file with a numbered name unchanged", async () => {
+  it('writes to "a (3)" instead of overwriting a file "a (2)" that the user created', async () => {
     leaveKilledUpdate({ a: 'edited', 'a (2)': 'v2' })
     await assertWritesTo('a (3)')
   })
 
-  it('recognises a conflict copy that has taken over the original name', async () => {
+  it('overwrites a conflict copy that the killed update had renamed from "a (2)" to "a", instead of treating it as a local edit', async () => {
     leaveKilledUpdate({ 'a (2)': 'v2' }, 'a (2)')
     const { record, copy, ports, row } = nextRun()
     const killedAfterPlanning = new UpdatePlanner(

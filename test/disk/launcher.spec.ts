@@ -7,7 +7,7 @@ import { writeTree } from '../support/file-tree.ts'
 import { temporaryFolder } from './files/temporary.ts'
 
 describe('the launcher in a checkout', () => {
-  it('runs the bundle, unless a source file is newer', async () => {
+  it('runs the built bundle, but runs the TypeScript sources if a source file is newer than the bundle', async () => {
     await using stack = new AsyncDisposableStack()
     const root = stack.adopt(await mkdtemp(join(tmpdir(), 'p2pnode-')), path => rm(path, { recursive: true }))
     const program = (name: string) => `console.log('${name}'); process.exit()`

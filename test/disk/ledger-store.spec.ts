@@ -95,7 +95,7 @@ describe('The database that records privately received files', () => {
     'journal is truncated': () => truncate(join(data, 'private-files.json.journal'), 5)
   }
   for (const [what, corrupt] of Object.entries(corruptions))
-    it(`imports the remaining records, and is marked as damaged, when a JSON ${what}`, async () => {
+    it(`imports the readable legacy records, and marks itself as damaged, when a legacy JSON ${what}`, async () => {
       await reopen(() => writeTree(data, JSON_LEDGER).then(corrupt))
       await reopen()
       assert.deepEqual(
@@ -124,7 +124,7 @@ describe('The database that records privately received files', () => {
     assert.equal(store.gap, undefined)
   })
 
-  it('imports into memory on a full disk, and retains changes until space is freed', async function () {
+  it('keeps imported and new records in memory while the disk is full, and writes them once space is freed', async function () {
     if (await smallDiskSkipReason()) this.skip()
     await using disk = await SmallDisk.mount(data, 0)
     await using _closed = { [Symbol.asyncDispose]: () => store.close() }
@@ -232,7 +232,7 @@ describe('The database that records privately received files', () => {
 
 describe('A data folder of format 4', () => {
   for (const name of ['datastore', 'group-datastore'])
-    it(`is upgraded only when no old node has ${name} open, and then locks out old program versions`, async () => {
+    it(`is not upgraded while an older release has ${name} open, and cannot be opened by older releases after the upgrade`, async () => {
       await using folder = await temporaryFolder()
       await folder.write('format.json', '{"format":4}')
       if (name === 'group-datastore') await writeFile(folder.join('datastore'), '')

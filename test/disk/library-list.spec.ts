@@ -46,7 +46,7 @@ describe('Listing the file index', () => {
   })
   afterEach(() => index.close())
 
-  it('lists every file once in path order, and continues after any item', async () => {
+  it('returns every file once, sorted by path, and can resume from any item of the listing', async () => {
     const name = fc.constantFrom('a', 'a b', 'a.b', 'a0', 'é', '\uff1a', '\u{1f600}', '\ud7ff')
     const path = fc.array(name, { minLength: 1, maxLength: 3 }).map(parts => `${parts.join('/')}.txt`)
     const property = fc.asyncProperty(

@@ -57,7 +57,7 @@ describe('Shares on a network disk', () => {
     await net.until(() => scanner.scans > scans)
   })
 
-  it('are watched once, not again for each full scan', async () => {
+  it('set up their file watcher only once, however many full scans run', async () => {
     let watches = 0
     const watcher = new Watcher(async () => {
       watches++

@@ -142,7 +142,7 @@ describe('A shared folder', () => {
     await assert.rejects(net.shares.locate(net.folder.join('elsewhere')), /not shared/)
   })
 
-  it('reports an unreadable .p2pignore if the folder is a reshared download, but no errors for paths that were not downloaded', async function () {
+  it('ignores problems in user-added paths when it reshares a download, but still reports an unreadable .p2pignore', async function () {
     requires(this, 'symbolic links')
     await using net = await ShareFixture.start()
     const placed = await net.folder.write('f/sub/a', Buffer.alloc(5))

@@ -91,7 +91,7 @@ describe('A share whose published files become unavailable', () => {
     await pool.stop()
   })
 
-  it('publishes the other files while some are being written, and marks only the previously published file as unavailable', async () => {
+  it('publishes its other files while some are still being written, and marks a busy file as unavailable only if it was published before', async () => {
     const advance = await restartWithManualTimers()
     await share({ log: 'a', kept: 'b' })
     await writeTree(root, { log: 'longer', fresh: 'c', note: 'd' })
@@ -130,7 +130,7 @@ describe('A share whose published files become unavailable', () => {
     await eventually(() => assert.deepEqual([marks(), onlyShare(net).warning], [[], null]))
   })
 
-  it('publishes an empty folder version if its top folder was emptied, but not if that folder was replaced', async () => {
+  it('is published as empty if the user deletes all its files, but not if a new empty directory replaces the shared folder', async () => {
     await share({ a: '1' })
     await restart(() => rm(join(root, 'a')))
     assert.deepEqual(marks(), [])
@@ -156,7 +156,7 @@ describe('A share whose published files become unavailable', () => {
     assert.deepEqual(version(), before)
   })
 
-  it('publishes a folder version without waiting for a large file, but waits for every small file', async () => {
+  it('delays publishing a new folder version until every small file is hashed, but does not wait for a large file', async () => {
     const advance = await restartWithManualTimers()
     await share({ film: 'a', small: 'b' })
     const small = Promise.withResolvers<void>()
@@ -210,7 +210,7 @@ describe('A share whose published files become unavailable', () => {
     assert.deepEqual(marks(), [])
   })
 
-  it('recovers the published paths from the hash cache when their record is damaged', async () => {
+  it('uses the hash cache to determine which paths were published, if published.db is damaged', async () => {
     await share({ locked: 'a', kept: 'b' })
     failFor('locked')
     await restart(async () => {
@@ -265,7 +265,7 @@ describe('A share whose published files become unavailable', () => {
     assert.deepEqual([net.paths.length, onlyShare(net).remarks], [3, []])
   })
 
-  it('keeps its warning about a damaged database of private files after `shares --confirm` if its disk was unmounted since the last scan', async () => {
+  it("still warns that the database of private files is damaged if the owner runs `shares --confirm` while one of the share's disks is unmounted", async () => {
     disks = ['usb']
     await share({ 'usb/one': '1' })
     await restart(() => net.folder.write('data/private-files.damaged', ''))

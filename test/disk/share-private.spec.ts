@@ -52,7 +52,7 @@ describe('Privately received files inside a shared folder', () => {
   })
   afterEach(() => net[Symbol.asyncDispose]())
 
-  it('are recognised by content regardless of file dates, unless the share had already published that content', async () => {
+  it('keep even older files with the same content unpublished, unless the share had already published that content', async () => {
     await share({ to: ['friend'] })
     await writeFile(net.folder.join('older'), 'secret')
     await receive(net.folder.join('got'), 'secret')
@@ -64,7 +64,7 @@ describe('Privately received files inside a shared folder', () => {
     assert.equal(await net.ledger.isPrivate(net.folder.join('unhashed'), cidOf('secret')), true)
   })
 
-  it('do not cause an identical file to be withheld if it was shared earlier but not yet hashed', async () => {
+  it('do not block publication of a file with the same content that was shared earlier and is still waiting to be hashed', async () => {
     net.shares.pauseHashing()
     await share()
     await receive(net.folder.join('twin'), 'own')
@@ -90,7 +90,7 @@ describe('Privately received files inside a shared folder', () => {
     assert.deepEqual(net.paths, ['other/own'])
   })
 
-  it('are included if received while includeReceived is set, unless they belong to a followed folder with a restricted audience', async () => {
+  it("are published if they arrive while the share's includeReceived option is on, unless they come from a mirror of a non-public folder", async () => {
     await share()
     await receive(net.folder.join('earlier'), 'earlier')
     await share({ includeReceived: true })
@@ -106,7 +106,7 @@ describe('Privately received files inside a shared folder', () => {
     assert.deepEqual(await shared(), ['album/direct', 'album/moved', 'album/own'])
   })
 
-  it('cannot be included by a share that contains the downloads folder', async () => {
+  it('cannot be published with the includeReceived option if the shared folder contains the downloads folder', async () => {
     await writeTree(net.folder.join('home'), { a: 'a' })
     await assert.rejects(share({ includeReceived: true }, net.folder.join('home')), {
       reason: 'contains-downloads'
@@ -133,7 +133,7 @@ describe('Privately received files inside a shared folder', () => {
     assert.deepEqual(net.ledger.warnings(), [])
   })
 
-  it('are reported as withheld because the database of private files is damaged, and as published if `shares --confirm` runs during the first scan', async () => {
+  it('are listed as newly published by `shares --confirm` after their database is lost, even if the first scan is still running', async () => {
     await share()
     await receive(join(root, 'passport'), 'passport')
     await net.scan()
@@ -201,7 +201,7 @@ describe('Privately received files inside a shared folder', () => {
     assert.deepEqual(await shared(), ['album/fresh', 'album/own'])
   })
 
-  it('are reported, like secrets, however many other errors the share has', async function () {
+  it("appear in the share's error list even when that list is truncated to 100 entries", async function () {
     requires(this, 'Linux')
     for (let i = 0; i < 150; i++) await symlink(net.folder.path, join(root, `link ${i}`))
     await writeTree(root, { 'z/id_rsa': '-----BEGIN OPENSSH PRIVATE KEY-----\n' })
@@ -249,7 +249,7 @@ describe('Privately received files inside a shared folder', () => {
     assert.ok((await shared()).includes('renamed/fresh'))
   })
 
-  it('are recognised when they are moved out of an unfinished or cancelled download', async () => {
+  it('stay unpublished if they were moved into the share from an unfinished or cancelled download', async () => {
     const download = { id: 'unfinished', target: net.folder.join('got') }
     await share()
     await net.ledger.beginDownload(download, [cidOf('early'), cidOf('late')])
@@ -330,7 +330,7 @@ describe('Privately received files inside a shared folder', () => {
     assertNew()
   })
 
-  it('are no longer recorded by path once nothing exists at that path', async () => {
+  it('do not block publication of a new file at the same path once they are deleted and the node has restarted', async () => {
     await share()
     await receive(join(root, 'note'), 'received')
     await net.ledger.beginDownload({ id: 'cancelled', target: join(root, 'never') })

@@ -59,7 +59,7 @@ describe('A privately received file on an exFAT disk', function () {
   })
   afterEach(() => resources.disposeAsync())
 
-  it('stays unpublished when edited, renamed and moved after a remount and restart, unlike the file that reuses its inode number', async () => {
+  it('stays unpublished if edited and moved after a remount renumbers the inodes, while the file that inherits its old inode number is published', async () => {
     const { revision } = net.ledger
     await restart(remount)
     assert.deepEqual([await shared(), net.ledger.revision], [['public/heir', 'public/menu'], revision])
@@ -85,7 +85,7 @@ describe('A privately received file on an exFAT disk', function () {
     assert.deepEqual(await shared(), ['public/menu'])
   })
 
-  it('is recognised by its name if it was moved before its new inode number was known', async () => {
+  it('stays unpublished, because its name is recognised, if the disk is remounted and the file moved while the node is stopped', async () => {
     await receive('stays')
     await restart(async () => {
       await remount()
@@ -99,7 +99,7 @@ describe('A privately received file on an exFAT disk', function () {
     assert.deepEqual(await shared(), ['public/menu'])
   })
 
-  it('is found by its path if an earlier release recorded it', async () => {
+  it('stays unpublished after an upgrade and a remount, because the node locates the file by the path that the older release stored', async () => {
     await restart(async () => {
       const { ino, mtimeNs } = await stat(at('got/salary'), { bigint: true })
       const record = { inode: String(ino), born: String(mtimeNs), isUndated: true, at: Date.now() }

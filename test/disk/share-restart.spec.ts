@@ -118,7 +118,7 @@ describe('Shares after a restart', () => {
     assert.ok(net.index.row(onlyShare(net).id, 'a'))
   })
 
-  it('continue the one-hour grace period of a missing folder, and reset it if the folder returned meanwhile', async () => {
+  it('withdraw their files once their folder has been missing for one uninterrupted hour, counting the time before the restart', async () => {
     await using folder = await stoppedWith('s/a')
     const isListedAt = async (minutes: number): Promise<boolean> => {
       const clock = completeClock({ now: () => Date.now() + (minutes * MISSING_GRACE_MS) / 60 })

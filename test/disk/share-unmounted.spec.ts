@@ -113,7 +113,7 @@ describe('Shares whose disk is unmounted or fails', () => {
     assert.ok((await net.served.find(cidOf('x'), 'ann')) != null)
   })
 
-  it('are found by any path that resolves to them, and by their original path while their folder is missing', async function () {
+  it('can be named in commands by their real path or by the symlink that was shared, even while their folder is missing', async function () {
     requires(this, 'symbolic links')
     await using net = await ShareFixture.start()
     const { shares, folder } = net
@@ -182,7 +182,7 @@ describe('Shares whose disk is unmounted or fails', () => {
     assert.deepEqual(net.paths, [])
   })
 
-  it('still publish the files of a temporarily unreadable folder, and withdraw other missing files', async () => {
+  it('keep publishing the files of a temporarily unreadable subfolder, but withdraw files that are missing from elsewhere in the share', async () => {
     const scanner = new Scanner()
     let isBroken = false
     const broken: ShareScanner = {

@@ -27,7 +27,7 @@ describe('Resharing a finished download', () => {
     assert.deepEqual([net.announced.get('zeros')?.cid, net.pool.bytesHashed], [manifest.root, 0])
   })
 
-  it('announces the file under its original name, without the number in its local name', async () => {
+  it('announces a file saved as "beach (2).jpg" under its original name, "beach.jpg"', async () => {
     const before = await ShareFixture.start()
     const manifest = zeroManifest(5)
     const [first, second] = [
@@ -136,7 +136,7 @@ describe('Resharing a finished download', () => {
   ]
   for (const { what, change } of changes) {
     for (const isRunning of [true, false]) {
-      it(`stops when the file ${what} ${isRunning ? 'now' : 'while no node runs'}, and reports that once`, async () => {
+      it(`withdraws the file, and notifies the user once, if the file ${what} ${isRunning ? 'now' : 'while no node runs'}`, async () => {
         let net = await ShareFixture.start()
         const { folder } = net
         const write = async (path: string) => {
@@ -274,7 +274,7 @@ describe('Resharing a finished download', () => {
     assert.equal(net.shares.list().length, 2)
   })
 
-  it('lists a group folder without scanning it, even if two local copies use the same subfolder', async () => {
+  it('lets the node list a group folder without scanning the disk, even if two downloads wrote to the same subfolder', async () => {
     await using net = await ShareFixture.start()
     const path = net.folder.join('album/ben')
     for (const copy of ['old', 'new']) {

@@ -91,7 +91,7 @@ describe('The Shares class', () => {
     await net.until(() => net.paths.join() === 's/folder/b,s/sub/b')
   })
 
-  it('shares a folder through only one symlink, the same one in partial and full scans', async function () {
+  it('follows only one of two symlinks to the same folder, and keeps that choice after a full rescan', async function () {
     requires(this, 'symbolic links')
     await using net = await ShareFixture.start()
     await net.folder.write('s/real/a', '1')
@@ -280,7 +280,7 @@ describe('The Shares class', () => {
     })
   })
 
-  it('continues, and reports the error, when a check of the root folder throws', async () => {
+  it('reports the error, and keeps serving files, when the periodic check of a shared folder throws', async () => {
     const reported = Promise.withResolvers<void>()
     const onError = (): void => reported.resolve()
     const throws = (message: string) => (): never => {
@@ -329,7 +329,7 @@ describe('The Shares class', () => {
     assert.deepEqual(net.paths, ['s/b', 's/sub/a'])
   })
 
-  it('numbers same-named shares locally, but announces them without the number', async () => {
+  it('lists a second share of the same name as "name (2)" locally, but announces both shares to peers as "name"', async () => {
     await using net = await ShareFixture.start()
     for (const path of ['1/s/a', '2/s/a', '3/f.tar', '4/f.tar']) await net.folder.write(path, 'same')
     for (const path of ['1/s', '2/s', '3/f.tar', '4/f.tar']) await net.shares.share(net.folder.join(path))

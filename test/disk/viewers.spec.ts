@@ -83,7 +83,7 @@ describe('Access control for shared files', () => {
   after(() => net[Symbol.asyncDispose]())
 
   for (const { viewer, sees, alsoByCid } of VIEWERS)
-    it(`is consistent across search, listing and lookup by cid for the viewer ${JSON.stringify(viewer)}`, () => {
+    it(`shows the viewer ${JSON.stringify(viewer)} exactly the permitted files in searches, listings and lookups by cid`, () => {
       const byName = [...FOR_ALL, ...sees].sort()
       assert.deepEqual(seenBy(net, viewer), {
         search: byName,
@@ -95,7 +95,7 @@ describe('Access control for shared files', () => {
       })
     })
 
-  it('applies a change of audience without a scan, and never refuses a peer that keeps its access', async () => {
+  it("applies a share's new access list without a rescan, and without interrupting a peer that is on both the old and new list", async () => {
     const [scans, hashed] = [scanner.scans, net.pool.bytesHashed]
     const has = (peer: string) => Object.values(seenBy(net, { peer })).map(names => names.includes('friends'))
     for (const to of [['friend', 'stranger'], 'all', ['friend']] as const) {

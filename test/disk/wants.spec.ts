@@ -51,7 +51,7 @@ async function start(store: SavedSearchStore = new MemoryWantStore(), given: Par
 }
 
 describe('Saved searches', () => {
-  it('are matched as entries arrive, once per provider and cid', async () => {
+  it("record a match when a peer announces a matching file, and ignore that peer's repeated announcements of the file", async () => {
     const { wants, events, fetched } = await start()
     const { id } = await wants.add('summer ext:flac')
     wants.onEntries('ann', [entry('music/Summer.flac'), entry('summer.mp3'), entry('winter.flac')])
@@ -74,7 +74,7 @@ describe('Saved searches', () => {
     await wants.stop()
   })
 
-  it('download all their matches, even if the total queued exceeds the match limit of one saved search', async () => {
+  it('download every match, even if together they queue more files than a single saved search may retain', async () => {
     const { promise: released, resolve } = Promise.withResolvers<void>()
     const fetched = new Set<string>()
     const { wants } = await start(undefined, { fetch: cid => released.then(() => void fetched.add(cid)) })
@@ -131,7 +131,7 @@ describe('Saved searches', () => {
     await second.wants.stop()
   })
 
-  it('fetch a matching folder as one download, and a file in it only if the folder does not match', async () => {
+  it('download a matching folder as a whole, and download its matching files individually only if the folder itself does not match', async () => {
     const cases: Array<{ query: string; expect: string[] }> = [
       { query: 'holiday', expect: ['folder', 'loose'] },
       { query: 'holiday newer:1d', expect: ['folder', 'loose'] },
@@ -257,7 +257,7 @@ describe('Saved searches', () => {
     await assert.rejects(wants.stop(), /the disk is full/)
   })
 
-  it("evaluate a file's age at the time its entry arrives", async () => {
+  it('evaluate `newer:1d` relative to when a file is announced, not to when the search was saved', async () => {
     const { wants, clock } = await start()
     await wants.add('x newer:1d')
     const modified = clock.time
@@ -267,7 +267,7 @@ describe('Saved searches', () => {
     await wants.stop()
   })
 
-  it('are limited in number and in retained matches', async () => {
+  it('discard their oldest matches beyond the match limit, and are limited to 256 per node', async () => {
     const { wants } = await start()
     const many = Array.from({ length: MAX_MATCHES + 10 }, (_, i) => entry(`word ${i}`))
     await wants.add('word')

@@ -38,7 +38,7 @@ describe('p2pnode start --background', function () {
 
   const pid = async (): Promise<number> => JSON.parse(await readFile(join(data, 'api.json'), 'utf8')).pid
 
-  it('exits when the node is ready, and leaves it running in its own session with a log', async function () {
+  it('exits once the node is ready, and leaves the node running in its own POSIX session, logging to node.log', async function () {
     requires(this, 'POSIX tools')
     const { code, objects } = await start('--share', import.meta.filename, '--share', join(folder, 'missing'))
     assert.equal(code, 0)

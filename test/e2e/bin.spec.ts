@@ -86,7 +86,7 @@ describe('bin/p2pnode', () => {
     assert.equal(JSON.parse(err).code, 'usage')
   })
 
-  it('exits with 0 after a permanent error under launchd, which would restart it otherwise', async () => {
+  it('exits with 0 after a usage error under launchd, so that launchd does not restart the program', async () => {
     const { code, err } = await run([BIN, 'start', '--no-such-flag'], { XPC_SERVICE_NAME: 'p2pnode' })
     assert.match(err, /no-such-flag/)
     assert.equal(code, 0)

@@ -17,8 +17,8 @@ const FIXED = [
   'lan = false'
 ]
 
-describe('a .config, as Notepad saves it', () => {
-  it('starts a node, which applies later edits and survives an invalid edit', async () => {
+describe("a node started with a .config file in Notepad's format (UTF-16, CRLF)", () => {
+  it('applies edits to the file while running, and keeps its previous settings if an edit is invalid', async () => {
     await using net = await Testnet.start({ nodes: 1, node: { listen: [LISTEN] } })
     const path = join(net.folder, '.config')
     const save = (...lines: string[]) =>

@@ -14,7 +14,7 @@ import { requires } from '../support/platform.ts'
 
 const WITHIN = { within: 30_000 }
 
-describe('Data folders written by version 0.3.0', function () {
+describe('Nodes started on data folders written by version 0.3.0', function () {
   requires(this, 'POSIX paths')
   let resources: AsyncDisposableStack
   let folder: string
@@ -57,7 +57,7 @@ describe('Data folders written by version 0.3.0', function () {
     ])
   }
 
-  it('keep their shares searchable, and the saved search with its matches', async () => {
+  it("still find each other's shared files, and add new matches to an existing saved search", async () => {
     const ana = await start('ana')
     const wants = (): unknown[] =>
       ana.wants().map(({ text, matches }) => [text, matches.map(({ path }) => path).sort()])
@@ -76,7 +76,7 @@ describe('Data folders written by version 0.3.0', function () {
     assert.deepEqual([ana.status().warnings, ben.status().warnings], [[], []])
   })
 
-  it('keep synchronising the album and the inbox, without conflicts', async () => {
+  it('keep synchronising their existing group folders (an album and an inbox) without creating conflicts', async () => {
     const ana = await start('ana')
     const ben = await start('ben', ana)
     await write('ana-downloads/Holiday/ana/dunes.txt', 'the dunes')

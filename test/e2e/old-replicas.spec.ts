@@ -15,7 +15,7 @@ const WITHIN = { within: 30_000 }
 
 type Started = TestApi & { address: string; url: string }
 
-describe('Data folders of an author and a replica holder, written by a version before 0.2.0', function () {
+describe('Two nodes upgraded from before 0.2.0, one of which stores replicas for the other', function () {
   requires(this, 'POSIX paths')
   let resources: AsyncDisposableStack
   let folder: string
@@ -47,7 +47,7 @@ describe('Data folders of an author and a replica holder, written by a version b
   const text = async (...path: string[]): Promise<string> =>
     (await readFile(join(folder, ...path), 'utf8')).trim()
 
-  it('keep accounts and sessions', async () => {
+  it('still accept the passwords and session tokens from before the upgrade', async () => {
     const headers = { authorization: `Bearer ${await text('vic.token')}` }
     assert.equal((await fetch(`${author.url}/replicas`, { headers })).status, 200)
     assert.equal((await fetch(`${author.url}/users`, { headers })).status, 403)
@@ -65,7 +65,7 @@ describe('Data folders of an author and a replica holder, written by a version b
     await eventually(async () => (await author.shares()).some(({ cid }) => cid === download?.cid), WITHIN)
   })
 
-  it('serve every replica without the author', async () => {
+  it("can restore every replica on the storing node without a connection to the owner's node", async () => {
     assert.deepEqual(await holder.downloads(), [])
     await eventually(async () => (await holder.search('beach')).hits.length > 0, WITHIN)
     for (const { cid, name } of (await holder.replicas()).replicas)
@@ -76,7 +76,7 @@ describe('Data folders of an author and a replica holder, written by a version b
     assert.equal(await readFile(diary.path, 'utf8'), 'dear diary\n')
   })
 
-  it('pass the next replica audit, with no file set aside as damaged', async () => {
+  it('verify all replicas as intact once they reconnect, and show no warnings', async () => {
     const begun = Date.now()
     await author.connect(holder.address)
     await eventually(async () => {

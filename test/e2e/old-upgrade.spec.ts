@@ -105,7 +105,7 @@ for (const [release, fixture, names] of RELEASES)
       await assertUndamaged(await startAndVerify(first), data)
     })
 
-    it('shares no extra files while the disk is full, and the same files once space is freed', async function () {
+    it('exposes no previously unshared file if the disk is full during the upgrade, and shares all its earlier files once space is freed', async function () {
       const why = await smallDiskSkipReason()
       if (why !== undefined) {
         ;(this.test as Mocha.Test).title += ` [skipped: ${why}]`

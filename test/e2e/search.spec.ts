@@ -54,7 +54,7 @@ describe('p2pnode search --svg', function () {
     for (const { peerId } of net.nodes.slice(1) as ProcessNode[]) assert.ok(svg.includes(peerId), peerId)
   })
 
-  it('exits with 2 and writes no file if the catalog made a flood unnecessary', async () => {
+  it('exits with 2 and writes no SVG file if the local catalog answered the search, so that no query was flooded', async () => {
     const file = join(searcher.folder, 'nothing.svg')
     const { code, objects, stderr } = await searcher.cli('search', 'poem', '--svg', file)
     assert.equal(code, 2)

@@ -11,7 +11,7 @@ import { codeOf, type SendCommands, SOON_MS, sendCommands } from '../support/sen
 
 const { signal } = new AbortController()
 
-describe('Secret data', function () {
+describe('A node that handles secrets', function () {
   this.timeout(SOON_MS)
   let commands: SendCommands
   before(async () => {
@@ -25,7 +25,7 @@ describe('Secret data', function () {
     await eventually(check, { within: 30_000, what: `${pattern} in ${folder}: ${arePresent}` })
   }
 
-  it('such as a transfer code or a link with a key is refused as a search, saved search or DHT key, and causes no search event', async () => {
+  it('refuses to use a transfer code or an encrypted share link in a search, saved search or DHT lookup, which would reveal the secret', async () => {
     const { nodes, hub } = commands
     const { code } = await send(hub, [await nodes.write('note', 'note')])
     const link = formatEncryptedLink({
@@ -50,7 +50,7 @@ describe('Secret data', function () {
       if (event.type === 'search:started') return assert.equal(event.text, text)
   })
 
-  it('that is piped to `send` does not remain on disk when the sender is killed', async function () {
+  it('leaves no data that was piped to `send` on disk when the sending process is killed', async function () {
     requires(this, 'a POSIX shell')
     const TMPDIR = join(commands.nodes.folder, 'tmp')
     await mkdir(TMPDIR)
@@ -62,7 +62,7 @@ describe('Secret data', function () {
     await untilFiles(TMPDIR, /text\.txt/, false)
   })
 
-  it('does not remain buffered on disk when the receiver is killed', async function () {
+  it('leaves no buffered data on disk when the receiving process is killed', async function () {
     requires(this, 'a POSIX shell')
     const { nodes, hub, run } = commands
     const { code } = await send(hub, [await nodes.write('film', randomBytes(8 * 1024 * 1024))])

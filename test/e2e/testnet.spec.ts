@@ -19,7 +19,7 @@ describe('p2pnode testnet', () => {
     return { run, temp }
   }
 
-  it('first prints the connected nodes, reports a node that exits, and cleans up on SIGTERM', async function () {
+  it('lists its nodes in the first JSON line, reports when a node exits, and stops the nodes and deletes their folders on SIGTERM', async function () {
     requires(this, 'POSIX signals')
     const { run, temp } = await start(['2', '--topology', 'line', '--json'], {
       P2PNODE_SHARE: import.meta.filename
@@ -46,7 +46,7 @@ describe('p2pnode testnet', () => {
     assert.deepEqual(await readdir(temp), [])
   })
 
-  it('prints a working curl command without --json, and leaves no node or folder after SIGKILL', async function () {
+  it('prints a working curl example in its text output, and leaves no running node or temporary folder when killed with SIGKILL', async function () {
     requires(this, 'POSIX signals')
     const { run, temp } = await start(['1'])
     const [, token, url] = await eventually(

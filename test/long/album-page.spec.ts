@@ -71,7 +71,7 @@ describe(`the web UI for albums${chromium === undefined ? ' [skipped: no chromiu
       return [[1, 1], [6, 1], [1, 6], [6, 6]].findIndex(([x, y]) => pen.getImageData(x, y, 1, 1).data[0] > 128)
     })()`)
 
-  it("shows a peer's photos as a grid, upright, even if the peer generates no thumbnails", async () => {
+  it("shows a peer's photos in a grid, rotated according to their EXIF orientation, even if the peer generates no thumbnails", async () => {
     const corner: Paint = (x, y) => [x < 0.5 && y < 0.5 ? 240 : 20, 128, 128]
     const small = jpeg(160, 120, corner)
     const huge = Buffer.from(small)
@@ -244,7 +244,7 @@ describe(`the web UI for albums${chromium === undefined ? ' [skipped: no chromiu
     await page.getByText('Files that node0 has received: 2 of 2.').waitFor()
   })
 
-  describe('adding to a group folder', () => {
+  describe('when the user adds files to a group folder', () => {
     let eva: ProcessNode
     before(async () => {
       const net = resources.use(await Testnet.start({ nodes: 1, topology: line, isolation: 'process' }))
@@ -264,7 +264,7 @@ describe(`the web UI for albums${chromium === undefined ? ' [skipped: no chromiu
       return own.path
     }
 
-    it('shows on the phone which group receives the files, and that an iPhone may convert them', async () => {
+    it("names the receiving group on the phone's upload page, and warns that an iPhone may convert the files", async () => {
       await using page = await openPage(browser, eva, faults)
       await openAlbum(page, 'Wedding')
       await page.getByRole('button', { name: 'Add photos' }).press('Enter')
@@ -284,7 +284,7 @@ describe(`the web UI for albums${chromium === undefined ? ' [skipped: no chromiu
       ['an album', 251],
       ['a new share', 241]
     ] as const)
-      it(`resumes the upload of a file dropped into ${into} after all connections broke`, async () => {
+      it(`resumes a drag-and-drop upload into ${into} after all connections are interrupted`, async () => {
         // Half of the file exceeds the socket buffers, so the node has read some of it before the connections break.
         const size = 48_000_000
         const sockets = new Set<Socket>()
@@ -331,7 +331,7 @@ describe(`the web UI for albums${chromium === undefined ? ' [skipped: no chromiu
         )
       })
 
-    it('adds dropped files once, with their dates, and only while the album is open', async () => {
+    it('adds files to the open album by drag and drop, preserving their modification times and creating no duplicates', async () => {
       await using page = await openPage(browser, eva, faults)
       const own = await openAlbum(page, 'Beach')
       const drop = async (...names: string[]): Promise<void> => {

@@ -130,7 +130,7 @@ describe(`the web UI for managing folders${chromium === undefined ? ' [skipped: 
     assert.ok((await readdir(join(net.root, 'Summer/Ben'))).includes('0.txt'))
   })
 
-  it('restores a backup only while not in a group, and recovers files missing from the local album', async () => {
+  it('restores a group backup only after the node leaves its current group, and then recovers missing album files from another member', async () => {
     const { ana, ben, atAna, atBen } = await net.family()
     const add = async (name: string): Promise<void> => {
       await writeFiles(atAna, { [`Ana/${name}`]: name })
@@ -161,7 +161,7 @@ describe(`the web UI for managing folders${chromium === undefined ? ' [skipped: 
     await eventually(async () => (await readdir(join(atAna, 'Ana'))).includes('new.txt'), SOON)
   })
 
-  it('lets the user locate a moved share, and confirm the deletions in only one of two replaced folders', async () => {
+  it("lets the user select the new location of a moved share, and confirm one share's deleted files without confirming another's", async () => {
     const ana = await net.start('ana', 'Ana')
     const scan = () => ana.node.scan(undefined, { signal })
     for (const name of ['Letters', 'Notes']) {

@@ -40,7 +40,7 @@ describe('the integrity audit of replicas', () => {
     await eventually(async () => (await readFile(replicaPath, 'utf8')) === 'thesis.txt', WITHIN)
   })
 
-  it('does not delete a damaged last replica, and accepts it again once it is repaired', async function () {
+  it('keeps the only replica even though it is damaged, and repairs the replica once the owner shares the original again', async function () {
     requires(this, 'POSIX tools')
     const replicaTimes = { ...FAST.replicaTimes, reserveMs: 100 }
     let ben = await net.start('ben', HOLDER)
@@ -65,7 +65,7 @@ describe('the integrity audit of replicas', () => {
     assert.deepEqual(await readFile(ben.held('rotten.txt')[0] as string), await readFile(rotten))
   })
 
-  it('ignores the replica on an offline peer after a restart, and recovers from a damaged replicas.json on that peer', async () => {
+  it('reports a replica as lost while the peer that stores it is offline, and as safe when that peer returns, even with a corrupt replicas.json', async () => {
     const ben = await net.start('ben', HOLDER)
     let ana = await net.start('ana')
     const path = await net.write('thesis.txt')

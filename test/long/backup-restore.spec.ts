@@ -5,7 +5,7 @@ import { eventually } from '../../src/testnet/index.ts'
 import { BackupNodes, FAST, HOLDER, nextAudit, WITHIN } from '../network/backup-nodes.ts'
 import { IS_WINDOWS } from '../support/platform.ts'
 
-describe('a backup stored as replicas on peers', () => {
+describe('a node that has backed up files as replicas on peers', () => {
   let net: BackupNodes
 
   beforeEach(async () => {
@@ -34,7 +34,7 @@ describe('a backup stored as replicas on peers', () => {
     assert.equal((await ana.replica(cid))?.state, 'lost')
   })
 
-  it('completes a folder when a source for its missing file appears', async () => {
+  it('finishes restoring a folder when a peer that has the missing file appears', async () => {
     const ben = await net.start('ben', HOLDER)
     const cem = await net.start('cem', HOLDER)
     let ana = await net.start('ana')
@@ -53,7 +53,7 @@ describe('a backup stored as replicas on peers', () => {
     assert.deepEqual(await net.read('back'), expected)
   })
 
-  it('merges simultaneous requests for a file that was downloaded and deleted', async () => {
+  it('starts only one new download for simultaneous requests to restore a file that was restored earlier and then deleted', async () => {
     await net.start('ben', HOLDER)
     const ana = await net.start('ana')
     const { cid } = await ana.backUp(await net.write('ana/a.txt', 'a'))
@@ -66,7 +66,7 @@ describe('a backup stored as replicas on peers', () => {
     assert.equal((await ana.downloads()).length, 2)
   })
 
-  it('warns that the original file is still shared when its replicas are encrypted or dropped', async () => {
+  it('warns that the unencrypted original is still shared when the user runs `put --encrypt` or `replicas --drop`', async () => {
     await net.start('ben', HOLDER)
     const ana = await net.start('ana')
     const path = await net.write('ana/diary.txt')
@@ -77,7 +77,7 @@ describe('a backup stored as replicas on peers', () => {
     assert.match(await encrypt(), /diary.txt has 1 copy.*unencrypted file is still shared/s)
   })
 
-  it('restores an encrypted file with owner-only permissions, and is marked as outdated when the original changes', async () => {
+  it('restores an encrypted file with owner-only permissions, and marks the backup as outdated when the original changes', async () => {
     await net.start('ben', HOLDER)
     const ana = await net.start('ana')
     const { cid } = await ana.backUp(await net.write('ana/diary.txt', 'one'), { encrypt: true })
@@ -88,7 +88,7 @@ describe('a backup stored as replicas on peers', () => {
     assert.equal((await ana.replica(cid))?.hasChanged, true)
   })
 
-  it('reports replicas on a peer known only from the catalog, and restores them once that peer is reachable', async () => {
+  it('names a backup that it cannot restore from an unconnected peer after a disk loss, and restores that backup once connected', async () => {
     const ben = await net.start('ben', HOLDER)
     let ana = await net.start('ana')
     const { cid } = await ana.backUp(await net.write('ana/thesis.txt'))
@@ -103,7 +103,7 @@ describe('a backup stored as replicas on peers', () => {
     assert.equal((await ana.cli('replicas', '--restore', net.path('back'))).code, 0)
   })
 
-  it('is deleted from a peer that was offline during `replicas --drop`, after both nodes have restarted', async () => {
+  it('makes a peer that was offline during `replicas --drop` delete its replica, even after both nodes have restarted', async () => {
     const ben = await net.start('ben', HOLDER)
     let ana = await net.start('ana')
     const { cid } = await ana.backUp(await net.write('mistake.txt'))
@@ -117,7 +117,7 @@ describe('a backup stored as replicas on peers', () => {
     assert.match(err, /is offline; it deletes its copy when it reconnects/)
   })
 
-  it('propagates its deletion between those peers and to an owner that lost its disk, until the file is backed up again', async () => {
+  it('has a deleted backup removed from peers that were offline, even if it loses its own disk before they return', async () => {
     const holder = { ...HOLDER, replicaTimes: { ...FAST.replicaTimes, repairAfterMs: 5_000 } }
     let ben = await net.start('ben', holder)
     const cem = await net.start('cem', holder)

@@ -22,7 +22,7 @@ describe('a node that uses replicas as a backup', () => {
     assert.deepEqual([code, await net.read('back')], [0, notes])
   })
 
-  it('restores the intact files of a damaged last replica, and reports the failure', async () => {
+  it('restores the intact files of a folder whose only replica is damaged, and reports that the restore is incomplete', async () => {
     await using net = await BackupNodes.create()
     const ben = await net.start('ben', HOLDER)
     const ana = await net.start('ana')

@@ -66,7 +66,7 @@ describe(`the web UI for browsing${chromium === undefined ? ' [skipped: no chrom
   const saved = (path: string): Promise<string[]> =>
     readdir(join(own.folder, 'downloads', path)).catch(() => [])
 
-  it('shows the main actions without scrolling on a laptop, if no new folders are listed', async () => {
+  it('fits the main buttons of the home page on a laptop screen without scrolling, if no new folders are listed', async () => {
     await using page = await openPage(browser, musician, faults)
     for (const name of [
       'Find',
@@ -138,7 +138,7 @@ describe(`the web UI for browsing${chromium === undefined ? ' [skipped: no chrom
     await page.getByText('notes.txt was moved, changed or deleted').waitFor()
   })
 
-  it('closes a picture with Back, and leaves no history entry for it', async () => {
+  it("closes the picture viewer on the browser's Back button or Escape, and leaves no extra entry in the browser history", async () => {
     await browse('node0', 'Pictures', 'Lisbon')
     for (const view of ['List', 'Pictures']) await page.locator('.tabs').getByText(view).click()
     const grid = page.url()
@@ -153,7 +153,7 @@ describe(`the web UI for browsing${chromium === undefined ? ' [skipped: no chrom
     await expectTexts('.items .name', ['IMG_1.png', 'IMG_2.png', 'IMG_10.png', 'notes.txt'])
   })
 
-  it('keeps the file name of a ZIP archive even if its download fails', async () => {
+  it('gives the browser the correct file name for "Save as ZIP" even if the download fails', async () => {
     await browse('node0', 'Pictures', 'Lisbon')
     await page.getByRole('heading', { name: 'Lisbon' }).waitFor()
     const json = { path: `/api/v1/content/zip:${'0'.repeat(32)}` }
@@ -202,7 +202,7 @@ describe(`the web UI for browsing${chromium === undefined ? ' [skipped: no chrom
     await eventually(() => page.evaluate('played.includes("2 good.wav")'), within)
   })
 
-  it('reports a failed search as failed', async () => {
+  it('shows an error with a Retry button, instead of "No results", when a search request fails', async () => {
     await page.route('**/search?*', route => route.abort(), { times: 1 })
     await searchFor(page, 'tide')
     await page.getByText('The search failed. The connection to p2pnode was lost.').waitFor()

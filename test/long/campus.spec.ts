@@ -65,7 +65,7 @@ describe(`A network that allows only a proxy${skipReason ? ` (skipped: ${skipRea
     }
   })
 
-  it('allows relaying between a campus machine with a public address and a public TCP node', async () => {
+  it('lets a firewalled node with a public IP address exchange files with an outside node through a relay', async () => {
     await campus.runOnCampus('ip', 'address', 'add', '11.9.0.2/32', 'dev', 'eth0')
     await campus.runOnCampus(
       'nft',

@@ -75,11 +75,11 @@ interface PupilStatus {
   warnings: string[]
 }
 
-describe(`a classroom of nodes behind NAT routers${ifRouters}`, () => {
+describe(`classroom nodes behind NAT routers${ifRouters}`, () => {
   skipWithoutRouters()
 
   for (const layout of ['one address', 'an address each'])
-    it(`finds and downloads a file from another node behind NAT, and is counted in an aggregate, with ${layout} @alone`, async () => {
+    it(`all download the teacher's file, and are all included in a network-wide node count, when NAT gives them ${layout} @alone`, async () => {
       await using net = await HomeNodes.create({ homes: ['plain', 'plain'], servers: 1 })
       if (layout === 'an address each') {
         const router = net.internet.homes[1]!.namespace.replace(/0$/, 'hub')
@@ -122,7 +122,7 @@ describe(`a classroom of nodes behind NAT routers${ifRouters}`, () => {
       assert.ok(peak < 300e6)
     })
 
-  it("makes a relay reservation if a node's announced address is unreachable", async () => {
+  it('become reachable through a relay if the address in their `announce` option is unreachable', async () => {
     await using net = await HomeNodes.create({ homes: ['plain', 'random-ports'], servers: 1 })
     const server = await net.start({ server: 0 }, 'server')
     const ana = await net.start({ home: 0 }, 'ana', server, { announce: ['/ip4/11.2.0.1/tcp/4801'] })
@@ -131,7 +131,7 @@ describe(`a classroom of nodes behind NAT routers${ifRouters}`, () => {
   })
 
   if (IS_SOAK)
-    it('cannot take all neighbour slots of a public node from one address, and its refused nodes connect to a second public node @alone', async () => {
+    it('cannot lock other users out of a public node from one IP address, and connect to a second public node when refused @alone', async () => {
       await using net = await HomeNodes.create({ homes: ['plain', 'plain', 'random-ports'], servers: 2 })
       const server = await net.start({ server: 0 }, 'server')
       await using crowd = await startClass(net, server, MAX_PUBLIC_NEIGHBOURS + 8, false)

@@ -293,7 +293,7 @@ describe(`p2pnode console at a terminal${skipNote}`, function () {
     assert.equal(out, 'NAME   VALUE\nvalue      1\nvalue      2\n103.25\n34.4166666666666666666667\n')
   })
 
-  it('starts a node if none is running, which stores its values and stops with the console', async () => {
+  it('starts its own node if none is running, stops that node on exit, and keeps added values for the next session', async () => {
     const flags = ['--data', join(net.folder, 'own'), '--no-lan', '--listen=127.0.0.1:0', '--api=127.0.0.1:0']
     const type = (input: string) =>
       spawnSync(process.execPath, [BIN, 'console', '--lang=en', ...flags], { input, encoding: 'utf8' })

@@ -55,7 +55,7 @@ function onlyDownload({ downloads }: Getter) {
   return list[0]!
 }
 
-describe('reading content', () => {
+describe('streaming a file to a reader (such as a media player)', () => {
   it('returns any byte range while the file is still downloading', async () => {
     const file = content(20 * MIB + 5)
     await using seed = await startSeed([served(file, { has: block => block !== 10 })])
@@ -142,7 +142,7 @@ describe('reading content', () => {
     await eventually(assertCleanedUp)
   })
 
-  it('continues an explicitly requested download after its reader closes', async () => {
+  it('does not pause a download that the user started with `get` when the reader closes', async () => {
     const file = content(12 * MIB)
     await using seed = await startSeed([served(file, { has: block => block !== 11 })])
     await using getter = await startGetter([seed])
@@ -160,7 +160,7 @@ describe('reading content', () => {
     assert.equal((await got).at(-1)?.type, 'done')
   })
 
-  it('resumes a paused download for a reader, and pauses it again afterwards', async () => {
+  it('resumes a paused download while a reader is open, and pauses the download again after the reader closes', async () => {
     const file = content(2 * MIB)
     await using seed = await startSeed([served(file, { read: () => new Promise(() => undefined) })])
     await using getter = await startGetter([seed])
@@ -203,7 +203,7 @@ describe('reading content', () => {
     assert.equal(await faultCodeOf(open(getter, content(MIB).manifest.root, { timeoutMs: 300 })), 'no-source')
   })
 
-  it('fails with busy if the source has too many readers, and proceeds once they have finished', async () => {
+  it('fails with `busy` while other readers occupy all download slots, and succeeds once those readers have finished', async () => {
     // Eight readers need no slot (`MAX_URGENT_DOWNLOADS`), and four more take the slots of ordinary files.
     const [last, others] = [content(100, 99), Array.from({ length: 12 }, (_, i) => content(100, i + 1))]
     const gate = new BlockGate(0)

@@ -11,8 +11,8 @@ import { BIN, Lan, runCli, whyNoNamespaces } from '../../src/testnet/index.ts'
 
 const skipReason = await whyNoNamespaces()
 
-describe(`the course workflows${skipReason === undefined ? '' : ` (skipped: ${skipReason})`}`, () => {
-  it('run exactly as written in the manual', async function () {
+describe(`the shell examples in docs/teaching/course.md${skipReason === undefined ? '' : ` (skipped: ${skipReason})`}`, () => {
+  it('run unmodified and print the expected results', async function () {
     if (skipReason !== undefined) this.skip()
     const page = await readFile(join(import.meta.dirname, '../../docs/teaching/course.md'), 'utf8')
     const script = [...page.matchAll(/^```sh\n([\s\S]*?)^```$/gm)].map(match => match[1]).join('')

@@ -31,10 +31,10 @@ const press = (page: Page, name: string) => button(page, name).last().press('Ent
 const visit = (page: Page, name: string) => page.getByRole('link', { name }).first().press('Enter')
 const see = (page: Page, text: string) => page.getByText(text).first().waitFor()
 
-describe(`a family album${chromium === undefined ? ' [skipped: no chromium in PATH]' : ifDht}`, () => {
+describe(`the web UI for group folders${chromium === undefined ? ' [skipped: no chromium in PATH]' : ifDht}`, () => {
   const dht = useDht()
 
-  it('is filled from three nodes behind separate routers, from the first start to the removal of a member', async function () {
+  it('lets three users behind separate routers form a group, add photos to a shared album, and remove a member', async function () {
     if (chromium === undefined) return this.skip()
     await using resources = new AsyncDisposableStack()
     const root = await realpath(await mkdtemp(join(tmpdir(), 'p2pnode-family-')))
@@ -223,7 +223,7 @@ describe(`a family album${chromium === undefined ? ' [skipped: no chromium in PA
     assert.deepEqual(faults, [])
   })
 
-  it('works as an inbox, recovers from an unshared subfolder and an expired upload address, and shows a graph of incoming traffic', async function () {
+  it("lets a pupil submit a file to a teacher's inbox, after sharing the pupil's subfolder again and renewing an expired upload link", async function () {
     if (chromium === undefined) return this.skip()
     await using resources = new AsyncDisposableStack()
     const pages = await GroupPages.start(chromium, resources)

@@ -49,7 +49,7 @@ describe(`a followed folder under faults${mayMount ? '' : ' (skipped: needs Linu
   })
   afterEach(() => stack?.disposeAsync())
 
-  it("deletes nothing while the author's disk is unmounted", async () => {
+  it("keeps all mirrored files while the publishing node's disk is unmounted, and resumes updating when the disk returns", async () => {
     const usb = await disk('usb', '10m')
     await writeTree(usb.path, { 'a.txt': 'a', 'b.txt': 'b' })
     const copy = await follow(usb.path)

@@ -20,7 +20,7 @@ const FOLDER = 'Photos &amp; more'
 const chromium = await findChromium()
 
 describe(`the web UI for groups and followed folders${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, () => {
-  it('closes the audience dialog for a dropped file when the node leaves its group', async function () {
+  it('closes the "Who may see" dialog of a drag-and-drop upload, without sharing the file, when the node leaves its group', async function () {
     if (chromium === undefined) return this.skip()
     await using resources = new AsyncDisposableStack()
     const pages = await GroupPages.start(chromium, resources)
@@ -40,7 +40,7 @@ describe(`the web UI for groups and followed folders${chromium === undefined ? '
     assert.deepEqual(await pages.net.node(0).shares(), [])
   })
 
-  it('asks for confirmation before removing a member that stores the last replica of a folder, and shows the removal as unconfirmed', async function () {
+  it('requires an extra confirmation to remove a member that stores the only replica of a folder, and then warns about that folder', async function () {
     if (chromium === undefined) return this.skip()
     await using resources = new AsyncDisposableStack()
     const pages = await GroupPages.start(chromium, resources)

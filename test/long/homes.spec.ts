@@ -17,7 +17,7 @@ describe(`three nodes behind NAT routers without a server${ifRouters}`, () => {
   skipWithoutRouters()
 
   for (const kind of ['mapping', 'forwarding'] as const) {
-    it(`a node behind a ${kind} router lets two other nodes connect directly by hole punching`, async function () {
+    it(`a node reachable through port ${kind} on its router helps the other two connect directly by hole punching`, async function () {
       if (kind === 'mapping' && mappingSkipReason !== undefined) this.skip()
       await using net = await HomeNodes.create({ homes: [kind, 'plain', 'plain'], servers: 0 })
       const ana = await net.start(

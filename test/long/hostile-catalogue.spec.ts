@@ -83,7 +83,7 @@ describe('the catalog, when hostile providers send entries and heads (signed cat
     })
   }
 
-  it('does not restore entries from a catalog head that its provider has superseded', async () => {
+  it('does not bring back withdrawn entries when a provider resends a catalog head with an old sequence number', async () => {
     const hostile = await provider()
     const old = await hostile.signStatement([PAGE])
     await hostile.announce(old)
@@ -113,7 +113,7 @@ describe('the catalog, when hostile providers send entries and heads (signed cat
     await hostile.withdraw()
   })
 
-  it('pulls the catalog pages if an announced delta does not match the catalog head', async () => {
+  it("discards announced changes that contradict the signed catalog head, and fetches the provider's catalog pages instead", async () => {
     const hostile = await provider()
     const base = await hostile.signStatement([PAGE])
     await hostile.push([base.envelope])

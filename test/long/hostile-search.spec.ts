@@ -69,7 +69,7 @@ describe('a search stream with a hostile peer', () => {
     assert.deepEqual(await siege.counts('search', siege.honest), before)
   })
 
-  it('increments `query-unreadable` for an unparsable query, and keeps the neighbour', async () => {
+  it('counts an unparsable query in the `query-unreadable` statistic, without disconnecting the sender', async () => {
     const { host, link } = await siege.neighbour()
     await siege.expectCounts('search', { 'query-unreadable': 1 }, async () =>
       link.sendFrame(query({ text: text('size:huge') }))
@@ -165,7 +165,7 @@ describe('a search stream with a hostile peer', () => {
     assert.deepEqual(droppedBy(await outcome), { 'not-matching': 1, own: 1 })
   })
 
-  it("accepts one report of flood statistics per neighbour, and caps the reported numbers at the query's message budget", async () => {
+  it("ignores a neighbour's second statistics report for a flooded query, and caps inflated counts at the query's message limit", async () => {
     const { link } = await siege.neighbour()
     const outcome = siege.node.search({ text: 'nowhere', wide: true })
     let asked = await nextOf(link, 'query')
@@ -242,7 +242,7 @@ describe('a search stream with a hostile peer', () => {
     assert.ok(await siege.isNeighbour(host))
   })
 
-  it('is reset if its connection already has four streams that have sent no hello', async () => {
+  it('is reset if the peer already has four streams on that connection on which it has not sent the initial hello message', async () => {
     const host = await siege.attacker()
     const connection = host.host.getConnections()[0]
     const streams = []

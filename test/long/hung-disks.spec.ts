@@ -8,7 +8,7 @@ const SCRIPT = fileURLToPath(new URL('hung-disks.ts', import.meta.url))
 const NAMESPACES = ['--map-root-user', '--mount-proc', '--pid', '--kill-child']
 
 describe('Network disks that stop responding', () => {
-  it('block no other work, even across a restart, and their transfers resume once they recover', async function () {
+  it("do not block the node's other work, even across a restart, and transfers that use these disks resume once the disks respond", async function () {
     await using empty = await temporaryFolder()
     if (
       spawnSync('unshare', [...NAMESPACES, 'bindfs', '--no-allow-other', empty.path, empty.path]).status !== 0

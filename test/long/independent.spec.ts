@@ -76,7 +76,7 @@ describe('a client that was written from the specification alone', () => {
     assert.equal(found.get(names[7] as string), dagOf(Buffer.from('7')).cid)
   })
 
-  it('queries all nodes for their value summaries (SPEC.md, 6)', async () => {
+  it("obtains every node's count and sum of the numbers stored under a name (SPEC.md, 6)", async () => {
     await using net = await Testnet.start({
       nodes: 2,
       topology: line,

@@ -66,7 +66,7 @@ describe(`nodes behind NAT routers without a public node${whyNoHomes ? ` (skippe
     assert.equal((await sending.ended).code, 0)
   })
 
-  it('keep a pending transfer code and a group working through each kind of network change', async () => {
+  it('stay reachable by group members and by an existing transfer code after an address change, router restart, outage or suspend', async () => {
     await using homes = await internetHomes(...Array(8).fill('plain'))
     const { internet } = homes.net
     const [bensHome, vacantHome] = [6, 7]
@@ -169,12 +169,12 @@ describe(`nodes behind NAT routers without a public node${whyNoHomes ? ` (skippe
   })
 })
 
-describe(`members behind two NAT routers with a public founder${whyNoHomes ? ` (skipped: ${whyNoHomes})` : ''}`, () => {
+describe(`two group members behind separate NAT routers, whose group founder has a public address${whyNoHomes ? ` (skipped: ${whyNoHomes})` : ''}`, () => {
   before(function () {
     if (whyNoHomes) this.skip()
   })
 
-  it('see each other by name, and are dialled by the `browse`, `get` and `follow` commands', async () => {
+  it("see each other as online before they connect, and can run `browse`, `get` and `follow` with the other member's nickname", async () => {
     await using net = await HomeNodes.create({ homes: ['plain', 'plain'], servers: 1 })
     const server = await net.start({ server: 0 }, 'server')
     await server.group.create('team')

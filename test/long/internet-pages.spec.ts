@@ -96,7 +96,7 @@ describe(`the web UI for Internet features${chromium === undefined ? ' [skipped:
     pages.assertClean()
   })
 
-  it('replaces a local-only invitation, asks members for consent to use the Internet, and lists members that are not connected', async function () {
+  it('lets the founder replace a LAN-only invitation with an Internet invitation, and then asks existing members to consent to Internet use', async function () {
     if (chromium === undefined) return this.skip()
     await using resources = new AsyncDisposableStack()
     const rendezvous = [dht.address]

@@ -23,7 +23,7 @@ describe(`the network trust policy${ifLan}`, function () {
     await assert.rejects(guest.connect('/ip6/fd00::1/tcp/4801'))
   })
 
-  it('trusts a public subnet only on request or after an upgrade, and not once networks.json is damaged', async () => {
+  it('trusts a LAN with public IP addresses only if configured to or upgraded from an older release, and revokes that trust if networks.json is corrupt', async () => {
     const net = test.use(await LanNodes.create({ addresses: host => [`11.77.0.${host + 1}/24`] }))
     let [owner, guest] = await Promise.all([
       net.start(0, HOLDER),

@@ -18,7 +18,7 @@ function fill(root: string, from: number, to: number): void {
 }
 
 describe(`A followed folder of ${FILES} files`, () => {
-  it(`is updated${IS_SOAK ? ', refuses a folder version above the file limit' : ''}, and can be limited to a subfolder`, async function () {
+  it(`mirrors the publisher's edits and deletions${IS_SOAK ? ', refuses a folder version above the file limit' : ''}, and can be limited to a subfolder`, async function () {
     if (process.platform === 'win32') this.skip()
     await using net = await Testnet.start({ nodes: 2, isolation: 'process' })
     const [author, follower] = [net.node(0), net.node(1)]

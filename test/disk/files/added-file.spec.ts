@@ -45,7 +45,7 @@ describe('a file added from a stream', () => {
     assert.equal(await readFile(path, 'utf8'), 'other')
   })
 
-  it('cannot escape the folder through its name', async () => {
+  it('stays inside the destination folder even if its path contains ".." or extra separators', async () => {
     await write(['..', '..', 'a/../b', 'c\\d'], ['x'])
     const found = await files()
     assert.equal(found.length, 1)

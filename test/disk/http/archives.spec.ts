@@ -6,7 +6,7 @@ import { zipOf } from '../../../src/adapters/http/web-send/zip.ts'
 import { zipEntries } from '../../support/zip-entries.ts'
 
 describe('a ZIP archive', () => {
-  it('has names that every system extracts without losing a file', async () => {
+  it('renames entries whose names would collide or be invalid on some operating system, so that extraction loses no file', async () => {
     const renamed = [
       ['a:b.txt', 'a_b (2).txt'],
       ['a_b.txt', 'a_b.txt'],

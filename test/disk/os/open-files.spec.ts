@@ -73,7 +73,7 @@ describe('A file that another program has open', () => {
 
   for (const [i, [what, run]] of Object.entries(RENAMES).entries()) {
     const code = ['EPERM', 'EACCES', 'EBUSY'][i % 3] as string
-    it(`only delays ${what} on Windows (${code})`, async () => {
+    it(`does not make ${what} fail on Windows, because the rename is retried after ${code}`, async () => {
       await using folder = await temporaryFolder()
       pretendSystem('win32')
       const renames = refuseRenames(3, code)
@@ -96,7 +96,7 @@ describe('A file that another program has open', () => {
     assert.equal(fs.readFileSync(path, 'utf8'), 'old')
   })
 
-  it('is not replaced if that program saves it during the wait', async () => {
+  it('is not overwritten if that program saves changes while this node waits to retry the rename', async () => {
     await using folder = await temporaryFolder()
     const [part, target] = [await folder.write('part'), await folder.write('a')]
     pretendSystem('win32')
@@ -105,7 +105,7 @@ describe('A file that another program has open', () => {
     assert.equal(fs.readFileSync(target, 'utf8'), 'edited')
   })
 
-  it('is not assumed to cause EPERM on systems other than Windows, or when the target is a folder', async () => {
+  it('is ruled out as the cause of EPERM on Linux, or if the rename target is a folder, so the rename fails without retries', async () => {
     await using folder = await temporaryFolder()
     const part = await folder.write('part')
     const renames = refuseRenames(Infinity, 'EPERM')
@@ -128,7 +128,7 @@ describe('A file that this node is serving', () => {
         files.trash.add(root, `${root}/a`, { ...(await files.lstat(`${root}/a`))!, trashed: `${root}/b` })
     }
   for (const [what, change] of Object.entries(changes))
-    it(`is closed before it is ${what}, even through a symlinked path`, async () => {
+    it(`has its cached file handle closed before the file is ${what}, even if that operation uses a symlinked path`, async () => {
       await using folder = await temporaryFolder()
       const path = await folder.write('real/a', 'old')
       fs.symlinkSync(folder.join('real'), folder.join('link'), 'junction')
@@ -139,7 +139,7 @@ describe('A file that this node is serving', () => {
       assert.equal(handle.fd, -1)
     })
 
-  it('is renamed after the current read, and before the next one', async () => {
+  it('is replaced only after the read in progress ends, and the next read returns the new content', async () => {
     await using folder = await temporaryFolder()
     const path = await folder.write('a', 'old')
     const cache = new HandleCache()

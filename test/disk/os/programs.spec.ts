@@ -40,7 +40,7 @@ describe('A system program', () => {
     }
   })
 
-  it('is never resolved from the current folder, even when another program starts it', async function () {
+  it('is never run from the working directory, even if PATH lists that directory or a child process starts the program', async function () {
     requires(this, 'a POSIX shell')
     await using folder = await temporaryFolder()
     const scripts = {

@@ -7,7 +7,7 @@ const PART_FILES = import.meta.resolve('../../../src/adapters/files/download/par
 
 describe('A worker thread', () => {
   for (const where of ['the command line', 'NODE_OPTIONS'])
-    it(`ignores the flags that the host program has in ${where}`, async () => {
+    it(`does not inherit the Node.js flags that the main program received through ${where}`, async () => {
       await using folder = await temporaryFolder()
       await folder.write(
         'hook.cjs',

@@ -69,7 +69,7 @@ describe('SqliteEntryStore', () => {
     assert.equal([...searchSteps(again, 'apple', { limit: 9, cursor })].flat().length, 3)
   })
 
-  it('marks a search as failed if the disk cannot be read, even when combined with other stores', () => {
+  it('flags a search across several stores as failed if its database is unreadable, while the other stores still return matches', () => {
     const [own, others] = [open(), new MemoryEntryStore()]
     own.putPage('ana', '01', entries(250, 'apple'))
     others.putPage('bob', '01', [entry('apple')])
@@ -160,7 +160,7 @@ describe('SqliteEntryStore', () => {
     assert.equal(existsSync(`${path}-shm`), false)
   })
 
-  it('is rebuilt when a write finds it damaged, and keeps that write', () => {
+  it('rebuilds its database on detecting corruption during a batch of writes, and keeps the entries of that batch', () => {
     const reported: string[] = []
     const store = open({ onCorrupt: aside => reported.push(aside) })
     for (let page = 0; page < 20; page++) store.putPage('ana', `${page}`, entries(250, `apple ${page}`))
@@ -177,7 +177,7 @@ describe('SqliteEntryStore', () => {
     assert.equal(rows('select count(*) as n from entry'), 3)
   })
 
-  it('caps size totals that would overflow, even after a disk error', () => {
+  it('caps the total size of a catalog page at MAX_SAFE_INTEGER, and keeps such huge entries after a write error', () => {
     const store = open()
     const size = Number.MAX_SAFE_INTEGER
     store.putPage('ana', '01', [entry('one', { size }), entry('two', { size })])

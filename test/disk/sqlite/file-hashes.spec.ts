@@ -83,7 +83,7 @@ describe('The hashes in the file index', () => {
     assert.equal(index.cidOf({ ...smallFile, status: '3 b' }), small.root)
   })
 
-  it('are reused for a renamed file, even if its index row is removed first, but are not trusted if its ctime has changed', async () => {
+  it("are reused for a renamed file even after its old path leaves the index, provided that the file's ctime is unchanged", async () => {
     await using index = await filled()
     await index.write(section, [], ['large'])
     const renamed = { ...largeFile, absolute: '/s/other' }
@@ -101,7 +101,7 @@ describe('The hashes in the file index', () => {
     assert.equal(index.lookup({ ...file, absolute: '/s/twin' }), undefined)
   })
 
-  it('keep the first-seen time of a renamed file on a disk with unstable inode numbers', async () => {
+  it('preserve the time at which a file was first indexed when the file is renamed on a disk with unstable inode numbers', async () => {
     await using index = openIndex()
     const at = (path: string, since: number) =>
       rowOf(section, path, {
@@ -119,7 +119,7 @@ describe('The hashes in the file index', () => {
     ])
   })
 
-  it('are pruned a day after the index row of their file is removed, unless they are still needed', async () => {
+  it('are pruned a day after their file leaves the index, unless the caller of prune() asks to keep that path', async () => {
     let now = 0
     await using index = await filled(undefined, { now: () => now })
     await index.write(section, [], ['small', 'large'])

@@ -78,7 +78,7 @@ describe('The file index', () => {
     await fc.assert(property, { seed: 1, numRuns: 12 })
   })
 
-  it('retains a replaced catalog page only while its hash is listed in `keep`', async () => {
+  it("retains an outdated catalog page only while updatePages() receives that page's hash in its `keep` option", async () => {
     await using index = openIndex()
     await index.write(a, [rowOf(a, '1')], [])
     const update = (keep: string[]) => index.updatePages({ sections: ['a'], blocked: [], keep })
@@ -142,7 +142,7 @@ describe('The file index', () => {
     assert.deepEqual([...index.rowsWithCid(cidOf('red 1'))].map(({ section }) => section).sort(), ['a', 'b'])
   })
 
-  it('finds a file that is added to an index section that the search has already passed', async () => {
+  it('still returns a matching file that moves to an already searched share between two calls of a paginated search', async () => {
     await using index = openIndex()
     await index.write(a, [rowOf(a, 'song 1'), rowOf(a, 'song 2')], [])
     await index.write(b, [rowOf(b, 'other')], [])

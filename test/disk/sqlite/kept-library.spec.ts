@@ -20,7 +20,7 @@ const NEAR = [
 ]
 
 describe('The stored catalog of an offline group member', () => {
-  it('lists the folders of one member from the disk, excluding catalog pages that were dropped @slow', async () => {
+  it("can be browsed by folder after the database is reopened, and shows neither withdrawn files nor other members' files @slow", async () => {
     await using folder = await temporaryFolder()
     const open = () => new SqliteEntryStore(folder.join('kept.db'), { isKept: true, tidy: false })
     const first = open()

@@ -96,12 +96,12 @@ function shell(folder: string, command: string, name: string): void {
   execFileSync('sh', ['-c', command, name], { cwd: folder })
 }
 
-describe('An open database', function () {
+describe('The corruption check of an open SQLite store', function () {
   requires(this, 'a POSIX shell')
 
   for (const [name, open] of Object.entries(STORES)) {
     for (const [harm, command] of Object.entries(CORRUPTIONS))
-      it(`named ${name} is reported as damaged when it is ${harm}, and stores later changes`, async () => {
+      it(`reports damage when ${name} is ${harm}, after which the store still accepts writes`, async () => {
         await using folder = await temporaryFolder()
         let damages = 0
         const store = open(folder.join(name), () => damages++)
@@ -117,7 +117,7 @@ describe('An open database', function () {
         assert.deepEqual([store.has('third'), existsSync(folder.join(name)), damages], [true, true, 1])
       })
 
-    it(`named ${name} is not reported as damaged after a backup or a chmod`, async () => {
+    it(`reports no damage when ${name} is backed up or its permissions change`, async () => {
       await using folder = await temporaryFolder()
       const store = open(folder.join(name), assert.fail)
       await using _closed = { [Symbol.asyncDispose]: async () => void (await store.close()) }
@@ -128,7 +128,7 @@ describe('An open database', function () {
     })
   }
 
-  it('named others.db is reported as damaged when it is overwritten with a larger copy from an earlier run', async () => {
+  it('reports damage when others.db is overwritten with a larger backup made before the store was reopened', async () => {
     await using folder = await temporaryFolder()
     let damages = 0
     for (const count of [5, 1]) {
@@ -141,7 +141,7 @@ describe('An open database', function () {
     assert.equal(damages, 1)
   })
 
-  it('named files.db is reported as damaged when it is deleted while its thread writes', async () => {
+  it('reports damage when files.db is deleted during a write by the worker thread, and that write still succeeds', async () => {
     await using folder = await temporaryFolder()
     let damages = 0
     await using index = openIndex(folder.join('files.db'), { onCorrupt: () => damages++, onError: () => {} })

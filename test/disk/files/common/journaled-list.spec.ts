@@ -33,7 +33,7 @@ describe('JournaledList', () => {
     assert.deepEqual(await ids(), ['long', 'new'])
   })
 
-  it('keeps the journal about as small as the list', async () => {
+  it('keeps the journal file from growing without bound when one item is updated repeatedly', async () => {
     const { journal, list } = await longList()
     for (let i = 0; i < 20; i++) await list.update([item('busy', 5_000)])
     assert.ok((await readFile(journal)).length < 35_000)
@@ -49,7 +49,7 @@ describe('JournaledList', () => {
     assert.deepEqual(await ids(), ['long', 'old', 'a', 'c'])
   })
 
-  it('keeps the readable lines of a damaged journal and sets it aside', async () => {
+  it('recovers the updates in the readable lines of a damaged journal, and moves the journal file aside', async () => {
     const { folder, journal, list, ids } = await longList()
     await list.update([item('a')])
     await writeFile(journal, `garbage\n${await readFile(journal)}`)

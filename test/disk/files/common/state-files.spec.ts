@@ -68,7 +68,7 @@ describe('A state file', () => {
     { what: 'want', Store: JsonSavedSearchStore, good: WANT, bad: null }
   ]
   for (const { what, Store, good, bad } of lists) {
-    it(`with one invalid ${what} loads the valid records, and is set aside once`, async () => {
+    it(`loads its valid records if one ${what} record is invalid, and is backed up and reported only on the first load`, async () => {
       await using folder = await temporaryFolder()
       const text = JSON.stringify([bad, good])
       const path = await folder.write('list.json', text)
@@ -130,7 +130,7 @@ describe('A state file', () => {
     assert.deepEqual(calls, [`sync ${draft}`, `rename ${draft}`, `sync ${folder.path}`])
   })
 
-  it('preserves values exactly as written', async () => {
+  it('preserves non-ASCII names, negative decimals and 1,000-digit numbers through a save and a load', async () => {
     await using folder = await temporaryFolder()
     const values = [
       { name: 'ñ', value: '-3.5' },
@@ -140,7 +140,7 @@ describe('A state file', () => {
     assert.deepEqual(await new JsonValueStore(folder.join('values.json')).load(), values)
   })
 
-  it('for a sequence number loads 0 if it is missing or invalid', async () => {
+  it('loads a sequence number as 0 if the file is missing or the number is invalid', async () => {
     await using folder = await temporaryFolder()
     const file = new SeqFile(folder.join('seq.json'))
     assert.equal(await file.load(), 0)

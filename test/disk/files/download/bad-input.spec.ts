@@ -33,7 +33,7 @@ const STRANGE_NAMES = [
   'e\u0301 decomposed'
 ]
 
-describe('Sharing with bad input', () => {
+describe('The file sharing service, given unusual input', () => {
   it("shares files with unusual names under those names, and computes the folder's cid", async function () {
     requires(this, 'POSIX file names')
     await using net = await ShareFixture.start()
@@ -173,7 +173,7 @@ describe('Sharing with bad input', () => {
     await eventually(() => net.pool.threadCount === 0)
   })
 
-  it('continues when the clock jumps forwards or backwards', async () => {
+  it('still announces new files after the system clock jumps years forwards or backwards', async () => {
     await using net = await ShareFixture.start({ checkMs: 50 })
     await net.folder.write('s/a', '1')
     await net.shares.share(net.folder.join('s'))

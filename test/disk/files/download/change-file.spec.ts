@@ -35,7 +35,7 @@ const contents = (folder: TemporaryFolder) =>
     fs.readdirSync(folder.path).map(name => [name, fs.readFileSync(folder.join(name), 'utf8')])
   )
 
-describe('A file that the user saves between any two system calls of a folder update', () => {
+describe('A file that the user changes while a download is updating its folder', () => {
   afterEach(stopPretending)
 
   for (const [disk, hasLinks, isLocal] of [
@@ -44,7 +44,7 @@ describe('A file that the user saves between any two system calls of a folder up
     ['without hard links', false, false]
   ] as const)
     for (const [what, change] of Object.entries(CHANGES))
-      it(`keeps its name and content when the old file is being ${what}, ${disk}`, async () => {
+      it(`keeps the user's edit, at whichever system call it is saved, while the previous version is being ${what} (${disk})`, async () => {
         for (const how of SAVES)
           for (let moment = 0; ; moment++) {
             await using folder = await temporaryFolder()
@@ -74,12 +74,12 @@ describe('A file that the user saves between any two system calls of a folder up
 
   for (const [what, edit, expected] of [
     [
-      'survives if it is renamed into place',
+      "keeps the user's edit if an editor saves it by renaming a temporary file",
       (path: string) => save(path, 'own', 'by rename, keeping the date'),
       { a: 'own', 'a (2)': 'new', trashed: 'old' }
     ],
     [
-      'is not recreated if it is renamed',
+      'is not recreated under its old name if the user renames it',
       (path: string) => fs.renameSync(path, `${path}~`),
       { 'a~': 'old', 'a.new': 'new' }
     ]
@@ -100,7 +100,7 @@ describe('A file that the user saves between any two system calls of a folder up
       assert.deepEqual(contents(folder), expected)
     })
 
-  it('is not lost if it is saved at the destination of a move that is still in progress', async () => {
+  it("keeps the user's edit if the user saves to the new path while the download is still moving the file there", async () => {
     for (const how of SAVES) {
       await using folder = await temporaryFolder()
       const [path, expected] = await examined(folder)
@@ -115,7 +115,7 @@ describe('A file that the user saves between any two system calls of a folder up
     }
   })
 
-  it('causes no error if its editor has just renamed the old file', async () => {
+  it("is left alone, without an error, if the user's editor renames it just before the download would replace it", async () => {
     await using folder = await temporaryFolder()
     const [path, old] = await examined(folder)
     const { linkSync } = fs

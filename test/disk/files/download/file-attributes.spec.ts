@@ -10,7 +10,7 @@ const ID = '0123456789abcdef'
 const SUMMER = Date.UTC(2009, 7, 11, 14, 13, 20)
 const TOMORROW = Date.now() + 86_400_000
 
-describe('the modification time and executable bit of a download', () => {
+describe('File attributes of downloads', () => {
   const files = diskPartFiles()
   after(() => files.stop())
 
@@ -76,7 +76,7 @@ describe('the modification time and executable bit of a download', () => {
         assert.equal(mode & 0o7000, 0)
       })
 
-  it('grant no permissions beyond the local umask', async function () {
+  it('a downloaded file has no permissions that the local umask forbids', async function () {
     requires(this, 'POSIX file modes')
     await using folder = await temporaryFolder()
     const before = process.umask(0o077)

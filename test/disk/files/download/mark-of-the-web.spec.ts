@@ -6,7 +6,7 @@ import { IS_WINDOWS } from '../../../support/platform.ts'
 import { temporaryFolder } from '../temporary.ts'
 
 describe('the Mark of the Web on a downloaded file', () => {
-  it('is the Internet zone on Windows', async () => {
+  it('is written on Windows as a Zone.Identifier stream that names the Internet zone', async () => {
     await using folder = await temporaryFolder()
     const path = await folder.write('a.exe')
     assert.deepEqual(new MarkOfTheWeb({ platform: 'win32', listFolder: () => ['a.exe'] }).mark([path]), [])
@@ -24,7 +24,7 @@ describe('the Mark of the Web on a downloaded file', () => {
     assert.deepEqual(await readdir(folder.path), ['a', 'b'])
   })
 
-  it('is the quarantine attribute on macOS, set by one xattr process per batch, and failures are returned', () => {
+  it('is set on macOS by one xattr quarantine command per batch of files, whose error is returned to the caller', () => {
     const commands: string[] = []
     const run = (program: string, args: string[]): void => {
       commands.push([program, ...args].join(' '))
@@ -38,7 +38,7 @@ describe('the Mark of the Web on a downloaded file', () => {
     )
   })
 
-  it('is either set or reported as an error, and the file keeps its modification time', async () => {
+  it("is applied without changing the file's modification time or leaving extra files in the folder", async () => {
     await using folder = await temporaryFolder()
     const errors: unknown[] = []
     const files = diskPartFiles(undefined, error => errors.push(error))

@@ -34,8 +34,8 @@ async function finished(
   return await part.finish(3, onExists)
 }
 
-describe('partial (.part) files that belong to no download', () => {
-  it("are deleted, but never another node's part files or the user's own files", async () => {
+describe('deleteOrphanedPartFiles', () => {
+  it("deletes this node's .part files that belong to no download, and leaves the files of other nodes and of the user alone", async () => {
     await using folder = await temporaryFolder()
     const self = '12D3KooWzBHj'
     const deleted = ['film.mkv.01234567_zBHj.part']
@@ -127,7 +127,7 @@ describe('DiskPartFile', () => {
       { onExists: 'overwrite', path: 'a.txt', placed: true, old: 'new', files: ['a.txt'] }
     ]
   for (const { onExists, path, placed, old, files } of policies) {
-    it(`applies the ${onExists} policy when the name is taken`, async () => {
+    it(`applies the onExists policy "${onExists}" when the target file already exists`, async () => {
       await using folder = await temporaryFolder()
       await folder.write('a.txt', 'old')
       assert.deepEqual(await finished(folder, onExists), { path: folder.join(path), placed })
@@ -136,7 +136,7 @@ describe('DiskPartFile', () => {
     })
   }
 
-  it('rejects a taken name under the fail policy, and keeps the part file', async () => {
+  it('reports a conflict, and keeps the .part file, if the target file exists and onExists is "fail"', async () => {
     await using folder = await temporaryFolder()
     await folder.write('a.txt', 'old')
     await assert.rejects(finished(folder, 'fail'), isFault('conflict'))

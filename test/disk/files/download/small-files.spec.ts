@@ -14,7 +14,7 @@ import { type TemporaryFolder, temporaryFolder } from '../temporary.ts'
 
 const ID = '0123456789abcdef'
 
-describe('small downloaded files', () => {
+describe('Saving a batch of small downloaded files', () => {
   const files = diskPartFiles()
   after(() => files.stop())
 
@@ -27,7 +27,7 @@ describe('small downloaded files', () => {
   const place = async (...file: Parameters<typeof small>) =>
     (await files.finalizeSmallFiles([small(...file)]))[0]
 
-  it('are all written to their targets in a large batch, with no extra files left', async () => {
+  it('writes every file of a large batch to its target path, and leaves no extra files', async () => {
     await using folder = await temporaryFolder()
     const names = Array.from({ length: 200 }, (_, i) => `${String(i).padStart(3, '0')}.txt`)
     const placed = await files.finalizeSmallFiles(names.map(name => small(folder, `sub/${name}`, name)))
@@ -46,7 +46,7 @@ describe('small downloaded files', () => {
       { onExists: 'overwrite', path: 'a.txt', placed: true, old: 'new', files: ['a.txt'] }
     ]
   for (const { onExists, path, placed, old, files: left } of policies) {
-    it(`follow the ${onExists} policy when the name is taken`, async () => {
+    it(`applies the onExists policy "${onExists}" when a target file already exists`, async () => {
       await using folder = await temporaryFolder()
       await folder.write('a.txt', 'old')
       assert.deepEqual(await place(folder, 'a.txt', 'new', onExists), { path: folder.join(path), placed })
@@ -55,7 +55,7 @@ describe('small downloaded files', () => {
     })
   }
 
-  it('leave no part file when they fail, and the rest of the batch is saved', async () => {
+  it('continues after a file fails, and leaves no .part file for the failed file', async () => {
     await using folder = await temporaryFolder()
     await folder.write('a.txt', 'old')
     await folder.write('file')
@@ -70,7 +70,7 @@ describe('small downloaded files', () => {
     assert.deepEqual((await readdir(folder.path)).sort(), ['a.txt', 'c.txt', 'file'])
   })
 
-  it('are written correctly over a longer leftover part file', async () => {
+  it('writes the correct content even if a longer .part file is left from an earlier attempt', async () => {
     await using folder = await temporaryFolder()
     await writeFile(partPath(folder.join('a.txt'), ID), 'a rest of an earlier run')
     await place(folder, 'a.txt', 'new')
@@ -78,7 +78,7 @@ describe('small downloaded files', () => {
     assert.deepEqual(await readdir(folder.path), ['a.txt'])
   })
 
-  it('fail when the node stops', async () => {
+  it('fails with a disk error if the node stops before the files are written', async () => {
     await using folder = await temporaryFolder()
     const stopped = diskPartFiles()
     const placing = stopped.finalizeSmallFiles([small(folder, 'a', 'x', 'fail')])
@@ -107,10 +107,10 @@ async function placeInWorker(
   }
 }
 
-describe('downloaded files that a worker moves to their final names', () => {
+describe('The worker that moves downloaded files to their final names', () => {
   const names = ['a', 'failing', 'b']
 
-  it('are all synced before the first move, and a file that fails to sync is not moved', async () => {
+  it('flushes all files to disk before the first move, and does not move a file whose flush fails', async () => {
     await using folder = await temporaryFolder()
     const { calls, results } = await placeInWorker(
       names.map(name => ({
@@ -135,7 +135,7 @@ describe('downloaded files that a worker moves to their final names', () => {
     assert.deepEqual((await readdir(folder.path)).sort(), ['a', 'b'])
   })
 
-  it('keep their part file if they were written block by block and fail to sync', async () => {
+  it('keeps the .part file of a block-by-block download if flushing it to disk fails', async () => {
     await using folder = await temporaryFolder()
     for (const name of names) await folder.write(`${name}.part`, `${name} and more`)
     const { calls } = await placeInWorker(

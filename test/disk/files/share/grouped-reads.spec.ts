@@ -6,8 +6,8 @@ import { fileMetadataOf } from '../../../../src/adapters/files/share/file-metada
 import { sharedReadThread } from '../../../../src/adapters/files/share/read-thread.ts'
 import { temporaryFolder } from '../temporary.ts'
 
-describe('A group of small files', () => {
-  it('is read with a single worker request, and files that have changed are rejected', async () => {
+describe('DiskReader', () => {
+  it('combines concurrent reads of small files into one worker request, and rejects the reads of changed or deleted files', async () => {
     await using folder = await temporaryFolder()
     const paths = Array.from({ length: 20 }, (_, i) => folder.join(String(i)))
     for (const path of paths) writeFileSync(path, path)

@@ -132,7 +132,7 @@ describe('.p2pignore files', () => {
     assert.deepEqual(await shared(folder), [])
   })
 
-  it('exclude only their own folder when they are unreadable', async () => {
+  it('exclude everything in their own folder, but nothing outside it, when they are unreadable', async () => {
     await using folder = await temporaryFolder()
     for (const name of ['a/x', 'b/y', 'b/sub/z']) await folder.write(name)
     await folder.write('b/.p2pignore', Buffer.from([0x61, 0x62, 0]))
@@ -196,7 +196,7 @@ describe('The diagnostic report on .p2pignore rules', () => {
     )
   })
 
-  it('is shown on a share until the rules are fixed', async () => {
+  it("appears in the share's status until the user corrects the rule that matches nothing", async () => {
     await using net = await ShareFixture.start()
     await net.folder.write('s/secret.txt')
     await net.folder.write('s/.p2pignore', 'secrt.txt')
@@ -294,7 +294,7 @@ describe('Symlinks to ignored paths', () => {
     })
   }
 
-  it("are also excluded if the rule is in the target's folder", async function () {
+  it("are not shared even if the .p2pignore file is in the target's folder rather than the symlink's folder", async function () {
     requires(this, 'symbolic links')
     await using folder = await temporaryFolder()
     await folder.write('keys/a')

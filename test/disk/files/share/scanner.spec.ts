@@ -38,7 +38,7 @@ describe('Scanner', () => {
     })
   })
 
-  it('excludes only .p2pignore matches and secrets when `everything` is set, and reports each excluded path', async function () {
+  it('includes hidden and temporary files when the `everything` option is set, but still excludes and reports secrets and .p2pignore matches', async function () {
     requires(this, 'symbolic links')
     await using folder = await temporaryFolder()
     const kept = ['.env.example', '.git/HEAD', 'Thumbs.db', 'gear.part', 'venv/.env/python']
@@ -228,7 +228,7 @@ describe('Scanner', () => {
     await chmod(folder.join('closed'), 0o700)
   })
 
-  it('returns the type and real path of an inspected path', async function () {
+  it('resolves a symlink passed to inspect() to the type and real path of its target', async function () {
     requires(this, 'symbolic links')
     await using folder = await temporaryFolder()
     const scanner = new Scanner()

@@ -50,7 +50,7 @@ describe('Secret files (such as private keys) in a share', () => {
     'UTC--2020-01-01T00-00-00Z--ab': ['a wallet', '{"crypto":{"ciphertext":"00"}}']
   }
   for (const [name, [kind, content]] of Object.entries(secrets)) {
-    it(`are excluded and reported: ${name}, ${kind}`, async () => {
+    it(`are not shared, and the scanner reports that ${name} looks like ${kind}`, async () => {
       await using folder = await temporaryFolder()
       await folder.write(`sub/${name}`, content)
       const told = [`sub/${name}: it looks like ${kind}; to share it, add the line !${name} to .p2pignore`]
@@ -72,7 +72,7 @@ describe('Secret files (such as private keys) in a share', () => {
     assert.deepEqual([shared.length, told], [6, []])
   })
 
-  it('are excluded under any name if a matching ssh-keygen .pub file is beside them', async () => {
+  it('are recognised as SSH private keys, whatever their name, if a .pub file of the same name is in their folder', async () => {
     await using folder = await temporaryFolder()
     await folder.write('github', '-----BEGIN OPENSSH PRIVATE KEY-----\nb3BlbnNz\n')
     await folder.write('github.pub', 'ssh-ed25519 AAAA')
@@ -98,7 +98,7 @@ describe('Secret files (such as private keys) in a share', () => {
     assert.deepEqual((await scan(folder)).shared, ['a/id_rsa', 'b/id_rsa'])
   })
 
-  it('are shared if the file itself is the share', async () => {
+  it('are published if the user shares the file directly instead of its folder', async () => {
     await using folder = await temporaryFolder()
     const path = await folder.write('id_rsa')
     assert.deepEqual((await scan({ ...folder, path })).shared, [''])
@@ -121,7 +121,7 @@ describe('Secret files (such as private keys) in a share', () => {
   })
 })
 
-describe('A group backup in a share', () => {
+describe("A backup of a group's private key in a shared folder", () => {
   it('is excluded if its name has no extension or contains "backup"', async function () {
     requires(this, 'POSIX file modes')
     await using folder = await temporaryFolder()

@@ -59,7 +59,7 @@ describe('Watcher', () => {
     })
   })
 
-  it('reports each file under one path after the mode of its folder has changed', async function () {
+  it('reports no spurious paths after a chmod of a watched subfolder', async function () {
     requires(this, 'change events from subfolders')
     await using folder = await temporaryFolder()
     await folder.write('sub/a')
@@ -170,10 +170,10 @@ describe('Watcher', () => {
   })
 })
 
-describe('a watched folder that is deleted on Windows', () => {
+describe('FolderWatches on Windows', () => {
   afterEach(stopPretending)
 
-  it('is no longer watched, is reported once, and is watched again when it is recreated', () => {
+  it('closes the watch of a deleted folder, reports the deletion only once, and can watch the same path again', () => {
     const open = new Set<EventEmitter>()
     replaceBuiltin(fs, 'watch', () => {
       const watcher: EventEmitter = Object.assign(new EventEmitter(), { close: () => open.delete(watcher) })
