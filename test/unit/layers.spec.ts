@@ -293,7 +293,7 @@ describe('the source code', () => {
     assert.deepEqual(using(/child_process|node:cluster|\bexecve\b/), ['adapters/os/programs.ts'])
   })
 
-  it('lets the launchers in bin/, which cannot load programs.ts, spawn only Node from an absolute path', () => {
+  it('spawns no program from the launchers in bin/ except Node.js, and only by an absolute path', () => {
     const launcher = (name: string): string => readFileSync(join(SRC, '..', 'bin', name), 'utf8')
     assert.deepEqual(readdirSync(join(SRC, '..', 'bin')).sort(), [
       'icon.png',
@@ -321,7 +321,7 @@ describe('the source code', () => {
     )
   })
 
-  it('lets the node read time only through its clock, except to measure work and to yield', () => {
+  it('accesses real time and timers under src/node only in system-clock.ts and real-time.ts', () => {
     const realTime =
       /\b(set(Timeout|Interval)|performance\.|Date\.now|new Date\(\)|AbortSignal\.timeout|hrtime|system-clock)/
     assert.deepEqual(

@@ -20,7 +20,7 @@ const WITH_LIBRARY = { hasLibrary: true }
 
 describe('RemoteCatalogs', () => {
   describe('when it exchanges catalog heads (signed summaries) with neighbours', () => {
-    it('sends each head once, with its hop count, but not to its sender or its provider', async () => {
+    it("sends a head and its hop count to each neighbour once, skipping the head's sender and its provider", async () => {
       const { catalogue } = known()
       const { signed } = await publishAll(provider('ana'), NOW)
       catalogue.onHead(signed, 1, NEIGHBOUR, NOW)
@@ -50,7 +50,7 @@ describe('RemoteCatalogs', () => {
       ])
     })
 
-    it('sends a head to a legacy neighbour only once its pages are cached, and does not pull from a peer that only forwarded the head', async () => {
+    it("sends a head to a neighbour on an older protocol only after caching that catalog's pages", async () => {
       const { catalogue } = known()
       const ana = provider('ana')
       ana.change(entries(3, 'ana'), [])
@@ -75,7 +75,7 @@ describe('RemoteCatalogs', () => {
       assert.deepEqual([...catalogue.pendingPulls()][0]?.senders, [NEIGHBOUR])
     })
 
-    it('skips gossip mesh neighbours for a head that gossip already forwarded, until the head changes', async () => {
+    it("does not resend a head to neighbours that received it by gossip, but sends them the provider's next head", async () => {
       const { catalogue } = known()
       const ana = provider('ana')
       catalogue.onHead((await publishAll(ana, NOW)).signed, 1, NEIGHBOUR, NOW)
@@ -178,7 +178,7 @@ describe('RemoteCatalogs', () => {
         .headNotices(peer('bob'), version, NOW, WITH_LIBRARY)
         .heads.map(({ envelope }) => decodeHead(envelope.subarray(2 + (envelope[1] as number))).nickname)
 
-    it('sends them only to neighbours that support the library protocol, and resends the head once the pages are cached', async () => {
+    it('sends a head-only message only to neighbours that support the library protocol, and resends the head after caching the pages', async () => {
       const { catalogue } = known()
       const ana = await publishedProvider('ana', 3)
       const { envelope } = ana.currentHead as SignedHead
@@ -192,7 +192,7 @@ describe('RemoteCatalogs', () => {
       ])
     })
 
-    it('pulls no pages from their sender, and notifies that sender once the pages are cached', async () => {
+    it('pulls no pages from the sender of a head-only message, and notifies that sender after caching the pages from another peer', async () => {
       const { catalogue } = known()
       const ana = await publishedProvider('ana', 3)
       catalogue.onHead(ana.currentHead as SignedHead, 1, NEIGHBOUR, NOW, true)
@@ -204,7 +204,7 @@ describe('RemoteCatalogs', () => {
       assert.equal(catalogue.headNotices(NEIGHBOUR, 0, NOW, WITH_LIBRARY).heads.length, 1)
     })
 
-    it('does not treat an announcement without a delta as head-only if its forwarder has advertised the pages', async () => {
+    it('still pulls pages from a neighbour that advertised them and then forwards a gossip announcement without a delta', async () => {
       const { catalogue } = known()
       const ana = provider('ana')
       ana.change(entries(3), [])
@@ -214,7 +214,7 @@ describe('RemoteCatalogs', () => {
       assert.deepEqual(wantedOf(catalogue), [peer('ana')])
     })
 
-    it('forwards them beyond the hop limit', async () => {
+    it('forwards a head-only message even if it has reached the hop limit', async () => {
       const { catalogue } = known()
       const { envelope, head } = (await publishedProvider('ana', 3)).currentHead as SignedHead
       catalogue.onHead({ envelope, head }, MAX_HEAD_HOPS, NEIGHBOUR, NOW, true)
@@ -223,7 +223,7 @@ describe('RemoteCatalogs', () => {
       ])
     })
 
-    it('sends one for a provider whose catalog was evicted', async () => {
+    it('sends a head-only message for a provider whose catalog it has evicted from the cache', async () => {
       const { catalogue } = known({ maxEntries: 5 })
       const [far, near] = [await publishedProvider('far', 3), await publishedProvider('near', 3)]
       catalogue.onHead(far.currentHead as SignedHead, 2, NEIGHBOUR, NOW)
@@ -241,7 +241,7 @@ describe('RemoteCatalogs', () => {
       )
     })
 
-    it('sends them to a reconnected neighbour, even if that neighbour previously advertised the pages', async () => {
+    it('sends a head-only message to a reconnected neighbour, even if that neighbour previously advertised the pages', async () => {
       const { catalogue } = known({ maxProviderEntries: 2 })
       catalogue.onHead((await publishedProvider('ana', 3)).currentHead as SignedHead, 1, peer('bob'), NOW)
       assert.deepEqual(sentNicknames(catalogue), [])
@@ -249,7 +249,7 @@ describe('RemoteCatalogs', () => {
       assert.deepEqual(sentNicknames(catalogue), ['ana'])
     })
 
-    it('chooses which to forward by file count, round-robin across senders, and chooses again when a slot is freed', async () => {
+    it("fills its limited forwarding slots with the heads of each sender's largest catalogs in turn, and refills a freed slot", async () => {
       const { catalogue } = known({ maxUncachedHeads: 3 })
       for (const [name, files, sender] of [
         ['a', 7, 'liar'],
@@ -270,7 +270,7 @@ describe('RemoteCatalogs', () => {
       assert.deepEqual(sentNicknames(catalogue, version), ['a'])
     })
 
-    it('forwards the empty heads of departing providers only if they displace no provider with files', async () => {
+    it("stops forwarding a departed provider's empty head when a provider with files needs the forwarding slot", async () => {
       const { catalogue } = known({ maxUncachedHeads: 2 })
       const receiveHead = async (name: string, files: number, sender: string) =>
         catalogue.onHead(

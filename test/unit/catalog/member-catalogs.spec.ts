@@ -62,7 +62,7 @@ function keeper(init: Partial<MemberCatalogsInit> = {}) {
 }
 
 describe('MemberCatalogs, which stores the catalogs of offline members', () => {
-  it('shows only pages of the newest catalog that it has received, in any arrival order and across restarts @slow', async () => {
+  it("exposes only the pages of a member's newest catalog, whatever order the catalogs arrive in, and even after a restart @slow", async () => {
     const lists = await Promise.all(
       [300, 520, 290, 0].map((count, i) => listOf(ANA, entries(count), NOW + 10 * i))
     )

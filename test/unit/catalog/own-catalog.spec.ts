@@ -12,7 +12,7 @@ function own(lastSeq = 0) {
 }
 
 describe('OwnCatalog, which publishes catalog pages and their signed summary (head),', () => {
-  it('counts its folders', async () => {
+  it('states the number of shared folders in the head', async () => {
     const { catalogue } = own()
     catalogue.change([entry('kept', { mime: 'inode/directory' }), entry('kept/a')], [])
     assert.equal((await publishAll(catalogue, NOW)).signed.head.folders, 1)

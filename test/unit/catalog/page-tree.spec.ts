@@ -50,7 +50,7 @@ describe('PageTree, which splits a catalog into pages,', () => {
     })
   }
 
-  it('splits a page by its paths when all cids are the same @slow', () => {
+  it('splits an oversized page by entry path when all entries have the same cid @slow', () => {
     const all = entries(300).map(e => ({ ...e, cid: cidOf('one') }))
     const tree = treeOf(all)
     assert.deepEqual(tree.hashes(), pagesBySpec(all))
@@ -67,7 +67,7 @@ describe('PageTree, which splits a catalog into pages,', () => {
     assert.deepEqual(tree.hashes(), pagesBySpec(all.slice(1)))
   })
 
-  it('touches one page for one change', () => {
+  it('replaces only one page when one entry is added', () => {
     const tree = treeOf(entries(2_000))
     const change = tree.apply(keyedChanges([entry('new')], []))
     assert.deepEqual([change.put.length, change.dropped.length], [1, 1])
@@ -127,7 +127,7 @@ describe('PageTree, which splits a catalog into pages,', () => {
     )
   })
 
-  it('counts the pages that a change would read', () => {
+  it('predicts how many pages a batch of additions or removals would affect', () => {
     const all = entries(2_000)
     const tree = treeOf(all)
     assert.equal(tree.pagesTouchedBy(keyedChanges(all, [])), tree.hashes().length)

@@ -12,13 +12,13 @@ describe('rank', () => {
 
   const cases: Array<{ name: string; text: string; best: string; other: string }> = [
     {
-      name: 'a match in the name before one in the path',
+      name: 'a match in the file name before a match in a folder name',
       text: 'beach',
       best: 'x/beach 1.jpg',
       other: 'beach 2/x 1.jpg'
     },
     {
-      name: 'a name with all words before a name with only some',
+      name: 'a name that contains all query words before a name that lacks a query word',
       text: 'red sea',
       best: 'a/b red sea.txt',
       other: 'red/sea.txt'
@@ -29,7 +29,7 @@ describe('rank', () => {
       best: 'red sea a b.txt',
       other: 'sea red.txt'
     },
-    { name: 'a shorter name before a longer', text: 'sea', best: 'x/sea.txt', other: 'sea of red.txt' },
+    { name: 'a shorter matching name before a longer matching name', text: 'sea', best: 'x/sea.txt', other: 'sea of red.txt' },
     {
       name: 'a shorter name first, even if its words split into more parts',
       text: 'sea',
@@ -55,19 +55,19 @@ describe('rank', () => {
       other: 'red sea 2.jpg'
     },
     {
-      name: 'words in order in a folder before scattered ones in a name',
+      name: 'a file whose folder name has the query words in order before a file whose own name has them out of order',
       text: 'red sea',
       best: 'the red sea in 1999/z.jpg',
       other: 'sea red.jpg'
     },
     {
-      name: 'a title after its track number before a longer name',
+      name: 'an exact song title with a track number prefix before a name with an extra word',
       text: 'red sea',
       best: 'z/1-03 Red Sea.mp3',
       other: 'red sea b.mp3'
     },
     {
-      name: 'complete names before partial names',
+      name: 'a file whose folder name and title consist of the query words before a name with additional words',
       text: 'cure love song',
       best: 'z/Cure/07 Love Song.mp3',
       other: 'cure for a song of love.mp3'

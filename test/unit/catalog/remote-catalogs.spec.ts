@@ -58,7 +58,7 @@ describe('RemoteCatalogs, which caches the catalog pages and signed summaries (h
     assert.deepEqual(catalogue.pageList(peer('ana')), ana.pageList())
   })
 
-  it('applies a delta whose head was pushed before it', async () => {
+  it('applies a catalog delta even if the provider has already sent the resulting head', async () => {
     const { store, catalogue } = known()
     const ana = await publishedProvider('ana', 3)
     catalogue.onHead(ana.currentHead as PublishedHead['signed'], 0, peer('ana'), NOW)
@@ -185,7 +185,7 @@ describe('RemoteCatalogs, which caches the catalog pages and signed summaries (h
     assert.deepEqual([store.count(), catalogue.isComplete()], [600, true])
   })
 
-  describe('refuses', () => {
+  describe('when it validates received heads and pages', () => {
     const cases: Array<{
       name: string
       reason: string
@@ -194,16 +194,16 @@ describe('RemoteCatalogs, which caches the catalog pages and signed summaries (h
       self?: string
       ttlS?: number
     }> = [
-      { name: 'its own head', reason: 'own', self: 'self' },
-      { name: 'a head dated in the future', reason: 'future-seq', seq: NOW + MAX_CLOCK_AHEAD_MS + 1 },
-      { name: 'a head with a TTL of zero', reason: 'bad-ttl', ttlS: 0 },
+      { name: "refuses this node's own head", reason: 'own', self: 'self' },
+      { name: 'refuses a head dated in the future', reason: 'future-seq', seq: NOW + MAX_CLOCK_AHEAD_MS + 1 },
+      { name: 'refuses a head with a TTL of zero', reason: 'bad-ttl', ttlS: 0 },
       {
-        name: 'a forwarded head that is implausibly old',
+        name: 'refuses a forwarded head that is implausibly old',
         reason: 'too-old',
         hops: 1,
         seq: NOW - 8 * DAY_MS
       },
-      { name: 'a head beyond the hop limit', reason: 'too-far', hops: MAX_HEAD_HOPS }
+      { name: 'refuses a head that has reached the hop limit', reason: 'too-far', hops: MAX_HEAD_HOPS }
     ]
     for (const { name, reason, hops = 0, seq = NOW, self = 'ana', ttlS = TTL_S } of cases) {
       it(name, async () => {
@@ -214,14 +214,14 @@ describe('RemoteCatalogs, which caches the catalog pages and signed summaries (h
       })
     }
 
-    it("an old head only if it is forwarded, because the provider's own clock may be wrong", async () => {
+    it('accepts an implausibly old head directly from its provider, whose clock may be wrong', async () => {
       const { catalogue } = known()
       const { signed } = await publishAll(provider('ana'), NOW - 8 * DAY_MS)
       assert.equal(catalogue.onHead(signed, 0, peer('ana'), NOW).kind, 'learned')
       assert.equal(catalogue.onHead(signed, 1, NEIGHBOUR, NOW).kind, 'known')
     })
 
-    it('a different head with the same sequence number', async () => {
+    it('refuses a head that differs from the cached head but has the same sequence number', async () => {
       const { catalogue } = known()
       const ana = provider('ana')
       const other = provider('ana')
@@ -231,7 +231,7 @@ describe('RemoteCatalogs, which caches the catalog pages and signed summaries (h
       assert.deepEqual(verdict, { kind: 'refused', reason: 'old-seq' })
     })
 
-    it('to let one neighbour fill more than a quarter of the provider table', async () => {
+    it('refuses further providers from a neighbour that has filled a quarter of the provider table', async () => {
       const { catalogue } = known({ maxHeads: 8 })
       const reasons: string[] = []
       for (const name of ['a', 'b', 'c']) {
@@ -241,7 +241,7 @@ describe('RemoteCatalogs, which caches the catalog pages and signed summaries (h
       assert.deepEqual(reasons, ['learned', 'learned', 'teller-share'])
     })
 
-    it('a distant provider when the provider table is full, but lets a provider fewer hops away replace the farthest', async () => {
+    it('admits a provider to a full provider table only by evicting a provider that is more hops away', async () => {
       const { catalogue } = known({ maxHeads: 4 })
       const receiveHead = async (name: string, hops: number) =>
         catalogue.onHead((await publishAll(provider(name), NOW)).signed, hops, peer(`teller of ${name}`), NOW)
@@ -252,7 +252,7 @@ describe('RemoteCatalogs, which caches the catalog pages and signed summaries (h
       assert.deepEqual([catalogue.head(peer('d')), catalogue.stats().heads], [undefined, 4])
     })
 
-    it('a page list that does not match the head, and unrequested pages', async () => {
+    it("rejects unrequested pages, and page lists that do not match the provider's head", async () => {
       const { store, catalogue } = known()
       const ana = await publishedProvider('ana', 3)
       const [hash] = ana.pageList()?.hashes ?? []

@@ -56,7 +56,7 @@ describe('RemotePageCache', () => {
     assert.deepEqual([pages.providersToPull(), pages.isComplete(ANA)], [[], false])
   })
 
-  it('retains the last complete page set until the next is complete, and serves neither meanwhile', () => {
+  it("retains a provider's old entries until all pages of the new catalog arrive, and serves no page list meanwhile", () => {
     const { store, pages } = foreign()
     const [old, first, second] = [entries(1, 'old'), entries(2, 'first'), entries(3, 'second')]
     deliver(pages, headOf('ana', 1, [old]), [old])

@@ -51,7 +51,7 @@ describe('Search suggestions', () => {
     assert.deepEqual(suggestionsFrom(parseQuery('beetles', 0), [entry('run this; rm -r.sh')], 0), [])
   })
 
-  it('look up exactly the words at edit distance 1', () => {
+  it('use as spelling variants exactly the words that are one edit away from the query word', () => {
     const word = fc.string({ unit: fc.constantFrom('a', 'b', 'c'), minLength: 3, maxLength: 5 })
     fc.assert(
       fc.property(word, word, (a, b) => spellingVariantsOf(a).includes(b) === (editDistance(a, b, 1) === 1))

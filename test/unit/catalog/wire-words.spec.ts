@@ -11,26 +11,26 @@ describe('protocolTokensOf', () => {
     },
     { name: 'folds accents', text: 'Ärger À la CRÈME', words: ['arger', 'a', 'la', 'creme'] },
     {
-      name: 'gives decomposed and composed letters the same word',
+      name: 'returns the same token for composed and decomposed Unicode letters',
       text: 'cafe\u0301 café',
       words: ['cafe', 'cafe']
     },
     {
-      name: 'folds letters that do not decompose',
+      name: 'converts letters such as ß, Ł and Ø to ASCII',
       text: 'Straße Łódź Ørsted',
       words: ['strasse', 'lodz', 'orsted']
     },
     { name: 'folds a dotted capital I', text: 'İZMİR', words: ['izmir'] },
-    { name: 'gives both small sigmas the same word', text: 'ΟΔΟΣ οδοσ', words: ['οδοσ', 'οδοσ'] },
+    { name: 'returns the same token for both lowercase forms of the Greek sigma', text: 'ΟΔΟΣ οδοσ', words: ['οδοσ', 'οδοσ'] },
     { name: 'normalises full-width letters and ligatures', text: 'ＡＢＣ ﬁle', words: ['abc', 'file'] },
     { name: 'splits Chinese into bigrams', text: '東京大学', words: ['東京', '京大', '大学'] },
     { name: 'keeps a single Chinese character', text: '猫.jpg', words: ['猫', 'jpg'] },
     { name: 'keeps voicing marks of kana', text: 'ガンダム', words: ['ガン', 'ンダ', 'ダム'] },
-    { name: 'gives half-width kana the words of full-width kana', text: 'ｶﾞﾝ', words: ['ガン'] },
+    { name: 'returns the same tokens for half-width and full-width kana', text: 'ｶﾞﾝ', words: ['ガン'] },
     { name: 'splits Hangul into syllable bigrams', text: '한국어', words: ['한국', '국어'] },
     { name: 'separates Chinese from Latin script', text: '東京tower2', words: ['東京', 'tower2'] },
     { name: 'keeps vowel signs of Hindi', text: 'हिन्दी गीत', words: ['हिन्दी', 'गीत'] },
-    { name: 'folds the points of Hebrew and Arabic', text: 'שָׁלוֹם كِتَاب', words: ['שלום', 'كتاب'] },
+    { name: 'strips vowel marks from Hebrew and Arabic', text: 'שָׁלוֹם كِتَاب', words: ['שלום', 'كتاب'] },
     { name: 'finds no words in punctuation', text: ' -_./!? ', words: [] }
   ]
   for (const { name, text, words } of cases) {

@@ -103,7 +103,7 @@ describe('a query', () => {
     }
   ]
   for (const { script, name, found, missed = [] } of names) {
-    it(`finds the words of a name: ${script}`, () => {
+    it(`matches a file name by the words in that name: ${script}`, () => {
       assert.deepEqual(
         [...found, ...missed].filter(query => finds(query, name)),
         found
@@ -138,7 +138,7 @@ describe('a query', () => {
     assert.deepEqual(wordsOf(hash), [hash])
   })
 
-  it('matches a name by each word that other nodes extract from it', () => {
+  it('matches a file name if the query is any token that the wire protocol extracts from that name', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'grapheme', maxLength: 20 }), name => {
         for (const word of protocolTokensOf(name)) {

@@ -143,7 +143,7 @@ describe('a config file', () => {
     assert.equal(expanded.row('downloads')?.[0], join(folder, 'got'))
   })
 
-  it('gives each port its own data and downloads folders', async () => {
+  it('selects default data and downloads folders whose names end in the configured port number', async () => {
     assert.match(String((await show('.config', 'port = 5001')).row('downloads')?.[0]), /p2pnode-5001$/)
     const dataOf = async (text: string) => (await show('.config', text)).row('data')?.[0]
     assert.equal(await dataOf('port = 5001'), `${await dataOf('')}-5001`)
@@ -193,7 +193,7 @@ describe('a config file', () => {
     })
   }
 
-  it('must exist', async () => {
+  it('makes the CLI exit with 2 if the file named by --config does not exist', async () => {
     const context = aProcessContext()
     assert.equal(await run(['--config', join(folder, 'none.yaml'), 'status'], context), 2)
     assert.match(context.printed.err, /none.yaml cannot be read/)

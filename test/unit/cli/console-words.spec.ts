@@ -107,7 +107,7 @@ describe('a console input line', () => {
   })
 })
 
-describe('the languages of the console', () => {
+describe('console localisation', () => {
   const locales: [Record<string, string>, string][] = [
     [{}, 'en'],
     [{ LANG: 'es_AR.UTF-8' }, 'es'],
@@ -120,17 +120,17 @@ describe('the languages of the console', () => {
     [{ LANG: 'es_ES.UTF-8', P2PNODE_LANG: 'en' }, 'en']
   ]
   for (const [env, language] of locales) {
-    it(`resolve to ${language} for the environment ${JSON.stringify(env)}`, () =>
+    it(`selects ${language} for the environment ${JSON.stringify(env)}`, () =>
       assert.equal(languageOf(undefined, env), language))
   }
 
-  it('prefer --lang to the locale, and refuse unsupported languages', () => {
+  it('prefers --lang to the locale, and refuses unsupported languages', () => {
     assert.equal(languageOf('en', { LC_ALL: 'es_ES' }), 'en')
     assert.throws(() => languageOf('fr', {}), /--lang must be one of en, es, got "fr"/)
     assert.throws(() => languageOf(undefined, { P2PNODE_LANG: 'fr' }), /P2PNODE_LANG/)
   })
 
-  it('have a Spanish translation for every string tagged with `t`, and no unused translations', () => {
+  it('has a Spanish translation for every string tagged with `t`, and no unused translations', () => {
     const sources = readdirSync(CLI, { recursive: true, encoding: 'utf8' })
       .filter(path => path.endsWith('.ts') && !path.endsWith('spanish.ts'))
       .map(path => readFileSync(join(CLI, path), 'utf8'))
@@ -146,7 +146,7 @@ describe('the languages of the console', () => {
     }
   })
 
-  it('apply only within the async context of inLanguage', async () => {
+  it('applies the language passed to inLanguage only within the async context of that call', async () => {
     const later = inLanguage('es', async () => {
       await Promise.resolve()
       return t`${1} of ${2}`
@@ -155,7 +155,7 @@ describe('the languages of the console', () => {
     assert.equal(await later, '1 de 2')
   })
 
-  it('map no word to two commands', () => {
+  it('never uses one word for two different commands, even across languages', () => {
     const meanings = new Map<string, string>()
     for (const language of LANGUAGES) {
       for (const id of COMMANDS) {
@@ -168,7 +168,7 @@ describe('the languages of the console', () => {
     }
   })
 
-  it('each have a menu that fits a terminal of 80 columns and 24 lines', () => {
+  it('fits the menu of each language into a terminal of 80 columns and 24 lines', () => {
     for (const language of LANGUAGES) {
       const lines = menuText(language).split('\n')
       assert.equal(lines.length, COMMANDS.length)

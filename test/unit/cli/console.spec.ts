@@ -114,7 +114,7 @@ describe('p2pnode console', () => {
     assert.deepEqual(node.calls[1], ['scan', 's1'])
   })
 
-  it('lists the failed connections of an incomplete aggregate', async () => {
+  it('lists the peer connections that failed when a network-wide sum is incomplete', async () => {
     assert.match((await runPiped(['sum broken'])).err, /incomplete: 1 link failed\n {2}gone: 12D3/)
     const { err } = await runPiped(['suma broken'], ['--lang', 'es'])
     assert.match(err, /incompleto: 1 enlace con fallos\n {2}se fue: 12D3\w+, a quien preguntó 12D3/)
@@ -126,14 +126,14 @@ describe('p2pnode console', () => {
     assert.equal((await runPiped(['media'], ['--lang', 'es'])).out, 'ninguno\n')
   })
 
-  it('accepts the CLI commands as well', async () => {
+  it('runs ordinary CLI commands, with or without the "p2pnode" prefix', async () => {
     const { out, err } = await runPiped(['value add 5 --as rain', 'p2pnode id', 'help sum', 'doctor --json'])
     assert.match(out, /^NAME {2}VALUE\nrain {6}5\nname +ana~\w{4}\nid +12D3\w+\n/)
     assert.match(out, /Usage: p2pnode sum .*[\s\S]*\{"checks":\[/)
     assert.match(err, /"quit" to exit\.\np2pnode> $/)
   })
 
-  it('does not prompt for confirmation, and suggests --yes instead', async () => {
+  it('suggests --yes instead of prompting for confirmation when the user shares the home folder', async () => {
     const terminal = startInteractive()
     await terminal.says(/p2pnode> $/)
     terminal.type('share ~\n')
@@ -250,7 +250,7 @@ describe('p2pnode console', () => {
     assert.equal(await terminal.ended, 0)
   })
 
-  it('queues a command that is typed while it waits for a download', async () => {
+  it('runs commands typed during a foreground download after that download finishes', async () => {
     const arrives = Promise.withResolvers<void>()
     node.get = async function* () {
       yield { type: 'progress', ...aDownload() }

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { CID, PEER } from '../../support/api-samples.ts'
 import { type CliNode, startCliNode } from '../../support/cli-node.ts'
 
-describe('the CLI commands for teaching distributed systems', () => {
+describe('the CLI, in its commands for teaching distributed systems,', () => {
   let cli: CliNode
   let folder: string
 
@@ -19,7 +19,7 @@ describe('the CLI commands for teaching distributed systems', () => {
     await rm(folder, { recursive: true })
   })
 
-  it('print the DHT routing table, the closest peers, providers and the ring', async () => {
+  it("prints the DHT routing table, the peers closest to a key, the providers of a cid and the node's ring neighbours", async () => {
     for (const line of ['dht', 'dht table', 'dht closest summer', `dht providers ${CID}`]) {
       const { code, out } = await cli.command(line)
       assert.equal(code, 0, line)
@@ -29,7 +29,7 @@ describe('the CLI commands for teaching distributed systems', () => {
     assert.equal(JSON.parse((await cli.command('ring --json')).out).successor.peerId, PEER)
   })
 
-  it('store values from a file, and refuse ambiguous formats', async () => {
+  it('stores the numbers in a file with `value add --file`, and refuses ambiguous formats such as decimal commas', async () => {
     const cases: [string, string[]][] = [
       ['12\n-3.5\r\n\n7\n', ['12', '-3.5', '7']],
       ['12-7-30', ['12', '7', '30']],
@@ -71,7 +71,7 @@ describe('the CLI commands for teaching distributed systems', () => {
     }
   })
 
-  it('store 10,000 values from one file', async () => {
+  it('stores 10,000 numbers from one file', async () => {
     const path = join(folder, 'numbers.txt')
     await writeFile(path, '1234567890\n'.repeat(10_000))
     assert.equal((await cli.command(`value add --file ${path}`)).code, 0)

@@ -65,7 +65,7 @@ describe('the list of downloads', () => {
     assert.match((await cli.command('resume 01718189890e_WL2C')).out, /: queued at ana~zBHj, /)
   })
 
-  it('shows only ids that the other commands accept', async () => {
+  it('abbreviates a download id only if the prefix is unique, so that `pause`, `resume` and `cancel` accept it', async () => {
     await using cli = await startCliNode()
     const ids = ['aaaaaa000000_WL2C', 'bbbbbb000000_WL2C', 'bbbbbb111111_WL2C']
     cli.node.running = ids.map(id => aDownload({ id }))

@@ -57,7 +57,7 @@ describe('floodSvg', () => {
       assert.ok(svg.includes(`>${words}<`), words)
   })
 
-  it('routes lines between other nodes around the origin of the query', () => {
+  it('draws the lines between remote nodes so that they avoid the dot of the node that started the query', () => {
     const around = Array.from({ length: 6 }, (_, i) => `n${i}`)
     const visits = [
       visit('me', 'ann', 1),

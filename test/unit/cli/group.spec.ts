@@ -44,7 +44,7 @@ describe('the `group` command', () => {
     assert.deepEqual([code, out], [0, 'ana was already removed\n'])
   })
 
-  it("reports that a join replaced this node's invitation", async () => {
+  it("reports when `group join` has replaced this node's earlier invitation", async () => {
     await using again = await startCliNode()
     assert.doesNotMatch((await again.command('group join LINK')).err, /replaced/)
     const joined = { ...(await fakeGroup.join('')), replacedInvitation: true }
@@ -52,7 +52,7 @@ describe('the `group` command', () => {
     assert.match((await again.command('group join LINK')).err, /replaced this node's earlier invitation/)
   })
 
-  it('reports how many devices were seen with a removed invitation', async () => {
+  it("reports, when it removes a member, how many devices this node has seen using that member's invitation", async () => {
     await using again = await startCliNode()
     assert.match((await again.command('group remove ana')).err, /not seen any device with that invitation/)
     const devices = ['a', 'b'].map(peerId => ({ peerId, nickname: null, isConnected: false }))
@@ -61,7 +61,7 @@ describe('the `group` command', () => {
     assert.match((await again.command('group remove ana')).err, /seen 2 devices with that invitation/)
   })
 
-  it('reports how many members confirmed a removal, and files whose last replica was on the removed member', async () => {
+  it("reports how many members confirmed a member's removal, and names the files whose last replica the removed member stored", async () => {
     await using again = await startCliNode()
     const lastCopies = [{ cid: 'c', name: 'will.txt', hasOriginal: false }]
     const remove = async (label: string, { force = false }) => ({

@@ -8,7 +8,7 @@ import { aProcessContext } from '../../support/cli-context.ts'
 const cwd = resolve(PROGRAM_PATH, '../..')
 
 describe('a command suggested in CLI output', () => {
-  it('includes the program path and the data folder, except in a pipe', () => {
+  it('includes the program path and the data folder, unless it is printed to a piped stdout', () => {
     const context = aProcessContext({ cwd }, true)
     const out = new Output(context, { json: false, quiet: false, verbose: false, dataFolder: '/a b' })
     const [text, pasteable] = ['see: p2pnode shares\n', "see: bin/p2pnode --data '/a b' shares\n"]

@@ -19,7 +19,7 @@ describe('the command prefix returned by programInvocation', () => {
   const invocationOf = (cwd: string, path: string, env: Record<string, string> = {}) =>
     programInvocation({ env, cwd: join(home, cwd), platform: 'linux', home }, join(home, path))
 
-  it('is the path of a checkout, relative if it is under the current folder', function () {
+  it("is the program's path in a source checkout, written as a relative path if the program is under the current folder", function () {
     requires(this, 'POSIX paths')
     assert.equal(invocationOf('p2pnode', 'p2pnode/bin/p2pnode'), 'bin/p2pnode')
     assert.equal(invocationOf('p2pnode/bin', 'p2pnode/bin/p2pnode'), './p2pnode')
@@ -27,7 +27,7 @@ describe('the command prefix returned by programInvocation', () => {
     assert.equal(invocationOf('p2pnode', "p2pnode/ana's own/bin/p2pnode"), "'ana'\\''s own/bin/p2pnode'")
   })
 
-  it('is the bare name if it is on the PATH, except through node_modules/.bin', async function () {
+  it('is just "p2pnode" if the program is in a PATH folder other than node_modules/.bin', async function () {
     requires(this, 'symbolic links')
     for (const folder of ['usr/bin', 'checkout/node_modules/.bin']) {
       await mkdir(join(home, folder), { recursive: true })
@@ -47,7 +47,7 @@ describe('the command prefix returned by programInvocation', () => {
     assert.equal(invocationOf('elsewhere', program), join(home, program))
   })
 
-  it('names the package that npx fetched', async () => {
+  it('is "npx" followed by the package specifier if the program runs from the npx cache', async () => {
     const folder = join(home, '.npm/_npx/0123456789abcdef')
     await mkdir(folder, { recursive: true })
     await writeFile(join(folder, 'package.json'), '{"_npx":{"packages":["github:ana/p2pnode"]}}')

@@ -16,7 +16,7 @@ import { aProcessContext } from '../../support/cli-context.ts'
 import { requires } from '../../support/platform.ts'
 import { parsedPlist } from '../../support/plist.ts'
 
-describe('the LaunchAgent', function () {
+describe('the login service (a LaunchAgent on macOS)', function () {
   requires(this, 'POSIX paths')
   let home: string
   let args: string[]
@@ -133,7 +133,7 @@ describe('the LaunchAgent', function () {
       })
     })
 
-  it('stays off after the user disabled it, until it is turned on again', async () => {
+  it('stays disabled after a repair if the user disabled it, and can be enabled again explicitly', async () => {
     const service = await installFrom('moved')
     await launchctl('enable) touch on', `print-disabled) [ -e on ] || echo '"p2pnode" => disabled'`)
     await service.repair()
@@ -142,7 +142,7 @@ describe('the LaunchAgent', function () {
   })
 
   for (const code of [112, 125])
-    it(`can be removed without a desktop session, and advises a background start (code ${code})`, async () => {
+    it(`suggests "start --background", and can still be uninstalled, when there is no desktop session (launchctl exit code ${code})`, async () => {
       await launchctl(`*) exit ${code}`)
       const service = serviceOf()
       await service.install(args)
@@ -152,13 +152,13 @@ describe('the LaunchAgent', function () {
       assert.equal((await service.manager.state()).installed, false)
     })
 
-  it('reports a node that exits with 0 before it is ready', async () => {
+  it('reports a failed start if the node exits with 0 before becoming ready', async () => {
     await launchctl(...EXITS_IMMEDIATELY)
     await serviceOf().install(args)
     await assert.rejects(serviceOf().start(), /did not start; see its log/)
   })
 
-  it('starts a node for the desktop launcher without KeepAlive, and creates no login entry', async function () {
+  it('runs a node that the desktop launcher requests with KeepAlive off, and does not register that node to start at login', async function () {
     await launchctl(...EXITS_IMMEDIATELY)
     await startSessionAgent(contextOf(), args, async () => false)
     const agent = parsedPlist(this, join(home, 'loaded'))
@@ -209,14 +209,14 @@ describe('the LaunchAgent', function () {
       assert.equal(existsSync(path), false)
     })
 
-  it("passes the service's proxy variables to the launcher's node", async function () {
+  it('passes its stored proxy variables to a node that the desktop launcher starts', async function () {
     await launchctl(...EXITS_IMMEDIATELY)
     await new LoginService(contextOf(undefined, PROXY)).installAndEnable(args)
     await startSessionAgent(contextOf(), args, async () => false)
     assert.deepEqual(parsedPlist(this, join(home, 'loaded')).EnvironmentVariables, PROXY)
   })
 
-  it('avoids paths that Homebrew or Gatekeeper will remove', async () => {
+  it("prefers Homebrew's version-independent Node.js path, and refuses a program path in Gatekeeper's temporary folder", async () => {
     const [versioned, linked] = [
       join(home, 'Cellar/node@24/24.15.0_1/bin/node'),
       join(home, 'opt/node@24/bin/node')
@@ -241,7 +241,7 @@ describe('the LaunchAgent', function () {
 })
 
 describe('the desktop entry', () => {
-  it('quotes arguments, and then escapes the value', () => {
+  it('quotes each argument of its Exec line, and then escapes backslashes and newlines in the whole line', () => {
     const text = desktopEntry(['/opt/a b/node', '100% "$x" \\\nName=y'], '/opt/icon.png')
     assert.match(text, /^Icon=\/opt\/icon\.png\nTerminal=false$/m)
     assert.equal(/^Exec=(.*)$/m.exec(text)?.[1], String.raw`"/opt/a b/node" "100%% \\"\\$x\\" \\\\\nName=y"`)
@@ -256,7 +256,7 @@ describe('the Windows Run registry key', () => {
     assert.deepEqual([disabled, isDisabled(undefined)], [['03', '07'], false])
   })
 
-  it('quotes both paths, and refuses a command that Windows would ignore', () => {
+  it('quotes the Node.js path and the program path, and refuses a command that is too long for Windows to run', () => {
     assert.equal(
       runKeyCommand('C:\\a b\\node.exe', 'C:\\a b\\p'),
       '"C:\\a b\\node.exe" "C:\\a b\\p" service run'

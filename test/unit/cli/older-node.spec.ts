@@ -66,7 +66,7 @@ describe('when the running node has an older program version than the CLI', () =
     'search lake --all': 'the option "all"',
     'search lake --strategy index': 'the option "strategy" with this value'
   }))
-    it(`${line} sends nothing, and advises a restart`, async () => {
+    it(`"${line}" does not send its unsupported request, and advises restarting the node`, async () => {
       const { code, err } = await cli.command(line)
       assert.match(err, new RegExp(`older version that does not support ${lacking};.* restart --upgrade\n$`))
       assert.deepEqual([code, requests], [2, ['GET /openapi.json']])
@@ -92,7 +92,7 @@ describe('when the running node has an older program version than the CLI', () =
     assert.deepEqual([code, /^peers /m.test(out), /^reachable /m.test(out)], [0, true, false])
   })
 
-  it('`restart` replaces a node that cannot restart itself, but only with --yes', async () => {
+  it('`restart` requires --yes if the node has not recorded all the flags that it was started with', async () => {
     const { code, err } = await cli.command('restart')
     assert.equal(code, 2)
     assert.match(err, /does not record all its flags.*add --yes/)

@@ -17,7 +17,7 @@ describe('the `open` command', () => {
     assert.match(out, /^http:\/\/127\.0\.0\.1:\d+\/#[\w-]{22}\n$/)
   })
 
-  it('passes the browser a file that only its owner can read, instead of the URL', async function () {
+  it('passes the login URL to the browser inside an owner-only file, not as a command-line argument', async function () {
     requires(this, 'a POSIX shell')
     await using cli = await startCliNode()
     const folder = await mkdtemp(join(tmpdir(), 'p2pnode-open-'))
@@ -58,7 +58,7 @@ describe('the `open` command', () => {
     await assert.rejects(fetch(opened, { redirect: 'manual' }))
   })
 
-  it('refuses the login redirect to another local user', async function () {
+  it('responds with 403 when another local user requests the redirect to the login URL', async function () {
     requires(this, 'Linux')
     using redirect = await serveSameUserRedirect('http://127.0.0.1/#code', (process.getuid?.() ?? 0) + 1)
     const { status, headers } = await fetch(redirect.url, { redirect: 'manual' })

@@ -32,7 +32,7 @@ describe('commands for peers and the node', () => {
     ['help group invte', "unknown command 'invte'\n(Did you mean invite?)"],
     ['help ls', "unknown command 'ls'\n(Did you mean shares?)"]
   ] as const) {
-    it(`${line} names the invalid argument`, async () => {
+    it(`"${line}" exits with 2 and names the invalid argument`, async () => {
       const { code, err } = await cli.command(line)
       assert.equal(code, 2)
       assert.ok(err.startsWith(`p2pnode: ${message}\nhelp: p2pnode `), err)

@@ -6,10 +6,10 @@ import { startCliNode } from '../../support/cli-node.ts'
 const unreachedBootstrap = ['/ip4/11.1.0.1/tcp/4801']
 const LAN = `/ip4/192.168.1.20/tcp/4801/p2p/${PEER}`
 
-describe('the reachability warning of the link command', () => {
+describe('the reachability warning that the `link` command prints with a share link', () => {
   const cases: Array<[what: string, reach: Partial<Status['reach']>, addresses: string[], note: RegExp]> = [
     [
-      'reports a LAN-only link and suggests the next step',
+      'suggests `send --internet` if the link works only on the LAN',
       { advice: 'x' },
       [LAN],
       /only nodes on this LAN.*send --internet/

@@ -60,7 +60,7 @@ describe('the output of `start`', () => {
   })
 
   const joins: [what: string, given: Given, line: string[]][] = [
-    ['host and port', { addresses: [LAN] }, ['bin/p2pnode --bootstrap 192.168.1.20:4801', LAN_ONLY]],
+    ["the node's host and port", { addresses: [LAN] }, ['bin/p2pnode --bootstrap 192.168.1.20:4801', LAN_ONLY]],
     [
       'a public address for other networks',
       { addresses: [LAN, `/ip4/11.2.0.1/tcp/4801/p2p/${PEER}`] },
@@ -70,12 +70,12 @@ describe('the output of `start`', () => {
       ]
     ],
     [
-      'the public address of a server, not its bridge',
+      "a server's public address rather than its private address",
       { addresses: [`/ip4/11.2.0.1/tcp/4801/p2p/${PEER}`, LAN] },
       ['bin/p2pnode --bootstrap 11.2.0.1:4801']
     ],
     [
-      'both addresses of a dual-stack server',
+      'the IPv4 and IPv6 addresses of a dual-stack server',
       { addresses: [`/ip4/11.2.0.1/tcp/4801/p2p/${PEER}`, `/ip6/2a00::1/tcp/4801/p2p/${PEER}`] },
       [
         'bin/p2pnode --bootstrap 11.2.0.1:4801',
@@ -88,12 +88,12 @@ describe('the output of `start`', () => {
       ['bin/p2pnode --bootstrap 192.168.1.20:4801', LAN_ONLY]
     ],
     [
-      'the full multiaddr if it has no short form',
+      'the full multiaddr of an address that has no host:port form',
       { addresses: [`/ip6/fd00::1/tcp/4801/p2p/${PEER}`] },
       [`bin/p2pnode --bootstrap /ip6/fd00::1/tcp/4801/p2p/${PEER}`, LAN_ONLY]
     ],
     [
-      'unavailable without a listen address',
+      'the word "unavailable" if the node has no listen address',
       { addresses: [] },
       ['unavailable: the node is not listening on any address']
     ],
@@ -107,7 +107,7 @@ describe('the output of `start`', () => {
     ]
   ]
   for (const [what, given, lines] of joins) {
-    it(`shows how to join the node: ${what}`, () => assert.deepEqual(row('join it', given), lines))
+    it(`shows, in its instructions for connecting other nodes, ${what}`, () => assert.deepEqual(row('join it', given), lines))
   }
 
   it('shows how to stop the node with and without a terminal, and the log path', () => {

@@ -4,7 +4,7 @@ import { noSourceError } from '../../../src/node/api/errors.ts'
 import { startCliNode } from '../../support/cli-node.ts'
 import { FakeNode } from '../../support/fake-node.ts'
 
-describe('the reason of an error', () => {
+describe('the machine-readable `reason` field of an error', () => {
   it('appears in --json output, for an error response and for an error in the middle of a stream', async () => {
     const node = new FakeNode()
     const { search } = node

@@ -166,7 +166,7 @@ describe('rendering', () => {
     assert.match(logLine(bare, false), / error: disk\\u\{1b\} full\n$/)
   })
 
-  it('shows the cost of each search stage', () => {
+  it('shows the messages, bytes and time that each search stage used', () => {
     const stages = [
       { stage: 'flood', messages: 1_234, bytes: 2_048, hits: 1, elapsedMs: 40, nodes: 9 }
     ] as const
@@ -187,12 +187,12 @@ describe('rendering', () => {
       expect: ['flood       peers by hop: 1: 8, later hops: 53 (use --trace for per-hop counts)']
     },
     {
-      name: 'the peers at each hop, and the number with an unknown hop',
+      name: 'the number of peers at each hop count, and the number of peers whose hop count is unknown',
       report: { ...bare, stage: 'flood', peersByHop: [8, 21, 40], peersUntold: 1_500, visits: [] },
       expect: ['flood       peers by hop: 1: 8, 2: 21, 3: 40, hop unknown: 1,500']
     },
     {
-      name: 'locally dropped queries, and a note that there may be more',
+      name: 'the number of queries that this node dropped, and a note that other nodes may have dropped more',
       report: { ...bare, stage: 'flood', droppedCopies: { 'no-budget': 4, 'no-report': 1 }, truncated: true },
       expect: ['flood       copies dropped: 5 (no-budget 4, no-report 1), and possibly more at later hops']
     },
@@ -281,7 +281,7 @@ describe('rendering', () => {
       assert.ok(!shown.includes('\n') && !shown.includes('\x1b[31m'))
     })
 
-    it('keeps rate, time left and sources on a narrow terminal, and shortens the rest', async () => {
+    it('fits a narrow terminal by shortening the file name and omitting the bar, but shows the statistics in full', async () => {
       const sources = aDownload().sources
       const fields = {
         name: '映画'.repeat(40),
@@ -310,7 +310,7 @@ describe('rendering', () => {
       assert.ok(displayWidth(name) <= 24 && name.endsWith('…'), name)
     })
 
-    it('prints nothing without updates, and plain lines without a terminal', async () => {
+    it('prints nothing before the first progress update, and prints plain lines if the output is not a terminal', async () => {
       const silent = await openProgress(screen(true), progressText)
       silent.stop()
       assert.equal(shown, '')

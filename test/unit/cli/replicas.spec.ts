@@ -21,7 +21,7 @@ describe('the replication commands (put, replicas, leave)', () => {
     assert.equal((await cli.command('put a.txt --replicas 17')).code, 2)
   })
 
-  it('put --json prints progress events, then a `done` event', async () => {
+  it('`put --json` prints progress events, then a `done` event', async () => {
     const { code, out } = await cli.command('--json put a.txt')
     const types = out
       .trim()
@@ -30,7 +30,7 @@ describe('the replication commands (put, replicas, leave)', () => {
     assert.deepEqual([code, types], [0, ['progress', 'done']])
   })
 
-  it('replicas lists all replicated files, or the peers that store a given file', async () => {
+  it('`replicas` lists all replicated files, or the peers that store a given file', async () => {
     assert.match((await cli.command('replicas')).err, /p2pnode put PATH/)
     cli.node.replicas.stored = [
       aReplica({ state: 'short', wanted: 3 }),
@@ -43,14 +43,14 @@ describe('the replication commands (put, replicas, leave)', () => {
     assert.match(one.out, /a\.txt, yours: 1 of 3 copies, short\n.*\nbob~\w+ +here +.*not yet/)
   })
 
-  it('replicas --drop removes the given replicas, and exits with 2 if none match', async () => {
+  it('`replicas --drop` removes the given replicas, and exits with 2 if none match', async () => {
     cli.node.replicas.stored = [aReplica({ isOwn: false })]
     const dropped = await cli.command('replicas --drop all')
     assert.deepEqual([dropped.code, dropped.out], [0, 'dropped 1 file, 12 B\n'])
     assert.equal((await cli.command('replicas --drop none')).code, 2)
   })
 
-  it('leave refuses to stop a node whose files have no replica elsewhere, and suggests --now', async () => {
+  it('`leave` refuses to stop a node whose files have no replica elsewhere, and suggests --now', async () => {
     cli.node.replicas.stored = [aReplica({ state: 'short', copies: 0 })]
     const kept = await cli.command('leave')
     assert.equal(kept.code, 9)

@@ -28,13 +28,13 @@ describe('the CLI', () => {
     if (!IS_WINDOWS) assert.equal((await stat(join(data, 'api.json'))).mode & 0o777, 0o600)
   })
 
-  it('cat prints the bytes and nothing else', async () => {
+  it('`cat` prints the bytes and nothing else', async () => {
     node.readable.bytes = Uint8Array.from([0, 255, 10, 200])
     const { code, out, err } = await command('cat 1')
     assert.deepEqual([code, out, err], [0, '\x00\xff\n\xc8', ''])
   })
 
-  it('cat resumes after an interrupted stream, and fails if no more data arrives', async () => {
+  it('`cat` resumes after an interrupted stream, and fails if no more data arrives', async () => {
     const { bytes } = node.readable
     const asked: number[] = []
     const targets: string[] = []
@@ -70,7 +70,7 @@ describe('the CLI', () => {
     assert.equal((await command('cat 1')).code, 1)
   })
 
-  it('cat exits with 4 and empty stdout if the content has no source', async () => {
+  it('`cat` exits with 4 and empty stdout if the content has no source', async () => {
     const { code, out, err } = await command('cat bafknobody')
     assert.deepEqual([code, out], [4, ''])
     assert.match(err, /nobody has it/)
@@ -92,12 +92,12 @@ describe('the CLI', () => {
     assert.equal((await command('--json status')).objects()[0].peerId, PEER)
   })
 
-  it("status does not attribute this node's catalog entries to peers", async () => {
+  it("`status` states that its count of catalog entries includes this node's own entries", async () => {
     const { out } = await command('status')
     assert.match(out, /^catalogue +1 entry, from this node and 1 peer, complete$/m)
   })
 
-  it('get resolves --output against the current folder, and prints the resulting path', async () => {
+  it('`get` resolves --output against the current folder, and prints the resulting path', async () => {
     const { code, out } = await command(`get ${CID} -o music/ --on-exists skip --timeout 1m --sequential`)
     assert.equal(code, 0)
     assert.equal(out, `${resolve('/here/music')}${sep}\n`)
@@ -111,7 +111,7 @@ describe('the CLI', () => {
     assert.deepEqual(node.calls, [['get', asked]])
   })
 
-  it('get accepts a row number from the last search', async () => {
+  it('`get` accepts a row number from the last search', async () => {
     await command('get 3 --json')
     assert.deepEqual(node.calls, [['get', { target: '3' }]])
   })
@@ -122,7 +122,7 @@ describe('the CLI', () => {
     ['search refused --json', 2, 'bad-input']
   ]
   for (const [line, code, fault] of failures) {
-    it(`${line} exits with ${code}, and prints the error as the last object and on stderr`, async () => {
+    it(`"${line}" exits with ${code}, and prints a JSON error both at the end of stdout and on stderr`, async () => {
       const result = await command(line)
       assert.equal(result.code, code)
       assert.partialDeepStrictEqual(result.objects().at(-1), { type: 'error', code: fault })
@@ -177,7 +177,7 @@ describe('the CLI', () => {
     ['download', 'get'],
     ['quit', 'stop']
   ] as const) {
-    it(`responds to ${word} by suggesting ${meant}`, async () => {
+    it(`suggests "${meant}" for the unknown command "${word}"`, async () => {
       const { code, err } = await command(word)
       assert.equal(code, 2)
       assert.ok(err.includes(`'${word}'\n(Did you mean ${meant}?)\nhelp: p2pnode --help\n`), err)
@@ -188,7 +188,7 @@ describe('the CLI', () => {
     assert.match((await command('serch a')).err, /Did you mean search\?/)
   })
 
-  it('share continues if one of several paths cannot be shared', async () => {
+  it('`share` continues if one of several paths cannot be shared', async () => {
     const { code, objects, errors } = await command('share missing music --to lan --json')
     assert.equal(code, 9)
     assert.deepEqual(
@@ -199,7 +199,7 @@ describe('the CLI', () => {
     assert.equal((await command('share missing')).code, 2)
   })
 
-  it('unshare accepts an id or a relative path', async () => {
+  it('`unshare` accepts an id or a relative path', async () => {
     await command('share music')
     await command('unshare music')
     assert.deepEqual(node.calls.at(-1), ['unshare', resolve('/here/music')])
@@ -208,7 +208,7 @@ describe('the CLI', () => {
     assert.equal((await command('unshare s1')).code, 2)
   })
 
-  it('scan --json ends with a `done` event that lists the shares', async () => {
+  it('`scan --json` ends with a `done` event that lists the shares', async () => {
     assert.deepEqual((await command('scan --json')).objects(), [{ type: 'done', shares: [] }])
   })
 
@@ -220,24 +220,24 @@ describe('the CLI', () => {
     assert.equal((await command('cancel d9')).code, 2)
   })
 
-  it('downloads marks a restricted download', async () => {
+  it('`downloads` labels the download of a non-public file as "restricted"', async () => {
     node.running.push(aDownload({ state: 'done', restricted: true }))
     assert.match((await command('downloads')).out, /done, restricted/)
   })
 
-  it('peers prints each PeerId only once', async () => {
+  it('`peers` prints each PeerId only once', async () => {
     const { out } = await command('peers')
     assert.match(out, /lan .* to \/ip4\/192\.168\.1\.5\/tcp\/4801\n$/)
     assert.equal(out.split(PEER).length, 2)
   })
 
-  it('browse prints all entries as one list', async () => {
+  it("`browse --json` prints all of a peer's shared files in one JSON object", async () => {
     node.own = [anEntry(), anEntry({ name: 'b.txt', path: 'docs/b.txt' })]
     assert.deepEqual((await command(`browse ${PEER} --json`)).objects(), [{ entries: node.own }])
     assert.equal((await command('browse nobody')).code, 4)
   })
 
-  it('browse prints table rows as they arrive', async () => {
+  it('`browse` prints table rows as they arrive', async () => {
     const { promise: printed, resolve } = Promise.withResolvers<void>()
     node.browse = async function* () {
       yield anEntry({ path: 'docs/a.txt' })
@@ -259,7 +259,7 @@ describe('the CLI', () => {
     assert.deepEqual([code, err], [0, 'download one with: p2pnode get ROW\n'])
   })
 
-  it('browse fits each row on one terminal line, keeping its number and the end of its path', async () => {
+  it('`browse` fits each row on one terminal line, keeping its number and the end of its path', async () => {
     node.own = [anEntry({ path: `${'folder/'.repeat(20)}b.txt`, size: 1_500_000, modified: 0 })]
     let out = ''
     const write = (text: string | Uint8Array) => {
@@ -272,7 +272,7 @@ describe('the CLI', () => {
     assert.equal(row.length, 79)
   })
 
-  it('sends the terminal id with commands that list or use row numbers', async () => {
+  it('tells the node which terminal ran a command if that command prints or accepts result row numbers', async () => {
     const terminals: unknown[] = []
     const spy = new Proxy(node, {
       get: (target, method: keyof FakeNode) => {
@@ -292,7 +292,7 @@ describe('the CLI', () => {
     assert.deepEqual(terminals, ['tty-7', '', 'tty-7', '', 'tty-7', '', 'tty-7', ''])
   })
 
-  it('events prints events until the node ends the stream', async () => {
+  it('`events` prints events until the node ends the stream', async () => {
     node.eventLog = [{ type: 'neighbour:left', peerId: PEER, nickname: 'bob' }]
     const { objects } = await command('events --json')
     assert.deepEqual(objects(), [

@@ -16,7 +16,7 @@ describe('the CLI', () => {
 
   const command: CliNode['command'] = (...asked) => cli.command(...asked)
 
-  it('search --json prints hit events, then a `done` event', async () => {
+  it('`search --json` prints hit events, then a `done` event', async () => {
     const { code, objects } = await command([
       'search',
       'foo',
@@ -34,7 +34,7 @@ describe('the CLI', () => {
     assert.deepEqual(node.calls, [['search', { text: 'foo -bar "exact phrase"', limit: 3 }]])
   })
 
-  it('search prints a `done` event and exits with 3 if nothing is found', async () => {
+  it('`search` prints a `done` event and exits with 3 if nothing is found', async () => {
     node.hits = []
     const { code, objects } = await command('search nothing --json')
     assert.equal(code, 3)
@@ -44,7 +44,7 @@ describe('the CLI', () => {
     )
   })
 
-  it('search sorts hits by row number, but lists a hit last, without renumbering it, if all its providers deny having the file', async () => {
+  it('`search` moves a hit to the end of the list, with its row number unchanged, if all its providers deny having the file', async () => {
     node.hits = hitsToOrder()
     const lines = (await command('search a')).out.trimEnd().split('\n')
     const expected = [
@@ -61,14 +61,14 @@ describe('the CLI', () => {
     )
   })
 
-  it('search escapes control and bidirectional characters in names', async () => {
+  it('`search` escapes control and bidirectional characters in names', async () => {
     node.hits = [aHit({ name: 'a\x1b]0;x\u202e' })]
     const { out } = await command('search a --explain')
     assert.match(out, /a\\u\{1b\}\]0;x\\u\{202e\}/)
     assert.match(out, /STAGE/)
   })
 
-  it('search --explain --trace prints the peers per hop and the dropped hits and queries', async () => {
+  it('`search --explain --trace` prints how many peers the query reached at each hop, and how many hits and forwarded queries were dropped', async () => {
     const costs = { messages: 131, bytes: 4_096, hits: 0, elapsedMs: 40, nodes: 3, duplicates: 1 }
     node.networkStages = [
       {
@@ -91,7 +91,7 @@ describe('the CLI', () => {
     assert.deepEqual(objects().at(-1)?.stages.at(-1), node.networkStages[0])
   })
 
-  it('search warns about undecodable characters in the query', async () => {
+  it('`search` warns about undecodable characters in the query', async () => {
     assert.match(
       (await command(['search', Buffer.from('caf\xe9', 'latin1').toString()])).err,
       /\ufffd replaces characters/
@@ -99,7 +99,7 @@ describe('the CLI', () => {
     assert.doesNotMatch((await command('search café')).err, /replaces characters/)
   })
 
-  it('search warns that most nodes match whole words only, for a prefix query or an empty result', async () => {
+  it('`search` warns after a prefix query or an empty result if most nodes in the network match only whole words', async () => {
     const note = /^most nodes in this network match whole words only: type the complete words$/m
     node.doneOverrides = { wholeWordsOnly: true }
     assert.match((await command('search holid* -sea')).err, note)
@@ -112,7 +112,7 @@ describe('the CLI', () => {
     assert.doesNotMatch((await command('search holid*')).err, note)
   })
 
-  it('search ends with a one-line coverage summary', async () => {
+  it('`search` ends with one line that states how many files it searched and which peers were unreachable', async () => {
     const lastLine = async (line: string) => (await command(line)).err.trimEnd().split('\n').at(-1)
     assert.equal(await lastLine('search img'), 'searched all 1,204,511 files on 23 nodes')
     const peers = ['ben', 'eve', 'joe', 'kim'].map(nickname => ({ peerId: `12D3${nickname}1`, nickname }))
@@ -132,14 +132,14 @@ describe('the CLI', () => {
     )
   })
 
-  it('search reports when it covered only restricted files, or when the searched peer shares no public files', async () => {
+  it('`search` explains a total of zero public files: it searched only privately shared files, or the --from peer shares nothing publicly', async () => {
     node.doneOverrides = { coverage: { providers: 1, covered: 1, files: 0, filesCovered: 0 } }
     assert.match((await command('search img')).err, /searched all files that are shared with you\n$/)
     node.doneOverrides = { coverage: { providers: 0, covered: 0, files: 0, filesCovered: 0 } }
     assert.match((await command('search img --from ana')).err, /ana shares no public files\n$/)
   })
 
-  it('search passes --more, --all and --from to the node, and needs no query with --more', async () => {
+  it('`search` passes --more, --all and --from to the node, and needs no query with --more', async () => {
     await command('search --more')
     assert.match((await command('search img --from ana --all')).out, /^ {2}1 /)
     assert.deepEqual(node.calls, [
@@ -149,17 +149,17 @@ describe('the CLI', () => {
     assert.equal((await command('search')).code, 2)
   })
 
-  it('search notes that --ttl limits only a flood', async () => {
+  it('`search` notes that --ttl limits the hop count of results only with --strategy flood', async () => {
     assert.match((await command('search img --ttl 1')).err, /any distance.*--strategy flood/)
     assert.doesNotMatch((await command('search img --ttl 1 --strategy flood')).err, /any distance/)
   })
 
-  it('search warns that a prefix is too short', async () => {
+  it('`search` warns that a prefix is too short', async () => {
     assert.match((await command('search tr*')).err, /at least three letters/)
     assert.doesNotMatch((await command('search tra* ext:*.c')).err, /at least three letters/)
   })
 
-  it('search does not retry as a prefix query if the query was withheld from peers', async () => {
+  it('`search` suggests --network, and does not retry, if it found nothing and the node did not send the query to peers', async () => {
     node.hits = []
     node.doneOverrides = { gaps: [{ reason: 'withheld', count: 0, peers: [] }] }
     assert.match((await command('search banana-waffle')).err, /not sent to peers: add --network/)

@@ -59,12 +59,12 @@ describe('Search results on a terminal', () => {
     assert.match(linesOf(unreachable, { offline: new Set([ANA.peerId]) })[0] ?? '', /ana~aaaa \(offline\)$/)
   })
 
-  it('note when an offline peer has more files of a folder', () => {
+  it('mention that an offline peer has a more complete copy of a listed folder', () => {
     const row = { ...folderAt(1, 'Music/Meadow', []), offlineFiles: 14 }
     assert.equal(squeezed(linesOf([row]))[1], 'a more complete copy is offline: 14 files')
   })
 
-  it('are marked if they are restricted', () => {
+  it('label a non-public file as "restricted"', () => {
     assert.match(linesOf([fileAt(1, 'Notes/a.txt', { restricted: true })])[0] ?? '', /ana~aaaa +restricted$/)
   })
 

@@ -25,7 +25,7 @@ describe('the send command', () => {
     assert.match(err, /^photo\.jpg was received by bob~/m)
   })
 
-  it('suggests the same --bootstrap addresses for the receiver, except in JSON', async () => {
+  it("suggests that the receiver use the sender's --bootstrap addresses, but omits those addresses from the command in --json output", async () => {
     const line = 'send photo.jpg --bootstrap 127.0.0.1:4801 --bootstrap [::1]:4801'
     const command = `p2pnode get ${EXAMPLE_CODE}`
     const { out, err } = await cli.command(line, { platform: 'linux' })
@@ -48,7 +48,7 @@ describe('the send command', () => {
     assert.equal(err, '')
   })
 
-  it('lists skipped files even with --quiet, and reports a browser transfer as "sent"', async () => {
+  it('lists skipped files even with --quiet, and reports a transfer to a browser as "sent" rather than "arrived"', async () => {
     const errors = [{ path: 'app/link', message: 'a broken link' }]
     const { send } = cli.node
     cli.node.send = async function* (request, options) {
@@ -87,7 +87,7 @@ describe('the send command', () => {
     )
   })
 
-  it('exits with 0 when interrupted with --keep, and with 130 otherwise', async () => {
+  it('exits on an interrupt with 0 if --keep was given, and with 130 if it was not', async () => {
     cli.node.endless = true
     for (const [line, expected] of [
       ['send photo.jpg --keep', EXIT_CODES.done],

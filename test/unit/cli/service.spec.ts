@@ -46,7 +46,7 @@ describe('the service command', function () {
     assert.deepEqual(entryWith(folder), { program: undefined, node: undefined, args })
   })
 
-  it('limits the young generation of the heap', () => {
+  it("writes a systemd unit that limits V8's young generation with --max-semi-space-size", () => {
     assert.match(
       unitText(aProcessContext(), [], '/node'),
       /^Environment=NODE_OPTIONS=--max-semi-space-size=8$/m

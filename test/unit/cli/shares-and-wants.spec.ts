@@ -21,7 +21,7 @@ describe('commands for shares and saved searches', () => {
 
   const command: CliNode['command'] = (...polls) => cli.command(...polls)
 
-  it('share --to sets the audience of a share', async () => {
+  it('`share --to` sets the audience of a share', async () => {
     const other = PEER.replace('Sah', 'Tah')
     for (const [flags, to] of [
       ['--to lan', 'lan'],
@@ -38,7 +38,7 @@ describe('commands for shares and saved searches', () => {
     assert.deepEqual([mixed.code, mixed.err], [2, 'p2pnode: --to lan cannot be combined with another --to\n'])
   })
 
-  it('share reports on stderr how many files it skipped, and how to list them', async () => {
+  it('`share` reports on stderr how many files it skipped, and how to list them', async () => {
     for (const line of ['share /music', 'share /music --wait']) {
       const { code, out, err } = await command(line)
       assert.equal(code, 0)
@@ -52,7 +52,7 @@ describe('commands for shares and saved searches', () => {
     assert.doesNotMatch((await command('share /music')).err, /left out/)
   })
 
-  it('share --to accepts the nickname of a connected peer', async () => {
+  it('`share --to` accepts the nickname of a connected peer', async () => {
     const [id, twin] = [PEER, PEER.replace(/.{4}$/, '5wkM')]
     node.contacts = [id, twin].map(peerId => aPeer({ peerId, nickname: 'bob' }))
     assert.equal((await command('share /music --to bob~5wkM --json')).code, 0)
@@ -63,7 +63,7 @@ describe('commands for shares and saved searches', () => {
     assert.match(either.err, /several peers are called bob; choose one: bob~zBHj, bob~5wkM/)
   })
 
-  it('share shares nothing if a nonexistent path looks like an audience given without --to', async () => {
+  it('`share` shares nothing and suggests --to if an argument is not an existing path but looks like a recipient, such as "lan"', async () => {
     node.contacts = [aPeer({ peerId: PEER, nickname: 'ben' })]
     for (const rest of ['lan', 'all', 'to carl', 'ben', 'ben~zBHj', PEER]) {
       const { code, err } = await command(`share ${data} ${rest}`)
@@ -74,7 +74,7 @@ describe('commands for shares and saved searches', () => {
     assert.equal((await command('share /music lan', { cwd: data })).code, 0)
   })
 
-  it('share and put warn about explicitly given credentials files', async () => {
+  it('`share` and `put` warn if a path argument looks like a credentials file, such as .env', async () => {
     await mkdir(join(data, '.aws'))
     for (const name of ['.env', '.aws/config']) await writeFile(join(data, name), 'x')
     for (const name of ['.env', '.aws', '.aws/config'])
@@ -85,13 +85,13 @@ describe('commands for shares and saved searches', () => {
     )
   })
 
-  it('lan trust any is refused, with a hint to use --trust-lan any', async () => {
+  it('`lan trust any` is refused, with a hint to use --trust-lan any', async () => {
     const { code, err } = await command('lan trust any')
     assert.equal(code, 2)
     assert.match(err, /to trust every network, start the node with --trust-lan any/)
   })
 
-  it('unshare accepts several paths, and continues after a path that is not shared', async () => {
+  it('`unshare` accepts several paths, and continues after a path that is not shared', async () => {
     const [music, films] = [resolve('/music'), resolve('/films')]
     await node.share(music)
     await node.share(films)
@@ -99,7 +99,7 @@ describe('commands for shares and saved searches', () => {
     assert.deepEqual([code, out], [9, `no longer shared: ${music}\nno longer shared: ${films}\n`])
   })
 
-  it('unshare warns of another shared folder with the given name', async () => {
+  it('`unshare NAME` warns if another folder with that name is still shared', async () => {
     Object.assign(await node.share(resolve('/other/music')), { name: 'music (2)' })
     Object.assign(await node.share(resolve('/here/music')), { name: 'music' })
     assert.match(
@@ -109,14 +109,14 @@ describe('commands for shares and saved searches', () => {
     assert.equal((await command('unshare /other/music')).err, '')
   })
 
-  it('shares suggests share --moved for a share whose path is missing', async () => {
+  it('`shares` suggests share --moved for a share whose path is missing', async () => {
     const share = await node.share(resolve('/music'))
     assert.doesNotMatch((await command('shares')).out, /--moved/)
     share.errors = [{ path: '', message: 'it does not exist', reason: 'path-missing' }]
     assert.match((await command('shares')).out, RegExp(`p2pnode share --moved ${share.id} NEW_PATH`))
   })
 
-  it('shares --confirm names the share whose scan it waits for @slow', async () => {
+  it("`shares --confirm` prints a share's name while waiting for the node to scan that share @slow", async () => {
     await node.share(resolve('/music'))
     const { promise: reported, resolve: onReported } = Promise.withResolvers<void>()
     let polls = 0
@@ -128,7 +128,7 @@ describe('commands for shares and saved searches', () => {
     assert.equal((await command('shares --confirm')).err, 'scanning music\n')
   })
 
-  it('shares keeps names with shell metacharacters out of suggested commands', async () => {
+  it('`shares` keeps names with shell metacharacters out of suggested commands', async () => {
     const share = await node.share(resolve('/music'))
     const hint = async (path: string): Promise<string> => {
       share.waiting = [{ path, why: 'disk-missing', wasPublished: true }]
@@ -139,13 +139,13 @@ describe('commands for shares and saved searches', () => {
       assert.match(await hint(path), /--forget-disk "PATH"/)
   })
 
-  it('share notes that listing and hashing are still in progress', async () => {
+  it('`share` notes that listing and hashing are still in progress', async () => {
     const share = node.share.bind(node)
     node.share = async path => Object.assign(await share(path), { files: 0, pending: 0 })
     assert.match((await command('share /music')).err, /being listed and hashed; see: p2pnode shares/)
   })
 
-  it('share suggests --moved if a paused share has the same name, so that the paused share’s subscribers are not lost', async () => {
+  it('`share` suggests --moved if a paused share has the same name, so that the paused share’s subscribers are not lost', async () => {
     const old = await node.share(resolve('/old/music'))
     assert.doesNotMatch((await command('share /other/music')).err, /followers/)
     Object.assign(old, { state: 'paused' })
@@ -156,7 +156,7 @@ describe('commands for shares and saved searches', () => {
     )
   })
 
-  it('share --to with a restricted audience reports which peers can find the files', async () => {
+  it('`share --to` with a restricted audience reports which peers can find the files', async () => {
     for (const to of ['lan', PEER])
       assert.match(
         (await command(`share /music --to ${to}`)).err,
@@ -166,7 +166,7 @@ describe('commands for shares and saved searches', () => {
       assert.doesNotMatch((await command(`share /music${flags}`)).err, /can find and download/)
   })
 
-  it('share --dry-run lists the included and excluded files, and shares nothing', async () => {
+  it('`share --dry-run` lists the included and excluded files, and shares nothing', async () => {
     const { code, out, err } = await command('share music --dry-run')
     assert.equal(code, 0)
     assert.deepEqual(node.calls, [['previewShare', resolve('/here/music')]])
@@ -184,7 +184,7 @@ describe('commands for shares and saved searches', () => {
     )
   })
 
-  it('share --dry-run continues after a path that cannot be shared', async () => {
+  it('`share --dry-run` continues after a path that cannot be shared', async () => {
     const { code, out, err } = await command('share missing music --dry-run')
     assert.equal(code, 9)
     assert.match(err, /missing does not exist/)
@@ -196,13 +196,13 @@ describe('commands for shares and saved searches', () => {
     )
   })
 
-  it('share --with-secrets includes files that look like private keys', async () => {
+  it('`share --with-secrets` includes files that look like private keys', async () => {
     await command('share /music --with-secrets')
     assert.deepEqual(node.calls[0], ['share', { secrets: true }])
     assert.match((await command('share --help')).out, /--with-secrets +also share private keys/)
   })
 
-  it('share warns if a given file looks like a private key', async () => {
+  it('`share` warns if a given file looks like a private key', async () => {
     const key = join(data, 'id_rsa')
     await writeFile(key, 'x')
     const { code, err } = await command(`share ${key}`)
@@ -215,7 +215,7 @@ describe('commands for shares and saved searches', () => {
   })
 
   for (const name of ['my keys', '$(id)'])
-    it(`share quotes a path with ${name} in the command that unshares a private key`, async () => {
+    it(`share warns about a private key, and quotes the key's path in the suggested unshare command if the path contains ${name}`, async () => {
       const key = join(data, name, 'id_rsa')
       await mkdir(join(data, name), { recursive: true })
       await writeFile(key, 'x')
@@ -248,26 +248,26 @@ describe('commands for shares and saved searches', () => {
     })
   }
 
-  it('share does not prompt for a subfolder or sibling of the home folder', async () => {
+  it('`share` does not prompt for a subfolder or sibling of the home folder', async () => {
     for (const path of ['/home/ana/music', '/home/anabel'])
       assert.equal((await command(`share ${path}`)).code, 0)
   })
 
-  it('shares prints remarks that apply to an entire share', async () => {
+  it('`shares` prints notes about a share as a whole, such as a .p2pignore line that matches nothing', async () => {
     const music = await node.share('/music')
     music.remarks.push('.p2pignore, line 1, matches nothing: secrt.txt')
     const { out } = await command('shares')
     assert.ok(out.endsWith('\nnote: /music: .p2pignore, line 1, matches nothing: secrt.txt\n'), out)
   })
 
-  it('shares shows the audience of each share', async () => {
+  it('`shares` shows the audience of each share', async () => {
     for (const to of ['all', 'lan', [PEER]] as const) Object.assign(await node.share('/music'), { to })
     node.contacts = [aPeer({ peerId: PEER, nickname: 'ben' })]
     const { out } = await command('shares')
     assert.match(out, /FOR +PATH\n.* all +\/music\n.* lan +\/music\n.* ben~zBHj +\/music\n$/)
   })
 
-  it('shares lists files that are not shared, and counts the files omitted from that list', async () => {
+  it('`shares` lists the files that the node could not share, and prints how many more there are if the list is truncated', async () => {
     const share = await node.share('/music')
     Object.assign(share, { errors: [{ path: 'a', message: 'permission denied' }], moreErrors: 1_200 })
     const { out } = await command('shares')
@@ -277,7 +277,7 @@ describe('commands for shares and saved searches', () => {
     )
   })
 
-  it('shares prints the full path of a single downloaded file that was edited and is no longer shared', async () => {
+  it('`shares` prints the full path of a single downloaded file that was edited and is no longer shared', async () => {
     const [file] = [await node.share('/a.txt'), await node.share('/films')]
     Object.assign(file, {
       name: 'a.txt',
@@ -288,14 +288,14 @@ describe('commands for shares and saved searches', () => {
     assert.match((await command('shares')).out, /not shared: \/a\.txt: edited/)
   })
 
-  it('shares prints full paths in its notes when it lists several shares', async () => {
+  it('`shares` names unreadable and busy files by their full paths if there are several shares', async () => {
     const [music] = [await node.share('/music'), await node.share('/films')]
     const waiting = [{ path: 'b', why: 'busy', wasPublished: false }]
     Object.assign(music, { errors: [{ path: 'a', message: 'permission denied' }], waiting })
     assert.match((await command('shares')).out, /not shared: .music.a: .*\nwaiting: .music.b: /)
   })
 
-  it("shares prints share-level errors and warnings with the share's path", async () => {
+  it("`shares` prints share-level errors and warnings with the share's path", async () => {
     const [music, films] = [await node.share('/music'), await node.share('/films')]
     music.errors.push({ path: '', message: 'it is not there' })
     films.warning = 'it cannot be watched'
@@ -328,7 +328,7 @@ describe('commands for shares and saved searches', () => {
     })
   }
 
-  it('scan --pause and --resume pause and resume hashing', async () => {
+  it('`scan --pause` and --resume pause and resume hashing', async () => {
     const { code, err } = await command('scan --pause')
     assert.deepEqual([code, err], [0, 'hashing is paused; resume it with: p2pnode scan --resume\n'])
     assert.equal((await command('scan --resume --json')).objects()[0].type, 'done')
@@ -339,7 +339,7 @@ describe('commands for shares and saved searches', () => {
     assert.equal((await command('scan --pause --resume')).code, 2)
   })
 
-  it('scan and link accept a share id or a relative path', async () => {
+  it('`scan` and `link` accept a share id or a relative path', async () => {
     await node.share(resolve('/here/music'))
     for (const target of ['music', 's1']) {
       assert.equal((await command(`scan ${target}`)).code, 0)
@@ -354,7 +354,7 @@ describe('commands for shares and saved searches', () => {
     ])
   })
 
-  it('link accepts the name of a share or of a shared file', async () => {
+  it('`link` accepts the name of a share or of a shared file', async () => {
     await node.share('/far/music')
     assert.equal((await command('link music')).code, 0)
     assert.deepEqual(node.calls.at(-1), ['link', '/far/music'])
@@ -373,7 +373,7 @@ describe('commands for shares and saved searches', () => {
     assert.match((await command('link b.txt')).err, /b\.txt/)
   })
 
-  it('link prints a link for a path or a cid, with a QR code only on a terminal', async () => {
+  it('`link` prints a link for a path or a cid, with a QR code only on a terminal', async () => {
     const plain = await command('link music')
     assert.match(plain.out, /^p2p:bafkrei\w+\+p=ip4\/[\w:/.+=-]+\n$/)
     assert.deepEqual(node.calls, [['link', resolve('/here/music')]])
@@ -394,7 +394,7 @@ describe('commands for shares and saved searches', () => {
     assert.deepEqual(Object.keys(view), ['link', 'cid', 'name', 'size', 'addresses', 'plainLink'])
   })
 
-  it('link resolves a link, an upper-case cid or an IPFS address to its cid', async () => {
+  it('`link` resolves a link, an upper-case cid or an IPFS address to its cid', async () => {
     for (const target of [`ipfs://${CID}`, `/ipfs/${CID}`, CID.toUpperCase(), `p2p:${CID}+size=7`]) {
       await command(`link ${target}`)
       assert.deepEqual(node.calls.at(-1), ['link', CID])

@@ -29,7 +29,7 @@ describe('p2pnode simulate', () => {
     assert.deepEqual(Object.keys(singleton.firstHitMs), ['p50', 'p99'])
   })
 
-  it('makes the spammers collude only with --gang', async () => {
+  it('simulates collusion between spamming nodes only if --gang is given', async () => {
     for (const [flags, gang] of [
       ['--spammers 20%', false],
       ['--spammers 20% --gang', true]
@@ -90,7 +90,7 @@ describe('p2pnode simulate', () => {
     }
   })
 
-  it('reports downloads and the load on public nodes only with --nat @slow', async () => {
+  it('reports download success rates and the relay load on public nodes only if --nat is given @slow', async () => {
     const line = 'simulate --nodes 100 --files 3 --queries 20 --churn 1h'
     assert.doesNotMatch((await command(`${line} --json`)).out, /"nat"|"fetch"/)
     const { nat, strategies } = JSON.parse((await command(`${line} --nat 80% --json`)).out)

@@ -18,7 +18,7 @@ const ready = {
   data: '/data'
 }
 
-describe('start', () => {
+describe('the `start` command', () => {
   let node: FakeNode
   let interrupt: AbortController
   let proc: CapturingContext
@@ -93,7 +93,7 @@ describe('start', () => {
     assert.match(proc.printed.out, /p2pnode --bootstrap \/ip4\/10\.0\.0\.1\/tcp\/1\n/)
   })
 
-  it('notes that peers see the host name, unless a name is set', async () => {
+  it("notes that peers see the machine's host name if the user has not named the node", async () => {
     proc.stdout.write = text => {
       proc.printed.out += text
       closeDaemon()
@@ -158,7 +158,7 @@ describe('start', () => {
     assert.match(proc.printed.err, /^[\d:]{8} warning: cannot share: \/x is not there\n$/)
   })
 
-  it('stops a node that finishes starting after the interrupt', async () => {
+  it('stops the node and prints nothing if the user interrupted the command before the node finished starting', async () => {
     interrupt.abort()
     assert.equal(await start(true), 0)
     assert.equal(stopped, 1)

@@ -11,7 +11,7 @@ cancel it with: p2pnode cancel d1
 `
 
 describe('transfer commands', () => {
-  it('an interrupted get prints that the download continues and how to cancel it', async () => {
+  it('an interrupted `get` prints that the download continues and how to cancel it', async () => {
     await using cli = await startCliNode()
     cli.node.endless = true
     const interrupt = new AbortController()
@@ -25,7 +25,7 @@ describe('transfer commands', () => {
     assert.ok(err.endsWith(`${CONTINUES_HINT}p2pnode: interrupted\n`), err)
   })
 
-  it('a failed get prints how to monitor and cancel the download, unless the download has ended', async () => {
+  it('`get` prints how to monitor and cancel the download if the command fails while the node is still trying to download', async () => {
     await using cli = await startCliNode()
     for (const [state, left] of [
       ['finding', CONTINUES_HINT],
@@ -43,7 +43,7 @@ describe('transfer commands', () => {
     }
   })
 
-  it('get prints the reason for a pause only once', async () => {
+  it('`get` prints the reason for a pause only once', async () => {
     await using cli = await startCliNode()
     const error = 'cannot write /films/clip.mp4: the disk is full'
     cli.node.get = async function* () {
@@ -59,7 +59,7 @@ describe('transfer commands', () => {
     ])
   })
 
-  it("pause and cancel accept a download's name as well as its id", async () => {
+  it("`pause` and `cancel` accept a download's name as well as its id", async () => {
     await using cli = await startCliNode()
     cli.node.running = [aDownload({ id: 'd1', name: 'film.mkv' }), aDownload({ id: 'd2', name: 'film.mkv' })]
     const several = await cli.command('cancel film.mkv')
@@ -72,13 +72,13 @@ describe('transfer commands', () => {
     assert.match((await cli.command('cancel film.mkv')).out, /removed from the list; the file stays/)
   })
 
-  it('cancel prints where the completed files of a folder remain', async () => {
+  it('`cancel` prints where the completed files of a folder remain', async () => {
     await using cli = await startCliNode()
     cli.node.running = [aDownload({ id: 'd1', name: 'Trip', path: '/dl/Trip', isFolder: true, bytesDone: 9 })]
     assert.equal((await cli.command('cancel d1')).out, 'Trip: cancelled; complete files remain in /dl/Trip\n')
   })
 
-  it('`downloads` counts disconnected sources for a finished download, but not for a running download', async () => {
+  it("`downloads` includes disconnected peers in a download's source count only after the download has finished", async () => {
     await using cli = await startCliNode()
     const sources = ['active', 'left: gone'].map(state => ({ peerId: state, bytes: 1, rate: 0, state }))
     cli.node.running = [
@@ -88,7 +88,7 @@ describe('transfer commands', () => {
     assert.match((await cli.command('downloads')).out, / 1 +running .*\n.* 2 +finished /)
   })
 
-  it('pause and resume by name consider only the downloads that they can act on', async () => {
+  it('`pause NAME` and `resume NAME` choose, among downloads with the same name, the download whose state allows the action', async () => {
     await using cli = await startCliNode()
     const cases = [
       ['pause', ['done', 'downloading', 'failed', 'paused'], 'd1'],
@@ -107,7 +107,7 @@ describe('transfer commands', () => {
     }
   })
 
-  it('get warns that --only does not apply to a single file', async () => {
+  it('`get` warns that --only does not apply to a single file', async () => {
     await using cli = await startCliNode()
     for (const [line, isFolder, isWarned] of [
       ['get 1 --only *.png', false, true],
@@ -122,7 +122,7 @@ describe('transfer commands', () => {
     }
   })
 
-  it('get with several result numbers sends one batch, then watches each download by id', async () => {
+  it('`get` starts the downloads for several search result numbers in one request, then watches each download by id', async () => {
     await using cli = await startCliNode()
     assert.equal((await cli.command('get 1,3 --timeout 5s')).code, 0)
     assert.deepEqual(cli.node.calls, [
@@ -132,7 +132,7 @@ describe('transfer commands', () => {
     ])
   })
 
-  it('get reports renamed and replaced files, but a repeated get reports only that the files already exist', async () => {
+  it('`get` reports which files it renamed or replaced, unless all files already existed and it downloaded nothing', async () => {
     await using cli = await startCliNode()
     const renamed = [{ name: 'a.txt', path: '/dl/Trip/a (2).txt', reason: 'exists' as const }]
     const done = aDownload({ name: 'Trip', state: 'done', isFolder: true, renamed, trash: '/dl/trash' })
@@ -146,7 +146,7 @@ describe('transfer commands', () => {
     assert.equal(await notes(true), 'Trip: the files were already there, so nothing was downloaded\n')
   })
 
-  it('get prints the download’s best position in the upload queues of its sources', async () => {
+  it('`get` prints the lowest queue position when a download waits in the upload queues of several peers', async () => {
     await using cli = await startCliNode()
     const busy = { peerId: 'bob', bytes: 0, rate: 0, state: 'busy' }
     const sources = [4, 2].map(position => ({ ...busy, position }))
@@ -158,13 +158,13 @@ describe('transfer commands', () => {
     assert.match((await cli.command('get 1')).err, /2 sources, position 2 in the queue$/m)
   })
 
-  it('get expands ~ in the output path', async () => {
+  it('`get` expands ~ in the output path', async () => {
     await using cli = await startCliNode()
     await cli.command('get 1 -o ~/Music/')
     assert.deepEqual(cli.node.calls, [['get', { target: '1', output: resolve('/home/ana/Music') + sep }]])
   })
 
-  it('get rejects -o - and suggests cat', async () => {
+  it('`get` rejects -o - and suggests cat', async () => {
     await using cli = await startCliNode()
     const { code, err } = await cli.command('get 1 -o -')
     assert.deepEqual(
@@ -174,12 +174,12 @@ describe('transfer commands', () => {
     assert.deepEqual(cli.node.calls, [])
   })
 
-  it('uploads shows peers by nickname', async () => {
+  it('`uploads` shows peers by nickname', async () => {
     await using cli = await startCliNode()
     assert.match((await cli.command('uploads')).out, /^ana~zBHj /m)
   })
 
-  it('uploads lists the most recent completed uploads above the active ones', async () => {
+  it('`uploads` lists the most recent completed uploads above the active ones', async () => {
     await using cli = await startCliNode()
     const [upload] = cli.node.uploads() as [Upload]
     const arrived = Array.from({ length: 22 }, (_, i) => ({

@@ -4,7 +4,7 @@ import { readNewPassword } from '../../../src/cli/input/secret.ts'
 import { aProcessContext } from '../../support/cli-context.ts'
 import { type CliNode, startCliNode } from '../../support/cli-node.ts'
 
-describe('user', () => {
+describe('the `user` command', () => {
   let cli: CliNode
 
   beforeEach(async () => {

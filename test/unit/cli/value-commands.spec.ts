@@ -16,7 +16,7 @@ describe('value and aggregate commands', () => {
 
   const command: CliNode['command'] = (...args) => cli.command(...args)
 
-  it('value add parses negative numbers as values, regardless of flag position', async () => {
+  it('`value add` parses negative numbers as values, regardless of flag position', async () => {
     for (const line of [
       'value add 12 -3.5 -.5 --as t --json',
       'value add --as t --json 12 -3.5 -.5',
@@ -30,7 +30,7 @@ describe('value and aggregate commands', () => {
     }
   })
 
-  it('value add rejects a non-numeric value, a missing value and an unknown flag', async () => {
+  it('`value add` rejects a non-numeric value, a missing value and an unknown flag', async () => {
     const { code, errors } = await command('value add 1 abc --json')
     assert.equal(code, 2)
     assert.deepEqual(errors(), [
@@ -40,7 +40,7 @@ describe('value and aggregate commands', () => {
     assert.equal((await command('value add -x')).code, 2)
   })
 
-  it('value ls lists all values, or only the values named by --as', async () => {
+  it('`value ls` lists all values, or only the values named by --as', async () => {
     assert.match((await command('value ls')).err, /no values; add some with/)
     await command('value add 1')
     await command('value add 2 --as b')
@@ -56,7 +56,7 @@ describe('value and aggregate commands', () => {
     assert.match((await command('value')).out, /^NAME +VALUE\nvalue +1\nb +2\n$/)
   })
 
-  it('value rm removes the given values, and removes all values only with an explicit --all', async () => {
+  it('`value rm` removes the given values, and removes all values only with an explicit --all', async () => {
     await command('value add 1 -2')
     assert.deepEqual((await command('value rm -2 --json')).objects(), [
       { values: [{ name: 'value', value: '-2' }] }
@@ -72,7 +72,7 @@ describe('value and aggregate commands', () => {
   })
 
   for (const op of ['sum', 'count', 'mean', 'min', 'max']) {
-    it(`${op} requests the aggregate with or without a value name`, async () => {
+    it(`"${op}" requests its aggregate from the node, and passes on the value name if the user gives one`, async () => {
       const { code, objects } = await command(`${op} --json`)
       assert.equal(code, 0)
       assert.deepEqual(objects(), [anAnswer({ op: op as 'sum' })])
@@ -84,13 +84,13 @@ describe('value and aggregate commands', () => {
     })
   }
 
-  it('sum prints only the number on stdout, and the statistics on stderr', async () => {
+  it('`sum` prints only the number on stdout, and the statistics on stderr', async () => {
     const { out, err } = await command('sum')
     assert.equal(out, '8.5\n')
     assert.equal(err, '3 nodes in 20 ms\n')
   })
 
-  it('sum accepts several names', async () => {
+  it('`sum` prints a separate total for each value name that it is given', async () => {
     assert.equal((await command('sum a b')).out, 'a  8.5\nb  8.5\n')
     assert.deepEqual(
       (await command('sum a b --json')).objects().map(({ name }) => name),
@@ -98,7 +98,7 @@ describe('value and aggregate commands', () => {
     )
   })
 
-  it('sum exits with 9 and lists the failed neighbour links if the result is incomplete', async () => {
+  it('`sum` exits with 9 and lists the neighbour connections that failed if the result is incomplete', async () => {
     const { code, out, err } = await command('sum broken')
     assert.equal(code, 9)
     assert.equal(out, '8.5\n')
@@ -107,7 +107,7 @@ describe('value and aggregate commands', () => {
     assert.deepEqual([asJson.code, asJson.objects()[0].missing], [9, [PEER]])
   })
 
-  it('sum --audit lists the value count and sum of each peer', async () => {
+  it('`sum --audit` lists the value count and sum of each peer', async () => {
     const { out } = await command('sum --audit')
     assert.match(out, new RegExp(`^8.5\nPEER ID +VALUES +SUM\n${PEER} +2 +8.5\n$`))
   })

@@ -18,14 +18,14 @@ const windows = (env: Record<string, string> = {}) =>
   aProcessContext({ platform: 'win32', cwd: CHECKOUT, env })
 
 describe('the command line on Windows', () => {
-  describe('suggested commands', () => {
-    it('name the program in a form that cmd and PowerShell run', () => {
+  describe('a command suggested in CLI output', () => {
+    it('names the program in a form that both cmd and PowerShell can run', () => {
       assert.equal(programInvocation(windows()), 'bin\\p2pnode')
       assert.equal(programInvocation({ ...windows(), cwd: join(CHECKOUT, 'bin') }), '.\\p2pnode')
       assert.equal(programInvocation(windows(), join(CHECKOUT, 'a b/p2pnode')), 'node "a b\\p2pnode"')
     })
 
-    it('use double quotes, except where PowerShell would expand the text', () => {
+    it('has its paths in double quotes, or in single quotes if PowerShell would expand a $ in the path', () => {
       const powerShell = windows({ PSModulePath: 'C:\\Users\\ana\\Documents\\WindowsPowerShell\\Modules' })
       assert.equal(commandLineFor(windows(), "C:\\ana's $", 'stop'), `bin\\p2pnode stop --data "C:\\ana's $"`)
       assert.equal(commandLineFor(powerShell, 'C:\\a b', 'stop'), 'bin\\p2pnode stop --data "C:\\a b"')
@@ -35,14 +35,14 @@ describe('the command line on Windows', () => {
       )
     })
 
-    it('are rewritten in messages to include the program path and the data folder', () => {
+    it('is rewritten to include the program path and the data folder', () => {
       assert.equal(
         rewriteCommandHints('see: p2pnode shares', windows(), 'C:\\a b'),
         'see: bin\\p2pnode --data "C:\\a b" shares'
       )
     })
 
-    it('are not confused with other uses of the word p2pnode', () => {
+    it('is not detected in ordinary prose that merely contains the word "p2pnode"', () => {
       for (const text of [
         'p2pnode: failed',
         'p2pnode has arrived',

@@ -214,7 +214,7 @@ describe('buildDirectory', () => {
   })
 })
 
-describe('DirectoryVerifier', () => {
+describe('DirectoryVerifier, which checks the DAG nodes of a folder against its cid,', () => {
   const sharded = buildDirectory(
     [...many(6_000, i => `a long enough name to fill the node with, number ${i}`)].map(([name, content]) =>
       fileEntry(name, content)
@@ -238,7 +238,7 @@ describe('DirectoryVerifier', () => {
     assert.ok(names.every(name => name.startsWith('a long enough')))
   })
 
-  it('rejects an unexpected node, and then continues with the expected node', () => {
+  it('still accepts the correct next node after rejecting an out-of-order node', () => {
     const verifier = new DirectoryVerifier(sharded.cid)
     verifier.add(sharded.nodes[0]!)
     assert.throws(() => verifier.add(sharded.nodes[2]!), isSendersFault)
@@ -254,9 +254,9 @@ describe('DirectoryVerifier', () => {
     dagPb.encode(dagPb.prepare({ Data: Uint8Array.from([8, 5, 0x28, 0x22, ...fanout]), Links: links }))
   const Hash = dagPb.decode(buildDirectory([fileEntry('a', text('1'))]).nodes[0]!).Links[0]!.Hash
   const cases: Array<{ name: string; node: Uint8Array; expect: string }> = [
-    { name: 'a file', node: zeroManifest(2 * MIB).innerNodes[0]!, expect: 'not-a-folder' },
+    { name: 'the root node of a file', node: zeroManifest(2 * MIB).innerNodes[0]!, expect: 'not-a-folder' },
     { name: 'bytes that are not dag-pb', node: Uint8Array.of(1, 2, 3), expect: 'not-dag-pb' },
-    { name: 'a node without UnixFS', node: dagPb.encode({ Links: [] }), expect: 'not-unixfs' },
+    { name: 'a node without UnixFS data', node: dagPb.encode({ Links: [] }), expect: 'not-unixfs' },
     {
       name: 'a truncated message',
       node: dagPb.encode({ Data: Uint8Array.of(8), Links: [] }),
@@ -275,7 +275,7 @@ describe('DirectoryVerifier', () => {
       expect: 'not-unixfs'
     },
     {
-      name: 'a node over the limit',
+      name: 'a node that exceeds the size limit',
       node: new Uint8Array(MAX_DIRECTORY_NODE_BYTES + 1),
       expect: 'too-long'
     },

@@ -6,7 +6,7 @@ describe('a link to a shared folder', () => {
   const folder = { share: '0123abcd', path: 'año 2026/p2p:a+b&c/Photos.' }
   const link = { cid: CID, name: 'Photos.', size: 7, folder, addresses: ['/ip4/127.0.0.1/tcp/1'] }
 
-  it('preserves the share and path, even when line-wrapped', () => {
+  it('parses back to the same share and path, even if line breaks were inserted into it', () => {
     const plain = formatPlainLink(link)
     for (const text of [formatLink(link), plain, plain.replaceAll('+', ' '), plain.replace(/.{60}/g, '$&\n')])
       assert.deepEqual(parsePastedLink(text), link)

@@ -49,7 +49,7 @@ function varint(value: number): number[] {
   return value < 0x80 ? [value] : [(value % 0x80) | 0x80, ...varint(Math.floor(value / 0x80))]
 }
 
-describe('ManifestVerifier', () => {
+describe("ManifestVerifier, which checks a file's DAG nodes and collects its block digests (manifest),", () => {
   it("accepts a file's nodes in breadth-first order and returns the manifest @slow", () => {
     const manifest = zeroManifest(2_050 * MIB + 1)
     const verifier = new ManifestVerifier(manifest.root)
@@ -64,7 +64,7 @@ describe('ManifestVerifier', () => {
   })
 
   // SPEC.md, section 5, get_manifest.
-  it('expects a repeated node once for each position in the tree @slow', () => {
+  it('requires a node to be supplied twice if it occurs twice in the tree @slow', () => {
     const { root, innerNodes } = zeroManifest(2_048 * MIB)
     assert.deepEqual(innerNodes[1], innerNodes[2])
     const verifier = new ManifestVerifier(root)
@@ -74,7 +74,7 @@ describe('ManifestVerifier', () => {
     assert.equal(verifier.done, true)
   })
 
-  it('needs no nodes for a raw root, and takes the size from the caller', () => {
+  it('needs no DAG nodes for a single-block file, but requires the caller to supply the file size', () => {
     const { root, digests } = zeroManifest(300)
     const verifier = new ManifestVerifier(root)
     assert.equal(verifier.done, true)
@@ -88,7 +88,7 @@ describe('ManifestVerifier', () => {
     )
   })
 
-  it('continues with the expected node after rejecting a wrong node', () => {
+  it('still accepts the correct next node after rejecting a wrong node', () => {
     const manifest = zeroManifest(3 * MIB)
     const verifier = new ManifestVerifier(manifest.root)
     assert.throws(() => verifier.add(zeroManifest(2 * MIB).innerNodes[0]!), isSendersFault)
@@ -96,7 +96,7 @@ describe('ManifestVerifier', () => {
     assert.equal(verifier.done, true)
   })
 
-  it('has no manifest before the last node', () => {
+  it('throws if the caller requests the manifest before supplying the last node', () => {
     const manifest = zeroManifest(1_025 * MIB)
     const verifier = new ManifestVerifier(manifest.root)
     verifier.add(manifest.innerNodes[0]!)
@@ -139,12 +139,12 @@ describe('ManifestVerifier', () => {
       flaw: 'not-this-profile'
     },
     {
-      name: 'a file size that is not the sum',
+      name: 'a file size that is not the sum of the block sizes',
       node: changed(n => (n.Data = unixfs(3 * MIB + 6, [MIB, MIB, MIB, 5]))),
       flaw: 'not-this-profile'
     },
     {
-      name: 'a short leaf in the middle',
+      name: 'an undersized leaf that is not the last leaf',
       node: changed(n => (n.Data = unixfs(3 * MIB + 5, [MIB, 5, MIB, MIB]))),
       flaw: 'not-this-profile'
     },
@@ -154,17 +154,17 @@ describe('ManifestVerifier', () => {
       flaw: 'not-this-profile'
     },
     {
-      name: 'more links than sizes',
+      name: 'a node with more links than block sizes',
       node: changed(n => n.Links.push(n.Links[0]!)),
       flaw: 'not-this-profile'
     },
     {
-      name: 'no links at all',
+      name: 'an inner node without links',
       node: dagPb.encode({ Data: unixfs(0, []), Links: [] }),
       flaw: 'not-this-profile'
     },
     {
-      name: 'one link, which needs no inner node',
+      name: 'a redundant inner node with only one link',
       node: dagPb.encode({ Data: unixfs(MIB, [MIB]), Links: [link(leaf)] }),
       flaw: 'not-this-profile'
     },
@@ -204,7 +204,7 @@ describe('ManifestVerifier', () => {
       }),
       flaw: 'too-many-blocks'
     },
-    { name: 'a node over the limit', node: new Uint8Array(MAX_INNER_NODE_BYTES + 1), flaw: 'too-long' }
+    { name: 'a node that exceeds the size limit', node: new Uint8Array(MAX_INNER_NODE_BYTES + 1), flaw: 'too-long' }
   ]
   for (const { name, node, flaw: expected } of hostile) {
     it(`rejects ${name}`, () =>

@@ -14,7 +14,7 @@ const LINK: Link = { cid: CID, name: 'café (2009) & co.txt', size: 7, addresses
 const PLAIN = `p2p:${CID}+p=${ADDRESS.slice(1)}+size=7+name=caf:C3:A9:20:282009:29:20:26:20co.txt`
 
 describe('a pasted share link', () => {
-  it('starts with the essential fields and contains no shell metacharacters', () => {
+  it('puts the cid, the restricted flag and the peer address first, and contains no shell metacharacters', () => {
     assert.equal(formatPlainLink(LINK), PLAIN)
     assert.equal(formatPlainLink({ cid: CID, addresses: [] }), `p2p:${CID}`)
     const restricted = { ...LINK, restricted: true } as const

@@ -27,7 +27,7 @@ describe('links to encrypted files', () => {
     })
   })
 
-  it('are refused when the key is mistyped, and accepted without a checksum', () => {
+  it('fail their checksum if the key is mistyped, but still parse if the checksum field is absent', () => {
     const text = formatEncryptedLink(LINK)
     assert.throws(() => parseEncryptedLink(text.replace(/key=./, 'key=_')), /mistyped/)
     assert.deepEqual(parseEncryptedLink(text.replace(/\+check=\w+/, '')), LINK)

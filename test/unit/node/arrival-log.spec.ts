@@ -42,7 +42,7 @@ describe('the log of recently received files', () => {
   })
   afterEach(() => arrivals.stop())
 
-  it("merges a followed folder's updates until ARRIVAL_MERGE_WINDOW_MS passes, and skips updates without new files", () => {
+  it('merges updates to a subscribed folder within ARRIVAL_MERGE_WINDOW_MS into one entry, and omits updates that add no files', () => {
     update('1', 2)
     update('2', 1)
     now += ARRIVAL_MERGE_WINDOW_MS
@@ -66,7 +66,7 @@ describe('the log of recently received files', () => {
     assert.deepEqual(arrivals.list(), [{ kind: 'upload', name: 'b.jpg', path: '/in', files: 2, at: 1 }])
   })
 
-  it('keeps only the latest downloads, and drops a download that is removed', () => {
+  it('lists at most the latest MAX_ARRIVALS downloads, and deletes the entry of a removed download', () => {
     for (let i = 0; i <= MAX_ARRIVALS; i++) finish({ id: `${i}`, name: `${i}`, path: `/${i}` })
     report({ id: `${MAX_ARRIVALS}`, state: 'done' }, true)
     assert.equal(arrivals.list().length, MAX_ARRIVALS - 1)

@@ -36,7 +36,7 @@ describe('resolveMember', () => {
     assert.throws(() => resolveMember([{ ...ana, isRemoved: true }, impostor], 'ana'), /several invitations/)
   })
 
-  it('matches labels case-insensitively, unless several members match', () => {
+  it("matches a member's label case-insensitively, and throws if several current members match", () => {
     const removed = { ...member('12D3eeeEEE', 'ana', '12D3x5555', null), isRemoved: true }
     assert.equal(resolveMember([removed, ana, ben], 'ANA'), ana)
     assert.throws(() => resolveMember(all, 'ANA'), /use one of ~aaaAAA \(ana\), ~cccCCC /)

@@ -123,7 +123,7 @@ describe('The node API', () => {
     assert.deepEqual(nodeWith(net).status().warnings, [`${paths[0]} and 2 more: ${warning}`])
   })
 
-  it('resolves a row number against the last search or browse of the same terminal', async () => {
+  it('downloads, for a result row number, the file that the last search or browse in the same terminal listed in that row', async () => {
     const fetched: string[] = []
     const entries = ['b', 'c', 'a'].map(path => entry(path))
     const parts = {

@@ -104,11 +104,11 @@ describe('the roster of a group', () => {
   })
 })
 
-describe('the Internet option of a group', () => {
+describe("a group's setting for finding members through an Internet DHT", () => {
   const rendezvous = { secret: new Uint8Array(32), nodes: ['dht.example.org:1'] }
   const on = { ...rendezvous, seq: 5, isOn: true }
 
-  it('is used only if the user has consented to the DHT that it names', () => {
+  it('takes effect only if the user has consented to the DHT nodes that the setting names', () => {
     const answer = { isYes: true, nodes: rendezvous.nodes }
     assert.equal(internetConsent(on), 'asking')
     assert.equal(internetConsent({ ...on, answer }), 'on')
@@ -117,13 +117,13 @@ describe('the Internet option of a group', () => {
     assert.equal(internetConsent({ ...on, isOn: false, answer }), undefined)
   })
 
-  it('resolves conflicting settings by the higher sequence number, and to off in a tie', () => {
+  it('takes the value with the higher sequence number when two values conflict, and is off if the numbers are equal', () => {
     const off = { ...on, isOn: false }
     assert.deepEqual([supersedes(off, on), supersedes(on, off), supersedes(on, on)], [true, false, false])
     assert.deepEqual([supersedes({ ...on, seq: 6 }, off), supersedes({ ...off, seq: 4 }, on)], [true, false])
   })
 
-  it('infers consent from an invitation that names a DHT, but not from an earlier membership', () => {
+  it("needs no separate consent if the user's invitation names the DHT, but does not inherit consent from an earlier membership", () => {
     const joined = stateAfterInvitation(rendezvous, undefined, false)
     assert.equal(internetConsent(joined), 'on')
     assert.ok(supersedes({ ...on, seq: 1, isOn: false }, joined))

@@ -41,7 +41,7 @@ describe('AnnouncementReceiver (handles gossiped catalog changes)', () => {
     assert.deepEqual(verdicts, ['learned'])
   })
 
-  it('forwards the delta of a provider whose catalog is not cached, and reports the added entries without storing them', async () => {
+  it('forwards a change to a catalog that this node has not cached, and reports the added entries without storing them', async () => {
     const { known, heads, hints } = receiver()
     const [ana, cleo] = [ownCatalog('ana'), ownCatalog('cleo')]
     ana.change(entries(3), [])
@@ -104,7 +104,7 @@ describe('AnnouncementReceiver (handles gossiped catalog changes)', () => {
     assert.equal(await heads.onAnnouncement(announcement, BOB), 'ignore')
   })
 
-  it('leaves announcements unread once a neighbour exceeds its rate limit', async () => {
+  it('does not process further announcements from a neighbour that has exceeded the rate limit', async () => {
     const { heads } = receiver()
     const { announcement } = await publishAll(ownCatalog('ana'), NOW)
     for (let i = 0; i < 500; i++) await heads.onAnnouncement(announcement, BOB)
@@ -148,7 +148,7 @@ describe('AnnouncementReceiver (handles gossiped catalog changes)', () => {
     assert.equal(known.isComplete(), true)
   })
 
-  it('drops the rest of a message after a catalog summary that its provider did not sign', async () => {
+  it('discards the remaining catalog summaries in a message once it finds a summary with an invalid signature', async () => {
     const { known, heads } = receiver()
     const ana = (await publishAll(ownCatalog('ana'), NOW)).signed.envelope
     const cleo = (await publishAll(ownCatalog('cleo'), NOW)).signed.envelope

@@ -122,7 +122,7 @@ describe('readPages', () => {
       AbortSignal.timeout(30_000)
     )
 
-  it('reads only the chosen catalog pages', async () => {
+  it('reads from a peer only the catalog pages that the selectPages callback returns', async () => {
     const { links, own } = await servedCatalog(600)
     const chosen = own.pageList()?.hashes.slice(1) ?? []
     const pages: string[][] = []
@@ -137,7 +137,7 @@ describe('readPages', () => {
     )
   })
 
-  it('reports a chosen catalog page that the peer no longer has', async () => {
+  it('marks its result as incomplete if the peer does not have a requested catalog page', async () => {
     const { links } = await servedCatalog(3)
     const { isWhole } = await read(links, {
       selectPages: () => ['00'.repeat(32)],

@@ -140,7 +140,7 @@ describe('CatalogPuller (fetches the catalog described by a head, a provider’s
     })
   }
 
-  it('backs off when all senders of a provider’s head have failed, and retries immediately on wake() for that provider', async () => {
+  it("backs off after every peer that offered a catalog has failed, but retries immediately when wake() names that catalog's provider", async () => {
     await using node = await puller(3, () => ({ [BOB]: () => broken() }))
     await node.pull()
     assert.equal(node.pulls.counts.get('failed'), 1)
@@ -172,7 +172,7 @@ describe('CatalogPuller (fetches the catalog described by a head, a provider’s
     assert.equal(requests, 2)
   })
 
-  it('does not serve a catalog of which a legacy peer supplied only some pages, and pulls the remaining pages later', async () => {
+  it('does not serve a partly fetched catalog to other peers, and fetches the missing pages later', async () => {
     let isAnaUp = false
     await using node = await puller(600, (honest, own) => ({
       [ANA]: request => (isAnaUp ? honest(request) : broken()),
@@ -193,7 +193,7 @@ describe('CatalogPuller (fetches the catalog described by a head, a provider’s
     assert.deepEqual([node.changed, node.store.count(ANA)], [[ANA], 600])
   })
 
-  it('accepts a newer catalog head, and its pages, from the peer that it pulls from', async () => {
+  it('fetches the newer catalog if the provider has published another head since the pull was scheduled', async () => {
     await using node = await puller(3, honest => ({ [ANA]: honest }))
     node.own.change(entries(5), [])
     await publishAll(node.own, NOW + 1)

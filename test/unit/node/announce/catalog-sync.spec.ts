@@ -108,7 +108,7 @@ describe('CatalogSync (exchanges heads, the signed summaries of catalogs)', () =
     assert.equal((await node.seqs()).length, 2)
   })
 
-  it('announces a complete listing only once when many entries arrive in batches', async () => {
+  it('announces its file list as complete only after the last of several batches of entries', async () => {
     await using node = await isolatedNode()
     const queued = entries(1_600)
     while (queued.length > 0) {
@@ -151,7 +151,7 @@ describe('CatalogSync (exchanges heads, the signed summaries of catalogs)', () =
     })
   }
 
-  it('counts many heads from one neighbour as a single vote on clock skew', async () => {
+  it('does not warn of a wrong local clock when only one neighbour sends future-dated heads, even for several providers', async () => {
     await using node = await isolatedNode()
     const sendHead = async (from: string, provider: string, seq: number) => {
       const { signed } = await ownCatalog(provider).publish(seq)
@@ -162,7 +162,7 @@ describe('CatalogSync (exchanges heads, the signed summaries of catalogs)', () =
     assert.deepEqual(node.sync.warnings(), [])
   })
 
-  it('returns to clock-based sequence numbers after a far-future seq, once a peer confirms the current time', async () => {
+  it("resets its head's sequence number from a far-future timestamp to the current time once a peer's head confirms the local clock", async () => {
     const ahead = NOW + 1_000 * DAY_MS
     await using node = await isolatedNode({ lastSeq: ahead })
     node.pages.change([entry('share/a')], [])
@@ -195,7 +195,7 @@ describe('CatalogSync (exchanges heads, the signed summaries of catalogs)', () =
     assert.deepEqual([isJoining, providers.length], [false, 1])
   })
 
-  it('sets hasHorizon once it knows so many providers that a neighbour may have omitted further heads', async () => {
+  it('reports that its provider list may be incomplete (hasHorizon) once the list reaches the limit on forwarded heads', async () => {
     await using node = await isolatedNode({ limits: { maxUncachedHeads: 2 } })
     assert.equal(node.sync.census().hasHorizon, false)
     for (const head of await headsOfAna()) await node.hear(head)

@@ -87,9 +87,9 @@ describe('HeadPusher (sends heads, the signed summaries of catalogs)', () => {
   })
 
   for (const { name, options, messages } of [
-    { name: 'marks the end of the first exchange once', options: { hasLibrary: true }, messages: [3] },
-    { name: 'ends a first exchange without heads', options: { hasLibrary: true, count: 0 }, messages: [1] },
-    { name: 'sends no end marker to a legacy neighbour', options: {}, messages: [] }
+    { name: 'sends a new neighbour one end marker, with the last batch of the initial heads', options: { hasLibrary: true }, messages: [3] },
+    { name: 'sends a new neighbour the end-of-heads marker even if there are no heads to send', options: { hasLibrary: true, count: 0 }, messages: [1] },
+    { name: 'sends no end-of-heads marker to a neighbour on an older protocol', options: {}, messages: [] }
   ]) {
     it(name, async () => {
       const { clock, pushes, lasts, own, stopping, change } = pusher([], options)
@@ -141,7 +141,7 @@ describe('HeadPusher (sends heads, the signed summaries of catalogs)', () => {
     await pushes.stop()
   })
 
-  it('pushes its first head directly even if the gossip topic delivers it, and relies on gossip for later heads', async () => {
+  it("sends this node's first head to a neighbour directly as well as by gossip, but leaves later heads to gossip", async () => {
     const { clock, pushes, pushed, own, stopping, change } = pusher(['ann'])
     const current = own.currentHead
     Object.assign(own, { currentHead: undefined })

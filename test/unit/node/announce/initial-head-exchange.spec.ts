@@ -12,7 +12,7 @@ describe('InitialHeadExchange (a head is the signed summary of a catalog)', () =
     assert.equal(exchange.isUnfinished(0), false)
   })
 
-  it('waits two seconds for the catalog heads of a later neighbour, unless that neighbour is a legacy node', () => {
+  it('waits up to two seconds for the heads of each neighbour after the first, unless that neighbour uses an older protocol', () => {
     const exchange = new InitialHeadExchange()
     exchange.onJoined('ana', true, 0)
     exchange.onFinished('ana')
@@ -22,13 +22,13 @@ describe('InitialHeadExchange (a head is the signed summary of a catalog)', () =
     assert.deepEqual([exchange.isUnfinished(1_999), exchange.isUnfinished(2_000)], [true, false])
   })
 
-  it('waits one second if the first neighbour is a legacy node', () => {
+  it('waits only one second for heads if the first neighbour uses an older protocol', () => {
     const exchange = new InitialHeadExchange()
     exchange.onJoined('old', false, 0)
     assert.deepEqual([exchange.isUnfinished(999), exchange.isUnfinished(1_000)], [true, false])
   })
 
-  it('stops waiting if the heads arrived just before the neighbour link opened, but waits again after a reconnect', () => {
+  it('does not wait for a peer that sent its heads just before becoming a neighbour, until that peer reconnects', () => {
     const exchange = new InitialHeadExchange()
     exchange.onFinished('ana')
     exchange.onJoined('ana', true, 0)
@@ -38,7 +38,7 @@ describe('InitialHeadExchange (a head is the signed summary of a catalog)', () =
     assert.equal(exchange.isUnfinished(0), true)
   })
 
-  it('evicts non-neighbours when it tracks too many peers, but keeps neighbours', () => {
+  it('forgets only peers that are not neighbours when its record of finished exchanges is full', () => {
     const exchange = new InitialHeadExchange()
     exchange.onJoined('ana', true, 0)
     exchange.onFinished('ana')

@@ -20,7 +20,7 @@ async function since(log: EventLog, sinceId: number, count: number): Promise<Num
 }
 
 describe('EventLog', () => {
-  it('replays the events after an id, and all events if the id is from before a restart', async () => {
+  it('replays the events that follow a given event id, or every event if that id was issued before a restart', async () => {
     const first = run(1_000, 20)
     const [, , third] = await since(first, 0, 3)
     assert.equal((await since(first, third!.id, 17)).length, 17)

@@ -22,7 +22,7 @@ describe('DiskPause (the pause of a download after a disk error)', () => {
     { name: 'ends when there is enough free space again', before: FULL, after: WITH_SPACE, ends: true },
     { name: 'continues while there is too little free space', before: FULL, after: FULL, ends: false },
     {
-      name: 'ends when a different disk is mounted at the path',
+      name: "ends when a different disk is mounted at the download's destination",
       before: WITH_SPACE,
       after: { ...WITH_SPACE, id: 2 },
       ends: true
@@ -45,7 +45,7 @@ describe('DiskPause (the pause of a download after a disk error)', () => {
     assert.ok(!isFreed(WITH_SPACE.id, -16e6, -10e6), 'the download needs room on that disk too')
   })
 
-  it('ends when another download was written to the same disk and there is enough free space', () => {
+  it('ends early once another download writes successfully to the same disk, provided that the disk has enough free space', () => {
     assert.ok(pause(WITH_SPACE, 3).isOver(WITH_SPACE, 1, true))
     assert.ok(!pause(WITH_SPACE, 3).isOver(FULL, 1, true))
     assert.ok(!pause(WITH_SPACE, 3).isOver({ ...WITH_SPACE, id: 2 }, 1, true), 'it was another disk')

@@ -12,7 +12,7 @@ describe('RecentRate', () => {
     }
   })
 
-  it('ignores a period without a source', () => {
+  it('excludes from the transfer rate any period in which the download had no source peer', () => {
     const rate = new RecentRate()
     rate.sample(0, 0)
     rate.sample(undefined, 1_000)

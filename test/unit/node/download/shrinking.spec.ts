@@ -23,7 +23,7 @@ function firstConfirmation(losses: number[], gapMs: number): number {
   })
 }
 
-describe('a series of deletions in a followed folder', () => {
+describe('a series of deletions that the author of a subscribed folder makes', () => {
   it('needs the user’s confirmation before more than half of the files are deleted', () => {
     assert.equal(firstConfirmation([20, 20, 10, 1], 9 * MINUTE_MS), 3)
     assert.equal(firstConfirmation([30, 0, -1, 30], MINUTE_MS), 3)
@@ -34,7 +34,7 @@ describe('a series of deletions in a followed folder', () => {
     assert.equal(firstConfirmation([30, 0, 0, 30], 4 * MINUTE_MS), -1)
   })
 
-  it('needs no confirmation if as many files are added between the deletions', () => {
+  it('needs no confirmation from the user if the author adds as many files as were deleted before deleting more', () => {
     assert.equal(firstConfirmation([30, -30, 30, -30, 30], MINUTE_MS), -1)
   })
 
@@ -43,13 +43,13 @@ describe('a series of deletions in a followed folder', () => {
     assert.deepEqual(accumulateDeletions(pending, update(60, 20), 1e12), pending)
   })
 
-  it('still needs the user’s confirmation after the author has added other files', () => {
+  it("continues to await the user's confirmation even if the author then adds other files", () => {
     const pending = { from: 100, until: null, lost: 40 }
     assert.deepEqual(accumulateDeletions(pending, { ...update(60, 20), added: 30 }, 0), pending)
     assert.deepEqual(accumulateDeletions(pending, update(200, 20), 0), pending)
   })
 
-  it('needs confirmation for any deletion in the ten minutes after the user has declined deletions', () => {
+  it('needs confirmation even for one file if the user declined other deletions within the last ten minutes', () => {
     const declined = accumulateDeletions(
       { from: 100, until: null },
       { ...update(100, 0), keepsDeleted: true },

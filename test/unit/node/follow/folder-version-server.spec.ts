@@ -34,7 +34,7 @@ describe('a restricted share whose folder versions are withheld during a recover
     clock: completeClock({ now: () => 1 })
   })
 
-  it('is reported as `unavailable` to its audience, and as `unknown` to other peers', async () => {
+  it('is reported as `unavailable` to peers that may read it, and as `unknown` to all other peers', async () => {
     const request = { author: 'ana', folder, after: 0, wait: false }
     const responseTo = (peer: string) => versions.respond(request, peer, new AbortController().signal)
     assert.deepEqual(await responseTo('ben'), { type: 'no-newer', reason: 'unavailable' })
@@ -42,7 +42,7 @@ describe('a restricted share whose folder versions are withheld during a recover
   })
 })
 
-describe('the unreadable paths listed in a folder version', () => {
+describe('the list of unreadable paths in a version of a shared folder', () => {
   const folder = { share: 's', path: 'p'.repeat(MAX_FOLLOWED_PATH_BYTES) }
   let unreadable: string[] = []
   const versions = new FolderVersionServer({
@@ -68,20 +68,20 @@ describe('the unreadable paths listed in a folder version', () => {
       : undefined
   }
 
-  it('are limited to 64 for a follower that states no limit, and create a new version when they change', async () => {
+  it('may contain at most 64 paths if the subscriber states no limit, and triggers a new folder version when it changes', async () => {
     const [first, second] = [await requestVersion([]), await requestVersion(paths(64))]
     assert.deepEqual([second?.unreadable.length, second!.seq > first!.seq], [64, true])
     assert.equal(await requestVersion(paths(65)), undefined)
   })
 
-  it('are listed in full up to the limit, and are replaced by their parent folder beyond the limit @slow', async () => {
+  it('names each path up to MAX_UNREADABLE_PATHS, and names only the parent folder if there are more @slow', async () => {
     const most = await requestVersion(paths(MAX_UNREADABLE_PATHS), MAX_UNREADABLE_PATHS)
     assert.equal(most?.unreadable.length, MAX_UNREADABLE_PATHS)
     const more = await requestVersion(paths(MAX_UNREADABLE_PATHS + 1, 'sub/'), MAX_UNREADABLE_PATHS)
     assert.deepEqual(more?.unreadable, [pathHash(['sub'], name => name)])
   })
 
-  it('are collapsed into parent folders no further than necessary', () => {
+  it('replaces paths with their parent folders only as far as its length limit requires', () => {
     assert.deepEqual(collapseUnreadablePaths([...paths(3, 'a/b/'), 'a/c/d', 'e'], 3), ['a/c/d', 'e', 'a/b'])
     assert.equal(collapseUnreadablePaths(paths(4), 3), undefined)
   })

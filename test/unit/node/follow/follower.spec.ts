@@ -7,8 +7,8 @@ import { ManualClock } from '../../../support/manual-clock.ts'
 
 const HOUR_MS = 3_600_000
 
-describe('A followed folder with a failing disk and an offline author', () => {
-  it('backs off, and still retries both the disk and the author after a day @slow', async () => {
+describe('A folder subscription whose local disk fails and whose author is offline', () => {
+  it('backs off exponentially, and is still retrying the local update and the request to the author a day later @slow', async () => {
     const clock = new ManualClock(0)
     const updates: number[] = []
     const requests: number[] = []

@@ -27,7 +27,7 @@ describe('ShareHistoryLog', () => {
     path = '/photos'
   })
 
-  it('continues the history saved by an earlier release, and survives any number of restarts without changes', async () => {
+  it("retains a folder's version history from an earlier program release, and across many restarts in which the folder does not change", async () => {
     const first = await start().record('s', 'a', 10)
     assert.deepEqual(
       [5, 6].map(seq => knows(first, [{ run: FIRST_RUN_ID, seq }])),

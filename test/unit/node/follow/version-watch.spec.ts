@@ -54,7 +54,7 @@ async function pollWith(envelope: Uint8Array, follow: Partial<SavedFollow> = {})
 describe('a version of a subscribed folder, received from another subscriber', () => {
   const refused = { asked: 1, strikes: 1, seq: 5, confirmedAt: null }
 
-  it("is accepted if it is newer, and is considered up to date as of the author's timestamp", async () => {
+  it("is accepted if it is newer than the local version, and the author's timestamp is recorded as the time of the last confirmation", async () => {
     assert.deepEqual(await pollWith(await signed(ana, { seq: 6 })), {
       asked: 1,
       strikes: 0,
@@ -63,7 +63,7 @@ describe('a version of a subscribed folder, received from another subscriber', (
     })
   })
 
-  it('is ignored when it is older', async () => {
+  it('is ignored if it is older than the local version', async () => {
     assert.deepEqual(await pollWith(await signed(ana, { seq: 4 })), { ...refused, strikes: 0 })
   })
 
@@ -80,14 +80,14 @@ describe('a version of a subscribed folder, received from another subscriber', (
     for (const envelope of envelopes) assert.deepEqual(await pollWith(envelope), refused)
   })
 
-  it('cannot introduce another author', async () => {
+  it("is refused if a peer other than the folder's author signed it, even if no version is stored yet", async () => {
     assert.deepEqual(await pollWith(await signed(mallory, {}), { version: undefined }), {
       ...refused,
       seq: undefined
     })
   })
 
-  it("is accepted as the first version only if it matches the share link's share and path, or else the link's cid", async () => {
+  it('is accepted as the first version only if it matches the share link: by share and path if the link has them, otherwise by cid', async () => {
     const first = async (follow: Partial<SavedFollow>) => {
       const { seq, strikes } = await pollWith(await signed(ana, {}), { version: undefined, ...follow })
       return [seq, strikes]

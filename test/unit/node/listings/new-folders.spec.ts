@@ -5,9 +5,9 @@ import { ManualClock } from '../../../support/manual-clock.ts'
 
 const HOUR = 3_600_000
 
-describe('A folder listed as new', () => {
+describe("The list of peers' newest folders", () => {
   for (const reportsTime of [true, false])
-    it(`still ages if its peer's clock is ahead and that peer ${reportsTime ? 'reports' : 'omits'} its time`, async () => {
+    it(`ranks a future-dated folder below folders added later, if the peer with the fast clock ${reportsTime ? 'reports' : 'omits'} its current time`, async () => {
       const clock = new ManualClock()
       await clock.advance(HOUR)
       const { signal } = new AbortController()

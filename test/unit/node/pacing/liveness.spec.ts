@@ -39,7 +39,7 @@ describe('Liveness', () => {
     )
   })
 
-  it('does not blame the peer for a pause of this process', () => {
+  it('does not declare a connection dead because the local process was suspended while awaiting a ping response', () => {
     const seconds = [...Array.from({ length: 16 }, (_, i) => i + 1), 200, 201]
     assert.deepEqual(
       verdicts(() => 0, seconds),

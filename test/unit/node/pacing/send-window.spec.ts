@@ -49,7 +49,7 @@ describe('SendWindow', () => {
     assert.ok(window.rate(60_000) < 300_000, `${window.rate(60_000)}`)
   })
 
-  it('is not starved by a queue that other traffic has filled', () => {
+  it('still uses most of the bandwidth when competing traffic raises the round-trip time', () => {
     const { used } = saturate(
       () => 500_000,
       now => (now < 5_000 ? 20 : 1_500)

@@ -5,20 +5,20 @@ import {
   SIMULTANEOUS_OPEN_MS
 } from '../../../../src/node/peers/link-rules.ts'
 
-describe('the neighbour link rules', () => {
+describe('the policy for links (long-lived query streams) to neighbours', () => {
   const state = { isStruckOut: false, isNeighbour: false, neighbours: 0, maxNeighbours: 2 }
 
-  it('accept any peer while there is capacity, except a banned peer', () => {
+  it('accepts any peer that is not banned while a neighbour slot is free', () => {
     assert.equal(linkRefusalReason(state), undefined)
     assert.equal(linkRefusalReason({ ...state, neighbours: 2 }), 'full')
     assert.equal(linkRefusalReason({ ...state, isStruckOut: true }), 'blocked')
   })
 
-  it('let an existing neighbour reopen its link even when all neighbour slots are taken', () => {
+  it('lets an existing neighbour reopen its link even when all neighbour slots are taken', () => {
     assert.equal(linkRefusalReason({ ...state, neighbours: 2, isNeighbour: true }), undefined)
   })
 
-  it('keep exactly one of two simultaneously opened links', () => {
+  it('retains exactly one link when two peers open links to each other simultaneously', () => {
     const crossed = { isHelloPending: true, age: undefined }
     assert.deepEqual(
       [outboundLinkWins('a', 'b', crossed), outboundLinkWins('b', 'a', crossed)],
@@ -27,7 +27,7 @@ describe('the neighbour link rules', () => {
     assert.equal(outboundLinkWins('a', 'b', { isHelloPending: false, age: SIMULTANEOUS_OPEN_MS - 1 }), true)
   })
 
-  it('treat a later inbound link as a replacement for a link that the peer has lost', () => {
+  it('replaces an established outbound link when the same peer later opens an inbound link', () => {
     assert.equal(outboundLinkWins('a', 'b', { isHelloPending: false, age: SIMULTANEOUS_OPEN_MS }), false)
     assert.equal(outboundLinkWins('a', 'b', { isHelloPending: false, age: undefined }), false)
   })

@@ -25,7 +25,7 @@ describe('ResponseCpuBudget', () => {
     assert.equal(useUp(budget, 'ann', 1_000, 10), perSecond / 10)
   })
 
-  it('charges a slow response in full, and makes the neighbour wait until the debt is repaid', () => {
+  it("lets an expensive response overdraw a neighbour's CPU budget, and refuses that neighbour until the budget is positive again", () => {
     const budget = new ResponseCpuBudget(0)
     budget.recordUsage('ann', burst + 4 * perSecond, 0)
     assert.equal(budget.hasBudget('ann', 3_999), false)

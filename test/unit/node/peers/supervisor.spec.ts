@@ -128,7 +128,7 @@ describe('ConnectionSupervisor', () => {
     assert.ok(network.linked.has('ann'))
   })
 
-  it('stops at 6 neighbours from referrals, but adds up to 12 neighbours from the LAN', async () => {
+  it('adds up to 6 neighbours if other peers suggested them, and up to 12 if it discovered them on the LAN', async () => {
     for (const [source, most] of [
       ['referral', 6],
       ['lan', 12]
@@ -213,7 +213,7 @@ describe('ConnectionSupervisor', () => {
     assert.ok(network.linked.has('seed'))
   })
 
-  it('waits for an inbound peer to open the neighbour link, then opens the link itself if it has no neighbours', async () => {
+  it('opens a neighbour link to an inbound peer that has not opened one within a few seconds, if this node has no neighbours', async () => {
     await using network = new FakeNetwork()
     await network.start()
     network.addContact('ann', 'inbound')

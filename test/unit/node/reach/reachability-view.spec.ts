@@ -73,7 +73,7 @@ describe("a node's reachability", () => {
   }
 })
 
-describe("doctor's connectivity diagnosis covers the case of", () => {
+describe('the `doctor` command diagnoses connectivity in the case of', () => {
   const bootstrap = [{ address: '/ip4/11.1.0.1/tcp/4801', isConnected: false }]
   const online = { isOnline: true, relays: ['cy'] }
   const cases: Array<[what: string, facts: Partial<ReachabilityStatus>, expected: RegExp, absent: RegExp]> = [
@@ -154,11 +154,11 @@ it('the port forwarding advice names the port that the node listens on', () => {
   assert.match(advice ?? '', /port 5903 .*YOUR-PUBLIC-IP:5903$/)
 })
 
-describe('doctor with a dead bootstrap address', () => {
+describe('the `doctor` command, when a bootstrap address is unreachable,', () => {
   const bootstrap = [{ address: '/ip4/11.1.0.1/tcp/4801', isConnected: false }]
   for (const neighbours of [0, 1])
     for (const hasAddress of [false, true])
-      it(`reports the address once, as a failure: ${neighbours} neighbours, public address ${hasAddress}`, () => {
+      it(`reports the address in exactly one failed check (neighbours: ${neighbours}, has a public address: ${hasAddress})`, () => {
         const reachStatus = { ...none, bootstrap, hasAddress }
         const reach = reachabilityView(reachStatus, String, NOW)
         const status = { addresses: ['here'], neighbours, reach, warningDetails: [] } as unknown as Status
@@ -182,7 +182,7 @@ describe('doctor with a dead bootstrap address', () => {
 describe('the operator of a relay', () => {
   const MIB = 1024 * 1024
 
-  it('is warned about networks that have exhausted their quota, until it refills', () => {
+  it('sees a warning for as long as any client network has used up its quota of relayed traffic', () => {
     const quota = new RelayQuota(1024 * MIB, 0)
     assert.deepEqual(quotaWarnings(quota.usage(0)), [])
     quota.spend(['5.6.7.8', '5.6.7.9'], 64 * MIB, 0)

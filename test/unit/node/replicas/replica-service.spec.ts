@@ -68,7 +68,7 @@ describe('nodes that store replicas for each other', () => {
     })
   }
 
-  it('replace each lost replica host after an hour, over a simulated day with the default intervals @slow', async () => {
+  it('create a replacement replica about an hour after each replica host goes offline, throughout a simulated day with the default intervals @slow', async () => {
     const clock = new ManualClock()
     const passMinutes = (minutes: number): Promise<void> => clock.advanceInSteps(minutes * 60_000, 20_000)
     const cluster = test.use(new ReplicaCluster())
@@ -147,7 +147,7 @@ describe('nodes that store replicas for each other', () => {
     assert.ok(others.every(({ has }) => has.has(file.order.cid)))
   })
 
-  it('replace a replica that its host dropped, and delete all replicas that the author drops', async () => {
+  it("replace a replica that its host deleted, and delete all replicas when the file's author withdraws the storage request", async () => {
     const [cluster, ann, bob, cay] = await clusterOf(3)
     const file = await cluster.order(ann as ClusterNode, 2)
     await eventually(async () => cluster.holdersOf(file).length === 2, { ...WITHIN, what: 'two copies' })

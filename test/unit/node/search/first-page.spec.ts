@@ -10,7 +10,7 @@ const EXACT = entry('best/Love Song.txt')
 const scattered = (count: number, folder: string) => entries(count, `${folder}/song about love`)
 const foldersOf = ({ hits }: Searched) => hits.map(({ path }) => path.split('/')[0])
 
-describe('Searches: the first result page', () => {
+describe('A search that builds its first result page', () => {
   for (const [name, edges] of Object.entries({ neighbour: star(3), 'flooded provider': line(3) }))
     it(`ranks an exact name match from a ${name} first, even if own and cached matches would fill the page`, async () => {
       await using net = new VirtualSearches(3, edges)
@@ -36,7 +36,7 @@ describe('Searches: the first result page', () => {
     assert.equal(foldersOf(await net.search(LOVE_SONG))[0], 'album')
   })
 
-  it('ranks the exact match first even with more providers than it can test with decoy queries for nonexistent files', async () => {
+  it('ranks the exact match first even if too many providers respond for the search to check them all for fake hits', async () => {
     await using net = new VirtualSearches(31, star(31))
     for (let i = 1; i <= 30; i++) net.node(i).share(i === 30 ? [EXACT] : scattered(5, `n${i}`))
     net.gossip()
@@ -56,7 +56,7 @@ describe('Searches: the first result page', () => {
     )
   })
 
-  it('lists every cached provider of a result, although it reads only some of the matches', async () => {
+  it("lists every provider whose cached catalog contains a result, even if the search reads only part of each catalog's matches", async () => {
     await using net = new VirtualSearches(3, star(3))
     net.node(1).share(scattered(3_000, 'same'))
     net.node(2).share(scattered(3_000, 'same').toReversed())
@@ -74,7 +74,7 @@ describe('Searches: the first result page', () => {
     assert.deepEqual([...new Set(foldersOf(await net.search(LOVE_SONG)))], ['best', 'online'])
   })
 
-  it('waits only COLLECT_HITS_MS for a slow provider, whose hit then leads the next page', async () => {
+  it("waits only COLLECT_HITS_MS for a slow provider, and ranks that provider's late exact match first on the next page", async () => {
     await using net = new VirtualSearches(2, line(2), { latencyMs: () => 900 })
     net.node(0).share(scattered(200, 'own'))
     net.node(1).share([EXACT])
@@ -84,7 +84,7 @@ describe('Searches: the first result page', () => {
     assert.equal(foldersOf(await net.search({ after: first.done.next }))[0], 'best')
   })
 
-  it('waits for a frozen provider only in the first search', async () => {
+  it('does not wait for a provider that failed to respond to the previous search', async () => {
     await using net = new VirtualSearches(2, line(2))
     net.node(0).share(scattered(200, 'own'))
     net.node(1).share([EXACT])
@@ -96,7 +96,7 @@ describe('Searches: the first result page', () => {
     assert.deepEqual([done.elapsedMs, done.gaps.map(({ reason }) => reason)], [0, ['more', 'unreachable']])
   })
 
-  it('ranks the cached hits of an unresponsive provider whose files have media tags', async () => {
+  it("ranks an exact match from a provider's cached catalog first, even if that provider advertises media tags and does not respond", async () => {
     await using net = new VirtualSearches(2, line(2))
     net.node(0).share(scattered(200, 'own'))
     net.node(1).share([EXACT])

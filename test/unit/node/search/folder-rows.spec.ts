@@ -28,12 +28,12 @@ function foldersShown(text: string, paths: string[]): string[] {
 }
 
 describe('The grouping of search hits by folder', () => {
-  it('omits folders with a single hit, and ancestors that do not match', () => {
+  it('adds no row for a non-matching folder that contains only one hit, or for its non-matching parent folders', () => {
     const paths = Array.from({ length: 20 }, (_, i) => `Music/Band ${i}/Album/rain.mp3`)
     assert.deepEqual(foldersShown('rain', paths), [])
   })
 
-  it('shows folders that group several hits or match the query', () => {
+  it('adds a row for a folder that directly contains several hits or whose name matches the query', () => {
     const paths = ['M/A/rain 1.mp3', 'M/A/rain 2.mp3', 'M/B/Rain/1.mp3', 'M/Rain/C/1.mp3']
     assert.deepEqual(foldersShown('rain', paths), ['6 M/A', '8 M/B/Rain', '9 M/Rain'])
   })

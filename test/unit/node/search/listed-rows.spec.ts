@@ -5,7 +5,7 @@ import { ListedRows } from '../../../../src/node/search/listed-rows.ts'
 
 const row = (name: string): SavedResultRow => ({ cid: `cid of ${name}`, name, size: 1 })
 
-describe('ListedRows', () => {
+describe('ListedRows, which remembers the numbered results last shown in each terminal,', () => {
   let saved: SavedResultRow[]
   let rows: ListedRows
   const store: ResultRowStore = {
@@ -29,7 +29,7 @@ describe('ListedRows', () => {
   const nameOf = async (number: number, terminal?: string): Promise<string> =>
     (await rows.get(number, terminal)).name
 
-  it('does not fall back to an earlier continuation token after an incomplete or interrupted search', () => {
+  it('refuses to continue an incomplete or interrupted search, instead of returning the continuation token of an earlier search', () => {
     const listed = new ListedRows({ load: async () => [], save: async () => {} }, assert.ifError)
     listed.beginList('one').recordSearch({ next: 'token' })
     listed.beginList('one', 'token').recordSearch()
@@ -48,7 +48,7 @@ describe('ListedRows', () => {
     assert.equal(await nameOf(2, 'one'), 'b')
   })
 
-  it('keeps separate rows per terminal, and gives a caller without a terminal the latest list', async () => {
+  it("resolves a row number in the caller's own terminal, or in the most recent list if the caller names no terminal", async () => {
     await list('one', 'a')
     await list('two', 'b')
     assert.deepEqual([await nameOf(1, 'one'), await nameOf(1, 'two')], ['a', 'b'])
@@ -66,12 +66,12 @@ describe('ListedRows', () => {
     assert.equal(await nameOf(1, 'one'), 'a')
   })
 
-  it('serves legacy rows, which have no terminal id, to every terminal', async () => {
+  it('lets every terminal use rows that an earlier release saved without a terminal id', async () => {
     saved = [row('old')]
     assert.deepEqual([await nameOf(1, 'one'), await nameOf(1)], ['old', 'old'])
   })
 
-  it('serves the rows of a running search, and does not let that search replace a later list', async () => {
+  it('resolves row numbers from a search that is still running, until the same terminal starts a newer list', async () => {
     const slow = rows.beginList('one')
     slow.set(1, row('slow'))
     assert.equal(await nameOf(1, 'one'), 'slow')
@@ -83,7 +83,7 @@ describe('ListedRows', () => {
     assert.deepEqual(saved, [{ ...row('quick'), terminal: 'one' }])
   })
 
-  it('saves only the latest of the lists that finish during a pending write', async () => {
+  it('saves only the newest result list if several lists are completed while a disk write is in progress', async () => {
     const disk = Promise.withResolvers<void>()
     const written: string[] = []
     const save = async (all: readonly SavedResultRow[]): Promise<void> => {

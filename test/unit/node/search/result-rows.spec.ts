@@ -60,7 +60,7 @@ describe('The grouping of search hits into rows', () => {
       assert.equal(albumOf(album), album)
   })
 
-  it("shows an album named like an artwork folder, and hides an artist's picture", () => {
+  it('lists a folder of tracks even if it is named "Covers", and omits the picture artist.jpg', () => {
     const ana = [
       'M/Larks/artist.jpg',
       'M/Larks/single.mp3',
@@ -86,7 +86,7 @@ describe('The grouping of search hits into rows', () => {
     ])
   })
 
-  it('merges a small partial copy into its album, but does not merge an album into a larger compilation', () => {
+  it("shows one peer's partial album and another peer's full album as one row, but lists a compilation containing those tracks separately", () => {
     const { lines } = search('music', {
       ana: tracks('Music/Meadow', 6),
       ben: tracks('Music/1999 Meadow', 2),
@@ -101,7 +101,7 @@ describe('The grouping of search hits into rows', () => {
     )
   })
 
-  it('prefers an offline provider only if no reachable provider has a file that this node lacks', () => {
+  it("lists an offline peer's fuller copy of an album first only if this node already has every track that online peers offer", () => {
     const libraries = { away: tracks('M/Meadow', 5), ana: tracks('M/Meadow', 4) }
     assert.deepEqual(
       [0, 4, 5].flatMap(count => search('meadow', libraries, tracks('Mine', count)).lines),
@@ -116,7 +116,7 @@ describe('The grouping of search hits into rows', () => {
     assert.deepEqual(lines, ['1 folder ben,ana M/Meadow some'])
   })
 
-  it('numbers the matches inside a non-matching folder, and continues the numbering on the next result page', () => {
+  it('numbers each matching file listed under a folder row, and continues the numbering on the next result page', () => {
     const first = search('rain', { ana: ['M/A/rain1.mp3', 'M/A/rain2.mp3'] })
     assert.partialDeepStrictEqual(first.rows, [{ row: 1, matches: [{ row: 2 }, { row: 3 }] }])
     const ana = ['M/A/rain3.mp3', 'M/A/rain4.mp3', 'M/B/rain5.mp3']
@@ -126,7 +126,7 @@ describe('The grouping of search hits into rows', () => {
     ])
   })
 
-  it('can be flushed while a search waits for a peer', async () => {
+  it('receives a signal to emit its buffered rows a fixed delay after a hit, even if the search is still waiting for a peer', async () => {
     const clock = new ManualClock()
     const { promise, resolve } = Promise.withResolvers<string>()
     async function* events() {

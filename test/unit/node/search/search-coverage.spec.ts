@@ -37,8 +37,8 @@ const outcomeOf = (searched: Searched) => [searched.hits.length, ...gapsOf(searc
 const queriedNodes = (net: VirtualSearches): number[] =>
   net.finds.flatMap(({ to, text }) => (text === 'song' ? to : []))
 
-describe('Searches: coverage (a gap is a reported reason why results may be incomplete)', () => {
-  it('queries no peer when the cache covers every provider, and floods only if the result is empty', async () => {
+describe('A search (a gap is a reported reason why its results may be incomplete)', () => {
+  it("sends no query if every provider's catalog is cached, unless the cached catalogs contain no match", async () => {
     await using net = netOf([1, 2, 3])
     net.gossip(() => true)
     const { done } = await net.search(SONG)
@@ -88,7 +88,7 @@ describe('Searches: coverage (a gap is a reported reason why results may be inco
     })
   }
 
-  it('has providers match the full query even if the flood carries a shortened one', async () => {
+  it('returns only files that match every word of a long query, even if the flood message carries a shortened query', async () => {
     await using net = netOf([0, 0, 0], NO_DIAL)
     const words = Array.from({ length: 20 }, (_, i) => `word${i}`)
     const misses = words.flatMap(word => entries(20, words.filter(each => each !== word).join(' ')))
@@ -114,7 +114,7 @@ describe('Searches: coverage (a gap is a reported reason why results may be inco
     assert.deepEqual(outcomeOf(await net.search(SONG)), [0, 'horizon n8'])
   })
 
-  it('queries a cached provider whose entries were replaced between two result pages', async () => {
+  it('queries a provider for the remaining hits if its cached catalog was replaced between two result pages', async () => {
     await using net = netOf([0, 1_100])
     net.gossip(() => true)
     const first = await net.search({ ...SONG, limit: 1_000 })
@@ -130,7 +130,7 @@ describe('Searches: coverage (a gap is a reported reason why results may be inco
     assert.deepEqual(outcomeOf(await net.search({ text: folder.cid })), [1])
   })
 
-  it('searches for more providers of a cid although the cache has one, and stops at 20', async () => {
+  it('looks for up to 20 providers of a cid on the network, even if a cached catalog already lists that cid', async () => {
     await using net = behindHub(30)
     const film = entry('film.mkv')
     for (const node of net.nodes.slice(1)) node.share([film])
@@ -140,9 +140,9 @@ describe('Searches: coverage (a gap is a reported reason why results may be inco
   })
 })
 
-describe('Searches: gaps (reported reasons why results may be incomplete)', () => {
+describe('A search that cannot cover every provider (a gap is the reported reason)', () => {
   for (const listing of ['scanning', 'partial'] as const) {
-    it(`reports a provider whose file list has the state "${listing}", whether it is this node or is searched by cache, request or flood`, async () => {
+    it(`reports a gap for every provider whose file list is in the state "${listing}", including this node`, async () => {
       await using net = netOf([1, 1, 1, 1])
       for (const node of net.nodes) node.listing = listing
       net.gossip(node => node === 3)
@@ -180,7 +180,7 @@ describe('Searches: gaps (reported reasons why results may be incomplete)', () =
     })
   }
 
-  it('does not let busy providers use up the flood allowance of every result page', async () => {
+  it('fetches all hits of a responsive provider even if retries to busy providers compete for the limited floods per result page', async () => {
     await using net = behindHub(9, NO_DIAL)
     for (const node of net.nodes.slice(2, 10)) {
       node.share(entries(100, 'song'))
@@ -203,7 +203,7 @@ describe('Searches: gaps (reported reasons why results may be incomplete)', () =
     dead: (net: VirtualSearches) => net.kill(2),
     frozen: (net: VirtualSearches) => Object.assign(net.node(2), { isFrozen: true })
   })) {
-    it(`waits for a ${failure} provider once, and again only when it announces its catalog anew`, async () => {
+    it(`skips a ${failure} provider after one failed search, until that provider announces its catalog again`, async () => {
       await using net = netOf([1, 0, 1])
       fail(net)
       assert.deepEqual(outcomeOf(await net.search(SONG)), [1, 'unreachable n2'])
@@ -245,7 +245,7 @@ describe('Searches: gaps (reported reasons why results may be incomplete)', () =
     })
   }
 
-  it('returns the hits of a legacy provider with an `old-version` gap, and reads its full file list when the `from` option names it', async () => {
+  it('reports an `old-version` gap along with the hits of a provider on an older protocol, unless the `from` option selects that provider', async () => {
     await using net = netOf([0, 2])
     net.node(1).isLegacy = true
     net.gossip()
@@ -264,7 +264,7 @@ describe('Searches: gaps (reported reasons why results may be incomplete)', () =
     })
   }
 
-  it('does not send a query that may be a secret to any peer, even with the `from` option', async () => {
+  it('queries no peer, even with the `from` option, if the query is marked local because it may contain a secret', async () => {
     await using net = netOf([1, 1, 1])
     assert.deepEqual(outcomeOf(await net.search(SONG, { isLocal: true })), [1, 'withheld n1 n2'])
     const directed = await net.search({ ...SONG, from: net.node(1).id }, { isLocal: true })
@@ -272,7 +272,7 @@ describe('Searches: gaps (reported reasons why results may be incomplete)', () =
   })
 })
 
-describe('Searches: receipts (signed confirmations that a provider responded)', () => {
+describe('A search that checks receipts (signed confirmations that a provider responded)', () => {
   const changeReceipt = (change: Partial<SearchReceipt>) => (message: HitsMessage) => ({
     ...message,
     receipt: message.receipt && { ...message.receipt, ...change }
@@ -288,7 +288,7 @@ describe('Searches: receipts (signed confirmations that a provider responded)', 
     'drops the receipt': message => ({ ...message, receipt: undefined })
   }
   for (const [fraud, change] of Object.entries(frauds)) {
-    it(`do not mark a provider as searched when a forwarding peer ${fraud}`, async () => {
+    it(`does not count a provider as searched when a forwarding peer ${fraud}`, async () => {
       for (const canDial of [true, false]) {
         await using net = netOf([0, 0, fraud === 'removes the cursor' ? 300 : 3], { canDial })
         net.node(1).tamper = message => (message.type === 'hits' ? change(message) : message)
@@ -299,7 +299,7 @@ describe('Searches: receipts (signed confirmations that a provider responded)', 
     })
   }
 
-  it('do not mark a provider as searched when a forwarding peer replays the receipt of an earlier query', async () => {
+  it('does not count a provider as searched when a forwarding peer replays the receipt of an earlier query', async () => {
     await using net = netOf([0, 0, 1], NO_DIAL)
     await net.search({ text: 'whale' })
     const [receipt] = net.sent.flatMap(({ message }) => (message.type === 'hits' && message.receipt) || [])
@@ -308,22 +308,22 @@ describe('Searches: receipts (signed confirmations that a provider responded)', 
     assert.ok((net.node(0).searches.stats()['bad-receipt'] ?? 0) > 0)
   })
 
-  it('mark a provider without matches as searched, so that it is not dialled', async () => {
+  it('does not dial a provider whose receipt confirms that it has no matches', async () => {
     await using net = behindHub(5)
     assert.deepEqual([outcomeOf(await net.search({ text: 'whale' })), net.finds], [[0], []])
   })
 
-  it('let the search recover hits that a congested link dropped @slow', async () => {
+  it('recovers the hits that a congested connection dropped @slow', async () => {
     await using net = behindHub(8, NO_DIAL)
     for (const [i, node] of net.nodes.slice(2).entries()) node.share(entries(49, `song ${i}`))
     assert.deepEqual(outcomeOf(await net.search({ ...SONG, limit: 1_000 })), [400])
   })
 })
 
-describe('Searches: result pages', () => {
+describe('A search with several result pages', () => {
   const isExpired = ({ fault }: NodeError): boolean => fault.code === 'bad-input' && fault.field === 'after'
 
-  it('gives each provider an equal share of the page, even while providers are still being tested with decoy queries', async () => {
+  it('gives each provider an equal number of rows on a page, even while it is still checking those providers for fake hits', async () => {
     await using net = netOf([0, 100, 100, 100], { latencyMs: (_, b) => 20 * b }, star(4))
     for (const search of ['first', 'second']) {
       const { hits } = await net.search({ ...SONG, limit: 30 })
@@ -332,7 +332,7 @@ describe('Searches: result pages', () => {
     }
   })
 
-  it('fills a later page although a provider not yet tested with a decoy query repeats earlier results', async () => {
+  it("finds a provider's new hits for the second page even if that provider, not yet checked for fake hits, repeats first-page results", async () => {
     await using net = netOf([250, 30])
     net.node(1).share(net.node(0).entries)
     const first = await net.search({ ...SONG, limit: 250 })
@@ -381,7 +381,7 @@ describe('Searches: result pages', () => {
     })
   }
 
-  it('stops querying a provider that returns hits for a nonexistent file (a decoy query), even if it sends cursors', async () => {
+  it('stops querying a provider that claims to have a nonexistent file, even if that provider offers further result pages', async () => {
     await using net = netOf([1, 1])
     let files = 0
     net.node(1).server = (_from, request) => {
@@ -394,7 +394,7 @@ describe('Searches: result pages', () => {
   })
 })
 
-describe('Searches: limits', () => {
+describe('The search service', () => {
   it('dials at most 32 providers per result page, eight concurrently', async () => {
     await using net = behindHub(40)
     net.unlink(0, 1)
@@ -423,7 +423,7 @@ describe('Searches: limits', () => {
     assert.deepEqual(dials, [1, 0, 1])
   })
 
-  it('floods at most once per five seconds in the background, and reports the skipped providers as busy', async () => {
+  it('sends at most one flood per five seconds for background searches, and reports the providers that it skipped as busy', async () => {
     await using net = netOf([0, 0, 1], NO_DIAL)
     const search = () => net.search({ ...SONG, timeoutMs: 2_000 }, { isBackground: true })
     assert.deepEqual(outcomeOf(await search()), [1])
@@ -468,7 +468,7 @@ describe('Searches: limits', () => {
   })
 })
 
-describe('Searches in a large network', () => {
+describe('A search in a large network', () => {
   const index = {
     isNeeded: true,
     canLookUp: () => false,
@@ -484,7 +484,7 @@ describe('Searches in a large network', () => {
     return net
   }
 
-  it('queries only the 32 largest providers in the background, and reports the rest as not searched (reason `horizon`)', async () => {
+  it('queries only the 32 largest providers if it runs in the background, and reports the others as not searched', async () => {
     await using net = largeNet()
     const { done } = await net.search({ ...SONG, limit: 100 }, { isBackground: true })
     assert.deepEqual([queriedNodes(net).length, Math.min(...queriedNodes(net))], [32, 10])
@@ -510,7 +510,7 @@ describe('Searches in a large network', () => {
     assert.deepEqual(outcomeOf(await net.search(SONG)), [40])
   })
 
-  it('defers the fallback flood to the next result page if the first page is full', async () => {
+  it('does not flood the network until the second result page is requested, if local hits fill the first page', async () => {
     await using net = largeNet()
     net.node(0).share(entries(50, 'own/song'))
     const { done } = await net.search(SONG)

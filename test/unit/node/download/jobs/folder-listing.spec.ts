@@ -35,7 +35,7 @@ describe('listFolder', () => {
     ]
   ]
   for (const [names, paths] of cases)
-    it(`resolves name collisions in favour of the file whose name is unchanged: ${names.join(', ')}`, async () => {
+    it(`gives a colliding local name to the file whose remote name needed no sanitising: ${names.join(', ')}`, async () => {
       assert.deepEqual(await pathsOf(names), paths)
     })
 
@@ -43,7 +43,7 @@ describe('listFolder', () => {
     'was recovered after a lost index': { placing: ROOT },
     'has a conflict': { wanted: { cid: ROOT, size: 1 }, savedAs: 'a (2) (2)' }
   }))
-    it(`does not resolve a name collision with "a (2)" if that name belongs to another file that ${what}`, async () => {
+    it(`renames a colliding file to "a (3)" if "a (2)" belongs to another file that ${what}`, async () => {
       const rows = [{ ...newRow('a (2)', 'a (2)'), ...state }]
       const base: LocalVersion = {
         rowBySourcePath: source => rows.find(row => row.source === source),
@@ -52,7 +52,7 @@ describe('listFolder', () => {
       assert.deepEqual(await pathsOf(['A', 'a (2)', 'a'], undefined, base), ['A', 'a (2)', 'a (3)'])
     })
 
-  it('reads no subfolder or large file that is not among the selected names', async () => {
+  it('does not fetch the DAG node of a folder entry that the caller did not select', async () => {
     const entries = [
       { name: 'a.txt', codec: 'raw' as const, digest, dagSize: 1 },
       { name: 'Live', codec: 'dag-pb' as const, digest, dagSize: 1 }

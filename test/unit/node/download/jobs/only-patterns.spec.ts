@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { pathFilterFor } from '../../../../../src/node/download/saving/only-patterns.ts'
 
-describe('--only patterns', () => {
+describe('the --only file filter', () => {
   const cases: Array<[patterns: string[] | undefined, path: string, wanted: boolean]> = [
     [undefined, 'a/b.txt', true],
     [['*.jpg'], 'b.jpg', true],
@@ -28,12 +28,12 @@ describe('--only patterns', () => {
     [['docs\\*.md'], 'docs/a.md', true]
   ]
   for (const [patterns, path, wanted] of cases) {
-    it(`${patterns?.join(' ') ?? 'none'}: ${path} is ${wanted ? 'wanted' : 'left out'}`, () => {
+    it(`treats ${path} as ${wanted ? 'wanted' : 'left out'} (patterns: ${patterns?.join(' ') ?? 'none'})`, () => {
       assert.equal(pathFilterFor(patterns)(path), wanted)
     })
   }
 
-  it('match both the remote name and the sanitised local name', () => {
+  it('matches patterns against both the remote name and the sanitised local name', () => {
     for (const pattern of ['a:b.txt', 'a_b.txt', 'x?y/a:b.txt', 'x?y'])
       assert.equal(pathFilterFor([pattern])('x_y/a_b.txt', 'x?y/a:b.txt'), true, pattern)
     assert.equal(pathFilterFor(['a:c.txt'])('x_y/a_b.txt', 'x?y/a:b.txt'), false)

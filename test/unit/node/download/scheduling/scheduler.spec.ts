@@ -46,34 +46,34 @@ function outcomes(downloads: DownloadSnapshot[], servedAt: Record<string, number
 
 describe('the download scheduler', () => {
   const cases: Record<string, [DownloadSnapshot[], string, Record<string, number>?]> = {
-    'runs one folder and four files concurrently per source': [
+    'runs at most one folder download and four file downloads at a time from each source peer': [
       [...many('album', 'a', 2), ...many('film', 'a', 5)],
       'run source-busy run run run run source-busy'
     ],
-    'starts a folder at any free source': [[download('album 1', 'a'), download('album 2', 'ab')], 'run run'],
-    'starts the next folder when the first has requested its last blocks': [
+    'starts a folder download if at least one of its source peers is not serving another folder': [[download('album 1', 'a'), download('album 2', 'ab')], 'run run'],
+    'starts the next folder download from a peer once the current folder download has requested its last blocks': [
       [download('album 1', 'a', { ...running, sources: [] }), download('album 2', 'a')],
       'run run'
     ],
-    'lets an earlier folder overtake a running one': [
+    'suspends a running folder download when a folder download earlier in the queue needs the same peer': [
       [download('album 2', 'a'), download('album 1', 'a', running)],
       'run source-busy'
     ],
-    'lets an overtaken folder receive its open requests': [
+    'lets a preempted folder download keep running to receive the blocks that it has already requested': [
       [download('album 2', 'a'), download('album 1', 'a', { ...running, needsSlot: false })],
       'run run'
     ],
-    'gives a source to the account that was served longest ago': [
+    'runs the download of the least recently served account when two accounts need the same peer': [
       [download('album 1', 'a'), download('album 2', 'a', { account: 'guest' })],
       'source-busy run',
       { '': 2, guest: 1 }
     ],
-    "does not interrupt another account's folder": [
+    "does not interrupt one account's running folder download to serve another account": [
       [download('album 1', 'a', running), download('album 2', 'a', { account: 'guest' })],
       'run source-busy',
       { '': 2 }
     ],
-    'lets an administrator overtake any account': [
+    "interrupts another account's download for a download that an administrator moved to the front of the queue": [
       [
         download('album 1', 'a', { isFirst: true }),
         download('album 2', 'a', { ...running, account: 'guest' })
@@ -81,7 +81,7 @@ describe('the download scheduler', () => {
       'run source-busy',
       { '': 2, guest: 1 }
     ],
-    'does not make follows, replicas or urgent downloads wait for folders or files': [
+    "starts subscription updates, replica downloads and urgent downloads even if ordinary downloads occupy all of the peer's slots": [
       [
         download('album', 'a'),
         ...many('film', 'a', 4),
@@ -89,15 +89,15 @@ describe('the download scheduler', () => {
       ],
       'run run run run run run run run'
     ],
-    'keeps the source slot of a download that is restarting': [
+    "does not give a restarting download's slot at its source peer to the next download": [
       [download('album 1', 'a', { status: 'restarting' }), download('album 2', 'a')],
       'source-busy'
     ],
-    'lists a waiting folder early': [
+    'lets a queued folder download fetch its file list while its source peer is still busy': [
       [download('album 1', 'a'), download('album 2', 'a', { isListed: false })],
       'run search'
     ],
-    'does not overcommit disk space, and lets a smaller download overtake': [
+    'delays a download that exceeds the unreserved disk space, but starts a later, smaller download that fits': [
       [
         download('1', 'a', { ...running, ...claim(20, true) }),
         ...many('film', 'b', 3, claim(20)),
@@ -109,7 +109,7 @@ describe('the download scheduler', () => {
       [download('1', '', { ...running, ...claim(60, true) }), download('2', 'a', claim(60))],
       'search run'
     ],
-    'delays a download inside the path of a running download, but not one in a sibling path': [
+    "delays a download only if its destination is inside a running download's destination, rather than beside it": [
       [
         download('album 1', 'a', { path: join('/music', 'larks', 'meadow') }),
         download('album 2', 'b', { ...running, path: join('/music', 'larks') }),
@@ -117,7 +117,7 @@ describe('the download scheduler', () => {
       ],
       'same-path run run'
     ],
-    'does not lock the path of a download without a source': [
+    'lets a download use the destination of another download that has no source peer': [
       [download('1', '', { ...running, path: '/a' }), download('2', 'a', { path: '/a' })],
       'search run'
     ]
@@ -125,12 +125,12 @@ describe('the download scheduler', () => {
   for (const [title, [downloads, expected, servedAt]] of Object.entries(cases))
     it(title, () => assert.equal(outcomes(downloads, servedAt).join(' '), expected))
 
-  it('gives the last of sixteen slots to a download whose source is idle', () => {
+  it('gives the last of sixteen download slots to a download from an idle peer rather than from a busy peer', () => {
     const busy = [...many('a', 'a', 3, running), ...[...'bcd'].flatMap(peer => many(peer, peer, 4, running))]
     assert.deepEqual(outcomes([...busy, download('a', 'a'), download('e', 'e')]).slice(-2), ['limit', 'run'])
   })
 
-  it('prefers the source search for another offline peer’s download when one offline peer’s downloads fill all search slots', () => {
+  it('reassigns a source-search slot to a download from a second offline peer when downloads from one offline peer occupy every slot', () => {
     const searching = many('song', '', 8, { group: 'a', status: 'searching', startedAt: 90_000 })
     const decided = outcomes([
       ...searching,
@@ -140,7 +140,7 @@ describe('the download scheduler', () => {
     assert.deepEqual(decided.slice(-3), ['no-source', 'no-source', 'search'])
   })
 
-  it('ends a source search after its time slice if another download is waiting to search', () => {
+  it("ends one download's search for source peers after its time slice if another download is waiting to search", () => {
     const at = (startedAt: number) => [
       ...many('song', '', 8, { group: 'a', status: 'searching', startedAt }),
       download('next', '', { group: 'a' })

@@ -36,18 +36,18 @@ const refused = (reason: 'not-found' | 'changed' | 'busy' | 'not-allowed' | 'bad
   reason
 })
 
-describe('ProviderProbe', () => {
+describe('ProviderProbe, which asks a provider whether it has a cid,', () => {
   const cases: Array<{ name: string; answer: HaveResponse | Error; has: boolean | null }> = [
-    { name: 'blocks', answer: { kind: 'have', bits: Uint8Array.of(4), total: 9 }, has: true },
+    { name: 'some blocks of the file', answer: { kind: 'have', bits: Uint8Array.of(4), total: 9 }, has: true },
     { name: 'no block yet', answer: { kind: 'have', bits: Uint8Array.of(0), total: 9 }, has: false },
-    { name: 'a folder', answer: refused('bad-request'), has: true },
+    { name: 'a folder with that cid', answer: refused('bad-request'), has: true },
     { name: 'no such cid', answer: refused('not-found'), has: false },
     { name: 'changed the file', answer: refused('changed'), has: false },
     { name: 'no free upload slot', answer: refused('busy'), has: null },
     { name: 'not responded', answer: new Error('gone'), has: null }
   ]
   for (const { name, answer, has } of cases) {
-    it(`for a provider that has ${name}, returns ${has}`, async () => {
+    it(`returns ${has} if the provider has ${name}`, async () => {
       const { check, state } = provider(answer)
       assert.equal(await check.has('peer', 'cid', NEVER), has)
       assert.deepEqual([state.isClosed, state.reached], [true, ['peer']])
@@ -68,7 +68,7 @@ describe('ProviderProbe', () => {
     assert.equal(await check.has('peer', 'cid', NEVER), null)
   })
 
-  describe('without a known address', () => {
+  describe('when it knows no address for the provider', () => {
     /**
      * Creates a probe that knows no addresses. A lookup finds only the peers in `elsewhere`, and `state.sought` records the
      * lookups.

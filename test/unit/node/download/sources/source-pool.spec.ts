@@ -31,8 +31,8 @@ async function poolWithAnn(ports: Partial<PoolPorts> = {}): Promise<SourcePool> 
   return pool
 }
 
-describe('SourcePool', () => {
-  it('credits a source for blocks verified after it left, and bans it for a bad block', async () => {
+describe('SourcePool, which manages the source peers of a download,', () => {
+  it("still counts a source's verified bytes, and still bans it for a corrupt block, after that source has disconnected", async () => {
     const pool = await poolWithAnn()
     const ann = pool.get('ann')
     assert.ok(ann)
@@ -109,7 +109,7 @@ describe('SourcePool', () => {
     await pool.close()
   })
 
-  it('counts a redialled source towards the source limit although its earlier dial failed, so that overload does not multiply dials', async () => {
+  it('counts a source that connected on a second dial towards the source limit, so that dial timeouts do not cause extra dials', async () => {
     let now = 0
     const pool = await poolWithAnn({ blockCount: () => 1, clock: completeClock({ now: () => now }) })
     assert.ok(pool.addSource('ben'))

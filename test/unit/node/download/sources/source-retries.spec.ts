@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { SourceRetries } from '../../../../../src/node/download/sources/source-retries.ts'
 
 describe('SourceRetries', () => {
-  it('retries a useful source with exponential backoff from 250 ms to 30 s', () => {
+  it('retries a source peer that has delivered data, with exponential backoff from 250 ms to 30 s', () => {
     const retries = new SourceRetries()
     const delays: number[] = []
     let now = 0
@@ -25,7 +25,7 @@ describe('SourceRetries', () => {
     assert.ok(retries.mayTry('ann', 1_250))
   })
 
-  it('waits longer for a source that went silent, and never schedules a retry of a useless source', () => {
+  it('waits longer before retrying a source that stopped responding, and schedules no retry for a source that delivered nothing', () => {
     const retries = new SourceRetries()
     retries.onLeft('silent', 'silent', true, 0)
     retries.onLeft('useless', 'closed', false, 0)
@@ -35,7 +35,7 @@ describe('SourceRetries', () => {
     assert.equal(retries.mayTry('useless', 10_000), true)
   })
 
-  it('retries a useful source immediately when it has reconnected', () => {
+  it('retries a source immediately when it reconnects, if it has delivered data before', () => {
     const retries = new SourceRetries()
     for (let i = 0; i < 8; i++) retries.onLeft('ann', 'closed', true, 1_000, 500)
     retries.resetBackoffIfReconnected(() => undefined)
@@ -51,7 +51,7 @@ describe('SourceRetries', () => {
     assert.equal(retries.peersToRetry(60_000).length, 256)
   })
 
-  it('retries soon after the first refusal by a source, which may be about to serve the file', () => {
+  it("allows a retry within one second of a source's first refusal, and backs off after repeated refusals", () => {
     const retries = new SourceRetries()
     retries.onLeft('ann', 'refused', false, 0)
     assert.equal(retries.mayTry('ann', 1_000), true)
