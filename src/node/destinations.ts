@@ -3,7 +3,7 @@
  * paths here, so that the components need not query each other.
  */
 import { shellSafeName } from '../base/shell-safe-name.ts'
-import { futureRealPath } from './share/share-lookup.ts'
+import { realPathAllowingMissing } from './share/share-lookup.ts'
 import type { ShareScanner } from './share/share-ports.ts'
 import { realPathsOverlap } from './share/share-refusals.ts'
 
@@ -30,7 +30,7 @@ export class Destinations {
 
   /** Resolves the symlinks in a path, whether or not the path exists. */
   realPath(path: string): Promise<string> {
-    return futureRealPath(path, this.#scanner)
+    return realPathAllowingMissing(path, this.#scanner)
   }
 
   /** Whether files written at or below a path could become part of a share. */

@@ -66,7 +66,7 @@ export class Internet implements AsyncDisposable {
   readonly #core: Lan
   readonly #lans: readonly Lan[]
   readonly #stack: AsyncDisposableStack
-  /** The last octet of each renumbered home's public address. The default is 1. */
+  /** The last octet of the public address of each home network whose address has changed. The default is 1. */
   readonly #numbers = new Map<number, number>()
 
   private constructor(core: Lan, lans: readonly Lan[], stack: AsyncDisposableStack) {

@@ -229,8 +229,16 @@ describe('the libp2p host', () => {
 
   const [LOCAL, PUBLIC] = ['/ip4/127.0.0.1/tcp/9', '/ip4/8.8.4.4/tcp/9']
   for (const [what, responder, expected] of [
-    ['accepts a loopback address in a DHT response if the responder is on the same machine', LOCAL, [LOCAL, PUBLIC]],
-    ['discards a loopback address in a DHT response if the responder is on the Internet', '/ip4/9.9.9.9/tcp/9', [PUBLIC]]
+    [
+      'accepts a loopback address in a DHT response if the responder is on the same machine',
+      LOCAL,
+      [LOCAL, PUBLIC]
+    ],
+    [
+      'discards a loopback address in a DHT response if the responder is on the Internet',
+      '/ip4/9.9.9.9/tcp/9',
+      [PUBLIC]
+    ]
   ] as const) {
     it(what, async () => {
       await using resources = new AsyncDisposableStack()

@@ -58,7 +58,8 @@ async function assertKept(
 
 describe('A file that the user saves while its download is being updated', () => {
   for (const how of SAVES)
-    it(`retains the user's content and is reported as a conflict when saved ${how}`, () => assertKept(path => void save(path, TEXT, how)))
+    it(`retains the user's content and is reported as a conflict when saved ${how}`, () =>
+      assertKept(path => void save(path, TEXT, how)))
 
   it('is reported as edited, not as a conflict, if the user saves it after the update has replaced it', () =>
     assertKept(path => (path.endsWith('small') ? () => save(path, TEXT, 'in place') : undefined), 'edit'))

@@ -114,7 +114,7 @@ export class PrivacyLedgerDatabase {
         if (json !== undefined) this.state = JSON.parse(json as unknown as string)
       } catch (error) {
         if (error instanceof SyntaxError) this.#file.quarantine(error)
-        // Opening the database writes to it only to a file without tables, so a full disk means that there is no state to load.
+        // Opening the database writes only to a file without tables, so a full disk means that there is no state to load.
         else if (!isDiskFull(error)) throw error
       }
     })

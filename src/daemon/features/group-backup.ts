@@ -50,7 +50,7 @@ import { GroupStatements } from '../../node/group/statements.ts'
 import { subfolderOf } from '../../node/group-folders/folder-directory.ts'
 import type { SavedGroupFolder } from '../../node/group-folders/folder-ports.ts'
 import { privatePathsOfShare, withPrivatePaths } from '../../node/share/privacy/legacy-records.ts'
-import { futureRealPath } from '../../node/share/share-lookup.ts'
+import { realPathAllowingMissing } from '../../node/share/share-lookup.ts'
 import type { PublishedPathStore, SavedShare } from '../../node/share/share-ports.ts'
 import { isInside, realPathsOverlap } from '../../node/share/share-refusals.ts'
 import { dataPath, type StateName } from '../../node/stored-state.ts'
@@ -292,7 +292,7 @@ export class GroupBackups {
         shares.set(saved.id, { ...same, id: saved.id, withheld })
       } else if (overlaps(data) || others.some(other => overlaps(other.path))) skipped.push(path)
       else {
-        // A path from another operating system is left unchanged, so that `moved` can refer to it.
+        // A path from another operating system is left unchanged, so that the user can remap it with `--moved`.
         const targetPath = move || resolve(saved.path) === saved.path ? path : saved.path
         shares.set(saved.id, {
           ...(known ?? saved),
@@ -513,7 +513,7 @@ export class GroupBackups {
   }
 
   #realPath(path: string): Promise<string> {
-    return futureRealPath(resolve(path), this.#scanner)
+    return realPathAllowingMissing(resolve(path), this.#scanner)
   }
 
   #pathOf(name: StateName): string {

@@ -43,7 +43,7 @@ export class RemotePathResolver {
     this.#queriedAt.set(item, this.#options.clock.steadyNow())
   }
 
-  /** Ends a run, so that the next one fetches the current content. */
+  /** Ends a download attempt, so that the next attempt fetches the current content of the path. */
   async restart(item: DownloadItem): Promise<void> {
     this.#queriedAt.delete(item)
     await item.restart()

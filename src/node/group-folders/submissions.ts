@@ -29,7 +29,7 @@ export interface ReceiptPorts {
   follows: Pick<Follows, 'memberFollows'>
   placed: Pick<DownloadedFileIndex, 'copies' | 'rows'>
   links: VersionClient
-  /** Returns the members' shares in inboxes that this device created after its restored backup was made, and has not rejoined. */
+  /** Returns the members' shares in the inboxes that this device lost by restoring an older backup, until it rejoins them. */
   sharesOfLostInboxes(): Promise<SubmissionShare[]>
   onError(error: unknown): void
 }

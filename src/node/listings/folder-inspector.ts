@@ -165,7 +165,7 @@ export class FolderInspector {
   }
 }
 
-/** Selects the folders whose cids are read. They must have files other than their hits, and be within the limits for comparison. */
+/** Selects the folders to list for comparison by cid: those within the size limits that have files that the search did not return. */
 function foldersToList(
   remoteFolders: readonly RemoteFolder[],
   isOwn: (cid: string) => boolean,

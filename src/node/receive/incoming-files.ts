@@ -9,7 +9,7 @@ import { badInputError, conflictError, NodeError, notFoundError, stoppingError }
 import type { GroupFolderUpload } from '../api/file-shapes.ts'
 import type { GroupFolder } from '../api/group-folder-shapes.ts'
 import type { PrivacyLedger } from '../share/privacy/privacy-ledger.ts'
-import { futureRealPath } from '../share/share-lookup.ts'
+import { realPathAllowingMissing } from '../share/share-lookup.ts'
 import type { ShareScanner } from '../share/share-ports.ts'
 import type { Shares } from '../share/shares.ts'
 import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
@@ -150,7 +150,7 @@ export class IncomingFiles {
       throw notFoundError(`this device has no shared subfolder in the group folder ${id}`)
     if ((await scanner.inspect(own.path)) === 'missing')
       throw notFoundError(`${own.path} was not found`, 'path-missing')
-    return await futureRealPath(own.path, scanner)
+    return await realPathAllowingMissing(own.path, scanner)
   }
 
   /**

@@ -10,7 +10,7 @@ import type { ReceiveEvent, ReceiveRequest } from '../api/api.ts'
 import { badInputError, NodeError, stoppingError } from '../api/errors.ts'
 import type { GroupFolder } from '../api/group-folder-shapes.ts'
 import { receiveBodySchema } from '../api/receive-shapes.ts'
-import { futureRealPath } from '../share/share-lookup.ts'
+import { realPathAllowingMissing } from '../share/share-lookup.ts'
 import type { ShareScanner } from '../share/share-ports.ts'
 import { isInside } from '../share/share-refusals.ts'
 import type { Shares } from '../share/shares.ts'
@@ -109,8 +109,8 @@ export class WebInboxes {
     const { scanner, dataFolder, files } = this.#ports
     if (typeof given !== 'string' || !isAbsolute(given))
       throw badInputError('folder', `${given} is not an absolute path`, 'relative-path')
-    const folder = await futureRealPath(given, scanner)
-    if (isInside(await futureRealPath(dataFolder, scanner), folder))
+    const folder = await realPathAllowingMissing(given, scanner)
+    if (isInside(await realPathAllowingMissing(dataFolder, scanner), folder))
       throw badInputError(
         'folder',
         `${given} is inside the data folder of this node; choose another folder`,

@@ -124,9 +124,15 @@ export async function sharesContaining(
 }
 
 /** Returns the real path that a file at `path` has, or would have if it existed. */
-export async function futureRealPath(path: string, scanner: Pick<ShareScanner, 'inspect'>): Promise<string> {
+export async function realPathAllowingMissing(
+  path: string,
+  scanner: Pick<ShareScanner, 'inspect'>
+): Promise<string> {
   if (dirname(path) === path) return resolve(path)
-  return (await realPath(path, scanner)) ?? join(await futureRealPath(dirname(path), scanner), basename(path))
+  return (
+    (await realPath(path, scanner)) ??
+    join(await realPathAllowingMissing(dirname(path), scanner), basename(path))
+  )
 }
 
 /** Returns the real path, or undefined if the path is missing, unreadable or a special file. */

@@ -22,7 +22,7 @@ import { ShareFiles } from './share-files.ts'
 import type { ShareList } from './share-list.ts'
 import {
   entryAt,
-  futureRealPath,
+  realPathAllowingMissing,
   type LocatedEntry,
   notAShareError,
   shareAt,
@@ -191,7 +191,7 @@ export class Shares {
 
   /** Returns the share that would include a new file at a path. Reshared downloads never include new files. */
   async shareContaining(path: string): Promise<Share | undefined> {
-    const real = await futureRealPath(path, this.#ports.scanner)
+    const real = await realPathAllowingMissing(path, this.#ports.scanner)
     return this.#sharesOverlapping(real)
       .find(share => containsRealPath(share.real, real))
       ?.view()
@@ -281,7 +281,7 @@ export class Shares {
     const { downloadsFolder } = this.#options
     return (
       downloadsFolder !== undefined &&
-      containsRealPath(real, await futureRealPath(downloadsFolder, this.#ports.scanner))
+      containsRealPath(real, await realPathAllowingMissing(downloadsFolder, this.#ports.scanner))
     )
   }
 
@@ -492,7 +492,7 @@ export class Shares {
     }
     const real =
       this.#list.get(target)?.real ??
-      (isAbsolute(target) ? await futureRealPath(target, this.#ports.scanner) : '')
+      (isAbsolute(target) ? await realPathAllowingMissing(target, this.#ports.scanner) : '')
     const branch = await this.#unshareDownloads(real)
     const unfinished = await this.#unshareUnfinished(real, (a, b) => a === b)
     let sync: ActiveShare
@@ -617,7 +617,7 @@ export class Shares {
    * @throws NodeError `not-found`; `disk`
    */
   async forgetDisk(path: string): Promise<Share> {
-    const real = await futureRealPath(path, this.#ports.scanner)
+    const real = await realPathAllowingMissing(path, this.#ports.scanner)
     const sync = this.#sharesOverlapping(real).find(share => containsRealPath(share.real, real))
     const inside = sync && pathInside(sync.real, real).normalize('NFC')
     if (inside === undefined || !sync?.isDiskMissing(inside))
@@ -665,7 +665,7 @@ export class Shares {
     for (const copy of placed.copies()) {
       const { id, root, target, isFolder, hasFinished } = copy
       if (target === '' || (hasFinished && !destinations.isWriting(id))) continue
-      const path = await futureRealPath(isFolder ? root : target, scanner)
+      const path = await realPathAllowingMissing(isFolder ? root : target, scanner)
       if (placed.localCopy(id) === undefined || placed.localCopy(id)?.share !== undefined) continue
       if (covers(real, path)) placed.write(id, { copy: { share: { id, real: root } } })
       else if (!containsRealPath(path, real) || !unsharePart(id, pathInside(path, real), placed)) continue

@@ -91,7 +91,7 @@ export function Tile({ item, href, isSelected, onSelect, onOpen }: Props) {
 }
 
 /**
- * Loads a tile's thumbnail from the node, or else makes it in the browser. Complete files are fetched one at a time, so that the
+ * Loads a tile's thumbnail from the node, or else makes it in the browser. Original files are fetched one at a time, so that the
  * first tile does not wait for the others.
  */
 async function thumbnailOf(

@@ -29,7 +29,12 @@ describe('rank', () => {
       best: 'red sea a b.txt',
       other: 'sea red.txt'
     },
-    { name: 'a shorter matching name before a longer matching name', text: 'sea', best: 'x/sea.txt', other: 'sea of red.txt' },
+    {
+      name: 'a shorter matching name before a longer matching name',
+      text: 'sea',
+      best: 'x/sea.txt',
+      other: 'sea of red.txt'
+    },
     {
       name: 'a shorter name first, even if its words split into more parts',
       text: 'sea',

@@ -21,7 +21,11 @@ describe('protocolTokensOf', () => {
       words: ['strasse', 'lodz', 'orsted']
     },
     { name: 'folds a dotted capital I', text: 'İZMİR', words: ['izmir'] },
-    { name: 'returns the same token for both lowercase forms of the Greek sigma', text: 'ΟΔΟΣ οδοσ', words: ['οδοσ', 'οδοσ'] },
+    {
+      name: 'returns the same token for both lowercase forms of the Greek sigma',
+      text: 'ΟΔΟΣ οδοσ',
+      words: ['οδοσ', 'οδοσ']
+    },
     { name: 'normalises full-width letters and ligatures', text: 'ＡＢＣ ﬁle', words: ['abc', 'file'] },
     { name: 'splits Chinese into bigrams', text: '東京大学', words: ['東京', '京大', '大学'] },
     { name: 'keeps a single Chinese character', text: '猫.jpg', words: ['猫', 'jpg'] },

@@ -6,13 +6,29 @@ import { hasJsonFlag, normaliseArgv, queryText } from '../../../src/cli/input/ar
 describe('normaliseArgv', () => {
   const cases: [name: string, given: string, expected: string][] = [
     ['defaults to the `start` command if there are no arguments', '', 'start'],
-    ['defaults to the `start` command if the first argument is a long flag', '--bootstrap X', 'start --bootstrap X'],
-    ['appends the `start` command if the arguments are only global flags', '--data D --json', '--data D --json start'],
-    ['inserts the `start` command between the global flags and a flag that belongs to `start`', '--json --share P', '--json start --share P'],
+    [
+      'defaults to the `start` command if the first argument is a long flag',
+      '--bootstrap X',
+      'start --bootstrap X'
+    ],
+    [
+      'appends the `start` command if the arguments are only global flags',
+      '--data D --json',
+      '--data D --json start'
+    ],
+    [
+      'inserts the `start` command between the global flags and a flag that belongs to `start`',
+      '--json --share P',
+      '--json start --share P'
+    ],
     ['keeps an explicit command', '--data D peers --json', '--data D peers --json'],
     ['does not treat the value of --data as a command', '--data=search peers', '--data=search peers'],
     ['keeps --help unchanged', '--help', '--help'],
-    ['treats an excluded word such as -bar as part of the search query, not as a flag', 'search foo -bar --limit 3', 'search --limit 3 -- foo -bar'],
+    [
+      'treats an excluded word such as -bar as part of the search query, not as a flag',
+      'search foo -bar --limit 3',
+      'search --limit 3 -- foo -bar'
+    ],
     [
       'accepts search flags at any position',
       'search --ttl 2 foo --json -h',

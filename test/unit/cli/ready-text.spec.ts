@@ -60,7 +60,11 @@ describe('the output of `start`', () => {
   })
 
   const joins: [what: string, given: Given, line: string[]][] = [
-    ["the node's host and port", { addresses: [LAN] }, ['bin/p2pnode --bootstrap 192.168.1.20:4801', LAN_ONLY]],
+    [
+      "the node's host and port",
+      { addresses: [LAN] },
+      ['bin/p2pnode --bootstrap 192.168.1.20:4801', LAN_ONLY]
+    ],
     [
       'a public address for other networks',
       { addresses: [LAN, `/ip4/11.2.0.1/tcp/4801/p2p/${PEER}`] },
@@ -107,7 +111,8 @@ describe('the output of `start`', () => {
     ]
   ]
   for (const [what, given, lines] of joins) {
-    it(`shows, in its instructions for connecting other nodes, ${what}`, () => assert.deepEqual(row('join it', given), lines))
+    it(`shows, in its instructions for connecting other nodes, ${what}`, () =>
+      assert.deepEqual(row('join it', given), lines))
   }
 
   it('shows how to stop the node with and without a terminal, and the log path', () => {

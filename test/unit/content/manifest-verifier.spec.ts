@@ -204,7 +204,11 @@ describe("ManifestVerifier, which checks a file's DAG nodes and collects its blo
       }),
       flaw: 'too-many-blocks'
     },
-    { name: 'a node that exceeds the size limit', node: new Uint8Array(MAX_INNER_NODE_BYTES + 1), flaw: 'too-long' }
+    {
+      name: 'a node that exceeds the size limit',
+      node: new Uint8Array(MAX_INNER_NODE_BYTES + 1),
+      flaw: 'too-long'
+    }
   ]
   for (const { name, node, flaw: expected } of hostile) {
     it(`rejects ${name}`, () =>

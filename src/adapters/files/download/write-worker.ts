@@ -77,7 +77,7 @@ export interface FaultResponse {
 export type FinalizeResponse = FinalizeResult | FaultResponse
 export interface BatchResponse {
   results: FinalizeResponse[]
-  /** Reasons why files were not marked as downloaded. */
+  /** Reasons why the Mark of the Web or the quarantine attribute could not be set on files. */
   unmarked: string[]
 }
 /** The worker's response. For a block, it is a boolean: whether the digest matched. */

@@ -21,7 +21,7 @@ const MAX_IGNORE_BYTES = 1024 ** 2
 
 /**
  * Lower-case name suffixes of the temporary files of editors, browsers and download programs. p2pnode also uses `.part`. Suffixes
- * that real files have too are left out: that of `Cargo.lock`, and `.swp`, since Vim's own swap files are hidden.
+ * that ordinary files also have are omitted: `.lock` and `.swp`. Vim's swap files are already ignored as dotfiles.
  */
 const TEMPORARY_SUFFIXES = [
   '~',

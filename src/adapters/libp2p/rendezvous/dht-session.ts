@@ -101,7 +101,7 @@ export class DhtSession {
       return this.#trackStream(stream)
     } catch (cause) {
       stream.destroy()
-      // HyperDHT has an error code for two routers with random ports, but reports the subsequent abort instead.
+      // If both peers are behind symmetric NAT, HyperDHT reports an aborted hole punch instead of its specific error code.
       const isAborted = String((cause as { code?: unknown }).code).startsWith('HOLEPUNCH_')
       if (!isAborted || isCompatible || !this.dht.randomized) throw cause
       throw new NodeError(

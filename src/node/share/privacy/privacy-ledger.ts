@@ -17,7 +17,7 @@ import type { LocalContentRegistry } from '../../local-content/local-content-reg
 import type { FileMetadata } from '../../local-content/ports.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import { inBatches } from '../../timing/run-in-slices.ts'
-import { futureRealPath } from '../share-lookup.ts'
+import { realPathAllowingMissing } from '../share-lookup.ts'
 import type { HashCache, SavedShare, ShareScanner } from '../share-ports.ts'
 import { containsRealPath, realPathsOverlap } from '../share-refusals.ts'
 import { FileLocations } from './file-locations.ts'
@@ -113,7 +113,7 @@ export class PrivacyLedger {
     const copy = await store.detectDataFolderCopy().catch(error => void onError(error))
     if (downloadsFolder !== undefined && copy !== undefined)
       this.#unrecorded = {
-        folder: await futureRealPath(downloadsFolder, scanner),
+        folder: await realPathAllowingMissing(downloadsFolder, scanner),
         sinceMs: copy.markedAt,
         beforeMs: clock.now()
       }
@@ -253,7 +253,7 @@ export class PrivacyLedger {
     expected: readonly string[] = []
   ): Promise<void> {
     const { store, scanner, holdings, destinations } = this.#ports
-    const path = await futureRealPath(target, scanner)
+    const path = await realPathAllowingMissing(target, scanner)
     const file = await scanner.metadata(path)
     const arrival = this.#newArrivalAt(target, path)
     const key = { kind: 'download', download: id, path } as const
@@ -278,7 +278,7 @@ export class PrivacyLedger {
     written: ReadonlyArray<{ path: string; cid: string }>
   ): Promise<void> {
     const { store, scanner, holdings } = this.#ports
-    const real = await futureRealPath(target, scanner)
+    const real = await realPathAllowingMissing(target, scanner)
     const arrival = this.#newArrivalAt(target, real)
     const files: FileWithCid[] = []
     const realPath = this.#realPaths()
@@ -497,7 +497,7 @@ export class PrivacyLedger {
   #realPaths(): (path: string) => Promise<string> {
     const folders = new Map<string, Promise<string>>()
     return async path => {
-      const folder = folders.get(dirname(path)) ?? futureRealPath(dirname(path), this.#ports.scanner)
+      const folder = folders.get(dirname(path)) ?? realPathAllowingMissing(dirname(path), this.#ports.scanner)
       folders.set(dirname(path), folder)
       return join(await folder, basename(path))
     }

@@ -143,7 +143,14 @@ describe('the HTTP API', () => {
 
   describe('returns an error response for', () => {
     const cases: [string, InjectOptions['method'], string, object | undefined, number, object][] = [
-      ['a search whose ttl is out of range', 'GET', '/api/v1/search?text=a&ttl=9', undefined, 400, { field: 'ttl' }],
+      [
+        'a search whose ttl is out of range',
+        'GET',
+        '/api/v1/search?text=a&ttl=9',
+        undefined,
+        400,
+        { field: 'ttl' }
+      ],
       ['a search without words', 'GET', '/api/v1/search', undefined, 400, { field: 'text' }],
       [
         'a search text that is too long',
@@ -153,7 +160,14 @@ describe('the HTTP API', () => {
         400,
         { field: 'text' }
       ],
-      ['a request to share a relative path', 'POST', '/api/v1/shares', { path: 'music' }, 400, { field: 'path' }],
+      [
+        'a request to share a relative path',
+        'POST',
+        '/api/v1/shares',
+        { path: 'music' },
+        400,
+        { field: 'path' }
+      ],
       ['a request without a body', 'POST', '/api/v1/peers', undefined, 400, { code: 'bad-input' }],
       [
         'input that the node rejects',
@@ -163,7 +177,14 @@ describe('the HTTP API', () => {
         400,
         { field: 'text' }
       ],
-      ['a request to remove an unknown share', 'DELETE', '/api/v1/shares/s9', undefined, 404, { code: 'not-found' }],
+      [
+        'a request to remove an unknown share',
+        'DELETE',
+        '/api/v1/shares/s9',
+        undefined,
+        404,
+        { code: 'not-found' }
+      ],
       [
         'a download without a source',
         'POST',
@@ -172,7 +193,14 @@ describe('the HTTP API', () => {
         504,
         { code: 'no-source' }
       ],
-      ['a request to browse an unreachable peer', 'GET', '/api/v1/browse/x', undefined, 504, { code: 'unreachable' }],
+      [
+        'a request to browse an unreachable peer',
+        'GET',
+        '/api/v1/browse/x',
+        undefined,
+        504,
+        { code: 'unreachable' }
+      ],
       [
         'a body over 64 KiB',
         'POST',

@@ -27,7 +27,8 @@ describe('PublicAddressMonitor', () => {
     ['no reply', [], 'silent'],
     ['no reply that can be compared', pongs([0, 0, 0, 7]), 'silent']
   ] as const)
-    it(`reports the status ${verdict} when its pings yield ${what}`, () => assert.equal(started().classify(replies, 15_000), verdict))
+    it(`reports the status ${verdict} when its pings yield ${what}`, () =>
+      assert.equal(started().classify(replies, 15_000), verdict))
 
   it('detects that the machine was suspended, even if its address is unchanged', () => {
     assert.equal(started().classify(pongs([7, 8, 9]), 3_600_000), 'suspended')

@@ -87,8 +87,16 @@ describe('HeadPusher (sends heads, the signed summaries of catalogs)', () => {
   })
 
   for (const { name, options, messages } of [
-    { name: 'sends a new neighbour one end marker, with the last batch of the initial heads', options: { hasLibrary: true }, messages: [3] },
-    { name: 'sends a new neighbour the end-of-heads marker even if there are no heads to send', options: { hasLibrary: true, count: 0 }, messages: [1] },
+    {
+      name: 'sends a new neighbour one end marker, with the last batch of the initial heads',
+      options: { hasLibrary: true },
+      messages: [3]
+    },
+    {
+      name: 'sends a new neighbour the end-of-heads marker even if there are no heads to send',
+      options: { hasLibrary: true, count: 0 },
+      messages: [1]
+    },
     { name: 'sends no end-of-heads marker to a neighbour on an older protocol', options: {}, messages: [] }
   ]) {
     it(name, async () => {

@@ -14,5 +14,6 @@ describe('linkToCidQuery', () => {
     ['banana', 'banana'],
     ['p2p: how it works', 'p2p: how it works']
   ] as const)
-    it(`returns the query “${text}” for the search text “${given}”`, () => assert.equal(linkToCidQuery(given), text))
+    it(`returns the query “${text}” for the search text “${given}”`, () =>
+      assert.equal(linkToCidQuery(given), text))
 })

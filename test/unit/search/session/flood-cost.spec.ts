@@ -59,8 +59,16 @@ describe('the cost summary of a flood', () => {
   })
 
   const queryCases = [
-    { name: 'no lost queries if the report accounts for every query sent', report: { queries: 7, nodes: 5, duplicates: 2 }, expect: undefined },
-    { name: 'two lost queries if the report accounts for seven of nine queries sent', report: { queries: 9, nodes: 5, duplicates: 2 }, expect: { 'no-report': 2 } },
+    {
+      name: 'no lost queries if the report accounts for every query sent',
+      report: { queries: 7, nodes: 5, duplicates: 2 },
+      expect: undefined
+    },
+    {
+      name: 'two lost queries if the report accounts for seven of nine queries sent',
+      report: { queries: 9, nodes: 5, duplicates: 2 },
+      expect: { 'no-report': 2 }
+    },
     {
       name: 'no lost queries if the report claims more queries received than sent',
       report: { queries: 3, nodes: 5, duplicates: 2 },

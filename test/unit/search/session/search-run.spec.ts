@@ -178,8 +178,16 @@ describe('SearchRun (a decoy is a query for a nonexistent file)', () => {
   })
 
   const servers: Array<{ name: string; answer: (decoy: string) => IndexHit[] | null; counted: string }> = [
-    { name: 'passed if the server returns only unrelated hits', answer: () => [indexHit('casino.exe')], counted: 'decoy-passed' },
-    { name: 'failed if the server returns a hit for the nonexistent file', answer: decoy => [indexHit(`${decoy}.exe`)], counted: 'decoy-bitten' },
+    {
+      name: 'passed if the server returns only unrelated hits',
+      answer: () => [indexHit('casino.exe')],
+      counted: 'decoy-passed'
+    },
+    {
+      name: 'failed if the server returns a hit for the nonexistent file',
+      answer: decoy => [indexHit(`${decoy}.exe`)],
+      counted: 'decoy-bitten'
+    },
     { name: 'unanswered if the server does not respond', answer: () => null, counted: 'decoy-unanswered' }
   ]
   for (const { name, answer, counted } of servers) {

@@ -50,11 +50,12 @@ describe('the download scheduler', () => {
       [...many('album', 'a', 2), ...many('film', 'a', 5)],
       'run source-busy run run run run source-busy'
     ],
-    'starts a folder download if at least one of its source peers is not serving another folder': [[download('album 1', 'a'), download('album 2', 'ab')], 'run run'],
-    'starts the next folder download from a peer once the current folder download has requested its last blocks': [
-      [download('album 1', 'a', { ...running, sources: [] }), download('album 2', 'a')],
+    'starts a folder download if at least one of its source peers is not serving another folder': [
+      [download('album 1', 'a'), download('album 2', 'ab')],
       'run run'
     ],
+    'starts the next folder download from a peer once the current folder download has requested its last blocks':
+      [[download('album 1', 'a', { ...running, sources: [] }), download('album 2', 'a')], 'run run'],
     'suspends a running folder download when a folder download earlier in the queue needs the same peer': [
       [download('album 2', 'a'), download('album 1', 'a', running)],
       'run source-busy'
@@ -73,22 +74,24 @@ describe('the download scheduler', () => {
       'run source-busy',
       { '': 2 }
     ],
-    "interrupts another account's download for a download that an administrator moved to the front of the queue": [
+    "interrupts another account's download for a download that an administrator moved to the front of the queue":
       [
-        download('album 1', 'a', { isFirst: true }),
-        download('album 2', 'a', { ...running, account: 'guest' })
+        [
+          download('album 1', 'a', { isFirst: true }),
+          download('album 2', 'a', { ...running, account: 'guest' })
+        ],
+        'run source-busy',
+        { '': 2, guest: 1 }
       ],
-      'run source-busy',
-      { '': 2, guest: 1 }
-    ],
-    "starts subscription updates, replica downloads and urgent downloads even if ordinary downloads occupy all of the peer's slots": [
+    "starts subscription updates, replica downloads and urgent downloads even if ordinary downloads occupy all of the peer's slots":
       [
-        download('album', 'a'),
-        ...many('film', 'a', 4),
-        ...(['follow', 'replica', 'urgent'] as const).map(kind => download(kind, 'a', { kind }))
+        [
+          download('album', 'a'),
+          ...many('film', 'a', 4),
+          ...(['follow', 'replica', 'urgent'] as const).map(kind => download(kind, 'a', { kind }))
+        ],
+        'run run run run run run run run'
       ],
-      'run run run run run run run run'
-    ],
     "does not give a restarting download's slot at its source peer to the next download": [
       [download('album 1', 'a', { status: 'restarting' }), download('album 2', 'a')],
       'source-busy'
@@ -97,26 +100,28 @@ describe('the download scheduler', () => {
       [download('album 1', 'a'), download('album 2', 'a', { isListed: false })],
       'run search'
     ],
-    'delays a download that exceeds the unreserved disk space, but starts a later, smaller download that fits': [
+    'delays a download that exceeds the unreserved disk space, but starts a later, smaller download that fits':
       [
-        download('1', 'a', { ...running, ...claim(20, true) }),
-        ...many('film', 'b', 3, claim(20)),
-        download('5', 'b', claim(5))
+        [
+          download('1', 'a', { ...running, ...claim(20, true) }),
+          ...many('film', 'b', 3, claim(20)),
+          download('5', 'b', claim(5))
+        ],
+        'run run run disk run'
       ],
-      'run run run disk run'
-    ],
     'releases the disk reservation of a download without a source': [
       [download('1', '', { ...running, ...claim(60, true) }), download('2', 'a', claim(60))],
       'search run'
     ],
-    "delays a download only if its destination is inside a running download's destination, rather than beside it": [
+    "delays a download only if its destination is inside a running download's destination, rather than beside it":
       [
-        download('album 1', 'a', { path: join('/music', 'larks', 'meadow') }),
-        download('album 2', 'b', { ...running, path: join('/music', 'larks') }),
-        download('album 3', 'c', { path: join('/music', 'larks 2') })
+        [
+          download('album 1', 'a', { path: join('/music', 'larks', 'meadow') }),
+          download('album 2', 'b', { ...running, path: join('/music', 'larks') }),
+          download('album 3', 'c', { path: join('/music', 'larks 2') })
+        ],
+        'same-path run run'
       ],
-      'same-path run run'
-    ],
     'lets a download use the destination of another download that has no source peer': [
       [download('1', '', { ...running, path: '/a' }), download('2', 'a', { path: '/a' })],
       'search run'

@@ -38,7 +38,11 @@ const refused = (reason: 'not-found' | 'changed' | 'busy' | 'not-allowed' | 'bad
 
 describe('ProviderProbe, which asks a provider whether it has a cid,', () => {
   const cases: Array<{ name: string; answer: HaveResponse | Error; has: boolean | null }> = [
-    { name: 'some blocks of the file', answer: { kind: 'have', bits: Uint8Array.of(4), total: 9 }, has: true },
+    {
+      name: 'some blocks of the file',
+      answer: { kind: 'have', bits: Uint8Array.of(4), total: 9 },
+      has: true
+    },
     { name: 'no block yet', answer: { kind: 'have', bits: Uint8Array.of(0), total: 9 }, has: false },
     { name: 'a folder with that cid', answer: refused('bad-request'), has: true },
     { name: 'no such cid', answer: refused('not-found'), has: false },
