@@ -10,7 +10,7 @@ import type { DownloadTarget } from './download/download-record.ts'
 import type { Downloads } from './download/downloads.ts'
 import { readSparsely, type SparseReadPorts } from './listings/sparse-reads.ts'
 
-/** How long a buffer outlives its last reader, in ms, because a media player reconnects when it seeks. */
+/** How long a previewed file stays buffered after its last reader closes, in ms. A media player reconnects when it seeks. */
 const LINGER_MS = 10_000
 /**
  * A browser closes its request while playback is paused, so the buffers of the latest audio tracks (previous, current and next)

@@ -17,7 +17,8 @@ export function withoutSecrets(text: string): string {
     .replace(KEY, `$1${REDACTED_TEXT}`)
     .replace(CODE_SHAPE, (found, code: string, next = '') => {
       if (codesIn(code).length === 0) return found
-      // The next word may be the last word of an Internet code, whichever separator was typed.
+      // An Internet code is longer than a local transfer code, so the word after the match may be secret too, whatever separates
+      // it.
       const isCodeWord =
         /^[-_\u2010-\u2015]/.test(next) || nearestCodeWord(codeParts(next).join('')) !== undefined
       return isCodeWord ? REDACTED_TEXT : REDACTED_TEXT + next

@@ -66,7 +66,7 @@ export const STATE_FILES = {
   'hashes.db': { scope: 'own', durable: false },
   'tags.db': { scope: 'own', durable: false },
   'catalogue.db': { scope: 'own', durable: false },
-  // Only the rows of listed shares are served; the remaining rows are deleted at the next start.
+  // Only the file rows of shares in the share list are served; other rows are deleted when the node next starts.
   'files.db': { scope: 'own', durable: false },
 
   downloads: { scope: 'edited', durable: true },

@@ -86,8 +86,8 @@ export interface ResolveOptions extends Partial<AskOptions> {
   /** The numbered result rows to use instead of the owner's: an account's rows, or a snapshot. */
   rows?: ListedRows
   /**
-   * For each peer, the longest wait that has timed out while resolving a series of targets, in ms. Later targets do not wait that
-   * long for the peer again.
+   * For each unresponsive peer, the longest timeout that has expired, in ms. Calls that share this map do not wait that long for
+   * the same peer again.
    */
   unanswered?: Map<PeerKey, number>
   /** Requires a name to match a folder of exactly one other node. */

@@ -5,9 +5,9 @@
  * Pure. A probe is a ping sent after the data; its response acknowledges everything sent before it.
  */
 
-/** One second of data at 128 kbit/s. */
+/** The smallest send window: one second of data at 128 kbit/s. */
 const MIN_WINDOW_BYTES = 16 * 1024
-/** Larger than the combined stream windows of a transfer, so that a fast connection is never limited. */
+/** The largest send window. It exceeds the combined stream windows of a transfer, so that a fast connection is never limited. */
 const MAX_WINDOW_BYTES = 8 * 1024 * 1024
 /** The target queueing delay on top of two round trips, in ms. It absorbs event-loop stalls on either side. */
 const QUEUE_MS = 400
@@ -15,9 +15,9 @@ const FRAMES_PER_WINDOW = 2
 /** Writes up to this size are control messages, and never wait for the window. */
 const URGENT_BYTES = 4 * 1024
 const MAX_PROBES = 16
-/** The time constant of the measured rate's exponential decay, in ms. */
+/** The time constant with which a connection's measured throughput decays exponentially, in ms. */
 const RATE_MEMORY_MS = 500
-/** A sample of fewer bytes may pass through a traffic shaper in one burst, so it is not allowed to raise the measured rate. */
+/** The minimum size of a sample that may raise the measured throughput. Fewer bytes may pass a traffic shaper in one burst. */
 const BURST_BYTES = 128 * 1024
 
 interface Probe {

@@ -13,7 +13,7 @@ import { StrikeList } from './strike-list.ts'
 export interface ConnectionOrigin {
   /** The remote IP address. Undefined for a relayed connection. */
   ip: string | undefined
-  /** The local networks that the address belongs to. Empty if it is not local; several if it is ambiguous. */
+  /** The local networks that `ip` belongs to: none if it is not a local address, and several if it is ambiguous. */
   networks: 'this-machine' | LocalNetwork[]
 }
 

@@ -1,6 +1,4 @@
-/**
- * The connection and search link interfaces that the supervisor depends on.
- */
+/** The interfaces through which the connection supervisor dials peers and opens search links. */
 import type { PeerKey } from '../../base/ports.ts'
 import type { PeerPath } from '../api/api.ts'
 

@@ -10,11 +10,11 @@ import { TokenBucket } from '../../base/token-bucket.ts'
 /** The budget for all neighbours combined, in ms of CPU time: less than half of a core. */
 export const RESPONSE_CPU_RATE = { perSecond: 400, burst: 1_000 }
 /**
- * The budget for one neighbour. Eight neighbours sending worst-case queries can exhaust the total. The burst allows several quick
- * searches from a user who is typing.
+ * The CPU time allowed for responses to one neighbour, in ms. Eight neighbours sending worst-case queries can exhaust
+ * RESPONSE_CPU_RATE. The burst allows several quick searches from a user who is typing.
  */
 export const NEIGHBOUR_RESPONSE_CPU_RATE = { perSecond: 50, burst: 250 }
-/** The budget for one peer that sends requests directly to this node, and may page through a large library. */
+/** The CPU time allowed for responses to one peer's direct requests, in ms. The peer may page through a large library. */
 const REQUESTER_RESPONSE_CPU_RATE = { perSecond: 200, burst: 500 }
 /** The maximum number of tracked neighbours, including former ones. The least recently active one is evicted. */
 const MAX_NEIGHBOURS = 256
@@ -33,7 +33,7 @@ export class ResponseCpuBudget {
     this.#all = new TokenBucket(RESPONSE_CPU_RATE, now)
   }
 
-  /** Whether any budget is left for this peer. The cost of a response is known only afterwards. */
+  /** Whether any CPU budget is left for responding to `peer`. The cost of a response is known only after it is computed. */
   hasBudget(peer: PeerKey, now: number, kind: ResponseKind = 'query'): boolean {
     return this.#all.available(now) > 0 && this.#peers[kind].forPeer(peer, now).available(now) > 0
   }

@@ -1,6 +1,4 @@
-/**
- * Describes how peers can reach this node, which peer last tested that, and the most useful improvement. Pure.
- */
+/** Describes how peers can reach this node, which peer last tested its address, and how to make it easier to reach. Pure. */
 
 import { formatBytes } from '../../base/format-bytes.ts'
 import type { PeerKey } from '../../base/ports.ts'
@@ -29,13 +27,13 @@ export interface HostStatus {
   bootstrap?: readonly { address: string; isConnected: boolean; refusal?: string; failure?: string }[]
   /** A proxy, certificate or web server problem that blocks a WebSocket connection to a bootstrap node or a member. */
   obstacle?: { message: string; advice: string } | undefined
-  /** The name of a proxy variable that is set. Its value may contain a password. */
+  /** The name of a proxy environment variable that is set. Its value is omitted, because it may contain a password. */
   proxyVariable?: string | undefined
 }
 
 /**
- * The state of a group member's Internet option. `unanswered` means that the group has enabled it, but this node's user has not
- * agreed.
+ * Whether this node connects to its group over the Internet. `unanswered` means that the group has enabled Internet connections,
+ * but this node's user has not agreed.
  */
 export type InternetStatus =
   | { state: 'off' | 'unanswered' | 'failing' | 'removed' }

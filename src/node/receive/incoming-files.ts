@@ -63,7 +63,7 @@ export interface IncomingPorts {
 
 export class IncomingFiles {
   readonly #ports: IncomingPorts
-  /** Prevents two concurrent first uploads from both sharing the folder. */
+  /** Prevents two concurrent first uploads from both creating a share of the upload folder. */
   readonly #lanes = new KeyedTaskQueue(1)
   readonly #stopping = new AbortController()
 

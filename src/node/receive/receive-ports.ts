@@ -6,7 +6,7 @@ import type { FileToAdd } from '../api/api.ts'
 import type { UploadFailure } from '../api/upload-strings.ts'
 import type { ResumableUploads, UploadBytes } from './resumable-uploads.ts'
 
-/** How long a paused upload can still be resumed after the URL has expired, in ms. */
+/** How long a paused upload can still be resumed after the upload page's URL has expired, in ms. */
 export const EXPIRY_GRACE_MS = 2 * 60_000
 
 /** The file metadata that a browser sends. Names are unsanitised. */
@@ -37,7 +37,7 @@ export interface WebInbox {
   nickname: string
   /** Returns the audience of the uploads, or undefined if they stay private. */
   audience(): Promise<UploadAudience | undefined>
-  /** Aborts when the inbox closes. Bodies that are still arriving must fail then. */
+  /** Aborts when the upload page stops accepting files. Uploads that are still arriving must then fail. */
   signal: AbortSignal
   /** Returns the time until new uploads are refused, in ms, or Infinity if the URL does not expire. */
   remainingMs(): number

@@ -20,7 +20,7 @@ export type UploadBytes = AsyncIterable<Uint8Array> & { onPause?: (offset: numbe
 /** The body of one request. */
 export interface UploadChunk {
   id: string
-  /** The id of a paused upload that this chunk's upload takes over. */
+  /** The id of a paused upload to resume under the new id `id`. */
   from?: string | undefined
   /** Identifies the file. It is the same for all chunks of one file. */
   file: string

@@ -34,7 +34,7 @@ const MAX_INBOXES = 8
  * that can upload concurrently.
  */
 export const MAX_CONCURRENT_UPLOADS = 8
-/** How long an upload waits for a phone whose screen is locked, ms. */
+/** How long an interrupted upload can be resumed, in ms. The sender may be a phone whose screen is locked. */
 export const MAX_PAUSE_MS = 12 * 60 * 60_000
 /** The maximum number of uploads per inbox, including failed ones. It also bounds the events buffered for a slow consumer. */
 const MAX_UPLOADS = 20_000
@@ -70,13 +70,16 @@ export class WebInboxes {
     void this.#ports.files.removeLeftovers()
   }
 
-  /** Resolves when the listeners are closed and unfinished uploads are deleted. */
+  /** Closes all upload pages. Resolves when their HTTP listeners are closed and unfinished uploads are deleted. */
   async stop(): Promise<void> {
     this.#stopping.abort(stoppingError())
     await Promise.all([...this.#open].map(inbox => inbox.closed))
   }
 
-  /** Runs until the URL expires, or throws the reason of `signal`. @throws NodeError `bad-input`, `disk`, `busy`, `stopping` */
+  /**
+   * Opens an upload page and yields its events until its URL expires.
+   * @throws NodeError `bad-input`, `disk`, `busy`, `stopping`; the reason of `signal`
+   */
   async *receive(request: ReceiveRequest, options: { signal: AbortSignal }): AsyncGenerator<ReceiveEvent> {
     const ended = new AbortController()
     const signal = AbortSignal.any([options.signal, this.#stopping.signal, ended.signal])

@@ -23,7 +23,7 @@ import { localSession } from '../download/sources/local-session.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { ErrorReporter, PossessionProof, PossessionProofs } from './ports.ts'
 
-/** Long enough to receive a block at 2 KiB/s. The session times out much sooner if the peer sends nothing. */
+/** Long enough to receive a block at 2 KiB/s. A request fails much sooner if the peer sends nothing at all. */
 const REQUEST_TIMEOUT_MS = 10 * 60_000
 const NOT_FOUND: RefusedResponse = { kind: 'refused', reason: 'not-found' }
 

@@ -23,7 +23,7 @@ export interface PutKey {
   name: string
 }
 
-/** Stores keys by the name of the encrypted copy. The signed replica order contains the same name. */
+/** Stores the keys of `put --encrypt` by the encrypted file's name, which is also the name in its signed replica order. */
 export interface PutKeyStore {
   /** Saves a key durably. @throws NodeError `disk` */
   save(copyName: string, key: PutKey): Promise<void>

@@ -34,14 +34,14 @@ export interface FileAtRisk extends LeftOut {
 }
 
 export class HandOverPlan {
-  /** The reason for each path that a rule or the request excludes. */
+  /** The paths that the leaving node does not hand over to other nodes, each with the reason. */
   readonly excluded = new Map<string, string>()
   /** The shares for which no replica could be requested. */
   readonly losses: FileAtRisk[] = []
   readonly #ports: HandOverPorts
   /** Paths of the files in each shared folder, by its cid. */
   readonly #contents = new Map<string, string[]>()
-  /** The share versions for which a replica was requested or another provider was verified. */
+  /** The shares, each with its cid at the time, for which a replica was requested or another provider was verified. */
   readonly #covered: Array<{ original: OriginalFile; provider: PeerKey | undefined }> = []
   /** The names of the encrypted copies that `put --encrypt` has made on this node. */
   readonly #encryptedPuts: ReadonlySet<string>

@@ -34,7 +34,7 @@ import type { ReplicaFiles } from './replica-storage.ts'
 import type { FileWithReplica } from './replicated-files.ts'
 import type { Tombstones } from './tombstones.ts'
 
-/** The time of the last contact with a replica's author is stored this many times per `keepMs`, rather than at each poll. */
+/** How many times per replica retention period (`keepMs`) the last contact with an author is saved, instead of at each poll. */
 const CONTACT_SAVES_PER_PERIOD = 100
 
 type SignedOrder = Pick<ReplicatedFile, 'order' | 'envelope'>

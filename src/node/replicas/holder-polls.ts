@@ -23,7 +23,10 @@ import type { ReplicaContext } from './replica-context.ts'
 import type { ReplicaPlacer } from './replica-placer.ts'
 import type { Tombstones } from './tombstones.ts'
 
-/** The maximum poll interval for a transfer or rehash, in ms. Below this limit, the interval is a tenth of the operation's age. */
+/**
+ * The maximum interval between polls of a peer that is fetching or rehashing a replica, in ms. Below this limit, the interval is
+ * a tenth of the time that the fetch or rehash has taken so far.
+ */
 const PROGRESS_MS = 1_000
 /** The poll delay added per unfinished transfer or rehash, in ms. It keeps the cost of polling independent of their number. */
 const DELAY_PER_REPLICA_MS = 4
@@ -44,7 +47,9 @@ export interface HolderPollsPorts extends ReplicaContext {
 export class HolderPolls {
   readonly #ports: HolderPollsPorts
   readonly #rounds = new KeyedTaskQueue<PeerKey>(1)
-  /** For each peer, the `uptime()` value at which progress polls resume. */
+  /**
+   * For each peer, the `uptime()` value from which it may be polled again about the replicas that it is fetching or rehashing.
+   */
   readonly #pausedUntil = new Map<PeerKey, number>()
 
   constructor(ports: HolderPollsPorts) {

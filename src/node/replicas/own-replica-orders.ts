@@ -35,8 +35,8 @@ export class OwnReplicaOrders {
   }
 
   /**
-   * Whether a replica order records that its content is the latest version of a path. An order can record only a limited number
-   * of paths.
+   * Whether a replicated file is the content most recently `put` from `path`, according to its replica order. A replica order can
+   * record only a limited number of paths.
    */
   isLatest({ order }: ReplicatedFile, path: string): boolean {
     const { files, pathIdOf } = this.#ports

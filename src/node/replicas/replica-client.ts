@@ -8,7 +8,10 @@ import { timeLimit } from '../timing/time-limit.ts'
 import { sleep } from '../timing/timers.ts'
 import type { ErrorReporter, ReplicaLinks } from './ports.ts'
 
-/** Half of a replica holder's stream limit, because the holder may still count streams that this node has closed. */
+/**
+ * The maximum number of concurrent requests to one replica holder. It is half of the holder's stream limit, because the holder
+ * may still count streams that this node has closed.
+ */
 const REQUESTS_PER_PEER = 4
 const RESPONSE_TIMEOUT_MS = 10_000
 /** Requests are retried, because a connected peer that fails once is more likely overloaded than dead. */

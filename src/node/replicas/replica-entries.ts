@@ -18,8 +18,8 @@ export const REPLICAS_COLLECTION_ID = 'replicas'
 const SECTION = entriesSection(REPLICAS_COLLECTION_ID)
 
 /**
- * The collection of replicas that this node stores for peers. The index stores only their entries, because `ReplicaStorage`
- * serves their files.
+ * The replicas that this node stores for peers, as a collection in the file index. Only their catalog entries are indexed,
+ * because `ReplicaStorage` serves their files.
  */
 export class ReplicaEntries implements Collection {
   readonly id = REPLICAS_COLLECTION_ID

@@ -13,7 +13,7 @@ import type { ReplicaContext } from './replica-context.ts'
 import { authorOf } from './replica-name.ts'
 import type { Tombstones } from './tombstones.ts'
 
-/** The maximum encoded size of an item, excluding its envelope. */
+/** The maximum encoded size of one item in a `list` response, excluding the signed replica order or revocation in it. */
 const ITEM_BYTES = 64
 /** A holder has at most this many replicas and tombstones. */
 const MAX_LISTED = 2 * MAX_REPLICAS_HELD

@@ -153,8 +153,8 @@ export class ReplicaPlacer {
 
   async #offer(file: ReplicatedFile, { peer, group }: HolderCandidate): Promise<void> {
     const { links, client, files, tombstones, clock, uptime, options } = this.#ports
-    // The peer fetches from the last holder listed: a holder with a complete replica, or else the most recently added holder. The
-    // author therefore uploads only once.
+    // The recipient of the offer fetches from the last replica holder listed: one with a complete replica, or else the most
+    // recently added. The file's author therefore uploads only once.
     const others = file.holders
       .filter(({ awayMs, verdict }) => awayMs === 0 && verdict !== 'failed')
       .sort((a, b) => Number(a.hasAll) - Number(b.hasAll))

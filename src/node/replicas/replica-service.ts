@@ -42,10 +42,10 @@ import { ReplicatedFiles } from './replicated-files.ts'
 import { createSigner } from './signer.ts'
 import { type Tombstone, Tombstones } from './tombstones.ts'
 
-/** The tick intervals while idle and while busy, in ms. */
+/** The intervals of the replica maintenance loop while idle and while busy, in ms. */
 const IDLE_TICK_MS = 1_000
 const BUSY_TICK_MS = 50
-/** A tick visits every file. With many files, the delay before the next tick is this multiple of a tick's duration. */
+/** With many replicated files, the delay after a maintenance tick, which visits them all, is this multiple of its duration. */
 const TICK_DELAY_FACTOR = 50
 /** The request rate limit per peer. Each `put` sends a separate replica offer. */
 const REQUEST_RATE = { perSecond: 100, burst: 1_000 }

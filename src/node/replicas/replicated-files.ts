@@ -15,7 +15,7 @@ import { ChangeSignal } from '../timing/change-signal.ts'
 import { DelayedTask } from '../timing/delayed-task.ts'
 import type { ErrorReporter, ReplicatedFileStore } from './ports.ts'
 
-/** The delay before saving changes that a poll could rediscover, in ms. */
+/** The delay before saving changes that could be recovered after a crash by polling the replica holders, in ms. */
 const SAVE_MS = 2_000
 /** Changes to one file within this interval are merged into one event, in ms. */
 const REPORT_MS = 250
@@ -42,7 +42,7 @@ export class ReplicatedFiles {
   readonly #saving: DelayedTask
   readonly #reporting: DelayedTask
   #lastWrite: Promise<unknown> = Promise.resolve()
-  /** The queued write, until it starts. */
+  /** The next write of the list of replicated files, while it is queued. Concurrent `save` calls share it. */
   #nextWrite: Promise<void> | undefined
 
   constructor(ports: ReplicatedFilesPorts) {

@@ -1,6 +1,7 @@
 /**
- * Signed revocations of dropped files. The author and each holder keep them and forward them to the holders that they know, so a
- * holder that was offline can neither keep a dropped file nor bring it back.
+ * Tombstones: the signed revocations with which an author ends the replication of a file. The author and each replica holder
+ * store them and forward them to the holders that they know, so a holder that was offline can neither keep a revoked file nor
+ * bring it back.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import { MAX_REPLICAS_HELD, type ReplicatedFile, replicaOrderKeyOf } from '../../replicas/index.ts'

@@ -22,16 +22,16 @@ export type InspectResult = Awaited<ReturnType<ShareScanner['inspect']>>
 
 export interface CopyObserver {
   /**
-   * Whether the root is a directory that collects several downloads. The observer's local copies are then branches (paths inside
-   * the root), and the root may also contain any number of unrelated files.
+   * Whether the monitored folder collects several downloads. The observer's local copies are then paths inside that folder, which
+   * may also contain any number of unrelated files.
    */
   readonly isTree?: boolean
   /** Returns the observer's local copies, with their roots resolved to real paths. */
   copies(): LocalCopy[]
-  /** Called when a check begins. @returns whether to check `copies` */
+  /** Called before the monitor checks for edited files. @returns whether to check this observer's local copies */
   beginCheck(root: InspectResult): Promise<boolean>
   onFilesChecked?(copy: LocalCopy, files: CheckedFile[]): Promise<void>
-  /** Called after a check. @param paths - relative to the root; the empty path means everything */
+  /** Called after a check for edited files. @param paths - relative to the monitored folder; the empty path means all of it */
   onPathsChecked(paths: ReadonlySet<string>): Promise<void> | void
   /** Called when a background check has finished or failed. */
   onBackgroundCheck?(): void
@@ -71,9 +71,9 @@ export class CopyMonitor {
   readonly #changed = new Set<string>()
   readonly #isTree: boolean
   #trusted = new Set<string>()
-  /** The queued check, until it starts. Later requests join it. */
+  /** The next check for edited files, while it is queued. Further `check` calls share it. */
   #next: Promise<void> | undefined
-  /** The inode of the root, while it is watched. */
+  /** The inode of the monitored file or folder, while it is being watched. */
   #inode: bigint | undefined
 
   constructor(real: string, ports: MonitorPorts, isTree: boolean) {

@@ -29,7 +29,10 @@ import { backfillRows, type MigrationPorts } from './migration.ts'
 import { downloadedFolders, editedFolders, storedFolders } from './stored-folders.ts'
 
 const CHANGED = 'it has changed since it was downloaded; to share the current version: p2pnode share PATH'
-/** A download of up to this many files is checked again, which is cheap and detects edits made before the watch began. */
+/**
+ * A finished download of up to this many files is checked for edits when it is reshared. That is cheap, and detects edits made
+ * before the file system watch began.
+ */
 const MAX_RECHECKED = 200
 
 export interface ResharePorts
@@ -57,7 +60,7 @@ export class Reshare implements ActiveShare, CopyObserver {
   readonly #root: ShareRoot
   readonly #monitor: CopyMonitor
   readonly #closed = new AbortController()
-  /** The finished downloads whose folders the next check must serve under their original cids. */
+  /** The finished downloads whose folders will be served under their original cids after the next check for edited files. */
   readonly #arrivals: FinishedDownload[] = []
   #check: ReshareCheck | undefined
   #isChecked = false
@@ -163,14 +166,14 @@ export class Reshare implements ActiveShare, CopyObserver {
       paths.length > 0 ? paths : [downloadPath],
       placed.length > MAX_RECHECKED ? placed : []
     )
-    // A follow checks its first local copy itself, after applying the changes made in the meantime.
+    // After a followed folder's first download, the follow starts this check itself, once it has applied the latest changes.
     if (!(isNew && arrival.isFollowed)) await this.#monitor.check([])
   }
 
   async unshareBelow(real: string): Promise<boolean> {
     const { placed } = this.#ports
     const inside = pathInside(this.real, real)
-    // A running check could restore the index rows of the files that are being unshared.
+    // A running check for edits could restore the index rows of the files that are being unshared.
     await this.#monitor.whenIdle()
     const branches = this.#branchesBelow(new Set([inside]))
     // Mark each download below the path as unshared, by giving it a share id that is not in the share list.
@@ -211,8 +214,8 @@ export class Reshare implements ActiveShare, CopyObserver {
   }
 
   /**
-   * Marks the download behind a migrated reshare as unshared. That download has a separate local copy, whose updates must stay
-   * unshared too.
+   * If this reshare was migrated from an older p2pnode version, marks the download at its path as unshared too. That download has
+   * a separate record in the index, and its later updates must not be reshared.
    */
   onRemoved(): void {
     const { placed } = this.#ports

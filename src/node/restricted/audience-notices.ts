@@ -37,7 +37,7 @@ export class AudienceNotices {
 
   start(signal: AbortSignal): void {
     const { access, links, shares, connectedPeers, onError } = this.#ports
-    // A peer that has just gained access may search immediately, so its notice is not queued behind updates.
+    // Notify without queueing, because a peer that has just gained access to a restricted share may search it immediately.
     const notifyIfAllowed = (peer: PeerKey): void => {
       if (this.#audiences.values().some(to => access.allows(to, peer)))
         links.notify(peer, signal).catch(onError)

@@ -1,6 +1,6 @@
 /**
- * Runs a task for a peer, one at a time per peer. Requests that arrive during a run, or during the delay after it, cause one more
- * run.
+ * Runs a task for each peer, never concurrently for the same peer. If the task is requested while it is running, or during the
+ * cooldown that follows, it runs once more.
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { sleep } from '../timing/timers.ts'

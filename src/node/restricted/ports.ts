@@ -13,8 +13,8 @@ export interface ListingClient {
   /** Returns the recently disconnected peers that had restricted shares for this node. */
   disconnectedProviders(): PeerKey[]
   /**
-   * Yields pages of a peer's entries, or nothing if the peer lacks the protocol. `onListing` is called if its shares have files
-   * without an entry.
+   * Yields the entries of a peer's restricted shares in pages, or nothing if the peer does not support listing them. `onListing`
+   * is called if those shares also have files without a catalog entry.
    */
   list(
     peer: PeerKey,

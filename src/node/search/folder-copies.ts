@@ -11,7 +11,7 @@ export interface FolderCopy extends FolderHolder {
   cids: ReadonlySet<string>
   /** The cids that identify the folder. An album's non-audio files are excluded, because different rips may have the same artwork. */
   content: ReadonlySet<string>
-  /** The size of `content` if every file were known. */
+  /** The number of cids that `content` would have if all the folder's files were known. */
   count: number
   /** Whether `cids` includes every file. */
   isListed: boolean

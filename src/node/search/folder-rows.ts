@@ -1,6 +1,6 @@
 /**
- * Row numbers for subfolders, which have no catalog entry. They come after the entries' row numbers, which scripts rely on. The
- * node and the CLI both derive them from the same list. Pure.
+ * Assigns `get N` row numbers to the subfolders in a result list, which have no catalog entry. Subfolders are numbered after the
+ * entries, whose numbers scripts rely on. The node and the CLI derive the same numbers independently. Pure.
  */
 import { compareNames, displayLocationOf, remoteFolderPath } from '../../base/hit-folders.ts'
 import type { PeerKey } from '../../base/ports.ts'

@@ -42,10 +42,9 @@ export class ListedRows {
   }
 
   /**
-   * Starts a new list. It replaces the previous list only when its first row is set, so a rejected or empty search leaves that
-   * list intact.
-   *
-   * @param terminal - empty for none
+   * Starts a terminal's new result list. It replaces the previous list only when its first row is set, so a rejected or empty
+   * search leaves that list intact.
+   * @param terminal - empty for a request without a terminal
    * @param after - the token of a search that is continued, whose rows keep their numbers
    */
   beginList(
@@ -166,8 +165,8 @@ export class ListedRows {
   }
 
   /**
-   * Whether the list has a row with the same name and peer but other content. `PEER/PATH` rows are ignored, because they may be
-   * the same folder.
+   * Whether a terminal's result list has another row with the given row's name and peer, but a different cid. Rows identified by
+   * `PEER/PATH` are ignored, because they may be the same folder.
    */
   async hasDuplicateName({ cid, name, from }: SavedResultRow, terminal = ''): Promise<boolean> {
     const rows = (await this.#rowsOf(terminal)) ?? []

@@ -72,8 +72,8 @@ export class ProviderQueries {
   }
 
   /**
-   * Retries one unreachable provider, if any is due. The query is for a file that cannot exist, so it reveals nothing, and it is
-   * never flooded.
+   * Probes one unreachable provider, if a retry is due. The probe is a query for a file that cannot exist, so it reveals nothing,
+   * and it is never flooded.
    */
   async retryMissingProvider(now: number, signal: AbortSignal): Promise<void> {
     const { catalog, library, random } = this.#ports

@@ -14,8 +14,8 @@ import type { ProviderQueries } from './provider-queries.ts'
 /** The maximum delay between two reads of one provider's catalog, in ms. A large provider announces no more often than this. */
 const MAX_READ_DELAY_MS = 10_000
 /**
- * The maximum number of unconfirmed cids across all providers. Further announced cids are ignored; the saved searches report
- * incomplete coverage for these providers anyway.
+ * The maximum number of announced cids that await their providers' confirmation. Further cids are ignored, because saved searches
+ * already report incomplete coverage for those providers.
  */
 const MAX_HINTS = 1_000
 

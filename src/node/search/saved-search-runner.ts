@@ -31,7 +31,7 @@ interface LastQuery {
 
 export class SavedSearchRunner {
   readonly #ports: SavedSearchRunnerPorts
-  /** The state of each saved search, by id. `running` settles when its current run ends. */
+  /** For each saved search id, its last query to each provider, and a promise for its network search if one is in progress. */
   readonly #wants = new Map<string, { asked: Map<PeerKey, LastQuery>; running: Promise<void> | undefined }>()
   readonly #lanes = new KeyedTaskQueue<'all'>(MAX_RUNNING)
   readonly #stopping = new AbortController()
@@ -119,8 +119,8 @@ export class SavedSearchRunner {
     })) {
       if (event.type !== 'done') onHit(want, event)
       else {
-        // A full result page has as many matches as a saved search retains, and the saved search itself reports that it has
-        // reached this limit.
+        // Ignore coverage gaps once MAX_MATCHES is reached: a saved search retains no more matches, and reports that limit
+        // itself.
         const gaps = event.hits === MAX_MATCHES ? [] : event.gaps
         // A coverage gap lists only its first few providers, so any unlisted provider may be affected too.
         const gapOf = (peer: PeerKey) =>

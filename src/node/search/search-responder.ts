@@ -29,7 +29,7 @@ export interface SearchResponderPorts extends Pick<SuggestionPorts, 'near'> {
   self: PeerKey
   store: Pick<StoreSearch, 'respond' | 'parse'>
   own: LocalResponder
-  /** Returns the hit for a query about content that is being sent with a code, which is not listed in any catalog. */
+  /** Returns the hit for a query that looks up one of this node's active transfer codes, which no catalog lists. */
   sent?: ((text: string) => WireHit | undefined) | undefined
   folderPage?: ((from: PeerKey, request: FolderRequest) => FolderPage) | undefined
   budget: ResponseCpuBudget

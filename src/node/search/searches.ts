@@ -94,7 +94,7 @@ export interface SearchesOptions extends Pick<SearchResponderPorts, 'folderPage'
   index?: (SearchIndex & Pick<IndexSearch, 'request'>) | undefined
   /** Confirms third-party hits with their providers. If undefined, hits are not confirmed. */
   providers?: ProviderCheck | undefined
-  /** Returns the hit for a query about content that is being sent with a code, which is not listed in any catalog. */
+  /** Returns the hit for a query that looks up one of this node's active transfer codes, which no catalog lists. */
   sent?: ((text: string) => WireHit | undefined) | undefined
   /** If undefined, only public shares are searched. */
   restricted?: RestrictedListings | undefined
@@ -111,7 +111,7 @@ export interface SearchesOptions extends Pick<SearchResponderPorts, 'folderPage'
 export interface InternalSearchOptions extends Omit<SearchOptions, 'terminal'> {
   /** Whether this is a background search, whose floods are rate-limited. */
   isBackground?: boolean | undefined
-  /** Whether `done` suggests similar queries if nothing matches. */
+  /** Whether the search's `done` event suggests similar queries if nothing matches. */
   suggests?: boolean | undefined
   /** Whether the search text must not leave this node. */
   isLocal?: boolean | undefined

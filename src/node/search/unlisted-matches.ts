@@ -57,7 +57,7 @@ export class UnlistedMatches implements Pick<StoreSearch, 'find'> {
     }
   }
 
-  /** The cursor is the number of matches taken, a space, and the store's cursor. */
+  /** Searches the catalog and the unlisted files. A cursor has the form `<unlisted matches returned so far> <catalog cursor>`. */
   readonly find: StoreSearch['find'] = (query, ownOnly, cursor, accepts) => {
     const [, from = 0, inStore] = /^(\d+) (.*)$/.exec(cursor ?? '') ?? []
     const step = this.#found.slice(Number(from), Number(from) + MATCHES_PER_STEP)

@@ -215,7 +215,7 @@ export class CodeReceiver {
         }
         return
       } catch (error) {
-        // The download continues without its caller, even if it has reported no progress yet.
+        // The download continues after the caller aborts, so its sender needs delivery receipts even if nothing has arrived yet.
         if (signal.aborted && bytesDone < 0)
           for (const each of downloads.recordsWithSendCode())
             if (each.code === code) this.#receipts.track(each.id, lease)

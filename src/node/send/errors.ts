@@ -1,6 +1,4 @@
-/**
- * The errors with which a send ends before it has delivered everything.
- */
+/** The errors with which an outgoing transfer ends before it has delivered all its files. */
 import { formatPathList, NodeError } from '../api/errors.ts'
 
 /** Files were modified, deleted or became unreadable after they were selected. */

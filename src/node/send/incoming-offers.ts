@@ -14,7 +14,7 @@ import type { AcceptedSenders } from './accepted-senders.ts'
 import type { CodeReceiver } from './code-receiver.ts'
 import { recipientNamed } from './recipient.ts'
 
-/** Each accepted offer takes one of the four send streams of a connection. */
+/** A connection allows four streams of the send protocol, and each accepted transfer offer uses one. */
 export const MAX_OFFERS_PER_DEVICE = 4
 const MAX_OFFERS = 64
 /** A transfer offer that its sender has not repeated for this long is dropped, ms. */

@@ -1,5 +1,6 @@
 /**
- * Offers a send to one device. The offer is repeated until the send ends, so the receiver need not store it and can restart.
+ * Offers a file transfer to one device. The offer is repeated until the transfer ends, so the receiver need not store it and can
+ * restart.
  */
 import { posix } from 'node:path'
 import { abortable } from '../../base/abort.ts'
@@ -41,7 +42,7 @@ export function checkRecipient(to: RecipientDevice, ports: OutgoingOfferPorts): 
     throw forbiddenError(`cannot send to ${peerName(to)}: ${obstacle}`, 'recipient-excluded')
 }
 
-/** Repeats the offer for as long as the send lasts. Always rejects, with the reason why the send has ended or must end. */
+/** Repeats a transfer offer for as long as the transfer lasts. Always rejects, with the reason why it has ended or must end. */
 export async function repeatOffer(
   sending: SendSession,
   to: RecipientDevice,

@@ -44,8 +44,8 @@ export class Receipts {
   }
 
   /**
-   * Ends the send of a finished download once the sender needs no further receipt. Until then the code is retained, so that the
-   * receipt is resent after a restart.
+   * Marks a finished download's transfer as ended once the sender needs no further delivery receipt. Until then the download
+   * keeps its transfer code, so that this node can resend the receipt after restarting.
    */
   async endSendIfNoReceiptDue(id: string, { link, code }: LinkLease): Promise<void> {
     if (link.isAcknowledgedOrEnded) await this.#ports.downloads.onSendEnded(id, code, senderStoppedError())

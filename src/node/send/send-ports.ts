@@ -1,6 +1,4 @@
-/**
- * The ports that sending with a code depends on.
- */
+/** The interfaces to the disk, the network and browsers that are needed to send files with a transfer code. */
 import type { PeerKey } from '../../base/ports.ts'
 import type { Problem } from '../../base/reasons.ts'
 import type { SendMessage } from '../../wire/send-message.ts'
@@ -78,7 +76,7 @@ export interface WebSendItem extends Pick<InventoryItem, 'path' | 'mode' | 'modi
   content?: WebSendContent
 }
 
-/** A send to a browser on a device that does not run p2pnode. */
+/** An outgoing transfer to a browser on a device that does not run p2pnode. */
 export interface WebSend {
   /** The sender's nickname. */
   nickname: string

@@ -1,6 +1,6 @@
 /**
- * The state of one send: which peers have proved that they know its code, how much each receiver has saved, and when the send
- * ends.
+ * The state of one outgoing transfer: which peers have proved that they know its code, how much each receiver has saved, and when
+ * the transfer ends.
  */
 
 import type { Clock, PeerKey } from '../../base/ports.ts'
@@ -24,8 +24,8 @@ import { emptyFolders } from './selection.ts'
 import type { SentFiles } from './sent-files.ts'
 
 /**
- * How long an idle send stays open after a transfer that did not confirm that every file arrived, in ms. Phones request a file
- * again after prompting their user, and a receiver that skipped files may request the rest.
+ * How long an idle transfer stays open after a download that did not confirm that every file arrived, in ms. Phones request a
+ * file again after prompting their user, and a receiver that skipped files may request the rest.
  */
 export const SEND_IDLE_TIMEOUT_MS = 30_000
 /** The maximum number of excluded paths in each progress event. The first and the last event list all of them. */
@@ -117,7 +117,7 @@ export class SendSession {
     this.changes.notify()
   }
 
-  /** Restarts the idle period. */
+  /** Records a receiver's activity, which postpones the transfer's idle timeout. */
   onActivity(): void {
     this.#activeAt = this.#options.clock.now()
     this.changes.notify()
@@ -246,7 +246,7 @@ export class SendSession {
   #problemOf({ verdict }: Receiver): string | undefined {
     switch (verdict) {
       case 'failed':
-        // The recipient's reply to the offer reports the cause of the failure instead.
+        // A device that was sent a transfer offer reports why its download failed in its reply, so it needs no generic message.
         if (this.#options.to !== undefined && this.#offerState !== 'needs-code') return undefined
         return 'the download failed; the receiver can retry with the same code'
       case 'partial':

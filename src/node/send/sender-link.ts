@@ -1,6 +1,6 @@
 /**
- * A receiver's connection to a sender that has proved that it knows the code. It reconnects until the send ends, so a sender that
- * sleeps or changes networks still gets its receipt.
+ * A receiver's connection to a sender that has proved that it knows the transfer code. It reconnects until the transfer ends, so
+ * a sender that sleeps or changes networks still gets its delivery receipt.
  */
 import { backoffMs } from '../../base/backoff.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
@@ -54,13 +54,13 @@ export class SenderLink {
     return this.#receipt?.all === true
   }
 
-  /** Whether the sender has stopped or the code has expired. Stopping this node does not end the send. */
+  /** Whether the sender has stopped or the transfer code has expired. Stopping this node does not end the transfer. */
   get hasEnded(): boolean {
     const { aborted, reason } = this.#ended.signal
     return aborted && !hasErrorCode(reason, 'stopping')
   }
 
-  /** Whether the sender needs no further receipt, because it has acknowledged the last one or the send has ended. */
+  /** Whether the sender needs no further delivery receipt, because it has acknowledged the last one or the transfer has ended. */
   get isAcknowledgedOrEnded(): boolean {
     return this.#isAcknowledged || this.hasEnded
   }
@@ -70,7 +70,10 @@ export class SenderLink {
     return this.#outages
   }
 
-  /** Runs until the send ends or `signal` aborts. Never rejects. @param proved - the first stream, if there is one */
+  /**
+   * Stays connected to the sender until the transfer ends or `signal` aborts. Never rejects.
+   * @param proved - a stream that has already passed the code handshake, if there is one
+   */
   async run(proved: SendStream | undefined, signal: AbortSignal): Promise<void> {
     try {
       let handshake = proved ?? (await this.#ports.connect(signal))
@@ -102,7 +105,10 @@ export class SenderLink {
     return this.#offer
   }
 
-  /** Replaces the stream, which can appear open long after the sender has gone to sleep. @throws as `waitForOffer` */
+  /**
+   * Opens a new stream to the sender, because the old one can appear open long after the sender's machine has gone to sleep.
+   * @throws as `waitForOffer`
+   */
   async reconnect(timeoutMs: number, signal: AbortSignal): Promise<void> {
     this.#dropped.abort()
     this.#stream = undefined

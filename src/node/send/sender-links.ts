@@ -46,8 +46,8 @@ interface Entry {
   leases: Set<LinkLease>
   cancelLinger?: () => void
   /**
-   * A lease that keeps the connection to the sender open for a user who repeats the command after a restart, perhaps only after
-   * the download has finished.
+   * Keeps the connection to the sender open for a download that resumed when this node restarted, until the user runs `get CODE`
+   * again. The user may do so only after the download has finished.
    */
   reserved?: LinkLease
 }
@@ -92,7 +92,10 @@ export class SenderLinks {
     return lease.renew()
   }
 
-  /** Reconnects to the sender of a download that has no caller. @param isReserved - see `Entry.reserved` */
+  /**
+   * Reconnects to the sender of a download that runs in the background.
+   * @param isReserved - whether to keep the connection open until the user runs `get CODE` again
+   */
   async restore(
     text: string,
     peer: PeerKey,
@@ -172,7 +175,7 @@ export class SenderLinks {
       renew: () => this.#lease(entry),
       [Symbol.dispose]: () => {
         if (!leases.delete(lease)) return
-        // A sender ends an incomplete send only after its receiver has left.
+        // Release the reserved lease too, because the sender ends an incomplete transfer only after this node has disconnected.
         if (link.isAcknowledgedOrEnded && !link.isComplete && entry.reserved) leases.delete(entry.reserved)
         if (leases.size > 0) return
         if (link.isComplete) this.#close(entry)

@@ -18,8 +18,8 @@ export const MAX_RESPONDERS = 5
 /** The timeout for each handshake response, in ms. */
 const RESPONSE_TIMEOUT_MS = 5_000
 /**
- * The minimum duration of a search in which a peer has refused the code, in ms. A node that has just started is still connecting
- * to its neighbours, and may find another sender whose code has the same address.
+ * The minimum duration of a search for a sender in which a peer has refused the transfer code, in ms. A node that has just
+ * started is still connecting to its neighbours, and may find another sender whose code has the same public part.
  */
 const SETTLE_MS = 3_000
 /** The maximum duration of one round of queries to the neighbours and the DHT, in ms. The next round includes new neighbours. */

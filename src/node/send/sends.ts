@@ -38,7 +38,7 @@ const MAX_SENDS = 64
 const HANDSHAKE_TIMEOUT_MS = 10_000
 /** Shortest interval between two progress events, ms. */
 const PROGRESS_MS = 100
-/** Rates and deadlines change with time alone, so they are refreshed at this interval, ms. */
+/** The interval at which a transfer's progress is refreshed, in ms, because its rates and deadlines change with time alone. */
 const REFRESH_MS = 1_000
 
 export interface SendsPorts extends SelectionPorts, SentFilesPorts, OutgoingOfferPorts {
@@ -58,7 +58,7 @@ export interface SendsPorts extends SelectionPorts, SentFilesPorts, OutgoingOffe
 
 export class Sends {
   readonly #ports: SendsPorts
-  /** The active sends, keyed by the cid of their code's address. */
+  /** The active outgoing transfers, keyed by the cid derived from the public part of their code. */
   readonly #open = new Map<string, SendSession>()
   /** The running exchanges with receivers that have passed the code handshake or have been sent an offer. */
   readonly #exchanges = new Set<Promise<void>>()
@@ -79,7 +79,7 @@ export class Sends {
     await Promise.allSettled(this.#exchanges)
   }
 
-  /** The address cids of the active codes, by which receivers look up this node. */
+  /** The cids derived from the public parts of the active transfer codes. Receivers search for them to find this node. */
   get addresses(): string[] {
     return [...this.#open.keys()]
   }
@@ -210,7 +210,7 @@ export class Sends {
     }
   }
 
-  /** Returns the hit for a search for the address of an active code. The hit reveals nothing about the files. */
+  /** Returns the hit for a query that looks up an active transfer code by its public part. It reveals nothing about the files. */
   hitFor(text: string): WireHit | undefined {
     const cid = text.replace(/^cid:/, '')
     if (!this.#open.has(cid)) return undefined
@@ -219,7 +219,10 @@ export class Sends {
     return { entry, providers: [{ peer: self, nickname, how: 'own' }] }
   }
 
-  /** Opens a stream to this node's own send with this code, skipping the handshake. Undefined if there is no such send. */
+  /**
+   * Opens an in-memory stream over which this node receives its own transfer, without a handshake. Undefined if no outgoing
+   * transfer with this code is open to this node.
+   */
   openLocalStream(code: SendCode): SendStream | undefined {
     const { self, onError } = this.#ports
     const sending = this.#open.get(addressCid(code))
@@ -254,7 +257,7 @@ export class Sends {
     await exchange.finally(() => this.#exchanges.delete(exchange))
   }
 
-  /** Sends the offer, acknowledges each final receipt, and notifies the receiver when the send ends. */
+  /** Sends a receiver the `offer` message, acknowledges each final delivery receipt, and notifies it when the transfer ends. */
   async #handleReceipts(sending: SendSession, peer: PeerKey, stream: SendStream): Promise<void> {
     const { ended } = sending
     using _ = sending.onReceiverConnected(peer)

@@ -1,6 +1,4 @@
-/**
- * The files of one send, in the state in which they were selected: hashes them, serves them, and detects changes.
- */
+/** Hashes and serves the files of one outgoing transfer, and detects changes made to them after the user selected them. */
 import { basename } from 'node:path'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { buildManifest, ContentError } from '../../content/index.ts'

@@ -1,6 +1,4 @@
-/**
- * Two connected streams in memory, for a node that receives its own send.
- */
+/** Two connected in-memory streams, for a node that is both the sender and the receiver of a transfer. */
 import type { SendMessage } from '../../wire/send-message.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
 import type { SendStream } from './send-ports.ts'

@@ -6,10 +6,10 @@ import type { Clock } from '../../base/ports.ts'
 import type { GetEvent } from '../api/api.ts'
 import { disposableTimer, KEEP_ALIVE } from '../timing/timers.ts'
 
-/** Time without new bytes after which the reason is shown, ms. */
+/** How long a download must receive nothing before its progress events explain why it is waiting, in ms. */
 const STALL_MS = 8_000
 
-/** Sets `waiting` on progress events during a stall, and repeats the last one when none arrives. */
+/** Sets `waiting` on a stalled download's progress events, and repeats the last event while no new one arrives. */
 export async function* withWaitingReason(
   clock: Clock,
   events: AsyncIterator<GetEvent>

@@ -1,6 +1,4 @@
-/**
- * Exposes a share or reshare to the library as a collection.
- */
+/** Adapts a share or reshare to the `Collection` interface, through which `Library` lists this node's files. */
 import type { ListingState } from '../../wire/listing.ts'
 import type { ListedShare } from '../library/folder-pages.ts'
 import type { Collection } from '../library/viewers.ts'

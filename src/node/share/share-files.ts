@@ -133,7 +133,7 @@ export class ShareFiles {
     return this.#isTruncated
   }
 
-  /** Whether a file is waiting for `shares --confirm` after a restore. */
+  /** Whether any file is withheld until the user runs `shares --confirm`, because the data folder was restored or copied. */
   get awaitsConfirmation(): boolean {
     return this.withheldRowsAt('').some(({ withheld }) => withheld === 'restored')
   }

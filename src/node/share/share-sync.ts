@@ -121,7 +121,9 @@ export class ShareSync implements ActiveShare {
     return this.#scan.root.isMissing
   }
 
-  /** Whether the share withholds files after a restore, or has files that are not classified yet. */
+  /**
+   * Whether the share withholds files because the data folder was restored, or has files that are not checked for privacy yet.
+   */
   get mayAwaitConfirmation(): boolean {
     return !this.isFullyIndexed || this.#files.awaitsConfirmation
   }
@@ -242,8 +244,8 @@ export class ShareSync implements ActiveShare {
       ...this.#listWaitingFiles()
     }
     if (this.saved.includeReceived) view.includeReceived = true
-    // Without a file count, `kept` (the files that can be recovered from peers) is shown only while the files are being fetched
-    // or the folder is missing.
+    // `kept` describes the share's files that can be recovered from peers. If their number is unknown, it is shown only while
+    // they are being fetched or the shared folder is missing.
     if (this.#kept && (this.#kept.files !== null || this.#kept.isFetching || this.isMissing))
       view.kept = this.#kept
     if (this.#recoveryRemark !== undefined) view.remarks = [...view.remarks, this.#recoveryRemark]
@@ -267,7 +269,7 @@ export class ShareSync implements ActiveShare {
     const isBlocked = ['', ...foldersAbove(path), path].some(
       each => this.#unavailableReason(each) !== undefined
     )
-    // After a restore, followers may have files that are newer than the backup, and must not treat them as deleted.
+    // If this node was restored from a backup, followers may have newer files, and must not treat them as deleted.
     const { ledger } = this.#ports
     const isUnconfirmed = (ledger.isUnconfirmed || this.saved.doubt) && this.#files.awaitsConfirmation
     const hasVersion = this.#files.hashedCount > 0 || this.#isEmptied()

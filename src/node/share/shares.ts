@@ -318,8 +318,8 @@ export class Shares {
   }
 
   /**
-   * Applies `shares --confirm` to the withheld files of the shares in `scope`. Each share that stays unconfirmed stores why the
-   * privacy ledger may lack records.
+   * Lets the shares in `scope` publish the files that they withheld because records of private downloads may have been lost. Any
+   * affected share that is outside `scope` or cannot be scanned keeps withholding its files, and saves the reason as `doubt`.
    */
   async #confirmWithheld(
     scope: readonly ShareSync[],
@@ -429,8 +429,8 @@ export class Shares {
   }
 
   /**
-   * Returns the `doubt` (why privacy records may be missing) that a new share inherits, because the share may be the new location
-   * of a missing share with unconfirmed files.
+   * Returns the `doubt` setting for a new share. If an existing share still awaits `shares --confirm`, the new share must too,
+   * because it may be the same folder at a new location.
    */
   #inheritedLedgerGap(): Pick<SavedShare, 'doubt'> {
     const doubt = this.#userShares().find(({ saved }) => saved.doubt !== undefined)?.saved.doubt
@@ -653,8 +653,8 @@ export class Shares {
   }
 
   /**
-   * Withdraws a path from the unfinished downloads, which serve their files without a reshare. If the path `covers` a whole
-   * download, that download is linked to a reshare id that is not in the share list, as if its reshare had been unshared.
+   * Stops serving a path from unfinished downloads, which serve their files before they have a reshare. A download that the path
+   * `covers` entirely is marked as unshared, by giving it a share id that is not in the share list.
    */
   async #unshareUnfinished(
     real: string,

@@ -1,6 +1,6 @@
 /**
- * The parts of a downloaded folder that the user has unshared. Each part is recorded like a separate unshared download, as a
- * local copy without index rows, so that the choice also applies to files that updates and later downloads save there.
+ * The files and subfolders of a downloaded folder that the user has unshared. Each is recorded as a separate unshared download
+ * with no files, so that files which updates and later downloads save at its path stay unshared too.
  */
 import { hash } from 'node:crypto'
 import { join } from 'node:path'

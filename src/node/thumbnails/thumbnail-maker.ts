@@ -86,9 +86,9 @@ export class ThumbnailMaker {
     try {
       const jpeg =
         (await cached()) ??
-        // An earlier step in the queue may have cached the same thumbnail meanwhile.
+        // An earlier queued request may have cached the same thumbnail meanwhile.
         (await queue.run(view.requester, async limit => (await cached()) ?? (await decode(limit)), signal))
-      // The file may have been withdrawn during the wait.
+      // The file may have been unshared while its thumbnail was being made.
       return jpeg.length > 0 && (await view.open(id))?.cid === cid ? jpeg : undefined
     } catch (error) {
       signal.throwIfAborted()

@@ -7,7 +7,10 @@ import { TokenBucket } from '../../base/token-bucket.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { sleep } from '../timing/timers.ts'
 
-/** The work budget, in ms. The burst covers two screens of photos; burst and rate together allow less than 30 s in any minute. */
+/**
+ * The token bucket for time spent making thumbnails, in ms. The burst covers two screens of photos; burst and rate together allow
+ * less than 30 s in any minute.
+ */
 const WORK_RATE = { perSecond: 250, burst: 12_000 }
 const STEP_TIMEOUT_MS = 10_000
 
@@ -49,7 +52,7 @@ export class ThumbnailQueue {
     if (this.#isRunning) return
     this.#isRunning = true
     const clock = this.#clock
-    // A queue stays in the map during its step, and the iterator visits it again once it is moved to the end.
+    // A requester's queue stays in `#queues` while its task runs. It is then moved to the end, so this loop visits it again.
     for (const [requester, queue] of this.#queues) {
       const waitMs = this.#budget.waitMs(0, clock.steadyNow())
       if (waitMs > 0) await Promise.allSettled([sleep(clock, waitMs, { signal: this.#stopped })])

@@ -125,7 +125,7 @@ export class Thumbnails {
       const folder = isDownloaded ? (query.path ?? '') : cleanPath(query.path ?? '')
       const hasKeptList = peerFolders.offlineOwner(peer, { signal, offline: true }) !== undefined
       if (peer === self || hasKeptList) return await maker.make(view, { folder }, size, signal)
-      // A list of search results must not make this node dial each provider.
+      // Showing thumbnails for search results must not make this node dial each provider.
       if (folder === '' || !isConnected(peer)) return {}
       subject = { folder }
     } else {

@@ -62,7 +62,7 @@ interface UploadRecord {
   /** The wall-clock equivalent of `movedAt`, in ms since the epoch. */
   sentAt: number
   hasArrived: boolean
-  /** The result of `folderOf`, looked up when the upload is first listed. */
+  /** The uploaded file's folder, and whether it is restricted. Looked up when the upload is first listed. */
   place?: Pick<Upload, 'folder' | 'restricted'> | undefined
 }
 

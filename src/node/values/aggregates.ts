@@ -130,10 +130,9 @@ export class Aggregates {
   }
 
   /**
-   * Queries every reachable node. Concurrent identical requests share one query. If no further query may be sent, a complete
-   * answer from the last ANSWER_CACHE_MS is reused.
-   *
-   * @throws NodeError `bad-input`, or `conflict` if this node does not take part or has sent too many queries
+   * Aggregates a named value over every reachable node. Concurrent identical requests share one query. If this node has reached
+   * its query limit, a complete answer from the last ANSWER_CACHE_MS is reused.
+   * @throws NodeError `bad-input`, or `conflict` if this node has aggregate queries turned off or has sent too many
    */
   async aggregate(request: AggregateRequest, { signal }: { signal: AbortSignal }): Promise<AggregateAnswer> {
     const checked = checkAggregate(request)

@@ -8,7 +8,7 @@ export type DhtRole = 'client' | 'server'
 
 /** The interval between decisions on whether this node is a DHT client or server, in ms. */
 export const ROLE_CHECK_INTERVAL_MS = 60_000
-/** How long the conditions must be stable before the role changes, in ms, because each change moves records. */
+/** How long this node must qualify for the other DHT role before it switches, in ms, because each switch moves DHT records. */
 const HYSTERESIS_MS = 10 * 60_000
 
 export class DhtRoleRule {
@@ -17,7 +17,7 @@ export class DhtRoleRule {
   #wantedSince = 0
   #startedAt: number | undefined
 
-  /** Returns the current role. The first call applies the conditions immediately. */
+  /** Returns whether this node should now be a DHT client or server. The first call decides without waiting for HYSTERESIS_MS. */
   decide(conditions: { hasPublicAddress: boolean; knowsPublicPeer: boolean }, now: number): DhtRole {
     const wanted = conditions.hasPublicAddress || !conditions.knowsPublicPeer ? 'server' : 'client'
     if (wanted !== this.#wanted) {

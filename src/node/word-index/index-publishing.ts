@@ -1,6 +1,4 @@
-/**
- * The publishing side of the word index, which executes the publisher's commands.
- */
+/** Publishes this node's files in the word index, by executing the commands of an `IndexPublisher` over the network. */
 
 import { Counters } from '../../base/counters.ts'
 import { PeerTokenBuckets } from '../../base/peer-token-buckets.ts'

@@ -66,8 +66,8 @@ export class ProviderRecords {
   }
 
   /**
-   * Withdraws stale provider records from before the restart, on the next tick. Call it once it is known which shares still
-   * exist.
+   * Makes the next tick withdraw the stale provider records that this node published before it last restarted. Call it once the
+   * first scans have shown which shares still exist.
    */
   onSharesScanned(): void {
     this.#hasLeftovers = true

@@ -27,7 +27,7 @@ const LONG_LIVED_STREAMS: ReadonlySet<string> = new Set(['POST /sends', 'POST /d
  * requests.
  */
 const MAX_LONG_LIVED_STREAMS = 4
-/** How long other tabs have to report that they use a connection, ms. */
+/** How long this browser tab waits for another tab to report that it already uses a connection slot, in ms. */
 const SLOT_CLAIM_MS = 300
 /** How long stream events may be processed before yielding to the browser, in ms. */
 const TIME_SLICE_MS = 10

@@ -12,7 +12,7 @@ import { arrivalsRevision, foldersRevision, follows, peerDisplayName, sendsRevis
 const REFRESH_MS = 500
 
 export const groupFolders = signal<readonly GroupFolder[]>([])
-/** The recent arrivals. Undefined until they have been fetched. */
+/** The recently arrived files. Undefined until the list has been fetched from the node. */
 export const arrivals = signal<readonly Arrival[] | undefined>(undefined)
 export const offerList = signal<OfferList>({ offers: [], alwaysAccepted: [] })
 
@@ -25,7 +25,10 @@ export const showsFolderList = computed(
   () => isAdmin.value && (isGroupMember.value || follows.value.length + groupFolders.value.length > 0)
 )
 
-/** The subfolders of group folders, by path. Each has its group folder's name; another member's subfolder adds that member's name. */
+/**
+ * The browse location and display name of each member's subfolder of a group folder, by local path. The name is `FOLDER` for this
+ * node's subfolder, and `FOLDER · MEMBER` for the others.
+ */
 export const groupSubfolders = computed(() => {
   const found = new Map<string | null | undefined, { place: string; name: string }>()
   for (const { id, name, own, members } of groupFolders.value) {

@@ -30,7 +30,7 @@ const EVENT_BATCH_MS = 100
 const UPLOAD_POLL_MS = 1_000
 /** The minimum interval between refreshes of the status and the peer list, in ms. */
 const NETWORK_REFRESH_MS = 5_000
-/** How long another tab has to report that it reads the event stream, ms. */
+/** How long this browser tab waits for another tab to report that it already reads the node's event stream, in ms. */
 const CLAIM_MS = 100
 /** The maximum number of nicknames remembered for peers that go offline. */
 const MAX_NAMES = 2_000
@@ -70,13 +70,13 @@ export const uploads = signal<readonly Upload[]>([])
 export const follows = signal<readonly Follow[]>([])
 /** Incremented whenever the list of replicas may have changed. */
 export const replicasRevision = signal(0)
-/** Incremented whenever the lists of sends and transfer offers may have changed. */
+/** Incremented whenever the lists of outgoing transfers and transfer offers may have changed. */
 export const sendsRevision = signal(0)
 /** Incremented whenever the group's members may have changed. */
 export const groupRevision = signal(0)
 /** Incremented whenever the group folders may have changed. */
 export const foldersRevision = signal(0)
-/** Incremented whenever the recent arrivals may have changed. */
+/** Incremented whenever the list of recently arrived files may have changed. */
 export const arrivalsRevision = signal(0)
 /** Dispatches an event named by a PeerId when the files of that peer have changed. */
 export const catalogChanges = new EventTarget()
@@ -211,7 +211,7 @@ async function listen(signal: AbortSignal, wasHidden: boolean, onOpen: () => voi
   }
 }
 
-/** Applies a response. It may be older than events that have overtaken it, so those are applied again. */
+/** Applies an API response, and then reapplies the node's events that arrived during the request, because they may be newer. */
 async function applyResponse<Response>(
   request: Promise<Response>,
   apply: (response: Response) => void
@@ -376,7 +376,7 @@ export function isOnline(peer: string): boolean {
   return peer === status.value?.peerId || peers.value.some(({ peerId }) => peerId === peer)
 }
 
-/** Toggles the group's Internet option if this node is the founder; otherwise gives or refuses this node's consent. */
+/** On the founder's node, sets whether the group connects over the Internet. On any other, gives or refuses consent to that. */
 export async function setGroupInternetAccess(on: boolean): Promise<void> {
   await callApi('PUT /group/internet', { body: { on } })
   await refreshNetwork()

@@ -55,7 +55,7 @@ import { Viewer } from './viewer.tsx'
 
 /** The maximum number of file patterns for one followed folder. */
 const MAX_PATTERNS = 64
-/** The delay before a refresh, in ms. The node caches a listing for at least two seconds. */
+/** The delay before a changed folder is listed again, in ms. The node caches a listing for at least two seconds. */
 const REFRESH_MS = 2_500
 /** The polling interval for a peer's restricted folder, in ms, because no event reports its changes. */
 const RESTRICTED_REFRESH_MS = 15_000

@@ -36,7 +36,7 @@ export async function makeThumbnail(
   const { target, mime, size } = picture
   const embedded =
     mime === 'image/jpeg' && size > BLOCK_BYTES ? await fromEmbedded(target, signal) : undefined
-  // A sharper tile justifies reading the complete file only if that needs no network transfer.
+  // Read the complete file to replace a blurry embedded thumbnail only if that needs no network transfer.
   const isEnough = embedded !== undefined && (!embedded.isBlurred || isRemote || !isLocalhost)
   if (isEnough || size > MAX_PICTURE_BYTES) return embedded?.blob
   const bytes = await fetchContent({ params: { cid: target }, query: { preview: true }, signal })

@@ -1,5 +1,6 @@
 /**
- * Tracks the selection and the viewed file by path while a folder changes. `revision` is the revision of the folder's pager.
+ * Tracks the selected rows and the file open in the viewer by path while a folder changes. `revision` increases whenever the
+ * folder's listing is refreshed.
  */
 
 import { useEffect, useState } from 'preact/hooks'

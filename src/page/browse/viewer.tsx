@@ -18,7 +18,7 @@ import { DeleteButton, DeletionResult, type TrashActions } from './trash.tsx'
 
 interface Props {
   query: ListingRequest
-  /** The revision of the folder's pager. */
+  /** Increases whenever the folder's listing is refreshed. */
   revision: number
   listing: Listing
   start: LocatedItem

@@ -9,8 +9,8 @@ import { type FileListRow, isPeerLocation } from './rows.ts'
 import { fetchThumbnail, type LoadedThumbnail, runQueued, useThumbnail } from './thumbnails.ts'
 
 /**
- * How long a cached cover stays fresh, in ms. Covers are cached by their folder's size, which may stay the same when a cover is
- * replaced.
+ * How long a cached cover picture stays fresh, in ms. Its cache key includes the folder's size, but replacing the picture may not
+ * change that size.
  */
 const FRESH_MS = 30_000
 const ICONS: Readonly<Record<FileKind, string>> = {

@@ -15,7 +15,7 @@ export class Pager {
   /** The latest response, used for its metadata about the entire folder. */
   readonly listing = signal<Listing | undefined>(undefined)
   readonly failure = signal<unknown>(undefined)
-  /** The number of the latest refresh for which a response has arrived. */
+  /** Increases when the node has responded to a refresh of the listing. */
   readonly revision = signal(0)
   #query: ListingRequest
   readonly #pages = signal<ReadonlyMap<number, readonly FileListRow[]>>(new Map())

@@ -48,8 +48,8 @@ function Home({ field }: { field: ComponentChildren }) {
   const shownPeers = others.slice(0, MAX_AVATARS)
   const offline = unconnected.filter(({ isOnline }) => !isOnline).slice(0, MAX_AVATARS - shownPeers.length)
   const files = others.reduce((sum, peer) => sum + (peer.files ?? 0), 0)
-  // The catalogs of a group folder's members also have an entry for each member's subfolder, so their file counts overstate what
-  // they have added.
+  // The file count of a group folder's member overstates what it has added, because its catalog also has an entry for every
+  // member's subfolder.
   const inAlbums = new Set(
     groupFolders.value.flatMap(({ isInbox, members }) => (isInbox ? [] : members.map(({ peerId }) => peerId)))
   )

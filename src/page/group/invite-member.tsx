@@ -27,8 +27,8 @@ export function InviteMember() {
     form.reset()
   }
   /**
-   * Creates a new invitation for a label. The label's previous invitation link, if unused, is revoked; a used one stays valid,
-   * because revoking it would remove its devices.
+   * Creates a new invitation for an invitee's name (its label). An earlier invitation with that label is revoked if it is unused.
+   * A used one stays valid, because revoking it would remove the devices that joined with it.
    */
   const renew = async (baseLabel: string): Promise<void> => {
     const { members } = await callApi('GET /group/members')
@@ -43,8 +43,8 @@ export function InviteMember() {
     show(await callApi('POST /group/invitations', { body: { label } }))
   }
   /**
-   * Enables the Internet option and reissues the invitation. A label has one valid invitation at a time, so the unused one is
-   * revoked first.
+   * Lets the group connect over the Internet, and reissues the invitation. The unused invitation is revoked first, because only
+   * one valid invitation may have a given label.
    */
   const replace = async ({ label }: Invitation): Promise<void> => {
     await setGroupInternetAccess(true)

@@ -15,7 +15,9 @@ export function JoinGroupForm() {
   const [typed, setTyped] = useState(pastedInvitation.value)
   const [preview, setPreview] = useState<GroupPreview & { link: string }>()
   const [problem, attempt] = useErrorCapture()
-  /** Whether the DHT did not respond, in which case the next confirmation joins without it. */
+  /**
+   * Whether the DHT did not respond to the attempt to join. If the user confirms again, the node joins the group without the DHT.
+   */
   const [isUnreached, setUnreached] = useState(false)
   const check = async (): Promise<void> => {
     setUnreached(false)

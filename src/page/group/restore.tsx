@@ -45,7 +45,7 @@ function Confirmation({ path, asksName, onDone, onClose }: RestoreProps & { path
     const { name: group, skippedShares } = await callApi('POST /group/restore', {
       body: { path, force }
     }).catch(async error => {
-      // Clear the name, because a named node would not show the welcome screen again.
+      // The restore failed, so clear the nickname: a node that has one would not show the welcome screen again.
       await saveName(null)
       const isInGroup =
         error instanceof ApiError && error.code === 'conflict' && !error.field && status.value?.group

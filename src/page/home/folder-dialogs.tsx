@@ -54,7 +54,7 @@ export function CreateFolder({ onClose }: { onClose(): void }) {
 
 interface JoinFolderProps {
   folder: GroupFolder
-  /** The audience of this device's files. */
+  /** Text that tells the user who will receive the files that this device adds to the group folder. */
   audience: string
   onClose(): void
 }
@@ -85,12 +85,12 @@ interface LocationDialogProps extends Omit<ConfirmProps, 'run'> {
   run(folderLocation: GroupFolderLocation): Promise<unknown>
   /** The directory of a folder that is already joined, which cannot be changed. */
   fixed?: string | null
-  /** A key for the other form inputs. Consent to sharing existing files is reset when it changes. */
+  /** A value that changes with the dialog's other inputs. A change resets the user's consent to sharing existing files. */
   subject?: string
   children: ComponentChildren
 }
 
-/** Lets the user choose the directory, and asks for consent before sharing files that it already contains. */
+/** Lets the user choose a group folder's local directory, and asks for consent before sharing files that are already in it. */
 function LocationDialog({ run, fixed = null, subject = '', children, ...rest }: LocationDialogProps) {
   const w = uiStrings.value.folders
   const [output, setOutput] = useState<string>()

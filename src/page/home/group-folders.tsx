@@ -207,7 +207,7 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
 function Strays({ folder: { id, name, path, strays } }: { folder: GroupFolder }) {
   const w = uiStrings.value.folders
   const { problem, isBusy, run } = useAction()
-  // Send the displayed list, so that only files that the user has seen are shared.
+  // Send the paths of the stray files that are displayed, so that the node shares only files that the user has seen.
   const move = async (): Promise<void> => {
     const { moved } = await callApi('POST /group/folders/:id/move', {
       params: { id },

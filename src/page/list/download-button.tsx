@@ -57,8 +57,8 @@ export function DownloadButton({ row, label }: { row: FileListRow; label?: strin
 }
 
 /**
- * Whether this node has the row's file or folder. The node has already checked earlier downloads of the cids that it lists, so a
- * download matched by path or parent folder counts only if it finished after the listing.
+ * Whether this node has the row's file or folder. `have` already reflects the downloads that finished before the row was listed,
+ * so a download matched by path or parent folder counts only if it finished after `listedAt`.
  */
 function hasLocally(
   { have, cid = '', place, path, listedAt }: FileListRow,

@@ -77,8 +77,8 @@ export class FetchedFolders {
   }
 
   /**
-   * Serves only the folders whose files are all present, and forgets the folders whose cid can be computed from the share's files
-   * alone.
+   * Serves the downloaded folders whose files are all still in the share. Forgets the stored directory nodes of any folder whose
+   * cid can be computed from the share's files alone.
    */
   refresh({
     folderAt,

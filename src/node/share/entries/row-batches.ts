@@ -5,7 +5,7 @@ import type { Clock } from '../../../base/ports.ts'
 import type { FileIndex, NewRow, SectionKey } from '../../library/ports.ts'
 import { KEEP_ALIVE } from '../../timing/timers.ts'
 
-/** The batching delay, in ms: after an idle period, after a batch, and after a large batch. */
+/** How long row changes are collected before an index write, in ms: when idle, after a batch, and after a large batch. */
 const WAIT_MS = { first: 20, next: 100, large: 500 }
 const LARGE_BATCH = 200
 /** The size at which a batch is written immediately. It is large because each commit rewrites much of the key index. */

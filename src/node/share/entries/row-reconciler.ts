@@ -31,8 +31,8 @@ export class RowReconciler {
   }
 
   /**
-   * Retains the index rows at and below a path that the scan could not examine, unless the share's rows are still unconfirmed and
-   * hidden.
+   * Retains the index rows at and below a path that a scan could not examine. Does nothing while the share's stored rows are
+   * hidden from peers until a scan confirms them.
    */
   retainRowsBelow(path: string): void {
     if (this.#entries.oldRows.isShown) this.#unsure.add(path)

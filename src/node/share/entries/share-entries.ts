@@ -264,8 +264,8 @@ export class ShareEntries implements ListedContent {
   }
 
   /**
-   * Marks an index row as outdated, because its file has changed and will get a new row. Removes the row immediately if
-   * `oldRows` are not shown.
+   * Marks an index row as outdated, because its file has changed and will get a new row. Removes the row immediately if the share
+   * is not serving its stored rows yet.
    */
   markRowOutdated(row: FileRow): void {
     if (!this.oldRows.isShown) {

@@ -77,8 +77,8 @@ export class UnconfirmedRows {
   }
 
   /**
-   * Keeps the entries listed during the grace period, because a drive may be unmounted only briefly. No file can be read
-   * meanwhile.
+   * Called while the share's root is missing. The share's files stay listed, though unreadable, until a grace period is over,
+   * because a drive may be unmounted only briefly.
    */
   onRootMissing(isGraceOver: boolean): void {
     this.#setVisibility(this.#checkTerms(), isGraceOver)

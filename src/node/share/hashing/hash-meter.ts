@@ -37,7 +37,8 @@ export class HashMeter {
     const filesPerS = this.#files.rate(now)
     const bytesPerS = this.#bytes.rate(now)
     const estimates = [secondsFor(total.bytes - bytesDone, bytesPerS)]
-    // The file rate stays at zero for minutes during a large file, but it gives the better estimate for many small files.
+    // Files per second stays at zero for minutes while a large file is hashed, but predicts the remaining time of many small
+    // files better than bytes per second.
     if (filesPerS > 0) estimates.push(secondsFor(total.files - done.files, filesPerS))
     const etaS = Math.max(...estimates)
     return {

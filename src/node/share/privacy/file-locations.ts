@@ -39,7 +39,7 @@ interface Observation {
   file: FileMetadata | undefined
 }
 
-/** Whether a file can be a private download in the recorded state, or an edit of it. */
+/** Whether a file's modification time fits a recorded private download, either unchanged or edited since it was received. */
 export function mayBeRecordedFile(
   { mtimeNs }: FileMetadata,
   { modified, at }: Pick<FileLocation, 'modified' | 'at'>

@@ -13,7 +13,7 @@ import { containsRealPath, pathInside } from '../share-refusals.ts'
 import type { PrivatePath } from './ports.ts'
 import { mayPublishIn } from './publish-permission.ts'
 
-/** The id of an `incoming` entry that names no download. Versions 0.3.0 and 0.4.0 wrote it. */
+/** A placeholder download id that p2pnode 0.3.0 and 0.4.0 wrote into a saved share's `incoming` list. */
 const GUARD = 'needs-newer-version'
 const FOLLOW = 'follow:'
 

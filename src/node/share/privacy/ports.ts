@@ -7,8 +7,8 @@ export interface PrivateContentArrival {
   /** The time of arrival, in ms since the epoch. */
   at: number
   /**
-   * The ids of the shares in which the owner has allowed the content to be published, or which included received files when it
-   * arrived.
+   * The ids of the shares that may publish this privately received content: either the user approved it for the share, or the
+   * share had `includeReceived` set when the content was received.
    */
   allowedIn?: string[] | undefined
 }
@@ -90,9 +90,9 @@ export interface DataFolderCopy {
   isInPlace: boolean
 }
 
-/** Evidence about the ledger from the other files in the data folder. */
+/** Evidence from the data folder's other files on whether the privacy ledger is up to date. */
 export interface PrivacyLedgerEvidence {
-  /** Returns the minimum number of commits that the database must have. */
+  /** Returns the minimum number of commits that the privacy ledger's database must have. */
   expectedCommits(): Promise<number>
   /** Records the expected number of commits. Call it once those commits are durable. */
   setExpectedCommits(commits: number): Promise<void>
@@ -128,17 +128,22 @@ export interface PrivacyLedgerStore {
   hasRecordFor(inode: string, cid: string, path: string): boolean
   /** Returns the records with this inode number, oldest first. */
   filesWithInode(inode: string): PrivateFile[]
-  /** Returns the earliest arrival of a cid for each distinct set of shares that may publish it. */
+  /**
+   * Returns the records of when a cid was received privately. Of records with the same `allowedIn`, returns only the earliest.
+   */
   earliestArrivalsOf(cid: string): PrivateContentArrival[]
   putFile(record: PrivateFile): void
   deleteFile(record: PrivateFile): void
-  /** Clears the inode number of one record with this `born` time: a record with this inode number, or failing that an undated record. */
+  /**
+   * Detaches one private file's record from its inode number. The record must have this `born` time, and either this inode number
+   * or, failing that, `isUndated` set.
+   */
   retireInode(inode: string, born: string): void
 
   pathRecordAt(path: string): PrivatePath | undefined
   /** Returns the `file` records at and below a real path. */
   pathRecordsWithin(folder: string): PrivatePath[]
-  /** The records of follows and unfinished downloads. */
+  /** Returns the private paths that are destinations of follows and unfinished downloads. */
   activeDownloadPaths(): PrivatePath[]
   putPath(record: PrivatePath): void
   deletePath(record: PrivatePath): void

@@ -66,7 +66,7 @@ export interface FileToPublish {
   wasPublished(where: 'here' | 'anywhere'): boolean
 }
 
-/** The records that concern one file. */
+/** The privacy ledger's records that match one file. */
 interface FileRecords {
   /** The records that match the file's inode. */
   records: PrivateFile[]
@@ -440,7 +440,7 @@ export class PrivacyLedger {
     if (path !== undefined && !mayPublishIn(share, path)) return true
     const records = isNamed ? [] : known.records
     if (records.length === 0 || records.some(record => mayPublishIn(share, record))) return false
-    // Without a stable identity, the records may belong to another file.
+    // If the inode and creation time do not identify the file permanently, the matching records may describe another file.
     return hasStableIdentity(file) || records.some(record => record.cid === cid) || !wasPublished('here')
   }
 
@@ -479,7 +479,10 @@ export class PrivacyLedger {
     return !this.#paths.downloadsWritingTo(file.absolute).every(isWaived) && !wasPublished('here')
   }
 
-  /** Creates the arrival record for a destination. Files that arrive in a followed folder are never allowed in any share. */
+  /**
+   * Creates the record that content was received privately at a destination. No share may publish files that are received into a
+   * followed folder.
+   */
   #newArrivalAt(...spellings: string[]): PrivateContentArrival {
     const isInFollow = (path: string): boolean =>
       this.#ports.destinations.follows.has(path) || (dirname(path) !== path && isInFollow(dirname(path)))

@@ -54,7 +54,7 @@ export class PrivateFiles {
       ({ isUndated = false }) => isUndated !== hasStableIdentity(file)
     )
     if (records.length === 0) return true
-    // Content that was public when it arrived does not become a secret when its share ends.
+    // Content that was public when it was received does not become private when it is later unshared.
     const modifiedAt = Number(file.mtimeNs / 1_000_000n)
     const wasPublic = records.some(record => record.cid === undefined && modifiedAt <= record.at)
     return !wasPublic && this.#isSecret({ file, cid }) && !this.hasContent(cid)

@@ -26,8 +26,8 @@ export class MissingPaths {
   }
 
   /**
-   * Records the absent paths if they are more than half of the published paths. They then stay recorded even when only a few
-   * remain absent, because the owner may still be copying them back.
+   * Records the published paths that are absent from the disk, if they are more than half of all published paths. They then stay
+   * recorded even when only a few remain absent, because the user may still be copying the files back.
    */
   recordIfMostAbsent(published: number, absent: readonly string[]): void {
     if (this.#saved.isLacking || absent.length > published / 2) this.#set(absent)

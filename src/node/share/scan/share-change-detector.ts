@@ -9,8 +9,8 @@ import type { ShareWatch, ShareWatcher } from '../share-ports.ts'
 /** The interval between two scans of unwatched paths, in ms. */
 const POLL_MS = 60_000
 /**
- * The minimum interval, as a multiple of the last scan's duration. Scans take 1 % of the time with a watch, and a fifth without
- * one.
+ * The minimum interval between rescans, as a multiple of the last scan's duration. Rescans then take at most 1 % of the time for
+ * paths with a file system watch, and 20 % for paths without one.
  */
 const INTERVAL_FACTOR = { watched: 100, polled: 4 }
 /** The cap on the interval that is derived from a scan's duration, in ms, because the machine may have slept during the scan. */

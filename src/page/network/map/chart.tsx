@@ -63,7 +63,7 @@ export function HopRingChart({
   lastReachedRing?: number
   /** This node's value, shown on its avatar. */
   own?: string
-  /** Texts drawn instead of dots. Like labels, they mask the lines behind them. */
+  /** The positions of texts that the map draws in place of node dots. Like labels, they mask the lines behind them. */
   holes?: readonly (Point & { width: number })[]
   lines: ComponentChildren
   children: ComponentChildren
