@@ -1,6 +1,6 @@
 /**
- * Tracks the owner of each local path: a share, a follow, a group folder or a running download. Each component registers its own
- * paths here, so that the components need not query each other.
+ * Tracks the owner of each local path: a share, a followed folder, a group folder or a running download. Each component registers
+ * its own paths here, so that the components need not query each other.
  */
 import { shellSafeName } from '../base/shell-safe-name.ts'
 import { realPathAllowingMissing } from './share/share-lookup.ts'
@@ -71,7 +71,7 @@ export class Destinations {
     return this.groupFolderName(real) !== undefined
   }
 
-  /** Marks a local copy as being written by a download, until the result is disposed. */
+  /** Records that a download is writing to the downloaded files with the id `copy`, until the returned value is disposed. */
   markAsWriting(copy: string | undefined): Disposable {
     const update = { copy }
     this.#updates.add(update)

@@ -1,6 +1,6 @@
 /**
- * Queues many downloads for one request. The owner and each account supply their own `get`, so a batch passes the same checks as
- * a single download.
+ * Queues many downloads for one request. The node's owner and each account supply their own `get`, so a batch passes the same
+ * checks as a single download.
  */
 
 import { posix } from 'node:path'

@@ -113,7 +113,8 @@ export class Lookups {
           hits.set(event.row, event)
         if (view === undefined) rows.set(event.row, savedHit(event))
         else if (request.all && hits.size >= MAX_LISTED_ROWS) {
-          // With this many hits, stop building rows: hits are printed as they arrive, with their own numbers.
+          // Beyond MAX_LISTED_ROWS, search hits are no longer grouped into result rows; each is printed on arrival, with its own
+          // number.
           for (const hit of hits.values()) rows.set(hit.row, savedHit(hit))
           view = undefined
         }

@@ -14,7 +14,7 @@ export const followSchema = z
     path: z.string(),
     author: z.object({ peerId: z.string(), nickname: z.string().nullable() }),
     only: z.array(z.string()).optional(),
-    /** The id of the group folder that the follow belongs to. */
+    /** The id of the group folder that contains this followed folder. */
     groupFolder: z.string().optional(),
     /** Files that the author deletes are kept. */
     keepDeleted: z.boolean().optional(),
@@ -110,7 +110,7 @@ export interface FollowRequest {
 
 export interface FollowsApi {
   /**
-   * Resolves when the follow is stored; the download continues in the background.
+   * Starts following a folder. Resolves when the subscription is stored; the download continues in the background.
    * @throws NodeError `bad-input`, `conflict` or `disk`
    */
   add(

@@ -54,8 +54,8 @@ const handInSchema = problemSchema.partial().extend({
   /** The file's path inside this device's subfolder. */
   path: z.string(),
   /**
-   * `received`: the creator has verified and stored this content. `withheld`: the file is not shared, and `message` gives the
-   * reason.
+   * `received`: the inbox's creator has verified and stored this content. `withheld`: the file is not shared, and `message` gives
+   * the reason.
    */
   state: z.enum(['received', 'waiting', 'withheld']),
   /** The rule that excludes the file, as in the `errors` of a share. */
@@ -90,8 +90,8 @@ export const groupFolderSchema = z
         /** The device's subfolder on this machine. Null unless the folder is joined. */
         path: z.string().nullable(),
         /**
-         * The follow of the device's subfolder. Without `asOf`, the obstacle `unavailable` means that the device has not added a
-         * file yet.
+         * This node's subscription to the device's subfolder. Without `asOf`, the obstacle `unavailable` means that the device
+         * has not added a file yet.
          */
         follow: followSchema.nullable(),
         /** The error that prevents following the device. The node retries automatically. */

@@ -105,7 +105,7 @@ export const groupSchema = z
     name: z.string(),
     isFounder: z.boolean(),
     isRemoved: z.boolean(),
-    /** Set only after leaving, if no member has received the withdrawal of this node's file list. */
+    /** Set only after leaving the group, if no member has received the withdrawal of this node's file list. */
     isStillListed: z.literal(true).optional(),
     /** Present while the group's Internet option is on. This node uses the DHT only in the state `on`. */
     internet: z.object({ state: z.enum(['on', 'asking', 'declined']), rendezvous }).optional()
@@ -134,7 +134,10 @@ export type Invitation = z.infer<typeof invitationSchema>
 const strandedSchema = z.object({
   cid: z.string(),
   name: z.string(),
-  /** True if this node put the content and only other nodes still store it; false if this node may hold a peer's last replica. */
+  /**
+   * True for this node's own content that now exists only as replicas on other nodes; false if this node may store the last
+   * replica of a peer's content.
+   */
   isOwn: z.boolean()
 })
 export type Stranded = z.infer<typeof strandedSchema>
@@ -202,8 +205,8 @@ export const groupMemberSchema = z
     /** For a revoked invitation, how many of the remaining `members` have confirmed the removal since this node started. */
     confirmations: z.object({ confirmed: z.number(), members: z.number() }).optional(),
     /**
-     * This node's puts of which no remaining member has a replica; they are inaccessible unless `hasOriginal` is true. Present
-     * only in the response to a removal.
+     * Content that this node replicated with `put`, and of which no remaining member has a replica. It is inaccessible unless
+     * `hasOriginal` is true. Present only in the response to a member's removal.
      */
     lastCopies: z.array(z.object({ cid: z.string(), name: z.string(), hasOriginal: z.boolean() })).optional(),
     /** The devices that use the invitation, including this node and devices that have connected only to other members. */

@@ -61,7 +61,7 @@ export interface Operation {
   summary: string
   /** The method of `NodeApi` whose result is the response. */
   call?: MethodCall
-  /** Like `call`, but for an operation with a custom handler. Its argument sources are needed only by the test network. */
+  /** The method of `NodeApi` that the operation's custom handler calls. Only the test network uses the arguments listed here. */
   handled?: MethodCall
   /** The key under which the response contains the array that the method returns. */
   list?: string

@@ -45,9 +45,9 @@ export const replicaSchema = z
       })
     ),
     putAt: time.optional(),
-    /** A later put from the same path has superseded this version. */
+    /** A newer version from the same path has been replicated since. */
     isOld: z.boolean().optional(),
-    /** The original file has changed since the put. */
+    /** The original file has changed since its replicas were requested. */
     hasChanged: z.boolean().optional(),
     isEncrypted: z.boolean().optional(),
     /** A human-readable explanation of why the state is not `safe`. */
@@ -73,7 +73,7 @@ const leftOutSchema = z.object({ path: z.string(), reason: z.string() })
 /** A path that is not included in the replicas, and why. */
 export type LeftOut = z.infer<typeof leftOutSchema>
 const leftOut = z.array(leftOutSchema).optional()
-/** Warnings that a put publishes something its author may not expect. */
+/** Warnings that replicating the content publishes something that the user may not expect. */
 const warnings = z.array(z.string()).optional()
 
 export const putEventSchema = z.discriminatedUnion('type', [
@@ -136,7 +136,7 @@ export const restoreEventSchema = z.discriminatedUnion('type', [
     renamed: downloadSchema.shape.renamed
   }),
   versionSchema.extend({ type: z.literal('failed'), reason: z.string() }),
-  /** `unlisted` names the replica hosts that did not send their list of replica orders. */
+  /** `unlisted` names the replica hosts that did not send the list of what they store for this node. */
   z.object({ type: z.literal('done'), restored: z.number(), failed: z.number(), unlisted: z.array(peerId) })
 ])
 export type RestoreEvent = z.infer<typeof restoreEventSchema>

@@ -96,7 +96,7 @@ export const searchQuerySchema = z
         description: 'query every reachable node, even in a large network',
         examples: ['true']
       }),
-    /** Adds `visits` to the report of the `flood` stage. */
+    /** Adds `visits`, the trace reports of the nodes that the query reached, to the report of the search's `flood` stage. */
     trace: z
       .stringbool()
       .optional()
@@ -300,7 +300,10 @@ export const watchQuerySchema = contentQuerySchema.pick({ timeoutMs: true })
 export type WatchRequest = z.infer<typeof watchQuerySchema>
 export type ReadRequest = Pick<GetRequest, 'target'> &
   Omit<z.infer<typeof contentQuerySchema>, 'ticket' | 'pdf'> & { ahead?: boolean | undefined }
-/** Rejects row numbers, because the next search gives the same number to different content. */
+/**
+ * The content that an access ticket is requested for. Search result numbers are rejected, because the next search reuses them for
+ * different content.
+ */
 export const ticketParamsSchema = z.object({
   cid: getBodySchema.shape.target
     .regex(/\D/, 'must be a cid or a link')
@@ -506,7 +509,7 @@ export const removeValuesBodySchema = z.object({
     .meta({ description: 'the values to remove (one occurrence each), or `all`', examples: [['12']] })
 })
 
-/** The query-string form of the request, because many clients and proxies drop the body of a DELETE. */
+/** The query-string form of a request to remove values, because many clients and proxies drop the body of a DELETE. */
 export const removeValuesQuerySchema = z.object({
   name: valueName,
   values: z
@@ -518,7 +521,7 @@ export const removeValuesQuerySchema = z.object({
 export const aggregateQuerySchema = z.object({
   op: aggregateOperationSchema.meta({ examples: ['sum'] }),
   name: valueName,
-  /** Adds `contributions` to the answer. */
+  /** Adds each node's signed result to the response, as `contributions`. */
   audit: z
     .stringbool()
     .optional()

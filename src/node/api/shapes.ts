@@ -64,7 +64,7 @@ export const statusSchema = z
     }),
     /** Warnings for the user, one sentence each; empty if there are no problems. */
     warnings: z.array(z.string()),
-    /** The same warnings, with their reasons. */
+    /** The messages of `warnings`, each with its reason code. */
     warningDetails: z.array(z.object({ message: z.string(), reason: reasonSchema.optional() }))
   })
   .meta({ id: 'Status' })
@@ -367,11 +367,11 @@ const sendProgressSchema = z.object({
   size: z.number().nullable(),
   state: z.enum(['hashing', 'waiting', 'sending']),
   hashing: hashProgressSchema.nullable(),
-  /** The send is waiting because the user has paused hashing. */
+  /** The transfer is waiting because the user has paused hashing. */
   isPaused: z.boolean().optional(),
   /**
-   * The offer, for a send to a device. `needs-code`: the device's p2pnode version does not support offers, so its user must enter
-   * the code.
+   * The state of the transfer offer, if the recipient is a device in the group. `needs-code`: the device's p2pnode version does
+   * not support offers, so its user must enter the code.
    */
   offer: z
     .object({
@@ -404,7 +404,7 @@ const sendProgressSchema = z.object({
       warning: z.string().optional()
     })
   ),
-  /** The number of attempts with a wrong code. The send ends after five. */
+  /** The number of attempts with a wrong code. The sender ends the transfer after five. */
   wrongCodes: z.number(),
   /** The omitted paths, with reasons: the first hundred in a `progress` event, all of them in `done`. */
   errors: z.array(shareErrorSchema)
@@ -506,7 +506,7 @@ export const wantSchema = z
     text: z.string(),
     /** Whether to download the matches, each cid once. */
     get: z.boolean(),
-    /** The query is sent to providers whose catalogs are not cached. */
+    /** The saved search also queries the providers whose catalogs this node has not cached. */
     network: z.literal(true).optional(),
     createdAt: time,
     count: z.number(),

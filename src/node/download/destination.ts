@@ -59,8 +59,8 @@ export function parentFolderNamesOf({
 }
 
 /**
- * Returns the local names of a target's parent folders. A track is saved in its album's directory, even if that directory or an
- * ancestor was renamed to avoid a name clash.
+ * Returns the local names of a target's parent folders. A file from an already downloaded folder is saved in that folder's
+ * directory, even if that directory or an ancestor was renamed to avoid a name clash.
  */
 function localParents(request: DownloadRequest, tree: string, records: readonly DownloadRecord[]): string[] {
   const { from, place, listedAt } = request.target

@@ -74,7 +74,10 @@ export type RunState =
   /** `wait` is absent until the scheduler has considered the download. */
   | { status: 'waiting'; wait?: DownloadWait }
   | { status: 'searching'; wait: DownloadWait }
-  /** `turns`: the sources at which the download has a slot. `isBehindReader`: its sources serve another download's reader first. */
+  /**
+   * `turns`: the sources at which the download has a slot. `isBehindReader`: its sources first serve another download that is
+   * being streamed.
+   */
   | { status: 'running'; turns: readonly PeerKey[]; isBehindReader: boolean }
   /** All files have arrived, and the result is being recorded. */
   | { status: 'finishing' }
@@ -117,7 +120,7 @@ export class DownloadItem {
    * single file's size, is known.
    */
   #listedBytes: number | undefined
-  /** Whether at most one block was missing when the run began. */
+  /** Whether at most one block was missing when the current download attempt began. */
   #isSmall = false
   #disk: DiskClaim | undefined
   #startedAt = -Infinity
@@ -231,7 +234,7 @@ export class DownloadItem {
     return this.#record.owner === 'replica'
   }
 
-  /** Whether the download runs only while it has a reader. */
+  /** Whether the download runs only while a client, such as a player, is reading its file. */
   get runsOnlyForReaders(): boolean {
     return this.#record.owner === 'reader' || this.#record.owner === 'preview'
   }
@@ -240,7 +243,7 @@ export class DownloadItem {
     return this.#readers.size > 0
   }
 
-  /** Whether all readers have left, so that the download requests nothing until a reader returns. */
+  /** Whether the download exists only for streaming and all its clients have left. It requests nothing until a client returns. */
   get isAbandoned(): boolean {
     return this.#hasLostReaders && this.runsOnlyForReaders
   }
@@ -277,8 +280,8 @@ export class DownloadItem {
   }
 
   /**
-   * Whether the download claims disk space in advance. A follow instead saves as many files as fit, and the space for a replica
-   * was checked when it was accepted.
+   * Whether the download claims disk space in advance. An update of a followed folder instead saves as many files as fit, and the
+   * space for a replica was checked when it was accepted.
    */
   get claimsDisk(): boolean {
     return !this.isReplica && !this.#isFollow
@@ -346,15 +349,18 @@ export class DownloadItem {
     return hasChanged
   }
 
-  /** Adopts the code of a request that joins the download of an earlier send, so that the download reports to the new sender. */
+  /** Switches to the send code of a new request for the same content, so that the download reports to the new sender. */
   adoptSendCode({ code, rendezvous, sources, offer }: DownloadRequest, now: number): void {
     if (code !== undefined)
       Object.assign(this.#record, { code, rendezvous, offer, sourcePolicy: sources, codeAt: now })
   }
 
-  /** Discards the code of a send that has ended. An unfinished download fails with `error`, and keeps its blocks for a new code. */
+  /**
+   * Discards a send code whose sender has ended the transfer. An unfinished download fails with `error`, and keeps its blocks for
+   * a new code.
+   */
   async onSendEnded(code: string, error: unknown): Promise<void> {
-    // The sender of an offer stops when this node's disk is full, so the disk problem remains the cause.
+    // The sender of an offered file gives up when this node's disk is full, so the disk problem is reported as the cause.
     const cause = this.#record.offer !== undefined && this.isWaitingForDisk ? this.problem : undefined
     await this.#suspend('its send has ended')
     if (this.#record.code !== code) return this.queue()
@@ -363,8 +369,8 @@ export class DownloadItem {
   }
 
   /**
-   * Whether the download stays paused despite a request. A follow repeats its request automatically, but only the user may end a
-   * pause.
+   * Whether the download stays paused despite a request. A followed folder requests its update again automatically, but only the
+   * user may end a pause.
    */
   staysPausedFor({ copy }: DownloadRequest): boolean {
     return copy !== undefined && this.#state.status === 'paused' && this.#record.update !== undefined
@@ -663,8 +669,8 @@ export class DownloadItem {
       this.#setState({ status: 'running', turns: decision.turns, isBehindReader })
     } else {
       const { action, reason } = decision
-      // The sources that the run no longer uses have no content that it needs, so a free slot at one of them must not restart the
-      // download.
+      // The sources that the download has stopped using have nothing that it needs, so a free slot at one of them must not
+      // restart it.
       if (reason === 'source-busy' && status === 'running' && action === 'wait') {
         const used = [...(earlier?.slots ?? []), this.#ports.self]
         this.#candidates.markUnavailable(
@@ -672,7 +678,7 @@ export class DownloadItem {
           connectionOf
         )
       }
-      // The other download may save some of the same files, so the disk claim is recomputed later.
+      // Another download to the same path may save some of these files, so the disk space needed is recomputed later.
       if (reason === 'same-path') this.#disk = undefined
       const peers = hasSource
         ? sources
@@ -732,7 +738,7 @@ export class DownloadItem {
   updateRecord(fields: DiscoveredRecordFields): void {
     const { isFolder, update, bytesDone } = this.#record
     Object.assign(this.#record, fields)
-    // The directory of the earlier run was moved or deleted.
+    // The directory had to be created, so any files from an earlier attempt were moved or deleted.
     if (fields.madeFolder) {
       this.#record.bytesDone = 0
       this.#updateSizeEstimate()
@@ -807,7 +813,7 @@ export class DownloadItem {
     const { cid, size, isFolder, update, bytesDone, state } = this.#record
     if (state === 'done') return
     if (!isFolder && cid !== '') this.#listedBytes ??= size ?? (parseCid(cid).codec === 'raw' ? 0 : undefined)
-    // The listing of an update has only the changed files.
+    // A folder update lists only the changed files, so `bytesDone` is not subtracted from its size.
     this.#isSmall = (this.#listedBytes ?? Infinity) - (update ? 0 : bytesDone) <= BLOCK_BYTES
   }
 

@@ -33,14 +33,14 @@ export class DownloadList {
   async load(): Promise<void> {
     const stored = await this.#options.store.load()
     for (const { record: saved, have } of stored.sort((a, b) => a.record.createdAt - b.record.createdAt)) {
-      // A download for a reader or a replica resumes only when it is requested again.
+      // A download made for streaming or for storing a replica resumes only when it is requested again.
       const isOrphan = saved.owner !== 'user' && saved.state === 'unfinished'
       const record = await this.#migrateIfLegacy(isOrphan ? { ...saved, state: 'paused' } : saved)
       const item = new DownloadItem(record, have, this.#options)
       const { position = this.#lastPosition + 1 } = record
       item.moveTo(position)
       this.#lastPosition = Math.max(this.#lastPosition, position)
-      // A follow requests its update again if it still needs that folder version.
+      // A followed folder's update is not resumed here: it is requested again if that folder version is still needed.
       const isFollowUpdate =
         record.update !== undefined && this.#options.destinations.follows.has(record.target)
       if (

@@ -185,7 +185,7 @@ export interface MoveOptions {
 export interface PartFile {
   /** Writes a block if its sha2-256 equals `digest`, and returns whether it does. Takes ownership of the buffer of `bytes`. */
   write(block: number, bytes: Uint8Array<ArrayBuffer>, digest: Uint8Array): Promise<boolean>
-  /** Denies other users access from now on. */
+  /** Makes the part file inaccessible to the machine's other users. */
   makePrivate(): Promise<void>
   /** Reads the bytes at a block's offset. Returns fewer bytes, or none, if the file ends before the block does. */
   read(block: number): Promise<Uint8Array>
@@ -353,7 +353,7 @@ export interface DownloadedFolder {
   renamed: RenamedFile[]
   skipped: string[]
   updated?: UpdateReport | undefined
-  /** Every file was at its destination before the run. */
+  /** Every file was at its destination before this download attempt. */
   isAllFound: boolean
   /** The trash folder that holds the files replaced by a newer version of the remote folder during the download. */
   trash?: string | undefined
@@ -417,7 +417,7 @@ export interface TransferPorts {
   onSourceState?(cid: string, peer: PeerKey, state: string): void
 }
 
-/** The ports that the sources of one run need. */
+/** The ports that one download attempt needs to fetch from its sources. */
 export interface SourcePorts extends TransferPorts {
   /** Finds local content that this download may copy. */
   findLocal(root: string): Promise<ServedFile | undefined>
@@ -428,7 +428,7 @@ export interface SourcePorts extends TransferPorts {
    * untrusted peers.
    */
   restrictedSignal: AbortSignal
-  /** Connects a swarm of the download to the request gate. */
+  /** Registers with the request gate, which decides when each download may send requests to a source. */
   requester(wake: () => void): RequestGateHandle
   /** Called when the user-visible state of the download has changed. */
   onChange(): void

@@ -38,7 +38,6 @@ export class DownloadReader implements BlockReader {
   #block = 0
   #isOpen = true
 
-  /** Use `open`. */
   private constructor(
     item: DownloadItem,
     cid: string,
@@ -150,8 +149,8 @@ export class DownloadReader implements BlockReader {
   }
 
   /**
-   * Returns the file handle of the current job. Each run of a folder download has its own handles; a handle from an ended run
-   * still knows the file's path.
+   * Returns the file handle of the current job. Each attempt at a folder download has its own handles; a handle from an ended
+   * attempt still knows the file's path.
    */
   #resolveFileHandle(): FetchedFile | undefined {
     const { job } = this.#item

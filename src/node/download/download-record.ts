@@ -20,7 +20,7 @@ export interface RemotePath {
   isDefault?: boolean | undefined
 }
 
-/** A parsed link. Its addresses go to the provider finder. */
+/** The content to download, as parsed from a share link. The link's peer addresses are passed to the provider finder instead. */
 export interface DownloadTarget {
   /** Empty while the owner of `place` is unreachable. */
   cid: string
@@ -63,11 +63,11 @@ export interface DownloadRequest
   owner?: DownloadOwner
   /** Default: any peer. */
   sources?: SourcePolicy | undefined
-  /** The code of the send that provides the content. */
+  /** The access code, if the content comes from a peer's `send` command. */
   code?: string | undefined
   /** The key that decrypts the content. */
   key?: Uint8Array | undefined
-  /** The id of the requesting follow's local copy. */
+  /** For an update of a followed folder, the id of that folder's local copy in the downloaded-file index. */
   copy?: string | undefined
   /** Lists a peer's entries, so that an update can distinguish between downloads of the same name. */
   entriesOf?(peer: PeerKey, path: string): AsyncIterable<Pick<Entry, 'path' | 'cid'>>
@@ -112,7 +112,7 @@ export interface RecordFields extends FileTask {
    * replaces. Absent in legacy records.
    */
   copy?: string | undefined
-  /** A folder's author, share and path as a key, if its link names them. */
+  /** A key that identifies a folder across versions: its author, share and path. Set if the share link names them. */
   identity?: string | undefined
   places?: DownloadTarget['places']
   place?: RemotePath | undefined
@@ -146,11 +146,11 @@ export interface RecordFields extends FileTask {
   filtered?: boolean
   /** The `only` patterns that match nothing. */
   unmatched?: string[] | undefined
-  /** The send code, retained until the sender has received the receipt or has stopped. */
+  /** The send code, retained until the sender has received this node's delivery confirmation or has stopped. */
   code?: string | undefined
-  /** The accepted offer. The download is cancelled if it exceeds the offered size. */
+  /** The group member's transfer offer that this node accepted. The download is cancelled if it exceeds the offered size. */
   offer?: { from: PeerKey; size: number } | undefined
-  /** The time at which the code was entered, if later than `createdAt`. */
+  /** The time at which the send code was entered, if later than `createdAt`. */
   codeAt?: number | undefined
   /** For an Internet code, the bootstrap nodes of the DHT that was specified with it. */
   rendezvous?: string[] | undefined
@@ -201,8 +201,8 @@ export function newRecord(
     ...(request.offer && { offer: request.offer }),
     ...(request.code !== undefined && request.rendezvous && { rendezvous: request.rendezvous }),
     path: null,
-    // A follow always downloads a folder. Without this flag, the run would request all nodes of the root to learn that it is a
-    // folder.
+    // Only followed folders set `copy`. Without `isFolder`, the download would request all of the root's directory nodes just to
+    // learn that it is a folder.
     ...(request.copy !== undefined && { isFolder: true }),
     onExists,
     sequential: sequential ?? (owner === 'reader' || owner === 'preview'),
@@ -243,7 +243,7 @@ export function exceedsOffer({ offer, isFolder, size }: DownloadRecord, bytesDon
   return offer !== undefined && Math.max(bytesDone, isFolder ? 0 : (size ?? 0)) > offer.size
 }
 
-/** Whether the privacy ledger records the download's files. */
+/** Whether the download's files must be recorded as received privately, so that shares do not publish them. */
 export function isReceivedPrivately({ finish, recovery }: DownloadRecord): boolean {
   return finish !== 'hold' && recovery?.isPrivate !== false
 }

@@ -213,7 +213,7 @@ export class DownloadRequests {
     const { placed } = this.#options
     const earlier = await this.#earlierVersions(request, record)
     const copy = request.copy ?? earlier?.[0]?.copy ?? record.id
-    // Once a follow has ended, the user may update its folder.
+    // The user is updating a folder that is no longer followed, so its link to the subscription is removed.
     if (request.copy === undefined && placed.localCopy(copy)?.follow !== undefined)
       placed.write(copy, { copy: { follow: undefined } })
     const isPaused = this.#list.itemsByDestination(record.target).some(other => other.staysPausedFor(request))

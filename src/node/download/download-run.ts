@@ -35,14 +35,14 @@ export interface DownloadRunOptions {
   flags: Uint8Array | undefined
   /** The block that each reader of a single file is reading. */
   readers: ReadonlyMap<ReaderId, number>
-  /** Called before `job` is cleared. */
+  /** Called when one of the download's jobs ends, while `DownloadRun.job` still returns that job. */
   onJobEnded(): void
 }
 
 export class DownloadRun {
   /** Resolves when the run's outcome has been recorded. */
   readonly ended = Promise.withResolvers<void>()
-  /** The sources at which this run has been granted a slot. */
+  /** The sources at which the scheduler has granted this download attempt a slot. */
   readonly slots = new Set<PeerKey>()
   readonly #halt = new AbortController()
   #job: Job | undefined
@@ -103,7 +103,8 @@ export class DownloadRun {
   /**
    * Sets the peers that are expected to have the content.
    *
-   * @returns whether a new run would use one of these peers sooner than this run, which may be in backoff
+   * @returns whether restarting the download would use one of these peers sooner than the current attempt, which may be in
+   * backoff
    */
   setExpectedPeers(peers: readonly PeerKey[], now: number): boolean {
     const added = peers.filter(peer => !this.#expected.includes(peer))

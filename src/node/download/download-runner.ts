@@ -134,7 +134,7 @@ export class DownloadRunner {
     }
     run.stopServing()
     this.scheduling.reduceDiskClaim(item)
-    // A run that only prefetched the listing has no state worth saving.
+    // A download attempt that only prefetched the folder listing has no state worth saving.
     const wasListing =
       item.waitStatus?.reason === 'source-busy' && record.bytesDone === before && record.path === null
     if (!wasListing) await this.#list.save(item)

@@ -36,10 +36,10 @@ export class DownloadScheduling {
   readonly #servedAt = new Map<string, number>()
   #starts = 0
   #schedule: Schedule | undefined
-  /** The downloads that the last schedule considered, including every download that has a run. */
+  /** The front of the queue: the downloads that the scheduler last considered, including all that are running. */
   #front: readonly DownloadItem[] = []
   #next: Promise<void> | undefined
-  /** The downloads that this round of lookups has not reached yet. */
+  /** The downloads whose sources have not yet been looked up in the current pass over the queue. */
   #toLookUp: DownloadItem[] = []
   #runningLookedUpAt = 0
   #stopped = AbortSignal.abort()

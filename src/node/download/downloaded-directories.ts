@@ -65,7 +65,7 @@ export interface SourceFolder extends Pick<DownloadRecord, 'place' | 'identity'>
 
 /** A downloaded folder, or one of its subfolders. The download may still be queued, or may have been removed from the list. */
 export interface DownloadedDirectory extends SourceFolder, Pick<DownloadRecord, 'target' | 'madeFolder'> {
-  /** Later downloads have higher numbers. */
+  /** The download's rank by age; later downloads have higher numbers. */
   order: number
   isDone: boolean
   /** Some of the directory's subfolders may have a local name that differs from their name at the source. */

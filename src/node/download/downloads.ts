@@ -88,7 +88,8 @@ export class Downloads implements BlockSource, PieceLogSource {
       for await (const event of this.#waitFor(item, options.signal, timeoutMs))
         yield isReused ? { ...event, alreadySaved: true } : event
     } catch (error) {
-      // The share link may be outdated. If the update kept waiting, it would roll the folder back whenever a source appeared.
+      // An update that never found a source is cancelled. Its share link may be outdated, so it could roll the folder back
+      // whenever a source appeared.
       const isUnstarted =
         item.record.update !== undefined && item.record.size === null && hasErrorCode(error, 'no-source')
       if (isUnstarted && this.#list.has(item)) await this.cancel(item.record.id)
@@ -139,7 +140,10 @@ export class Downloads implements BlockSource, PieceLogSource {
     return status === 'waiting' || status === 'disk-fault' || this.stalledMs(id) >= ms
   }
 
-  /** Whether a download is paused, or has been fetching a large file for longer than a new run would need to resume it. */
+  /**
+   * Whether a download is paused, or has been fetching a large file for longer than it would take to resume that file after an
+   * interruption.
+   */
   isSafeToInterrupt(id: string): boolean {
     const { job, record } = this.#list.find(id) ?? {}
     return job instanceof FolderJob ? job.isSafeToInterrupt : record?.state === 'paused'
@@ -232,12 +236,15 @@ export class Downloads implements BlockSource, PieceLogSource {
     return this.#list.records().filter(({ recovery }) => recovery !== undefined)
   }
 
-  /** Returns the downloads whose sender may still expect a receipt. */
+  /** Returns the downloads that still have a send code, because their sender may be waiting for a delivery confirmation. */
   recordsWithSendCode(): Array<Readonly<DownloadRecord>> {
     return this.#list.records().filter(({ code }) => code !== undefined)
   }
 
-  /** Discards the code of a send that has ended. An unfinished download fails with `error`, and keeps its blocks for a new code. */
+  /**
+   * Discards a send code whose sender has ended the transfer. An unfinished download fails with `error`, and keeps its blocks for
+   * a new code.
+   */
   async onSendEnded(id: string, code: string, error: NodeError): Promise<void> {
     const item = this.#list.find(id)
     if (item?.record.code !== code) return

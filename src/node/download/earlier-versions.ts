@@ -84,7 +84,7 @@ export async function earlierVersions(
   }
   if (same.length > 0 || unknown.length === 0)
     return [...new Set([...lastOf(proven), ...lastOf(same), ...same])]
-  // A send has no persistent identity, so `--update` with its code counts as the user's confirmation.
+  // Files received with a send code have no persistent identity, so `--update` with a code counts as the user's confirmation.
   if (unknown.length === 1 && (yes || code !== undefined)) return unknown
   throw ambiguousUpdateError(target, unknown)
 }

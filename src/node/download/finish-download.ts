@@ -20,7 +20,7 @@ export async function finishDownload(
   const { files, clock } = ports
   const [{ record }, { result, placement }] = [item, finished]
   if (!('files' in result) && result.outcome === 'written') await files.syncFolder(dirname(result.path))
-  // The privacy ledger is updated before the index, because a file that the index has recorded is not part of a later run's result.
+  // The files are recorded as private before they enter the downloaded-file index, because a retry's result omits indexed files.
   if (isReceivedPrivately(record))
     await ports.ledger?.finishDownload(record, await savedFilesOf(record, result, files, halted))
   await placement.saveToIndex()

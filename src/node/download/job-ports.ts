@@ -26,7 +26,7 @@ interface PlannedFolder {
   listing: FetchListing
 }
 
-/** The record fields that a run discovers. */
+/** The fields of a download's record that become known while it runs. */
 export type DiscoveredRecordFields = Partial<
   Pick<
     DownloadRecord,
@@ -35,8 +35,8 @@ export type DiscoveredRecordFields = Partial<
 >
 
 /**
- * A run's interface to the scheduler. If the download has to wait, both calls reject with the reason for which the run was
- * halted.
+ * A running download's interface to the scheduler. If the scheduler halts the download to make it wait, both methods reject with
+ * the reason.
  */
 export interface DownloadAdmission {
   /**
@@ -61,7 +61,7 @@ export interface JobPorts extends SourcePorts, DownloadAdmission {
   findPublicBlock?(digest: Uint8Array): Promise<Uint8Array | undefined>
   earlier: PreviouslyDownloadedFiles
   /**
-   * Plans this run.
+   * Decides which files this download attempt has to fetch, move or remove.
    *
    * @param of - the size of a single file, or a folder's path and listing
    */

@@ -1,5 +1,5 @@
 /**
- * Resolves ownership of destinations. Each destination belongs either to a follow or to the downloads of one name.
+ * Resolves ownership of download destinations. Each is either a followed folder or belongs to the downloads of one name.
  */
 import { basename, dirname, join, resolve } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
@@ -46,8 +46,8 @@ export async function chooseDestination(
 }
 
 /**
- * Chooses an unused destination for an offer. The sender picks the name, so it must not be able to add files to an existing
- * folder. The same content resumes at its earlier path.
+ * Chooses an unused destination for files that a group member has offered. The sender picks the name, so it must not be able to
+ * add files to an existing folder. The same content resumes at its earlier path.
  */
 async function unusedDestination(
   cid: string,

@@ -49,7 +49,10 @@ export class RemotePathResolver {
     await item.restart()
   }
 
-  /** Resolves the path again before a run. If the owner does not respond, the download continues with the last resolved cid. */
+  /**
+   * Resolves a download's remote path again before each attempt. If the path's owner does not respond, the download continues
+   * with the last resolved cid.
+   */
   async refresh(item: DownloadItem, halted: AbortSignal): Promise<void> {
     if (!this.#isDue(item)) return
     const target = await this.#query(item, halted)

@@ -70,7 +70,8 @@ export async function chooseSeparateFolder(
     plain: named.target,
     occupants: byPlainName(dirname(named.target), near).get(named.name.toLowerCase()) ?? new Map(),
     isTaken: () => false,
-    // With `parents`, the clashing folders have the same parent, so its name would not distinguish them.
+    // The remote parent folder's name distinguishes folders of the same name, except with the `parents` option, where they have
+    // the same parent.
     label: named.tree === undefined ? place?.path.split('/').at(-2) : undefined
   })
   const apart = request.names === undefined ? await separation.subfolderRenames(wanted, chosen) : []

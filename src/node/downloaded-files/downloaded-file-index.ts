@@ -16,13 +16,13 @@ export interface LocalCopy {
   cid?: string | undefined
   /** The origin of the version in `cid`. */
   origin?: FileOrigin | undefined
-  /** Whether a download run has completed, so that the next run may skip unchanged files. */
+  /** Whether a download into this local copy has completed, so that the next one may skip unchanged files. */
   hasFinished?: boolean | undefined
   /** The `--only` patterns, as the user typed them and relative to the folder. */
   only?: { typed: string[]; inside: string[] } | undefined
   /**
-   * Whether the last run listed only selected files, so that the index rows and directory nodes do not describe the complete
-   * folder.
+   * Whether the last download attempt listed only selected files, so that the index rows and directory nodes do not describe the
+   * complete folder.
    */
   isSelection?: boolean | undefined
   /** Identifies the source by author, share and path, if they are known. */
@@ -52,21 +52,23 @@ export const UNKNOWN_SHARE = 'unknown'
 
 /** A series of updates that remove files from a followed folder. One deletion by its author may arrive as many versions. */
 export interface DeletionSeries {
-  /** The largest number of files that the folder has had during the series. */
+  /** The largest number of files that the followed folder has had since the author's recent deletions began. */
   from: number
   /**
-   * The time at which the series ends unless more files are removed, in ms since the epoch. Null while the series awaits
-   * confirmation.
+   * The time at which the count of recent deletions resets unless more files are removed, in ms since the epoch. Null while
+   * deletions await the user's confirmation.
    */
   until: number | null
-  /** The number of files removed before the series needed confirmation. Set only while it awaits confirmation. */
+  /**
+   * The number of files that recent updates removed before further deletions needed the user's confirmation. Set only while that
+   * confirmation is pending.
+   */
   lost?: number | undefined
-  /** Whether the user has declined part of the series, so that every further deletion needs confirmation. */
+  /** Whether the user has declined some of the author's recent deletions, so that every further deletion needs confirmation. */
   isDeclined?: boolean | undefined
 }
 
 export interface FollowSettings {
-  /** The id of the follow. */
   id: string
   /** The cid of the folder version whose unavailable paths `marks` lists. */
   cid: string

@@ -69,7 +69,8 @@ export async function claimCopy(
     if (saved.groupFolder !== undefined)
       for await (const row of unknownFileRows(saved.path, known, ports, signal)) rows.push(row)
   }
-  // The first update checks every selected row. A pending row that `only` excludes would stay pending forever.
+  // Clears the `pending` and `waiting` states in the index: the first update checks every selected file anyway, and a file that
+  // `only` excludes would stay pending forever.
   if (isReused)
     for (const row of placed.rowsWithState(id, ['pending', 'waiting'])) rows.push({ ...row, state: null })
   if (!saved.isNew) for (const row of unlistedRows(saved, id, ports)) rows.push(row)

@@ -30,7 +30,10 @@ import { continuesHistory, historyPointOf } from './history.ts'
 import type { ShareHistoryLog } from './share-history-log.ts'
 import type { SignedVersion } from './version-rules.ts'
 
-/** The maximum time that a request is held open, and so the maximum age of "up to date as of" while the author is online. */
+/**
+ * The maximum time that a follower's request for a new folder version is held open, in ms. While the author is online, it bounds
+ * the age of the follower's "up to date as of" time.
+ */
 export const LONG_POLL_MS = 30_000
 /** The maximum number of cached signed versions. An evicted version is signed again with a higher sequence number. */
 const MAX_SIGNED = 4_096

@@ -59,7 +59,7 @@ export class FollowedCopy implements CopyObserver {
   readonly #saved: SavedFollow
   readonly #ports: CopyPorts
   #monitor: CopyMonitor | undefined
-  /** The paths that the monitor has checked, but that are not yet reflected in `differences`. */
+  /** The paths that have been checked for local changes, but that are not yet reflected in `differences`. */
   #changed = new Set<string>()
   /** The relative paths of the files that have no index row. */
   readonly #extra = new Set<string>()
@@ -222,7 +222,7 @@ export class FollowedCopy implements CopyObserver {
         path
       }))
     })
-    // In a group folder, `extra` is presented to the user as their own files.
+    // Retained files that the author deleted are not listed in a group folder, where `extra` is shown as the user's own files.
     const kept = this.#saved.groupFolder === undefined ? rows('kept').filter(row => !isLostByAuthor(row)) : []
     const rescued = (this.#saved.forgotten ? placed.rowsWithState(copy.id, ['kept']) : rows('kept')).filter(
       isLostByAuthor

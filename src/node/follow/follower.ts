@@ -82,7 +82,7 @@ export class Follower {
   }
 
   start(): void {
-    // p2pnode releases up to 0.3.0 did not store `mark`.
+    // p2pnode releases up to 0.3.0 did not store `mark`, the checkpoint in the author's version history.
     if (this.watch.latest !== undefined && !this.saved.isNew)
       this.saved.mark ??= historyPointOf(this.watch.latest)
     if (this.watch.latest !== undefined) this.copy.versions.onVersion(this.watch.latest)
@@ -226,7 +226,7 @@ export class Follower {
           await this.#ports.downloads.cancelUnfinished(this.saved.path, { exceptPaused: true })
         } else if (latest !== undefined && (this.#failure === undefined || mayRetry)) {
           await this.#syncTo(latest, signal)
-          // Save again, in case the earlier failure was a failed save.
+          // Saves the followed folder's state again, in case the previous attempt failed while saving it.
           if (failures > 0) await this.#ports.save()
           failures = 0
         }
@@ -289,7 +289,7 @@ export class Follower {
     this.#failure = undefined
     this.#earlierConfirmation = undefined
     this.#answer = undefined
-    // Local files changed during the update.
+    // If local files changed during the update or have not all been checked, the folder is examined again shortly.
     if (!this.copy.isUpToDate(version) || !this.copy.isChecked)
       return void this.#ports.clock.timers.after(STALL_CHECK_MS, () => this.#changes.notify())
     this.#currentVersion = version

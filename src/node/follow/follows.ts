@@ -103,8 +103,8 @@ export class Follows implements FollowsApi {
   }
 
   /**
-   * Returns the follows for loop detection. Paused follows are included, so that a loop stays paused. A folder counts as
-   * restricted until a signed folder version shows otherwise.
+   * Returns the source and local path of each followed folder, for detecting folders that sync into each other. Paused folders
+   * are included, so that such a loop stays paused. A folder counts as restricted until a signed folder version shows otherwise.
    */
   followSources(): FollowSource[] {
     return [...this.#followers.values()].flatMap(({ saved, watch }) => {
@@ -165,7 +165,7 @@ export class Follows implements FollowsApi {
         'target',
         'a code or an encrypted link never changes; only a shared folder can be followed'
       )
-    // Resolve outside the change queue, because listing a slow peer must not block other changes.
+    // The target is resolved before entering the queue, so that a slow peer does not block changes to other followed folders.
     const target = await this.#ports.targets.resolve(request.target, {
       ...options,
       isFolderOfPeer: true,
@@ -345,7 +345,8 @@ export class Follows implements FollowsApi {
       )
         return true
       if (this.#ports.destinations.follows.has(path) || (await files.lstat(path)) === undefined) return false
-      // The folder's downloads may have been removed from the list. Only `-o` continues the local copy of another share.
+      // Checks the downloaded-file index too, because the folder may no longer be in the download list. A directory downloaded
+      // from another share is reused only if `-o` names it.
       const folder = { identity: folderIdentityOf(target), name: target.name }
       const former = await findMovedCopy(path, folder, this.#ports)
       if (former !== undefined && former.identity !== folder.identity && former.cid !== target.cid)

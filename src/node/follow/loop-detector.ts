@@ -17,7 +17,10 @@ import type { WatchPorts } from './version-watch.ts'
 const REQUEST_TIMEOUT_MS = 3_000
 const TRACE_TIMEOUT_MS = 10_000
 const MAX_TRACED_FOLDERS = 64
-/** A trace that returns this many times to ever deeper subfolders of the local copy also counts as a loop. */
+/**
+ * A chain of followed folders also counts as a loop if it leads back this many times to ever deeper subfolders of the local
+ * folder.
+ */
 const MAX_RETURNS = 3
 /** A follower that is online sends a request at least this often. */
 export const FOLLOWER_POLL_MS = 1.5 * LONG_POLL_MS
@@ -38,7 +41,10 @@ export interface LoopDetectorPorts extends Pick<WatchPorts, 'links' | 'clock' | 
   realPath(path: string): Promise<string>
 }
 
-/** The result of a trace. `incomplete`: some node did not report its sources. `unreachable`: the author itself did not respond. */
+/**
+ * The result of tracing a followed folder's sources upstream to find a loop. `incomplete`: some node did not report its sources.
+ * `unreachable`: the author itself did not respond.
+ */
 export type LoopTrace = 'loop' | 'none' | 'incomplete' | 'unreachable'
 
 export function followLoopError(name: string): NodeError {

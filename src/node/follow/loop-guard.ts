@@ -9,7 +9,7 @@ import { FOLLOWER_POLL_MS, type LoopDetector, type LoopTrace } from './loop-dete
 import type { SavedFollow } from './ports.ts'
 import type { SignedVersion } from './version-rules.ts'
 
-/** How often a paused follow checks whether its loop was broken. */
+/** The interval at which a followed folder that is paused in a sync loop checks whether the loop still exists, in ms. */
 export const LOOP_CHECK_MS = 2_000
 const SAMPLED_CONFLICTS = 100
 const NUMBER = / \(\d+\)/g
@@ -18,7 +18,7 @@ export interface LoopGuardPorts {
   loops: Pick<LoopDetector, 'trace' | 'servedRootsContaining'>
   placed: DownloadedFileIndex
   clock: Clock
-  /** Saves the follow, and resolves once it is durable. */
+  /** Saves the followed folder's state, and resolves once it is durable. */
   save(): Promise<void>
 }
 
@@ -44,7 +44,7 @@ export class LoopGuard {
   async check({ root, signer, share, path }: SignedVersion, signal: AbortSignal): Promise<void> {
     const { loops, clock, save } = this.#ports
     const saved = this.#saved
-    // A loop through a group folder also has an ordinary follow, which is the one to pause.
+    // Group folders are never paused: a sync loop through one also includes an ordinary followed folder, which is paused instead.
     if (saved.groupFolder !== undefined) return
     const validMs = saved.loop === undefined ? LONG_POLL_MS : LOOP_CHECK_MS
     if (this.#checked?.root === root && clock.steadyNow() - this.#checked.at < validMs) return
@@ -66,7 +66,8 @@ export class LoopGuard {
       this.#unreachableAt = now
       return loop
     }
-    // A trace omits other restricted follows, so it cannot rule out a loop for a restricted follow.
+    // Peers reveal a restricted folder that they follow only to its author, so finding no loop is conclusive only for a public
+    // folder.
     if (trace === 'none' && !restricted) return undefined
     const roots = await this.#ports.loops.servedRootsContaining(path)
     const before = this.#echoes

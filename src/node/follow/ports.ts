@@ -57,7 +57,10 @@ export interface SavedFollow
   listed?: SavedVersion | undefined
   /** The folder versions that the author has lost in a restore, oldest first. */
   forgotten?: SavedVersion[] | undefined
-  /** Set while the follow has no rows in the index, so that it may adopt the files in its folder. */
+  /**
+   * Set while the downloaded-file index has no rows for this followed folder, so that files already in its directory may be
+   * adopted.
+   */
   isNew?: true | undefined
   /** Set if the follow was restored from a backup, and was not publicly reshared at the time of the backup. */
   isUnshared?: true | undefined

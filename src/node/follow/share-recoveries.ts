@@ -205,7 +205,8 @@ export class ShareRecoveries {
       throw new Error(`no follower of the share ${share} is reachable`)
     }
     const [scanned] = await shares.scan(share, this.#stopped)
-    // A file that is recovered but not yet published would appear deleted.
+    // The lost folder versions return to the history only after a complete scan, because followers would treat a recovered but
+    // unpublished file as deleted.
     if (scanned?.state === 'ready' && scanned.pending + scanned.errors.length === 0)
       for (const version of recovery.complete) await this.#ports.versions.restoreToHistory(version)
     if (!recovery.isCancelled) {

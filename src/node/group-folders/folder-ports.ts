@@ -27,7 +27,7 @@ export interface SavedGroupFolder extends AnnouncedGroupFolder {
   forgottenShare?: string | undefined
   /** The subfolders of all devices, including this one. A subfolder's name never changes. */
   subfolders: Subfolder[]
-  /** The latest `stored` receipt from the inbox's creator, in hex. Set only for another device's inbox. */
+  /** The hashes of the files that the inbox's creator last reported as stored, in hex. Set only for another device's inbox. */
   receipt?: string | undefined
 }
 

@@ -198,7 +198,10 @@ export class GroupFolders implements GroupFoldersApi {
     })
   }
 
-  /** Stores a receipt. Only receipts from the creator of the inbox are accepted. */
+  /**
+   * Stores an inbox receipt, which lists the files from this device that the inbox's creator has saved. Receipts from other peers
+   * are ignored.
+   */
   onReceipt(from: PeerKey, share: string, stored: Uint8Array): Promise<void> {
     const receipt = Buffer.from(stored).toString('hex')
     return this.#queue.run('all', async () => {
@@ -346,7 +349,7 @@ export class GroupFolders implements GroupFoldersApi {
     }
   }
 
-  /** Adds and removes follows to match the devices' records. */
+  /** Starts and stops following the other devices' subfolders, to match the group folders in those devices' signed records. */
   async #sync(): Promise<void> {
     const { follows, shares, self, onError, onChange } = this.#ports
     const problems = new Map<string, Problem>()

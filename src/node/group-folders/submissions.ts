@@ -36,7 +36,7 @@ export interface ReceiptPorts {
 
 export class InboxReceipts {
   readonly #ports: ReceiptPorts
-  /** One send task per follow or member, so that a slow member does not delay the others. */
+  /** The tasks that send receipts, one per member's subfolder, so that a slow member does not delay the others. */
   readonly #tasks = new Map<string, DelayedTask>()
   readonly #stopping = new AbortController()
 
@@ -50,15 +50,18 @@ export class InboxReceipts {
   }
 
   /**
-   * Schedules a receipt. A follow is also updated whenever its author confirms that the folder version is current, so a lost
-   * receipt is resent.
+   * Schedules a receipt for the files stored from a member's subfolder. Also called whenever that member confirms that its folder
+   * version is current, so a lost receipt is resent.
    */
   onFollowUpdated({ id, groupFolder, obstacle }: Follow): void {
     if (groupFolder !== undefined && obstacle !== 'author-unreachable')
       this.#schedule(id, () => this.#send(id))
   }
 
-  /** Withdraws the receipts that a restore has invalidated. Call it when the folders change, and for each peer that connects. */
+  /**
+   * Withdraws the delivery receipts of inboxes that this device lost by restoring a backup. Call it when the group folders
+   * change, and for each peer that connects.
+   */
   async withdrawStaleReceipts(peer?: PeerKey): Promise<void> {
     for (const each of await this.#ports.sharesOfLostInboxes())
       if (peer === undefined || peer === each.author)
@@ -114,7 +117,7 @@ export async function submissionsOf(
   const withheld = new Set(errors.map(({ path }) => path))
   const known = (shares.content.filesAt(own) ?? []).filter(({ path }) => !withheld.has(path))
   const stored = new Set(receipt.match(new RegExp(`.{${2 * INBOX_RECEIPT_HASH_BYTES}}`, 'g')))
-  // The share may not have noticed an edit yet.
+  // Checks the files on disk, because one may have been edited since the share was last scanned.
   const onDisk = await files.lstatAll(known.map(({ file }) => file.absolute))
   const shared = known.map(({ path, file, cid }, i): InboxSubmission => {
     const stats = onDisk[i]

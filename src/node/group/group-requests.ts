@@ -259,7 +259,8 @@ export class GroupRequests implements GroupApi {
       const dhtFailure =
         link.rendezvous && (await this.#ports.checkDht(link.rendezvous.nodes).catch(problemOf))
       let isAdmitted = false
-      // A member may take seconds to respond, and the node does not serve the old network meanwhile.
+      // Admission is checked during the network switch, so that the node does not serve its old network in the seconds that a
+      // member may take to respond.
       await this.#switchTo(name, `joining the group ${name}`, async () => {
         isAdmitted = await this.#ports.probeMembership(
           trial,
@@ -369,7 +370,7 @@ export class GroupRequests implements GroupApi {
     })
   }
 
-  /** Returns this node's puts of which the member may hold a replica, and no other peer has confirmed a replica. */
+  /** Returns this node's replicated content that the member may store, and of which no other peer has a confirmed replica. */
   async #lastReplicasAt({ devices }: GroupMember): Promise<Replica[]> {
     const isTheirs = ({ peerId }: { peerId: PeerKey }): boolean =>
       devices.some(each => each.peerId === peerId)
@@ -379,14 +380,14 @@ export class GroupRequests implements GroupApi {
       .filter(({ holders }) => !holders.some(holder => holder.state === 'here' && !isTheirs(holder)))
   }
 
-  /** Returns the members from which a put could still be restored. */
+  /** Returns the members from which this node's replicated content could still be restored. */
   #sourcesOf(put: Replica): Replica['holders'] {
     const { membership } = this.#ports
     if (membership?.view().isRemoved === true) return []
     return possibleHolders(put).filter(({ peerId }) => membership?.isRemoved(peerId) !== true)
   }
 
-  /** Formats the names of the puts, followed by instructions for restoring them. */
+  /** Formats the names of replicated files and folders, followed by instructions for restoring them. */
   #formatPutsWithAdvice(puts: readonly Replica[]): string {
     const absent = puts.flatMap(put => (put.state === 'lost' ? this.#sourcesOf(put).map(peerName) : []))
     const wait =
@@ -475,7 +476,7 @@ export class GroupRequests implements GroupApi {
         outcome = `the change is saved, and the node will start in ${network(next)}`
       })
     } catch (cause) {
-      // The error for a revoked invitation already states the outcome.
+      // The error for a revoked invitation already states whether the node has joined the group.
       if (hasErrorCode(cause, 'forbidden')) throw cause
       const message = `${problemOf(cause).message}; ${outcome}`
       throw cause instanceof NodeError
@@ -534,8 +535,8 @@ export class GroupRequests implements GroupApi {
 }
 
 /**
- * Returns the peers that may have a replica of the put. A put also counts as lost while its replica hosts are offline, and they
- * may return with an intact replica.
+ * Returns the peers that may store a replica of the content. For content in the state `lost`, these are its offline replica
+ * hosts, which may return with an intact replica.
  */
 function possibleHolders({ state, holders }: Replica): Replica['holders'] {
   return state === 'lost' ? holders.filter(holder => holder.state === 'away' && !holder.isDamaged) : holders

@@ -31,7 +31,7 @@ export function supersedes(option: GroupInternetSetting, known: GroupInternetSet
 
 /**
  * Returns the Internet option's state after joining. Using an invitation that names a DHT counts as consent to that DHT, until a
- * member sends the group's statement.
+ * member sends the option as the group has signed it.
  *
  * @param isMember - whether the node is already in the group; if not, the user's answer from an earlier membership is discarded
  */

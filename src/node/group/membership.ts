@@ -1,5 +1,5 @@
 /**
- * This node's view of its group: which peers have presented a ticket, and which invitations are revoked.
+ * This node's view of its group: which peers have presented a membership ticket, and which invitations are revoked.
  */
 import { createHash } from 'node:crypto'
 import type { PeerKey } from '../../base/ports.ts'
@@ -114,7 +114,7 @@ export class Membership {
     return { id, name, isFounder: founder !== undefined, isRemoved, ...(internet && { internet }) }
   }
 
-  /** Whether the peer has presented a ticket, and neither its invitation nor this node's is revoked. */
+  /** Whether the peer has presented a membership ticket, and neither its invitation nor this node's is revoked. */
   isMember(peer: PeerKey): boolean {
     return this.#devices.has(peer) && !this.isRemoved(peer) && !this.#removed.has(this.invitation)
   }
@@ -230,7 +230,7 @@ export class Membership {
 
   /** @throws NodeError `disk` */
   async save(): Promise<void> {
-    // The data folder may belong to another network by now.
+    // Nothing is saved after stopping, because the node may since have switched its data folder to another network.
     if (this.#isStopped) throw stoppingError()
     const saving = this.#ports.save(this.state)
     this.#saved = saving.catch(this.#ports.onError)

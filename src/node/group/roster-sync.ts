@@ -129,7 +129,7 @@ export class RosterSync {
     const { self, roster, membership, clock } = this.#ports
     const received: Array<PeerKey | undefined> = []
     for (const envelope of records) received.push(await this.#onRecord(from, envelope))
-    // A record that was just refused would otherwise be requested forever.
+    // Device records that arrived in this message are not requested again, or a rejected record would be requested forever.
     const wanted = roster.onDeviceStates(from, states, clock.now()).filter(peer => !received.includes(peer))
     const ownSeq = roster.recordOf(self)?.seq ?? 0
     if (!this.#isLatest && states.some(({ peer, seq }) => peer === self && seq > 0 && seq <= ownSeq)) {
@@ -196,7 +196,8 @@ export class RosterSync {
     const content = ownRecord()
     if (JSON.stringify(content) === this.#signed) return
     this.#signed = JSON.stringify(content)
-    // After a restore, a clock-based sequence number would replace the last record before this device has read it.
+    // The clock is used only once a neighbour has confirmed that this device has its own latest record. After restoring a backup,
+    // a clock-based number would replace that record before this device has read it.
     const seq = Math.max((roster.recordOf(self)?.seq ?? 0) + 1, this.#isLatest ? Math.floor(clock.now()) : 0)
     const envelope = await sign(encodeDeviceRecord({ ...content, seq, ticket: membership.ticket }))
     roster.put(self, { ...content, seq, envelope })

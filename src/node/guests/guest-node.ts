@@ -56,7 +56,10 @@ const IGNORE_FILE = /(?:^|\/)\s*\.p2pignore/i
 /** The subfolder of the downloads folder for downloads that would otherwise be merged into a share. */
 const SEPARATE_FOLDER = 'from accounts'
 
-/** A node that can number results in an account's own row list instead of the owner's, and download on behalf of an account. */
+/**
+ * The underlying node, which can download on behalf of an account, and number that account's search results separately from the
+ * owner's.
+ */
 export interface HostNode extends GuestApi {
   get(request: GetRequest & Pick<DownloadRequest, 'account'>, options: AskOptions): AsyncIterable<GetEvent>
   search(request: SearchQuery, options: SearchOptions, rows?: ListedRows): AsyncIterable<SearchEvent>
@@ -159,7 +162,7 @@ export class GuestNode implements GuestApi {
     try {
       return await new DownloadBatch(node, batch, options).queue(items)
     } finally {
-      // Save once per batch, because each save rewrites all records.
+      // Saves the records of which account requested each download once per batch, because each save rewrites all of them.
       await guestItems.save()
     }
   }
@@ -212,7 +215,8 @@ export class GuestNode implements GuestApi {
       return await this.#node.openContent(request, { ...options, publicOnly: true })
     const { target } = await this.#resolve(request.target, options)
     const earlier = new Set(this.#ports.downloads.list().map(({ id }) => id))
-    // Disable sparse reads, because only a download records whether a peer restricts the content.
+    // Disable sparse reads (single blocks fetched without a download), because only a download records whether a peer restricts
+    // the content.
     const content = await this.#node.openContent(
       { ...request, target, ...(request.sparse && { sparse: false }) },
       options
@@ -300,7 +304,8 @@ export class GuestNode implements GuestApi {
     // The cid is empty if the peer that owns the path is offline.
     if (cid === '') return { target: given, resolved }
     const addresses = from === undefined ? [] : [`/p2p/${from}`]
-    // Convert to a link, because the node would resolve a row number or a name against the owner's lists.
+    // Converts the target to a share link, because the node would resolve a result number or a name against its owner's search
+    // results.
     const target =
       parseTargetOrThrow(given).kind === 'link'
         ? given

@@ -25,7 +25,10 @@ import { type MusicMetadata, tagTexts, withTags } from '../../wire/tags.ts'
 const PAGE_BYTES = MAX_LIBRARY_FRAME_BYTES / 2
 /** The approximate encoded size of an item, excluding its text. */
 const ITEM_BYTES = 80
-/** The number of folders read for each new folder that is listed, because an album's disc subfolders are listed as one folder. */
+/**
+ * The number of folders read for each item in a list of the newest folders, because an album's disc subfolders are listed as one
+ * folder.
+ */
 const DISCS_PER_ALBUM = 4
 
 /** The media type of an entry that is a folder. */

@@ -1,5 +1,6 @@
 /**
- * The query service for everything that this node shares: search, list and lookup by cid. Every read specifies a viewer.
+ * The query service for everything that this node shares: search, list and lookup by cid. Every read specifies a viewer: the user
+ * or peer whose access rights apply.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import {
@@ -84,7 +85,7 @@ export class Library {
   add(collection: Collection): Disposable {
     this.#collections.set(collection.id, collection)
     const hasRows = [collection.id, entriesSection(collection.id)].some(id => this.#ports.index.section(id))
-    // Skip the refresh for an empty collection, because a refresh visits every collection, and each download adds an empty one.
+    // Listeners are not notified of an empty share, because they revisit every share, and each download adds an empty reshare.
     if (hasRows) this.refresh()
     return {
       [Symbol.dispose]: () => {
@@ -99,8 +100,8 @@ export class Library {
   }
 
   /**
-   * Notifies the catalog and the transfers that a collection's visibility may have changed. Reads reflect such a change even
-   * without this call.
+   * Notifies the catalog and the transfers that the visibility of a share, a reshare or the replicas may have changed. Reads
+   * reflect such a change even without this call.
    */
   refresh(): void {
     for (const listener of this.#listeners) listener()

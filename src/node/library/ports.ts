@@ -29,7 +29,7 @@ export interface IndexSection extends SectionKey {
   memo: string | undefined
 }
 
-/** The reason why the privacy ledger prevents a file from being published. */
+/** The reason why the record of privately received files prevents a file from being published. */
 export type WithholdReason = 'private' | 'damaged' | 'restored'
 
 export interface NewRow {
@@ -129,7 +129,10 @@ export interface RowSearch {
   includes(section: string): boolean
   /** Whether rows may also match by their tags. */
   usesTags: boolean
-  /** Receives each candidate row. Returning false stops the search, and the next step starts with this row. */
+  /**
+   * Receives each candidate row. Returning false stops the search, and a search that resumes from the returned cursor starts with
+   * this row.
+   */
   visit(row: FileRow): boolean
 }
 
@@ -163,9 +166,9 @@ export interface FileIndex extends HashCache {
   /** Returns some rows with this cid from each section that has it, excluding withheld rows. */
   rowsWithCid(cid: string): Iterable<FileRow>
   /**
-   * Visits a bounded number of rows, newest first within a section.
+   * Searches a bounded number of the file index's rows, newest first within a section.
    *
-   * @returns the cursor of the next step, if there is one
+   * @returns the cursor from which to continue, if rows remain
    */
   search(search: RowSearch): string | undefined
 

@@ -119,7 +119,7 @@ export class PublicLibrary implements OwnCatalogPages {
     onChanged(count, false)
   }
 
-  /** Batches refreshes, because startup adds thousands of shares in one event-loop tick. */
+  /** Batches updates of the set of announced shares, because startup adds thousands of shares in one event-loop tick. */
   #scheduleRefresh(): void {
     if (this.#isRefreshDue) return
     this.#isRefreshDue = true

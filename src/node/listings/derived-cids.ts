@@ -10,7 +10,7 @@ import { TreeFolder, type TreeItem } from './listed-tree.ts'
 import { ambiguousPathError } from './listing-errors.ts'
 
 /**
- * Returns the cid that the list announces for an item. Undefined for a subfolder.
+ * Returns the cid that a peer's or a replica's file list gives for a file or top-level folder. Undefined for a subfolder.
  *
  * @throws NodeError `conflict` if the path is ambiguous
  */

@@ -133,8 +133,8 @@ export class FolderInspector {
   }
 
   /**
-   * Requests the folders' items, by path. If several shares have a folder, also requests the items of its hits, to attribute each
-   * hit to a share. Never rejects.
+   * Requests a peer's listing entries for the folders in a search result, by path. If several shares have a folder, also requests
+   * the entries of its matching files, to attribute each file to a share. Never rejects.
    */
   async #itemsOf(
     peer: PeerKey,

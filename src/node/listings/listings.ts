@@ -138,10 +138,11 @@ export class Listings {
   }
 
   /**
-   * Resolves `PEER/PATH`. A download waits for a folder that is being scanned, whereas a follow gets the version from the author.
+   * Resolves `PEER/PATH`. A download waits for a folder that is being scanned, whereas a request to follow the folder gets its
+   * version from the author.
    *
    * @throws the same errors as `list`; NodeError `no-source` if the scan does not finish in time, or `conflict` for an ambiguous
-   *   path
+   * path
    */
   async resolve(
     peer: PeerKey,
@@ -160,7 +161,7 @@ export class Listings {
       const mayWait = this.#ports.clock.steadyNow() < giveUpAt
       const isUnscanned = reading.listing === 'scanning' && reading.heads.length === 0
       if (isUnscanned && mayWait) continue
-      // A queued download retries, so the path must not be reported as missing.
+      // A path that the peer has not scanned yet is not reported as missing, so that a queued download retries it.
       if (isUnscanned && given.isQueued) throw stillScanningError(path)
       const item = itemIn(reading, path)
       if (isFollow && !(item instanceof TreeFolder))
@@ -168,7 +169,7 @@ export class Listings {
       const [head] = reading.heads
       const folder = folderIdOf(reading, isFollow)
       let cid = head === undefined ? announcedCid(reading.root, item) : head.cid
-      // A follow identifies the folder by its id, so a placeholder cid is sufficient.
+      // A folder to be followed is identified by its share id and path, so a placeholder cid is sufficient.
       if (isFollow && folder !== undefined) cid ??= await runInSlices(cidOf(new TreeFolder()))
       if (head === undefined || head.isCopy) cid ??= await this.#deriveCid(source, path, { ...given, signal })
       if (cid !== undefined)
@@ -274,7 +275,7 @@ export class Listings {
 function folderIdOf({ heads }: LoadedFolder, isFollow: boolean): DownloadTarget['folder'] {
   const originals = heads.filter(({ isCopy }) => !isCopy)
   const [first, second] = originals
-  // The shares have equal content now, but their later versions may differ.
+  // A path that several shares have cannot be followed: their content is equal now, but may differ later.
   if (isFollow && second !== undefined) throw ambiguousNameError(originals)
   if (first === undefined || second !== undefined || !isFolder(first)) return undefined
   return { share: first.share, path: first.path.split('/').slice(1).join('/') }

@@ -24,7 +24,7 @@ export async function memberCatalogContentAt(
 ): Promise<MemberCatalogContent | undefined> {
   if (library?.catalogStateOf(peer) !== 'whole') return undefined
   const [top, namesake] = library.list(peer, { path: path.split('/')[0] as string, depth: 'item' }).items
-  // The files of shares with the same name cannot be distinguished.
+  // A stored member catalog has no share ids, so it cannot distinguish the files of shares with the same name.
   if (top === undefined || namesake !== undefined || top.entries.length > 1) return undefined
   const [item, conflicting] = library.list(peer, { path, depth: 'item' }).items
   if (item === undefined || conflicting !== undefined) return undefined

@@ -56,7 +56,7 @@ export class NewFolders {
   readonly #ports: NewFoldersPorts
   readonly #forOwner = new Map<PeerKey, CachedResponse>()
   readonly #forAccounts = new Map<PeerKey, CachedResponse>()
-  /** When this node first saw each date that was in the future, by peer and date. */
+  /** When this node first saw each future date that a peer reported for a folder, by peer and date. */
   readonly #futureDates = new Map<string, number>()
 
   constructor(ports: NewFoldersPorts) {

@@ -112,7 +112,7 @@ export class PeerFolders {
       const page = await pageOf({ path, depth, after })
       if (page.more)
         tops ??= path === '' ? await readTops() : page.items.filter(item => pathWithin(path, item) === path)
-      // A file that was moved between two page requests may be missing from both pages.
+      // If the folder changed between page requests, the listing is marked as unfinished, because a moved file may be on no page.
       else if (tops !== undefined && !isDeepStrictEqual(tops, await readTops())) page.listing = 'scanning'
       selectedShare ??= page.items.find(item => item.keepsName && item.path === path)?.share
       const shown = { ...page, items: page.items.filter(({ share }) => share === (selectedShare ?? share)) }

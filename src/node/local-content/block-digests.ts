@@ -55,7 +55,9 @@ export class BlockDigests {
     }
   }
 
-  /** Hashes the file again. Hashing continues after the timeout, and its result then replaces the cached rejection. */
+  /**
+   * Hashes a file again. After MAX_WAIT_MS the call rejects, but hashing continues and its result is cached for the next request.
+   */
   async #rehash(file: FileMetadata): Promise<Uint8Array> {
     const hashing = this.#ports.hasher.hash(file, { signal: this.#stopped.signal })
     hashing.then(

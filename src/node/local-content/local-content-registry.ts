@@ -1,6 +1,6 @@
 /**
- * The registry of complete content on this node, and of its audiences. Replicas and sends register their content, and shares are
- * looked up in the library. It is used to find the bytes of a cid.
+ * The registry of complete content on this node, and of its audiences. Replicas and the `send` command register their content,
+ * and shares are looked up in the library. It is used to find the bytes of a cid.
  */
 
 import { MultiMap } from '../../base/multi-map.ts'

@@ -43,9 +43,9 @@ export interface JobOptions {
   size?: number | undefined
   /** Set for a file inside a folder. The folder's job has checked the destination, and syncs the directories. */
   folder?: {
-    /** The file's piece log, which other downloaders may subscribe to before this job starts. */
+    /** The log of the file's verified blocks, which other downloaders may subscribe to before this job starts. */
     log: PieceLog | undefined
-    /** The run fails after this long without a source, in ms. */
+    /** The file's download fails after this long without a source, in ms. */
     patienceMs: number
     placement: LocalCopyUpdater
   }
@@ -260,7 +260,7 @@ export class DownloadJob implements Job {
 
   async #startFetching(): Promise<void> {
     const savedManifest = this.#options.manifest ?? (await this.#options.checkpoints?.manifest())
-    // The error can be ignored here, because `#prepare` already fails the run with it.
+    // The error can be ignored here, because `#prepare` already fails the download with it.
     if (savedManifest !== undefined)
       await this.#prepareOnce(savedManifest.size, savedManifest).catch(() => undefined)
     else if (this.#options.size !== undefined)
@@ -303,7 +303,7 @@ export class DownloadJob implements Job {
     const now = this.#ports.clock.steadyNow()
     this.pool.retry()
     this.#fetcher.pump()
-    // A falling rate must be reported too.
+    // Reports progress even if no data has arrived, so that the displayed transfer rate falls.
     if (this.state === 'downloading') this.#ports.onChange()
     this.#fetch?.blocks.tick(now)
     if (this.canProgress) this.#lastSourceAt = now
@@ -377,7 +377,7 @@ export class DownloadJob implements Job {
     const isStandalone = this.#options.folder === undefined
     const found = isStandalone ? await this.#runInVerifyingPhase(this.#plan(size)) : undefined
     if (found === undefined) {
-      // The size of a single-block file is unknown, but the disk reserve covers it.
+      // The size of a single-block file is unknown, but it fits in the disk space that downloads always leave free.
       if (isStandalone) await this.#ports.reserve((size ?? 1) - this.#bytesDone)
       return await files.open({ id, target: this.#target, key, size: size ?? undefined })
     }
@@ -390,7 +390,7 @@ export class DownloadJob implements Job {
   /** @returns the result, if nothing has to be fetched */
   async #plan(size: number | null): Promise<DownloadedFile | undefined> {
     const { name, target, onExists } = this.#task
-    // Fails now instead of after the transfer, because waiting would not resolve the conflict.
+    // A folder at the file's destination fails the download now instead of after the transfer, because waiting would not help.
     if (onExists === 'overwrite' && (await this.#ports.files.stat(target))?.isFolder) {
       const message = `${target} is a folder and cannot be overwritten by a file`
       throw new NodeError({ code: 'conflict', message })

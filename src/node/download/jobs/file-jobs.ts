@@ -31,7 +31,7 @@ export class FileJobs {
   readonly #record: DownloadRecord
   readonly #pool: SourcePool
   readonly #ports: JobPorts
-  /** The piece logs of large files, for other downloaders. */
+  /** The log of verified blocks of each large file, which other downloaders subscribe to. */
   readonly #logs = new Map<FileToFetch, PieceLog>()
   readonly #readers = new Map<string, Map<ReaderId, number>>()
   readonly #contributions = new Map<PeerKey, SourceView>()
@@ -143,7 +143,7 @@ function manifestOf({ cid, firstNode }: FileToFetch): Manifest | undefined {
   try {
     return firstNode && parseRootNode(cid, firstNode).manifest
   } catch {
-    // The file's own job hits the same error, and reports it.
+    // The job that downloads this file parses the same invalid root node, and reports the error.
     return undefined
   }
 }

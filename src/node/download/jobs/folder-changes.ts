@@ -19,7 +19,10 @@ import type { FetchListing, LocalVersion } from './folder-listing.ts'
 
 export const MAX_FOLLOWED_FILES = 250_000
 
-/** The index row states that a follow retries on every update. An incremental update checks other rows only if they changed. */
+/**
+ * Files in these states are retried on every update of a followed folder. An incremental update checks other files only if they
+ * changed.
+ */
 const RETRIED: readonly RowState[] = ['pending', 'waiting', 'skipped', 'unavailable']
 const UNSETTLED: readonly RowState[] = [...RETRIED, 'edited', 'conflict', 'orphan']
 

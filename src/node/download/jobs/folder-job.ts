@@ -216,7 +216,7 @@ export class FolderJob implements Job {
       },
       setReadPosition: (reader, block) => {
         this.#jobs.setReadPosition(wanted, reader, block)
-        // The run awaits the same fetch and reports its failure.
+        // A failure is ignored here, because `run()` awaits the same file and reports it.
         if (!this.isEnding) this.#fetch(wanted, files).catch(() => undefined)
       },
       endReading: reader => this.#jobs.endReading(wanted, reader)
@@ -234,12 +234,13 @@ export class FolderJob implements Job {
       if (this.#record.update === undefined) files.prepareForSmallFiles()
       let plan = await this.#fetchAll(await this.#plan({ skipMissing: true }))
       const hasFetched = plan.files.length > 0
-      // Everything available is saved. Wait for the rest, then continue as a resumed download does.
+      // All available files are saved. If some entries could not be listed, or local files have vanished, the folder is planned
+      // again, this time waiting for sources.
       if (plan.unread.length > 0 || (await this.#awaitLocalWork(plan.placement.hasLostFiles())))
         plan = await this.#fetchAll(await this.#plan({ skipMissing: false }))
       await this.#awaitLocalWork(plan.placement.finish())
       const result = await resultOf(plan, this.#ports, this.#signal)
-      // A killed run may have left part files for files that are now complete.
+      // A crash during an earlier attempt may have left part files for files that are now complete.
       if (isResumed && result.failure === undefined)
         await files.removeAllInFolder({ id: this.#record.id, folder: plan.path })
       return { ...result, isAllFound: result.isAllFound && !hasFetched }
@@ -315,7 +316,7 @@ export class FolderJob implements Job {
       plan
     )
     this.#unstarted = new Set(left.filter(({ isLarge }) => isLarge))
-    // This rejects only when the run ends, which the file fetches also report.
+    // This promise rejects only when the download attempt ends, which the file fetches below also report.
     const grouped = groups.waitUntilDoneOrUnavailable().catch(() => undefined)
     // Small files come first, unless that would idle a source that has only some of the files.
     const expected = this.#ports.expectedPeers()

@@ -59,7 +59,8 @@ export async function planFolder(
       readFolder(cid, pool, findLocal, { signal, isOptional: mayMiss && cid !== record.cid, old })
     )
   const copy = placed.localCopy(record.copy ?? record.id)
-  // In a recovery, this node signed the names itself, so they are trusted and only Windows needs their portable form.
+  // When this node recovers its own share from followers, it signed the file names itself, so they are trusted and only Windows
+  // needs their portable form.
   const names = record.recovery && sep === '/' ? { ...files, safeName: String } : files
   const listing = await listFolder(record, read, names, baseVersionOf(record, copy, placed))
   if (copy?.follow !== undefined && listing.files.length > MAX_FOLLOWED_FILES)

@@ -15,7 +15,7 @@ import type { FolderPlan } from './folder-plan.ts'
 /** The maximum number of renamed files listed in the record of a follow's update. */
 const MAX_LISTED = 1_000
 
-/** Returns the result of the run. Also creates the empty folders. */
+/** Returns the result of a folder download. Also creates the empty folders. */
 export async function resultOf(
   plan: FolderPlan,
   { files, placed }: JobPorts,

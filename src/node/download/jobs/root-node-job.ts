@@ -53,7 +53,10 @@ export class RootNodeJob implements Job {
     return this.pool.remainingCandidates(expected)
   }
 
-  /** Fetches the root node, and leaves the pool open for the next job. @throws NodeError `bad-content`, or the reason of `signal` */
+  /**
+   * Fetches the root node, and leaves the pool of sources open for the job that downloads the content.
+   * @throws NodeError `bad-content`, or the reason of `signal`
+   */
   async run({ findLocal }: Pick<SourcePorts, 'findLocal'>, signal: AbortSignal): Promise<RootInfo> {
     using _retries = disposableTimer(
       this.pool.clock.timers.every(RETRY_MS, () => this.pool.retry(), KEEP_ALIVE)

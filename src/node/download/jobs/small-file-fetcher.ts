@@ -16,7 +16,7 @@ import type { FolderFiles } from './folder-files.ts'
 import type { FileToFetch } from './folder-plan.ts'
 import { groupSmallFiles, type SmallFileContent, smallFileContentOf } from './small-files.ts'
 
-/** The number of groups that are copied from local files concurrently. */
+/** The number of small-file groups that are copied concurrently from content already on this node. */
 const CONCURRENT_GROUPS = 3
 /** The maximum number of files per batch write, which keeps all its files open until they are synced. */
 const MAX_BATCH_FILES = 256
@@ -49,7 +49,9 @@ export class SmallFileFetcher {
     this.#ports = ports
   }
 
-  /** Copies the files that exist locally, and starts the swarm, which keeps running until the download ends. */
+  /**
+   * Copies the small files that exist locally, and starts fetching the rest from peers, which continues until the download ends.
+   */
   async start(): Promise<void> {
     const { random, pool } = this.#ports
     const files = this.#files
@@ -85,7 +87,7 @@ export class SmallFileFetcher {
     )
   }
 
-  /** Drives the swarm, and adds the peers that have only some files of the folder as sources. */
+  /** Sends the next requests for small files, and adds the peers that have only some files of the folder as sources. */
   tick(): void {
     const { pool, candidates, expectedPeers, onChange } = this.#ports
     if (this.runner === undefined) return
@@ -97,7 +99,9 @@ export class SmallFileFetcher {
     onChange()
   }
 
-  /** Resolves when the swarm is done, has been refused by its sources, or has been unable to request anything for `timeoutMs`. */
+  /**
+   * Resolves when all small files have arrived, the sources have refused the rest, or nothing could be requested for `timeoutMs`.
+   */
   async waitForSwarm(timeoutMs: () => number): Promise<void> {
     const { clock, signal } = this.#ports
     const { swarm } = (this.runner as SwarmRunner).plan

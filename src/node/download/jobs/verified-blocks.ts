@@ -106,7 +106,7 @@ export function bytesInSavedBitmap(flags: Uint8Array, size: number): number {
   return flags.length === Math.ceil(blocks / 8) ? bytesInBitmap(Bitset.fromBytes(flags, blocks), size) : 0
 }
 
-/** Saves the progress of a file for the next run. */
+/** Saves a file download's progress, so that a later attempt can resume it. */
 export interface Checkpoints {
   manifest(): Promise<Manifest | undefined>
   saveManifest(manifest: Manifest): Promise<void>

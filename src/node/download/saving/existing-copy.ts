@@ -38,7 +38,7 @@ export class NumberedFiles {
   async #list(directory: string): Promise<Map<string, number[]>> {
     const { files, onError } = this.#ports
     const numbers = new Map<string, number[]>()
-    // A directory may be writable but not readable.
+    // A listing error does not fail the download, because a directory may be writable but not readable.
     for (const { name } of (await files.list(directory).catch(onError)) ?? []) {
       const number = Number(NUMBER.exec(name)?.[1] ?? 0)
       if (number < 2) continue

@@ -83,7 +83,7 @@ export async function checkFiles(
       } catch (error) {
         signal.throwIfAborted()
         if (reasonOf(error) === 'disk-not-responding') throw error
-        // The next run reports the error to the user.
+        // The file is marked `pending`, so the next download attempt reports the error to the user.
         ports.onError?.(error)
         seen.push({ row, error, next: { ...row, state: 'pending' } })
       }

@@ -260,14 +260,14 @@ export class LocalCopyUpdater {
     await this.#restoreEdited([...this.#wanted.values()])
     const placed = [...this.#wanted.values()].flatMap(step => (step.file ? { step, file: step.file } : []))
     const starts = [...placed.keys()].filter(i => i % STAT_BATCH_SIZE === 0)
-    // The write thread stats one slice while this thread checks another.
+    // Two batches of files run concurrently: the write thread stats one while this thread verifies the other.
     await forEachLimit(starts, 2, async first => {
       const slice = placed.slice(first, first + STAT_BATCH_SIZE)
       const now = clock.now()
       const stats = await files.lstatAll(slice.map(({ file }) => file.placed))
       await forEachLimit([...slice.entries()], CONCURRENT_FILES, async ([i, { step, file }]) => {
         if (await this.#verifySavedFile(step, file, stats[i], now)) return
-        // An update lists the edit in its report.
+        // A locally edited file does not fail a folder update; it is listed in the update's report instead.
         if (this.#record.update === undefined || step.action !== 'edited') changed.push(file.placed)
       })
     })
@@ -407,7 +407,7 @@ export class LocalCopyUpdater {
   ): Promise<boolean> {
     if (this.#deleted.length === 0 && this.#folders.every(row => row.wanted)) return false
     const taken = new Set(wanted.map(({ row }) => pathKey(row.path)))
-    // After a failed run, only the rows of the failed files are left, without those of their folders.
+    // Parent folders are also derived from the file paths, because a retry has index rows only for the files that failed.
     const needed = [
       ...wanted.flatMap(({ row }) => foldersAbove(row.path)),
       ...this.#folders.flatMap(({ path, wanted }) => (wanted ? path : []))

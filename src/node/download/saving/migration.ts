@@ -72,7 +72,7 @@ async function listOf(record: DownloadRecord, { store, onError }: Ports): Promis
     const list: ListedFile[] = saved === undefined ? [] : JSON.parse(Buffer.from(saved).toString())
     return list.filter(([inside, bytes]) => typeof inside === 'string' && Number.isFinite(bytes))
   } catch (error) {
-    // The list was not written durably, so it may be corrupt.
+    // The legacy file list was not written durably, so it may be corrupt.
     onError?.(error)
     return []
   }

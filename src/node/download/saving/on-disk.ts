@@ -95,7 +95,7 @@ export function writtenContentOf(
   return { cid: root, size, stamp, digests: blocks > 1 ? digests : null }
 }
 
-/** @param written - as `inspectPath` returns it */
+/** Rebuilds the manifest of a file from the content that `inspectPath` returned for it. */
 export function manifestOf({ cid, size, digests }: WrittenContent): Manifest {
   return buildManifest(digests ?? parseCid(cid).digest, size)
 }

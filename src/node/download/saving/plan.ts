@@ -108,7 +108,7 @@ export class UpdatePlanner {
     if (copies.length === 0) return
     for (const { path, wanted } of rows) if (wanted) this.#reserved.add(pathKey(path))
     for (const stored of copies.filter(row => this.#reserved.has(pathKey(savedPathOf(row))))) {
-      // If the copy cannot be moved, the author's new file becomes a conflict with it.
+      // If the conflict copy cannot be renamed, it conflicts with the author's new file of the same name.
       const savedAs = await this.#renumber(stored).catch(error => void onError?.(error))
       if (savedAs === undefined) continue
       placed.write(this.#copy.id, { rows: [{ ...stored, savedAs }] })
@@ -155,14 +155,14 @@ export class UpdatePlanner {
       const path = await this.findFreeName(row.path)
       const { content: written = null } = found as InspectedFile
       const origin = written?.cid === row.written?.cid ? row.origin : 'local'
-      // Write the row before moving the file. If the move never happens, a later check drops the row.
+      // Write the index row before moving the file. If the move never happens, a later check drops the row.
       placed.write(id, { rows: [rescuedRow(path, { written, origin })] })
       await files.move(this.#absolute(savedPathOf(row)), this.#absolute(path)).then(
         () => Object.assign(step, { action: 'add', found: undefined }),
         error => {
           placed.write(id, { dropped: [path] })
-          // Failing only this step would overwrite the row's RESTORED note, so a retry would replace a file that was preserved
-          // earlier, after the author had lost it.
+          // The whole update fails. Failing only this file would overwrite the RESTORED note in its index row, so a retry would
+          // replace a file that is being preserved because the author lost it.
           if (isLostByAuthor(row)) throw error
           Object.assign(step, { action: 'failed', error })
         }
@@ -320,7 +320,7 @@ export class UpdatePlanner {
       row.savedAs = this.#relative(row, now)
       if (now !== path) return
     }
-    // If no file was saved beside the local file, `placing` must not apply to the local file.
+    // `placing` is the cid intended for the conflict copy. Without such a copy, it must not be attributed to the user's file.
     if (!hasCopy) row.placing = null
     row.savedAs = null
   }

@@ -1,5 +1,6 @@
 /**
- * Applies `mayRequest` to the swarms of all downloads: tracks the load of each source, and wakes the swarms that wait for it.
+ * Paces the block requests of all downloads with `mayRequest`: tracks each source's load, and wakes the requesters that had to
+ * wait. A requester fetches one file, or the small files of one folder.
  */
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import type { PlannedBlockRequest } from '../../../swarm/index.ts'
@@ -18,7 +19,10 @@ export interface DownloadPermissions {
   isAbandoned(): boolean
   /** Whether the download lacks at most one block. */
   isSmall(): boolean
-  /** Called when one of the download's swarms has requested its last missing block, so a source may have become free. */
+  /**
+   * Called when the last missing block of a file, or of a folder's small files, has been requested, so a source may have become
+   * free.
+   */
   onAllBlocksRequested(): void
 }
 
@@ -29,24 +33,27 @@ export interface Permit {
   end(): void
 }
 
-/** One swarm's access to the gate. */
+/** The handle through which the fetch of one file, or of a folder's small files, obtains permission for each block request. */
 export interface RequestGateHandle
   extends Pick<DownloadPermissions, 'hasSlot' | 'isAbandoned' | 'onAllBlocksRequested'> {
   /**
-   * Clears the swarm's waiting state. Must be called before each round of `permit` calls, and without arguments when the swarm
-   * ends.
+   * Removes this requester from all wait queues. Must be called before each round of `permit` calls, and without arguments when
+   * the requester has finished.
    *
-   * @param awaited - the sources from which a reader of the swarm needs one of its next blocks
+   * @param awaited - the sources from which a streaming client needs one of its next blocks
    */
   reset(awaited?: readonly PeerKey[]): void
-  /** Returns a permit, or undefined if the request has to wait. The swarm is then woken when it should try again. */
+  /**
+   * Returns a permit, or undefined if the request has to wait. The requester's `wake` callback is then called when it should try
+   * again.
+   */
   permit(wanted: PlannedBlockRequest, bytes: number): Permit | undefined
 }
 
 interface Client {
   download: DownloadPermissions
   wake(): void
-  /** The swarm's sequence number, in order of creation. Within a download, the oldest swarm is served first. */
+  /** The requester's sequence number, in order of creation. Within a download, the oldest requester is served first. */
   serial: number
 }
 
@@ -54,7 +61,7 @@ class SourceQueue implements SourceLoad {
   openBytes = 0
   recentBytes = 0
   bulkAt = -Infinity
-  /** The swarm that sent each open bulk request. */
+  /** The requester of each bulk request that is in flight to this source. */
   readonly open = new Map<Permit, Client>()
   readonly waiting = new Set<Client>()
   readonly readers = new Set<Client>()
@@ -82,7 +89,7 @@ class SourceQueue implements SourceLoad {
 export class RequestGate {
   readonly #clock: Pick<Clock, 'steadyNow'>
   readonly #queues = new Map<PeerKey, SourceQueue>()
-  /** The swarms that wait for the scheduler. */
+  /** The requesters that wait for the scheduler to run their download, or to grant it a source slot. */
   readonly #unscheduled = new Set<Client>()
   #count = 0
 
@@ -90,10 +97,12 @@ export class RequestGate {
     this.#clock = clock
   }
 
-  /** @param wake - makes the swarm repeat its requests */
+  /** @param wake - called when the requester should retry the block requests that had to wait */
   requester(download: DownloadPermissions, wake: () => void): RequestGateHandle {
     const client: Client = { download, wake, serial: this.#count++ }
-    /** The queues of the sources at which this swarm is waiting or has a reader. */
+    /**
+     * The per-source queues in which this requester is registered, because it waits for a permit or needs a block for streaming.
+     */
     const queues = new Set<SourceQueue>()
     return {
       hasSlot: download.hasSlot,
@@ -125,12 +134,15 @@ export class RequestGate {
     }
   }
 
-  /** Wakes the swarms that wait for the scheduler. Called when the schedule has changed. */
+  /** Wakes the block requesters that wait for the scheduler. Called when the schedule has changed. */
   wake(): void {
     for (const client of [...this.#unscheduled]) client.wake()
   }
 
-  /** Returns the ids of the downloads that are waiting behind another download's reader, and have no open request. */
+  /**
+   * Returns the ids of the downloads that are waiting while their source serves a file that is being streamed, and have no open
+   * request.
+   */
   downloadsBehindReaders(): Set<string> {
     const queues = [...this.#queues.values()]
     const idsOf = (clients: Iterable<Client>): string[] => Array.from(clients, ({ download }) => download.id)
@@ -173,7 +185,7 @@ export class RequestGate {
     return permit
   }
 
-  /** Wakes the waiting swarms that may now send a request, in round-robin order by download. */
+  /** Wakes a source's waiting requesters that may now send a request, in round-robin order by download. */
   #wakeWaitingClients(queue: SourceQueue): void {
     if (queue.waiting.size === 0) return
     const servedAt = ({ download }: Client): number => queue.served.get(download) ?? 0

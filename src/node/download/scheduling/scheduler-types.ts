@@ -17,7 +17,7 @@ export interface DiskClaim {
   id: number
   /** The bytes that are still to be written. */
   bytes: number
-  /** Whether the scheduler has accepted the claim. */
+  /** Whether the scheduler has reserved this disk space for the download. */
   isReserved: boolean
 }
 

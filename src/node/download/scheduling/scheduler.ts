@@ -16,8 +16,8 @@ import { SourceSlots } from './source-slots.ts'
 
 export const MAX_RUNNING_DOWNLOADS = 16
 /**
- * The maximum number of urgent downloads (for readers and sends) that run in addition to MAX_RUNNING_DOWNLOADS. Any more are scheduled as
- * `file` downloads.
+ * The maximum number of urgent downloads (streamed files and transfers by send code) that run in addition to
+ * MAX_RUNNING_DOWNLOADS. Any more are scheduled as `file` downloads.
  */
 export const MAX_URGENT_DOWNLOADS = 8
 /** Replica downloads run only while fewer than this many downloads are running, but one replica download may always run. */
@@ -93,8 +93,8 @@ function frontOf(waiting: readonly DownloadSnapshot[]): DownloadSnapshot[] {
 }
 
 /**
- * The resources that one schedule has allocated: source slots, paths, disk space and run slots. A running download keeps the last
- * three.
+ * The resources that one scheduling pass has allocated: source slots, destination paths, disk space and concurrency slots. A
+ * running download keeps all but its source slots.
  */
 class Grants {
   readonly sourceSlots: SourceSlots

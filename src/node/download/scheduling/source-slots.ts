@@ -1,6 +1,6 @@
 /**
- * Allocates the slots of each source: one for a folder download, plus a few for file downloads and for follows. Readers, sends
- * and replicas need no slot. Pure.
+ * Allocates the slots of each source: one for a folder download, plus a few for file downloads and for updates of followed
+ * folders. Streamed files, transfers by send code and replicas need no slot. Pure.
  */
 import type { PeerKey } from '../../../base/ports.ts'
 import type { DownloadKind, DownloadSnapshot } from './scheduler-types.ts'

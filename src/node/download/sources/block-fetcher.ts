@@ -1,5 +1,5 @@
 /**
- * Fetches the blocks of one file: gets its manifest from the first source that has it, and then runs its swarm.
+ * Fetches the blocks of one file: gets its manifest from the first source that has it, and then requests blocks from all sources.
  */
 
 import { blockLength, type ManifestVerifier } from '../../../content/index.ts'

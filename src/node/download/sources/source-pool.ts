@@ -113,7 +113,7 @@ export class SourcePool {
   readonly #search: SourceSearch
   readonly #running = new Set<Promise<void>>()
   readonly #policy: SourcePolicy | undefined
-  /** The peers that the source policy names. */
+  /** The peers that the download must use exclusively, or try first. */
   readonly #chosen: readonly PeerKey[]
   /** When a source last delivered something, or this pool was created. */
   #deliveredAt: number
@@ -166,7 +166,7 @@ export class SourcePool {
                 ...this.#addFolderSwarmPeers(),
                 ...(this.allowsAnyPeer ? [...(await finder.knownProviders(cid)), ...peers] : [])
               ],
-        // The name of an encrypted file is as secret as its key.
+        // An encrypted file's name is left out of the provider search, because it is as secret as the key.
         find: (_cid, signal) =>
           finder.find(cid, signal, key === undefined && ports.folderPool === undefined ? name : undefined)
       },
@@ -186,7 +186,7 @@ export class SourcePool {
     return this.#ports.clock
   }
 
-  /** Whether peers that the source policy does not name may be tried now. */
+  /** Whether any peer may be tried now, rather than only the download's required or preferred sources. */
   get allowsAnyPeer(): boolean {
     const policy = this.#policy
     return policy === undefined || ('first' in policy && this.#now() - this.#deliveredAt >= policy.patienceMs)
@@ -462,7 +462,7 @@ export class SourcePool {
         : hasLeftWithReason(state, ['timeout'])
           ? 'silent'
           : 'closed'
-    // A peer named by the source policy may itself still be fetching the file, so it is retried soon.
+    // A required or preferred source may itself still be fetching the file, so it is retried soon.
     this.#retries.onLeft(
       peer,
       cause,

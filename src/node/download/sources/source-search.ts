@@ -21,7 +21,7 @@ const NETWORK_SEARCH_DELAY_MS = 5_000
 const MAX_NETWORK_SEARCH_INTERVAL_MS = 10 * 60_000
 
 export interface SourceSearchPorts extends Pick<SourcePorts, 'finder' | 'clock' | 'restrictedSignal'> {
-  /** Whether the source policy allows unknown peers. */
+  /** Whether any peer may be tried now, rather than only the download's required or preferred sources. */
   allowsAnyPeer(): boolean
   /** Tries a peer as a source, and returns whether it was newly added. */
   addSource(peer: PeerKey): boolean
@@ -56,7 +56,8 @@ export class SourceSearch {
         const known = await finder.knownProviders(this.#cid)
         for (const peer of known) hasNewSource = addSource(peer) || hasNewSource
         if (this.#maySearchNetwork(known)) {
-          // A source with many downloaders may be too busy for a handshake, and no search finds those downloaders.
+          // Neighbours may be downloading the same content. No search finds them, and their source may be too busy for a
+          // handshake.
           if (!known.every(this.#ports.hasRefusedOrIsBanned)) this.#ports.tryNeighbours()
           hasNewSource = (await this.#searchNetwork(signal)) || hasNewSource
         }

@@ -110,7 +110,7 @@ export class SwarmRunner {
     return Math.max(this.#pool.lastReceivedAt, this.#waitedAt)
   }
 
-  /** Whether the swarm is blocked until it gets a slot at one of its sources. */
+  /** Whether no block can be requested until the scheduler grants the download a slot at one of its sources. */
   get isWaitingForSlot(): boolean {
     const { swarm } = this.plan
     const peers = swarm.isBusy ? [] : swarm.usefulPeers([])
@@ -124,7 +124,7 @@ export class SwarmRunner {
     // downloaders too.
     const isShared = pieces > 1 || requestHave === undefined
     if (source.isSwarmPeer && isShared) {
-      // With many downloaders, the original source may be too busy to accept a connection.
+      // Other downloaders are queried for more peers too, because the original source may be too busy to accept a connection.
       const finding = isInFolder ? undefined : this.#exchangePeers(source, session)
       await Promise.all([finding, this.#trackSourcePieces(source, session)])
     } else {
@@ -151,7 +151,7 @@ export class SwarmRunner {
     this.pump()
   }
 
-  /** Executes the swarm's next actions. */
+  /** Executes the next actions that the `Swarm` state machine chooses, such as requesting pieces. */
   pump(): void {
     if (this.#pool.isClosed) return
     const { swarm, pieces, bytesOf } = this.plan
