@@ -13,9 +13,11 @@ export interface ApiAccess {
   token: string
   /** The node's process id. */
   pid: number
-  /** The server's certificate in PEM, with `https`. Commands trust only this certificate, regardless of its host name. */
+  /**
+   * The API server's certificate in PEM; set if `url` is https. CLI commands trust only this certificate, whatever its host name.
+   */
   certificate?: string | undefined
-  /** Whether the node exits with the `send` or `get` that started it. */
+  /** Whether the node was started by a `send` or `get` command, and exits when that command ends. */
   temporary?: boolean | undefined
   /** The flags with which the `start` command would start this node again. Absent up to version 0.2.0. */
   args?: string[] | undefined
@@ -29,7 +31,7 @@ const FILE = 'api.json'
 /** A spare file whose disk block is reused for `api.json` when the disk is full. */
 const SPARE = 'datastore'
 
-/** Writes the file atomically. Only its owner can read it, because the token grants full control of the node. */
+/** Writes `api.json` atomically. Only its owner can read it, because the API token in it grants full control of the node. */
 export async function writeApiFile(dataFolder: string, access: ApiAccess): Promise<void> {
   const [path, text] = [dataPath(dataFolder, FILE), `${JSON.stringify(access)}\n`]
   await writeAtomically(path, text, { durable: false }).catch(error =>
@@ -37,7 +39,7 @@ export async function writeApiFile(dataFolder: string, access: ApiAccess): Promi
   )
 }
 
-/** Reads the file. @returns undefined if it is missing or invalid */
+/** Reads `api.json`. @returns undefined if it is missing or invalid */
 export async function readApiFile(dataFolder: string): Promise<ApiAccess | undefined> {
   try {
     const access = JSON.parse(await readFile(dataPath(dataFolder, FILE), 'utf8')) as Partial<ApiAccess> | null

@@ -89,7 +89,7 @@ const ENDS_SESSIONS = /\/logout$|\/users\/:name/
 /** Running requests are checked for expired sessions at this interval, ms. */
 const EXPIRY_CHECK_MS = 60_000
 
-/** Builds the API. `close()` ends its streams. */
+/** Builds the API. `close()` ends all streaming responses. */
 export function buildApi(options: ApiOptions): Api {
   const { node, token, host, origin, tls, heartbeatMs = HEARTBEAT_MS, onError } = options
   const sessions = options.sessions ?? new Sessions({ load: async () => [], save: async () => undefined })

@@ -53,7 +53,7 @@ export async function sendContent(
 }
 
 /**
- * Sends a thumbnail. Without a picture the status is 204, and a header gives the reason. Another header gives the folder kind, if
+ * Sends a thumbnail. If there is none, the status is 204, and a header gives the reason. Another header gives the folder kind, if
  * the thumbnail is of a folder.
  */
 export function sendThumbnail(

@@ -7,7 +7,7 @@ import type { z } from 'zod'
 import { REQUEST_TIMEOUT_MS } from './constants.ts'
 import { type ErrorBody, errorBody, type problemSchema, STATUS_BY_CODE } from './errors.ts'
 
-/** Avoids `import`, which would also load the `fetch` implementation and slow down every start. */
+/** Loads `node:http` without `import`, which would also load the `fetch` implementation and slow down every start. */
 const { STATUS_CODES } = process.getBuiltinModule('node:http')
 
 /** This content type is sent only to clients that accept it explicitly, because other clients expect `application/json`. */

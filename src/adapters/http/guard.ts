@@ -1,11 +1,11 @@
 /**
- * Access control for the API. It admits holders of the token and browser sessions that the node's owner has opened, and rejects
- * requests from any web page other than the node's own.
+ * Access control for the API. It admits callers that present the API token, and browser sessions that the node's owner has
+ * opened, and rejects requests from any web page other than the node's own.
  *
  * A page from another site can send requests to loopback. Its Origin header reveals it or, if it uses DNS rebinding, its Host
  * header does. Both are checked before the token, even for routes that need no authentication.
  *
- * A media player cannot send headers with its requests. So a holder of the token can get a ticket, which is part of the URL and
+ * A media player cannot send headers with its requests. So a caller with the token can get a ticket, which is part of the URL and
  * grants access to a single content target, so that a leaked URL exposes nothing else.
  */
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
@@ -75,7 +75,10 @@ export function checkHostAndOrigin(request: FastifyRequest, site: ServerNames = 
   }
 }
 
-/** Returns a ticket for the content that `target` names. It is valid as long as `key` is: a token, or the hash of one. */
+/**
+ * Returns a content ticket: a URL credential that grants access only to `target`. It is derived from `key` (the API token or a
+ * session hash), and is valid as long as `key` is.
+ */
 export function contentTicket(key: string, target: string): string {
   return createHmac('sha256', key).update(`content ${target}`).digest('base64url')
 }

@@ -28,8 +28,8 @@ export async function checkHomeFolderConfirmed({
 }
 
 /**
- * A `preValidation` hook that rejects a restricted `to` on routes that take no audience. Validation would otherwise drop the
- * field, and the route would publish to everyone.
+ * A `preValidation` hook that rejects a `to` field other than `all` on routes that take no audience. Validation would otherwise
+ * drop the field, and the route would publish to everyone.
  */
 export async function rejectRestrictedAudience({
   query,

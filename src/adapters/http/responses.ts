@@ -119,7 +119,7 @@ export async function startDownload(events: AsyncIterable<GetEvent>): Promise<Do
   const drain = async () => {
     while ((await iterator.next()).done !== true);
   }
-  // The error is reported in the list of downloads.
+  // A later failure of the download is ignored here, because the list of downloads reports it.
   drain().catch(() => undefined)
   return download
 }
@@ -130,7 +130,7 @@ async function* asEvents<T extends { type: string }>(
   for await (const data of events) yield { data }
 }
 
-/** Converts the node's events to sent events with ids for Last-Event-ID, and adds `at` to each event's fields. */
+/** Converts the node's events to server-sent events with ids for Last-Event-ID, and adds the time `at` to each event's fields. */
 export async function* withEventIds(events: AsyncIterable<NumberedEvent>): AsyncGenerator<ServerSentEvent> {
   for await (const { id, at, event } of events) {
     const data = { ...event, at }

@@ -33,7 +33,7 @@ export function nodeHandlers(responses: StreamedResponses, { contentPath, roleOf
     states: DownloadState[]
   ): Promise<{ downloads: Download[] }> => {
     const chosen = node.downloads().filter(({ state }) => states.includes(state))
-    // Changes all downloads concurrently, because pausing one would let the next one in the queue start.
+    // Pauses or resumes the downloads concurrently, because pausing them one by one would let queued downloads start.
     await Promise.all(chosen.map(({ id }) => node[change](id)))
     return { downloads: node.downloads() }
   }
@@ -125,7 +125,8 @@ export function nodeHandlers(responses: StreamedResponses, { contentPath, roleOf
     },
     'POST /content/:cid/prefetch': async (request, reply, node) => {
       const wanted = { target: request.params.cid, ...request.query, preview: true, ahead: true }
-      // Reading a file through a send code would notify the sender that the file has arrived.
+      // The access code of a `p2pnode send` transfer is refused, because prefetching its file would notify the sender that the
+      // file has arrived.
       if (parseTarget(wanted.target).kind !== 'link')
         throw badInputError('cid', 'only a cid or a p2p: link can be prefetched')
       const content = await node.openContent(wanted, { signal: responses.abortSignalFor(reply) })

@@ -76,7 +76,7 @@ export function listStream<T>(name: string, items: AsyncIterator<T>, summary: ob
   return Readable.from(parts(), { objectMode: false, highWaterMark: CHUNK_BYTES })
 }
 
-/** Requests the first item and waits briefly for it, so that an immediate error is thrown here, before a status is sent. */
+/** Requests the first item and waits briefly for it, so that an immediate error is thrown here, before an HTTP status is sent. */
 export async function prefetchFirst<T>(items: AsyncIterable<T>): Promise<AsyncIterator<T>> {
   const iterator = items[Symbol.asyncIterator]()
   const first = iterator.next()

@@ -85,7 +85,7 @@ export function syncFolderSync(path: string): void {
     using opened = new DisposableStack()
     fsyncSync(opened.adopt(openSync(path, 'r'), closeSync))
   } catch {
-    // Ignored for the same reasons as in `syncFolder`.
+    // The error is ignored: Windows cannot open folders, and some network disks cannot sync them.
   }
 }
 

@@ -26,7 +26,7 @@ export class DataFolderGuard implements Disposable {
     this.isFolderLost()
   }
 
-  /** @throws the guard's error if the path is inside a lost data folder */
+  /** @throws if `path` is inside a data folder that was deleted, moved, emptied or replaced while its node was running */
   static checkWritable(path: string): void {
     const inside = resolve(path) + sep
     for (const folder of guards)
@@ -50,7 +50,7 @@ export class DataFolderGuard implements Disposable {
       this.#hadEssentials ||= hasEssentials
       return inodeOf(this.#path) !== this.#inode || hasEssentials !== this.#hadEssentials
     } catch {
-      // A failing disk is not a missing folder. The writes to it report the error.
+      // A disk error does not show that the data folder is missing. Writes to the folder report that error themselves.
       return false
     }
   }

@@ -20,7 +20,7 @@ const TIMEOUT_MS = { usual: 8_000, stopping: 2_000, max: 128_000 }
 /** A disk that repeatedly stalls again within this time after recovering is considered slow, and gets a longer timeout. */
 const RELAPSE_MS = 5_000
 
-/** The gates with a waiting or running call. */
+/** The `DiskGate`s with a waiting or running call. */
 const busy = new Set<DiskGate>()
 const listeners = new Set<(mount: string) => void>()
 let usedThreads = 0
@@ -74,7 +74,7 @@ export class DiskGate {
     )
   }
 
-  /** Like `run`, but for a request to a worker, which needs no thread of the pool. */
+  /** Like `run`, but for a request to a worker, which needs no thread of libuv's pool. */
   runWithHangTimeout<T>(request: () => Promise<T>): Promise<T> {
     return this.#unlessHung(() => this.#start(request, 0))
   }
@@ -90,8 +90,8 @@ export class DiskGate {
   }
 
   /**
-   * Starts waiting calls. A disk gets a second thread only while most of the pool is free, and never the pool's last thread,
-   * unless the pool has only one.
+   * Starts waiting calls. A disk gets a second thread only while most of libuv's thread pool is free, and never the pool's last
+   * thread, unless the pool has only one.
    */
   #startWaiting(): void {
     for (const start of this.#waiting) {

@@ -123,7 +123,8 @@ async function followLink(path: string, links: { left: number }): Promise<string
   const gate = diskGateOfRealPath(path)
   const isMountPoint = gate !== diskGateOfRealPath(dirname(path))
   if (isMountPoint || links.left <= 0) return path
-  // A failure means that the path is not a symlink, or the caller's own file system call will get the same error.
+  // A `readlink` error is ignored: either the path is not a symlink, or the caller's own file system call will get the same
+  // error.
   const target = await (gate?.run(() => readlink(path)) ?? readlink(path)).catch(() => undefined)
   if (target === undefined) return path
   links.left--

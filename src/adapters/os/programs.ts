@@ -65,7 +65,7 @@ function identityOf(folder: string): string {
     const { dev, ino } = statSync(folder, { bigint: true })
     return `${dev} ${ino}`
   } catch {
-    // A folder that cannot be examined cannot be searched either.
+    // Identifies the folder by its path if `stat` fails. That is safe, because no program can be found in such a folder.
     return folder
   }
 }
@@ -75,7 +75,7 @@ function isExecutable(path: string): boolean {
     accessSync(path, constants.X_OK)
     return statSync(path).isFile()
   } catch {
-    // The program may be in the next folder.
+    // A missing or non-executable file is not an error, because the program may be in a later folder of PATH.
     return false
   }
 }

@@ -35,7 +35,7 @@ export function isNoSpaceError(error: unknown): boolean {
 /**
  * Creates a file of mode 0600 in the disk block of the placeholder file `barrier`.
  *
- * @throws `failure` if it is not a lack of space, or the file still cannot be written
+ * @throws `failure`, the error of the ordinary write, if it is not a disk-full error, or the file still cannot be written
  */
 export function writeUsingReservedSpace(
   path: string,

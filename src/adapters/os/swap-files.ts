@@ -5,12 +5,12 @@ import { statfsSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { debuglog } from 'node:util'
 
-/** Returns false if the system refused, and nothing has changed. */
+/** Swaps two files atomically. Returns false if the system refused, in which case nothing has changed. */
 export type SwapFiles = (a: string, b: string) => boolean
 
 /**
  * The local Linux file systems on which files are swapped, by `f_type`. Others are excluded, because a FUSE driver could ignore
- * the flag and overwrite a file.
+ * `RENAME_EXCHANGE` and overwrite a file.
  */
 const FILE_SYSTEMS = {
   btrfs: 0x9123683e,

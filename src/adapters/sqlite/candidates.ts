@@ -59,7 +59,8 @@ function candidateIds(
 export function rowsByCid(sql: PreparedStatements, cid: string, providers: number): EntryRow[] {
   const bytes = cidToBytes(cid)
   const rows = sql.byCid.all(bytes, MAX_CANDIDATES) as unknown as EntryRow[]
-  // Avoids the second query if possible, because it reads every row of the cid, and this node's own store may have a million.
+  // Skips the `firstsByCid` query if possible, because it reads every row with the cid, and this node's own store may have a
+  // million.
   if (rows.length < MAX_CANDIDATES || providers === 1) return rows
   const firsts = sql.firstsByCid.all(bytes) as unknown as EntryRow[]
   const ids = new Set(rows.map(([id]) => id))

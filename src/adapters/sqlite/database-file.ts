@@ -31,8 +31,8 @@ const BUSY_MS = 2_000
 /** Interval between attempts to move the database from its in-memory fallback back to disk. */
 const RETRY_MS = 60_000
 /**
- * Switches to a rollback journal. The lock is temporary: only an exclusive connection can read an existing write-ahead log
- * without shared memory.
+ * Switches a database to a rollback journal. It takes an exclusive lock meanwhile, because only an exclusive connection can read
+ * an existing write-ahead log without shared memory.
  */
 const ROLLBACK_JOURNAL =
   'pragma locking_mode = exclusive; pragma journal_mode = truncate; pragma locking_mode = normal'
@@ -80,7 +80,10 @@ export class DatabaseFile implements Disposable {
   #version: unknown
   #writers = 0
   #isVerified = false
-  /** Whether the last comparison of the file stamp threw, so that the next one cannot distinguish our changes from external ones. */
+  /**
+   * Whether the last check of the database files for external changes threw, so that the next check cannot distinguish this
+   * node's writes from external ones.
+   */
   #isUnsure = false
 
   /** @param path - undefined for a database that exists only in memory */
@@ -213,8 +216,8 @@ export class DatabaseFile implements Disposable {
 
   #fallBackToMemory(error: unknown): void {
     const { isRebuildable, onProblem } = this.#options
-    // Falls back only if the in-memory copy would have all records. Opening writes only to a file without tables, so a full disk
-    // means that the file is empty; after any other failure to open, the file may have records.
+    // Falls back to memory only if no record is lost, or the database can be rebuilt. If opening failed on a full disk, the file
+    // is empty, because opening writes only to a file without tables. After any other failure to open, it may have records.
     const isCopyComplete = this.isOpen || isDiskFull(error) || !this.exists
     if (!isTransientDiskError(error) || this.#problem !== undefined || !(isCopyComplete || isRebuildable))
       throw error
@@ -241,7 +244,10 @@ export class DatabaseFile implements Disposable {
     this.#options.onCorrupt?.(aside, error)
   }
 
-  /** Replaces the file with the copy in memory, if there is one. @throws if the disk still fails; the copy stays in use */
+  /**
+   * Replaces the database file with its in-memory fallback, if there is one. @throws if the disk still fails; the fallback stays
+   * in use
+   */
   restoreFromMemory(): void {
     if (this.#problem === undefined) return
     this.#retryAt = performance.now() + RETRY_MS

@@ -27,7 +27,7 @@ export function createDatabaseFile(path: string): void {
   try {
     closeSync(openSync(path, 'a', 0o600))
   } catch {
-    // SQLite then fails too, with the error codes that the callers handle.
+    // The error is ignored: SQLite then fails to open the file too, with an error code that the callers handle.
   }
 }
 
@@ -43,7 +43,7 @@ export function inTransaction(database: DatabaseSync, run: () => void): void {
   }
 }
 
-/** Like `quarantineFile`, but also deletes the log and shared-memory files. */
+/** Like `quarantineFile`, but also deletes the database's write-ahead log and shared-memory files. */
 export function quarantineDatabase(path: string): string {
   const aside = quarantineFile(path)
   deleteDatabase(path)

@@ -1,6 +1,6 @@
 /**
- * `placed.db`: the index of local copies (what downloads and follows have written to disk) and their files. It is created by the
- * first write, and set aside when it is damaged.
+ * `placed.db`: the index of local copies (what downloads and updates of followed folders have written to disk) and their files.
+ * It is created by the first write, and set aside when it is damaged.
  */
 
 import type { DatabaseSync, SQLInputValue, SQLOutputValue } from 'node:sqlite'

@@ -40,8 +40,8 @@ export class ExternalChangeDetector {
       if (now === undefined) return 'deleted'
       // On FAT, an empty file may get a new inode number when its first byte is written.
       if (now.ino !== before.ino && before.size > 0n) return 'replaced'
-      // A shorter file is legitimate only for the log, which SQLite truncates. The shared memory's mtime is ignored, because
-      // readers also write to it.
+      // A shorter file is legitimate only for the write-ahead log, which SQLite truncates. The shared memory's mtime is ignored,
+      // because readers also write to it.
       if (now.size < before.size && (file !== 1 || !isOwnChange(file))) return 'overwritten'
       if (this.#trustsTimes && file !== 2 && now.mtimeNs !== before.mtimeNs && !isOwnChange(file))
         return 'overwritten'

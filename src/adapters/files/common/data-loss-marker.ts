@@ -38,8 +38,7 @@ export class DataLossMarker {
   }
 
   /**
-   * Whether `text` is an earlier, since replaced, content of the file. Markers of version 0.4.0 listed the content digests of
-   * some files.
+   * Whether `text` is outdated content of the protected file. Markers of version 0.4.0 listed the content digests of some files.
    */
   isSuperseded(text: string): boolean {
     return this.#read().split(' ').indexOf(digestOf(text)) > 0

@@ -38,7 +38,10 @@ export const SAVED_GROUP_SCHEMA = z.looseObject({
   isEntering: z.boolean().optional()
 })
 
-/** `isEntering`: the state of the previous network has not been cleared yet. */
+/**
+ * The content of `group.json`. `isEntering` is set until the node has cleared what it stored in the network that it left for the
+ * group.
+ */
 export type SavedGroup = GroupState & { isEntering?: boolean | undefined }
 
 export class GroupFile {

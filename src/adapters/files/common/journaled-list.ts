@@ -18,7 +18,7 @@ import { diskError, isMissing } from './disk-error.ts'
 import { JsonList, type StateFileOptions } from './state-files.ts'
 import { syncFolder } from './sync-folder.ts'
 
-/** Up to this size a rewrite costs about as much as an append: one sync of a few disk pages. */
+/** Up to this size, rewriting the list file costs about as much as appending to its journal: one sync of a few disk pages. */
 const SHORT_LIST_BYTES = 16 * 1024
 
 /** New values by key; null removes the item. */
@@ -104,7 +104,7 @@ export class JournaledList<Item extends object> {
     const spare = batch.values().some(item => item === null) ? this.#spare : undefined
     try {
       // A short list has a journal only after the disk was full. Merges the journal first, so that other changes do not use up
-      // the spare block.
+      // the disk block reserved for removals.
       const isShort = this.#listBytes < SHORT_LIST_BYTES
       if (this.#journalBytes > (isShort ? 0 : this.#listBytes)) await this.#rewrite(this.#items)
       if (this.#journalBytes === 0 && this.#listBytes < SHORT_LIST_BYTES)

@@ -163,7 +163,7 @@ export class JsonList<Item extends object> {
     }
     if (damage !== undefined) {
       this.#file.quarantine(damage)
-      // If the disk is full, the next change saves the items.
+      // If this save fails on a full disk, the readable items are written with the next change to the list.
       await this.save(items).catch(() => {})
     }
     return items

@@ -92,9 +92,8 @@ function putInTrash(target: string, old: ReplacedFile): 'linked' | 'moved' | 'ch
 }
 
 /**
- * Works like a rename, but preserves the file that it displaces from `target`, which the user may have saved since the last
- * check. The swap happens from the trash, so that a crash cannot leave the wrong content at `from`.
- *
+ * Replaces `target` with `from`, but preserves the displaced file, which the user may have just saved. `from` is first moved into
+ * the trash and swapped from there, so that a crash cannot leave the wrong content at `from`.
  * @returns the path of the displaced file; undefined if the swap failed, and nothing has changed
  */
 function swapIn(from: string, target: string, trashed: string, exchange: SwapFiles): string | undefined {
@@ -149,7 +148,7 @@ export function move(
   if (path === undefined) return undefined
   const stamp = stampAfterRename(path, before)
   if (expected === undefined || !wasEdited(path, before, expected)) return { path, placed: true, stamp }
-  // The user may have saved the file under either name, so both names are kept where possible.
+  // The user edited the file during the move, at either its old or its new path, so both paths are kept where possible.
   if (tryLink(path, from) !== 'linked') putBack(path, from)
   return undefined
 }
@@ -192,7 +191,7 @@ function numbered(path: string, number: number): string {
   return number === 1 ? path : join(dirname(path), numberedName(basename(path), number))
 }
 
-/** Returns a temporary path in the same folder. It is named like a part file, which shares and follows ignore. */
+/** Returns a temporary path in the same folder. It is named like a part file, which shares and followed folders ignore. */
 function temporaryBeside(path: string): string {
   return join(dirname(path), `.${randomBytes(6).toString('hex')}_move.part`)
 }

@@ -106,7 +106,7 @@ async function resolveExisting(path: string): Promise<{ real: string; existing: 
 }
 
 async function mountPointOf(real: string): Promise<string> {
-  // Device numbers would miss bind mounts and count Btrfs subvolumes.
+  // On Linux, comparing device numbers would miss bind mounts and mistake Btrfs subvolumes for mount points.
   if (process.platform === 'linux') return mountOf(real)
   const { dev } = await stat(real)
   let top = real

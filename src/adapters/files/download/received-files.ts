@@ -107,8 +107,7 @@ export class DiskReceivedFiles implements ReceivedFiles {
     const duplicate = await findDuplicate(part, requestedPath, { signal, onError })
     if (duplicate !== undefined) return { path: duplicate, duplicate: true }
     for (const reason of this.#marks.mark([part.path])) onError(new Error(reason))
-    // Set the time before the file is recorded as private, because on some file systems that record includes the modification
-    // time.
+    // Sets the modification time before the file is recorded as private, because on some file systems that record includes it.
     if (modified !== undefined) await utimes(part.path, new Date(), new Date(modified)).catch(onError)
     const reserved = new Set((await file.beforeFinalize(part.path, cid)).map(caseFoldedPath))
     const isReserved = (path: string): boolean => reserved.has(caseFoldedPath(path))

@@ -48,7 +48,7 @@ const SCHEMA = z.looseObject({
   code: z.string().optional(),
   codeAt: z.number().optional(),
   offer: z.object({ from: z.string(), size: z.number() }).optional(),
-  /** Versions 0.3.0 and 0.4.0 stored the access code of an Internet send here. */
+  /** Versions 0.3.0 and 0.4.0 stored the access code of a `p2pnode send` transfer over the Internet here. */
   internetCode: z.string().optional(),
   rendezvous: z.array(z.string()).optional(),
   restricted: z.boolean().optional(),
@@ -99,7 +99,7 @@ export function decodeRecord(text: string): DownloadRecord {
   }
 }
 
-/** Serialises a record. A preference for certain sources is not stored, so it lasts only until the node restarts. */
+/** Serialises a download record. A preference for certain sources is not stored, so it lasts only until the node restarts. */
 export function encodeRecord({
   owner,
   finish,

@@ -80,7 +80,7 @@ export function isSameAfterRename(before: Stats, now: Stats | undefined): now is
   return now?.size === before.size && now.mtimeMs === before.mtimeMs
 }
 
-/** Whether a file was edited between its check and its rename to `path`. */
+/** Whether the file that was just renamed to `path` has been edited since the stats `before` were taken. */
 export function wasEdited(path: string, before: Stats, { size, digests }: ExpectedFileState): boolean {
   if (!isSameAfterRename(before, statsAt(path))) return true
   return digests !== undefined && size <= MAX_REREAD_BYTES && !hasContent(path, size, digests)

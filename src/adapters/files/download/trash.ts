@@ -1,6 +1,6 @@
 /**
- * The trash for files that folder updates replace or remove: `.p2pnode-trash/TIME/PATH`. An ignore file keeps it out of every
- * share and send.
+ * The trash for files that folder updates replace or remove: `.p2pnode-trash/TIME/PATH`. An ignore file keeps it out of shares
+ * and `p2pnode send` transfers.
  */
 
 import { dirname, join, relative, sep } from 'node:path'

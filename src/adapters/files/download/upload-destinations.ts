@@ -15,8 +15,8 @@ const MAX_REMEMBERED = 10_000
 const COMPARE_BYTES = 256 * 1024
 
 /**
- * Creates the folders for uploads. An upload never enters a folder that already existed in the inbox, because that may be a group
- * folder, the data folder, a symlink, or a folder from which the system runs programs.
+ * Creates the folders for uploads. An upload never enters a folder that already existed in the receiving folder, because that may
+ * be a group folder, the data folder, a symlink, or a folder from which the system runs programs.
  */
 export class UploadFolders {
   /** The inode of each top-level folder that was created for uploads, by path. */

@@ -48,7 +48,8 @@ export class WriteThread {
 
   /** Verifies a block, and writes it if it is valid. @returns whether it was valid @throws NodeError `disk` */
   async write(block: BlockToWrite, gate: DiskGate | undefined): Promise<boolean> {
-    // Copy the digest: it is a view into the digests of the whole file, which would all be cloned with it.
+    // Copies the block's digest, because it is a view into a buffer of all the file's digests, which would be cloned to the
+    // worker in full.
     const request = { ...block, digest: new Uint8Array(block.digest) }
     const response = await this.#request(gate, request, [block.bytes.buffer]).catch(error =>
       Promise.reject(diskError(error, 'write', block.path))
@@ -108,7 +109,7 @@ export class WriteThread {
     gate: DiskGate | undefined,
     files: FileToFinalize[]
   ): Promise<BatchResponse['results']> {
-    // One buffer is transferred, instead of one being cloned for each file.
+    // Packs the files' content into one buffer that is transferred to the worker, instead of cloning a buffer for each file.
     const memory = Buffer.allocUnsafeSlow(files.reduce((sum, { bytes }) => sum + (bytes?.length ?? 0), 0))
     let end = 0
     const moved = (bytes: Uint8Array): Uint8Array => {

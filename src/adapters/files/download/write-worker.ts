@@ -56,8 +56,8 @@ export interface FileToFinalize {
   onExists: OverwritePolicy
   traits?: FileAttributes | undefined
   /**
-   * The complete content, which overwrites anything that an earlier run left in `part`. Undefined if `part` already has the
-   * content; the part file is then kept on failure.
+   * The complete content, which overwrites anything that an earlier download attempt left in `part`. Undefined if `part` already
+   * has the content; the part file is then kept on failure.
    */
   bytes?: Uint8Array | undefined
   /** The file size in bytes. */
@@ -126,7 +126,7 @@ async function placeAll(files: readonly FileToFinalize[]): Promise<BatchResponse
   const fault = freeSpaceFaultFor(files)
   if (fault !== undefined) return { results: files.map(() => ({ fault })), unmarked: [] }
   const written = files.map(file => attempt(file, () => prepare(file)))
-  // Free the one buffer that all files share. See `writeBlock`.
+  // Frees the buffer that holds the content of all files in the batch, without waiting for garbage collection.
   ;(files[0]?.bytes?.buffer as ArrayBuffer | undefined)?.transfer(0)
   // Marking a file as downloaded can change its modification time, so it is done before the date and mode are set.
   const unmarked = marks.mark(files.filter((_, i) => 'value' in written[i]!).map(({ part }) => part))

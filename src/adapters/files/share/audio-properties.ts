@@ -1,6 +1,6 @@
 /**
- * Determines the duration and bitrate of a track. The tag parser reads only the start of a file, so it lacks them for Ogg, and
- * extrapolates them from the first frames of MP3 and raw AAC.
+ * Determines the duration and bitrate of an audio file. The tag parser reads only the start of a file, so it lacks both values
+ * for Ogg, and extrapolates them from the first frames of MP3 and raw AAC.
  */
 import type { IFormat } from 'music-metadata'
 import type { AudioProperties } from '../../../wire/tags.ts'
@@ -31,7 +31,9 @@ export function readAudioProperties(format: IFormat, file: RandomAccessFile): Au
   return container === 'MPEG' ? mpegProperties(format, file) : { duration, bitrate }
 }
 
-/** Derives the properties from the sample count in the last Ogg page. Undefined for chained streams and damaged files. */
+/**
+ * Derives the duration and bitrate from the sample count in the last Ogg page. Undefined for chained streams and damaged files.
+ */
 function oggProperties(
   { codec, sampleRate }: IFormat,
   { size, read }: RandomAccessFile

@@ -35,7 +35,7 @@ function hashRange(fd: number, { file, firstBlock, blocks }: BlockRangeToHash): 
     if (!readFully(fd, block, position)) return { kind: 'changed' }
     digests.set(hash('sha256', block, 'buffer'), i * HASH_BYTES)
   }
-  // Check again, to detect a change made during the reads.
+  // Checks the file's metadata again, to detect a change made while it was being read.
   if (!isCurrent()) return { kind: 'changed' }
   return { kind: 'hashed', digests }
 }

@@ -85,7 +85,7 @@ export class HashPool implements FileHasher {
     this.#threads = Array.from({ length: this.#maxThreads }, newReadThread)
   }
 
-  /** Bytes read and hashed since the start. */
+  /** Total bytes that this pool has read and hashed. */
   get bytesHashed(): number {
     return this.#bytesHashed
   }
@@ -203,7 +203,7 @@ export class HashPool implements FileHasher {
 
   #dispatch(): void {
     while (this.#queue.length > 0 && !this.#stopping.signal.aborted && !this.#paused) {
-      // One thread hashes small files faster than a scan finds them.
+      // Small files all go to the shared read thread, because even one thread hashes them faster than a scan finds them.
       const thread = this.#queue.every(isSmall) ? sharedReadThread : this.#idleThread()
       if (thread == null || (thread === sharedReadThread && this.#usesSharedThread)) return
       const batch = this.#takeBatch()
@@ -261,7 +261,7 @@ export class HashPool implements FileHasher {
       if (full || (batch.length > 0 && blocks + task.unit.blocks > MAX_BATCH_BLOCKS)) break
       if (batch.length > 0 && task.gate !== batch[0]?.gate) break
       taken++
-      // No caller needs the result, but the promise must still settle.
+      // A cancelled task is not hashed, but its promise must still settle.
       if (task.isCancelled()) task.resolve({ kind: 'failed', code: 'cancelled' })
       else blocks += batch.push(task) && task.unit.blocks
     }

@@ -5,7 +5,9 @@
 import { join, relative, sep } from 'node:path'
 import { run, windowsFolder } from '../../os/programs.ts'
 
-/** The number of folders that are listed separately before one listing of the whole tree replaces them. */
+/**
+ * The number of folders whose hidden files are listed one by one, before a scan switches to one recursive listing of the share.
+ */
 const MAX_SEPARATE_LISTINGS = 8
 const MAX_LISTING_BYTES = 256 * 1024 ** 2
 
@@ -23,7 +25,7 @@ export class HiddenFiles {
   readonly #folders = new Map<string, Promise<Set<string>>>()
   #tree: Promise<Set<string>> | undefined
   #isFullScan = false
-  /** Set when a listing failed. The affected files count as visible. */
+  /** Set when listing the hidden files failed. The affected files count as visible. */
   failure: Error | undefined
 
   constructor(root: string, list: HiddenFileLister, signal: AbortSignal) {
@@ -32,7 +34,7 @@ export class HiddenFiles {
     this.#signal = signal
   }
 
-  /** Prepares for a scan of the whole share. The listing starts on first use, so that it never outlives the scan. */
+  /** Prepares for a scan of the whole share. Listing its hidden files starts on first use, so that it never outlives the scan. */
   prepareFullScan(): void {
     this.#isFullScan = true
   }

@@ -53,7 +53,7 @@ function decodeUtf16(bytes: Buffer, encoding: string): string {
     const isMixed = /[^\0]\n$/.test(bytes.toString('latin1')) || text.includes('\u0a0d')
     if (!isMixed && !text.includes('\0')) return text
   } catch {
-    // Reported below, like any other invalid text.
+    // A decoding failure falls through to the `encodingError` below.
   }
   throw encodingError()
 }

@@ -54,7 +54,7 @@ export class JsonPrivacyLedger implements LegacyPrivacyLedger {
 
   read(): ReturnType<LegacyPrivacyLedger['read']> {
     const keyOf = ({ inode, born, cid = '' }: PrivateFile): string => `${inode}:${born}:${cid}`
-    // Read the paths first, because a download writes them last.
+    // Reads the list of private paths before the list of private files, because a download writes them in the opposite order.
     const paths = this.#readList(this.#paths, PRIVATE_PATH, privatePathKey)
     const files = this.#readList<PrivateFile>(this.#files, PRIVATE_FILE, keyOf)
     const marker = readIfPresent(this.#marker)?.toString()
@@ -75,8 +75,8 @@ export class JsonPrivacyLedger implements LegacyPrivacyLedger {
   }
 
   /**
-   * Returns the privacy ledger's files in deletion order. A list precedes its journal, because without the journal it would restore
-   * removed records.
+   * Returns the privacy ledger's files in deletion order. Each JSON list is deleted before its journal, because a list left
+   * without its journal would restore removed records.
    */
   #listLedgerFiles(): string[] {
     return [...[this.#files, this.#paths].flatMap(list => [list, `${list}.journal`]), this.#marker]

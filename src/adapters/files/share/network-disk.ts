@@ -36,8 +36,8 @@ const MOUNT_TIMEOUT_MS = 3_000
 const UNC_SERVER = /^\\\\(?:\?\\UNC\\)?([^\\?.][^\\]*)\\/i
 
 /**
- * Cached results by device number, because running `mount` for each share would be too slow. The key includes the type, to
- * distinguish a later disk that reuses the number.
+ * The cached network disk kinds on macOS, by device number, because running `mount` for each share would be too slow. The key
+ * includes the file system type, to distinguish a later disk that reuses the number.
  */
 const macDisks = new Map<string, string | undefined>()
 

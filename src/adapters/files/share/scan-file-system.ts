@@ -28,7 +28,10 @@ const namesInWorker = batchedWorkerCall<string, FolderNames>('names')
 const existsInWorker = batchedWorkerCall<string, boolean>('exists')
 const peekInWorker = batchedWorkerCall<string, FileSniffResult>('peek')
 
-/** Whether heap growth has been limited. The limit is never lifted, because the share is rescanned regularly. */
+/**
+ * Whether a scan has limited the growth of the JavaScript heap. The limit is never lifted, because shares are rescanned
+ * regularly.
+ */
 let isHeapLimited = false
 
 /** The file system calls of one scan. All paths must be real paths. */

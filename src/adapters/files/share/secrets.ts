@@ -28,7 +28,7 @@ const BY_NAME: ReadonlyArray<[RegExp, string]> = [
 const SUSPECT =
   /\.(?:pem|key|crt|cer|der|p8|pk8|priv|asc|gpg|pgp|ovpn)$|^id_|wallet|^utc--|\.backup$|^[^.]*(?:key|secret|backup|[rd]sa|ed25519|identity)[^.]*(?:\.txt)?$/
 
-/** The number of bytes inspected. It is large because a key may follow its certificates. */
+/** The number of bytes of a file that are searched for secrets. It is large because a private key may follow its certificates. */
 const MAX_INSPECTED_BYTES = 64 * 1024
 
 /** The start of a group backup: its first line, then `{"format":` in base64. Other text may precede it. */

@@ -52,7 +52,7 @@ function onChange(
   this.listener.onEvent(type as 'change' | 'rename', name == null || isDeleted ? null : String(name))
 }
 
-/** Handles the loss of the folder or its drive by reporting an unnamed change, so that the listener rescans. */
+/** Handles the loss of a watched folder or its drive by emitting an event without a file name, so that the listener rescans. */
 function onError(this: { listener: FolderListener }): void {
   this.listener.onEvent('rename', null)
 }

@@ -12,7 +12,7 @@ import { RequestThread } from '../../os/request-thread.ts'
 import { workerScript } from '../../os/workers.ts'
 
 export interface TagResponse {
-  /** The tags, with the same meaning as in `TagReader`. */
+  /** The file's music tags, as `TagReader` returns them. */
   tags: MusicMetadata | undefined
   problem?: string
 }

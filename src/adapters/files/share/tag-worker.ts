@@ -14,7 +14,7 @@ import type { TagResponse } from './tag-thread.ts'
 
 /** The read budget per file. It is large because most formats store the cover picture among the tags. */
 const MAX_READ_BYTES = 16 * 1024 * 1024
-/** The minimum that each read is charged against the budget, which bounds the number of reads. */
+/** Each read counts as at least this many bytes towards `MAX_READ_BYTES`, which bounds the number of reads per file. */
 const MIN_READ_BYTES = 512
 
 serveRequests(async (files: MusicFile[]) => {
@@ -122,7 +122,7 @@ function oneLine(tag: string): string {
  * midway.
  */
 function asUtf8(text: string): string {
-  // The parser has trimmed the second byte of a final à, which is a space in Latin-1.
+  // Restores the second UTF-8 byte of a final à, which the tag parser trims because it is a space in Latin-1.
   const whole = text.replace(/[a-z]\xc3$/, '$&\xa0')
   const bytes = Buffer.from(whole.replace(/(?:[\xc2-\xf4]|[\xe0-\xf4][\x80-\xbf])$/, ''), 'latin1')
   const isMislabelled = !/[\u0100-\uffff]/.test(text) && bytes.some(byte => byte > 0x7f) && isUtf8(bytes)

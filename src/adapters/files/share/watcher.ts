@@ -257,8 +257,8 @@ class TreeWatch implements ShareWatch {
   }
 
   /**
-   * Renews the watches of a name that was created, deleted or replaced, because its existing watches follow the old folder
-   * wherever it has moved.
+   * Renews the watches at and below a path that was created, deleted or replaced, because an existing watch follows the old
+   * folder wherever it has moved.
    */
   async #rewatch(prefix: string): Promise<void> {
     if (WATCHES_TREES || !this.#watched.has('')) return

@@ -5,7 +5,10 @@ import type { DropsApi } from '../../../node/api/api.ts'
 import { defineHandlers } from '../operations.ts'
 import type { Accounts } from './accounts.ts'
 
-/** Identifies an account to the node. A new account with the name of a removed one inherits nothing. */
+/**
+ * Returns the key by which the node identifies an account. It includes the creation time, so that a new account inherits nothing
+ * from a removed account of the same name.
+ */
 export function accountKey({ name, createdAt }: { name: string; createdAt: number | undefined }): string {
   return `${name} ${createdAt}`
 }

@@ -5,7 +5,7 @@ import { isIP } from 'node:net'
 
 type Fields = Record<string, unknown>
 
-/** Other names of a field, in order of preference. */
+/** The alternative names that a request may use for each field, in order of preference. */
 const SYNONYMS: Readonly<Record<string, readonly string[]>> = {
   user: ['username', 'user_name'],
   query: ['q', 'filename', 'file_name', 'file', 'name', 'keyword'],

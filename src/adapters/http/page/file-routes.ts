@@ -154,7 +154,8 @@ export async function* withIdleTimeout(body: Readable, chunks = body): AsyncGene
  * between garbage collections.
  */
 export async function* eagerlyFreedChunks(body: Readable): AsyncGenerator<Uint8Array> {
-  // Iterating over the body itself would concatenate its chunks, and leave the originals to V8. Errors arrive through `chunks`.
+  // Reads through an object-mode stream, because iterating over `body` would concatenate its chunks and leave the originals to
+  // the garbage collector. Errors of `body` are thrown by `chunks`.
   const chunks = pipeline(body, new PassThrough({ objectMode: true, highWaterMark: 2 }), () => undefined)
   for await (const chunk of withIdleTimeout(body, chunks)) {
     yield chunk

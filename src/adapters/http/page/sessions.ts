@@ -32,7 +32,10 @@ export interface SavedSession {
   /** The account's name and role. Both are undefined for an owner session. */
   user?: string | undefined
   role?: Role | undefined
-  /** The account's `stamp` at login. Absent in sessions created by earlier releases. */
+  /**
+   * The account's `stamp` at login, a value that changes with its password or role. Absent in sessions created by earlier
+   * releases.
+   */
   stamp?: string | undefined
 }
 

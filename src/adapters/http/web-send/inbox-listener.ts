@@ -38,7 +38,7 @@ const querySchema = z.object({
     .default([]),
   /** The modification time. An invalid value is ignored instead of failing the upload. */
   modified: count.optional().catch(undefined),
-  /** The size of the complete file, in bytes. Required for a resumable upload. */
+  /** The size of the complete uploaded file, in bytes. Required for a resumable upload. */
   size: count.optional(),
   offset: count.default(0),
   /** The id of a paused upload that this one takes over. */

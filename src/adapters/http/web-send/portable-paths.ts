@@ -28,7 +28,8 @@ export function* withPortablePaths(items: readonly WebSendItem[]): Generator<voi
   }
   const pending = [root]
   for (const { path, children } of pending) {
-    // Sorts as a directory node does, because the order determines which of two colliding names gets a numeric suffix.
+    // Sorts by name, as a folder download does, because the sort order determines which of two colliding names gets a numeric
+    // suffix.
     children.sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name)))
     for (const { name, link } of withLocalNames(children, { safeName, numberedName })) {
       link.path = path === '' ? name : `${path}/${name}`

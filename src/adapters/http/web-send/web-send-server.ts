@@ -56,7 +56,7 @@ function addRoutes(app: FastifyInstance, send: WebSend, path: string): void {
     }
   })
 
-  /** Returns the content. It is built once, so that every range is read from the same bytes. */
+  /** Returns the single file or the ZIP archive to serve. It is built once, so that all range requests read the same bytes. */
   function content(): Promise<WebSendContent> {
     contentPromise ??= send.items().then(items => {
       const [only, another] = items

@@ -42,7 +42,7 @@ export class ZipSelections {
       (names.length === 1 ? names[0]?.split('/').at(-1) : path.split('/').at(-1)) || download?.name || 'files'
     const isLocal =
       selection.place === 'shares' || download !== undefined || selection.place.startsWith('group-folder:')
-    // A peer's file arrives block by block, so waiting for the checksum of one block adds no delay.
+    // A peer's file gets its checksum before its data only if it fits in one block, which must be fetched completely anyway.
     const archive = await zipOf(items, name, Date.now(), isLocal ? undefined : BLOCK_BYTES)
     return { ...archive, mime: 'application/zip', close: () => undefined }
   }

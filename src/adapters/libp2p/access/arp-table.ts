@@ -28,11 +28,12 @@ export async function readArpTable(): Promise<ArpTable> {
   return parseArpTable(stdout)
 }
 
-/** Reads the formats of Linux, macOS and Windows. Unresolved entries are left out. */
+/** Parses an ARP table in the format of Linux, macOS or Windows. Unresolved entries are left out. */
 export function parseArpTable(text: string): ArpTable {
   const table: ArpTable = new Map()
   for (const [row, ip = '', mac = ''] of text.matchAll(ROW)) {
-    // Linux keeps the last address of an entry that has failed, with no flags.
+    // Skips placeholder addresses, and entries with flags 0x0, in which Linux keeps a stale hardware address after ARP has
+    // failed.
     if (/\s0x0\s/.test(row) || PLACEHOLDER.test(mac)) continue
     table.set(
       ip,

@@ -100,7 +100,7 @@ export class LocalNetworks {
     this.detectChanges()
     if (!isInNetworkOf(ip, lanInterfaces())) return false
     const isUnread = this.#attachments.values().some(({ network }) => network === undefined)
-    // Leaves a margin for the rest of the handshake.
+    // The routing and ARP tables must still be fresh when the connection's handshake ends, so the check uses a later time.
     return isUnread || !this.isFreshForConnection(Date.now() + MAX_READING_AGE_MS / 2)
   }
 

@@ -123,7 +123,7 @@ export class GossipAnnounceTopic implements AnnounceTopic {
     }
     this.#pubsub.topicValidators.set(ANNOUNCE_TOPIC, async (from: PeerId, { data }: Message) => {
       const verdict = await handler(data, from.toString())
-      // Otherwise the seen cache would discard this message from all other peers for two minutes.
+      // Removes a skipped message from gossipsub's seen cache, which would discard other peers' deliveries of it for two minutes.
       if (verdict === 'unread') this.#pubsub.seenCache.entries.delete(idText(messageId(data)))
       return RESULTS[verdict]
     })

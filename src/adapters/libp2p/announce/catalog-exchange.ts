@@ -21,8 +21,8 @@ import { type FrameStream, isMalformed, StreamError } from '../streams.ts'
 export const CATALOG_PROTOCOL = '/p2pnode/catalog/1.0.0'
 
 /**
- * The maximum number of streams per connection and direction: twice as many as four catalog pulls, one browse request and the
- * head pushes need.
+ * The maximum number of catalog streams per connection and direction. It is twice the number needed to run four catalog pulls,
+ * browse and push catalog heads concurrently.
  */
 const MAX_STREAMS = 32
 /** The timeout for the first frame of an inbound stream, in ms. */

@@ -54,7 +54,7 @@ export interface DuplicateIdentityDetectorOptions {
 export class DuplicateIdentityDetector extends HostService<DuplicateIdentityDetectorOptions> {
   readonly #seal: EnvelopeSigner
   readonly #rates = new PeerTokenBuckets(REQUEST_RATE, MAX_LIMITED_PEERS)
-  /** The nonce of each check in progress. */
+  /** The nonce of each duplicate identity check in progress. */
   readonly #checks = new Map<Connection, Buffer>()
   /** Connections on which the last check found a duplicate identity. */
   readonly #witnesses = new Set<Connection>()
@@ -122,7 +122,7 @@ export class DuplicateIdentityDetector extends HostService<DuplicateIdentityDete
     this.#witnesses.add(connection)
   }
 
-  /** @returns the proof in the response, unverified. Never rejects. */
+  /** Sends a duplicate identity message, and returns the unverified signature in the response, if any. Never rejects. */
   async #request(
     connection: Connection,
     message: DuplicateIdentityMessage,

@@ -52,7 +52,7 @@ export class MemberRemovalExchange extends HostService<MemberRemovalExchangeOpti
       if (digest !== undefined) this.#digests.set(peer, digest)
       await membership.mergeRemovalLists(removals)
       if (digest !== undefined) membership.recordRemovalsDigest(peer, digest)
-      // The response confirms the removal to the sender.
+      // Saves the received member removals before responding, because the sender treats the response as their confirmation.
       await membership.waitForSaves()
       return { digest: membership.removalsDigest, removals: [] }
     })
@@ -96,7 +96,7 @@ export class MemberRemovalExchange extends HostService<MemberRemovalExchangeOpti
       this.#recordDigest(connection.remotePeer.toString(), removalsDigest)
       return true
     } catch {
-      // `request` has logged the error, and the timer retries.
+      // `request` has logged the error. A timer sends the removal list again later.
       return false
     }
   }

@@ -90,7 +90,7 @@ export function addressFilteringDht(
       }
     }
     const metrics = Object.create(components.metrics ?? null, { traceFunction: { value: traceFunction } })
-    // A peer that asks this node to store a provider record is the source of its own addresses.
+    // The addresses in an incoming provider record are filtered as addresses that the provider itself reported.
     const peerStore = withOverrides(components.peerStore, {
       merge(id, { multiaddrs, ...data }, options) {
         const info = { id, multiaddrs: multiaddrs ?? [] }
@@ -118,7 +118,7 @@ export function addressFilteringDht(
       })
     )
     limitResponses(dht, withDisclosableAddresses)
-    // Filters the addresses before the host's listener adds them to the peer store.
+    // Filters a discovered peer's addresses before libp2p's own `peer` listener adds them to the peer store.
     const discovery = dht as unknown as PeerDiscovery
     discovery.addEventListener('peer', ({ detail }) => filterAddresses(detail, currentResponder.getStore()))
     return dht

@@ -10,8 +10,8 @@ import type { AddressScope } from '../../../node/peers/address-scope.ts'
 import { brieflyCached } from '../../../node/timing/briefly-cached.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 
-// Project-specific suffixes, from the private range of the multicodec table. They mark the remote end of an open connection, and
-// are sent only to that peer, as its observed address.
+// Project-specific multiaddr suffixes, from the private range of the multicodec table. They mark the remote end of an open
+// connection, and are sent only to that peer, as its observed address.
 registry.addProtocol({ code: 0x304801, name: 'punched' })
 registry.addProtocol({ code: 0x304802, name: 'hyperdht' })
 const PATH_SUFFIXES = ['webrtc', 'punched', 'hyperdht']

@@ -1,7 +1,7 @@
 /**
  * Certificate checks for outgoing TLS connections.
  */
-// Node 20 lacks `getCACertificates`: a named import would fail before the version check.
+// Node 20 lacks `getCACertificates`: a named import would fail before the program can report that Node is too old.
 import tls, { type SecureContext } from 'node:tls'
 import { ActionableDialError } from './dial-failure.ts'
 

@@ -80,7 +80,10 @@ export class ConnectionMonitor extends HostService<ConnectionMonitorOptions> {
     return signal => this.options.host.dial(remoteAddr, { force: true, signal })
   }
 
-  /** Whether a direct connection to the same peer was opened after the unanswered ping, which shows that the network path works. */
+  /**
+   * Whether a direct connection to the same peer was opened after the unanswered ping on `stalled`, which shows that the network
+   * path works.
+   */
   #hasNewerConnection(stalled: Connection, { probedAt = 0 }: PacedConnection): boolean {
     return this.options.host
       .getConnections(stalled.remotePeer)

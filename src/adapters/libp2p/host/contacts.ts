@@ -110,7 +110,8 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
         hasJoined ||= type === 'dial-queue:already-in-dial-queue'
       }
       const { remotePeer } = await this.options.host.dial(dialTarget, { signal, onProgress }).catch(error => {
-        // libp2p joins concurrent dials of one peer, and may fail them all without trying this address.
+        // libp2p merges concurrent dials of one peer, and may fail them all without trying this address, so a merged dial is
+        // retried alone.
         if (!hasAddress || !hasJoined || signal.aborted) throw error
         return this.options.host.dial(dialTarget, { signal, force: true })
       })

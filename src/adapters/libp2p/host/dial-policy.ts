@@ -82,7 +82,7 @@ export class DialPolicy {
     }
   }
 
-  /** Whether an explicitly allowed address has the same host. */
+  /** Whether the host of `address` also appears in an address that the user specified. */
   hasUserSpecifiedHost(address: Multiaddr): boolean {
     const host = address.getComponents()[0]?.value
     return this.#explicit.values().some(allowed => allowed.split('/')[2] === host)

@@ -49,7 +49,7 @@ export const DHT_PROTOCOL = '/p2pnode/kad/1.0.0'
  * window update.
  */
 const STREAM_WINDOW_BYTES = 2 * 1025 * 1024
-/** A paused stream's data must fit in the read buffer, or libp2p resets the stream. */
+/** The size of each stream's read buffer. libp2p resets a paused stream whose received data does not fit in it. */
 const STREAM_READ_BUFFER_BYTES = 4 * 1024 * 1024
 /** The total connection limit. Each connection takes a socket and about 100 KiB; a public node accepts 256 neighbours. */
 const MAX_CONNECTIONS = 360

@@ -9,8 +9,8 @@ import { isWebSocket, scopeOf } from './addresses.ts'
 
 export function identifyServices(): Record<string, (components: Components) => unknown> {
   /**
-   * The handlers of the public-only services, by protocol. They are dispatched here because libp2p allows one handler per
-   * protocol.
+   * The handlers of the identify services that disclose only public addresses, by protocol. They are dispatched here because
+   * libp2p allows one handler per protocol.
    */
   const publicHandlers = new Map<string, StreamHandler>()
   const full = (components: Components): Components =>

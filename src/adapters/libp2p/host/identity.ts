@@ -7,7 +7,10 @@ import type { PrivateKey } from '@libp2p/interface'
 import { NodeError } from '../../../node/api/errors.ts'
 import { writeAtomically } from '../../os/atomic-write.ts'
 
-/** Precedes the key in the data folder of a group member. It keeps the node out of the open network if `group.json` is lost. */
+/**
+ * A marker that precedes the key in a group member's identity file. It keeps the node out of the open network if `group.json` is
+ * lost.
+ */
 const GROUP_MARK = Buffer.from('\x07p2pnode data folder format 4: this node is in a group\n')
 
 /**

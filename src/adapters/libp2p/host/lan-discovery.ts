@@ -128,7 +128,7 @@ export class LanDiscovery {
     )
   }
 
-  /** Clears the caches and queries again soon. Called when all discovered peers have been lost. */
+  /** Clears the mDNS caches, and sends a new query soon. Called when all discovered peers have been lost. */
   rediscover(): void {
     for (const link of this.#links.values()) {
       if (!link.schedule.restartIfBackedOff(performance.now())) continue
@@ -265,7 +265,8 @@ export class LanDiscovery {
     link.failure = error ?? undefined
     if (link.failure === undefined) return
     this.#options.onDebug(error, `multicast DNS from ${link.own.address}`)
-    // The query interval grows to an hour, but a lifted firewall block should be noticed within about a minute.
+    // Restarts the query backoff after a failed send. The interval would otherwise grow to an hour, but a lifted firewall block
+    // should be noticed within about a minute.
     const isOpen = [...this.#links.values()].includes(link)
     if (isOpen && isLanInterface(link.own) && link.schedule.restartIfBackedOff(performance.now()))
       this.#sendDue(link)

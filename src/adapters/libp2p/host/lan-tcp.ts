@@ -31,7 +31,8 @@ export function lanTcp(options: LanTcpOptions = {}): ReturnType<typeof tcp> {
   return components => {
     const transport = make(components)
     const dial = transport.dial.bind(transport)
-    // libp2p drops the zone of an address. It passes extra options to `net.connect`, where they override its own.
+    // libp2p drops the IPv6 zone of an address, so the host and zone are supplied as an extra dial option, which overrides
+    // libp2p's own in `net.connect`.
     transport.dial = (address, given) => {
       const host = zonedHost(address)
       const zoned = host === undefined ? given : { ...given, host }
@@ -117,7 +118,7 @@ function createPortFallback(): (listener: Listener, listen: Listen, address: Mul
 function preferEarlierPort(earlier: readonly string[], listen: Listen): Listen {
   return async address => {
     const [, host] = /^(.*\/tcp\/)0$/.exec(address.toString()) ?? []
-    // A wildcard matches any address of its family.
+    // A wildcard host (0.0.0.0 or ::) matches any previous listen address of the same IP family.
     const prefix = host?.replace(/(?<=^\/ip[46]\/)(0\.0\.0\.0|::)\/.*/, '')
     const same =
       prefix === undefined
@@ -143,7 +144,7 @@ function withPort(address: Multiaddr, port: string): Multiaddr {
  * include their zone, which is for local use only.
  */
 function enableLinkLocal(listener: Listener, server: Server): void {
-  // Node.js appends the zone to the remote address, and libp2p then rejects the address as invalid.
+  // Node.js appends the IPv6 zone to the remote address, and libp2p then rejects the address as invalid.
   server.prependListener('connection', (socket: Socket) => {
     const [ip, zone] = socket.remoteAddress?.split('%') ?? []
     // Connections through a tunnel stay rejected, because without the zone they would appear to come from the LAN.

@@ -3,16 +3,19 @@
 import { backoffMs } from '../../../base/backoff.ts'
 import type { Random } from '../../../base/ports.ts'
 
-/** The interval after the first query, in ms. It doubles after each query (section 5.2). */
+/** The interval after the first mDNS query, in ms. It doubles after each query (RFC 6762, section 5.2). */
 const FIRST_INTERVAL_MS = 1_000
 const MAX_INTERVAL_MS = 60 * 60_000
 /** The query interval that the backoff reaches about a minute after it is reset, in ms. */
 const STARTUP_INTERVAL_MS = 64_000
-/** The range of the random delay for packets that many nodes may send simultaneously, in ms (sections 5.2 and 6). */
+/** The range of the random delay for packets that many nodes may send simultaneously, in ms (RFC 6762, sections 5.2 and 6). */
 const DELAY_MS: Range = [20, 120]
-/** The range of the response delay when the querier's known-answer list continues in another packet, in ms (section 7.2). */
+/**
+ * The range of the response delay when the querier's known-answer list continues in another packet, in ms (RFC 6762, section
+ * 7.2).
+ */
 const TRUNCATED_DELAY_MS: Range = [400, 500]
-/** The minimum interval between two responses, in ms (section 6). */
+/** The minimum interval between two mDNS responses, in ms (RFC 6762, section 6). */
 const RESPONSE_INTERVAL_MS = 1_000
 
 type Range = readonly [from: number, to: number]

@@ -15,7 +15,7 @@ export function cacheReads(store: PeerStore): void {
   store.get = async (id, options) => {
     options?.signal?.throwIfAborted()
     const key = id.toString()
-    // The read is shared between callers, so it must not use any one caller's signal.
+    // Concurrent callers share one read of the peer's record, so that read must not use any one caller's abort signal.
     const record = records.get(key) ?? get(id)
     setMostRecent(records, key, record, MAX_RECORDS)
     try {
@@ -28,7 +28,8 @@ export function cacheReads(store: PeerStore): void {
   const invalidating =
     <Rest extends unknown[], Result>(write: (id: PeerId, ...rest: Rest) => Promise<Result>) =>
     (id: PeerId, ...rest: Rest): Promise<Result> => {
-      // Invalidates before the write, so that reads wait for it, and afterwards, because `delete` does not block readers.
+      // Drops the cached peer record before the write, so that new reads wait for the write. Drops it again afterwards, because
+      // `delete` does not block readers, which may cache the old record.
       const invalidate = (): boolean => records.delete(id.toString())
       invalidate()
       return write.call(store, id, ...rest).finally(invalidate)

@@ -16,8 +16,8 @@ export const MAX_PROVIDER_RECORDS = 50_000
 export const UNKNOWN_NETWORK = ''
 
 /**
- * A shared quota of provider records. Any network may use the free capacity; at the limit, the network with the most records
- * loses its oldest. Pure.
+ * A shared quota of provider records. Any remote IP network may use the free capacity; at the limit, the network with the most
+ * records loses its oldest. Pure.
  */
 export class RecordQuota {
   readonly #max: number
@@ -90,7 +90,8 @@ export function withRecordQuota(store: Datastore, { self, max, networkOf }: Reco
         throw error
       })
       await counted
-      // Counted after the write, so that an eviction cannot overtake it and leave an uncounted record.
+      // The provider record is counted after it is written. Otherwise its eviction could precede the write, and leave it stored
+      // but uncounted.
       await store.put(key, value, options)
       await count(key, network)
       return key

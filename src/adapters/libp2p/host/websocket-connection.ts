@@ -35,7 +35,7 @@ export class WebSocketConnection extends AbstractMultiaddrConnection {
         this.bytesRead += data.byteLength
         this.onData(data)
       })
-      // Pongs would pile up for a peer that does not read.
+      // Responds to a ping only when the send buffer is empty, because pongs would pile up for a peer that does not read.
       .on('ping', data => websocket.bufferedAmount === 0 && websocket.pong(data))
       .on('error', error => this.abort(error))
       .on('close', () => this.onTransportClosed())

@@ -13,7 +13,7 @@ import { isSecureWebSocket } from './addresses.ts'
 import { WEBSOCKET_LIMITS, WebSocketConnection } from './websocket-connection.ts'
 import { openWebSocket } from './websocket-open.ts'
 
-/** The timeout for the HTTP upgrade request, in ms. The library would wait for it indefinitely, even while closing. */
+/** The timeout for the HTTP upgrade request, in ms. `@libp2p/websockets` would wait for it indefinitely, even while closing. */
 const REQUEST_TIMEOUT_MS = 10_000
 const MAX_SOCKETS = 1_000
 

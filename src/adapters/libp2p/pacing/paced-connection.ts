@@ -121,7 +121,7 @@ export class PacedConnection implements ConnectionActivity {
 
   #withFewerUpdates(stream: YamuxStream): YamuxStream {
     const update = stream.sendWindowUpdate.bind(stream)
-    // The first window update opens or acknowledges the stream.
+    // The first window update is always sent, because yamux uses it to open or acknowledge the stream.
     let isFirst = true
     stream.sendWindowUpdate = () => {
       if (isFirst || stream.recvWindow - stream.recvWindowCapacity > UNREPORTED_BYTES)

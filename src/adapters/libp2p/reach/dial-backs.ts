@@ -95,7 +95,8 @@ export class DialBacks extends HostService<DialBacksOptions> {
       using limit = timeLimit(systemClock, DIAL_TIMEOUT_MS)
       const targets = addresses.map(address => address.encapsulate(`/p2p/${peer}`))
       const connection = await host.dial(targets, { signal: limit.signal, force: true })
-      // A peer that already had a direct connection was only testing its reachability.
+      // Closes the dial-back connection if the requester already had a direct one, because it was then only testing its
+      // reachability.
       if (hadDirect) await connection.close({ signal: limit.signal })
       return 'called'
     } catch (error) {

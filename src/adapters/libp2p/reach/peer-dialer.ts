@@ -40,11 +40,11 @@ const DIRECT_WAIT_MS = 1_500
 /** The total timeout for all methods of upgrading to a direct connection, in ms. Each method has its own shorter timeout. */
 const UPGRADE_TIMEOUT_MS = 45_000
 /**
- * The time that a file stream on a replaced circuit gets to receive its first response, in ms. Closing it sooner would stall the
- * download, which is slow to retry a source that never responded.
+ * How long a relayed connection with a file stream stays open after a direct connection has replaced it, in ms. The stream needs
+ * this time to receive its first response, because a download is slow to retry a source that never responded.
  */
 const HANDOVER_MS = 1_500
-/** The delay before a retry after a relay has refused, in ms. */
+/** The delay before dialling a peer again after a relay has refused the connection, in ms. */
 const RETRY_MS = 1_000
 /** The time that a peer needs to renew a lost relay reservation, in ms. */
 const RESERVE_MS = 3_000
@@ -105,7 +105,7 @@ export class PeerDialer {
         ? isLost || directConnectionTo(this.#options.host, peer) !== undefined
         : isLost && isHolePunched(connection.remoteAddr)
       if (!isReplaced) throw error
-      // The hole-punched connection was found dead in the meantime, or a direct connection has replaced the circuit.
+      // Retries on another connection, because this one has died or, if it was relayed, has been replaced by a direct one.
       const next = await this.#connect(peer, signal)
       return await next.newStream(protocols, { ...options, runOnLimitedConnection: true })
     }
@@ -220,7 +220,8 @@ export class PeerDialer {
       () => punches.open(relayed, limit.signal),
       () => paths.open(relayed, limit.signal)
     ]
-    // The peer may be making the same attempts, and closes the circuit if it succeeds first.
+    // Checks the connections before each method, because the peer may also be trying to connect directly, and closes the relayed
+    // connection if it succeeds first.
     for (const method of methods)
       if (relayed.status === 'open' && directConnectionTo(host, peer) === undefined)
         await method().catch(error => onDebug(error, `direct path to ${peer}`))
@@ -232,8 +233,8 @@ export class PeerDialer {
   }
 
   /**
-   * Closes a replaced circuit, so that its streams restart on the direct connection. A `send` stream cannot restart, so its
-   * circuit stays open and only the file streams are aborted.
+   * Closes a relayed connection that a direct one has replaced, so that its streams restart on the direct one. If it carries a
+   * `SEND_PROTOCOL` stream, which cannot restart, it stays open and only its file streams are aborted.
    */
   async #closeReplacedCircuit(relayed: Connection): Promise<void> {
     const { bulk, onDebug } = this.#options

@@ -19,7 +19,10 @@ import { type Host, listenAddresses } from '../host/host.ts'
 import { type Gateway, isPrivateGateway } from './router/gateway.ts'
 import { PortMappingRenewer } from './router/port-mapping-renewer.ts'
 
-/** The TTL of the confirmed address, in ms. It is very long, because libp2p withdraws an address whose confirmation has expired. */
+/**
+ * The TTL of the port-mapped public address in libp2p's address manager, in ms. It is very long, because libp2p withdraws an
+ * address whose confirmation has expired.
+ */
 const FOREVER_MS = 365 * 24 * 60 * 60_000
 
 interface Mapped {

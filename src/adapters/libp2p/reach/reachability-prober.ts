@@ -49,7 +49,7 @@ export class ReachabilityProber {
   }
 
   onIdentify({ connection, protocols, observedAddr }: IdentifyResult): void {
-    // A WebSocket peer may be unable to dial any TCP port.
+    // A WebSocket peer is not used for reachability tests, because it may be unable to dial any TCP port.
     if (isWebSocket(connection.remoteAddr)) return
     if (protocols.includes(DIAL_BACK_PROTOCOL)) this.#supportsDialBack.add(connection)
     if (observedAddr !== undefined) this.#onDialled(connection, observedAddr)

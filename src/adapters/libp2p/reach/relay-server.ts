@@ -107,7 +107,7 @@ export class RelayServer {
     const evicted = fairEvictions(others, MAX_RESERVATIONS, network, network(source))
     for (const peer of evicted ?? []) {
       this.removeReservation(peer)
-      // The protocol cannot withdraw a reservation, but a client knows that its reservation ends with the connection.
+      // Disconnects the evicted client, because the relay protocol has no other way to notify it that its reservation has ended.
       for (const connection of connectionManager.getConnections(peer))
         connection.abort(new Error('its reservation was reassigned to a network with fewer reservations'))
     }

@@ -1,6 +1,6 @@
 /**
- * Decides when a topic is announced again. A node that starts or changes address dials its peers itself, so an idle node need not
- * poll for them and only renews its DHT record. Pure.
+ * Decides when a HyperDHT topic is announced again. A node that starts or changes address dials its peers itself, so an idle node
+ * need not poll for them and only renews its DHT record. Pure.
  */
 import { backoffMs } from '../../../base/backoff.ts'
 
@@ -12,9 +12,9 @@ const QUICK_ROUNDS = 4
 
 const MAX_INTERVAL_MS = {
   failed: 15_000,
-  /** Applies when the last announcement round found a wanted peer that is not connected. */
+  /** The longest announcement interval while a wanted peer has been found in the DHT but is not connected. */
   seeking: 5 * 60_000,
-  /** DHT nodes drop a record after 13 to 27 minutes. */
+  /** The longest announcement interval of an idle node. DHT nodes drop a record after 13 to 27 minutes. */
   settled: 10 * 60_000
 }
 

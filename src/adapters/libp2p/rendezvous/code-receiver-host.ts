@@ -1,6 +1,6 @@
 /**
- * The host through which a receiver reaches the sender of an Internet send code. It has an identity of its own, does not listen
- * and serves no protocol, so the sender learns nothing about the receiver's node.
+ * The libp2p host through which the receiver of a `p2pnode send` transfer reaches the sender over the Internet. It has an
+ * identity of its own, does not listen and serves no protocol, so the sender learns nothing about the receiver's node.
  */
 import type { Connection, Libp2p, Stream } from '@libp2p/interface'
 import { abortable } from '../../../base/abort.ts'
@@ -147,7 +147,8 @@ export class CodeReceiverHost implements AsyncDisposable {
       this.changes.notify()
       return connection
     } catch (error) {
-      // An identical error means that the dial was skipped because of its backoff.
+      // Notifies only for a new error. Getting the previous dial's error object again means that this dial was skipped because of
+      // backoff.
       if (error !== before) this.changes.notify()
       throw error
     }

@@ -8,8 +8,8 @@ import type { DhtServer, DhtStream, HyperDht } from './hyperdht.ts'
 /** Time after a handshake within which a dialling peer with a compatible router starts hole punching, in ms. */
 const PUNCH_START_MS = 8_000
 /**
- * Interval between renewals of the announcement: just under five minutes, after which HyperDHT would spend another query on its
- * routing table.
+ * Interval between renewals of this node's DHT announcement: just under five minutes, after which HyperDHT would spend another
+ * query on its routing table.
  */
 const RENEW_MS = 280_000
 

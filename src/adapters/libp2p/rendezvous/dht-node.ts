@@ -25,8 +25,8 @@ const REMEMBERED_NODES = 3
 /** Keep-alive interval, in ms. It is longer than that of the host's own pings, which already keep a connection open. */
 const KEEP_ALIVE_MS = 20_000
 /**
- * Interval between hole punches through a router with random ports, in ms. HyperDHT's default of 20 s would delay the connection
- * to each further group member.
+ * Interval between hole punches through symmetric NAT, in ms. HyperDHT's default of 20 s would delay the connection to each
+ * further group member.
  */
 const RANDOM_PUNCH_MS = 5_000
 const LOOPBACK = /^(127\.[\d.]+|localhost):/

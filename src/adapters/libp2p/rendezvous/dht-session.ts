@@ -44,7 +44,7 @@ export class DhtSession {
     this.dht = dht
     this.#options = options
     this.#watch = new PublicAddressMonitor(options.pingIntervalMs)
-    // Each dial adds an abort listener.
+    // Lifts the listener limit of `endSignal`, because each dial adds an abort listener to it.
     setMaxListeners(0, this.endSignal)
     this.#ready = this.endIfNetworkChanged()
     this.#pingTimer = setInterval(() => void this.endIfNetworkChanged(), this.pingIntervalMs)
@@ -79,7 +79,7 @@ export class DhtSession {
     await abortable(this.#listener.ready, this.endSignal)
   }
 
-  /** @throws NodeError `unreachable` when both routers use random ports; otherwise the library's error */
+  /** @throws NodeError `unreachable` when both peers are behind symmetric NAT; otherwise HyperDHT's error */
   async connect(key: string, signal: AbortSignal): Promise<DhtStream> {
     // Waits for bootstrapping: if the node finds itself reachable during a hole punch, the peer aborts the punch, and the stream
     // opens but carries no data.

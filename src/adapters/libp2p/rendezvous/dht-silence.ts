@@ -46,7 +46,7 @@ async function probeUdp({ host, port }: DhtEndpoint, signal: AbortSignal): Promi
   } catch (error) {
     return (error as NodeJS.ErrnoException).code
   } finally {
-    // A name lookup may still fail after the deadline.
+    // Ignores later socket errors, because a pending DNS lookup may still fail after the probe has timed out.
     socket.on('error', () => undefined).close()
   }
 }

@@ -76,8 +76,8 @@ export class GroupRendezvous implements AsyncDisposable {
   }
 
   /**
-   * Returns the unconnected members whose last dial failed because both routers use random ports. An element is undefined if its
-   * key belongs to no known member.
+   * Returns the unconnected members whose last dial failed because both sides are behind symmetric NAT. An element is undefined
+   * if the dialled DHT key belongs to no known member.
    */
   unreachableMembers(): Array<PeerKey | undefined> {
     const { host, roster } = this.#options
@@ -120,7 +120,7 @@ export class GroupRendezvous implements AsyncDisposable {
     const peer = roster.peerWithDhtKey(key)
     const direct = host.getConnections().filter(({ remoteAddr }) => !isCircuit(remoteAddr))
     if (!mayDial(peer) || direct.some(({ remotePeer }) => String(remotePeer) === peer)) return false
-    // Neighbours on the LAN do not count, because two large LANs must still connect to each other.
+    // Neighbours on the LAN do not count towards `MIN_NEIGHBOURS`, because two large LANs must still connect to each other.
     if (direct.filter(({ remoteAddr }) => !isLocalAddress(remoteAddr)).length >= MIN_NEIGHBOURS) return false
     if (busy.has(key) || busy.size >= MAX_DIALS) return true
     // `dial` logs its failure.

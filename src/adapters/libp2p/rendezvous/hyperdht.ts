@@ -73,7 +73,7 @@ export interface HyperDht {
     hooks: { firewall(): boolean; holepunch(): boolean },
     onStream: (stream: DhtStream) => void
   ): DhtServer
-  /** @param options.holepunch - called once the two routers have been found compatible */
+  /** @param options.holepunch - called once HyperDHT has found that the two peers' NATs allow hole punching */
   connect(publicKey: Buffer, options: { holepunch(): boolean }): DhtStream
   destroy(options: { force: boolean }): Promise<void>
 }

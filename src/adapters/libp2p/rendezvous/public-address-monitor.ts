@@ -44,8 +44,7 @@ export class PublicAddressMonitor {
 
   /** @param now - wall-clock time, which also advances during a suspend */
   classify(pongs: readonly Pong[], now: number): PublicAddressStatus {
-    // A router with random ports shows each DHT node a different port, so each reply is compared only with the same node's
-    // previous reply.
+    // A symmetric NAT shows each DHT node a different port, so each reply is compared only with the same node's previous reply.
     const earlier = new Map(this.#pongs.map(({ from, to }) => [formatHostPort(from), to]))
     const pairs = pongs.flatMap(({ from, to }) => {
       const before = earlier.get(formatHostPort(from))

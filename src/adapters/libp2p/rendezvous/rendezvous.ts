@@ -17,7 +17,7 @@ import type { ListenerEvents } from './dht-listener.ts'
 import { type DhtKey, DhtNode, type DhtNodeOptions } from './dht-node.ts'
 import type { DhtStream } from './hyperdht.ts'
 
-/** Dial timeout. Through a router with random ports, HyperDHT sends probes for up to 35 s. */
+/** Dial timeout. Through symmetric NAT, HyperDHT sends probes for up to 35 s. */
 const DIAL_MS = 45_000
 const HANDSHAKE_MS = 15_000
 const QUERY_MS = 30_000

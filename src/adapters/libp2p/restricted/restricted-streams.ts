@@ -1,5 +1,6 @@
 /**
- * `/p2pnode/restricted/1.0.0` over libp2p: one stream per notice or listing, on existing connections only.
+ * `/p2pnode/restricted/1.0.0` over libp2p: one stream per notice about restricted shares, or listing of them, on existing
+ * connections only.
  */
 
 import type { Libp2p, PeerId } from '@libp2p/interface'

@@ -25,7 +25,7 @@ import { encodeFrame, type FrameStream } from '../streams.ts'
 
 export const LIBRARY_PROTOCOL_SPEC: RequestProtocol<LibraryMessage> = {
   id: '/p2pnode/library/1.0.0',
-  // Enough for all of a node's concurrent searches. Only MAX_OPEN_RESPONSES of them are served at a time.
+  // Enough streams for all of a node's concurrent searches. Only MAX_OPEN_RESPONSES of them are served at a time.
   maxStreams: 128,
   maxFrameBytes: MAX_LIBRARY_FRAME_BYTES,
   encode: encodeLibraryMessage,

@@ -180,7 +180,7 @@ export class FileChannel {
           if (length === undefined ? response.length > BLOCK_BYTES : response.length !== length) {
             throw protocolError('wrong-length')
           }
-          // A server that runs an older release ignores `skip`.
+          // The response may lack `skip`, because a server of an older release ignores that field and sends the whole block.
           if (response.skip !== undefined && response.skip !== partial?.length)
             throw protocolError('wrong-length')
           return response.length
@@ -462,7 +462,7 @@ export class FileChannel {
     try {
       return pending.consumeResponse(response, bytes)
     } catch (error) {
-      // The error can only be about the received data, because the `onNode` callback verifies each DAG node.
+      // An error here comes from the `onNode` callback, which verifies each received DAG node.
       pending.fail(error as Error)
       if (!(error instanceof ContentError) || isSendersFault(error)) throw protocolError('bad-node')
       // The DAG node has the requested hash but is not a supported file format, so the peer is not at fault.

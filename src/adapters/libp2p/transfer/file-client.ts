@@ -149,7 +149,8 @@ class ChannelPool {
       if (channel !== undefined) return await send(channel)
       if (this.#channels.length === 0) {
         await this.ensureOpen(signal)
-        // Fails instead of reopening, which would loop forever with a peer that resets every stream.
+        // The new stream has already closed. The request fails, because reopening would loop forever with a peer that resets
+        // every stream.
         if (this.#channels.length === 0)
           throw new SourceError({ code: 'closed', reason: 'the stream was closed before the first request' })
       } else {
@@ -383,9 +384,9 @@ class Session implements BlockSession {
   }
 
   /**
-   * Chooses the pool for a priority request. A stream's responses arrive in order, so a priority block uses the priority stream
-   * if bulk blocks are pending. It does not bypass other priority blocks, which keeps those in order. A listing uses the pool
-   * with fewer pending bytes.
+   * Chooses the stream pool for a priority request. A stream's responses arrive in order, so a priority block uses the priority
+   * stream if bulk blocks are pending. It does not bypass other priority blocks, which keeps those in order. A folder listing
+   * uses the pool with fewer pending bytes.
    */
   #priorityPool(bytes: number): ChannelPool {
     const { bulk, prompt } = this.#pool.load

@@ -1,7 +1,7 @@
 /**
  * The server side of one file stream.
  *
- * Reads requests and queues their responses, one for each block or node. A request that exceeds the limits ends the stream.
+ * Reads requests and queues their responses, one for each block or DAG node. A request that exceeds the limits ends the stream.
  */
 import { setTimeout as wait } from 'node:timers/promises'
 import type { Counters } from '../../../base/counters.ts'
@@ -188,8 +188,8 @@ export class FileServerSession {
   }
 
   /**
-   * Queues a manifest response. The nodes are loaded only when it reaches the head of the queue, so a peer that never reads pins
-   * the nodes of at most one file.
+   * Queues a manifest response. Its DAG nodes are loaded only when it reaches the head of the queue, so a peer that never reads
+   * pins the nodes of at most one file.
    */
   #acceptManifest(request: Request, file: ServedFile, slots: readonly number[] | undefined): void {
     const { id } = request
@@ -315,7 +315,7 @@ export class FileServerSession {
       if (bytes > 0) this.#ports.uploads.onSent(this.#peer, file, bytes)
     }
     const onSent = (): void => report(unreported)
-    // The last byte is reported only when the complete block has been sent.
+    // Upload progress counts a block's last byte only in `onSent`, once the complete block has been sent.
     const onProgress = (bytes: number): void => report(Math.max(0, Math.min(bytes, unreported - 1)))
     this.#queue.add({ request, cost: requested.bytes, prepare, onSent, onProgress })
   }

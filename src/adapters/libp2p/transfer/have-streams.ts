@@ -21,9 +21,15 @@ export const HAVE_PROTOCOL_SPEC: Protocol = {
 }
 /** Timeout for the request, the first response and each write, in ms. */
 const TIMEOUT_MS = 15_000
-/** Minimum interval between reports, in ms. Pieces are batched because every piece is reported to every other downloader. */
+/**
+ * Minimum interval between reports of newly downloaded pieces, in ms. Pieces are batched because every piece is reported to every
+ * other downloader.
+ */
 const REPORT_GAP_MS = 400
-/** The maximum reports per second for one download. With many watching peers, the interval grows to stay within it. */
+/**
+ * The maximum number of piece reports per second for one download. With many watching peers, the interval grows to stay within
+ * it.
+ */
 const MAX_REPORTS_PER_S = 16
 
 export interface PieceReportPorts {
@@ -31,7 +37,7 @@ export interface PieceReportPorts {
   has(root: string): Promise<boolean>
 }
 
-/** Serves one stream, until the download ends or the peer leaves. */
+/** Reports a download's pieces to a watching peer over one stream, until the download ends or the peer leaves. */
 export async function reportPieces(
   frames: FrameStream,
   stopped: AbortSignal,
@@ -42,7 +48,7 @@ export async function reportPieces(
   if (request?.type !== 'watch') throw new WireError({ code: 'unknown-message', field: 'frame' })
   const { id, root } = request
   const left = new AbortController()
-  // The client sends nothing more, so whatever ends this read ends the reports.
+  // The client sends nothing after its `watch` request, so any outcome of this read stops the piece reports.
   frames.read({ signal: stopped }).then(
     () => left.abort(),
     error => left.abort(error)
@@ -64,7 +70,7 @@ export async function reportPieces(
 }
 
 /**
- * Runs the client side of one stream.
+ * Receives a peer's reports of its downloaded pieces over one stream.
  *
  * @throws StreamError, WireError or SourceError
  */

@@ -12,7 +12,10 @@ const MIN_CACHED_SHARD_BYTES = 4 * 1024
 
 export class InnerNodeCache {
   readonly #maxBytes: number
-  /** Cached nodes by root, or by root and slots, in order of last use. They never go stale, because a cid determines its nodes. */
+  /**
+   * Cached DAG nodes by root cid (plus the slot path, for a shard of a folder), in order of last use. They never go stale,
+   * because a cid determines its nodes.
+   */
   readonly #nodes = new Map<string, { nodes: Uint8Array[]; bytes: number }>()
   readonly #building = new Map<string, Promise<Uint8Array[]>>()
   #last: Promise<unknown> = Promise.resolve()
@@ -43,7 +46,7 @@ export class InnerNodeCache {
     }
   }
 
-  /** Returns one node of a folder, without waiting for the complete manifests that are being built. */
+  /** Returns one DAG node of a folder, without waiting for the complete manifests that are being built. */
   async directoryNodeAt(folder: ServedFile, slots: readonly number[]): Promise<Uint8Array | undefined> {
     const key = `${folder.root}/${slots.join('/')}`
     const node = this.#nodes.get(key)?.nodes[0] ?? (await folder.directoryNode?.(slots))

@@ -14,7 +14,7 @@ const MAX_RATIO = 0.95
 /** The number of bytes sampled to estimate entropy before compressing, which detects media, archives and ciphertext at almost no cost. */
 const SAMPLE_BYTES = 4 * 1024
 const LEVEL = 5
-/** A window of 2 MiB holds the largest message. */
+/** The base-2 logarithm of zstd's maximum window size: 2 MiB, which holds the largest message. */
 const MAX_WINDOW_LOG = 21
 
 /**

@@ -7,7 +7,7 @@ import type { PeerKey } from '../../../base/ports.ts'
 import type { RejectedBlock } from '../../../wire/file-message.ts'
 import { MAX_BLOCKS_PER_REQUEST } from '../../../wire/limits.ts'
 
-/** Interval between checks, each of which reads at most 1 MiB. */
+/** Interval between verifications of blocks that peers reported as corrupt. Each reads at most 1 MiB. */
 const CHECK_INTERVAL_MS = 250
 const MAX_PEERS = 64
 

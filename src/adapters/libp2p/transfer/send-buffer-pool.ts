@@ -83,7 +83,7 @@ export class SendBufferPool {
     for (let bytes = 0; this.#lent > 0 && at > 0 && bytes <= MAX_STREAM_IN_FLIGHT_BYTES; ) {
       const block = this.#requested[--at] as RequestedBlock
       if (!block.isCancelled) bytes += block.bytes
-      // The client has received the block that exceeds the limit, and all earlier blocks.
+      // This block and the later ones cannot all be in flight, so the client has received this block and all earlier ones.
       if (bytes > MAX_STREAM_IN_FLIGHT_BYTES) this.#markReceived(at + 1)
     }
     if (this.#requested.length > MAX_OPEN_BLOCKS) this.#markReceived(this.#requested.length - MAX_OPEN_BLOCKS)

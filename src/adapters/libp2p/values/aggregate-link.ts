@@ -110,7 +110,8 @@ export class AggregateLink {
     }
     this.#ours = frames
     void this.#read(frames).then(() => {
-      // Only this side may end this stream. If the peer does, the answers still due on it will not arrive.
+      // Only this node may end a stream that it opened. If the peer ends it, the aggregate answers still due on it will not
+      // arrive.
       if (this.#ours === frames) this.#break('broken', new Error('the peer ended the stream'))
     })
     return frames

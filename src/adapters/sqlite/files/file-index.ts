@@ -34,8 +34,8 @@ const INLINE_ROWS = 200
  */
 const INLINE_BUCKETS = 16
 /**
- * The maximum number of unannounced rows with which catalog pages are still built on the main thread. A build reads the keys of
- * all rows in its range, announced or not.
+ * The maximum number of index rows of unannounced files with which catalog pages are still built on the main thread. Building a
+ * page reads all keys in the page's range, announced or not.
  */
 const INLINE_HIDDEN_ROWS = 10_000
 /** How long the hash of a file that has no row in the index stays cached. */

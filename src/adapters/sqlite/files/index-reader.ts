@@ -305,7 +305,7 @@ export class IndexReader {
     }
     const row = this.rowIn(section, path)
     if (row !== undefined) yield [row.id]
-    // `0` is the character after the slash.
+    // The range from `path/` to `path0` selects all subfolders, because `0` follows `/` in ASCII.
     const folders = this.select<[number]>(
       `select id from folder where section = ?1 and path = ?2
         union all select id from folder where section = ?1 and path > ?2 || '/' and path < ?2 || '0'`,

@@ -1,6 +1,6 @@
 /**
- * Owns the index database and schedules its writes. Tasks run one at a time; large ones run in a worker thread shared by all
- * nodes of the process.
+ * Owns the index database and schedules its writes. Write tasks run one at a time; large ones run in a worker thread shared by
+ * all nodes of the process.
  */
 import { stoppingError } from '../../../node/api/errors.ts'
 import { runInSlices } from '../../../node/timing/run-in-slices.ts'

@@ -26,7 +26,10 @@ export type IndexTask =
   | { kind: 'order'; order: PageBuildRequest }
   | { kind: 'pages'; from: number }
 
-/** The id of the first added row, or the position at which the next task of the same kind continues. */
+/**
+ * The id of the first row that a task added or, for work that is split across several tasks, the position at which the next
+ * continues.
+ */
 export type IndexTaskResult = number | undefined
 
 /** Runs a task step by step. The transaction stays open between the steps. */

@@ -31,8 +31,8 @@ type EntryColumns = [
 ]
 
 /**
- * Marks as dirty the keys that a new `PageBuildRequest` adds to or removes from the catalog pages, and deletes the replaced pages
- * that are not in `keep`.
+ * Marks as dirty the entry keys that a new `PageBuildRequest` adds to or removes from the catalog pages, and deletes the replaced
+ * pages that are not in `keep`.
  */
 export function applyBuildRequest(
   database: DatabaseFile,

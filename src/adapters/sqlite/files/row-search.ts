@@ -1,7 +1,7 @@
 /**
- * Runs one step of a search of the file index. A search proceeds in rounds: each reads the sections from newest to oldest, and
- * the next reads the rows added meanwhile, so a file that moves during a search is found. A cursor reveals nothing about excluded
- * sections.
+ * Runs one step of a search of the file index. A search proceeds in rounds: each reads the index sections from newest to oldest,
+ * and the next round reads the rows added meanwhile, so a file that moves during a search is found. A cursor reveals nothing
+ * about excluded sections.
  */
 import type { IdRange } from '../../../catalog/index.ts'
 import type { RowSearch } from '../../../node/library/ports.ts'

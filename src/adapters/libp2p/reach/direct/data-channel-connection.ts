@@ -11,7 +11,7 @@ import { MAX_MESSAGE_BYTES } from './session-description.ts'
 /** High and low water marks of the channel's send buffer: writing pauses at the first and resumes at the second. */
 const HIGH_WATER_BYTES = 4 * 1024 * 1024
 const LOW_WATER_BYTES = 1024 * 1024
-/** A message of at least `BULK_BYTES` counts as file data, and the link may stay congested for `BULK_MS` after it. */
+/** A message of at least `BULK_BYTES` counts as file data, and the data channel may stay congested for `BULK_MS` after it. */
 const BULK_BYTES = 4 * 1024
 const BULK_MS = 20_000
 

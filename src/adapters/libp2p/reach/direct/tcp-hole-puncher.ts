@@ -29,7 +29,10 @@ import { directConnectionTo, relayEndpointOf } from '../circuits.ts'
 import { type HolePunchComponents, type ObservedPort, observePort } from './observed-port.ts'
 import { openSimultaneously, tcpAddress, tcpEndpointOf } from './tcp-socket.ts'
 
-/** Timeout for one side to learn its address, and for the security handshake. Each takes about five round trips. */
+/**
+ * Timeout for each of two hole punching steps: learning a local port's public address, and the security handshake. Each takes
+ * about five round trips.
+ */
 const STEP_TIMEOUT_MS = 8_000
 /**
  * Limit on concurrent connections to a relay for learning a port's public address. A relay accepts four connections per peer, and
@@ -57,7 +60,10 @@ export interface TcpHolePuncherOptions {
 }
 
 export class TcpHolePuncher extends HostService<TcpHolePuncherOptions> {
-  /** Dial-back limits, separate from those of WebRTC, which must still be allowed after a TCP punch fails. */
+  /**
+   * Limits the TCP hole punches that peers can make this node attempt. WebRTC has separate limits, so that it can still be tried
+   * after TCP fails.
+   */
   readonly #limits = new DialBackLimits()
   readonly #observations = new KeyedTaskQueue<'all'>(MAX_OBSERVATIONS)
   /** For each relayed connection, the side whose router assigned random public ports (symmetric NAT) at the last hole punch. */

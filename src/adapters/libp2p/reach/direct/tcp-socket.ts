@@ -41,8 +41,8 @@ export async function connectFrom(
   logger: ComponentLogger,
   signal: AbortSignal
 ): Promise<SocketConnection> {
-  // The socket is destroyed whenever its dial's signal aborts, even after connecting, so the dial gets a signal that is disposed
-  // with it.
+  // The dial gets its own signal, which cannot abort after this function returns, because an abort would destroy even a connected
+  // socket.
   using limit = timeLimit(systemClock, CONNECT_MS, signal)
   const upgrader = { upgradeOutbound: async (connection: MultiaddrConnection) => connection }
   // The transport passes options that it does not know to `net.connect`.
@@ -70,7 +70,7 @@ export async function openSimultaneously(
 
 /** Resets the socket, which frees the local port immediately. After an orderly close, Windows refuses to bind it again. */
 export async function resetSocket({ socket }: SocketConnection): Promise<void> {
-  // OpenSSL may still be reading from the socket in this event-loop tick.
+  // Waits one event-loop tick, because OpenSSL may still be reading from the socket in the current one.
   await setImmediate()
   if (socket.closed) return
   const closed = new Promise(resolve => socket.once('close', resolve))

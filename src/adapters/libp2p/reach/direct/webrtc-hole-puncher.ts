@@ -56,8 +56,8 @@ export interface WebRtcHolePuncherOptions {
 }
 
 /**
- * Whether the optional package node-datachannel is installed with its binary, which is a separate package or a local build.
- * The binary is loaded only when a path is needed.
+ * Whether the optional package node-datachannel is installed with its binary, which is a separate package or a local build. The
+ * binary is loaded only when a WebRTC connection is attempted.
  *
  * @param from - the module from which the package is resolved
  */

@@ -1,8 +1,8 @@
 /**
  * Requests a port mapping by UPnP (Internet Gateway Device 1 and 2).
  *
- * Any machine on a LAN can respond to the search with any description URL, and the description lists further URLs. Therefore only
- * responses from the router are accepted, each URL must point to the router, and responses have size and time limits.
+ * Any machine on a LAN can respond to the SSDP search with any description URL, and the description lists further URLs. Therefore
+ * only responses from the router are accepted, each URL must point to the router, and responses have size and time limits.
  */
 import { isIPv4 } from 'node:net'
 import { systemClock } from '../../../../node/timing/system-clock.ts'
@@ -123,7 +123,8 @@ async function remove(
   port: number,
   signal: AbortSignal
 ): Promise<void> {
-  // After a restart of the router the port may belong to another device, and many routers would delete its mapping.
+  // Checks who owns the port mapping first: after a router restart it may belong to another device, and many routers would still
+  // delete it.
   if ((await ownerOf(service, home, protocol, port, signal)) !== 'other')
     await soapCall(service, 'DeletePortMapping', keyOf(protocol, port), signal)
 }
