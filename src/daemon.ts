@@ -191,7 +191,7 @@ export async function runDaemon(options: DaemonOptions): Promise<RunningDaemon> 
     version: packageVersion()
   })
   starting.defer(async () => {
-    // A new folder at this path may belong to another node.
+    // If the data folder was deleted, moved or replaced, the `api.json` now at its path may belong to another node.
     if (reasonOf(running.failure()) !== 'data-folder-lost') await removeApiFile(options.data)
   })
 

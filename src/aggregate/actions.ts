@@ -67,7 +67,7 @@ export type AggregationAction<Peer> =
    */
   | { kind: 'check'; id: string; from: Peer; contributions: readonly SignedContribution[] }
   | { kind: 'answered'; id: string; outcome: AggregateOutcome }
-  /** The peer violated the protocol. The caller counts strikes and closes the link at the third. */
+  /** The peer violated the protocol. The caller closes the link to a peer after three violations. */
   | { kind: 'strike'; peer: Peer; reason: AggregateStrikeReason }
 
 /** The reason why a message or aggregate query was dropped. */

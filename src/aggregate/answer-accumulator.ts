@@ -30,7 +30,7 @@ interface Signed extends NodeSummaries {
   contribution: SignedContribution
 }
 
-/** Maximum contributions from other nodes, leaving one slot for this node's own. */
+/** Maximum signed contributions from other nodes in one answer to an aggregate query. One slot is left for this node's own. */
 const MAX_OTHERS = MAX_SIGNED_CONTRIBUTIONS - 1
 
 export class AnswerAccumulator {
@@ -39,7 +39,7 @@ export class AnswerAccumulator {
   /** The number and total size of the contributions that are retained or being verified. */
   #retained = 0
   #retainedBytes = 0
-  /** Whether contributions are now added to the subtotal on arrival instead of being retained. */
+  /** Whether other nodes' values are now added to one subtotal on arrival, instead of being retained with their signatures. */
   #isCollapsed = false
   #subtotal: Subtotal | null = null
   /** The nodes that were counted individually, including this one. */

@@ -122,7 +122,8 @@ export class AggregationEngine<Peer extends string | number> {
     this.#departed.set(peer, rates, now)
     for (const question of [...this.#open.values()]) {
       if (question.parent === peer) {
-        // The answer has no recipient now. The parent reports the link as failed, so the result does not appear complete.
+        // The neighbour that sent this aggregate query has disconnected, so the query is abandoned. That neighbour reports the
+        // link as failed, so the query's result does not appear complete.
         this.#open.delete(question.id)
         this.drops.add('parent-gone')
       }
@@ -286,7 +287,8 @@ export class AggregationEngine<Peer extends string | number> {
     if (reading === 'bad') {
       this.#rejectInvalidAnswer(question, from, 'bad-answer')
     } else if (reading === 'too-many') {
-      // The sender is not penalised: some node has inflated its count, but each answer is plausible on its own.
+      // The answers together count too many nodes. This answer's sender is not penalised, because each answer is plausible on its
+      // own and any of them may be the inflated one.
       this.drops.add('too-many')
       this.#recordFailedLink(question, from, 'bad')
     } else if (question.tally.reserveSpaceFor(reading) && reading.signed.length > 0) {

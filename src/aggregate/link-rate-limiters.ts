@@ -16,7 +16,7 @@ export function linkRateLimiters(now: number) {
   return {
     received: new TokenBucket(AGGREGATE_QUERY_RATE, now),
     sent: new TokenBucket(QUERY_SEND_RATE, now),
-    /** Counts rejected messages. Too many in one window earn the neighbour a strike. */
+    /** Counts a neighbour's rejected messages. Too many in one time window count as a protocol violation. */
     unwelcome: new StrikeWindow(MAX_REJECTED_MESSAGES, REJECTED_MESSAGES_WINDOW_MS, now)
   }
 }

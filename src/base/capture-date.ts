@@ -7,7 +7,7 @@ import { EXIF_SEARCH_BYTES, readExif, readTiff } from './exif.ts'
 /** Reads a byte range of the file. Returns fewer than `length` bytes at the end of the file. */
 export type ReadRange = (position: number, length: number) => Promise<Uint8Array>
 
-/** Nearly every camera writes the date within this many bytes. */
+/** Nearly every camera writes the capture date within this many bytes of the start of the file. */
 const START_BYTES = 8 * 1024
 /** Maximum boxes visited in one file. A HEIF photo has one for each tile. */
 const MAX_BOXES = 2_048
@@ -33,7 +33,7 @@ export async function readCaptureDate(read: ReadRange, size: number): Promise<nu
   const start = await file.bytes(0, START_BYTES)
   if (readText(start, 1, 4) === 'PNG') return await pngDate(file)
   if (start[0] === 0xff) {
-    // An original date beyond the first bytes is preferred to a modification date within them.
+    // If the start of the JPEG lacks the original capture date, reads more before falling back to the modification date.
     const taken = readExif(start, { originalOnly: true })?.taken
     return taken ?? readExif(await file.bytes(0, EXIF_SEARCH_BYTES))?.taken
   }
@@ -157,7 +157,7 @@ async function appleDate(file: MediaFile, meta: Box | undefined): Promise<number
   const boxes = await file.children(meta, readUint(await file.content(meta, 4), 0, 4) === 0 ? 4 : 0)
   const keys = await file.children(find(boxes, 'keys'), 8)
   for (const value of await file.children(find(boxes, 'ilst'))) {
-    // A value's box type is the 1-based index of its key.
+    // In Apple's metadata list, the box type of each value is the 1-based index of its name in the `keys` box.
     const key = keys[readUint(await file.bytes(value.start - 4, 4), 0, 4) - 1]
     if (readText(await file.content(key, 64), 0, 64) !== APPLE_DATE_KEY) continue
     const date = readText(await file.content(value, 64), 16, 64)

@@ -20,7 +20,7 @@ const RANKS: ReadonlyArray<[words: RegExp, rank: number]> = [
   [/\b(cd|dis[ck])\b/, 6],
   [/\balbum(art)?\b/, 3]
 ]
-/** The rank of a name that matches no rule. Lower ranks indicate a front cover. */
+/** The rank of an image whose file name matches no rule in `RANKS`. Lower ranks indicate a front cover. */
 const DEFAULT_RANK = 5
 const MAX_ARTWORK_FOLDERS = 2
 

@@ -3,7 +3,7 @@
  * truncated. Damaged or out-of-bounds data is treated as absent.
  */
 
-/** Bytes at the start of a file that are searched. The EXIF segment of a JPEG has at most 64 KB, and comes first or second. */
+/** Bytes searched for EXIF data at the start of a file. A JPEG's EXIF segment has at most 64 KB, and comes first or second. */
 export const EXIF_SEARCH_BYTES = 128 * 1024
 /** Limit for a thumbnail's width and height, in px. A larger one could take far more memory to decode than its file size suggests. */
 const MAX_THUMBNAIL_SIDE = 1_024

@@ -13,7 +13,7 @@ export interface QueryDelivery {
   again: boolean
 }
 
-/** Minimum distance between two rings. */
+/** Minimum distance between two rings in the diagram of a query flood, which has one ring per hop count. */
 const MIN_RING_GAP = 90
 /** Minimum distance between two nodes on the same ring. */
 const MIN_NODE_GAP = 26

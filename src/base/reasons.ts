@@ -119,7 +119,7 @@ export interface Problem {
   reason?: Reason | undefined
 }
 
-/** A plain string is a warning without a reason. */
+/** A plain string is a warning without a reason code. */
 export type Warning = string | Problem
 
 const SYSTEM_REASONS: ReadonlyMap<unknown, Reason> = new Map([
@@ -137,7 +137,7 @@ const SYSTEM_REASONS: ReadonlyMap<unknown, Reason> = new Map([
   ['EFBIG', 'file-too-large']
 ])
 
-/** Returns `value` if it is a known reason. Undefined otherwise, e.g. for a reason from a newer release. */
+/** Returns `value` if it is one of the codes in `REASONS`. Undefined otherwise, e.g. for a code from a newer release. */
 export function asReason(value: unknown): Reason | undefined {
   return REASONS.find(reason => reason === value)
 }

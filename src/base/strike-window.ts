@@ -14,9 +14,11 @@ export class StrikeWindow {
     this.#since = now
   }
 
-  /** Adds a cost. Returns true if that causes a strike, which resets the total. */
+  /**
+   * Adds the cost of a peer's useless message. Returns true, and resets the total, if this time window's total exceeds `maxCost`.
+   */
   record(cost: number, now: number): boolean {
-    // A clock that was set back must not leave a window open for long.
+    // Also starts a new time window if the clock was set back, because the current window would otherwise last too long.
     if (now - this.#since >= this.#windowMs || now < this.#since) {
       this.#since = now
       this.#cost = 0

@@ -39,7 +39,11 @@ export class CacheAllocator {
     }
   }
 
-  /** Replaces a provider's reservation. @returns the evicted providers, or undefined if there is not enough capacity */
+  /**
+   * Sets the catalog cache space reserved for a provider.
+   *
+   * @returns the evicted providers, or undefined if there is not enough capacity
+   */
   reserve(provider: PeerKey, size: CacheUsage): PeerKey[] | undefined {
     if (!this.fitPredicate()(provider, size)) return undefined
     this.release(provider)

@@ -9,7 +9,9 @@ import type { PeerKey } from '../base/ports.ts'
 import { setMostRecent } from '../base/set-most-recent.ts'
 import { MAX_CLOCK_AHEAD_MS } from '../wire/limits.ts'
 
-/** The number of sampled neighbours needed for an estimate. If there are fewer neighbours, all of them are needed. */
+/**
+ * The number of neighbours whose clocks must be sampled to estimate clock skew. A node with fewer neighbours needs all of them.
+ */
 const MIN_SAMPLES = 3
 /** Maximum peers whose latest sample is retained: twice the number of neighbours, because other peers send catalog heads too. */
 const MAX_SAMPLES = 64
@@ -19,7 +21,7 @@ export class ClockSkewEstimate {
   readonly #ahead = new Map<PeerKey, number>()
 
   /**
-   * Records the timestamp of a head that a peer sent, whether or not the head is accepted.
+   * Records the timestamp of a catalog head that a peer sent, whether or not the head is accepted.
    *
    * @param isPeerClock - the peer has just created the head itself. Any other head may simply be old, so it is not evidence that
    *   a clock is behind

@@ -34,7 +34,9 @@ export class CombinedEntries implements Entries {
     this.#others = kept === undefined ? [others] : [others, kept]
   }
 
-  /** Without a provider, `limit` applies to each store separately. */
+  /**
+   * If `provider` is not set, `limit` applies separately to this node's entries and to each store of other providers' entries.
+   */
   search(query: ParsedQuery, { limit, provider, cursor, usesTags }: SearchRange): FoundEntries {
     // A query that requires tags skips the other stores, because other providers' entries have no tags.
     const search = (store: Entries, range: SearchRange): FoundEntries =>

@@ -18,7 +18,7 @@ export const MAX_DELTA_PAGES = 16
 
 export type Delta = Pick<Announcement, 'baseSeq' | 'added' | 'removed'>
 
-/** `put` holds the new pages, and `hashes` the hashes of all pages, in page order. */
+/** `put` holds the new catalog pages, and `hashes` the hashes of all pages, in page order. */
 export type DeltaPages =
   | { kind: 'fits'; put: TreeChange['put']; hashes: string[] }
   | { kind: 'too-wide' | 'misfit' | 'over-rate' }
@@ -27,7 +27,7 @@ export type DeltaPages =
 export type ChargeWorkBudget = (entries: number) => boolean
 
 /**
- * @param hashes - the pages that the delta starts from, in page order
+ * @param hashes - the catalog pages that the delta starts from, in page order
  * @param charge - called before each stage of the work
  */
 export function applyDeltaToPages(

@@ -16,9 +16,9 @@ export const MAX_HEADS = 20_000
  * providers.
  */
 const MAX_SENDER_SHARE = 1 / 4
-/** Maximum senders remembered per head: enough to pull from another peer when one fails. */
+/** Maximum senders remembered per catalog head: enough to pull from another peer when one fails. */
 const MAX_SENDERS = 8
-/** How long the `seq` of a removed provider is remembered, in ms. No node retains an older head for longer. */
+/** How long the `seq` of a removed provider is remembered, in ms. No node retains an older catalog head for longer. */
 const TOMBSTONE_MS = MAX_HEAD_TTL_S * 1_000
 const MAX_TOMBSTONES = 2 * MAX_HEADS
 
@@ -36,52 +36,55 @@ export type HeadRefusal =
 export interface HeadSender {
   peer: PeerKey
   /**
-   * The hops that the peer claims between itself and the provider. MAX_HEAD_HOPS if it forwarded the head on the pubsub topic,
-   * which carries no hop count.
+   * The hops that the peer claims between itself and the provider. MAX_HEAD_HOPS if it forwarded the catalog head on the pubsub
+   * topic, which carries no hop count.
    */
   hops: number
-  /** Whether the peer can serve the head's pages. */
+  /** Whether the peer can serve the catalog head's pages. */
   hasPages: boolean
 }
 
 export interface KnownHead {
   signed: SignedHead
-  /** The hops to the provider. MAX_HEAD_HOPS if the head was only forwarded on the pubsub topic, which carries no hop count. */
+  /**
+   * The hops to the provider. MAX_HEAD_HOPS if the catalog head was only forwarded on the pubsub topic, which carries no hop
+   * count.
+   */
   hops: number
   expiresAt: number
-  /** The time until which the head is forwarded to other peers, in ms. */
+  /** The time until which the catalog head is forwarded to other peers, in ms. */
   forwardUntil: number
-  /** The peers that sent this head: those with pages first, then most recent first. */
+  /** The peers that sent this catalog head: those with pages first, then most recent first. */
   senders: HeadSender[]
   introducedBy: PeerKey
-  /** The value of `KnownHeads.version` at this head's last change that neighbours must be notified of. */
+  /** The value of `KnownHeads.version` at this catalog head's last change that neighbours must be notified of. */
   version: number
   /** The value of `KnownHeads.version` when the provider's hop count could first be reported to neighbours, or last decreased. */
   locatedVersion: number
   /**
-   * Whether the head was withheld from a neighbour, e.g. because its pages were not cached. That neighbour may not know its hop
-   * count to the provider.
+   * Whether the catalog head was withheld from a neighbour, e.g. because its pages were not cached. That neighbour may not know
+   * its hop count to the provider.
    */
   wasWithheld: boolean
   /** Whether this node forwarded the provider's latest announcement on the pubsub topic. */
   forwarded: boolean
 }
 
-/** A received head, with the route by which it arrived. */
+/** A received catalog head, with the route by which it arrived. */
 export interface ReceivedHead {
   signed: SignedHead
   /** The hops to the provider via this route. */
   distance: number
   from: PeerKey
   sender: HeadSender
-  /** The age of the head in seconds, as claimed by the sender. */
+  /** The age of the catalog head in seconds, as claimed by the sender. */
   ageS?: number
 }
 
 export type HeadOutcome =
   /** `evicted` is the provider that was removed to make space for this one. */
   | { kind: 'learned'; isNew: boolean; evicted: PeerKey | undefined }
-  /** The same head was already known. */
+  /** The same catalog head was already known. */
   | { kind: 'known'; newSender: boolean }
   | { kind: 'refused'; reason: HeadRefusal }
 
@@ -112,12 +115,12 @@ export class KnownHeads {
     return this.#heads[Symbol.iterator]()
   }
 
-  /** Increases with each change that neighbours must be notified of. */
+  /** A counter that increases whenever a catalog head changes in a way that neighbours must be notified of. */
   get version(): number {
     return this.#version
   }
 
-  /** Marks a provider's head for sending to neighbours, because the head or the availability of its pages has changed. */
+  /** Marks a provider's catalog head for sending to neighbours, because the head or the availability of its pages has changed. */
   markChanged(provider: PeerKey): void {
     const known = this.#heads.get(provider)
     if (known == null) return
@@ -131,8 +134,8 @@ export class KnownHeads {
     const { signed, distance, from } = received
     const known = this.#heads.get(signed.head.provider)
     const refusal = this.#refusalReason(received, known, now)
-    // An outdated head can still give the hop count to the provider, if a newer head arrived first via pubsub, which carries no
-    // hop count.
+    // An outdated catalog head can still give the hop count to the provider, if a newer head arrived first via pubsub, which
+    // carries no hop count.
     if (refusal === 'old-seq' && known != null && this.#reduceHops(known, distance)) {
       return { kind: 'known', newSender: false }
     }
@@ -156,7 +159,7 @@ export class KnownHeads {
     return { kind: 'learned', isNew: known == null, evicted }
   }
 
-  /** Forgets a provider until it publishes a later head. @param mayReturn - the same head is accepted again, too */
+  /** Forgets a provider until it publishes a later catalog head. @param mayReturn - the same head is accepted again, too */
   drop(provider: PeerKey, now: number, mayReturn = false): void {
     const known = this.#heads.get(provider)
     if (known == null) return
@@ -165,14 +168,14 @@ export class KnownHeads {
     this.#countIntroduced(known.introducedBy, -1)
   }
 
-  /** Providers whose head was not renewed in time. */
+  /** Providers whose catalog head was not renewed in time. */
   expiredProviders(now: number): PeerKey[] {
     return [...this.#heads].filter(([, known]) => known.expiresAt <= now).map(([provider]) => provider)
   }
 
   /**
-   * Extends head lifetimes by `stepMs` after a clock change or system sleep, so that providers do not expire over a period in
-   * which no renewals could be received. The forwarding deadline is not extended, because the heads may be stale.
+   * Extends catalog head lifetimes by `stepMs` after a clock change or system sleep, so that providers do not expire over a
+   * period in which no renewals could be received. The forwarding deadline is not extended, because the heads may be stale.
    *
    * @param stepMs - how far the clock advanced beyond the elapsed time; negative if it was set back
    */
@@ -183,7 +186,7 @@ export class KnownHeads {
     }
   }
 
-  /** Whether any known head is recent by the local clock, which shows that the clock is not far ahead. */
+  /** Whether any known catalog head is recent by the local clock, which shows that the clock is not far ahead. */
   hasRecentHead(now: number): boolean {
     for (const { signed } of this.#heads.values()) {
       if (signed.head.seq > now - MAX_HEAD_TTL_S * 1_000) return true
@@ -200,13 +203,13 @@ export class KnownHeads {
     if (head.seq > now + MAX_CLOCK_AHEAD_MS) return 'future-seq'
     if (head.ttlS < 1 || head.ttlS > MAX_HEAD_TTL_S) return 'bad-ttl'
     if (known == null) {
-      // A very old relayed head is a replay of withdrawn entries. A provider that sends one directly is online, and just has a
-      // wrong clock.
+      // A very old relayed catalog head is a replay of withdrawn entries. A provider that sends one directly is online, and just
+      // has a wrong clock.
       if (head.seq < now - MAX_HEAD_AGE_MS && distance > 1) return 'too-old'
       return head.seq <= (this.#tombstones.get(head.provider) ?? 0) ? 'old-seq' : undefined
     }
     if (head.seq < known.signed.head.seq) return 'old-seq'
-    // Of two conflicting heads with the same `seq`, the first one received wins.
+    // Of two conflicting catalog heads with the same `seq`, the first one received wins.
     if (
       head.seq === known.signed.head.seq &&
       Buffer.compare(head.pagesRoot, known.signed.head.pagesRoot) !== 0
@@ -222,12 +225,12 @@ export class KnownHeads {
   ): void {
     const { head, envelope } = signed
     const lifeMs = head.ttlS * 1_000
-    // Caps the claimed age at half the lifetime, past which honest nodes do not forward a head. The remaining half outlasts the
-    // next renewal.
+    // Caps a catalog head's claimed age at half its lifetime, past which honest nodes do not forward it. The head then stays
+    // valid until its provider renews it.
     const startedAt = now - Math.min(ageS * 1_000, lifeMs / 2)
     const version = ++this.#version
     this.#heads.set(head.provider, {
-      // Copied, because the envelope may be a view into a frame that holds a hundred heads.
+      // Copied, because the envelope may be a view into a frame that holds a hundred catalog heads.
       signed: { head, envelope: envelope.slice() },
       hops: distance,
       expiresAt: startedAt + lifeMs,
@@ -242,7 +245,7 @@ export class KnownHeads {
     })
   }
 
-  /** Records the sender and hop count of a known head. Returns whether the sender is a new source of its pages. */
+  /** Records the sender and hop count of a known catalog head. Returns whether the sender is a new source of its pages. */
   #onDuplicate(known: KnownHead, { distance, sender }: ReceivedHead): boolean {
     const before = known.senders.find(({ peer }) => peer === sender.peer)
     const isNewSource = sender.hasPages === true && before?.hasPages !== true

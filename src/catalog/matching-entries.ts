@@ -19,8 +19,8 @@ const CANDIDATES = 200
 const FOLDER_MATCHES = 25
 
 /**
- * Runs search steps until it has `limit` matches. Stops early, with a cursor, when `hasTime` returns false; the first step always
- * runs.
+ * Calls `store.search` repeatedly until `range.limit` entries have matched. Stops early, and returns a cursor, when `hasTime`
+ * returns false; the first call is always made.
  */
 export function matchingEntries(
   store: Pick<EntryStore, 'search'>,

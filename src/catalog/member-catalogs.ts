@@ -17,7 +17,7 @@ import type { PageListVerdict, PageVerdict } from './remote-page-cache.ts'
 /** Entry limits: 200,000 files per member and 500,000 in total, plus the folders of their shares. */
 export const MEMBER_CATALOG_LIMITS = { memberEntries: 202_000, entries: 505_000 }
 export const MEMBER_CATALOG_TTL_MS = 90 * 24 * 3_600_000
-/** Twice the maximum number of devices in a group, because a head can arrive before its device record. */
+/** Twice the maximum number of devices in a group, because a catalog head can arrive before its device record. */
 const MAX_PROVIDERS = 8_000
 
 /**
@@ -68,7 +68,7 @@ export class MemberCatalogs {
     return this.#version
   }
 
-  /** Returns the heads that must persist across a restart. */
+  /** Returns the catalog heads that must persist across a restart. */
   heads(): SignedHead[] {
     return [...this.#members.values()].flatMap(headsOf)
   }
@@ -106,7 +106,7 @@ export class MemberCatalogs {
     return isNewer || kept !== before
   }
 
-  /** Removes a peer as a source of pages: for all providers when it disconnects, or only for `provider`. */
+  /** Removes a peer as a source of catalog pages: for all providers when it disconnects, or only for `provider`. */
   removeSender(peer: PeerKey, provider?: PeerKey): void {
     for (const [each, { senders }] of this.#members) if ((provider ?? each) === each) senders.delete(peer)
   }
@@ -218,7 +218,7 @@ export class MemberCatalogs {
     })
   }
 
-  /** Marks a provider's head for sending to neighbours, now that the provider has become a member. */
+  /** Marks a provider's catalog head for sending to neighbours, now that the provider has become a member. */
   onMemberAdmitted(provider: PeerKey): void {
     const member = this.#members.get(provider)
     if (member !== undefined) this.#onChanged(member)
@@ -259,8 +259,8 @@ export class MemberCatalogs {
   }
 
   /**
-   * Sets the head whose pages are stored. The previous head's pages usually stay in the store, hidden, because the next head
-   * reuses most of them.
+   * Sets the catalog head whose pages are stored. The previous head's pages usually stay in the store, hidden, because the next
+   * head reuses most of them.
    */
   #setStoredHead(member: Member, kept: SignedHead | undefined): void {
     const { provider, keepsSeq } = member.newest.head

@@ -22,10 +22,10 @@ import { signHead } from './signed-head.ts'
 
 /**
  * The entry limit: a million files, plus the folders of their shares. With evenly spread keys they fill about 6,200 pages, within
- * a head's `MAX_PAGES`.
+ * a catalog head's `MAX_PAGES`.
  */
 export const MAX_OWN_ENTRIES = 1_010_000
-/** How long the pages of a superseded head can still be pulled, in ms, so that a slow peer can finish. */
+/** How long the pages of a superseded catalog head can still be pulled, in ms, so that a slow peer can finish. */
 export const SUPERSEDED_PAGE_TTL_MS = 60_000
 /** The size of an encoded entry without its cid, path and media type: two numbers, field tags and lengths. */
 const ENTRY_FRAME_BYTES = 32
@@ -41,9 +41,9 @@ export interface OwnCatalogInit {
   nickname: string
   pages: OwnCatalogPages
   seal: HeadSigner
-  /** The lifetime of a head, in seconds. */
+  /** The lifetime of a catalog head, in seconds. */
   ttlS: number
-  /** `seq` of the last head that was ever published with this key, 0 for none. */
+  /** `seq` of the last catalog head that was ever published with this key, 0 for none. */
   lastSeq: number
   /** Whether the node is in a group, whose members may store its catalog as a member catalog. */
   isKept?: boolean | undefined
@@ -73,16 +73,19 @@ export class OwnCatalog {
   #pages: PageSet | undefined
   #isTruncated = false
   #pendingChanges = 0
-  /** The state of a withdrawal of entries: waiting for `buildPages`, or already in the pages and waiting for a head. */
+  /**
+   * Tracks entries that are no longer public. `isWaiting`: `buildPages` has yet to remove them from the catalog pages.
+   * `isSettled`: they are removed, but the new catalog head is not published yet.
+   */
   readonly #withdrawal = { isWaiting: false, isSettled: false }
-  /** The hashes of the pages that peers may pull, each with its expiry time in ms since the epoch. */
+  /** The hashes of the catalog pages that peers may pull, each with its expiry time in ms since the epoch. */
   readonly #servedPages = new Map<string, number>()
   #published: { signed: SignedHead; hashes: string[] } | undefined
-  /** Whether peers have the last head, so that the next announcement can carry a delta. */
+  /** Whether peers have the last catalog head, so that the next announcement can carry a delta. */
   #hasBase = false
   #dirty = false
   #seq: number
-  /** The tail of the queue that serialises page builds and publications. */
+  /** The tail of the queue that serialises catalog page builds and publications. */
   #last: Promise<unknown> = Promise.resolve()
 
   constructor(init: OwnCatalogInit) {
@@ -95,12 +98,12 @@ export class OwnCatalog {
     return this.#dirty || this.#pendingChanges > 0
   }
 
-  /** The last head that was published. */
+  /** The last catalog head that was published. */
   get currentHead(): SignedHead | undefined {
     return this.#published?.signed
   }
 
-  /** `seq` of the last head. */
+  /** `seq` of the last catalog head. */
   get seq(): number {
     return this.#seq
   }
@@ -115,7 +118,7 @@ export class OwnCatalog {
     return sumOf(this.#pages ?? [], 'folders')
   }
 
-  /** Whether there are more entries than a head can list. */
+  /** Whether there are more entries than a catalog head can list. */
   get isTruncated(): boolean {
     return this.#isTruncated
   }
@@ -125,26 +128,26 @@ export class OwnCatalog {
     return this.#pendingChanges
   }
 
-  /** Whether the last head lists entries that are no longer public. */
+  /** Whether the last catalog head lists entries that are no longer public. */
   get hasPendingWithdrawal(): boolean {
     return this.#withdrawal.isWaiting || this.#withdrawal.isSettled
   }
 
-  /** Whether there are entries or changes to announce, or a head from before the node's restart to supersede. */
+  /** Whether there are entries or changes to announce, or a catalog head from before the node's restart to supersede. */
   get needsHead(): boolean {
     return this.dirty || this.entryCount > 0 || (this.#published == null && this.#seq > 0)
   }
 
   /**
-   * Whether the pending changes are too large for a delta. Peers would pull pages instead, so it is better to wait until the
-   * changes end.
+   * Whether the unpublished catalog changes are too large to announce as a delta. Peers would have to pull whole catalog pages,
+   * so it is better to publish once the catalog stops changing.
    */
   get exceedsDeltaLimit(): boolean {
     const touched = Math.min(this.#pendingChanges, this.#pages?.length ?? 0)
     return this.#pendingChanges > MAX_DELTA_ENTRIES || touched > MAX_DELTA_PAGES
   }
 
-  /** @param isWithdrawal - if true, the pages that this change replaces cannot be pulled after the next head */
+  /** @param isWithdrawal - if true, the pages that this change replaces cannot be pulled after the next catalog head */
   onEntriesChanged(count: number, isWithdrawal = false): void {
     this.#pendingChanges += count
     this.#withdrawal.isWaiting ||= isWithdrawal
@@ -156,8 +159,8 @@ export class OwnCatalog {
   }
 
   /**
-   * Signs a head for the pages of the last `buildPages`, after building them if there are none or a withdrawal is waiting. `now`
-   * is in ms since the epoch.
+   * Signs a catalog head for the pages of the last `buildPages`, after building them if there are none or a withdrawal is
+   * waiting. `now` is in ms since the epoch.
    */
   publish(now: number, listing: ListingState = 'whole', hasTags = false): Promise<PublishedHead> {
     return this.#enqueue(async () => {
@@ -172,22 +175,22 @@ export class OwnCatalog {
   }
 
   /**
-   * Restarts `seq` from the clock, after the clock was so far ahead that peers reject this node's heads. Call it only when the
-   * clock is known to be correct, because peers that accepted the higher numbers will reject lower ones.
+   * Restarts `seq` from the clock, after the clock was so far ahead that peers reject this node's catalog heads. Call it only
+   * when the clock is known to be correct, because peers that accepted the higher numbers will reject lower ones.
    */
   resetSeq(): void {
     this.#seq = 0
     this.invalidate()
   }
 
-  /** Forces a new head without a delta, because peers may not have the last one. */
+  /** Forces a new catalog head to be announced without a delta, because peers may lack the head that a delta would build on. */
   invalidate(): void {
     this.#hasBase = false
     this.#dirty = true
   }
 
   /**
-   * Creates a head without entries. Does not wait for pages that are being built.
+   * Creates a catalog head without entries. Does not wait for pages that are being built.
    *
    * @param keepsSeq - the `seq` of the head whose pages the group members continue to store
    */
@@ -198,13 +201,13 @@ export class OwnCatalog {
     return published
   }
 
-  /** Head and page hashes as last published. */
+  /** Returns the last published catalog head and the hashes of its pages. */
   pageList(): PageList | undefined {
     if (this.#published == null) return undefined
     return { envelope: this.#published.signed.envelope, hashes: this.#published.hashes }
   }
 
-  /** Bytes of a page of the newest head, or of one that was the newest within SUPERSEDED_PAGE_TTL_MS. */
+  /** Bytes of a page of the newest catalog head, or of one that was the newest within SUPERSEDED_PAGE_TTL_MS. */
   pageBytes(hash: string): Uint8Array | undefined {
     return this.#servedPages.has(hash) ? this.#init.pages.page(hash) : undefined
   }
@@ -279,8 +282,8 @@ export class OwnCatalog {
   }
 
   /**
-   * Returns the delta from the last head's pages to `hashes`. Undefined if it is too large or a page was lost, so peers must pull
-   * instead.
+   * Returns the delta from the last catalog head's pages to `hashes`. Undefined if it is too large or a page was lost, so peers
+   * must pull instead.
    */
   #deltaTo(hashes: readonly string[]): Delta | undefined {
     const [before, after] = [new Set(this.#published?.hashes), new Set(hashes)]
@@ -295,7 +298,7 @@ export class OwnCatalog {
     return added.length + removed.length > MAX_DELTA_ENTRIES ? undefined : { added, removed }
   }
 
-  /** Returns the entries of these pages, keyed by cid and path. Undefined if a page was lost. */
+  /** Returns the entries of these catalog pages, keyed by cid and path. Undefined if a page was lost. */
   #entriesIn(hashes: ReadonlySet<string>): Map<string, Entry> | undefined {
     const entries = new Map<string, Entry>()
     for (const hash of hashes) {
@@ -316,7 +319,7 @@ function encodeWithDelta(head: Uint8Array, baseSeq: number, delta: Delta | undef
     return encodeAnnouncement({ head, baseSeq, added: [], removed: [], ...delta })
   } catch (error) {
     if (!(error instanceof WireError) || baseSeq === 0) throw error
-    // The delta is too large for a pubsub message, so only the head is announced, and peers pull the pages.
+    // The delta is too large for a pubsub message, so only the catalog head is announced, and peers pull the pages.
     return encodeAnnouncement({ head, baseSeq: 0, added: [], removed: [] })
   }
 }

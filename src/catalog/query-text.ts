@@ -19,7 +19,10 @@ export interface ParsedQuery {
   wireWords: string[]
   /** Alternative words that also satisfy one of `words`, e.g. `dont` for both the `don` and the `t` of `don't`. */
   alike: Map<string, string[]>
-  /** The tokens that ranking compares with names: those of the words, in order, or those of the tag filters if there are no words. */
+  /**
+   * The tokens that ranking compares with file and folder names, in order. They are taken from the query's words or, if it has
+   * none, from its tag filters.
+   */
   pieces: string[]
   /** A hint for an indexed store: only entries with at least one index term from each list are needed. See name-terms.ts. */
   marks?: string[][]

@@ -22,7 +22,7 @@ const IN_ORDER = 3
 /** The match class for a query that is spread over names with no other words, e.g. `cure love song` in `Cure/07 Love Song.mp3`. */
 const FULL_NAMES = 2
 const SCATTERED = 1
-/** Weights that order the hits within a class. */
+/** Weights that order the search results within one match class (the integer part of a relevance score). */
 const FILE_WEIGHT = 0.99
 const FOLDER_WEIGHT = 0.9
 const SAME_SPELLING = 0.5

@@ -19,20 +19,23 @@ import type { PageList } from './own-catalog.ts'
 import type { EntryStore } from './ports.ts'
 import { type PageListVerdict, type PageVerdict, RemotePageCache } from './remote-page-cache.ts'
 
-/** A provider that shares files, or is about to, according to its newest head. */
+/** A provider that shares files, or is about to, according to its newest catalog head. */
 export interface KnownProvider {
   peer: PeerKey
   nickname: string
   seq: number
-  /** The number of files, excluding folders if the head counts them separately. */
+  /** The number of files, excluding folders if the catalog head counts them separately. */
   files: number
   listing: ListingState
   /** Whether the provider runs a legacy release, which neither serves the library protocol nor signs search receipts. */
   isLegacy: boolean
   hops: number
-  /** The neighbour that first sent a head of this provider. */
+  /** The neighbour that first sent a catalog head of this provider. */
   via: PeerKey
-  /** Changes whenever the provider's entries are replaced in the cache. Undefined if its newest head is not completely cached. */
+  /**
+   * Changes whenever the provider's entries are replaced in the cache. Undefined if its newest catalog head is not completely
+   * cached.
+   */
   cacheStamp: number | undefined
   hasTags?: true | undefined
 }
@@ -44,20 +47,23 @@ export function markUncachedIfTagged(provider: KnownProvider): KnownProvider {
 
 export type HeadVerdict =
   /**
-   * A new head. `changed`: cached entries changed immediately. `complete`: nothing needs to be pulled. `isNew`: the provider was
-   * unknown.
+   * A new catalog head. `changed`: cached entries changed immediately. `complete`: nothing needs to be pulled. `isNew`: the
+   * provider was unknown.
    */
   | { kind: 'learned'; provider: PeerKey; changed: boolean; complete: boolean; isNew: boolean }
-  /** The head was already known. `changed`: its delta changed cached entries. `newSender`: one more peer can serve its pages. */
+  /**
+   * The catalog head was already known. `changed`: its delta changed cached entries. `newSender`: one more peer can serve its
+   * pages.
+   */
   | { kind: 'known'; provider: PeerKey; changed: boolean; complete: boolean; newSender: boolean }
   | { kind: 'refused'; reason: HeadRefusal }
 
-/** A pull to perform: the provider's page list if `pages` is undefined, otherwise those pages. */
+/** A pull to perform: the provider's catalog page list if `pages` is undefined, otherwise those pages. */
 export interface PendingPull {
   provider: PeerKey
   seq: number
   pages: string[] | undefined
-  /** The peers that advertised the pages, most recent first. */
+  /** The peers that advertised the catalog pages, most recent first. */
   senders: PeerKey[]
 }
 
@@ -66,11 +72,11 @@ export interface RemoteCatalogStats {
   /** The number of providers with at least one cached entry. */
   providers: number
   entries: number
-  /** The number of heads whose pages are not all cached. */
+  /** The number of catalog heads whose pages are not all cached. */
   incomplete: number
-  /** The number of heads that stay uncached, because they do not fit or no neighbour has their pages. */
+  /** The number of catalog heads that stay uncached, because they do not fit or no neighbour has their pages. */
   partial: number
-  /** Counts of rejected heads and pages, and of delta outcomes, by reason. */
+  /** Counts of rejected catalog heads and pages, and of delta outcomes, by reason. */
   counts: Record<string, number>
 }
 
@@ -80,19 +86,19 @@ export interface RemoteCatalogsInit {
   /** The current time, in ms since the epoch. */
   now: number
   limits?: Partial<CacheLimits & { maxHeads: number }>
-  /** Called with the entries of each newly stored page. Most of them may already be known from an earlier page. */
+  /** Called with the entries of each newly stored catalog page. Most of them may already be known from an earlier page. */
   onEntries?: ((provider: PeerKey, entries: readonly Entry[]) => void) | undefined
 }
 
 export class RemoteCatalogs {
-  /** This machine's clock skew, estimated from the heads that neighbours send. */
+  /** This machine's clock skew, estimated from the catalog heads that neighbours send. */
   readonly clocks = new ClockSkewEstimate()
   readonly #heads: KnownHeads
   readonly #pages: RemotePageCache
   readonly #store: EntryStore
   readonly #maxUncachedHeads: number
   readonly #counts = new Counters()
-  /** Which providers' heads are forwarded without pages, cached for one value of `KnownHeads.version`. */
+  /** Which providers' catalog heads are forwarded without pages, cached for one value of `KnownHeads.version`. */
   #pageless = { version: -1, heads: 0, chosen: new Set<PeerKey>(), leftOut: new Set<PeerKey>() }
 
   constructor({ self, store, now, limits = {}, onEntries }: RemoteCatalogsInit) {
@@ -109,7 +115,7 @@ export class RemoteCatalogs {
     })
   }
 
-  /** The newest head of a provider. */
+  /** The newest catalog head of a provider. */
   head(provider: PeerKey): SignedHead | undefined {
     return this.#heads.get(provider)?.signed
   }
@@ -145,7 +151,7 @@ export class RemoteCatalogs {
     return providers
   }
 
-  /** Handles a head that a peer pushed. `hops` is the hop count that the peer claims between itself and the provider. */
+  /** Handles a catalog head that a peer pushed. `hops` is the hop count that the peer claims between itself and the provider. */
   onHead(
     signed: SignedHead,
     hops: number,
@@ -157,7 +163,8 @@ export class RemoteCatalogs {
     // Only the provider itself is at 0 hops, so any other sender counts as at least one hop from it.
     const reportedDistance = from === signed.head.provider ? 1 : Math.max(hops, 1) + 1
     if (reportedDistance > MAX_HEAD_HOPS && !noPages) return this.#refuse('too-far')
-    // A head without pages may travel any number of hops; beyond the maximum, its known hop count or the maximum is recorded.
+    // A catalog head whose sender cannot serve its pages may travel beyond MAX_HEAD_HOPS. Its provider then keeps the hop count
+    // already recorded, or gets MAX_HEAD_HOPS.
     const distance =
       reportedDistance > MAX_HEAD_HOPS ? (this.hops(signed.head.provider) ?? MAX_HEAD_HOPS) : reportedDistance
     this.clocks.onHead(from, signed.head.seq, now, false)
@@ -176,7 +183,7 @@ export class RemoteCatalogs {
   /**
    * Handles an announcement from the pubsub topic. `from` is the neighbour that delivered it, not necessarily its author.
    *
-   * @param charge - the budget for applying its delta; if that runs out, the pages are pulled instead
+   * @param charge - the budget for applying its delta; if that runs out, the catalog pages are pulled instead
    */
   onAnnouncement(
     signed: SignedHead,
@@ -189,14 +196,15 @@ export class RemoteCatalogs {
     const isAuthor = from === provider
     const known = this.#heads.get(provider)
     const distance = isAuthor ? 1 : (known?.hops ?? MAX_HEAD_HOPS)
-    // A peer that forwards a delta has most likely applied it. Without a delta, only the author is sure to have the pages.
+    // A peer that forwards a delta has most likely applied it. Without a delta, only the author is sure to have the catalog
+    // pages.
     const hops = isAuthor ? 0 : MAX_HEAD_HOPS
     const hasAdvertised =
       known?.signed.head.seq === signed.head.seq &&
       known.senders.some(({ peer, hasPages }) => peer === from && hasPages)
     const sender = { peer: from, hops, hasPages: isAuthor || announcement.baseSeq > 0 || hasAdvertised }
-    // Only the author's own announcement shows its clock: the topic delivers heads within seconds, whereas a pushed head may be
-    // hours old.
+    // A catalog head's timestamp shows the sender's clock only if the sender has itself announced it. Pubsub delivers within
+    // seconds, whereas a head that a neighbour pushes may be hours old.
     this.clocks.onHead(from, signed.head.seq, now, isAuthor)
     const verdict = this.#receiveHead({ signed, distance, from, sender }, now)
     if (verdict.kind === 'refused' || verdict.complete || announcement.baseSeq === 0) return verdict
@@ -208,7 +216,7 @@ export class RemoteCatalogs {
     return { ...verdict, changed: true, complete: true }
   }
 
-  /** Handles the response to a page list request. `seq` is that of the head in the response. */
+  /** Handles the response to a page list request. `seq` is that of the catalog head in the response. */
   onPageList(provider: PeerKey, seq: number, hashes: readonly string[]): PageListVerdict {
     const verdict = this.#pages.onPageList(provider, seq, hashes)
     if (verdict.kind === 'reject' || verdict.kind === 'uncached')
@@ -239,7 +247,8 @@ export class RemoteCatalogs {
   }
 
   /**
-   * Returns the heads that changed after `version` (0 for all), for sending to a neighbour, and the version to pass next time.
+   * Returns the catalog heads that changed after `version` (0 for all), for sending to a neighbour, and the version to pass next
+   * time.
    *
    * Omits heads that the neighbour itself sent, and heads in the second half of their lifetime. A live provider renews long
    * before that, and a dead provider's head would otherwise survive by passing from one new node to the next. A legacy neighbour
@@ -277,7 +286,9 @@ export class RemoteCatalogs {
     return { heads, version: this.#heads.version }
   }
 
-  /** Removes a departed neighbour from the senders of every head, because it may restart and return without those heads. */
+  /**
+   * Removes a departed neighbour from the senders of every catalog head, because it may restart and return without those heads.
+   */
   onNeighbourLeft(neighbour: PeerKey): void {
     for (const [, known] of this.#heads)
       known.senders = known.senders.filter(({ peer }) => peer !== neighbour)
@@ -294,7 +305,7 @@ export class RemoteCatalogs {
     return this.#heads.version
   }
 
-  /** Newest head and all page hashes of a provider, when it is cached. */
+  /** Newest catalog head and all page hashes of a provider, when it is cached. */
   pageList(provider: PeerKey): PageList | undefined {
     const envelope = this.#heads.get(provider)?.signed.envelope
     const hashes = this.#pages.pageHashesOf(provider)
@@ -305,28 +316,28 @@ export class RemoteCatalogs {
     return this.#pages.pageBytes(provider, hash)
   }
 
-  /** Removes the providers whose head has expired. Returns those that had cached entries. */
+  /** Removes the providers whose catalog head has expired. Returns those that had cached entries. */
   expire(now: number): PeerKey[] {
     return this.#heads.expiredProviders(now).filter(provider => this.drop(provider, now) > 0)
   }
 
-  /** Adjusts head lifetimes after a clock change or system sleep. See `KnownHeads.onClockStep`. */
+  /** Adjusts catalog head lifetimes after a clock change or system sleep. See `KnownHeads.onClockStep`. */
   onClockStep(stepMs: number): void {
     this.#heads.onClockStep(stepMs)
   }
 
-  /** Whether any known head is recent by the local clock, which shows that the clock is not far ahead. */
+  /** Whether any known catalog head is recent by the local clock, which shows that the clock is not far ahead. */
   hasRecentHead(now: number): boolean {
     return this.#heads.hasRecentHead(now)
   }
 
-  /** Marks all pages for pulling again, after the store has lost its contents. */
+  /** Marks all catalog pages for pulling again, after the store has lost its contents. */
   reset(): void {
     this.#pages.reset()
   }
 
   /**
-   * Forgets a provider until it publishes a later head, and returns the number of removed entries.
+   * Forgets a provider until it publishes a later catalog head, and returns the number of removed entries.
    *
    * @param mayReturn - also accept the same head if it arrives again
    */
@@ -335,12 +346,12 @@ export class RemoteCatalogs {
     return this.#pages.drop(provider)
   }
 
-  /** Whether the pages of every known head are cached. */
+  /** Whether the pages of every known catalog head are cached. */
   isComplete(): boolean {
     return this.#pages.incompleteProviders.size === 0
   }
 
-  /** Whether all pages of a provider's newest head are cached. */
+  /** Whether all pages of a provider's newest catalog head are cached. */
   hasAllPagesOf(provider: PeerKey): boolean {
     return this.#pages.isComplete(provider)
   }
@@ -390,7 +401,7 @@ export class RemoteCatalogs {
   }
 
   /**
-   * Chooses the heads to forward without pages: the largest providers whose pages this node cannot serve. File counts are
+   * Chooses the catalog heads to forward without pages: the largest providers whose pages this node cannot serve. File counts are
    * unverified, so the choice is round-robin over the neighbours that introduced them.
    */
   #chooseHeadsWithoutPages(): ReadonlySet<PeerKey> {
@@ -400,8 +411,8 @@ export class RemoteCatalogs {
       .filter(([provider, known]) => !this.#canServe(provider, known))
       .sort(([, a], [, b]) => b.signed.head.files - a.signed.head.files)
     const ranked = Array.from(roundRobin(largestFirst, ([, { introducedBy }]) => introducedBy))
-      // Heads without files go last: receivers do not count them as providers, so they could not detect that an empty head has
-      // displaced a real provider.
+      // Heads without files go last: receivers do not count them as providers, so they could not detect that an empty catalog
+      // head has displaced a real provider.
       .sort(([, a], [, b]) => Number(isEmpty(a.signed.head)) - Number(isEmpty(b.signed.head)))
       .map(([provider]) => provider)
     const chosen = new Set(ranked.slice(0, this.#maxUncachedHeads))
@@ -417,7 +428,7 @@ export class RemoteCatalogs {
   }
 }
 
-/** Whether the head's provider shares nothing, and is not about to. */
+/** Whether the catalog head's provider shares nothing, and is not about to. */
 function isEmpty({ files, listing = 'whole' }: Head): boolean {
   return files === 0 && listing === 'whole'
 }

@@ -20,7 +20,7 @@ import type { EntryStore } from './ports.ts'
 
 export type DeltaVerdict = 'applied' | 'no-base' | 'too-wide' | 'misfit' | 'over-rate' | 'no-room'
 
-/** Verdict that none of the provider's pages are cached. */
+/** Verdict that none of the provider's catalog pages are cached. */
 interface Uncached {
   kind: 'uncached'
   reason: 'no-room' | 'malformed'
@@ -28,7 +28,7 @@ interface Uncached {
 
 export type PageListVerdict =
   | { kind: 'complete' }
-  /** `missing` holds the hashes of the pages to pull, in page order. */
+  /** `missing` holds the hashes of the catalog pages to pull, in page order. */
   | { kind: 'pull'; missing: string[] }
   | Uncached
   | { kind: 'reject'; reason: 'unknown-provider' | 'other-head' | 'wrong-root' }
@@ -38,24 +38,24 @@ export type PageVerdict =
   | Uncached
   | { kind: 'reject'; reason: 'unasked' }
 
-/** The cache state of one provider. Each hash list covers all pages of a head, in page order. */
+/** The cache state of one provider. Each hash list covers all pages of a catalog head, in page order. */
 interface ProviderCache {
   head: Head
-  /** The last completely cached set of pages. `stamp` is a serial number that identifies the set. */
+  /** The last completely cached set of catalog pages. `stamp` is a serial number that identifies the set. */
   base: { seq: number; root: Uint8Array; hashes: string[]; stamp: number } | undefined
-  /** The page hashes of `head`, while its pages are being pulled. */
+  /** The catalog page hashes of `head`, while its pages are being pulled. */
   list: string[] | undefined
   missing: Set<string>
-  /** The pages that are in the store. */
+  /** The catalog pages that are in the store. */
   pages: Map<string, CacheUsage>
-  /** The capacity reserved for earlier heads, which stays reserved while their pages may be in the store. */
+  /** The cache space reserved for earlier versions of the provider's catalog, whose pages may still be in the store. */
   earlier: CacheUsage
   /**
    * The provider's mean entry size, once a page has been seen. It is retained after the pages are removed, so that a catalog that
    * does not fit is not pulled again.
    */
   entryBytes: number
-  /** Whether the provider's pages contradict `head`. */
+  /** Whether the provider's catalog pages contradict `head`. */
   isMalformed: boolean
 }
 
@@ -65,7 +65,7 @@ export interface RemotePageCacheInit {
   /** Returns the number of hops to a provider. */
   distanceOf(provider: PeerKey): number
   onEntries?: ((provider: PeerKey, entries: readonly Entry[]) => void) | undefined
-  /** Called when a provider's pages are removed but its head remains. */
+  /** Called when a provider's pages are removed but its catalog head remains. */
   onUncached(provider: PeerKey): void
 }
 
@@ -83,7 +83,7 @@ export class RemotePageCache {
     this.#allocator = new CacheAllocator(init.limits, init.distanceOf)
   }
 
-  /** The providers whose newest head is not completely cached. */
+  /** The providers whose newest catalog head is not completely cached. */
   get incompleteProviders(): ReadonlySet<PeerKey> {
     return this.#incomplete
   }
@@ -103,8 +103,8 @@ export class RemotePageCache {
   }
 
   /**
-   * Handles a provider's newest head. `changed` is true if cached entries were removed, because the head has no entries, too
-   * many, or a wrong count.
+   * Handles a provider's newest catalog head. `changed` is true if cached entries were removed, because the head has no entries,
+   * too many, or a wrong count.
    */
   onHead(head: Head): { changed: boolean } {
     const content = this.#contents.get(head.provider) ?? this.#createProviderCache(head)
@@ -129,20 +129,20 @@ export class RemotePageCache {
   }
 
   /**
-   * Returns a serial number that changes whenever the provider's entries are replaced. Undefined if its newest head is not
-   * completely cached.
+   * Returns a serial number that changes whenever the provider's entries are replaced. Undefined if its newest catalog head is
+   * not completely cached.
    */
   cacheVersionOf(provider: PeerKey): number | undefined {
     return this.#incomplete.has(provider) ? undefined : this.#contents.get(provider)?.base?.stamp
   }
 
-  /** Returns the uncached pages of the newest head, in page order. Undefined until its page list has been received. */
+  /** Returns the uncached pages of the newest catalog head, in page order. Undefined until its page list has been received. */
   missingPagesOf(provider: PeerKey): string[] | undefined {
     const content = this.#contents.get(provider)
     return content?.list == null ? undefined : [...content.missing]
   }
 
-  /** Applies a delta to the last complete set of pages, if the result matches the newest head. */
+  /** Applies a delta to the last complete set of pages, if the result matches the newest catalog head. */
   onDelta(provider: PeerKey, delta: Delta, charge: ChargeWorkBudget): DeltaVerdict {
     const content = this.#contents.get(provider)
     if (content?.base == null || delta.baseSeq === 0 || content.base.seq !== delta.baseSeq) return 'no-base'
@@ -165,7 +165,7 @@ export class RemotePageCache {
     if (hashes.length !== content.head.pageCount || !equal(pagesRoot(hashes), content.head.pagesRoot)) {
       return { kind: 'reject', reason: 'wrong-root' }
     }
-    // A provider's pages are disjoint and non-empty, so their hashes must be distinct.
+    // A provider's catalog pages are disjoint and non-empty, so their hashes must be distinct.
     if (new Set(hashes).size < hashes.length) return this.#uncache(content, 'malformed')
     const refusal = this.#checkPages(content, hashes, new Map())
     if (refusal !== undefined) return refusal
@@ -180,13 +180,13 @@ export class RemotePageCache {
     return { kind: 'pull', missing }
   }
 
-  /** Handles a pulled page, in its provider's encoding. */
+  /** Handles a pulled catalog page, in its provider's encoding. */
   onPage(provider: PeerKey, bytes: Uint8Array): PageVerdict {
     const content = this.#contents.get(provider)
     const hash = pageHash(bytes)
     if (content?.list == null || !content.missing.has(hash)) return { kind: 'reject', reason: 'unasked' }
     const entries = tryDecodePage(bytes)
-    // The hash is in the signed page list, so the provider itself created the undecodable page.
+    // The hash is in the signed catalog page list, so the provider itself created the undecodable page.
     if (entries == null) return this.#uncache(content, 'malformed')
     const refusal = this.#checkPages(content, content.list, new Map([[hash, entries]]))
     if (refusal !== undefined) return refusal
@@ -197,12 +197,12 @@ export class RemotePageCache {
     return { kind: 'kept', entries: entries.length, complete }
   }
 
-  /** Returns all page hashes of the newest head, if it is completely cached. */
+  /** Returns all page hashes of the newest catalog head, if it is completely cached. */
   pageHashesOf(provider: PeerKey): string[] | undefined {
     return this.isComplete(provider) ? this.#contents.get(provider)?.base?.hashes : undefined
   }
 
-  /** Returns a cached page in its provider's encoding. */
+  /** Returns a cached catalog page in its provider's encoding. */
   pageBytes(provider: PeerKey, hash: string): Uint8Array | undefined {
     const entries = this.#contents.has(provider) ? this.#store.page(provider, hash) : undefined
     return entries == null ? undefined : encodePage(entries)
@@ -219,7 +219,7 @@ export class RemotePageCache {
     return entries
   }
 
-  /** Marks all pages as missing, after the store has lost its contents. */
+  /** Marks all catalog pages as missing, after the store has lost its contents. */
   reset(): void {
     for (const content of this.#contents.values()) {
       this.#clear(content)
@@ -243,8 +243,8 @@ export class RemotePageCache {
   }
 
   /**
-   * Checks the pages of `hashes` that are cached or in `fresh` against the head and the limits. Returns undefined if they are
-   * accepted.
+   * Checks the pages of `hashes` that are cached or in `fresh` against the catalog head and the limits. Returns undefined if they
+   * are accepted.
    */
   #checkPages(
     content: ProviderCache,
@@ -260,7 +260,7 @@ export class RemotePageCache {
       seen.entries += page.entries
       seen.bytes += page.bytes
     }
-    // Pages are never empty, so each unseen page has at least one entry.
+    // Pages are never empty, so each unseen catalog page has at least one entry.
     const unseen = hashes.length - seen.pages
     const { files, pageCount } = content.head
     if (hashes.length !== pageCount || (unseen > 0 ? seen.entries + unseen > files : seen.entries !== files))
@@ -269,7 +269,7 @@ export class RemotePageCache {
     return this.#reserveCapacity(content) ? undefined : this.#uncache(content, 'no-room')
   }
 
-  /** Reserves capacity for all entries of the head, evicting more distant providers if necessary. */
+  /** Reserves capacity for all entries of the catalog head, evicting more distant providers if necessary. */
   #reserveCapacity(content: ProviderCache): boolean {
     const evicted = this.#allocator.reserve(content.head.provider, sizeOf(content))
     for (const provider of evicted ?? [])
@@ -293,14 +293,14 @@ export class RemotePageCache {
     content.list = undefined
     content.missing.clear()
     content.earlier = NO_USAGE
-    // Cannot fail, because the new reservation is no larger than the previous one.
+    // Reserving cache space cannot fail here, because the complete catalog needs no more than was already reserved for it.
     if (hashes.length > 0) this.#reserveCapacity(content)
     this.#incomplete.delete(provider)
   }
 
   #storePage(content: ProviderCache, hash: string, entries: readonly Entry[]): void {
     const { provider } = content.head
-    // A delta can produce a page that has just been pulled.
+    // A delta can produce a catalog page that has just been pulled.
     if (content.pages.has(hash)) return
     this.#store.putPage(provider, hash, entries)
     this.#init.onEntries?.(provider, entries)

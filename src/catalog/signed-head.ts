@@ -8,7 +8,10 @@ import { decodeHead, encodeHead, type Head, type SignedHead } from '../wire/head
 import { MAX_HEADS } from './known-heads.ts'
 import type { HeadSigner } from './ports.ts'
 
-/** Heads cached per provider. Neighbours repeat a provider's latest head and, for a few seconds, the previous one. */
+/**
+ * Verified catalog heads cached per provider. Neighbours repeat a provider's latest head and, for a few seconds, the previous
+ * one.
+ */
 const LAST_HEADS = 2
 
 export type HeadVerification =
@@ -21,9 +24,9 @@ export async function signHead(seal: HeadSigner, head: Head): Promise<SignedHead
 
 export class HeadVerifier {
   readonly #seal: HeadSigner
-  /** Verified heads, by the hash of their envelope. */
+  /** Verified catalog heads, by the hash of their envelope. */
   readonly #verified = new Map<string, Head>()
-  /** The envelope hashes of each provider's latest heads. The most recently updated provider is last. */
+  /** The envelope hashes of each provider's latest catalog heads. The most recently updated provider is last. */
   readonly #hashesByProvider = new Map<PeerKey, readonly string[]>()
 
   constructor(seal: HeadSigner) {
@@ -35,7 +38,7 @@ export class HeadVerifier {
     return this.#verified.has(hash('sha256', envelope, 'hex'))
   }
 
-  /** Returns the head in the envelope if its provider signed it. Does not validate `seq` or `ttlS`. */
+  /** Returns the catalog head in the envelope if its provider signed it. Does not validate `seq` or `ttlS`. */
   async verify(envelope: Uint8Array): Promise<HeadVerification> {
     const id = hash('sha256', envelope, 'hex')
     const known = this.#verified.get(id)

@@ -29,9 +29,9 @@ const CANDIDATES = 100
  * found.
  */
 const SPELLING_ROUNDS = 3
-/** From this length, a word may have two mistakes. */
+/** A spelling suggestion may correct two typos in a query word of at least this length. */
 const LONG_WORD = 7
-/** The cost of dropping a word from the query, as a number of mistakes. */
+/** When spelling suggestions are ranked, omitting a query word counts as this many typos. */
 const DROPPED_WORD = 3
 
 type Store = Pick<EntryStore, 'search'>

@@ -23,7 +23,7 @@ export function wordFilterPredicate(query: ParsedQuery): (filter: WordFilter) =>
   return filter => choices.every(choice => choice.some(bits => hasAll(filter, bits)))
 }
 
-/** Returns lists of keys; a matching entry has at least one key from each list. */
+/** Returns lists of Bloom filter keys for a query. An entry that matches the query has at least one key from each list. */
 function choicesOf({ words, alike, cids, exts }: ParsedQuery): string[][] {
   const ofWords = words.flatMap(word => {
     const prefix = prefixOf(word)

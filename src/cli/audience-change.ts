@@ -47,7 +47,8 @@ export async function changeAudience(
   else await confirm(context, summary)
   if (flags.withSecrets === true) context.out.warn(t`--with-secrets has no effect on an existing share`)
 
-  // Disable options before the audience changes and enable them afterwards, so that neither audience sees more than intended.
+  // Share options such as `withPrivate` are disabled before the audience changes and enabled afterwards, so that neither the old
+  // nor the new audience sees more than intended.
   const { withPrivate, includeReceived, tags } = flags
   const apply = async (value: boolean): Promise<Share | undefined> => {
     const options = Object.entries({ withPrivate, includeReceived, tags }).filter(([, is]) => is === value)

@@ -7,7 +7,10 @@ import { appendFileSync, statSync } from 'node:fs'
 import { renameFileSync } from '../adapters/os/rename.ts'
 import type { OutputStream } from './process-context.ts'
 
-/** The size limit of each of the two files: weeks of output from a quiet node, or an hour at the most verbose level. */
+/**
+ * The size limit of the log file, and of its rotated predecessor: weeks of output from a quiet node, or an hour at the most
+ * verbose level.
+ */
 export const MAX_LOG_BYTES = 5 * 1024 * 1024
 
 /** Returns a writer that appends to `path` and rotates it to `<path>.1`. */

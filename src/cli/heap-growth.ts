@@ -13,7 +13,7 @@ const HUB_NEIGHBOURS = 32
 const HUB_GROWTH_PERCENT = 20
 /** The default heap growth limit. A lower one costs a download 10% more CPU time. */
 const GROWTH_PERCENT = 80
-/** While a share with at least this many files is scanned, the lower heap growth limit applies. */
+/** Heap growth is limited more tightly while a share with at least this many files is being scanned. */
 const LARGE_SHARE_FILES = 2_000
 
 /** Tunes the V8 heap flags until `signal` aborts. The flags are process-wide, so the library leaves them to its host program. */

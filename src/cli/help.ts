@@ -70,7 +70,8 @@ function subcommand(parent: Command, name: string): Command {
   if (parent.commands.length === 0) return parent
   const found = parent.commands.find(each => [each.name(), ...each.aliases()].includes(name))
   if (found !== undefined) return found
-  // Commander suggests a spelling only while it parses, and parsing `parent` would run its default command.
+  // Parses the unknown name with a dummy command, because commander suggests a spelling only while parsing, and parsing with
+  // `parent` would run its default subcommand.
   const names = new Command().configureOutput({ outputError: text => parent.error(text.trim()) })
   for (const each of parent.createHelp().visibleCommands(parent)) names.command(each.name())
   names.helpCommand(false).helpOption(false).parse(['--', name], { from: 'user' })

@@ -43,7 +43,8 @@ export async function confirmHomeShare(
 }
 
 /**
- * Shows the same prompt for commands that select their files by other rules than `share`.
+ * Prompts for confirmation before the `send` or `put` command, which select files differently from `share`, transfers the home
+ * folder.
  *
  * @returns whether a path contains the home folder and the user has agreed
  * @throws the same errors as `confirmHomeShare`

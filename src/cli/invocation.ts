@@ -13,7 +13,10 @@ import type { ProcessContext } from './process-context.ts'
 export const PROGRAM_PATH = fileURLToPath(new URL('../../bin/p2pnode', import.meta.url))
 
 const COMMAND = new RegExp(`p2pnode(?= (?:${COMMAND_NAME_PATTERN}|--help))`, 'g')
-/** Matches the text before a suggested command on its line: an introduction, or another command and a conjunction. */
+/**
+ * Matches the text before a suggested command on its line: a lead-in such as `run ` or `: `, or another command followed by a
+ * conjunction.
+ */
 const INTRODUCTION = /(?:: |[`(]|^ +|\b(?:run|ejecuta) |(?:: |[`(]|run )p2pnode .*(?:[,;]| or| and| then) )$/
 /** Matches words earlier in the clause which show that a command is meant for another user or machine. */
 const FOR_OTHER_USER =
@@ -38,7 +41,7 @@ export function programInvocation(shell: ShellContext, program = PROGRAM_PATH): 
   const inPath = shellPathFolders(env)
     .map(folder => join(folder, isWindows ? 'p2pnode.cmd' : 'p2pnode'))
     .find(existsSync)
-  // When running from an archive, the `p2pnode` in PATH may be an older installation.
+  // When this program runs from a portable release archive, the `p2pnode` in PATH may be an older installation.
   if (inPath !== undefined && (script === undefined || realpathSync(inPath) === script)) return 'p2pnode'
   const project = /^(.*)[\\/]node_modules[\\/]/.exec(program)?.[1]
   if (project !== undefined) {

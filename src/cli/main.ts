@@ -42,7 +42,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     if (proc.outlivesOutput) return
     // EPIPE means that the reader has exited, as in `p2pnode search … | head -1`.
     outputLost.resolve((error as NodeJS.ErrnoException).code === 'EPIPE' ? EXIT_CODES.done : EXIT_CODES.disk)
-    // The command ends as after Ctrl-C, but without a message.
+    // Once stdout has failed, the running command is interrupted as by Ctrl-C, but prints no message.
     proc.stderr = { write: text => debuglog('p2pnode')('after the output closed: %s', text) }
     interrupt.abort()
   })

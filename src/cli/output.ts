@@ -39,7 +39,7 @@ export class Output {
   /** Prints a result as one line of JSON, or else as `text()`, which must return sanitised text with its line endings. */
   result(value: unknown, text: () => string): void {
     const { stdout } = this.#proc
-    // A script that reads a pipe gets the same text on every machine.
+    // Suggested commands are adapted to the user's shell only on a terminal, so that scripts read the same text on every machine.
     stdout.write(
       this.json ? jsonLine(value) : stdout.isTTY ? this.rewriteCommandHints(text(), namesIn(value)) : text()
     )

@@ -75,8 +75,8 @@ export function addCommandNodeOptions(command: Command): Command {
 }
 
 /**
- * Runs `work` on the data folder's node. If that node stops with another command, this command takes over the data folder and
- * runs `work` again, so `work` must be resumable.
+ * Runs `work` on the data folder's node. If that node belongs to another CLI command and stops when that command ends, this
+ * command takes over the data folder and runs `work` again, so `work` must be resumable.
  *
  * @param saves - where `work` saves files; the downloads folder if `output` is undefined
  * @throws CliError for an invalid flag, on interruption (`interrupted`), or if no node can be started
@@ -115,7 +115,8 @@ export async function nodeForSend(context: Context, flags: CommandNodeFlags): Pr
     return await start(context, { ...options, ...setup.overrides, data: folder.path }, folder)
   }
   const node = await nodeOfDataFolder(context, flags)
-  // In a group, the other command's node is used, because a second node's throwaway identity would have no membership ticket.
+  // A node that another CLI command started stops with that command, so `send` starts a second node. It cannot do so in a group,
+  // because the second node's throwaway identity would have no membership ticket.
   if (node.owner === 'other-command' && !(await isInGroup(context, node.client)))
     return await startSecondNode(context, flags, node.client)
   if (node.owner !== 'this-command') await applyFlags(context, flags, node.client)
@@ -175,7 +176,10 @@ async function outsideSetup(
   }
 }
 
-/** Refuses an output path inside a share, because the user's node learns that the files are private only once they are complete. */
+/**
+ * Refuses to save a download from outside the group into a share, because the user's main node learns that the downloaded files
+ * are private only once they are complete.
+ */
 async function refuseShared(main: ApiClient, output: string): Promise<void> {
   const share = await enclosingShare(main, output)
   if (share === undefined) return

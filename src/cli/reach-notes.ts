@@ -37,7 +37,7 @@ export async function warnIfLanOnly(
 export async function bootstrapWarning(node: ApiClient): Promise<string | undefined> {
   const { unreachedBootstrap, advice } = (await node.request('GET /status')).reach
   if (unreachedBootstrap === undefined) return undefined
-  // The node's advice names what blocks a WebSocket, such as a proxy that requires a password.
+  // For an unreachable WebSocket address, the status's `advice` names the cause, such as a proxy that requires a password.
   if (advice && unreachedBootstrap.some(address => /\/wss?(\/|$)/.test(address)))
     return escapeForTerminal(advice)
   return t`cannot reach the bootstrap address ${escapeForTerminal(unreachedBootstrap.join(', '))} yet, so a receiver on another network may not find you; check that the address is correct, the node is running, and its firewall allows connections`

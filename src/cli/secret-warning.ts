@@ -11,7 +11,9 @@ import { shellQuote } from './invocation.ts'
 import { t } from './language/language.ts'
 import { escapeForTerminal } from './render/safe-text.ts'
 
-/** Returns the kind of secret that a path appears to be. Undefined if it is none, or is unreadable, which the node reports. */
+/**
+ * Returns the kind of secret that a path appears to hold, if any. Undefined for an unreadable path; the node reports that error.
+ */
 export async function detectSecretKind(path: string): Promise<string | undefined> {
   const stats = await stat(path).catch(() => undefined)
   if (stats === undefined) return undefined

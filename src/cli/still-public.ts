@@ -55,7 +55,7 @@ export function warnIfWithdrawalPending({ out }: Context, { isStillListed }: Sha
     )
 }
 
-/** Warns after Ctrl-C about the shares that contain these paths. Opens a new client, because the command's client is aborted. */
+/** Warns after Ctrl-C that `paths` are still shared. Opens a new API client, because Ctrl-C has aborted the original one. */
 export async function warnStillShared({ out, dataFolder }: Context, paths: readonly string[]): Promise<void> {
   try {
     const node = await openClient(dataFolder, AbortSignal.timeout(LAST_REQUEST_MS))

@@ -98,7 +98,9 @@ async function reportedFlags(node: ApiClient): Promise<string[]> {
   })
 }
 
-/** Reconstructs flags from the status, which has the only settings that version 0.1.0 reports. */
+/**
+ * Reconstructs a running node's `start` flags from its status response, because p2pnode 0.1.0 reports its settings nowhere else.
+ */
 function flagsInStatus({ nickname, downloads, rates }: Status): string[] {
   return Object.entries({
     name: nickname,
@@ -112,7 +114,7 @@ function flagsInStatus({ nickname, downloads, rates }: Status): string[] {
 async function launchDetails(context: Context): Promise<{ args: string[] | undefined; isService: boolean }> {
   const service = new LoginService(context)
   const entry = await service.entryForDataFolder()
-  // On Windows the service is an ordinary background node.
+  // On Windows, a node that starts at login is an ordinary background process, which no service manager controls.
   const isService =
     entry !== undefined && context.proc.platform !== 'win32' && (await service.manager.state()).running
   return { args: isService ? entry.args : (await readApiFile(context.dataFolder))?.args, isService }

@@ -25,8 +25,8 @@ import { CliError, type ErrorReport } from './errors.ts'
 import { type ApiDescription, downgradeCall, type HttpCall, routeOf } from './older-node.ts'
 
 /**
- * Not imported, because an `import` would evaluate all of the module's exports and so load `fetch`, which takes longer than the
- * rest of a command.
+ * `node:http` is not imported, because an `import` would evaluate all of the module's exports and so load `fetch`, which takes
+ * longer than the rest of a command.
  */
 const { request } = process.getBuiltinModule('node:http')
 
@@ -243,7 +243,7 @@ function errorOf(text: string, status: number | undefined): CliError {
     const body = JSON.parse(text) as ErrorReport
     if (body.type === 'error') return remoteError(body)
   } catch {
-    // The body is not JSON, so another program has taken the port.
+    // The response body is not JSON, so another program is listening on the node's API port.
   }
   return new CliError(
     'not-running',

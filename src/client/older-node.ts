@@ -24,7 +24,10 @@ export interface ApiDescription {
   paths: Record<string, Record<string, Route>>
 }
 
-/** Fields that a command adds automatically and can work without. Any other unsupported field fails the command. */
+/**
+ * Request fields that the CLI adds automatically, and omits if an older node does not support them. Any other unsupported field
+ * is an error.
+ */
 const DISPENSABLE: Partial<Record<OperationName, readonly string[]>> = {
   'GET /search': ['folders', 'group', 'rows'],
   'GET /browse/:peer': ['collapseAbove'],

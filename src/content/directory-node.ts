@@ -83,7 +83,7 @@ export function isDirectoryNode(bytes: Uint8Array): boolean {
     const { type } = readUnixfs(decodeDagPb(bytes).Data)
     return type === TYPE_DIRECTORY || type === TYPE_HAMT_SHARD
   } catch {
-    // Not a valid node. The reason is reported when the caller decodes it as another type.
+    // The bytes are not a valid DAG node. The caller gets the reason when it decodes them as another type of node.
     return false
   }
 }

@@ -38,7 +38,10 @@ export type ShardRule = (fileBytes: number, folderBytes: number) => boolean
 export const isSharded: ShardRule = (fileBytes, folderBytes) =>
   EMPTY_NODE_BYTES + fileBytes + folderBytes > SHARD_ABOVE_BYTES
 
-/** The rule of version 0.1.0, which counted subfolder links only once the node exceeded the size that peers accept. */
+/**
+ * The folder sharding rule of p2pnode 0.1.0, which counted subfolder links only once the folder's DAG node exceeded the size that
+ * peers accept.
+ */
 export const isShardedLegacy: ShardRule = (fileBytes, folderBytes) =>
   isSharded(fileBytes, 0) || EMPTY_NODE_BYTES + fileBytes + folderBytes > MAX_DIRECTORY_NODE_BYTES
 

@@ -4,8 +4,8 @@
 import type { Reason } from '../base/reasons.ts'
 
 /**
- * The reason an inner node was rejected. `wrong-hash`, `too-long` and `unexpected` are the sender's fault. With any other flaw
- * the node matches its cid, so no other peer can send a valid one.
+ * The reason an inner DAG node was rejected. `wrong-hash`, `too-long` and `unexpected` are the sender's fault. With any other
+ * flaw the node matches its cid, so no other peer can send a valid one.
  */
 export type InvalidNodeReason =
   | 'wrong-hash'

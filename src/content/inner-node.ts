@@ -31,10 +31,13 @@ export interface NodeLink {
   dagSize: number
 }
 
-/** The final bytes of an unsharded folder node: a `Data` field with only type 1. The sizes that end a file node cannot match them. */
+/**
+ * The final bytes of an unsharded folder node: a `Data` field with only type 1. A file's DAG node ends with sizes, which never
+ * encode to these bytes.
+ */
 const FOLDER_END = [0x0a, 0x02, 0x08, 0x01]
 
-/** Thrown for an inner node that does not conform to this profile. */
+/** Thrown for an inner node that does not conform to IPFS profile unixfs-v1-2025. */
 export class InvalidDagNodeError extends Error {
   override readonly name = 'InvalidDagNodeError'
   readonly flaw: InvalidNodeReason
@@ -55,7 +58,7 @@ export function encodeInnerNode(links: readonly NodeLink[]): Uint8Array {
 /**
  * Decodes a node whose hash has already been verified.
  *
- * @throws InvalidDagNodeError if it is a folder or otherwise not a file node of this profile
+ * @throws InvalidDagNodeError if it is a folder or otherwise not a file node of IPFS profile unixfs-v1-2025
  */
 export function decodeInnerNode(bytes: Uint8Array): NodeLink[] {
   // Detects a folder before decoding its links, of which there may be thousands.

@@ -115,7 +115,8 @@ export class ManifestVerifier {
     const expected = this.#below
     if (this.#level === 1) {
       const manifest = buildManifest(expected.bytes(), this.#size as number)
-      // Only Tsize values or a non-canonical encoding can still be wrong; the locally rebuilt root then has a different cid.
+      // Rebuilds the file's DAG from its leaf hashes. If the received DAG nodes have wrong Tsize values or a non-canonical
+      // encoding, which the earlier checks miss, the rebuilt root has a different cid.
       if (manifest.root !== this.#root) fail('not-this-profile', `its leaves hash to ${manifest.root}`)
       this.#manifest = manifest
     }

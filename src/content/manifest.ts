@@ -157,7 +157,8 @@ function nodeDagSizes(
 const NO_DIGEST = new Uint8Array(HASH_BYTES)
 
 function hasBlockLength(manifest: Manifest, index: number, length: number): boolean {
-  // The size of a single-leaf file is unverified until the leaf arrives, so only the hash decides.
+  // The claimed size of a single-block file is unverified, so any length up to BLOCK_BYTES passes here. The block's hash is
+  // checked separately.
   if (manifest.blocks === 1) return index === 0 && length <= BLOCK_BYTES
   return length === blockLength(manifest, index)
 }

@@ -115,8 +115,8 @@ function insert(shard: Shard, name: string, level: number, above?: Uint8Array): 
 }
 
 /**
- * Returns the hash that contains a name's slot for `level`. Once a hash's bytes are exhausted, the next hash is of the name
- * followed by the round number.
+ * Returns the hash that selects a name's slot at HAMT depth `level`. Each level uses one byte; when the bytes run out, the name
+ * is hashed again with a counter appended.
  *
  * @param above - the hash for the level above, if known
  */

@@ -1,5 +1,5 @@
 /**
- * Lists the sends in progress, without their codes.
+ * Lists the running transfers of the `send` command, without their secret transfer codes.
  */
 import type { OpenSend, SendEvent } from './api/api.ts'
 
@@ -15,7 +15,7 @@ export class ActiveSends {
     return [...this.#open.values()]
   }
 
-  /** Forwards the events of a send, and lists the send until the events end or `signal` aborts. */
+  /** Forwards the events of an outgoing transfer, and lists the transfer as active until the events end or `signal` aborts. */
   async *track(
     events: AsyncIterable<SendEvent>,
     name: string,

@@ -78,7 +78,7 @@ class MaintenanceThread {
     const worker = startWorker(workerScript('maintenance-worker', import.meta))
     worker.unref()
     worker.on('message', message => this.#onMessage(message))
-    // Without the thread the databases merely grow, and the next request starts a new one.
+    // Without the maintenance thread the databases merely grow. The next request for maintenance starts a new thread.
     worker.on('error', () => {
       if (this.#worker === worker) this.#worker = undefined
     })

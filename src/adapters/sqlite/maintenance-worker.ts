@@ -17,11 +17,13 @@ export type MaintenanceEvent =
   | { kind: 'closed'; path: string }
   | { kind: 'idle' }
 
-/** Delay between two slices, in ms, so that the database's owning thread can get the write lock. */
+/**
+ * Delay between two short steps of database maintenance, in ms, so that the thread that uses the database can get the write lock.
+ */
 const SLICE_DELAY_MS = 3
 /** Delay before retrying after a disk error, in ms. */
 const RETRY_MS = 5_000
-/** The number of slices between checkpoints while work remains. */
+/** While a database still needs maintenance, its write-ahead log is checkpointed after this many maintenance steps. */
 const SLICES_PER_CHECKPOINT = 100
 
 interface OpenDatabase {
@@ -106,7 +108,7 @@ async function work(): Promise<void> {
   send({ kind: 'idle' })
 }
 
-/** Runs one slice of maintenance. Returns false when no work is left. */
+/** Runs one short step of a database's maintenance. Returns false when no work is left. */
 function runSlice(database: OpenDatabase): boolean {
   const more = database.maintenance.purgeDroppedPages() || database.maintenance.mergeFtsIndex()
   if (!more || ++database.slices % SLICES_PER_CHECKPOINT === 0) database.maintenance.checkpoint()

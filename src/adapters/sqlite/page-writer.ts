@@ -103,7 +103,7 @@ export class PageWriter {
 
   drop(page: PageRecord): void {
     this.#pages.remove(page)
-    // When all its entries moved to other pages, there is nothing to delete but the page.
+    // If all entries of the catalog page have moved to other pages, only the page's own row needs deleting.
     if (page.live <= 0) this.#sql.deletePage.run(page.id)
     else {
       this.#sql.dropPage.run(page.live, page.id)

@@ -98,7 +98,8 @@ export class PrivacyLedgerDatabase {
   open(): void {
     const { path } = this
     this.#wrapErrors('read', () => {
-      // Finishes the replacement if the node was killed while the complete in-memory copy was replacing the file.
+      // After a disk error, the ledger is rewritten from memory to a `-draft` file. Renames that file if a crash prevented the
+      // rename.
       if (!existsSync(path) && existsSync(`${path}-draft`)) {
         deleteDatabase(path)
         renameFileSync(`${path}-draft`, path)
@@ -139,7 +140,7 @@ export class PrivacyLedgerDatabase {
   }
 
   /**
-   * @param isRecord - false to leave the revision unchanged
+   * @param isRecord - false to leave the privacy ledger's revision unchanged
    * @returns whether a row has changed
    * @throws NodeError `disk`
    */

@@ -104,7 +104,7 @@ export class SqlitePrivacyLedgerStore implements PrivacyLedgerStore {
       database.updateState({ hasPaths: hasPaths || this.hasPaths })
       this.#imported = json
     }
-    // If the disk is full, the next start repeats these steps.
+    // If the disk is full, the changes made while opening the privacy ledger are made again at the next start.
     await this.flush().catch(error => debug('cannot store the private ledger: %s', error))
   }
 
@@ -115,7 +115,7 @@ export class SqlitePrivacyLedgerStore implements PrivacyLedgerStore {
       this.#database.commit()
       if (isDirty) await this.#onDurable()
     })
-    // The caller receives the error through `#next`.
+    // A failed flush must not fail the following one. Its caller receives the error through `#next`.
     this.#last = Promise.allSettled([this.#next])
     return this.#next
   }

@@ -21,7 +21,7 @@ const SCHEMA = `
   ) strict;
 `
 
-/** Created on first use: most nodes never need it, and it makes publishing several times slower. */
+/** The index on cids is created on first use: most nodes never need it, and it makes publishing several times slower. */
 const CID_INDEX = 'create index if not exists published_by_cid on published (share, cid)'
 
 export interface PublishedPathStoreOptions {
@@ -85,7 +85,7 @@ export class SqlitePublishedPathStore implements PublishedPathStore {
         using _writing = this.#database.guardWrite()
         this.#database.sql(CID_INDEX).run()
       } catch (error) {
-        // The query also works without the index.
+        // The lookup by cid also works if its index cannot be created.
         if (!isTransientDiskError(error)) throw error
         this.#onError?.(error)
       }

@@ -44,7 +44,7 @@ export interface DataFolder {
   peers: Pick<PeerStore, 'problem' | 'clear'>
   /** Set if the peer store was damaged. It has been moved to `path`, and `datastore` was recreated empty. */
   damage?: { path: string; error: unknown }
-  /** Returns an error once the folder has disappeared. Nothing is written to the folder after that. */
+  /** Returns an error once the data folder has disappeared. Nothing is written to the folder after that. */
   folderLostError(): NodeError | undefined
   close(): Promise<void>
 }
@@ -228,7 +228,7 @@ async function pidOf(path: string): Promise<number | undefined> {
     const { pid } = JSON.parse(await readFile(dataPath(path, 'api.json'), 'utf8')) as { pid?: unknown }
     return typeof pid === 'number' ? pid : undefined
   } catch {
-    // The other node has no API or is still starting, so the message omits its pid.
+    // The node that has locked the data folder has no API or is still starting, so its pid is unknown.
     return undefined
   }
 }

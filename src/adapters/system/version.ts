@@ -9,7 +9,7 @@ export function packageFolder(): string {
   return dirname(nodeModule.findPackageJSON(import.meta.url) as string)
 }
 
-/** @param root - the folder of another installation */
+/** @param root - the folder of the p2pnode installation to inspect; by default, the running one */
 export function packageVersion(root: string = packageFolder()): string {
   return (JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string }).version
 }

@@ -33,7 +33,10 @@ import { takeSocket } from './plain-socket.ts'
 const NO_MUXER = 'libp2p'
 
 export interface DirectTlsOptions {
-  /** Called for each socket that is detached from its connection, which then receives no more of its data. */
+  /**
+   * Called for each TCP socket that TLS takes over from a libp2p connection. That connection receives no more of the socket's
+   * data.
+   */
   onSocketDetached?: (socket: Socket) => void
   /** Creates the certificate that this node presents. By default it is generated from the host's key. */
   certificate?: (key: PrivateKey) => Promise<{ cert?: string; key?: string }>

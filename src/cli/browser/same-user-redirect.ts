@@ -11,7 +11,7 @@ import { endianness } from 'node:os'
 
 export const SOCKET_TABLE = '/proc/net/tcp'
 const LOOPBACK_HEX = endianness() === 'LE' ? '0100007F' : '7F000001'
-/** Sockets in other states may be listed with uid 0. */
+/** The code of an established connection in /proc/net/tcp. Sockets in other states may be listed there with uid 0. */
 const ESTABLISHED = '01'
 
 export interface SameUserRedirect extends Disposable {

@@ -29,7 +29,7 @@ export async function cat(
       await write(proc.stdout, bytes)
     return EXIT_CODES.done
   }
-  // After a broken pipe, the node still has to delete its buffer.
+  // The process must survive a broken stdout pipe, because the node still has to delete the data that it buffered for `cat`.
   proc.outlivesOutput = true
   const noteSilence = (): NodeJS.Timeout =>
     setTimeout(() => out.note(t`waiting for the sender`), SENDER_IDLE_NOTICE_MS)
@@ -63,7 +63,7 @@ async function* bytesOf(
   const isSecret = query.confirm === false
   let named = target
   const onTag = (etag = ''): void => {
-    // Resumes by cid, because a search result number or name may refer to another file by the second request.
+    // An interrupted stream is resumed by cid, because a search result number or name may refer to another file by then.
     if (!isSecret && !/^(p2pe?|download):/i.test(target)) named = /^"(\w+)"$/.exec(etag)?.[1] ?? named
   }
   for (let at = start, before = -1; ; ) {
@@ -74,7 +74,8 @@ async function* bytesOf(
       }
       return
     } catch (error) {
-      // A second request either resumes the transfer or returns the actual error.
+      // If the node's response breaks off, the rest of the file is requested again. That either succeeds or reveals the actual
+      // error.
       if (!(error instanceof CliError) || error.code !== 'cut' || at === before) throw error
       before = at
     }

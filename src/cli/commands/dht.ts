@@ -11,7 +11,7 @@ import { peerName } from '../../typed/peer-name.ts'
 import type { ActionRunner, Context } from '../context.ts'
 import { table } from '../render/table.ts'
 
-/** The number of digits shown of each id. */
+/** The number of digits shown of each DHT id. */
 const ID_DIGITS = 16
 
 export function addDhtCommands(program: Command, run: ActionRunner): void {

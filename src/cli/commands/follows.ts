@@ -146,7 +146,7 @@ function followText(follow: Follow): string {
     .join('')
 }
 
-/** Returns the detail lines of a follow, beginning with its state. The lines are not sanitised for printing. */
+/** Returns the lines that describe a followed folder, beginning with its state. The lines are not sanitised for printing. */
 export function followDetails(follow: Follow): string[] {
   const { author, obstacle, conflicts, skipped, renamed } = follow
   const { edited = [], waiting = [], unavailable = [], extra = [], kept = [] } = follow

@@ -102,7 +102,7 @@ async function linkToNamed(node: ApiClient, name: string, error: unknown): Promi
   const { entries } = await node.request('GET /entries')
   const named = entries.filter(entry => entry.name === name || entry.path === name)
   const [cid, another] = new Set(named.map(entry => entry.cid))
-  // The name may still be a search result number or PEER/PATH.
+  // No shared file has this name, but the argument may still be a search result number or PEER/PATH.
   if (cid === undefined)
     return await linkTo(node, name).catch(cause => {
       throw cause instanceof CliError && cause.code === 'bad-input' ? error : cause

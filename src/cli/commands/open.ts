@@ -56,7 +56,7 @@ async function open(context: Context, flags: OpenFlags): Promise<number> {
   if (!flags.print && !out.json && (await runningNode(context)) === undefined) await startNode(context, flags)
   else await (flags.desktop ? offerUpgrade(context) : warnOfOlderNode(context))
   const node = await client()
-  // An older node that is still running after an update returns only the code, without a URL.
+  // An older node that is still running after an update returns only the login code, without a URL.
   const given = await node.request('POST /login/codes')
   const url = `${given.url ?? node.url}/#${given.code}`
   const opens = flags.print !== true
@@ -84,8 +84,8 @@ async function startNode(context: Context, flags: OpenFlags): Promise<void> {
   const options = daemonOptions({}, dataFolder, proc)
   const args = entry?.args ?? startArguments(options)
   const variables = startEnvVariables(options)
-  // The launchd agent's file does not include `variables`, so the agent is used only if there are none. If the agent fails, the
-  // ordinary start below reports why.
+  // Starts the node through launchd only if it needs no environment variables, which the launchd agent's file omits. If launchd
+  // fails, `spawnNode` below tries again and reports any error.
   if (flags.desktop && proc.platform === 'darwin' && Object.keys(variables).length === 0)
     await startSessionAgent(context, args, () => runningNode(context)).catch((error: Error) =>
       out.warn(`launchd did not start the node: ${escapeForTerminal(error.message)}`)

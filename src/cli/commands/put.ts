@@ -24,7 +24,7 @@ import { detectSecretKind } from '../secret-warning.ts'
 import { warnStillShared } from '../still-public.ts'
 import { printLanNotices } from './lan.ts'
 
-/** The fallback for a node that reports no reason for missing replicas. */
+/** The explanation printed when `put` stores too few replicas and the node reports no reason. */
 const NO_SPACE = 'no other connected node has space (nodes offer space with: p2pnode start --pledge SIZE)'
 
 export function addPutCommand(program: Command, run: ActionRunner): void {

@@ -147,7 +147,8 @@ async function explainEnd(context: Context, request: SearchQuery, done: SearchDo
   const { text = '', after, ttl, strategy = 'auto' } = request
   const { hits, gaps = [], elapsedMs } = done
   const isEmpty = hits === 0 && after === undefined
-  // No prefix search if the query was withheld from peers, because it would send them prefixes of that text.
+  // A search without results is retried with its words as prefixes, unless the node withheld the query from peers: the retry
+  // would reveal the query to them.
   const prefixes =
     isEmpty && !gaps.some(({ reason }) => reason === 'withheld') ? asPrefixQuery(text) : undefined
   const similar = prefixes === undefined ? undefined : await showSimilar(context, request, prefixes)
@@ -246,7 +247,7 @@ async function* printHits(
       if (event.type === 'done') print(event)
       else if (event.type === 'hit' || hits.has(event.row)) hits.set(event.row, event)
       if (all && hits.size >= MAX_LISTED_ROWS) {
-        // The node builds no result rows for this many hits.
+        // From MAX_LISTED_ROWS hits on, the node does not group hits into result rows, so they are printed ungrouped.
         rows = undefined
         print()
       }

@@ -203,7 +203,7 @@ export async function printUrlWithQrCode({ out, proc }: Context, url: string): P
   out.note(t`the transfer is not encrypted: anyone on this network can intercept it`)
 }
 
-/** Describes the progress of the current receiver, or else what the send is waiting for. */
+/** Describes the progress of the current receiver, or else what the `send` command is waiting for. */
 function describeProgress(
   { name, size, state, hashing, isPaused, receivers, offer }: SendProgress,
   { keep, web }: SendFlags
@@ -248,7 +248,7 @@ function receiverName(receiver: SendProgress['receivers'][number]): string {
 /** The minimum number of concurrent receivers at which a note suggests `share` instead of `send`. */
 const MANY_RECEIVERS = 3
 
-/** Prints notes about a send's progress, each only once. */
+/** Prints notes about the progress of the `send` command, each only once. */
 class SendNotes {
   readonly #note: (text: string) => void
   readonly #printed = new Set<string>()

@@ -297,7 +297,10 @@ async function move(
   return EXIT_CODES.done
 }
 
-/** Warns if a new share looks like a moved one, because followers stay bound to the old share. */
+/**
+ * Warns if a new share has the same name as a share whose path is missing. The user may have moved it, and peers that follow the
+ * old share do not switch to the new one.
+ */
 async function warnOfMoved({ out }: Context, node: ApiClient, added: readonly Share[]): Promise<void> {
   const { shares = [] } = (await undefinedIfUnavailable(node.request('GET /shares'))) ?? {}
   for (const { id, path, state } of shares)
@@ -319,7 +322,7 @@ async function waitUntilHashed({ signal }: Context, node: ApiClient, share: Shar
   }
 }
 
-/** Prints what sharing would do, one line per file as it is found. */
+/** Implements `share --dry-run`: prints what would be shared or excluded, one line per file as it is found. */
 async function preview(context: Context, node: ApiClient, paths: string[], included: object) {
   const { out, proc } = context
   out.streaming = true

@@ -149,7 +149,8 @@ async function targetOf(
   if (bootstrap.length > 0)
     flags.bootstrap = [...(Array.isArray(flags.bootstrap) ? flags.bootstrap : []), ...bootstrap]
   if (rendezvous.length > 0) flags.rendezvous ??= rendezvous
-  // An Internet code needs no second node, because the connection to the sender has its own identity.
+  // A transfer code for the Internet needs no temporary node outside the group, because its connection to the sender uses a
+  // separate identity.
   if (isInternetCode) Object.assign(flags, { isInternet: true, outside: false })
   return { target: target.text, isSent: target.kind === 'code' }
 }
@@ -182,7 +183,7 @@ async function get(context: Context, words: string[], flags: GetFlags): Promise<
   try {
     return await download(context, { client: await context.client(), owner: 'user' }, body, false)
   } catch (error) {
-    // The words are joined, so that a path with spaces needs no quotes.
+    // `get` joins its arguments into one path, so that spaces need no quotes. The user may have meant several paths.
     const areSeveralPaths = words.length > 1 && words.every(word => word.includes('/'))
     if (areSeveralPaths && error instanceof CliError && error.reason === 'path-missing')
       error.message = t`these words were read as one path, which was not found; get one path at a time, or several rows by number`
@@ -329,7 +330,7 @@ async function download(
   )
 }
 
-/** Prints how the result differs from the request or from a plain download. */
+/** Prints notes on a finished download, such as files that were renamed, skipped or already saved. */
 function noteResult({ out, proc }: Pick<Context, 'out' | 'proc'>, body: GetRequest, result: Download): void {
   const { name, path, isFolder, renamed, skipped, unmatched, updated } = result
   // `get --update` reports its own outcome.

@@ -17,7 +17,7 @@ import { type ConfigEntry, configError, type LineLabeler } from './entries.ts'
 import { iniEntries } from './ini-entries.ts'
 import { yamlEntries } from './yaml-entries.ts'
 
-/** Enough for about 2,000 shared paths. */
+/** The size limit of a config file, enough for about 2,000 shared paths. */
 const MAX_BYTES = 256 * 1024
 
 type Kind = Pick<SettingRow, 'isList' | 'isPath'>

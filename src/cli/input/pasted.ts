@@ -25,8 +25,8 @@ export interface TargetInput {
 }
 
 /**
- * Parses the target from the arguments. A code or name may span several words. `-` reads it from stdin, which other users of this
- * machine cannot see.
+ * Parses the share link, transfer code or name in a command's arguments. A code or name may span several words. `-` reads the
+ * text from stdin, which other users of this machine cannot see.
  *
  * @throws CliError `usage`
  */

@@ -68,7 +68,8 @@ export function parsePathInput(field: string, text: string, context: PathContext
   ]
   let path = text
   for (const transform of transforms) {
-    // Only an ambiguous path is checked on disk, because the disk may be unresponsive.
+    // Checks whether the literal path exists only if it has quotes, `~` or other special syntax, because the disk may be
+    // unresponsive.
     const isAmbiguous = /^(file:|["'~])|[\r\n]$/i.test(path) || (platform !== 'win32' && path.includes('\\'))
     if (!isAmbiguous || existsSync(resolve(cwd, path))) break
     path = transform(path)

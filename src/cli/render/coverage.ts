@@ -33,14 +33,14 @@ function searchedText(done: SearchDone, request: SearchQuery): string {
   if (gaps.length === 0) {
     if (files === 1) return t`searched ${formatCount(files, 'file')} on ${formatCount(providers, 'node')}`
     if (files > 1) return t`searched all ${formatCount(files, 'file')} on ${formatCount(providers, 'node')}`
-    // Restricted files are searched, but not counted.
+    // The file count is 0 if peers have only restricted shares, whose files are searched but not counted.
     if (providers > 0) return t`searched all files that are shared with you`
     return request.from === undefined
       ? t`no known node shares any public files`
       : t`${escapeForTerminal(request.from)} shares no public files`
   }
   const clauses = gaps.map(gap => `${coverageGapText(gap)}: ${remedyOf(gap.reason, done, request)}`)
-  // A provider that has further matches counts as not searched, so the file counts would be misleading here.
+  // A provider with more matches than it returned counts as not searched, so "searched N of M files" would be misleading.
   if (gaps.some(({ reason }) => reason === 'more')) return clauses.join('; ')
   const searched =
     covered === providers

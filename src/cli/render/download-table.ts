@@ -14,7 +14,7 @@ import { formatCount, formatPercent, formatRate } from './units.ts'
 
 /** The length of the id prefix that is shown on a terminal, and that commands accept instead of the full id. */
 export const SHORT_ID_LENGTH = 6
-/** If a state text is wider than this, the name and the size do not both fit in 80 columns. */
+/** If the text for a download's state is wider than this, its name and size do not both fit in an 80-column table. */
 const LONG_STATE_COLUMNS = 31
 
 const DONE: Column<Download> = {

@@ -17,7 +17,7 @@ export function finishedDownloadNotes({
   changed,
   trash
 }: Pick<Download, 'changed' | 'trash' | 'renamed' | 'skipped' | 'unmatched' | 'updated'>): string[] {
-  // An update already reports a name clash as a conflict.
+  // Omits the renamed files that `get --update` already reports as conflicts.
   const shown = renamed.filter(({ path }) => !updated?.conflicts.some(({ savedAs }) => savedAs === path))
   return [
     ...(changed ? [t`the owner changed this content after you requested it; this is the new version`] : []),

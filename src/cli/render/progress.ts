@@ -135,7 +135,8 @@ export function pipedStateText({ state, waitingFor = [] }: Download): string {
 
 function noSourceReason({ sources }: Download): string {
   const isAny = (pattern: RegExp): boolean => sources.some(({ state }) => pattern.test(state))
-  // With several sources, a source that lacks the data may just be another downloader.
+  // With several sources, the message does not say that the file was withdrawn, because a source that lacks the data may just be
+  // another downloader.
   if (isAny(/^left: (changed|not-found)/))
     return sources.length > 1
       ? `: ${t`no reachable source has the missing data; looking for another`}`

@@ -31,7 +31,10 @@ export interface TerminalView {
 
 type Holder = ResultRow['holders'][number]
 
-/** @param columns - the terminal width, if this format is used on a terminal because the node returns no rows */
+/**
+ * @param columns - the terminal width, if this one-hit-per-line format is used on a terminal because the node did not group the
+ *   hits
+ */
 export function pipedResultLines({ hits, folders }: SearchResults, columns?: number): string[] {
   const fileRows = new Set(hits.map(({ row }) => row))
   const folderLines = folders
@@ -189,7 +192,7 @@ function fileLines(file: FileResult, maxWidth: number): string[] {
   return below.length === 0 ? [line] : [line, `  ${below.join('  ')}`]
 }
 
-/** Returns the tags that do not appear in the file's path, which the heading and the name already show. */
+/** Returns a search result's artist, album and title tags, omitting any that its displayed path already contains. */
 function tagsBeyondPath(hit: FileResult): NonNullable<Hit['tags']> {
   const path = hit.path.toLowerCase()
   const unseen = (tag = ''): string | undefined =>

@@ -51,7 +51,7 @@ function notesOf(report: StageReport): string[] {
   const notes: string[] = []
   if (peersByHop !== undefined || peersUntold !== undefined) notes.push(peersNote(report))
   if (droppedHits !== undefined) notes.push(`hits dropped: ${dropsText(droppedHits)}`)
-  // Reports from later hops indicate only that forwarded queries were dropped, not how many or why.
+  // Peers farther along a query's path report only that they dropped forwarded queries, not how many or why.
   if (droppedCopies !== undefined) {
     notes.push(
       `copies dropped: ${dropsText(droppedCopies)}${truncated ? ', and possibly more at later hops' : ''}`

@@ -150,7 +150,8 @@ function overIPv6(addresses: readonly string[], shown: string): string[] {
 /** Returns the commands for joining this node, with a note on where each works. */
 function joinLines(addresses: readonly string[], proc: ProcessContext): string[] {
   const { elsewhere, lan, loopback } = addressesForJoining(addresses)
-  // A server's private addresses are usually bridges, and are listed after its public one.
+  // A node whose first address is public is treated as a server. A server's private addresses usually belong to virtual bridges,
+  // so they are not suggested for joining.
   const isServer = addressesForJoining(addresses.slice(0, 1)).elsewhere !== undefined
   const address = (isServer ? elsewhere : lan) ?? elsewhere ?? loopback
   if (address === undefined) return ['unavailable: the node is not listening on any address']

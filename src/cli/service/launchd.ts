@@ -92,7 +92,7 @@ async function writeAgent(
       ...args
     ],
     EnvironmentVariables: variables,
-    // The applications whose Local Network permission applies.
+    // The node uses the macOS Local Network permission that was granted to these applications.
     AssociatedBundleIdentifiers: Object.values(BUNDLE_IDS),
     RunAtLoad: true,
     // The service restarts after a crash, but not after `p2pnode stop`.

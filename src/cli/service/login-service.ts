@@ -49,7 +49,7 @@ export class LoginService {
   }
 
   /**
-   * Writes the login and menu entries. Does not start the node or enable a disabled entry.
+   * Writes the autostart entry and the applications menu entry. Does not start the node or enable a disabled entry.
    *
    * @param args - the flags of `start`
    * @param variables - defaults to the stored variables, because a repair or an upgrade may run in another environment
@@ -69,7 +69,7 @@ export class LoginService {
     await this.manager.enable()
   }
 
-  /** Removes the login and menu entries without stopping the node. */
+  /** Removes the autostart entry and the applications menu entry without stopping the node. */
   async uninstall(): Promise<void> {
     await removeMenuEntry(this.#context.proc)
     await this.manager.remove()

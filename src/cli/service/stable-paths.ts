@@ -1,5 +1,5 @@
 /**
- * Login and menu entries store paths, which must still exist after a reboot or an upgrade of Node.
+ * The autostart entry and the applications menu entry store paths, which must still exist after a reboot or an upgrade of Node.
  */
 import { existsSync } from 'node:fs'
 import { CliError } from '../../client/errors.ts'

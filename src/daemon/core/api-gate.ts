@@ -98,7 +98,8 @@ export class ApiGate {
     signal: AbortSignal | undefined
   ): Promise<Awaited<T>> {
     for (;;) {
-      // Checked again after each wait, because a network switch may have been waiting for the same restart.
+      // Rechecks that the call is allowed after each node restart, because a switch into or out of a group may have been waiting
+      // for the same restart.
       this.#checkAllowed(rule)
       const restarting = this.#state.pendingRestart()
       if (restarting === undefined) break

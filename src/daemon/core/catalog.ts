@@ -74,7 +74,7 @@ export async function openCatalog(
     onNetwork,
     onCorrupt(path, err) {
       context.onCorrupt(path, err)
-      // Deferred, because the corruption may be detected in the middle of an update.
+      // Resetting the catalog cache is deferred, because database corruption may be detected while the cache is being updated.
       setImmediate(() => catalog.resetCache())
     },
     onProblem: onSaveError

@@ -163,7 +163,8 @@ export class GroupStorage {
     move: 'enter' | 'leave',
     files: Required<Pick<StateFileOptions, 'onCorrupt'>>
   ): Promise<void> {
-    // Resuming a download would query the new network for its cid.
+    // Unfinished downloads are paused when the node joins or leaves a group, because resuming them would reveal their cids to the
+    // new network.
     const downloads = new DiskDownloadStore(this.#pathOf('downloads'), files.onCorrupt)
     for (const { record } of await downloads.load()) {
       if (move === 'leave' && record.owner === 'replica') await downloads.remove(record.id)

@@ -26,7 +26,7 @@ const statements = new GroupStatements(GROUP_SIGNER)
 export async function joinGroupAtStartup(data: DataFolder, options: ParsedOptions, log: Log): Promise<void> {
   const { join, joinFile, mainData } = options
   const folder = new GroupStorage(data.path)
-  // The invitation is a secret, so a member may have deleted the file.
+  // The `join-file` holds a secret invitation, so the user may have deleted it once the node had joined the group.
   const isUsedUp = joinFile !== undefined && !existsSync(joinFile) && (await folder.isInGroup())
   if (mainData !== undefined || isUsedUp) return
   const text = join ?? (joinFile && (await readLinkFile(joinFile)))

@@ -15,7 +15,7 @@ import {
 } from './options.ts'
 import { type NamedSetting, type Settings, settingsFrom } from './settings.ts'
 
-/** The settings that the library accepts unchanged. An embedded node has no HTTP API, and logs to `log`. */
+/** The settings that `createNode` accepts unchanged. An embedded node has no HTTP API, and logs to `log`. */
 type LibraryKey = Exclude<keyof Settings, `api${string}` | 'logLevel' | 'pledge' | 'downloads' | 'name'>
 
 export type NodeOptions = ProgrammaticOptions & {

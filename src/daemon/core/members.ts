@@ -59,7 +59,7 @@ export interface MembersFeature extends Feature {
   /** Returns the nickname from a member's record. */
   nicknameOf(peer: PeerKey): string | undefined
   currentRoster(): Roster
-  /** The roster's records, without a refresh; their online states may be outdated. */
+  /** The records of the group's devices, read without refreshing the roster, so their online states may be outdated. */
   records: Pick<Roster, 'entries' | 'recordOf'>
   /** Publishes the pointers to group folders in this device's roster record. */
   publishFolders(pointers: FolderPointer[]): void

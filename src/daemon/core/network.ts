@@ -45,7 +45,10 @@ import type { HostContext } from './node-context.ts'
 export interface Network extends Feature {
   /** Member discovery; undefined in the open network. */
   members?: MembersFeature | undefined
-  /** Maps each libp2p host that was created for an Internet code to the code's sender, which is reachable only through that host. */
+  /**
+   * Each download with an Internet transfer code has its own libp2p host. Maps that host to the sending peer, which is reachable
+   * only through it.
+   */
   routes: Map<Pick<Host, 'dialProtocol'>, PeerKey>
   reach: { status(): ReachabilityStatus }
   host: Host
@@ -236,7 +239,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     neighbours,
     stopExchanges: () => {
       lastNeighbours = neighbours()
-      // Not awaited, because it waits for dials that are aborted only when the node stops or restarts.
+      // Not awaited, because `supervisor.stop()` waits for dials that are aborted only when the node stops or restarts.
       supervisor.stop().catch(err => log.debug({ err }, 'supervisor'))
       const unlinked = links.stop()
       for (const stream of host.getConnections().flatMap(({ streams }) => streams))

@@ -36,7 +36,7 @@ export interface GroupedOptions {
 export interface ProgrammaticOptions {
   /** The folder for the identity and databases; created if needed. Only one node can use it at a time. */
   data: string
-  /** The user's real data folder, if `data` is temporary. Like `data`, it is never included in a send. */
+  /** The user's real data folder, if `data` is temporary. The `send` command never transfers either folder. */
   mainData?: string | undefined
   /**
    * Whether `shares` comes from a config file. If so, a share that a config file previously listed but no longer lists is
@@ -45,7 +45,7 @@ export interface ProgrammaticOptions {
   sharesFromFile?: boolean
   /** The user's home folder. A path in `shares` that contains it is skipped with a warning. An empty string disables the check. */
   protectedHome?: string | undefined
-  /** Whether the node exits with the command that started it, and serves only sends. */
+  /** Whether the node exits with the CLI command that started it, and serves only the files passed to `send`. */
   temporary?: boolean
   /** The flag, variable or config line that sets each setting. If omitted, every given option overrides the saved settings. */
   fixedBy?: Partial<Record<SettingKey, string>> | undefined
@@ -62,7 +62,7 @@ export interface ParsedOptions
     Partial<PassThroughSettings>,
     Partial<GroupedOptions> {
   downloads: string
-  /** Whether this is a temporary node that exists for a single Internet code. */
+  /** Whether this is a temporary node that exists only to send one transfer over the Internet. */
   isInternetSender?: boolean
 }
 

@@ -22,7 +22,7 @@ export function createArrivalLogFeature(
     ),
     follows: () => follows.list(),
     clock,
-    // Deferred, so that listeners first receive the event that caused the change.
+    // `arrivals:changed` is deferred, so that listeners first receive the event that changed the list of received files.
     onChange: () => queueMicrotask(() => events.emit({ type: 'arrivals:changed' })),
     onError
   })

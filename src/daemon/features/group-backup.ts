@@ -163,7 +163,8 @@ export class GroupBackups {
     // The node's own share list is newer than the backup, which would reinstate removed shares.
     const hasNewerState = isSameNode && existsSync(this.#pathOf('shares.json'))
     const addsShares = options.shares !== false && !hasNewerState
-    // The group folders of the replaced identity. Their subfolders would otherwise stay shared, with no way to `leave` them.
+    // If the restore replaces the node's identity, the node leaves the group folders that the old identity joined. Their
+    // subfolders would otherwise stay shared, with no way to `leave` them.
     const ended = isSelf
       ? []
       : (await this.#folderFile().load()).filter(({ group }) => group === backup.group.id)
@@ -403,8 +404,8 @@ export class GroupBackups {
   }
 
   /**
-   * Restores the follows. Each starts as a new follow of the folder version that it last applied, so that the files copied from
-   * the old machine are recognised.
+   * Restores the subscriptions to other nodes' folders. Each restarts from the folder version that it last applied, so that the
+   * files copied from the old machine are recognised.
    */
   async #addFollows(
     backup: Backup,
@@ -429,7 +430,8 @@ export class GroupBackups {
         path,
         cid: applied ?? follow.cid,
         isNew: true,
-        // Without `folder`, only the folder version identifies the followed share.
+        // If the backup does not name the followed share (`folder`), the last folder version is retained, because only it
+        // identifies that share.
         version: follow.folder ? undefined : follow.version,
         listed: undefined,
         forgotten: undefined,
@@ -541,7 +543,7 @@ async function memberAddresses(group: Membership, self: PeerKey, peers: PeerStor
   return members.flat()
 }
 
-/** @throws NodeError `bad-input` for a move that matches no path in the backup */
+/** @throws NodeError `bad-input` for a `--moved` mapping that matches no path in the backup */
 function checkMoves({ shares, groupFolders = [], follows = [] }: Backup, moved: Moves): void {
   const paths = [...shares, ...groupFolders, ...follows.filter(each => !each.groupFolder)].map(
     ({ path }) => path
@@ -554,7 +556,7 @@ function checkMoves({ shares, groupFolders = [], follows = [] }: Backup, moved: 
       )
 }
 
-/** Returns the new path according to the most specific move, or undefined if no move applies. */
+/** Translates a path from the backup by the most specific `--moved` mapping. Returns undefined if no mapping applies. */
 function movedTo(path: string, moved: Moves): string | undefined {
   const move = moved
     .toSorted((a, b) => b.from.length - a.from.length)

@@ -98,7 +98,7 @@ export function createGroupFeature(base: FeatureBase): Feature & { isChanging():
   const { members } = network
   const { self, nickname, group: membership, privateKey, options, events, log } = context
   const { node, settings, restart } = context
-  // Announcing the departure can take seconds, so the node stops serving first.
+  // Announcing that this node leaves its current network can take seconds, so it stops serving peers first.
   const withdraw = async (): Promise<boolean> => {
     base.shares.pauseHashing()
     const [, isReceived] = await Promise.all([

@@ -130,7 +130,7 @@ export function createShares({
   }
   /**
    * Deletes the legacy catalog database. The migration of the trusted LAN list takes that file as evidence that the node has run
-   * before, so it is retained until the migration is saved.
+   * before, so the file is retained until the migration is saved.
    */
   const endUpgrade = async (): Promise<void> => {
     if (await access.lan.finishMigration()) deleteDatabase(dataPath('catalogue.db'))

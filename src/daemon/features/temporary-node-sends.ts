@@ -65,7 +65,7 @@ export class TemporaryNodeSends {
       return closing
     }
     this.#closers.add(close)
-    // A caller that aborts may never resume the generator, and the temporary node must not outlive the send.
+    // A caller that aborts may never resume the generator, and the temporary node must not outlive the transfer.
     signal.addEventListener('abort', close)
     try {
       yield* (await starting).node.send(request, { signal })

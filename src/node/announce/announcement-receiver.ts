@@ -30,7 +30,7 @@ const HEAD_RATE = { burst: 20_000, perSecond: 100 }
 const ANNOUNCEMENT_RATE = { burst: 500, perSecond: 50 }
 /**
  * The rate limit for entries examined to apply one neighbour's deltas, valid or not: half a second of CPU time, then 3 % of a
- * core. This allows 8 announcements that change 16 full pages each, then one every 2 s.
+ * core. This allows 8 announcements that change 16 full catalog pages each, then one every 2 s.
  */
 const CHANGE_RATE = { burst: 32_768, perSecond: 2_048 }
 /** The maximum number of peers with a token bucket; the least recently active peer is evicted. */
@@ -75,7 +75,9 @@ export class AnnouncementReceiver {
     this.#budget = new AnnounceBudget(init.clock.now())
   }
 
-  /** Handles the heads that a peer has pushed. After a head that fails verification, the rest of the message is dropped. */
+  /**
+   * Handles the catalog heads that a peer has pushed. After a head that fails verification, the rest of the message is dropped.
+   */
   async onHeads(from: PeerKey, heads: readonly HeadNotice[], areKept = false): Promise<void> {
     const { known, opener, clock, onVerdict } = this.#init
     let checks = 0

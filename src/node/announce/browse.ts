@@ -13,7 +13,7 @@ import { badContentError, NodeError, notFoundError, unreachableError } from '../
  * stops reading.
  */
 const PAGES_PER_REQUEST = 8
-/** The maximum number of times that the page list is fetched, if the peer keeps changing unread pages. */
+/** The maximum number of times that the catalog page list is fetched, if the peer keeps changing unread pages. */
 const MAX_LISTS = 20
 /** The number of entries that are sorted together (about 40 MB). A longer list is yielded in separately sorted batches. */
 const SORT_BATCH_SIZE = 100_000
@@ -28,7 +28,7 @@ export interface BrowseInit {
  * Yields the entries of `peer` in page order. An entry that changes during the listing is yielded in either its old or its new
  * state.
  *
- * @throws NodeError `unreachable` if the peer does not respond, `bad-content` if its response does not match its head
+ * @throws NodeError `unreachable` if the peer does not respond, `bad-content` if its response does not match its catalog head
  */
 export async function* browse(peer: PeerKey, init: BrowseInit, signal: AbortSignal): AsyncGenerator<Entry> {
   const request = init.links.request.bind(init.links)
@@ -38,7 +38,7 @@ export async function* browse(peer: PeerKey, init: BrowseInit, signal: AbortSign
     const list = await pageListOf(peer, request, signal)
     if (list === undefined) return
     await verifyPageList(peer, list, init)
-    // Pages are ordered by their entries, so only the pages after the last one read can have unread entries.
+    // Pages are ordered by their entries, so only the catalog pages after the last one read can have unread entries.
     const hashes = list.hashes.slice(list.hashes.findLastIndex(hash => read.has(hash)) + 1)
     for await (const page of pagesOf(peer, hashes, request, signal)) {
       for (const entry of entriesOf(peer, page)) {
@@ -50,13 +50,13 @@ export async function* browse(peer: PeerKey, init: BrowseInit, signal: AbortSign
       read.add(pageHash(page))
     }
     if (hashes.every(hash => read.has(hash))) return
-    // The peer retains old pages for only a minute, which is not enough for a slow reader of a large list.
+    // The peer retains old catalog pages for only a minute, which is not enough for a slow reader of a large list.
     if (lists === MAX_LISTS) throw badContentError(`${peer} sent an incomplete file list: try again`)
   }
 }
 
 export interface PageReader {
-  /** Selects the hashes to read from all page hashes of the peer's newest head. */
+  /** Selects the hashes to read from all page hashes of the peer's newest catalog head. */
   selectPages(hashes: readonly string[]): string[]
   onPage(hash: string, entries: Entry[]): void
 }
@@ -117,7 +117,7 @@ async function verifyPageList(
   return opened.signed.head
 }
 
-/** Fetches a peer's page list. Returns undefined if the peer has published no head because it shares nothing. */
+/** Fetches a peer's page list. Returns undefined if the peer has published no catalog head because it shares nothing. */
 async function pageListOf(peer: PeerKey, request: CatalogLinks['request'], signal: AbortSignal) {
   try {
     for await (const response of request(peer, { type: 'get-page-list', provider: peer }, signal)) {
@@ -131,7 +131,7 @@ async function pageListOf(peer: PeerKey, request: CatalogLinks['request'], signa
   throw unreachableError(`${peer} did not send its file list`)
 }
 
-/** Yields pages in the order of `hashes`; ends early if the peer no longer has one of them. */
+/** Yields catalog pages in the order of `hashes`; ends early if the peer no longer has one of them. */
 async function* pagesOf(
   peer: PeerKey,
   hashes: string[],

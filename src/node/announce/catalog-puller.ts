@@ -15,9 +15,9 @@ import { DelayedTask } from '../timing/delayed-task.ts'
 import { realTimeMs } from '../timing/real-time.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 
-/** The maximum number of concurrent pulls. Each may buffer about 1 MiB. */
+/** The maximum number of catalogs pulled concurrently. Each may buffer about 1 MiB. */
 const MAX_PULLS = 32
-/** The maximum number of concurrent pulls from one source, so that a stalling peer cannot occupy all slots. */
+/** The maximum number of catalogs pulled concurrently from one peer, so that a stalling peer cannot occupy all slots. */
 const MAX_PULLS_PER_SOURCE = 4
 /**
  * The minimum number of single-page catalogs to pull from one source before they are requested as a batch. Without batches, a
@@ -30,8 +30,8 @@ const BATCH_TIMEOUT_MS = 60_000
 /** The number of catalog pages per request, about 1 MB. A new head or a disconnect wastes no more than that. */
 const PAGES_PER_REQUEST = 24
 /**
- * The delay before a pull. An announcement, which takes a different route than the head, may still arrive and make the pull
- * unnecessary.
+ * The delay between receiving a catalog head and pulling its pages. A pubsub announcement with the same changes may still arrive
+ * and make the pull unnecessary.
  */
 const PULL_DELAY_MS = 50
 /**
@@ -44,10 +44,13 @@ const SELECTION_DELAY_FACTOR = 10
  * unrelated work.
  */
 const MAX_SELECTION_DELAY_MS = 50
-/** The initial backoff after no source could complete a pull; it doubles after each failure. */
+/** The initial backoff after no peer could supply a provider's catalog; it doubles after each failure. */
 const INITIAL_BACKOFF_MS = 500
 const MAX_BACKOFF_MS = 60_000
-/** The timeout of a complete pull. Each message has its own timeout, and pages already received are retained. */
+/**
+ * The timeout for pulling one provider's whole catalog. Each message has its own timeout, and pages already received are
+ * retained.
+ */
 const PULL_TIMEOUT_MS = 10 * 60_000
 
 type PullOutcome = 'complete' | 'uncached' | 'outdated' | 'failed'
@@ -57,7 +60,7 @@ export interface CatalogPullerInit {
   opener: HeadVerifier
   links: Pick<CatalogLinks, 'request'>
   clock: Clock
-  /** Called when a source responds with a later head than it advertised. */
+  /** Called when a source responds with a later catalog head than it advertised. */
   onNewerHead(signed: SignedHead, source: PeerKey): void
   /** Called when entries of a provider were added or removed. */
   onChange(provider: PeerKey): void
@@ -71,7 +74,7 @@ export class CatalogPuller {
   readonly #inFlight = new Map<PeerKey, number>()
   /**
    * The backoff state of providers whose pull failed. Pruned whenever pulls are scheduled, so it never has more entries than
-   * there are heads.
+   * there are catalog heads.
    */
   readonly #backoffs = new Map<PeerKey, { tries: number; until: number }>()
   /** The running batch requests, by source. */
@@ -142,7 +145,7 @@ export class CatalogPuller {
     )
     this.#selectionMs = realTimeMs() - start
     for (const want of wanted) {
-      // Each pull takes a slot at its first source, so the next pull may have to wait.
+      // Starting a catalog pull counts towards MAX_PULLS_PER_SOURCE at once, so later pulls from the same peer may have to wait.
       this.#active.set(want.provider, this.#pullAndRecordOutcome(want))
       if (this.#active.size === MAX_PULLS) break
     }
@@ -183,7 +186,7 @@ export class CatalogPuller {
     const hex = (bytes: Uint8Array = new Uint8Array()): string => Buffer.from(bytes).toString('hex')
     const byRoot = Map.groupBy(batch, ({ provider }) => hex(known.head(provider)?.head.pagesRoot))
     const single = [...byRoot.values()].map(([first]) => (first as PendingPull).provider)
-    // The message must contain a page hash, so a head's root hash is sent as a placeholder that matches no page.
+    // The message must contain a page hash, so a catalog head's root hash is sent as a placeholder that matches no page.
     const request = { provider: single[0] as PeerKey, hashes: [...byRoot.keys().take(1)], single }
     using limit = timeLimit(this.#init.clock, BATCH_TIMEOUT_MS, this.#signal)
     this.counts.add('batches')
@@ -259,7 +262,8 @@ export class CatalogPuller {
       if (outcome !== 'some') return outcome
       if (this.#isOutdated(want)) return 'outdated'
     }
-    // A source that has since received a later head has dropped pages of this head.
+    // Catalog pages are still missing. Requests the page list again, because the peer may have replaced them with those of a
+    // newer catalog head.
     const again = await this.#pullPageList(source, want, signal)
     if (again.kind !== 'pull') return again.kind
     return this.#isOutdated(want) ? 'outdated' : 'failed'
@@ -281,8 +285,8 @@ export class CatalogPuller {
   }
 
   /**
-   * Requests pages from a source. Returns `some` or `none` if the response ended with the pull incomplete, depending on whether
-   * any page arrived.
+   * Requests catalog pages from a source. Returns `some` or `none` if the response ended with the pull incomplete, depending on
+   * whether any page arrived.
    */
   async #pullPages(
     source: PeerKey,
@@ -301,7 +305,7 @@ export class CatalogPuller {
       if (verdict.complete) return 'complete'
       outcome = 'some'
     }
-    // The stream closed before `end`, so the missing pages are requested from the next source.
+    // The stream closed before `end`, so the missing catalog pages are requested from the next source.
     return 'failed'
   }
 

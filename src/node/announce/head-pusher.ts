@@ -12,20 +12,29 @@ import { MAX_HEADS_PER_FRAME } from '../../wire/limits.ts'
 import { DelayedTask } from '../timing/delayed-task.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 
-/** The rate limit for pushing other providers' heads. Rare changes are pushed immediately; frequent changes are batched every 2 s. */
+/**
+ * The rate limit for pushing other providers' catalog heads. Rare changes are pushed immediately; frequent changes are batched
+ * every 2 s.
+ */
 const PUSH_RATE = { burst: 20, perSecond: 1 / 2 }
-/** The delay before a push, in ms, so that changes that arrive close together or by another route are batched. */
+/**
+ * The delay before changed catalog heads are pushed to neighbours, in ms, so that changes that arrive close together or by
+ * another route are batched.
+ */
 const GATHER_MS = 50
 /**
- * The delay before a head forwarded on the pubsub topic is pushed to neighbours outside the gossip mesh, in ms. Most have it by
- * then.
+ * The delay before a catalog head forwarded on the pubsub topic is pushed to neighbours outside the gossip mesh, in ms. Most have
+ * it by then.
  */
 const TOPIC_MS = 5_000
-/** Delay before pushing a head whose pages are not cached, ms. If they arrive in time, one push is enough. */
+/**
+ * Delay before pushing a catalog head whose pages are not cached, in ms. If the pages arrive within it, neighbours need no second
+ * message to learn that this node can serve them.
+ */
 const PULL_MS = 500
 /**
- * The rate limit for pushing all heads to one peer, if they need more than one message. A peer that keeps rejoining must not make
- * this node send megabytes each time. A push over the limit is only delayed.
+ * The rate limit for pushing all catalog heads to one peer, if they need more than one message. A peer that keeps rejoining must
+ * not make this node send megabytes each time. A push over the limit is only delayed.
  */
 const FULL_PUSH_RATE = { burst: 4, perSecond: 1 / 15 }
 /** The maximum number of peers with a token bucket; the least recently used bucket is evicted. */
@@ -42,11 +51,11 @@ export interface HeadPusherInit {
   onError(error: unknown): void
 }
 
-/** Records which heads have been pushed to a neighbour. */
+/** Records which catalog heads have been pushed to a neighbour. */
 interface PushState {
   ownSeq: number
   version: number
-  /** Whether the initial push of all heads is complete. */
+  /** Whether the initial push of all catalog heads is complete. */
   hasAll: boolean
   busy: boolean
 }
@@ -76,23 +85,23 @@ export class HeadPusher {
     await this.#pushTask.cancel()
   }
 
-  /** Schedules a push after another node's head has changed. */
+  /** Schedules a push after another node's catalog head has changed. */
   schedulePush(): void {
     this.#scheduleWithin(GATHER_MS)
   }
 
-  /** Schedules a push for a changed head whose pages are not cached yet. */
+  /** Schedules a push for a changed catalog head whose pages are not cached yet. */
   pushAfterPull(): void {
     this.#scheduleWithin(PULL_MS)
   }
 
-  /** Schedules a push for a changed head that is also forwarded on the pubsub topic. */
+  /** Schedules a push for a changed catalog head that is also forwarded on the pubsub topic. */
   pushAfterGossip(): void {
     this.#scheduleWithin(TOPIC_MS)
   }
 
   /**
-   * Records that the pubsub topic has delivered this node's head to these peers. The topic carries no hop count, so each
+   * Records that the pubsub topic has delivered this node's catalog head to these peers. The topic carries no hop count, so each
    * neighbour still gets one direct push.
    */
   onPublished(seq: number, reached: readonly PeerKey[]): void {
@@ -102,17 +111,21 @@ export class HeadPusher {
     }
   }
 
-  /** Pushes immediately, because this node's head has changed or a neighbour has joined. */
+  /** Pushes immediately, because this node's catalog head has changed or a neighbour has joined. */
   pushNow(): void {
     if (!this.#signal.aborted) this.#pushTask.scheduleWithin(0)
   }
 
-  /** Forgets a neighbour's push state, so that it receives all heads again if it rejoins. */
+  /** Forgets a neighbour's push state, so that it receives all catalog heads again if it rejoins. */
   forget(peer: PeerKey): void {
     this.#states.delete(peer)
   }
 
-  /** Pushes this node's head to all neighbours. @returns for each neighbour, whether it received the head before `signal` aborted */
+  /**
+   * Pushes this node's catalog head to all neighbours.
+   *
+   * @returns for each neighbour, whether it received the head before `signal` aborted
+   */
   pushOwnHead(signal: AbortSignal): Array<Promise<boolean>> {
     const { own, links, onError } = this.#init
     const envelope = own.currentHead?.envelope
@@ -158,7 +171,7 @@ export class HeadPusher {
         if (heads.length === 0 && !isLast) break
       }
     } catch {
-      // The neighbour is disconnecting or temporarily slow. The same heads are retried while it remains a neighbour.
+      // The neighbour is disconnecting or temporarily slow. The same catalog heads are retried while it remains a neighbour.
       this.counts.add('failed')
       this.schedulePush()
     } finally {
@@ -179,7 +192,7 @@ export class HeadPusher {
     state: PushState
   ): { heads: HeadNotice[]; ownSeq: number; version: number; isAll: boolean } {
     const { own, known, topic, links, clock } = this.#init
-    // A new neighbour has missed the heads that were forwarded on the pubsub topic before it joined.
+    // A new neighbour has missed the catalog heads that were forwarded on the pubsub topic before it joined.
     const hasForwarded = state.version > 0 && topic.mesh().includes(peer)
     const about = { hasForwarded, hasLibrary: links.servesLibraryProtocol(peer) }
     const pending = known.headNotices(peer, state.version, clock.now(), about)

@@ -23,7 +23,7 @@ import type { CatalogResponder } from './catalog-responder.ts'
 
 /** The disk space that one entry takes, including its indexes. */
 const ENTRY_BYTES = 700
-/** Changes within this interval are pushed to the neighbours together. */
+/** Changes to the stored member catalogs within this interval are pushed to the neighbours together. */
 const PUSH_MS = 500
 const RETRY_MS = 5_000
 const PUSH_TIMEOUT_MS = 10_000
@@ -71,10 +71,10 @@ export class MemberCatalogSync {
   readonly #keepers = new Map<PeerKey, Keeper>()
   /** Neighbours that have not been asked for the heads of their stored member catalogs yet. */
   readonly #unrequested = new Set<PeerKey>()
-  /** Providers whose heads have arrived before their device records. */
+  /** Providers whose catalog heads have arrived before their device records. */
   readonly #early = new Set<PeerKey>()
   readonly #receipts = new ChangeSignal()
-  /** The `seq` of this node's newest head for which a neighbour has all pages. */
+  /** The `seq` of this node's newest catalog head for which a neighbour has all pages. */
   #receiptSeq = 0
   #isUnsaved = false
   #signal = AbortSignal.abort()
@@ -119,14 +119,14 @@ export class MemberCatalogSync {
     this.sweep()
   }
 
-  /** Stops pulling and pushing, and saves the heads. Abort the signal first. */
+  /** Stops pulling and pushing, and saves the catalog heads. Abort the signal first. */
   async stop(): Promise<void> {
     this.#stopSweeping?.()
     await Promise.all([this.#pulls.stop(), this.#pushing.cancel(), this.#saving.cancel()])
     await this.#saveHeads().catch(this.#init.onError)
   }
 
-  /** Handles a verified head, regardless of how it arrived. @param source - a peer that has the head's pages */
+  /** Handles a verified catalog head, regardless of how it arrived. @param source - a peer that has the head's pages */
   onHead(signed: SignedHead, source: PeerKey | undefined): void {
     const { self, clock, isMember } = this.#init
     const { provider, seq } = signed.head
@@ -227,7 +227,7 @@ export class MemberCatalogSync {
     for await (const response of isCache
       ? responder().respond(self, message, signal)
       : links.request(peer, { ...message, kept: true }, signal)) {
-      // The peer lacks the requested data. It advertises the head again once it has more pages.
+      // The peer lacks the requested data. It advertises the catalog head again once it has more pages.
       if (isFirst && (response.type === 'unknown' || (response.type === 'end' && !('single' in message))))
         this.catalog.removeSender(peer, message.provider)
       isFirst = false
@@ -239,7 +239,8 @@ export class MemberCatalogSync {
   #onChanged(provider: PeerKey): void {
     this.#init.onChange(provider)
     if (this.#signal.aborted) return
-    // A provider that is stopping waits for this push as confirmation that this node stores its catalog.
+    // Sends a provider its own catalog head to confirm that this node stores its whole catalog. A provider that is stopping waits
+    // for that confirmation.
     if (this.catalog.hasAllPagesOf(provider)) void this.#pushTo(provider)
     this.#pushing.scheduleWithin(PUSH_MS)
   }
@@ -265,7 +266,7 @@ export class MemberCatalogSync {
     for (const peer of this.#keepers.keys()) void this.#pushTo(peer)
   }
 
-  /** Never rejects. */
+  /** Sends a neighbour the heads of the member catalogs that changed since it was last updated. Never rejects. */
   async #pushTo(peer: PeerKey): Promise<void> {
     const keeper = this.#keepers.get(peer)
     if (keeper === undefined || keeper.isBusy) return

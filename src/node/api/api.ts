@@ -177,11 +177,14 @@ export interface ContentRequest {
   target: string
   /** How long to wait for a source, in ms, both initially and whenever the download has no source. */
   timeoutMs?: number | undefined
-  /** If the file has to be fetched, it is neither saved nor shared. */
+  /** If true, a file that has to be fetched from peers is neither saved nor shared. */
   preview?: boolean | undefined
-  /** With `preview`: fetches only the blocks that are read, if a known provider serves them immediately. */
+  /**
+   * If this option and `preview` are set, the node fetches only the blocks that are read, if a known provider serves them
+   * immediately.
+   */
   sparse?: boolean | undefined
-  /** With `preview`: marks a read-ahead, so the blocks that are read get no priority over other downloads. */
+  /** Marks a `preview` request as a read-ahead, so that the blocks it reads get no priority over other downloads. */
   ahead?: boolean | undefined
 }
 
@@ -201,7 +204,7 @@ export interface Content {
 export interface FileToAdd {
   /** The file name, optionally preceded by folders. */
   path: string
-  /** A chunk is not used after the next one is requested. */
+  /** The file's content. The node is done with each chunk before it requests the next, so the caller may reuse one buffer. */
   bytes: AsyncIterable<Uint8Array>
   /** The size in bytes, if known. A stream of any other length is rejected. */
   size?: number | undefined
@@ -294,9 +297,9 @@ export interface DropsApi {
    * for `send`.
    */
   add(id: string, file: FileToAdd, options: { signal: AbortSignal }): Promise<AddedFile & { item: string }>
-  /** Makes a share of each top-level file or folder. */
+  /** Makes a share of each top-level file or folder in the set of uploaded files `id`. */
   share(id: string, options: DropShareOptions): Promise<SharedDrop>
-  /** Paths of the files and folders that an account dropped or uploaded, and that are still shared. */
+  /** Paths of the files and folders that an account uploaded, and that are still shared. */
   sharedBy(account: string): Promise<string[]>
 }
 
@@ -347,7 +350,9 @@ export interface NodeApi {
   readonly groupTrash: GroupTrashApi
   readonly group: GroupApi
   readonly settings: SettingsApi
-  /** Applies saved settings. Downloads resume; sends and other running calls end. Event streams continue. */
+  /**
+   * Restarts the node to apply saved settings. Downloads resume and event streams continue; `send` and other running calls end.
+   */
   restart(): Promise<void>
   status(): Status
   stats(): Stats
@@ -483,6 +488,6 @@ export interface NodeApi {
   /** Yields new events, preceded by any buffered events after `sinceId`. Ends when `signal` aborts. */
   events(options: { signal: AbortSignal; sinceId?: number }): AsyncIterable<NumberedEvent>
 
-  /** Sends a goodbye to the network, then stops the node. With `keep`, the members of its group keep its file list. */
+  /** Notifies peers that the node is leaving, then stops it. If `keep` is set, the members of its group keep its file list. */
   leave(options?: { keep?: boolean | undefined }): Promise<void>
 }

@@ -18,7 +18,7 @@ type Category =
    * not responding.
    */
   | { code: 'disk'; message: string; isLasting?: true; isAway?: true }
-  /** `field`: the option that overrides the refusal, or `network` while the node switches networks. */
+  /** `field`: the option that would force the refused request, or `network` while the node switches networks. */
   | { code: 'conflict'; message: string; field?: string }
   /** The node or peer is at capacity; a later retry may succeed. */
   | { code: 'busy'; message: string }
@@ -116,7 +116,7 @@ export function stoppingError(): NodeError {
  * - `behind-router`: no provider is dialable, directly or through a relay
  * - `not-at-relay`: this node has a relay, but no provider has a reservation there
  * - `relay-used-up`: the relay to the providers has exhausted its daily quota
- * - `random-ports`: the providers were found through the DHT, but the routers on both sides use random ports
+ * - `random-ports`: the providers were found through the DHT, but both they and this node are behind symmetric NAT
  */
 export type NoSourceReason =
   | 'lied'
