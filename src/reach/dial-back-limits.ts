@@ -9,7 +9,7 @@ const MAX_DIALS = 6
 const DIAL_WINDOW_MS = 60_000
 /** The minimum interval between two dials to the same IP address, in ms. */
 export const SAME_IP_DIAL_INTERVAL_MS = 30_000
-/** Lower ports belong to other services, so they are not dialled, except for the HTTPS port. */
+/** The lowest port that this node dials at a peer's request, apart from the HTTPS port. Lower ports belong to other services. */
 const FIRST_UNPRIVILEGED_PORT = 1_024
 const HTTPS_PORT = 443
 

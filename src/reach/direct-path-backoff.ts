@@ -10,7 +10,10 @@ export class DirectPathBackoff {
   #attempts = 0
   #dueAt = Number.POSITIVE_INFINITY
 
-  /** Call when an attempt has ended. The first backoff is the time after which the peer accepts another attempt from our address. */
+  /**
+   * Schedules the next attempt at a direct connection; call when an attempt has ended. The first backoff equals the interval at
+   * which the peer accepts attempts from one IP address.
+   */
   onAttempt(now: number): void {
     this.#dueAt = now + backoffMs(this.#attempts++, SAME_IP_DIAL_INTERVAL_MS, MAX_BACKOFF_MS)
   }

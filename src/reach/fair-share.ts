@@ -18,6 +18,7 @@ export function fairEvictions<Holder>(
   if (holders.length < max) return []
   const byNetwork = Map.groupBy(holders, networkOf)
   const most = byNetwork.values().reduce((a, b) => (b.length > a.length ? b : a), [])
-  // If a lead of one slot were enough for eviction, two networks would take that slot from each other forever.
+  // Evict only from a network with at least two more slots than the newcomer. Otherwise two networks would take one slot from
+  // each other forever.
   return most.length > (byNetwork.get(newcomer)?.length ?? 0) + 1 ? most.slice(-1) : undefined
 }

@@ -13,7 +13,7 @@ const NETWORK_SHARE = 1 / 16
 const MIN_NETWORK_BYTES = 64 * 1024 * 1024
 /** The maximum number of networks tracked. The least recently active one is evicted. */
 const MAX_NETWORKS = 4_096
-/** The allowance that every circuit gets, even without quota. */
+/** The bytes that every relay circuit may carry, even when the daily quota is used up. */
 const MIN_CIRCUIT_BYTES = 128 * 1024
 const MIN_CIRCUIT_MS = 2 * 60_000
 /** A quota refills continuously, so it counts as used up while less than this fraction is left. */

@@ -7,12 +7,12 @@ import { BLOCK_BYTES } from '../wire/limits.ts'
 import type { Holder, ReplicatedFile } from './replicated-file.ts'
 
 /**
- * The cost allowed for auditing one holder per `checkMs`. The values are estimates, small for a home server's disk and
- * connection.
+ * The cost allowed for auditing one replica holder per audit interval (`checkMs`). The values are estimates, small for a home
+ * server's disk and connection.
  */
 const BUDGET = { rehashedBytes: 4 * 1024 ** 3, sentBytes: 32 * BLOCK_BYTES, copies: 1_000 }
 
-/** A holder rehashes a replica on its own after this many audit intervals without a request. */
+/** A holder rehashes a replica on its own after this many audit intervals without a rehash request. */
 const MISSED_AUDITS = 4
 
 /** An audit in progress. */
@@ -40,9 +40,9 @@ export interface AuditSample {
 }
 
 export const AUDIT_SAMPLE_SIZES = {
-  /** A sample of one non-empty block. */
+  /** An audit sample of one non-empty block. */
   spot: { bytes: 1, requests: 256 },
-  /** The larger sample for holders that do not rehash their replica on request. */
+  /** The larger audit sample for replica holders that do not rehash their replica on request. */
   wide: { bytes: 16 * BLOCK_BYTES, requests: 1_024 },
   all: { bytes: Infinity, requests: Infinity }
 } as const satisfies Record<string, AuditSample>

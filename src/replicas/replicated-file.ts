@@ -58,7 +58,7 @@ export interface OwnReplica {
   /** The time until which another node relies on this replica. */
   leaseUntil: number
   bytes: number
-  /** How long no data has arrived, in ms. */
+  /** How long this replica's download has received no data, in ms. */
   stillMs: number
   /** The subnet that the replica offer came from; see `StorageClaim`. */
   group?: string | undefined
@@ -71,7 +71,7 @@ export interface ReplicatedFile {
   /** This node's replica. Undefined on the author's node. */
   copy?: OwnReplica | undefined
   holders: Holder[]
-  /** Like `Holder.awayMs`, but for the author. Always 0 on the author's node. */
+  /** How long the file's author has not responded, in ms, counted like `Holder.awayMs`. Always 0 on the author's node. */
   authorAwayMs: number
   /** The time of the last contact from the author, in ms since the epoch. */
   authorHeardAt: number

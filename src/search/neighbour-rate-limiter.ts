@@ -17,7 +17,7 @@ export type LinkRateLimiter = Pick<
   'receive' | 'receiveUnsolicited' | 'refundReceived' | 'availableSendTokens' | 'spend' | 'refundSent'
 >
 
-/** The rates of a link without limits. */
+/** A rate limiter that allows every message. */
 export const UNLIMITED_RATE_LIMITER: LinkRateLimiter = {
   receive: () => 'carry',
   receiveUnsolicited: () => false,
@@ -80,7 +80,7 @@ export class NeighbourRateLimiter {
   }
 }
 
-/** Creates the strike window for a peer with a rate of `perSecond`. Exceeding STRIKE_RATE_MULTIPLIER times that rate is a strike. */
+/** Creates the counter that gives a peer a strike if it exceeds STRIKE_RATE_MULTIPLIER times its allowed rate, `perSecond`. */
 export function strikeWindow(perSecond: number, now: number): StrikeWindow {
   return new StrikeWindow(
     (STRIKE_RATE_MULTIPLIER * perSecond * STRIKE_WINDOW_MS) / 1_000,

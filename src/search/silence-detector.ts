@@ -36,7 +36,7 @@ export class SilenceDetector {
     this.#quietSince = now
   }
 
-  /** Restarts the timer, because a message has arrived or a new wait begins. */
+  /** Restarts the silence timer, because a message has arrived or a new wait begins. */
   reset(now: number): void {
     this.#quietSince = now
     this.#isPinged = false

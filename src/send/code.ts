@@ -8,20 +8,20 @@ import { cidText, sha256 } from '../content/index.ts'
 import { codeParts, nearestCodeWord } from '../typed/code-text.ts'
 import { codeGenerationWords } from '../typed/code-words.ts'
 
-/** A code consists of a public number and address word, followed by the secret words. */
+/** A transfer code consists of a public number and address word, followed by the secret words. */
 const NUMBER_DIGITS = 4
 const SECRET_WORDS = 2
 const WORDS = codeGenerationWords()
 export const EXAMPLE_CODE = '4821-apricot-fox-violin'
 
 export interface SendCode {
-  /** The public part, e.g. `4821-apricot`, by which the sender is looked up. Untrusted peers may know it. */
+  /** The public part of a transfer code, e.g. `4821-apricot`, by which the sender is looked up. Untrusted peers may know it. */
   address: string
   /** The password of the key exchange, e.g. `fox-violin`. It never leaves this node. */
   secret: string
 }
 
-/** Thrown for text that is not a valid code. */
+/** Thrown for text that is not a valid transfer code. */
 export class CodeError extends Error {
   override readonly name = 'CodeError'
   readonly reason: Reason
@@ -45,7 +45,10 @@ export function formatCode({ address, secret }: SendCode): string {
   return `${address}-${secret}`
 }
 
-/** Parses a typed code. Tolerates capitals, other separators, digits of other scripts and one typo per word. @throws CodeError */
+/**
+ * Parses a typed transfer code. Tolerates capitals, other separators, digits of other scripts and one typo per word.
+ * @throws CodeError
+ */
 export function parseSendCode(text: string): SendCode {
   const [number = '', ...typed] = codeParts(text)
   if (number.length !== NUMBER_DIGITS || ![1, 2].includes(typed.length - SECRET_WORDS) || !/^\d/.test(number))
@@ -65,7 +68,10 @@ export function dhtTopicOf({ address }: Pick<SendCode, 'address'>): Uint8Array |
     : undefined
 }
 
-/** Returns the cid that represents a code's address on the network. It is the hash of a synthetic text, not of shared content. */
+/**
+ * Returns the cid that represents a transfer code's public address on the network. It is the hash of a synthetic text, not of
+ * shared content.
+ */
 export function addressCid({ address }: Pick<SendCode, 'address'>): string {
   return cidText('raw', sha256(Buffer.from(`p2pnode/send/1 ${address}`)))
 }

@@ -20,17 +20,20 @@ import {
   sessionKey
 } from './cpace.ts'
 
-/** The number of wrong key confirmation tags that invalidate a code. An attacker can therefore test five of 1,680,000 secrets. */
+/**
+ * The number of wrong key confirmation tags that invalidate a transfer code. An attacker can therefore test five of 1,680,000
+ * secrets.
+ */
 export const MAX_WRONG_CODE_ATTEMPTS = 5
-/** The rate limit for exchange requests from all peers together. Each takes a few milliseconds of CPU time. */
+/** The rate limit for key exchange requests from all peers together. Each takes a few milliseconds of CPU time. */
 const REQUEST_RATE: Readonly<BucketRate> = { perSecond: 2, burst: 20 }
 
-/** The maximum number of receivers of a reusable code. */
+/** The maximum number of receivers of a reusable transfer code. */
 export const MAX_RECEIVERS = 1_000
 
 /**
- * Why an exchange is refused. `wrong`: wrong secret; `busy`: no attempt is available now; `used`: another peer has redeemed the
- * code; `over`: the code has expired or been invalidated.
+ * Why a key exchange is refused. `wrong`: wrong secret; `busy`: no attempt is available now; `used`: another peer has redeemed
+ * the code; `over`: the code has expired or been invalidated.
  */
 export type ExchangeRefusal = 'wrong' | 'busy' | 'used' | 'over'
 
@@ -83,14 +86,14 @@ interface Run {
 export interface ExchangeResponderOptions {
   secret: string
   self: PeerKey
-  /** Whether several receivers may use the code, rather than only one. */
+  /** Whether several receivers may use the transfer code, rather than only one. */
   keep: boolean
-  /** The expiry time of the code, in ms since the epoch. */
+  /** The expiry time of the transfer code, in ms since the epoch. */
   endsAt: number
   random: Random
 }
 
-/** The sender's side of all key exchanges for one code. */
+/** The sender's side of all key exchanges for one transfer code. */
 export class ExchangeResponder {
   readonly #options: ExchangeResponderOptions
   readonly #rate: TokenBucket
@@ -115,7 +118,8 @@ export class ExchangeResponder {
   }
 
   /**
-   * Reserves one of the code's limited attempts, and returns the sender's key share.
+   * Handles a key exchange request: reserves one of the limited attempts at the transfer code's secret, and returns the sender's
+   * key share.
    * @throws CpaceError if the initiator's share is invalid
    */
   onRequest(initiator: PeerKey, { sid, share }: ExchangeRequest, now: number): Uint8Array | ExchangeRefusal {
@@ -154,7 +158,10 @@ export class ExchangeResponder {
     return run.ours
   }
 
-  /** Releases the attempt reserved for the peer, if any, because its confirmation tag will not arrive. */
+  /**
+   * Releases the attempt at the transfer code that was reserved for the peer, if any, because its confirmation tag will not
+   * arrive.
+   */
   onAbort(initiator: PeerKey): void {
     this.#runs.delete(initiator)
   }
@@ -170,8 +177,8 @@ function inputs(secret: string, sid: Uint8Array) {
 }
 
 /**
- * Builds both parties, binding each role and PeerId into the associated data. A man in the middle fails, because its PeerId
- * differs from both.
+ * Builds the public CPace values of the initiator and the sender, binding each role and PeerId into the associated data. A man in
+ * the middle fails, because its PeerId differs from both.
  */
 function parties(
   { initiator, sender }: ExchangeParties,

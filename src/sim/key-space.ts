@@ -9,8 +9,8 @@ import { wordKey } from '../search/word-index/index.ts'
 import { wordFromId } from './virtual-names.ts'
 
 /**
- * The length of a prefix, which fits in one 32-bit integer. In a network of a million nodes, nearest neighbours share about 20
- * bits.
+ * The length of a key prefix in bits, chosen to fit in one 32-bit integer. In a network of a million nodes, nearest neighbours
+ * share about 20 bits.
  */
 export const PREFIX_BITS = 32
 

@@ -64,7 +64,7 @@ export class KnownProviders {
     )
   }
 
-  /** Frees the computed bitsets, which take one bit per pair of nodes. */
+  /** Frees each node's bitset of cached providers, which take one bit per pair of nodes. */
   clear(): void {
     this.#known.clear()
   }

@@ -36,9 +36,9 @@ const SAMPLE_PER_NODE = 30
 
 export class SimLibrary {
   readonly nodes: number
-  /** The number of distinct files that are stored. */
+  /** The number of distinct files that the simulator holds in memory, excluding those generated for queries. */
   readonly files: number
-  /** The number of file copies in the network that each stored copy represents. */
+  /** The sampling factor: how many file copies in the simulated network each copy in memory represents. */
   readonly scale: number
   /** The maximum number of copies of one file. */
   readonly maxCopies: number
@@ -106,7 +106,7 @@ export class SimLibrary {
     return WORDS_PER_FILE / (word + WORD_OFFSET) / (this.#cumulativeWordWeights.at(-1) as number)
   }
 
-  /** Returns the stored files of a node. */
+  /** Returns those of a node's files that the simulator holds in memory. */
   filesOf(node: number): Uint32Array {
     return this.#filesOfNode.get(node)
   }
@@ -138,7 +138,7 @@ export class SimLibrary {
       unstored
     )
     const files: number[] = []
-    // A Poisson process of rate 1, run for the expected count.
+    // Draw a Poisson-distributed number of files with mean `expected`, by summing exponentially distributed gaps.
     const gap = (): number => -Math.log(1 - random.next())
     for (let at = gap(); at < expected; at += gap()) {
       const others = drawWords(1, this.#cumulativeWordWeights, random).filter(word => !words.includes(word))

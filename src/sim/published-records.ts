@@ -19,7 +19,10 @@ type Publications = ReadonlyMap<number, ReadonlySet<number>>
 
 export class PublishedRecords {
   readonly #library: SimLibrary
-  /** The publications of nodes that share enough for a limit to matter, or 'all' if no limit is reached. */
+  /**
+   * The files published under each word, for nodes that share enough to approach a publishing limit; 'all' if a node reaches no
+   * limit.
+   */
   readonly #large = new Map<number, Publications | 'all'>()
 
   constructor(library: SimLibrary) {

@@ -80,7 +80,7 @@ export interface QueryClassReport {
   success: number | null
   /** The 95 % confidence interval of `success` (Wilson score). */
   successInterval: [low: number, high: number] | null
-  /** The fraction of queries that found the intended file file. Null if no query had a target. */
+  /** The fraction of queries that found their target file. Null if no query had a target. */
   targetFound: number | null
   /** The expected `targetFound` of a perfect search. It can be below 1, because the matches of some queries do not fit on one page. */
   targetFoundAtBest: number | null
@@ -88,7 +88,7 @@ export interface QueryClassReport {
   withinPage: { queries: number; targetFound: number | null }
   /** The fraction of queries that showed every match, or a full page of matches. */
   allFound: number | null
-  /** The number of queries that missed a match without reporting a coverage gap. */
+  /** The number of queries that missed a match without reporting that some providers were not searched. */
   silentMisses: number
   /** The mean number of messages per query, across the network. */
   messages: number

@@ -14,8 +14,8 @@ const DIAL_BYTES = 6_500
 const STREAM_ROUND_TRIPS = 1
 const STREAM_BYTES = 390
 /**
- * The estimated round trips to set up a relayed connection, over both links: the relay's hop and stop streams, one exchange on
- * each, then a dial without the TCP handshake.
+ * The estimated round trips to set up a relayed connection, each spanning the links to and from the relay: the relay's hop and
+ * stop streams, one exchange on each, then a dial without the TCP handshake.
  */
 const CIRCUIT_ROUND_TRIPS = STREAM_ROUND_TRIPS + 1 + (DIAL_ROUND_TRIPS - 1)
 /** The bytes sent in a failed dial. */

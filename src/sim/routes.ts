@@ -65,7 +65,7 @@ export class Routes {
     return new RelayQuota(DEFAULT_RELAY_BYTES, 0).grant(networks, 0).bytes >= bytes ? 'relayed' : 'none'
   }
 
-  /** Whether no server returned an address for a provider that needs a relay. */
+  /** Whether no index server returned an address for a provider that needs a relay. */
   needsDht(provider: number): boolean {
     return this.needsRelay(provider) && !this.#addressAgeMs.has(provider)
   }

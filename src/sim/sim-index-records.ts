@@ -61,7 +61,10 @@ export class SimIndexRecords {
     this.#refusals.clear()
   }
 
-  /** Returns a server's load. It is computed only with NAT, because the total limit is never approached if every node is a server. */
+  /**
+   * Returns an index server's record load. It is computed only if NAT is modelled, because a server's total record limit is never
+   * approached if every node is a server.
+   */
   loadOf(server: number): ServerLoad {
     if (this.#world.nat === undefined) return NO_LOAD
     this.#loads ??= computeServerLoads(this.#world, word =>
@@ -78,7 +81,8 @@ export class SimIndexRecords {
     const key = this.#keySpace.keyOf(keyWords)
     const ageMs = this.#holdersOf(key, this.#statsOf(key, keyWords), provider).get(server)
     if (ageMs === undefined) return undefined
-    // Every provider renews its records once per refresh interval.
+    // Estimate how many providers have contacted the server since this one did, given that each renews its records once per
+    // refresh interval.
     const newer = this.loadOf(server).providers * Math.min(1, ageMs / this.#churn.refreshMs)
     return newer < REMEMBERED_ADDRESSES ? ageMs : undefined
   }
@@ -164,8 +168,8 @@ export class SimIndexRecords {
   }
 
   /**
-   * Yields the online index servers of the recent publications. A server displaced by a nearer server keeps its records until
-   * they expire.
+   * Yields the index servers that received a provider's recent publications of a key and are still online. A server displaced by
+   * a nearer server keeps its records until they expire.
    */
   *#survivingHolders(
     key: number,

@@ -16,7 +16,7 @@ export interface Strategy {
   limits?: FloodLimits
 }
 
-/** A budget that no flood exhausts, but that is small enough for exact integer arithmetic. */
+/** A query message budget that no flood exhausts, but that is small enough for exact integer arithmetic. */
 const NO_BOUND = 1e15
 
 /** Limits under which a flood is bounded only by its ttl. */

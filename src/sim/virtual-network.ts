@@ -39,7 +39,7 @@ export interface QueryCosts {
   dialBytes: number
 }
 
-/** The part of an engine that the network drives. */
+/** The methods of a node's flood engine that the virtual network calls. */
 export interface NetworkNode {
   onMessage(from: number, message: SearchMessage, now: number): SearchAction<number>[]
   tick(now: number): SearchAction<number>[]

@@ -23,7 +23,9 @@ const MAX_RARE_COPIES = 9
 const POPULAR = { share: 1 / 50, min: 10, max: 100 }
 const SPARE_TRIES = 1_000
 
-/** Draws `count` queries of one class, or fewer if the network lacks such files. The same world gives the same queries. */
+/**
+ * Draws `count` queries of one class, or fewer if the network lacks such files. The same virtual network gives the same queries.
+ */
 export function sampleQueries(world: World, queryClass: QueryClass, count: number): SimQuery[] {
   const random = seededRandom(world.saltedSeed('queries') + QUERY_CLASSES.indexOf(queryClass))
   const targets = queryClass === 'none' ? [] : targetsOf(world, queryClass)

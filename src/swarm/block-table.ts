@@ -61,14 +61,14 @@ export class BlockTable {
     return this.#inFlight
   }
 
-  /** Whether the partial sources together have every missing block. */
+  /** Whether the sources that have only part of the file together have every missing block. */
   get areAllMissingBlocksAvailable(): boolean {
     for (let at = this.#status.indexOf(MISSING); at >= 0; at = this.#status.indexOf(MISSING, at + 1))
       if (!this.#copies?.[at]) return false
     return true
   }
 
-  /** Whether any partial source has a block that this node lacks and has not requested. */
+  /** Whether any source with only part of the file has a block that this node lacks and has not requested. */
   get isAnyMissingBlockAvailable(): boolean {
     return this.#copies?.some((copies, block) => copies > 0 && this.#status[block] === MISSING) === true
   }

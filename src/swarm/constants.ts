@@ -47,8 +47,8 @@ export const BUSY_RETRY_MS = 5_000
 export const MAX_BUSY_RETRY_MS = 15_000
 
 /**
- * After a source refuses a block with `taken`, only blocks that no other downloader has are requested from it for this long, in
- * ms.
+ * After a source refuses a block with `taken` (another downloader can supply it), only blocks that no other downloader has are
+ * requested from it for this long, in ms.
  */
 export const BLOCK_SENT_ELSEWHERE_RETRY_MS = 500
 /** How long a new source is assumed to have many concurrent downloaders while they are still being discovered, in ms. */

@@ -15,7 +15,7 @@ export interface ServedFile extends FileAttributes {
   /** Whether the file is shared only with specific peers, which must not reshare it. */
   restricted?: boolean
   has(block: number): boolean
-  /** Returns the inner nodes from the root down, breadth first. Empty if the root is the only leaf. */
+  /** Returns the inner nodes of the file's hash tree from the root down, breadth first. Empty if the root is the only leaf. */
   innerNodes(): Promise<Uint8Array[]>
   /**
    * Returns the folder shard that `slots` leads to, or the root node if `slots` is empty. Undefined if there is no such shard.
@@ -31,7 +31,10 @@ export interface ServedFile extends FileAttributes {
    * @throws ContentError `changed` when the file has changed since it was hashed
    */
   read(block: number, into?: Uint8Array): Promise<Uint8Array>
-  /** Rehashes one leaf, and reports the file as stale if the hash differs. @throws the same errors as `read` */
+  /**
+   * Rehashes one leaf block, and reports the file as stale if the hash differs.
+   * @throws the same errors as `read`
+   */
   verify?(block: number): Promise<void>
 }
 

@@ -107,7 +107,7 @@ export function requestedBlockEtaMs(
   if (source.meter.rate(now) === 0) {
     return now - requestedAt > END_GAME_TIMEOUT_MS ? Number.POSITIVE_INFINITY : 0
   }
-  // The rate of a fast source that fell silent still looks good for many seconds.
+  // Treat a silent source as never delivering, because its average rate stays high for many seconds after its last data.
   if (now - source.lastActiveAt > END_GAME_TIMEOUT_MS + etaMs(source, 1, now)) return Number.POSITIVE_INFINITY
   const position = [...source.requested].indexOf(block) + 1
   return Math.max(0, etaMs(source, position, now) - (position === 1 ? now - requestedAt : 0))

@@ -43,12 +43,15 @@ export type SwarmAction =
   | { kind: 'cancel'; peer: PeerKey; blocks: number[] }
   | { kind: 'drop'; peer: PeerKey; reason: string }
 
-/** `active`: the source has outstanding requests. `position`: this node's position in the source's upload queue, from 1. */
+/**
+ * What a download source is doing. It is `active` while it has outstanding requests. `position` is this node's 1-based position
+ * in the source's upload queue.
+ */
 export type SourceActivity =
   | { status: 'active' | 'waiting' }
   | { status: 'busy'; position?: number | undefined }
 
-/** A block that the swarm is about to request. */
+/** A block that the download is about to request. */
 export interface PlannedBlockRequest {
   peer: PeerKey
   block: number
@@ -132,7 +135,7 @@ export class Swarm {
     return this.#table.missingCount === 0
   }
 
-  /** Whether the swarm has outstanding requests, unverified blocks or a streaming reader. */
+  /** Whether the download has outstanding requests, unverified blocks or a streaming reader. */
   get isBusy(): boolean {
     return this.#table.inFlight.size + this.#readers.size > 0
   }
@@ -305,7 +308,7 @@ export class Swarm {
     this.#markUnavailable(source, blocks)
     source.refusals++
     if (this.#groupBytes !== undefined) return
-    // A single-block file has no other block to request from this source.
+    // For a single-block file, drop the source at its first refusal, because there is no other block to request from it.
     const shouldDrop = source.refusals >= MAX_REFUSALS || this.#table.size === 1
     if (shouldDrop || reason !== 'not-found') this.#dropSource(peer, reason)
   }

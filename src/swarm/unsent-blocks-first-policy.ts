@@ -45,7 +45,7 @@ export class UnsentBlocksFirstPolicy {
     return () => void session.repeats--
   }
 
-  /** Ends the peer's session. The blocks that it received no longer count as available from it. */
+  /** Forgets a peer's upload state. Other downloaders are no longer expected to get blocks from that peer. */
   endSession(peer: PeerKey): void {
     const session = this.#sessions.get(peer)
     if (session !== undefined) session.isOver = true

@@ -42,7 +42,10 @@ export class UploadBacklog {
     return !isFilledByOthers && !(isContended && bytesOf(ahead) >= limit)
   }
 
-  /** Adds a block to the backlog. @returns a function to call when the block has been sent or abandoned */
+  /**
+   * Records that a block of the file `root` is being sent to `peer`.
+   * @returns a function to call when the block has been sent or abandoned
+   */
   add(peer: PeerKey, root: string, now: number): () => void {
     const sending = { peer, root, admittedAt: now, bytesLeft: BLOCK_BYTES }
     this.#sending.add(sending)

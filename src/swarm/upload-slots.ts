@@ -17,7 +17,7 @@ import {
 
 export type SlotDecision =
   | { kind: 'go' }
-  /** `position` starts at 1, and is undefined if the queue is full too. */
+  /** No upload slot is free. `position` is the peer's 1-based position in the queue, or undefined if the queue is also full. */
   | { kind: 'busy'; position: number | undefined }
 
 export class UploadSlots {

@@ -11,7 +11,7 @@ import { eventually } from './eventually.ts'
 
 const START_TIMEOUT_MS = 20_000
 
-/** @param link - a port of the bridge `br0` in that namespace */
+/** @param link - a port of the bridge `br0` in `namespace` */
 export async function delayLink(
   namespace: string,
   link: string,
@@ -48,7 +48,7 @@ async function throughWirefilter(
   stack.defer(() => rm(folder, { recursive: true, force: true }))
   const ip = (...args: string[]) => run('ip', ['-n', namespace, ...args])
   const start = (...command: string[]): void => {
-    // Both programs exit when their stdin closes, so they also exit if this process is killed.
+    // `vde_switch` and `wirefilter` exit when their stdin closes, so they also exit if this process is killed.
     const child = spawn('ip', ['netns', 'exec', namespace, ...command], {
       stdio: ['pipe', 'ignore', 'ignore']
     })

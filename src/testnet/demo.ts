@@ -64,7 +64,7 @@ async function runSteps(net: Testnet, report: StepReporter): Promise<void> {
       entries
     }
   )
-  // Each file is in a folder, which is a catalog entry too.
+  // Expect two catalog entries per file: one for the file, and one for its shared folder.
   await net.caughtUp(2 * entries, GOSSIP_TIMEOUT_MS + GOSSIP_TIMEOUT_PER_NODE_MS * nodes)
   report('known', `Every node has learned of all ${entries} files through gossip.`, { entries })
 
@@ -94,8 +94,8 @@ async function runSteps(net: Testnet, report: StepReporter): Promise<void> {
 }
 
 /**
- * Returns the nodes that should share the song: those that the downloader dialled. Test nodes dial only along the topology, so
- * the downloader could not fetch from any other node.
+ * Returns the nodes that should share the demo file: those that the downloader dialled. Test nodes dial only along the topology,
+ * so the downloader could not fetch from any other node.
  */
 export function nodesDialledBy(edges: readonly Edge[], downloader: number): number[] {
   return edges

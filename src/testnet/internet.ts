@@ -96,7 +96,7 @@ export class Internet implements AsyncDisposable {
     return new Internet(core, lans, stack.move())
   }
 
-  /** Disconnects a home from the Internet, or reconnects it. */
+  /** Disconnects a home network from the Internet, or reconnects it. */
   async line(home: number, state: 'up' | 'down'): Promise<void> {
     await run('ip', ['-n', this.#core.hub, 'link', 'set', `home${home}`, state])
   }
@@ -156,7 +156,7 @@ export class Internet implements AsyncDisposable {
     await limitLinkRate(this.#hubOf(home), 'wan', kbit, queueMs)
   }
 
-  /** Adds `ms` to each round trip over a home's link. Call it at most once per home. */
+  /** Adds `ms` to each round trip over a home network's Internet link. Call it at most once per home. */
   async delay(home: number, ms: number): Promise<void> {
     this.#stack.use(await delayLink(this.#core.hub, `home${home}`, ms))
   }

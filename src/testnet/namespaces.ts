@@ -59,7 +59,7 @@ export async function limitLinkRate(
   kbit: number,
   queueMs: number
 ): Promise<void> {
-  // Segmentation offload would let packets through that are larger than the burst.
+  // Limit segmentation offload, which would produce packets larger than the token bucket's burst.
   const [segments, burst] = kbit < 2_000 ? ['1', '3000'] : ['6', '32000']
   await run('ip', ['-n', namespace, 'link', 'set', link, 'gso_max_segs', segments])
   const bucket = ['tbf', 'rate', `${kbit}kbit`, 'burst', burst, 'latency', `${queueMs}ms`]
@@ -105,7 +105,8 @@ export class Lan implements AsyncDisposable {
     const lan = new Lan(hub, hosts)
     try {
       await run('ip', ['netns', 'add', hub])
-      // Without a querier on the LAN, snooping drops multicast after a few minutes, which real home LANs do not do.
+      // Disable multicast snooping. Without an IGMP querier, the bridge would drop multicast after a few minutes, unlike a real
+      // home LAN.
       await run('ip', ['-n', hub, 'link', 'add', 'br0', 'type', 'bridge', 'mcast_snooping', '0'])
       await run('ip', ['-n', hub, 'link', 'set', 'br0', 'up'])
       for (const [i, { namespace }] of hosts.entries()) {

@@ -30,7 +30,7 @@ export class Partition {
     return this.#groups.get(a) !== this.#groups.get(b)
   }
 
-  /** Blocks and unblocks peers on a running node to match the groups. */
+  /** Blocks and unblocks peers on a running node to match the partition groups. */
   async apply(node: TestNode, all: readonly TestNode[]): Promise<void> {
     const blocks = this.#blocks.get(node.index) ?? new Set()
     this.#blocks.set(node.index, blocks)

@@ -25,7 +25,7 @@ const probe = require('node:dgram').createSocket('udp4').bind(0, host, () => {
 })`
 
 export interface PrivateDht extends AsyncDisposable {
-  /** HOST:PORT, for the setting `rendezvous`. */
+  /** The DHT's bootstrap address as HOST:PORT, for the `rendezvous` setting. */
   readonly address: string
 }
 

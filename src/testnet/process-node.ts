@@ -41,7 +41,7 @@ export interface ProcessNode extends TestNode {
   readonly api: string
   /** The node's data folder, whose `api.json` contains the API token. */
   readonly data: string
-  /** The `start` process, with its output and exit status. */
+  /** The `p2pnode start` process, with its output and exit status. */
   readonly run: ProgramRun
   /** Runs the CLI against this node, in the same namespace. */
   cli(...args: string[]): Promise<CliOutcome>
@@ -113,7 +113,8 @@ function argumentsOf({ index, folder, node, prefix = [] }: ProcessOptions): stri
     ...parsed,
     name: node.name ?? `node${index}`,
     api: { host: '127.0.0.1', port: 0, explicit: true },
-    // No flag expresses an empty list, and without a flag the node listens on all interfaces.
+    // Use loopback in place of an empty `listen` list: no CLI flag expresses an empty list, and without a flag the node listens
+    // on all interfaces.
     listen: parsed.listen?.length ? parsed.listen : isDefault ? undefined : ['/ip4/127.0.0.1/tcp/0']
   })
 }

@@ -76,7 +76,7 @@ export interface TestApi {
   /** Requests replicas, and resolves with the last event. */
   put(request: PutRequest, onProgress?: (event: PutEvent) => void): Promise<PutEvent>
   replicas(): Promise<Replicas>
-  /** Resolves with the last event. */
+  /** Replicates the content that would be lost if this node left, and resolves with the last progress event. */
   handOver(request: HandOverRequest, onProgress?: (event: HandOverEvent) => void): Promise<HandOverEvent>
   connect(address: string): Promise<void>
   disconnect(peer: string): Promise<void>

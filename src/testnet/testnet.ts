@@ -111,7 +111,7 @@ export class Testnet implements AsyncDisposable {
   /**
    * Starts a node again with its data and its address, so that its neighbours can redial it. A running node is killed first.
    *
-   * @param node - options for this run, besides those of the network
+   * @param node - options for the restarted node, in addition to the network's node options
    */
   async restart(index: number, node: StartOptions['node'] = {}): Promise<TestNode> {
     const before = this.node(index)
@@ -266,7 +266,7 @@ export class Testnet implements AsyncDisposable {
   async known(cid: string, options: WaitOptions & { nodes?: readonly number[] } = {}): Promise<void> {
     const nodes = options.nodes?.map(index => this.node(index)) ?? this.#runningNodes
     await this.#waitForEachNode(nodes, `to have ${cid} in its catalog`, options, async node => {
-      // This strategy sends no query to the neighbours.
+      // The `index` strategy sends no query to the neighbours.
       const { hits } = await node.search({ text: `cid:${cid}`, strategy: 'index', limit: 1, timeoutMs: 1 })
       if (hits.some(({ stage }) => stage === 'catalogue')) return
       const { catalogue, neighbours } = await node.status()

@@ -113,7 +113,7 @@ zestfully zigzagged zillion zipping zirconium zodiac zombie zookeeper zucchini`
   .trim()
   .split(/\s/)
 
-/** Words excluded from new codes: illness, death, violence, insults, and words that could offend in combination. */
+/** Words excluded from new transfer codes: illness, death, violence, insults, and words that could offend in combination. */
 const AVOIDED = `
 abhorrence abnormal aggressor agonizing ammunition anxiety apnea arsonist asbestos ashamed asinine asocial
 atrocious badass bazooka buddhist caucasian cesspool democrat deranged droppings dwarfism dyslexia ecstasy

@@ -41,7 +41,7 @@ export function linksIn(typed: string): string[] {
   return [...new Set(links)]
 }
 
-/** Joins the pieces that belong to the link, and drops the words after it. */
+/** Rejoins a share link that line wrapping has split into pieces, and drops the words that follow the link. */
 function unwrapped(pieces: readonly string[]): string {
   // Some programs turn `+` into a space.
   const parts = pieces.map((piece, i) =>

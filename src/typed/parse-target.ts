@@ -56,7 +56,7 @@ export function parseQueryOrTarget(typed: string): Target {
       path: inside,
       ...(prefix !== 'download' && { isGroupFolder: true })
     }
-  // A name may end in a space.
+  // Trim only the start of the text, because a file name may end in a space.
   const [peer = '', ...names] = typed.trimStart().split('/')
   const path = names.filter(name => name.trim() !== '').join('/')
   if (PEER_ID.test(peer.trim())) return { kind: 'peer', text, peer: peer.trim(), path }

@@ -37,19 +37,25 @@ export interface ValueSummary {
   /** The number of values. */
   values: number
   sum: Decimal
-  /** Null when there are no values. */
+  /** The smallest value, or null if there are no values. */
   min: Decimal | null
   max: Decimal | null
 }
 
 export interface WireAggregateQuery {
-  /** First 16 bytes of sha2-256 over nonce and names, hex. Computed by the receiver, not on the wire. */
+  /**
+   * The aggregate query's id: the first 16 bytes of the sha2-256 of its nonce and names, in hex. The receiver computes it; it is
+   * not sent.
+   */
   id: string
   /** 16 random bytes chosen by the requester. */
   nonce: Uint8Array
   /** 1 to MAX_AGGREGATE_NAMES names. Answers list their value summaries in this order. */
   names: string[]
-  /** The number of links crossed before this one; 0 when sent by the requester. */
+  /**
+   * The number of hops that the aggregate query travelled before it reached this message's sender; 0 if the sender is the
+   * requester.
+   */
   hops: number
   /** The time that the receiver has to send its answer, counted from the aggregate query's arrival, in ms. */
   timeLeftMs: number
@@ -58,7 +64,7 @@ export interface WireAggregateQuery {
 /** One node's value summaries for the names in an aggregate query, signed for that query. */
 export interface SignedContribution {
   peer: PeerKey
-  /** The output of `encodeValueSummaries`. */
+  /** The node's value summaries, as encoded by `encodeValueSummaries`. */
   statement: Uint8Array
   signature: Uint8Array
 }
@@ -207,7 +213,7 @@ function summaryBytes({ sum, min, max }: ValueSummary): number {
 }
 
 function checkAnswer({ contributions, subtotal }: SubtreeAnswer): void {
-  // An answering node always includes itself.
+  // An empty answer is invalid, because a node always includes its own contribution or counts itself in the subtotal.
   if (contributions.length === 0 && subtotal === null) {
     throw new WireError({ code: 'out-of-range', field: 'contributions', limit: 1 })
   }

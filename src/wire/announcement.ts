@@ -7,9 +7,12 @@ import { MAX_ANNOUNCEMENT_BYTES, MAX_DELTA_ENTRIES, MAX_ENVELOPE_BYTES } from '.
 
 /** A provider's message on the pubsub topic: its new catalog head, and the changes since an earlier head. */
 export interface Announcement {
-  /** Signed envelope of the new head. */
+  /** The signed envelope of the new catalog head. */
   head: Uint8Array
-  /** `seq` of the head that the delta starts from. If 0, the delta is empty and the receiver pulls the pages that it lacks. */
+  /**
+   * The `seq` of the catalog head that the announced changes apply to. If 0, no changes are included, and the receiver pulls the
+   * catalog pages that it lacks.
+   */
   baseSeq: number
   added: Entry[]
   removed: EntryKey[]

@@ -19,27 +19,27 @@ export interface HeadNotice {
   hops: number
   /** Set if the sender cannot serve the catalog pages of this head. */
   noPages?: true
-  /** How much of the head's lifetime has elapsed at the sender and at earlier hops, in seconds. */
+  /** How much of the catalog head's lifetime has elapsed at the sender and at earlier hops, in seconds. */
   ageS?: number | undefined
 }
 
 /**
- * With `kept`, a message concerns the file lists that a group stores for its offline members (member catalogs). `wantsKept`
- * requests the heads of all of them.
+ * A message of the catalog protocol. If `kept` is set, it concerns the catalogs that a group stores for its offline members.
+ * `wantsKept` requests the heads of all those catalogs.
  */
 export type CatalogMessage =
   /** Unsolicited: catalog heads that are new to the sender. Has no response. `last` ends the first exchange on a link. */
   | { type: 'heads'; heads: HeadNotice[]; last?: true; kept?: true; wantsKept?: true }
-  /** Request: the page list of a provider's newest head. Response: `page-list`, or `unknown`. */
+  /** Request: the page list of a provider's newest catalog head. Response: `page-list`, or `unknown`. */
   | { type: 'get-page-list'; provider: PeerKey; kept?: true }
   /** `hashes`: all page hashes in order, hex; sha2-256 over them is the head's `pagesRoot`. */
   | { type: 'page-list'; envelope: Uint8Array; hashes: string[] }
   /**
-   * Request: pages by hash, in hex. Response: a `page` for each page that is still stored, in request order, then `end`. `single`
-   * also requests the only page of each listed provider.
+   * Requests catalog pages by hex hash. Response: a `page` for each page that is still stored, in request order, then `end`.
+   * `single` lists other providers whose one-page catalogs are also requested.
    */
   | { type: 'get-pages'; provider: PeerKey; hashes: string[]; single?: PeerKey[]; kept?: true }
-  /** `bytes`: the page as its provider encoded it. */
+  /** One catalog page, in the bytes that its provider encoded. */
   | { type: 'page'; bytes: Uint8Array }
   | { type: 'end' }
   | { type: 'unknown' }
@@ -77,8 +77,8 @@ const MESSAGE = form.oneOf<CatalogMessage, pb.CatalogMessage>({
 })
 
 /**
- * Heads that exceed one frame must be sent as several messages. Heads and pages are left encoded; their own decoders validate
- * them.
+ * Catalog heads that exceed one frame must be sent as several messages. Heads and pages are left encoded; their own decoders
+ * validate them.
  */
 export const [encodeCatalogMessage, decodeCatalogMessage] = codecOf(
   pb.CatalogMessage,

@@ -43,7 +43,7 @@ export interface BlockCapabilities {
   crowd?: boolean | undefined
 }
 
-/** Consecutive pieces. */
+/** A range of consecutive pieces of a download. */
 export interface PieceRun {
   first: number
   count: number
@@ -57,7 +57,7 @@ export interface RejectedBlock {
 
 export type FileRequest =
   /**
-   * Requests the inner nodes of `root` from the root down, breadth first. Response: `node` for each, then `end`.
+   * Requests the inner hash tree nodes of `root` from the root down, breadth first. Response: `node` for each, then `end`.
    * `slots` requests only the folder shard at that path; a server may ignore it.
    */
   | { type: 'get-manifest'; id: number; root: string; slots?: readonly number[] | undefined }

@@ -39,7 +39,7 @@ export interface FolderIdWithAuthor extends FolderId {
   author: PeerKey
 }
 
-/** The remote folders that a node follows and whose files it writes into the requested folder. */
+/** The remote folders that a node syncs into one of its shared folders. Followers request this list to detect sync loops. */
 export interface UpstreamFolders {
   folders: FolderIdWithAuthor[]
   isComplete: boolean
@@ -97,11 +97,16 @@ export interface VersionRequest {
   held?: Uint8Array | undefined
   /** The maximum number of `unreadable` hashes that the sender accepts. Default: DEFAULT_MAX_UNREADABLE_PATHS. */
   maxUnreadable?: number | undefined
-  /** Requests the folder's `UpstreamFolders` instead of a folder version. */
+  /**
+   * Asks which remote folders the receiver syncs into this folder, in order to detect sync loops. No folder version is returned.
+   */
   trace?: boolean | undefined
-  /** Makes the message a receipt instead of a request: the concatenated hashes of the files that an inbox's creator has stored. */
+  /**
+   * Set by the creator of an inbox folder to confirm which submitted files it has stored: their concatenated hashes. The message
+   * is then a receipt, not a request.
+   */
   stored?: Uint8Array | undefined
-  /** Sent to the author: the number of files that the sender retains and the author has lost. */
+  /** Sent by a follower to the folder's author: the number of files that the follower still has and the author has lost. */
   kept?: number | undefined
   /**
    * Sent by the author to recover lost files. Requests this 1-based page of the cids that the receiver still has from its oldest

@@ -9,16 +9,16 @@ import { LISTING_STATE_CODEC, type ListingState } from './listing.ts'
 export interface Head {
   provider: PeerKey
   nickname: string
-  /** Increases with every head: `max(last + 1, ms since the epoch)`. */
+  /** Increases with every catalog head: `max(last + 1, ms since the epoch)`. */
   seq: number
-  /** How long the head is valid after receipt, in seconds. */
+  /** How long the catalog head is valid after receipt, in seconds. */
   ttlS: number
   files: number
   bytes: number
   /** Reserved for the free space that the provider pledges for replicas, in bytes. Nodes currently send 0. */
   pledgeFree: number
   pageCount: number
-  /** sha2-256 over the page hashes, in order. */
+  /** sha2-256 over the catalog page hashes, in order. */
   pagesRoot: Uint8Array
   /** Whether every public file has a catalog entry. Undefined means `whole`. */
   listing?: ListingState | undefined
@@ -29,13 +29,13 @@ export interface Head {
   /** Whether the members of the provider's group may retain its catalog pages while the provider is offline. */
   isKept?: true | undefined
   /**
-   * Only in a goodbye (an empty head, e.g. from a provider that stops): the `seq` of the head whose pages the group members
-   * continue to retain.
+   * Set only in an empty catalog head, such as a provider sends when it stops: the `seq` of the earlier head whose catalog pages
+   * the group members continue to retain.
    */
   keepsSeq?: number | undefined
 }
 
-/** A head whose signature was checked, with the envelope that carries it. */
+/** A catalog head whose signature was checked, with the envelope that carries it. */
 export interface SignedHead {
   head: Head
   envelope: Uint8Array
@@ -59,7 +59,7 @@ const HEAD = form.record<Head, pb.Head>({
 })
 
 /**
- * Encodes and decodes the payload of a signed envelope. The caller must check that the signer is the provider, and that `seq` is
- * a plausible time.
+ * Encodes and decodes a catalog head, which is the payload of a signed envelope. The caller must check that the signer is the
+ * provider, and that `seq` is a plausible time.
  */
 export const [encodeHead, decodeHead] = codecOf(pb.Head, HEAD, MAX_ENVELOPE_BYTES, 'head')

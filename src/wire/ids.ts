@@ -73,7 +73,7 @@ function checkCid(bytes: Uint8Array, field: string): void {
 
 /** Converts a PeerId to bytes: the multihash of its key. */
 export function peerToBytes(peer: PeerKey, field = 'peer'): Bytes {
-  // Base58 encodes more than five bits per character.
+  // Reject overlong text before decoding it. The bound is safe, because base58 encodes more than five bits per character.
   if (peer.length > Math.ceil((MAX_PEER_ID_BYTES * 8) / 5)) {
     throw new WireError({ code: 'too-long', field, limit: MAX_PEER_ID_BYTES })
   }

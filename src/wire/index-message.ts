@@ -35,17 +35,17 @@ export interface IndexHit {
 }
 
 /**
- * `enough`: other providers already share the same content; `full`: no capacity left under these words; `refused`: the server
- * does not accept this entry or this provider.
+ * An index server's response to one submitted entry. `enough`: other providers already share the same content; `full`: no
+ * capacity left under these words; `refused`: the server does not accept this entry or this provider.
  */
 export type StoreVerdict = (typeof VERDICTS)[number]
 
 export type IndexMessage =
-  /** `key`: hex. `text`: the query, or empty to request only closer servers. */
+  /** Looks up a word index key, given in hex. `text` is the query, or empty to request only servers closer to the key. */
   | { type: 'find'; key: string; text: string }
   /**
-   * `full`: more records exist, or existed, under this key. `closer`: servers closer to the key. `providers`: contacts of the
-   * providers in `hits`.
+   * The response to `find`. `full`: more records exist, or existed, under this key. `closer`: servers closer to the key.
+   * `providers`: contacts of the providers in `hits`.
    */
   | { type: 'found'; hits: IndexHit[]; full: boolean; closer: AddressedPeer[]; providers: AddressedPeer[] }
   /** Stores the sender's entries under one of their words, or a pair of words. */

@@ -32,14 +32,17 @@ export interface FindRequest {
   /** The cursor from the previous response. */
   cursor?: string | undefined
   limit: number
-  /** Requests `near` matches, from the public shares or from all shares that the requester may see. */
+  /**
+   * Requests the matches of similar queries if this query has none, from the public shares or from all shares that the requester
+   * may see.
+   */
   suggest?: 'public' | 'visible' | undefined
 }
 
 /** Some of a provider's own matches. A page without entries may have a cursor. */
 export interface FindResultPage {
   entries: TaggedEntry[]
-  /** Undefined if there are no more matches. */
+  /** The position at which the next request continues. Undefined if there are no more matches. */
   cursor?: string | undefined
   listing: ListingState
   /** How many public files the provider has. */

@@ -27,8 +27,8 @@ export const MAX_DELTA_ENTRIES = 1_600
 /** The maximum size of an encoded catalog page, in bytes: a catalog frame minus its own fields. */
 export const MAX_PAGE_BYTES = MAX_CATALOG_FRAME_BYTES - 1024
 /**
- * The maximum number of entries per catalog page. A change re-sends at most one page of about 40 KB to peers that missed the
- * delta.
+ * The maximum number of entries per catalog page. A change re-sends at most one page of about 40 KB to peers that missed its
+ * announcement.
  */
 export const MAX_PAGE_ENTRIES = 256
 /** The maximum number of catalog pages per head: as many as one page list frame holds. */
@@ -85,7 +85,7 @@ export const MAX_QUERY_WAIT_MS = 30_000
 export const MAX_CURSOR_BYTES = 64
 /** The maximum length of each of the artist, album and title tags, in bytes. */
 export const MAX_TAG_BYTES = 128
-/** The length of the digest of the entries that a receipt covers, in bytes. */
+/** The length of the digest of the entries that a provider's search receipt covers, in bytes. */
 export const RECEIPT_DIGEST_BYTES = 16
 
 /** The limits of one library response: its number of entries, and its frame size in bytes. */
@@ -94,9 +94,9 @@ export const MAX_LIBRARY_FRAME_BYTES = 256 * 1024
 
 /** The size of a file's raw leaf, in bytes (IPFS profile unixfs-v1-2025). */
 export const BLOCK_BYTES = 1024 * 1024
-/** The maximum number of links per inner node (IPFS profile unixfs-v1-2025). */
+/** The maximum number of links per inner node of a file's hash tree (IPFS profile unixfs-v1-2025). */
 export const MAX_NODE_LINKS = 1_024
-/** The maximum size of an inner node, in bytes. 1,024 links take 53 KiB. */
+/** The maximum size of an inner node of a file's hash tree, in bytes. 1,024 links take 53 KiB. */
 export const MAX_INNER_NODE_BYTES = 128 * 1024
 /** The maximum size of a folder node, in bytes. IPFS shards a folder above 256 KiB of file names; subfolder names add to that. */
 export const MAX_DIRECTORY_NODE_BYTES = 1024 * 1024
@@ -139,13 +139,16 @@ export const MAX_AGGREGATE_HOPS = 64
  * that the node is counted only once.
  */
 export const MAX_AGGREGATE_WAIT_MS = 2 * 60_000
-/** The maximum number of nodes whose signed values are sent individually. With one short value each, they take half a frame. */
+/**
+ * The maximum number of nodes whose signed values are listed individually in the answer to an aggregate query. With one short
+ * value each, they take half a frame.
+ */
 export const MAX_SIGNED_CONTRIBUTIONS = 256
 /** The length of an Ed25519 signature. */
 export const SIGNATURE_BYTES = 64
 /** The maximum number of values that one node stores, across all names. */
 export const MAX_NODE_VALUES = 10_000
-/** The maximum number of nodes in a subtotal, and of the values that they can store together. */
+/** The maximum number of nodes in an aggregate query's subtotal, and of the values that they can store together. */
 export const MAX_SUBTOTAL_NODES = 1_000_000_000
 export const MAX_SUBTOTAL_VALUES = MAX_SUBTOTAL_NODES * MAX_NODE_VALUES
 /**
@@ -166,7 +169,7 @@ export const MAX_WORDS_PER_INDEX_KEY = 2
 export const MAX_INDEX_HITS = 200
 /** The maximum number of entries stored or withdrawn by one request. */
 export const MAX_STORE_REQUEST_ENTRIES = 64
-/** The maximum number of closer servers in one response. */
+/** The maximum number of servers closer to the key that one word index response lists. */
 export const MAX_CLOSER_PEERS = 8
 /** The maximum number of addresses per peer in an index response: one LAN address, one public address, and one more. */
 export const MAX_CONTACT_ADDRESSES = 3
@@ -213,17 +216,17 @@ export const MAX_TIME_MS = 8.64e15
 export const MAX_LEASE_S = 7 * 24 * 60 * 60
 
 // Direct paths
-/** The maximum number of addresses per endpoint: one IPv4 and one IPv6. */
+/** The maximum number of addresses per endpoint of a direct connection attempt: one IPv4 and one IPv6. */
 export const MAX_ENDPOINT_ADDRESSES = 2
 export const MAX_SIGNALLING_FRAME_BYTES = 2_048
 /** The maximum length of an ICE username fragment or password (RFC 8839, 5.4). */
 export const MAX_ICE_CHARS = 256
 
 // Restricted shares
-/** The maximum number of entries per frame. This many of the largest entries fit. */
+/** The maximum number of restricted share entries per frame. This many of the largest entries fit. */
 export const MAX_RESTRICTED_PAGE_ENTRIES = 100
 export const MAX_RESTRICTED_FRAME_BYTES = 512 * 1024
-/** The maximum number of entries in one listing: as many as a public catalog holds. */
+/** The maximum number of entries in one listing of restricted shares: as many as a public catalog holds. */
 export const MAX_RESTRICTED_ENTRIES = MAX_PAGES * MAX_PAGE_ENTRIES
 /** The maximum number of providers with a one-page catalog that one `get_pages` request can name. */
 export const MAX_SINGLE_PAGE_PROVIDERS = 64
@@ -238,7 +241,10 @@ export const MAX_VERSION_ENVELOPE_BYTES = 44 * 1024
  * fit into an envelope.
  */
 export const MAX_FOLLOWED_PATH_BYTES = 1024
-/** The maximum number of upstream folders in the response to a `trace` request. With the longest paths, they still fit in a frame. */
+/**
+ * The maximum number of remote folders that a node reports syncing into one of its folders, in response to a `trace` request.
+ * With the longest paths, they still fit in a frame.
+ */
 export const MAX_UPSTREAM_FOLDERS = 32
 export const MAX_SHARE_ID_BYTES = 32
 /** The maximum number of paths that a folder version may mark as unavailable. Beyond it, paths are replaced by their parent folders. */

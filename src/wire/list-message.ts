@@ -15,7 +15,7 @@ import { LISTING_STATE_CODEC, type ListingState } from './listing.ts'
 import { AUDIO_FIELD_CODECS, type AudioProperties, TAGS_CODEC, type Tags } from './tags.ts'
 
 export const MAX_FOLDER_ENTRIES = 16
-/** The limits of a response to `newest`. */
+/** The maximum folder count and size of a response that lists a provider's newest folders. */
 export const MAX_NEWEST_FOLDERS = 20
 export const MAX_NEWEST_FOLDERS_RESPONSE_BYTES = 8_192
 const DEPTHS = ['item', 'children', 'all'] as const
@@ -24,7 +24,6 @@ export type ListDepth = (typeof DEPTHS)[number]
 
 export interface ListPosition {
   path: string
-  /** The share id. */
   share: string
 }
 
@@ -37,7 +36,10 @@ export interface FolderRequest {
   publicOnly?: boolean | undefined
   /** Further paths, whose items are listed without their content. Version 0.4.0 ignores them. */
   also?: string[] | undefined
-  /** With the empty path: lists the newest folders instead, whatever `depth` and `after` are. Version 0.4.0 ignores it. */
+  /**
+   * If set and `path` is empty, the provider lists its newest folders instead of its shares, regardless of `depth` and `after`.
+   * Version 0.4.0 ignores this flag.
+   */
   newest?: boolean | undefined
 }
 

@@ -129,8 +129,8 @@ export function pageHash(bytes: Uint8Array): string {
 }
 
 /**
- * Returns a head's `pagesRoot`: sha2-256 over the page hashes in page order. The hashes are passed as hex, and hashed as raw
- * bytes.
+ * Returns a catalog head's `pagesRoot`: sha2-256 over the page hashes in page order. The hashes are passed as hex, and hashed as
+ * raw bytes.
  */
 export function pagesRoot(hashes: readonly string[]): Uint8Array {
   return new Uint8Array(hash('sha256', hashesToBytes(hashes), 'buffer'))

@@ -23,7 +23,7 @@ export interface HolderContact {
 
 /** A status request for one replica. */
 export interface ReplicaStatusRequest extends ReplicaOrderKey {
-  /** Whether the sender relies on this replica, which renews the lease. */
+  /** Whether the sender relies on this replica, which extends the time for which the holder promises to store it. */
   renew: boolean
   /** The full list of holders, if it has changed since the receiver was last notified. */
   holders: HolderContact[]
@@ -37,7 +37,7 @@ export interface ReplicaStatusResponse {
   bytes: number
   /** The state of the latest rehash since the holder started. Absent if the holder does not rehash for this requester. */
   rehash?: RehashState
-  /** With `gone`: the author's signed revocation. */
+  /** The author's signed revocation of the replica order. Present only if `state` is `gone`. */
   revocation?: Uint8Array
 }
 
@@ -65,9 +65,9 @@ export type ReplicaMessage =
   | { type: 'offer'; order: Uint8Array; holders: HolderContact[] }
   | { type: 'keep'; items: ReplicaStatusRequest[] }
   | { type: 'drop'; items: ReplicaDropRequest[] }
-  /** `after`: the last cid of the previous page. */
+  /** Requests a page of the requester's replica orders and revocations. `after` is the last cid of the previous page. */
   | { type: 'list'; after?: string }
-  /** Sorted by cid. An empty page is the last. */
+  /** The response to `list`, sorted by cid. An empty page is the last. */
   | { type: 'listed'; items: ReplicaOrderEnvelope[] }
   | { type: 'accepted'; leaseS: number }
   | { type: 'refused'; reason: ReplicaRefusal }

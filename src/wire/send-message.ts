@@ -25,19 +25,19 @@ export interface DeliveryReceipt {
 }
 
 export type SendMessage =
-  /** `address`: a cid derived from the number and the first word of the code. */
+  /** Starts the key exchange. `address` is a cid derived from the public part of the transfer code. */
   | { type: 'ask'; address: string; sid: Uint8Array; share: Uint8Array }
   | { type: 'share'; share: Uint8Array }
   | { type: 'tag'; tag: Uint8Array }
-  /** `acknowledges`: the sender echoes each receipt that has an outcome. */
+  /** Describes the content being sent. If `acknowledges` is set, the sender echoes each delivery receipt that has an outcome. */
   | ({ type: 'offer'; acknowledges?: true } & SentItem)
   /** `changed`: the files whose modification ended the transfer, as many as fit in a frame. */
   | { type: 'refused'; reason: SendRefusal; changed?: { paths: string[]; total: number } }
   | ({ type: 'received' } & DeliveryReceipt)
 
 /**
- * The refusal reasons. Each is encoded on the wire as the 1-based position in the list. `unknown`: this node has no send with
- * that address.
+ * The refusal reasons. Each is encoded on the wire as the 1-based position in the list. `unknown`: this node has no outgoing
+ * transfer whose code has the requested address.
  */
 const REFUSALS = ['unknown', 'wrong', 'busy', 'used', 'over'] as const
 const OUTCOMES = ['saved', 'partial', 'failed', 'corrupt'] as const

@@ -73,7 +73,7 @@ export function withTags<Base extends object>(
   }
 }
 
-/** The inverse of `withTags`. */
+/** Returns an entry's tags and audio properties as one object, or undefined if it has neither. */
 export function musicMetadataOf(entry: Omit<TaggedEntry, keyof Entry>): MusicMetadata | undefined {
   return entry.tags || hasAudioProperties(entry) ? { ...entry.tags, ...audioPropertiesOf(entry) } : undefined
 }

@@ -7,7 +7,7 @@ import * as form from './form.ts'
 import type * as pb from './generated/library.js'
 import { REQUESTED_PATH_CODEC } from './list-message.ts'
 
-/** The maximum length of the longer side in pixels, and the maximum JPEG size in bytes. */
+/** The maximum length of a thumbnail's longer side in pixels, and the maximum JPEG size in bytes. */
 export const THUMBNAIL_LIMITS = {
   small: { pixels: 320, bytes: 32_000 },
   large: { pixels: 1_280, bytes: 250_000 }
@@ -18,7 +18,7 @@ export type ThumbnailSize = keyof typeof THUMBNAIL_LIMITS
 export interface ThumbnailRequest {
   /** The cid of a picture, or of a track with an embedded cover. */
   cid?: string | undefined
-  /** A path as in `list`. */
+  /** The path of a folder, in the same form as in a `list` request. */
   folder?: string | undefined
   size: ThumbnailSize
   publicOnly?: boolean | undefined
@@ -43,7 +43,7 @@ export const THUMBNAIL_REQUEST_CODEC = form.record<ThumbnailRequest, pb.GetThumb
 
 export const THUMBNAIL_CODEC = form.record<Thumbnail, pb.Thumbnail>({
   jpeg: form.optionalAsEmpty(form.bytes(THUMBNAIL_LIMITS.large.bytes), form.NO_BYTES),
-  // Later versions may add kinds.
+  // An unknown folder kind decodes as undefined, because later versions may add kinds.
   kind: {
     toWire: kind => FOLDER_KINDS.indexOf(kind as FolderKind) + 1,
     fromWire: code => FOLDER_KINDS[code - 1]

@@ -1,5 +1,6 @@
 /**
- * The script of the upload page of `receive`. It shows a row for each chosen file, and uploads one file at a time.
+ * The script of the upload page that the `receive` command serves. It shows a row for each chosen file, and uploads one file at a
+ * time.
  */
 import { isHiddenName } from '../../base/hidden-name.ts'
 import type { UploadStrings } from '../../node/api/upload-strings.ts'
@@ -110,7 +111,7 @@ async function addEntry(rows: Rows, entry: FileSystemEntry, path: string): Promi
   }
 }
 
-// Returns a function that adds rows in order, above the earlier ones.
+// Returns a function that inserts one batch's file rows in order, above the rows of earlier batches.
 function newRows(): Rows {
   const end = list.insertBefore(document.createComment(''), list.firstChild)
   return row => end.before(row)

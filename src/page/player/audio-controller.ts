@@ -30,8 +30,8 @@ export class AudioController {
   }
 
   /**
-   * Follows the playlist until the returned function is called. Effects run synchronously, so the next track starts within the
-   * previous track's `ended` event.
+   * Keeps the playlist's current track loaded in the audio element until the returned function is called. Effects run
+   * synchronously, so the next track starts within the previous track's `ended` event.
    */
   start(): () => void {
     const whileCurrent = (work: (signal: AbortSignal) => void) => {

@@ -17,7 +17,10 @@ const TYPES: Partial<Record<ResultFilter['kind'], readonly string[]>> = {
   text: TEXT_TYPES
 }
 
-/** Adds the filter to a search query. The node applies it, so that it covers all matches and not just one result page. */
+/**
+ * Adds the user's result filter to a search query. The node does the filtering, so that all matches are filtered, not just one
+ * result page.
+ */
 export function filteredQuery(
   words: string,
   { kind, size, hideMine }: ResultFilter

@@ -47,7 +47,7 @@ interface AudienceDialogProps {
   name: string
   holdsHome?: boolean
   onShare(to: Audience): Promise<void>
-  /** Sends the item with a code instead of sharing it. */
+  /** Sends the item to one recipient with a transfer code, instead of sharing it. */
   onSend?: (() => void) | undefined
   onClose(): void
 }

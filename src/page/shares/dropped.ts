@@ -24,7 +24,7 @@ export interface DroppedFile {
   path: string
 }
 
-/** Uploaded files that stay private on the node until `close`. */
+/** Files that the browser has uploaded to the node, which stores them privately until `close` is called. */
 interface BrowserUpload {
   id: string
   /** The node's paths of the top-level items. */
@@ -149,7 +149,8 @@ async function uploadAll(files: readonly DroppedFile[], signal: AbortSignal): Pr
     const next = new AbortController()
     const events = streamEvents('POST /drops', { query: resume ? { resume } : {}, signal: next.signal })
     const { id }: DropEvent = (await events.next()).value.data
-    // The node keeps the uploaded files while this event stream is open. If the stream breaks, the next request reports it.
+    // The node keeps the uploaded files while this event stream is open. If the stream breaks, the next upload request reports
+    // the error.
     events.next().catch(error => next.signal.aborted || console.debug('the drop ended', error))
     close()
     open = next

@@ -6,7 +6,7 @@ import { signal } from '@preact/signals'
 import type { TargetDevice } from './sending.ts'
 
 export const pickerMode = signal<'share' | 'send' | undefined>(undefined)
-/** The device that will receive the chosen item. Undefined for a send with a code. */
+/** The device that will receive the chosen item. Undefined if the item is sent with a transfer code. */
 export const pickedDevice = signal<TargetDevice | undefined>(undefined)
 
 export const openSharePicker = (): void => {

@@ -1,5 +1,5 @@
 /**
- * The panel for sending to one recipient. It shows the code large enough to read aloud.
+ * The panel for sending to one recipient. It shows the transfer code large enough to read aloud.
  */
 
 import { useEffect, useRef } from 'preact/hooks'
@@ -19,7 +19,7 @@ export function SendPanel() {
   const { value } = currentSend
   const codeElement = useRef<HTMLParagraphElement>(null)
   const state = useRef<HTMLDivElement>(null)
-  // Scrolls the code into view, because on a phone this panel is below the list of shares.
+  // Scrolls the transfer code into view, because on a phone this panel is below the list of shares.
   useEffect(() => {
     const shown = codeElement.current ?? state.current
     shown?.scrollIntoView({ block: 'nearest' })
@@ -34,7 +34,7 @@ export function SendPanel() {
       </section>
     )
   const { name, code, command, url, leftOut, progress, isOver, failure } = value
-  // With a private DHT the recipient needs the full command, because the code does not identify the DHT.
+  // With a private DHT the recipient needs the full download command, because the transfer code does not identify the DHT.
   const needsCommand = Boolean(value.rendezvous?.length)
   const isOffer = typeof value.to === 'object' && progress?.offer?.state !== 'needs-code'
   const size = progress?.size ?? null
@@ -107,7 +107,7 @@ export function SendPanel() {
   )
 }
 
-/** Explains which recipients can use the code, and offers a new code for other recipients. */
+/** Explains which recipients can use the transfer code, and offers a new code for other recipients. */
 function CodeScope({ sent: { to, isLocalOnly, rendezvous, progress } }: { sent: SendState }) {
   const w = uiStrings.value.internet
   if (rendezvous !== undefined)
@@ -117,7 +117,7 @@ function CodeScope({ sent: { to, isLocalOnly, rendezvous, progress } }: { sent: 
       </p>
     )
   const isForMembers = to === 'network' && Boolean(status.value?.group)
-  // A new code would interrupt a download that has begun.
+  // Do not offer a new transfer code once a recipient is downloading, because replacing the code would interrupt the download.
   if (!(isForMembers || isLocalOnly) || progress?.receivers.length) return null
   return (
     <>

@@ -1,6 +1,6 @@
 /**
- * The state of the send started in this browser tab. The node sends only while the event stream is open, so closing the tab ends
- * the send.
+ * The state of the outgoing transfer started in this browser tab. The node serves the files only while the transfer's event
+ * stream is open, so closing the tab ends the transfer.
  */
 
 import { signal } from '@preact/signals'
@@ -11,8 +11,8 @@ import { type ErrorText, explainError, explainWarning } from '../ui/attempt.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 
 /**
- * The intended recipient of a code. `network` is this node's network, i.e. the members if it is in a group; `outside` is a
- * non-member on this LAN.
+ * The intended recipient of a transfer code. `network` is this node's network, i.e. the members if it is in a group; `outside` is
+ * a non-member on this LAN.
  */
 export type RecipientScope = 'network' | 'internet' | 'outside'
 
@@ -39,25 +39,28 @@ export interface SendState {
 
 export const currentSend = signal<SendState | undefined>(undefined)
 
-/** The recipient chosen for the next send. */
+/** Who may use the next transfer code, as chosen by the user. */
 export const recipientScope = signal<RecipientScope>('network')
 
 let running: AbortController | undefined
-/** Set when the running send was stopped in order to send its files again. */
+/** The recipient to resend the files to. Set when `resend` stops the running transfer. */
 let nextRecipient: RecipientScope | undefined
 
 export function recipientScopeChoices(): RecipientScope[] {
   return status.value?.group ? ['network', 'outside', 'internet'] : ['network', 'internet']
 }
 
-/** Returns the chosen recipient and resets the choice, so that no later send uses a DHT without the user's consent. */
+/** Returns the chosen recipient and resets the choice, so that no later transfer uses a DHT without the user's consent. */
 export function consumeRecipientScope(): RecipientScope {
   const chosen = recipientScope.value
   recipientScope.value = 'network'
   return recipientScopeChoices().includes(chosen) ? chosen : 'network'
 }
 
-/** Whether a new send may start. A browser tab runs one send at a time, so the user must confirm replacing a running one. */
+/**
+ * Whether a new outgoing transfer may start. A browser tab runs one at a time, so the user must confirm replacing a running
+ * transfer.
+ */
 export function confirmReplacingSend(): boolean {
   const w = uiStrings.value
   const { name, isOver, failure } = currentSend.value ?? { isOver: true }
@@ -74,7 +77,7 @@ export async function send(paths: readonly string[], to: RecipientScope | Target
   if (running === controller && nextRecipient !== undefined) await send(paths, nextRecipient)
 }
 
-/** Replaces the code of the running send with one for another recipient. */
+/** Restarts the outgoing transfer with a new transfer code for another recipient. */
 export function resend(to: RecipientScope): void {
   nextRecipient = to
   running?.abort()

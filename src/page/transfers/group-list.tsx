@@ -11,7 +11,7 @@ import { uiStrings } from '../words/ui-strings.ts'
 import type { TransferGroup } from './groups.ts'
 
 const COLLAPSED_ITEMS = 5
-/** The minimum size of a group with a heading. In smaller groups, each row shows its own peer and folder. */
+/** The number of transfers that a group needs to get a heading. In smaller groups, each row shows its own peer and folder. */
 const MIN_FOR_HEADING = 3
 
 interface Props<Item> {

@@ -19,7 +19,9 @@ export const sumRates = (): { down: number; up: number } => ({
 
 /** The bytes that each download has received from its sources. Undefined until the download list has been read. */
 let fetched: Map<string, number> | undefined
-/** Bytes that no sample covers yet, and when they began to arrive. A download can end before it reports a rate. */
+/**
+ * Downloaded bytes that no rate sample includes yet, and when they began to arrive. A download can end before it reports a rate.
+ */
 let unsampled = 0
 let since = 0
 /** The time at which the browser tab was hidden. A hidden tab receives no events. */

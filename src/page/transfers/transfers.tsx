@@ -44,8 +44,8 @@ const Followed = lazy(async () => (await import('../follow/followed-folders.tsx'
 
 export function Transfers() {
   const w = uiStrings.value
-  // Finished and failed downloads of a followed folder are hidden, because the follow reports its own outcome and retries by
-  // itself.
+  // Finished and failed downloads of a followed folder are hidden, because the folder's sync reports its own outcome and retries
+  // by itself.
   const listed = downloads.value.filter(
     transfer => !(['done', 'failed'].includes(transfer.state) && isInFollowedFolder(transfer))
   )

@@ -4,7 +4,7 @@ import { type ErrorText, useErrorCapture } from './attempt.ts'
 interface AsyncValue<Value> {
   value: Value | undefined
   isLoading: boolean
-  /** The error of the last load or attempt. Empty if it succeeded. */
+  /** The error from the last load of the value, or from the last action passed to `trackAction`. Empty after a success. */
   problem: ErrorText
   trackAction(work: Promise<unknown>): void
   reload(): Promise<void>

@@ -18,7 +18,8 @@ export function withoutCliCommands(message: string): string {
   const kept = clauses.map((clause, i) => {
     const at = clause.search(CLI_COMMAND_PATTERN)
     if (at < 0) return clause
-    // The first clause states the cause. In later clauses, only an alternative that precedes the command is worth keeping.
+    // The message's first clause states the cause, so the text before its CLI command is kept. A later clause keeps only the X of
+    // "X, or COMMAND".
     const ends = i === 0 ? [/^.*(?=, (?:or|and) )/s, /^.*(?=[:,] )/s] : [/^.*(?=, or )/s]
     return ends.map(end => end.exec(clause.slice(0, at))?.[0]).find(Boolean) ?? ''
   })

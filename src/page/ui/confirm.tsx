@@ -21,7 +21,8 @@ export function Confirm({ title, action, run, onClose, children }: ConfirmProps)
     start(() => run().then(onClose))
   }
   return (
-    // Closing would not stop the action, and would hide its failure.
+    // Ignore a request to close the dialog while the confirmed action runs: the action would continue, and its failure would be
+    // hidden.
     <Dialog title={title} class="confirm" onClose={() => isBusy || onClose()}>
       <h2>
         <bdi>{title}</bdi>

@@ -22,7 +22,7 @@ export interface FetchAction {
   rendezvous?: string[]
 }
 
-/** Returns the query for the address bar and the history, or an empty string if it resembles a secret. */
+/** Returns the search text to show in the URL and the browser history, or an empty string if the text resembles a secret. */
 export function queryForUrl(text: string): string {
   return resemblesSecret(text) ? '' : text
 }

@@ -41,7 +41,7 @@ export function CurrentToast() {
 }
 
 interface ToastProps {
-  /** The timer restarts when this value changes. */
+  /** The toast's auto-close timer restarts when this value changes. */
   about: unknown
   /** The display time. If undefined, the toast stays open and its button reads "Cancel". */
   ms: number | undefined

@@ -12,7 +12,7 @@ export type EngineHitDropReason = Extract<SearchDropReason, 'unasked-hits' | 'hi
  */
 export type HitDropReason =
   | EngineHitDropReason
-  /** The hit arrived after the stage that requested it had ended. */
+  /** The hit arrived after the search stage that requested it had ended. */
   | 'late'
   | 'not-matching'
   /** The hit's only provider is this node, whose own index is authoritative. */
@@ -21,11 +21,11 @@ export type HitDropReason =
   | 'repeated'
   /** The hit's result row already has the maximum number of providers. */
   | 'row-full'
-  /** The page was full. The hit is retained for the next page. */
+  /** The result page was full. The hit is retained for the next page. */
   | 'limit'
-  /** The hit's sender has not been tested with a decoy, and the search has found another peer that returns fake hits. */
+  /** The hit's sender has not been tested with a decoy query, and the search has found another peer that returns fake hits. */
   | 'per-deliverer'
-  /** The hit's sender returns hits for decoys. */
+  /** The hit's sender returns hits for decoy queries, which match no real file. */
   | 'liar'
   /** The provider denies having the file. */
   | 'denied'

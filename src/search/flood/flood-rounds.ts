@@ -19,7 +19,7 @@ export interface FloodRoundsOptions<Peer> {
   send: (to: Peer, message: SearchMessage) => void
   /** Called with the final report when one of this node's queries ends. */
   onEnded: (query: QueryState<Peer>, report: FloodReport) => void
-  /** Called for each child whose report will not arrive. */
+  /** Called for each neighbour that was sent the query but whose flood report will not arrive. */
   onUnreported: (query: QueryState<Peer>) => void
 }
 
@@ -27,7 +27,7 @@ export class FloodRounds<Peer> {
   readonly #options: FloodRoundsOptions<Peer>
   /** The open forwarding rounds, oldest first. */
   readonly #open = new Set<FloodRound<Peer>>()
-  /** A silence detector for each child that a round with `waitMs` has waited for. */
+  /** A silence detector for each neighbour whose flood report was awaited for a query with a timeout (`waitMs`). */
   readonly #silences = new Map<Peer, SilenceDetector>()
 
   constructor(options: FloodRoundsOptions<Peer>) {
@@ -47,12 +47,15 @@ export class FloodRounds<Peer> {
     return next
   }
 
-  /** Returns the open rounds whose query came from `parent`. */
+  /** Returns the open forwarding rounds whose query came from `parent`. */
   withParent(parent: Peer): FloodRound<Peer>[] {
     return [...this.#open].filter(round => round.parent === parent)
   }
 
-  /** Waits for the reports of a round whose queries have been sent. Closes the oldest round if there are too many. */
+  /**
+   * Waits for the neighbours' reports for a forwarding round whose queries have been sent. Closes the oldest round if there are
+   * too many.
+   */
   add(round: FloodRound<Peer>, now: number): void {
     if (round.waitMs !== undefined) this.#watchChildren(round, now)
     this.#open.add(round)
@@ -62,7 +65,7 @@ export class FloodRounds<Peer> {
     this.#close(this.#open.values().next().value as FloodRound<Peer>, now)
   }
 
-  /** Removes a round without sending its report. */
+  /** Removes a forwarding round without sending its flood report. */
   remove(round: FloodRound<Peer>): void {
     this.#open.delete(round)
     round.query.closeRound(round)
@@ -99,7 +102,7 @@ export class FloodRounds<Peer> {
     }
   }
 
-  /** Closes expired rounds, and pings or abandons silent children. */
+  /** Closes expired forwarding rounds, and pings or stops waiting for silent neighbours that still owe a flood report. */
   tick(now: number): void {
     const { neighbours, send } = this.#options
     for (const round of [...this.#open]) {
@@ -125,7 +128,10 @@ export class FloodRounds<Peer> {
     return false
   }
 
-  /** Starts watching a round's children for silence. Must be called before the round is added to `#open`. */
+  /**
+   * Starts watching for silence from the neighbours that a forwarding round awaits. Must be called before the round is added to
+   * `#open`.
+   */
   #watchChildren(round: FloodRound<Peer>, now: number): void {
     for (const child of [...round.waiting.keys()]) {
       const silence = this.#silences.get(child)
@@ -136,8 +142,8 @@ export class FloodRounds<Peer> {
   }
 
   /**
-   * At the fixed deadline, keeps waiting only for children that honour `waitMs` and usually report, and releases the buffered
-   * hits.
+   * Runs when the fixed time that legacy nodes have to report on a query has passed. Keeps waiting only for neighbours that
+   * honour `waitMs` and usually report, and forwards the buffered hits.
    */
   #onFixedDeadline(round: FloodRound<Peer>, now: number): void {
     const { neighbours, hits } = this.#options
@@ -173,7 +179,7 @@ export class FloodRounds<Peer> {
     send(parent, buildReportMessage(query.id, totals, sizeOf))
   }
 
-  /** Stops waiting for a child's report, and counts only the traffic received from that child. */
+  /** Stops waiting for a neighbour's flood report, and counts only the traffic received from that neighbour. */
   #abandonChild(round: FloodRound<Peer>, child: Peer): void {
     round.waiting.delete(child)
     const { frames, bytes } = round.query.linkTo(child)

@@ -35,8 +35,8 @@ export class HitRelay<Source> {
   readonly #merges: boolean
 
   /**
-   * @param released - true if the sources' deadline has passed, so that no hits are held back
-   * @param merges - false for hits that a receipt covers, which must arrive as they were sent
+   * @param released - true to forward hits immediately instead of buffering them until all neighbours have responded
+   * @param merges - false for hits that a provider's signed receipt covers, which must arrive as they were sent
    */
   constructor(released = false, merges = true) {
     this.#merges = merges

@@ -30,14 +30,14 @@ export class HitRouter<Peer> {
     this.#options = options
   }
 
-  /** Returns the neighbour to send hits to: the query's first parent, or the second if the first has left. */
+  /** Returns the neighbour to send hits to: the earliest sender of the query that is still connected. */
   upstreamPeer(query: QueryState<Peer>): Peer | undefined {
     return query.parents.find(this.#options.isNeighbour)
   }
 
   /**
-   * Forwards the hits of one source up to its part of the hit limit. `source` is undefined for this node. A receipt is never held
-   * back.
+   * Forwards a neighbour's hits (or this node's, if `source` is undefined) up to its share of the query's hit limit. A provider's
+   * receipt is never buffered.
    */
   forward(
     query: QueryState<Peer>,
@@ -71,7 +71,7 @@ export class HitRouter<Peer> {
     query.releaseBufferedHits()
   }
 
-  /** @param round - the round whose report counts the messages */
+  /** @param round - the forwarding round whose flood report counts the sent messages */
   #send(
     query: QueryState<Peer>,
     relayed: HitRelayResult,
@@ -81,7 +81,8 @@ export class HitRouter<Peer> {
     const { drops, send } = this.#options
     if (relayed.repeated > 0) drops.add('hit-repeated', relayed.repeated)
     if (relayed.dropped > 0) drops.add('hit-limit', relayed.dropped)
-    // With receipts, the requester can detect which providers' hits are missing.
+    // Dropped hits mark the report as truncated only if the query has no receipts, which would show the requester whose hits are
+    // missing.
     if (relayed.dropped > 0 && round !== undefined && query.receipts === undefined)
       round.totals.truncated = true
     if (relayed.pass.length === 0 && receipt === undefined) return

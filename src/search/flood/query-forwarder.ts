@@ -22,7 +22,10 @@ export interface QueryForwarderOptions<Peer> {
   send: (to: Peer, message: SearchMessage) => number
 }
 
-/** A link that can spend less budget than this counts as rate-limited by recent floods. An idle link can spend about 1,300. */
+/**
+ * A link that can spend a smaller query budget than this counts as rate-limited by recent floods. An idle link can spend about
+ * 1,300.
+ */
 const RATE_LIMITED_BELOW = 1_024
 
 export class QueryForwarder<Peer> {

@@ -49,7 +49,7 @@ export function clampReport(report: FloodReport, budget: number): FloodReport {
   }
 }
 
-/** Builds the report message for the parent. The totals include this message and its size. */
+/** Builds the report message for the neighbour that sent the query. The totals include this message and its size. */
 export function buildReportMessage(
   id: string,
   { nodes, queries, answers, bytes, duplicates, truncated, busy, released, visits }: FloodReport,

@@ -8,8 +8,8 @@ import { FORWARDED_SWEEP_COST, OWN_SWEEP_COST, SWEEP_UPSTREAM_COUNT } from '../c
 import type { NeighbourInfo } from './actions.ts'
 
 /**
- * A neighbour from which this node may request every sweep. `lot` is a random number per link; choosing by age or speed would
- * partition the network.
+ * A neighbour that this node may ask to forward every sweep. Neighbours are chosen by `lot`, a random number per link, because
+ * choosing by age or speed would partition the network.
  */
 type Candidate = Pick<NeighbourInfo, 'wantsSweeps'> & { lot: number }
 

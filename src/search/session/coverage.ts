@@ -22,8 +22,8 @@ export interface Gap {
 }
 
 /**
- * The known and covered providers and files. This node counts as a provider if it shares anything. Restricted files are not
- * counted.
+ * How many providers and files are known, and how many of them a search has covered. This node counts as a provider if it shares
+ * anything. Restricted files are not counted.
  */
 export interface CoverageTotals {
   providers: number
@@ -213,7 +213,10 @@ export class CoverageTracker {
   }
 }
 
-/** Builds the list of gaps. @param byReason - for each reason, the nicknames of the affected providers */
+/**
+ * Lists the reasons why a search may have missed matches.
+ * @param byReason - for each reason, the nicknames of the affected providers
+ */
 export function coverageGapsOf(byReason: ReadonlyMap<GapReason, ReadonlyMap<PeerKey, string>>): Gap[] {
   return COVERAGE_GAP_REASONS.flatMap(reason => {
     const peers = byReason.get(reason)

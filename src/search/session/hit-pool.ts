@@ -14,7 +14,7 @@ export class HitPool {
     return this.#hits.size
   }
 
-  /** The senders of the pooled hits. */
+  /** The peers that sent the hits that are not shown yet. */
   get senders(): Set<PeerKey> {
     return new Set(this.values().map(({ from }) => from))
   }

@@ -34,7 +34,9 @@ export interface StageHit extends Hit {
 /** How a decoy is sent to a peer: as a neighbour probe, an index query or a `find` request. */
 export type DecoyChannel = 'probe' | 'index' | 'find'
 
-/** A request to send a decoy to this peer only. Its cost is charged to `stage`. */
+/**
+ * A request to send a decoy query (one that matches nothing) to a single peer. Its cost is charged to the search stage `stage`.
+ */
 export interface DecoyRequest {
   peer: PeerKey
   way: DecoyChannel
@@ -63,7 +65,7 @@ export interface HitVerifierOptions {
 export class HitVerifier {
   readonly #options: HitVerifierOptions
   readonly #senders = new Map<PeerKey, Sender>()
-  /** The senders of each withheld cid, in order of arrival. */
+  /** For each cid whose hits are withheld until a decoy test, the peers that sent those hits, in order of arrival. */
   readonly #sendersOf = new Map<string, Set<Sender>>()
   readonly #shown = new Set<string>()
   #decoys = 0
@@ -78,12 +80,15 @@ export class HitVerifier {
     return this.#sendersInState('tested').length > 0
   }
 
-  /** Whether a sender with withheld hits can still be sent a decoy. */
+  /** Whether a sender with withheld hits can still be sent a decoy query. */
   get hasUntestedSenders(): boolean {
     return this.#decoys < this.#maxDecoys && this.#sendersInState('unknown').some(({ held }) => held.size > 0)
   }
 
-  /** The number of files that are held back. The protocols limit how many one sender can add. */
+  /**
+   * The number of files whose hits are withheld until a sender passes a decoy test. The protocols limit how many one sender can
+   * add.
+   */
   get withheldFileCount(): number {
     return this.#sendersOf.size
   }
@@ -124,7 +129,7 @@ export class HitVerifier {
   }
 
   /**
-   * Returns the decoys to send now, and marks their recipients as being tested.
+   * Returns the decoy queries to send now, and marks their recipients as being tested.
    *
    * @param isFinalRound - no more hits will arrive
    * @param testsAll - tests every sender, because the best hit may come from any of them
@@ -177,7 +182,7 @@ export class HitVerifier {
   }
 
   /**
-   * Times out overdue decoys.
+   * Times out overdue decoy queries.
    *
    * @returns the hits to show now
    */
@@ -192,7 +197,10 @@ export class HitVerifier {
     return shown
   }
 
-  /** Releases and returns the hits of senders that were not tested because no decoys were left. */
+  /**
+   * Releases and returns the withheld hits of senders that were never tested, because the search reached its limit of decoy
+   * queries.
+   */
   releaseUntestedHits(): StageHit[] {
     return this.#releaseHits(this.#sendersInState('unknown').flatMap(({ held }) => [...held.keys()]))
   }

@@ -19,7 +19,7 @@ import type { StoreSearch } from './store-search.ts'
  */
 const LISTED_BYTES = 48
 const HIT_BYTES = LISTED_BYTES + 72
-/** The bytes reserved for the other fields of a frame. */
+/** The bytes of a response frame that are reserved for fields other than its entries. */
 const RESERVED_BYTES = 512
 /** The cursor of a response that contains only the best matches. A store treats an unknown cursor as the start. */
 const FROM_THE_START = 'start'

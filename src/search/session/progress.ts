@@ -14,7 +14,7 @@ const MAX_IDLE_PAGES = 3
 
 export class SearchProgress {
   coverage = new CoverageTracker()
-  /** The cids shown on any result page so far. The row is retained only if it may still gain a provider. */
+  /** The cids shown on any result page so far. A cid's result row is retained only if it may still gain a provider. */
   shown = new Map<string, HitRow | undefined>()
   pool = new HitPool()
   nextRow = 1
@@ -46,7 +46,10 @@ export class SearchProgress {
     )
   }
 
-  /** Returns a copy for the next result page to modify, so that an interrupted page leaves the original unchanged. */
+  /**
+   * Returns a copy of the search progress for the next result page to modify, so that an interrupted page leaves the original
+   * unchanged.
+   */
   copy(): SearchProgress {
     return Object.assign(new SearchProgress(), this, {
       coverage: this.coverage.copy(),

@@ -38,9 +38,9 @@ export class ResultPage {
   readonly #options: SearchSessionOptions
   readonly #progress: SearchProgress
   readonly #ports: ResultPagePorts
-  /** The number of slots that each sender has filled. */
+  /** The number of result page slots that each sender has filled. */
   readonly #rowsOf = new Map<PeerKey, number>()
-  /** The slot of each folder, by `PEER/FOLDER`. */
+  /** The result page slot of each folder, by `PEER/FOLDER`. */
   readonly #slots = new Map<string, Slot>()
   #freeSlots: number
 

@@ -69,7 +69,7 @@ export interface SearchPorts
   verify(provider: PeerKey, payload: Uint8Array, signature: Uint8Array): boolean
   /** The word index, or undefined if there is none. */
   index: SearchIndex | undefined
-  /** Sends a decoy to one index server. */
+  /** Sends a decoy query to one index server. */
   queryServer(peer: PeerKey, decoy: ParsedQuery, handlers: ServerQueryHandlers): void
   /**
    * Asks a provider whether it currently has a cid; `has` is null if it does not respond. Undefined if confirmations are
@@ -155,17 +155,17 @@ export class SearchRun {
   readonly #session: SearchSession
   /** Queries to the neighbours, by id. */
   readonly #sent = new Map<string, SentQuery>()
-  /** Decoys to neighbours, by the id of their query. */
+  /** The decoy queries sent to neighbours, by query id. */
   readonly #decoys = new Map<string, { ask: DecoyRequest; decoy: ParsedQuery }>()
   #lookup: { tick(): void } | undefined
-  /** Aborts the requests for results. */
+  /** Aborts the `find` requests and the word index lookup when the result page starts to close. */
   readonly #closing = new AbortController()
   /**
    * Aborts the first request to each provider, but only if the search is interrupted. These requests outlive their result page,
    * to detect offline providers.
    */
   readonly #interrupted = new AbortController()
-  /** Aborts all other requests. */
+  /** Aborts the decoy queries and the requests that ask providers to confirm a file, when the result page has ended. */
   readonly #ended = new AbortController()
 
   constructor(options: SearchRunOptions) {
@@ -426,7 +426,10 @@ export class SearchRun {
       )
   }
 
-  /** Sends a decoy to one neighbour. It must be indistinguishable from a normal probe. */
+  /**
+   * Sends a decoy query to one neighbour. It must be indistinguishable from the query with which a real search probes the
+   * neighbours.
+   */
   #sendDecoyProbe(request: DecoyRequest, decoy: ParsedQuery): void {
     const { ports } = this.#options
     const probe = { text: decoy.text, ttl: 1, budget: QUERY_BUDGET, ownOnly: false, report: false }

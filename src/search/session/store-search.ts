@@ -26,8 +26,8 @@ import type { Hit, RowProvider } from './results.ts'
 /** The maximum number of provider entries that are ranked together. A file has one such entry per provider. */
 const MAX_RANKED_ENTRIES = 1_000
 /**
- * If the first read of the store is incomplete, it may miss providers of a file. All providers are then looked up for this many
- * top hits, and for the best hit in this many folders.
+ * If the first read of the local catalog is incomplete, it may miss providers of a file. All providers are then looked up for
+ * this many top hits, and for the best hit in this many folders.
  */
 const COMPLETED_HITS = 50
 
@@ -42,8 +42,8 @@ export interface StoreSearchOptions {
   /** Returns the providers whose entries are cached. */
   cachedProviders?: (() => PeerKey[]) | undefined
   /**
-   * Starts the time slice for one read of the store, and returns a function that checks whether the read may continue. Default:
-   * no limit.
+   * Starts the time slice for one read of the local catalog, and returns a function that checks whether the read may continue.
+   * Default: no limit.
    */
   beginSlice?: (() => () => boolean) | undefined
   clock: Pick<Clock, 'now'>
@@ -117,7 +117,10 @@ export class StoreSearch {
       .filter(({ provider, entry }) => !known.has(provider + entry.cid) && matches(query, entry))
   }
 
-  /** Returns the matches found in one time slice. The first read includes the best matches, and may exceed the limit. */
+  /**
+   * Returns the matches that the local catalog yields in one time slice. A read without a cursor includes the best matches, and
+   * may exceed the range's limit.
+   */
   read(query: ParsedQuery, range: SearchRange, providers?: () => PeerKey[]): FoundEntries {
     const { store, beginSlice } = this.#options
     if (range.provider !== undefined && store.count(range.provider) === 0) return { matches: [] }
@@ -127,7 +130,7 @@ export class StoreSearch {
   }
 
   /**
-   * Responds to a query without receipts. Tags are not used, because relays may drop them.
+   * Responds to a flooded query that requests no receipts. Tags are not used, because relays may drop them.
    *
    * @param onTruncated - called if there may be more matches
    * @returns undefined if the text cannot be parsed

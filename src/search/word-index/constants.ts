@@ -33,7 +33,10 @@ export const HEDGE_DELAY_MS = 800
  */
 export const LOOKUP_CLOSEST_SERVERS = 3
 export const LOOKUP_EXTRA_SERVERS = 2
-/** The maximum number of requests per lookup, across all keys. A walk in a network of 100,000 nodes takes 10. */
+/**
+ * The maximum number of requests per word index lookup, across all keys. Looking up one key in a network of 100,000 nodes takes
+ * 10.
+ */
 export const MAX_LOOKUP_REQUESTS = 24
 /** The number of nearest candidates that an iterative lookup retains, which is more than it can query. */
 export const MAX_WALK_CANDIDATES = 64
@@ -85,12 +88,15 @@ export const OUTBOUND_STORE_RATE: Readonly<BucketRate> = {
 /** The maximum number of peers whose rates are tracked. The least recently active peer is evicted. */
 export const MAX_RATE_LIMITED_PEERS = 4_096
 /**
- * A node refuses records for a key if it knows this many closer servers: twice the number of servers per key, plus a margin for
- * differing views.
+ * A node refuses records for a key if it knows this many closer servers: twice the number of servers per key, plus a margin
+ * because nodes know different servers.
  */
 export const MAX_HOLDER_RANK = 16
 
-/** The number of servers per bucket, i.e. per length of the prefix shared with this node. 100,000 nodes fill about 12 buckets. */
+/**
+ * The number of servers per routing table bucket, i.e. per length of the prefix shared with this node. 100,000 nodes fill about
+ * 12 buckets.
+ */
 export const PEERS_PER_BUCKET = 64
 /** The number of consecutive failed requests after which a known server is removed. */
 export const MAX_SERVER_FAILURES = 2

@@ -216,7 +216,7 @@ export class IndexHolder<Peer extends string | number, Key, Item> {
     return this.#usage >= 1 ? 'full-store' : undefined
   }
 
-  /** The fraction of the store's capacity that is in use, where 1 means full. */
+  /** The fraction of the record store's capacity that is in use, where 1 means full. */
   get #usage(): number {
     const { records, bytes } = this.#limits
     return Math.max(this.#store.count / records, this.#store.bytes / bytes)

@@ -6,7 +6,7 @@ import type { PeerKey } from '../../base/ports.ts'
 import { peerToBytes } from '../../wire/ids.ts'
 import type { DistanceMetric } from './ports.ts'
 
-/** A key in hex. */
+/** A word index key, in hex. */
 export type WordKey = string
 
 /** The words of one key: a single word or a pair. */

@@ -210,8 +210,8 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
   }
 
   /**
-   * Builds the withdrawals. They also go to new, closer servers, because an index server may have handed its records over to
-   * them.
+   * Builds the commands that withdraw a key's removed items from its index servers. They also go to new, closer servers, because
+   * an index server may have handed its records over to them.
    */
   #withdraw(
     { key, words, removed }: Publication<Peer, Key, Item>,

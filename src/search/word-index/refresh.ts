@@ -37,7 +37,7 @@ export class SessionLengthEstimator {
    */
   medianMs(running: readonly number[] = []): number {
     const all = [...this.#sessions, ...running.filter(age => age > DEFAULT_SESSION_MS)].sort((a, b) => a - b)
-    // A few samples are not representative of the network.
+    // Use the default session length until there are enough samples to represent the network.
     if (all.length < 8) return DEFAULT_SESSION_MS
     return all[Math.floor(all.length / 2)] as number
   }

@@ -21,7 +21,7 @@ import { IndexWalk, type WalkOptions, type WalkRequest } from './walk.ts'
 
 export interface RemoteLookupOptions<Peer, Key>
   extends Pick<WalkOptions<Peer, Key>, 'space' | 'known' | 'timeoutMs' | 'groupOf'> {
-  /** The keys in the order in which they are queried; see `lookupKeys`. */
+  /** The word index keys in the order in which they are queried; see `lookupKeys`. */
   keys: readonly Key[]
   /** Whether the search has enough results to skip the remaining keys. */
   hasEnoughResults(): boolean
@@ -96,7 +96,7 @@ export class RemoteLookup<Peer extends string | number, Key> {
     if (key === this.#key(this.#keyIndex)) this.#walk.onFailed(peer)
   }
 
-  /** Whether the next key may have more results. */
+  /** Whether the lookup should continue with its next word index key, which may have more results. */
   get #shouldTryNextKey(): boolean {
     return this.#key(this.#keyIndex + 1) !== undefined && (this.#keyIndex === PAIR || this.#full.size > 0)
   }

@@ -52,7 +52,7 @@ interface Candidate<Peer> {
 export class IndexWalk<Peer extends string | number, Key> {
   readonly #options: WalkOptions<Peer, Key>
   readonly #byPeer = new Map<Peer, Candidate<Peer>>()
-  /** The candidates, closest first. */
+  /** The servers that the lookup may query, closest to the key first. */
   readonly #candidates: Candidate<Peer>[] = []
   #count: number
   #requests = 0
@@ -161,7 +161,9 @@ export class IndexWalk<Peer extends string | number, Key> {
     return this.#closestCandidates(now).every(({ state }) => state === 'queried')
   }
 
-  /** Extends the walk by `extra` servers, once. Returns whether it was extended. */
+  /**
+   * Raises the number of closest servers that must respond by `extra`, at most once per lookup. Returns whether it was raised.
+   */
   #extendWalk(): boolean {
     const { closest, extra } = this.#options
     if (extra === 0 || this.#count > closest) return false

@@ -33,7 +33,7 @@ export type WordFrequency = (word: string) => number
 export function isIndexWord(word: string): boolean {
   if (STOP_WORDS.has(word) || Buffer.byteLength(word) > MAX_WORD_BYTES || !HAS_LETTER_OR_DIGIT.test(word))
     return false
-  // A word of two UTF-16 units may be one character.
+  // Count code points in a short word, because two UTF-16 units may be a single character.
   return word.length > MIN_WORD_CHARACTERS || [...word].length >= MIN_WORD_CHARACTERS
 }
 

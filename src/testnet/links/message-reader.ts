@@ -34,7 +34,9 @@ export class MessageReader {
     while (this.#state === 'muxed' ? this.#readMuxed() : this.#readHandshake());
   }
 
-  /** No handshake frame is empty, so a zero in place of a length is the first byte of the muxer. */
+  /**
+   * Reads one handshake frame. Such frames are never empty, so a zero in place of a length marks the start of the yamux frames.
+   */
   #readHandshake(): boolean {
     if (this.#buffer.byteLength === 0) return false
     if (this.#state === 'plain-handshake' && this.#buffer.get(0) === YAMUX.version) {

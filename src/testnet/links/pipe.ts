@@ -15,7 +15,7 @@ const MIN_PACKET_BYTES = 64
 
 export interface Packet<Target> {
   target: Target
-  /** Empty for an event without data, such as the end of a connection. */
+  /** The packet's data. Empty for an event without data, such as the end of a connection. */
   bytes: Uint8Array
 }
 
@@ -59,7 +59,7 @@ export class Pipe<Target> {
     return this.#inFlight.splice(0, pending === -1 ? this.#inFlight.length : pending)
   }
 
-  /** Changes the conditions for all data that is not yet in flight. */
+  /** Changes the link's delay and rate for all data that is not yet in flight. */
   set(conditions: LinkConditions, now: number): void {
     if (!this.#isCut) this.#transmit(now)
     this.#conditions = conditions

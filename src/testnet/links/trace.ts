@@ -13,7 +13,7 @@ export interface TracedMessage extends Message {
 
 export class Trace {
   readonly #limit: number
-  /** A ring buffer. */
+  /** The most recent messages, in a ring buffer. */
   readonly #messages: TracedMessage[] = []
   #count = 0
   #droppedAt = Number.NEGATIVE_INFINITY
@@ -28,7 +28,10 @@ export class Trace {
     this.#messages[slot] = message
   }
 
-  /** @throws RangeError rather than return an incomplete trace */
+  /**
+   * Returns the messages that arrived at or after `time`.
+   * @throws RangeError if some of them have already been evicted
+   */
   since(time: number): TracedMessage[] {
     if (time <= this.#droppedAt)
       throw new RangeError(

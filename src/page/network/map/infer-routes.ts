@@ -6,8 +6,8 @@ import type { QueryDelivery } from '../../../base/flood-layout.ts'
 import type { AggregateAnswer } from '../../../node/api/api.ts'
 
 /**
- * The hop count given to a node whose route is unknown. It is two more than that of the neighbour that the node is drawn near, so
- * no line is drawn between them.
+ * The hop count for a node whose route is unknown. The map draws such a node near a neighbour (hop 1); skipping hop 2 prevents a
+ * line between the two.
  */
 const UNKNOWN_ROUTE_HOPS = 3
 

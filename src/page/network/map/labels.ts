@@ -12,7 +12,7 @@ export interface Box extends Point {
 export interface LabelRequest {
   key: string
   at: Point
-  /** The radius of the dot. */
+  /** The radius of the node marker that the label belongs to. */
   radius: number
   width: number
 }

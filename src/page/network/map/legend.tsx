@@ -12,7 +12,7 @@ import { completedHops } from './player.ts'
 import { isQuerying, queryError, queryNetwork } from './query.ts'
 import { mapStrings } from './words.ts'
 
-/** The TTL of the first query, which covers the map's three rings. */
+/** The TTL of the first query sent from the map, which covers the map's three rings. */
 const FIRST_TTL = 3
 
 export function MapLegend({ flood }: { flood: Flood | undefined }) {

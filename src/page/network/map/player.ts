@@ -10,7 +10,9 @@ import { replayLength } from './replay.ts'
 export const REPLAY_SPEEDS = [0.5, 1, 2, 4] as const
 /** The most time that one frame can advance, in ms, so that a suspended replay resumes where it stopped. */
 const MAX_FRAME_MS = 100
-/** The fraction of a hop at which stepping stops, so that the arrows are visible between the nodes. */
+/**
+ * How far into a hop a single step of the replay stops, as a fraction, so that the query arrows are visible between the nodes.
+ */
 const STEP_OFFSET = 0.6
 
 export const shownFlood = signal<Flood | undefined>(undefined)
@@ -22,7 +24,6 @@ export const replayEnd = computed(() => replayLength(shownFlood.value?.visits ??
 /** The number of completed hops. Static parts of the map are redrawn only when it changes. */
 export const completedHops = computed(() => Math.floor(replayPosition.value))
 
-/** Matches if the user has turned off animations. */
 export const prefersReducedMotion = matchMedia('(prefers-reduced-motion: reduce)')
 
 /** Replays a flood from the start, or shows its final state if the user prefers reduced motion. */
@@ -49,7 +50,7 @@ export function seekReplay(flood: Flood | undefined, at: number): void {
   })
 }
 
-/** Steps one hop forward or back, stopping where the arrows are visible. */
+/** Moves the replay one hop forward or back, and stops it with the query arrows between the nodes. */
 export function stepReplay(by: 1 | -1): void {
   const now = replayPosition.value - STEP_OFFSET
   seekReplay(
