@@ -140,8 +140,10 @@ describe('The download queue', function () {
 
     await eventually(
       () => {
+        // One listing per poll, because the nodes share this thread.
+        const rows = new Map(me.api.downloads().map(row => [row.id, row]))
         for (const [source, id] of ids) {
-          const { state, error } = rowOf(me, id)
+          const { state, error } = rows.get(id)!
           if (deleted.includes(source)) assert.match(error ?? '', /does not share/, source)
           else assert.equal(state, 'done', source)
         }

@@ -189,8 +189,8 @@ describe('Proxy environment variables', () => {
     await using proxy = createSecureServer({ cert: await readFile(cert), key: await readFile(key) })
     proxy.on('connect', (_, socket) => socket.on('error', () => {}).end('HTTP/1.1 200 OK\r\n\r\n'))
     await once(proxy.listen(0, '127.0.0.1'), 'listening')
-    const script = `const { tunnel } = await import(process.argv[1])
-      const socket = await tunnel(new URL(process.argv[2]), { host: 'files.test', port: 443 }, new AbortController().signal)
+    const script = `const { openTunnel } = await import(process.argv[1])
+      const socket = await openTunnel(new URL(process.argv[2]), { host: 'files.test', port: 443 }, new AbortController().signal)
       socket.destroy()`
     const module = import.meta.resolve('../../src/adapters/libp2p/host/proxy-tunnel.ts')
     const url = `https://localhost:${(proxy.address() as AddressInfo).port}`
