@@ -15,7 +15,7 @@ import {
 import type { QueryMatches } from './query-matches.ts'
 import type { RequestSimulator } from './request-simulator.ts'
 import { queryServer, type ServerResponse } from './server-query.ts'
-import { wordToId } from './virtual-names.ts'
+import { wordToId } from './simulated-file-names.ts'
 
 export interface IndexStageOptions {
   requests: RequestSimulator

@@ -6,7 +6,7 @@ import { hash } from 'node:crypto'
 import { binarySearchFirst } from '../base/binary-search-first.ts'
 import type { DistanceMetric, KeyWords } from '../search/word-index/index.ts'
 import { wordKey } from '../search/word-index/index.ts'
-import { wordFromId } from './virtual-names.ts'
+import { wordFromId } from './simulated-file-names.ts'
 
 /**
  * The length of a key prefix in bits, chosen to fit in one 32-bit integer. In a network of a million nodes, nearest neighbours

@@ -12,7 +12,7 @@ import {
 } from '../search/word-index/index.ts'
 import { uniform } from './hashed-random.ts'
 import { type SimLibrary, WORDS_PER_FILE } from './library.ts'
-import { wordFromId } from './virtual-names.ts'
+import { wordFromId } from './simulated-file-names.ts'
 
 /** Files that a node publishes under each word. */
 type Publications = ReadonlyMap<number, ReadonlySet<number>>

@@ -4,7 +4,7 @@
  */
 import type { EntryStore, ProviderEntry } from '../catalog/index.ts'
 import type { Entry } from '../wire/entry.ts'
-import { wordFromId } from './virtual-names.ts'
+import { wordFromId } from './simulated-file-names.ts'
 import type { World } from './world.ts'
 
 export class QueryMatches {

@@ -160,7 +160,7 @@ describe('bin/p2pnode', () => {
       assert.match(err, /^p2pnode needs Node 24\.15 or newer, this is 20\.11\.0.*\n$/)
     })
 
-    it('refuses Node 25 before 25.9, as the library does', async () => {
+    it('refuses Node 25 before 25.9, as importing the package does', async () => {
       const library = (PRETENDED_NODE: string) =>
         run(['--require', old, join(ROOT, 'src/daemon/core/node-version.ts')], { PRETENDED_NODE })
       for (const { code, err } of [await peers(folder, '25.8.2'), await library('25.8.2')]) {

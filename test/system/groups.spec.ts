@@ -304,7 +304,7 @@ describe('a node in a group', () => {
     await eventually(() => readFile(join(path, 'two.txt')))
   })
 
-  it('keeps the data folder locked across a network switch', async () => {
+  it('keeps the data folder locked while it joins or leaves a group', async () => {
     await using net = await startGroup(1, 0)
     const data = join(net.node(0).folder, 'data')
     await assert.rejects(openDataFolder(data), /another node/)

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict'
 import { seededRandom } from '../../../src/base/random.ts'
 import { IndexPublisher } from '../../../src/search/word-index/index.ts'
 import { PublishedRecords } from '../../../src/sim/published-records.ts'
-import { wordFromId } from '../../../src/sim/virtual-names.ts'
+import { wordFromId } from '../../../src/sim/simulated-file-names.ts'
 import { World } from '../../../src/sim/world.ts'
 
 /**

@@ -3,7 +3,7 @@ import { seededRandom } from '../../../src/base/random.ts'
 import { wordsOf } from '../../../src/catalog/index.ts'
 import { SimLibrary, VOCABULARY_SIZE, WORDS_PER_FILE } from '../../../src/sim/library.ts'
 import { QueryMatches } from '../../../src/sim/query-matches.ts'
-import { wordFromId } from '../../../src/sim/virtual-names.ts'
+import { wordFromId } from '../../../src/sim/simulated-file-names.ts'
 import { QUERY_CLASSES, sampleQueries } from '../../../src/sim/workload.ts'
 import { World } from '../../../src/sim/world.ts'
 

@@ -11,7 +11,7 @@ import {
   SAMPLE_ADDRESSES,
   searchMessageBytes
 } from '../../../src/sim/message-bytes.ts'
-import { VirtualNames } from '../../../src/sim/virtual-names.ts'
+import { SimulatedFileNames } from '../../../src/sim/simulated-file-names.ts'
 import { encodeIndexMessage, type IndexHit } from '../../../src/wire/index-message.ts'
 import { encodeLibraryMessage } from '../../../src/wire/library-message.ts'
 import { MAX_QUERY_BUDGET } from '../../../src/wire/limits.ts'
@@ -22,7 +22,7 @@ import {
   type WireHit
 } from '../../../src/wire/search-message.ts'
 
-const names = new VirtualNames(1)
+const names = new SimulatedFileNames(1)
 const nonce = new Uint8Array(16).fill(7)
 const id = queryId(nonce, 'words')
 

@@ -23,7 +23,7 @@ const NEWEST = 1_700_000_000_000
 const MAX_AGE_MS = 3 * 365 * 86_400_000
 const MEAN_BYTES = 4_000_000
 
-export class VirtualNames {
+export class SimulatedFileNames {
   readonly #seed: number
   readonly #peers = new Map<number, PeerKey>()
   readonly #nodes = new Map<PeerKey, number>()
