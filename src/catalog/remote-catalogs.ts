@@ -428,7 +428,7 @@ export class RemoteCatalogs {
   }
 }
 
-/** Whether the catalog head's provider shares nothing, and is not about to. */
+/** Whether the catalog head lists no public files, and its listing is complete. */
 function isEmpty({ files, listing = 'whole' }: Head): boolean {
   return files === 0 && listing === 'whole'
 }

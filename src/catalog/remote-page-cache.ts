@@ -20,7 +20,7 @@ import type { EntryStore } from './ports.ts'
 
 export type DeltaVerdict = 'applied' | 'no-base' | 'too-wide' | 'misfit' | 'over-rate' | 'no-room'
 
-/** Verdict that none of the provider's catalog pages are cached. */
+/** The result when a provider's catalog is not cached. */
 interface Uncached {
   kind: 'uncached'
   reason: 'no-room' | 'malformed'

@@ -149,8 +149,7 @@ async function targetOf(
   if (bootstrap.length > 0)
     flags.bootstrap = [...(Array.isArray(flags.bootstrap) ? flags.bootstrap : []), ...bootstrap]
   if (rendezvous.length > 0) flags.rendezvous ??= rendezvous
-  // A transfer code for the Internet needs no temporary node outside the group, because its connection to the sender uses a
-  // separate identity.
+  // With an Internet code, the receiver connects under a separate identity, so it needs no temporary node outside its group.
   if (isInternetCode) Object.assign(flags, { isInternet: true, outside: false })
   return { target: target.text, isSent: target.kind === 'code' }
 }

@@ -20,7 +20,7 @@ export interface RemotePath {
   isDefault?: boolean | undefined
 }
 
-/** The content to download, as parsed from a share link. The link's peer addresses are passed to the provider finder instead. */
+/** The content to download. A share link's peer addresses are passed to the provider finder instead. */
 export interface DownloadTarget {
   /** Empty while the owner of `place` is unreachable. */
   cid: string

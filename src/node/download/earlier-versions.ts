@@ -35,7 +35,7 @@ interface Namesake {
 interface AuthorList {
   author: PeerKey
   namesakes: Namesake[]
-  /** The entries of `namesakes` that may be the update's target. */
+  /** The files or folders with the same name that may be the update's target. */
   candidates: Namesake[]
 }
 
@@ -130,8 +130,8 @@ function classifyByList(
   const { namesakes, candidates } = list
   if (candidates.length === 0) return 'unknown'
   const paths = pathsOf(record, list, placed)
-  // Equal folder identities were matched earlier, so if the download and the target both have an identity, they belong to
-  // different shares.
+  // A download with the target's folder identity never reaches this point. So if both have an identity, the identities differ,
+  // and the folders belong to different shares.
   const isCertain =
     isUnique(candidates) && (record.identity === undefined || folderIdentityOf(target) === undefined)
   if (paths === undefined) return isOnly && namesakes.length === 1 && isCertain ? 'same' : 'unknown'

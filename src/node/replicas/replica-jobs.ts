@@ -28,7 +28,7 @@ interface Jobs {
   /** The number of queued or running rehashes. */
   rehashes: number
   isRehashQueued: boolean
-  /** Whether every byte has been verified since the node started. */
+  /** Whether the latest fetch or rehash since the node started has verified every byte. */
   hasPassed: boolean
 }
 

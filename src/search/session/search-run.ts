@@ -97,7 +97,7 @@ export interface SearchIndex {
   readonly isNeeded: boolean
   /** Whether there is a word to look up and a server to query. With `always`, this also applies in a network that needs no index. */
   canLookUp(query: ParsedQuery, always: boolean): boolean
-  /** Returns the matching index records that this node stores for other peers. */
+  /** Returns the matching index records that this node stores, as an index server, under the query's first lookup word. */
   localHits(query: ParsedQuery): IndexHit[]
   /** Queries the index servers of the rarest words. The caller must call `tick` on the result periodically. */
   lookUp(query: ParsedQuery, handlers: LookupHandlers, signal: AbortSignal): { tick(): void }

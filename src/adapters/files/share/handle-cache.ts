@@ -148,7 +148,7 @@ async function close(slot: Slot): Promise<void> {
   slot.closed.resolve()
 }
 
-/** Adds the real path of each path, because shares identify a file by its real path, and downloads by the path that the user gave. */
+/** Adds each path with its parent folder resolved, because shares use real paths, and downloads the path that the user gave. */
 async function withRealPaths(paths: readonly string[]): Promise<string[]> {
   const all = new Set(paths)
   for (const [folder, inside] of Map.groupBy(paths, path => dirname(path))) {

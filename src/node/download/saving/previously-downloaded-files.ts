@@ -18,7 +18,7 @@ import { serveFinalizedFile } from '../sources/fetched-file.ts'
 import { inspectPath, isIntact, manifestOf } from './on-disk.ts'
 import { mayReuseContent } from './origins.ts'
 
-/** The maximum number of local copies consulted at one destination, newest first. */
+/** The maximum number of local copies consulted at one destination: the download's own, then the newest. */
 const MAX_COPIES = 8
 
 export interface PreviouslyDownloadedFilesPorts
