@@ -54,15 +54,15 @@ export async function inspectPath(
   if (written && isStamped && isComplete(written)) return { stats, content: written }
   // The listed size of a single-block file is unverified until the block has arrived.
   const sizeMatches = size !== undefined && (size === stats.size || Math.max(size, stats.size) <= BLOCK_BYTES)
-  const throwUnreadable = (cause: Error): never => {
+  if (!hashesAnySize && !sizeMatches && written?.size !== stats.size) return { stats, content: undefined }
+  const isDeleted = async (): Promise<boolean> => (await files.lstat(path)) === undefined
+  const manifest = await files.manifestOf(path, stats.size, signal).catch(async (cause: Error) => {
     signal.throwIfAborted()
+    if (await isDeleted()) return undefined
     if (cause instanceof NodeError) throw cause
     throw new NodeError({ code: 'disk', message: `cannot read ${path} (${cause.message})` }, { cause })
-  }
-  const manifest =
-    hashesAnySize || sizeMatches || written?.size === stats.size
-      ? await files.manifestOf(path, stats.size, signal).catch(throwUnreadable)
-      : undefined
+  })
+  if (manifest === undefined && (await isDeleted())) return undefined
   if (written && isStamped && manifest && written.cid === '') written.cid = manifest.root
   return { stats, content: manifest && writtenContentOf(manifest, stats, now) }
 }
