@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { eventually, line, Testnet } from '../../src/testnet/index.ts'
 
 describe('A node with dialling disabled', () => {
-  it('reports --no-dial as the cause when it would have to dial every provider of a file', async () => {
+  it('explains why it cannot reach a distant provider, without naming a flag that the user did not pass', async () => {
     await using net = await Testnet.start({ nodes: 3, topology: line })
     const [ann, cid] = [net.node(0), net.node(2)]
     const path = join(ann.folder, 'recipe.txt')
@@ -17,7 +17,7 @@ describe('A node with dialling disabled', () => {
     })
     await assert.rejects(cid.get({ target: hit.cid }), {
       reason: 'dialling-disabled',
-      message: /does not dial the peers that have .*--no-dial/
+      message: /^(?!.*--no-dial).*does not dial the peers that have .*test network/
     })
     const { link } = await ann.link(path)
     assert.equal((await cid.get({ target: link })).name, 'recipe.txt')

@@ -147,7 +147,7 @@ export function noSourceError(name: string, reason: NoSourceReason, provider = '
     return badContentError(`every source of ${name} sent corrupt data`, 'corrupt-sources')
   const messages = {
     refused: `${name} has changed or is not shared with you; search for it again`,
-    'not-dialled': `this node does not dial the peers that have ${name} (for example, because of --no-dial); connect to one of those peers with: p2pnode connect ADDRESS`,
+    'not-dialled': `this node does not dial the peers that have ${name}: either dialling is off, which is the default in a test network, or their addresses are not allowed; connect to one of those peers with: p2pnode connect ADDRESS`,
     'behind-router': `${provider} has ${name}, but that node and yours are both behind routers that block inbound connections; both must be connected to the same relay (a node with a public address and relaying enabled), or both must be in a group with the Internet option (see: p2pnode doctor)`,
     'not-at-relay': `${provider} has ${name}, but cannot be reached through your relay; that node may be offline or use another relay, or the relay may be full`,
     'relay-used-up': `${provider} has ${name}, but the relay between you has used up its daily quota; try again later (the quota refills over 24 hours), or ask the owner of the relay to stop it and start it with a larger quota (--relay SIZE); a direct connection has no quota (to set one up, see: p2pnode doctor)`,
