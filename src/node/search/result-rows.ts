@@ -229,7 +229,7 @@ function fileBranch(hit: Hit, context: RowContext): Branch {
 
 /**
  * Nests results under headings, innermost first. Folders that contain the same result, such as an artist at several peers, form
- * one heading.
+ * one heading. A heading downloads one peer's folder, so the results that this folder lacks are listed beside the heading.
  */
 function underHeadings(results: Branch[], headings: readonly Copy[], context: RowContext): Branch[] {
   const byTarget = new Map(headings.map(each => [remoteFolderPath(each.peerId, each.path), each]))
@@ -253,9 +253,22 @@ function underHeadings(results: Branch[], headings: readonly Copy[], context: Ro
   const level = [...byGroup].flatMap(([group, below]): Branch[] => {
     if (group === undefined) return below
     const rank = below.reduce((best, each) => Math.min(best, each.rank), Infinity)
-    return [{ ...branchOf('heading', group, context), below, rank }]
+    const heading = branchOf('heading', group, context)
+    const { inside, beside = [] } = Object.groupBy(below, each =>
+      isCoveredBy(heading, each) ? 'inside' : 'beside'
+    )
+    return inside === undefined ? beside : [{ ...heading, below: inside, rank }, ...beside]
   })
   return underHeadings(level, [...outer], context)
+}
+
+/** Whether this node has all files of a result once it has downloaded the heading's folder. */
+function isCoveredBy(heading: Branch, { result }: Branch): boolean {
+  const isInHeading = ({ peerId, path }: FolderHolder): boolean =>
+    remoteFolderPath(peerId, path).startsWith(`${heading.result.target}/`)
+  const isComplete = ({ files, size }: FolderHolder): boolean =>
+    result.kind === 'file' || (files === result.files && size === result.size)
+  return result.have === 'all' || result.holders.some(copy => isInHeading(copy) && isComplete(copy))
 }
 
 function numbered(top: Branch[], { earlier, numbersAllMatches }: RowContext): ReturnType<typeof resultRows> {

@@ -75,6 +75,31 @@ describe('The grouping of search hits into rows', () => {
     ])
   })
 
+  it("lists an album under an artist's heading only if a download of the heading includes the whole album", () => {
+    const { rows } = search('larks', {
+      ana: [
+        ...tracks('M/Larks/Meadow', 2),
+        ...tracks('M/Larks/Barn', 9, 'b'),
+        ...tracks('M/Larks/Live', 2, 'l')
+      ],
+      cleo: [
+        ...tracks('M/Larks/Meadow', 2),
+        ...tracks('M/Larks/Hits', 2, 'h'),
+        ...tracks('M/Larks/Live', 3, 'l')
+      ]
+    })
+    assert.deepEqual(
+      rows.map(({ target, parent }) => [target, parent]),
+      [
+        ['ana/M/Larks', undefined],
+        ['ana/M/Larks/Meadow', 1],
+        ['ana/M/Larks/Barn', 1],
+        ['cleo/M/Larks/Live', undefined],
+        ['cleo/M/Larks/Hits', undefined]
+      ]
+    )
+  })
+
   it('does not merge two album rips that share only their cover scans', () => {
     const rip = (name: string) => [
       ...tracks('M/Meadow', 2, name),
