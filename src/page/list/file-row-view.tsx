@@ -46,8 +46,10 @@ export function FileRowView({
   const w = uiStrings.value
   const { name, isFolder, tags, matches = [] } = row
   const parentPath = kind === 'folder' || line.depth > 0 ? '' : folderOf(row.path)
-  // In a folder view the heading shows the artist and album, so the tags add nothing if the name contains the title.
-  const isRepetition = kind === 'folder' && tags?.title !== undefined && name.includes(tags.title)
+  // The tags add nothing if the name contains the title, and a folder view's heading or the path shows the rest.
+  const showsAlbum =
+    kind === 'folder' || Object.values(tags ?? {}).every((tag = '') => row.path.includes(tag))
+  const isRepetition = showsAlbum && tags?.title !== undefined && name.includes(tags.title)
   const isPlaying = currentTrack.value?.place === row.place && currentTrack.value.path === row.path
   return (
     <div
