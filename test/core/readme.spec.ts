@@ -193,6 +193,7 @@ describe('the README', function () {
       await mkdir(folder, { recursive: true })
       const shell = paste(`node --conditions=p2pnode-source ${script}`)
       assert.equal(await exitCodeOf(shell), 0, shell.output())
+      await waitForOutput(shell, /^0 found$/m)
     } finally {
       await rm(script)
     }
