@@ -77,6 +77,11 @@ export class MemberCatalogs {
     return this.#members.get(provider)?.newest.head
   }
 
+  /** Whether the member's newest head announces that it has stopped without withdrawing its catalog. */
+  hasSaidGoodbye(provider: PeerKey): boolean {
+    return this.newestHead(provider)?.keepsSeq !== undefined
+  }
+
   /** Returns the provider's catalog head whose pages this node stores. */
   head(provider: PeerKey): SignedHead | undefined {
     return this.#findMember(provider)?.kept

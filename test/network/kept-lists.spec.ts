@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { SearchQuery } from '../../src/node/api/api.ts'
@@ -132,6 +133,26 @@ describe('The store for the catalogs of offline group members', () => {
     await eventually(() => assert.partialDeepStrictEqual(cleo.api.downloads(), [expected]), WITHIN)
     await restart('ana', [cleo])
     await waiting
+  })
+
+  it("lets an idle member supply an offline member's album while a slow member that also has it is busy", async () => {
+    const album = { ...MEADOW, '03 Dusk.mp3': 'k'.repeat(BLOCK_BYTES + 1) }
+    const rates = { upload: 200_000, peerUpload: null, download: null }
+    const slow = await admit('slow', await invite('slow'), ben, { rates })
+    const cleo = await admit('cleo', await invite('cleo'), ben)
+    await cleo.connect(slow.api.status().addresses[0]!)
+    await net.write('Slow/Film/film.bin', randomBytes(30 * BLOCK_BYTES))
+    for (const [root, node] of Object.entries({ Ana: ana, Ben: ben, Slow: slow }))
+      await share(node, root, inside('Larks/Meadow', album))
+    await expectKeptEntries(cleo, 13)
+    await stop(ana)
+    await eventually(async () => (await cleo.peers()).every(({ peerId }) => peerId !== ana.peerId), WITHIN)
+    assert.deepEqual(await found(cleo, 'dusk', { from: 'ana' }), ['Ana/Larks/Meadow/03 Dusk.mp3'])
+    void cleo.cli('get', 'slow/Slow/Film')
+    await eventually(() => cleo.api.downloads()[0]?.state === 'downloading', WITHIN)
+    void cleo.cli('get', 'ana/Ana/Larks/Meadow')
+    await eventually(() => assert.partialDeepStrictEqual(cleo.api.downloads()[1], { state: 'done' }), WITHIN)
+    assert.equal(cleo.api.downloads()[0]?.state, 'downloading')
   })
 
   it('pulls only the changed catalog pages, even after a restart', async () => {

@@ -138,7 +138,11 @@ export async function openCatalog(
     new OfflineMemberLibrary({
       catalog: catalog.kept.catalog,
       store: keptStore,
-      isOffline: peer => members?.isOffline(peer) === true,
+      // A goodbye removes the cached entries seconds before the neighbours report that the member has disconnected.
+      isOffline: peer =>
+        members?.isOffline(peer) === true ||
+        (catalog.kept?.catalog.hasSaidGoodbye(peer) === true &&
+          network.contacts.connectedAt(peer) === undefined),
       clock
     })
   const requests = new AccessRequests({

@@ -171,7 +171,10 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
       catalog.library.entriesWithCid(publicOnly ? 'account' : 'owner', cid)[0]?.path,
     offlineMembers: () =>
       (network.members?.devices() ?? []).flatMap(({ peer, isOnline }) =>
-        isOnline || context.group?.state.hidden?.includes(peer) ? [] : offlineMember(peer)
+        (isOnline && catalog.kept?.library.catalogStateOf(peer) === undefined) ||
+        context.group?.state.hidden?.includes(peer)
+          ? []
+          : offlineMember(peer)
       )
   })
   contentSources.add({ partial: downloads })

@@ -51,7 +51,7 @@ export interface DownloadAdmission {
 
 export interface JobPorts extends SourcePorts, DownloadAdmission {
   progress: { updateRecord(fields: DiscoveredRecordFields): void }
-  candidates: Pick<SourceCandidates, 'holders' | 'mayHave'>
+  candidates: Pick<SourceCandidates, 'files' | 'holders' | 'mayHave'>
   /** Returns the connected peers that may have some of the content. */
   expectedPeers(): readonly PeerKey[]
   hasSlot(peer: PeerKey): boolean

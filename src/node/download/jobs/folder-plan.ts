@@ -49,15 +49,18 @@ export interface FolderPlan extends Pick<FetchListing, 'nodes' | 'unread' | 'fol
 export async function planFolder(
   record: DownloadRecord,
   pool: SourcePool,
-  { files, placed, findLocal, plan, listed, progress, onFilesListed }: JobPorts,
+  { files, placed, findLocal, plan, listed, progress, onFilesListed, candidates, expectedPeers }: JobPorts,
   { skipMissing, signal }: { skipMissing: boolean; signal: AbortSignal }
 ): Promise<FolderPlan> {
   // An update needs the complete listing before it removes anything.
   const mayMiss = skipMissing && record.update === undefined
   const read = (cid: string, old?: NodeLookup) =>
-    listed.read(cid, () =>
-      readFolder(cid, pool, findLocal, { signal, isOptional: mayMiss && cid !== record.cid, old })
-    )
+    listed.read(cid, () => {
+      // The listing needs the root node of each large file. If the owner is offline, only the peers that list the files have it.
+      if (candidates.files.has(cid))
+        for (const peer of expectedPeers()) if (candidates.holders.includes(peer)) pool.addSource(peer)
+      return readFolder(cid, pool, findLocal, { signal, isOptional: mayMiss && cid !== record.cid, old })
+    })
   const copy = placed.localCopy(record.copy ?? record.id)
   // When this node recovers its own share from followers, it signed the file names itself, so they are trusted and only Windows
   // needs their portable form.
