@@ -65,7 +65,23 @@ export function groupCopies<Copy extends FolderCopy>(
     groups.push(group)
     for (const key of keys) byCid.get(key)?.push(group) ?? byCid.set(key, [group])
   }
-  return groups
+  return groups.flatMap(([largest, ...others]) =>
+    isMixture(largest, others)
+      ? [[largest] as [Copy], ...groupCopies(others, common)]
+      : [[largest, ...others]]
+  )
+}
+
+/**
+ * Whether a folder only combines other folders: no other peer has all of it, and two disjoint folders make up most of it.
+ * Grouping them would hide two albums of the same name behind a folder that mixes them.
+ */
+function isMixture(largest: FolderCopy, others: readonly FolderCopy[]): boolean {
+  const [first, ...rest] = others.filter(({ isListed, isOwn }) => isListed && !isOwn)
+  if (first === undefined || first.count === largest.count) return false
+  return rest.some(
+    ({ content, count }) => content.isDisjointFrom(first.content) && 2 * (first.count + count) > largest.count
+  )
 }
 
 export function isNestedWith(a: FolderHolder): (b: FolderHolder) => boolean {
@@ -102,9 +118,15 @@ export function bestCopyFirst<Copy extends FolderCopy>(
   const byCompleteness = (a: Copy, b: Copy): number => b.count - a.count || (b.files ?? 0) - (a.files ?? 0)
   const byReachability = (a: Copy, b: Copy): number => Number(b.isReachable) - Number(a.isReachable)
   const byHeld = (a: Copy, b: Copy): number => Number(held.has(a)) - Number(held.has(b))
+  // A reshared download often lacks the parent folders, such as the artist's.
+  const byDepth = (a: Copy, b: Copy): number => b.path.split('/').length - a.path.split('/').length
   const fullest = copies.toSorted(
     (a, b) =>
-      byCompleteness(a, b) || byHeld(b, a) || byReachability(a, b) || Number(a.isOwn) - Number(b.isOwn)
+      byCompleteness(a, b) ||
+      byHeld(b, a) ||
+      byReachability(a, b) ||
+      Number(a.isOwn) - Number(b.isOwn) ||
+      byDepth(a, b)
   ) as [Copy, ...Copy[]]
   const hasNewTrack = (copy: Copy): boolean => !held.has(copy) && !copy.content.values().every(isOwn)
   if (held.has(fullest[0]) && !copies.some(hasNewTrack)) return { copies: fullest, have: 'all' }

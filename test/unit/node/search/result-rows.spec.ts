@@ -100,6 +100,24 @@ describe('The grouping of search hits into rows', () => {
     )
   })
 
+  it("keeps two albums without a common track in separate rows, even if one peer's folder mixes them", () => {
+    const { rows } = search('hits', {
+      ana: tracks('M/Larks/Hits', 4, 'lark'),
+      ben: tracks('M/Owls/Hits', 4, 'owl'),
+      cleo: [...tracks('Hits', 4, 'lark'), ...tracks('Hits', 4, 'owl')]
+    })
+    assert.deepEqual(rows.map(({ target }) => target).sort(), [
+      'ana/M/Larks/Hits',
+      'ben/M/Owls/Hits',
+      'cleo/Hits'
+    ])
+  })
+
+  it('prefers, among equal copies of an album, the path that includes the artist', () => {
+    const { lines } = search('meadow', { ana: tracks('Meadow', 3), ben: tracks('M/Larks/Meadow', 3) })
+    assert.deepEqual(lines, ['1 folder ben,ana M/Larks/Meadow'])
+  })
+
   it('does not merge two album rips that share only their cover scans', () => {
     const rip = (name: string) => [
       ...tracks('M/Meadow', 2, name),
