@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks'
 import { isAdmin } from '../api/client.ts'
-import { followFolder } from '../api/live.ts'
+import { downloads, followFolder } from '../api/live.ts'
 import { pathTo } from '../ui/routes.ts'
 import { showErrorToast, showToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
@@ -26,7 +26,8 @@ export function FollowButton({ target, name, only, ...rest }: FollowButtonProps)
       </a>
     )
   const start = (): void => {
-    if (isBusy) return
+    const hasDownloads = downloads.value.some(({ path }) => path.split(/[/\\]/).includes(name))
+    if (isBusy || (hasDownloads && !confirm(w.existingSure(name)))) return
     setBusy(true)
     followFolder(target, only)
       .then(follow => {

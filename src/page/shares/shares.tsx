@@ -147,7 +147,8 @@ function ShareRow({ share }: { share: Share }) {
     share.to === 'all' &&
     !replicas.value.replicas.some(each => each.isOwn && each.cid === cid)
   const stop = (): void => {
-    const question = DROPPED.test(path) ? w.unshareDropSure(name, path) : w.unshareSure(name)
+    const sure = share.reshared ? w.unshareDownloadSure : w.unshareSure
+    const question = DROPPED.test(path) ? w.unshareDropSure(name, path) : sure(name)
     if (confirm(withReplicaNote(question, share)))
       attempt(
         callApi('DELETE /shares/:id', { params: { id } }).then(

@@ -266,11 +266,16 @@ async function openFile({ id, path }: Download): Promise<void> {
 }
 
 /** Shows where a finished download was saved, and which of its files were skipped or renamed. */
-function Saved({ download: { size, path, trash, renamed = [], skipped = [] } }: { download: Download }) {
+function Saved({
+  download: { name, size, path, trash, renamed = [], skipped = [] }
+}: {
+  download: Download
+}) {
   const w = uiStrings.value
   const notes = [...skipped.map(w.skippedFile), ...renamed.map(file => w.savedAs(file.name, file.path))]
   const lines = [
     skipped.length > 0 ? w.savedPartly(parentOf(path)) : w.arrived(w.f.bytes(size ?? 0), parentOf(path)),
+    ...(path.endsWith(name) || renamed.some(file => file.path === path) ? [] : [w.savedAs(name, path)]),
     ...(trash === undefined ? [] : [w.replacedFilesIn(trash)]),
     ...notes
   ]

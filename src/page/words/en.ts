@@ -281,7 +281,9 @@ export const en = {
     following: 'Following',
     started: (name: string) => `Following ${name}. It is now on your home page.`,
     title: 'Followed folders',
-    none: 'Follow a peer’s folder to download its new files automatically.',
+    none: 'Follow a peer’s folder to receive its new files, changes and deletions automatically.',
+    existingSure: (name: string) =>
+      `You have already downloaded files into a folder called ${name}. If you follow it, files that its author deletes move to that folder’s trash, and files that differ become conflicts. Continue?`,
     byLink: 'Folder link',
     asOf: (when: string) => `Up to date as of ${when}.`,
     last: (when: string) => `Last up to date: ${when}.`,
@@ -891,6 +893,8 @@ export const en = {
   hashingPaused: 'Hashing is paused.',
   unshare: 'Stop sharing',
   unshareSure: (name: string) => `Stop sharing ${name}? Its files stay where they are.`,
+  unshareDownloadSure: (name: string) =>
+    `Stop sharing ${name}? Its files stay where they are. Later public downloads are shared with everyone, unless you turn off resharing in Settings.`,
   unshareDropSure: (name: string, path: string) =>
     `Stop sharing ${name}? The copy made for sharing stays in ${path}.`,
   copyLink: 'Copy link',

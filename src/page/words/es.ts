@@ -282,7 +282,9 @@ export const es: UiStrings = {
     following: 'Siguiendo',
     started: name => `Siguiendo ${name}. Ya está en tu página de inicio.`,
     title: 'Carpetas seguidas',
-    none: 'Sigue una carpeta de otro nodo y sus archivos nuevos llegarán automáticamente.',
+    none: 'Sigue una carpeta de otro nodo para recibir automáticamente sus archivos nuevos, cambios y borrados.',
+    existingSure: name =>
+      `Ya has descargado archivos en una carpeta llamada ${name}. Si la sigues, los archivos que borre su autor pasarán a la papelera de esa carpeta, y los que difieran serán conflictos. ¿Continuar?`,
     byLink: 'Enlace de una carpeta',
     asOf: when => `Al día (comprobado: ${when}).`,
     last: when => `Última vez al día: ${when}.`,
@@ -923,6 +925,8 @@ export const es: UiStrings = {
   hashingPaused: 'La lectura está en pausa.',
   unshare: 'Dejar de compartir',
   unshareSure: name => `¿Dejar de compartir ${name}? Sus archivos se quedan donde están.`,
+  unshareDownloadSure: name =>
+    `¿Dejar de compartir ${name}? Sus archivos se quedan donde están. Las próximas descargas públicas se compartirán con todos, salvo que lo desactives en los ajustes.`,
   unshareDropSure: (name, path) => `¿Dejar de compartir ${name}? Su copia se queda en ${path}.`,
   copyLink: 'Copiar enlace',
   linkCopied: 'Enlace copiado.',
