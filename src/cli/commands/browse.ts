@@ -7,7 +7,7 @@ import { CliError } from '../../client/errors.ts'
 import { EXIT_CODES } from '../../client/exit-codes.ts'
 import { MAX_LISTED_ROWS } from '../../node/api/limits.ts'
 import type { BrowseSummary } from '../../node/api/listing-shapes.ts'
-import { subfolderRows } from '../../node/search/folder-rows.ts'
+import { isAboveListing, subfolderRows } from '../../node/search/folder-rows.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
 import type { Context } from '../context.ts'
 import { t } from '../language/language.ts'
@@ -94,11 +94,11 @@ function rowPrinter(screen: OutputStream): Printer {
       const shown = screen.isTTY && entry.mime === 'inode/directory' ? `${path}/` : path
       print([String(row), formatBytes(entry.size), day(entry.modified), entry.cid, shown])
     },
-    end({ collapsed, path = '' }) {
+    end({ collapsed, path }) {
       if (collapsed || row > MAX_LISTED_ROWS) return
       // The size of a folder above the listed one is unknown.
       for (const folder of subfolderRows(numbered, '').slice(0, MAX_LISTED_ROWS - row))
-        if (folder.path.split('/').length >= path.split('/').length)
+        if (!isAboveListing(folder, path))
           print([String(folder.row), formatBytes(folder.size), '', '', `${folder.path}/`])
     }
   }

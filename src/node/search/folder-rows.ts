@@ -45,6 +45,11 @@ export function hitFolderRows(hits: Iterable<Hit>): NumberedFolder[] {
     .map((folder, i) => ({ ...folder, row: last + i + 1 }))
 }
 
+/** Whether a folder is an ancestor of the browsed folder. Such a folder has a row number, but is not shown. */
+export function isAboveListing({ path }: NumberedFolder, browsedPath = ''): boolean {
+  return path.split('/').length < browsedPath.split('/').length
+}
+
 export function subfolderRows(entries: readonly Listed[], peerId: PeerKey): NumberedFolder[] {
   const listed = new Set(entries.map(({ path }) => path))
   const folders = new Map<string, { files: number; size: number }>()

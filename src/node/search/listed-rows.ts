@@ -11,7 +11,7 @@ import type { BrowseOptions, FileResult, ResultRow } from '../api/api.ts'
 import { badInputError, NodeError } from '../api/errors.ts'
 import { MAX_LISTED_ROWS } from '../api/limits.ts'
 import type { ResultRowStore, SavedResultRow } from '../node-ports.ts'
-import { subfolderRows } from './folder-rows.ts'
+import { isAboveListing, subfolderRows } from './folder-rows.ts'
 
 /** The maximum number of terminals whose result rows are remembered. The terminal with the oldest list is evicted first. */
 const MAX_TERMINALS = 64
@@ -139,7 +139,8 @@ export class ListedRows {
           rows.set(listed.push({ ...entry, path }), { ...entry, cid, from: peer })
         yield entry
       }
-      for (const folder of summary?.collapsed ? [] : subfolderRows(listed, peer)) rows.set(folder.row, folder)
+      for (const folder of summary?.collapsed ? [] : subfolderRows(listed, peer))
+        rows.set(folder.row, { ...folder, isHidden: isAboveListing(folder, summary?.path) })
     } finally {
       rows.saveSoon()
     }
