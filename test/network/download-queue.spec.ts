@@ -325,6 +325,51 @@ describe('The download queue', function () {
     )
   })
 
+  it('stops resharing every download inside an unshared directory, and warns of other shares there', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await share(net, ana, 'Music', ['Barn/1.txt', 'Larks/Hits/2.txt', 'Live/3.txt'])
+    await share(net, ben, 'usb/Mine', ['4.txt'])
+    await get(ben, 'ana/Music/Barn')
+    await get(ben, '--parents', 'ana/Music/Larks/Hits')
+    await get(ben, 'ana/Music/Live', '-o', net.path('usb'))
+    const shared = async () => (await ben.shares()).map(({ name }) => name).sort()
+
+    assert.equal((await ben.cli('unshare', net.path('ben/downloads'))).code, 0)
+    assert.deepEqual(await shared(), ['Live', 'Mine'])
+    const { code, err } = await ben.cli('unshare', net.path('usb'))
+    assert.deepEqual([code, await shared()], [0, ['Mine']])
+    assert.match(err, /Mine is a separate share, and is still shared/)
+  })
+
+  it('does not serve a running download whose destination is shared with a restricted audience', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben] = [
+      await net.start('ana', { rates: { ...SLOW.rates, upload: 600_000 } }),
+      await net.start('ben')
+    ]
+    await net.write('Music/Larks/long.bin', randomBytes(30_000_000))
+    await share(net, ana, 'Music', ['Larks/1.txt'])
+    await get(ben, '--parents', 'ana/Music/Larks/1.txt')
+    await queue(ben, 'ana/Music/Larks/long.bin', { parents: true })
+    const isServed = async () => (await ben.cli('shares', '--json')).out.includes('long.bin')
+    await eventually(isServed, WITHIN)
+    assert.equal((await ben.cli('share', net.path('ben/downloads'), '--to', 'ana')).code, 0)
+    await ben.cancel(ben.api.downloads()[1]!.id)
+    const { id } = await queue(ben, 'ana/Music/Larks/long.bin', { parents: true })
+    await eventually(() => rowOf(ben, id).bytesDone > 0, WITHIN)
+    assert.equal(await isServed(), false)
+  })
+
+  it('skips the parent folders that `browse` did not show when it fetches a range of rows', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await share(net, ana, 'Music', ['Larks/Hits/1.txt', 'Owls/2.txt'])
+    assert.match((await ben.cli('browse', 'ana/Music/Larks/Hits')).out, /^ +4 .*Hits\/$/m)
+    await get(ben, '1-4')
+    assert.deepEqual(await net.read('ben/downloads'), { 'Hits/1.txt': '1.txt' })
+  })
+
   it('does not fetch a match of a saved search if the file is already in a local share', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana'), await net.start('ben')]

@@ -396,13 +396,14 @@ export class Downloads implements BlockSource, PieceLogSource {
   /** Returns the downloads that other peers may fetch from. */
   #listServableDownloads(): Iterable<DownloadItem> {
     const { reshare, reshares, placed } = this.#options
+    const isRestricted = reshares?.restrictedDestinations?.()
     return this.#list
       .items()
       .filter(
         ({ run, record, isInUserList, isReplica }) =>
           run?.servingJob && record.finish === 'hold' && (isInUserList ? reshare !== false : isReplica)
       )
-      .filter(({ record }) => !reshares?.isUnshared(localCopyIdOf(record)))
+      .filter(({ record }) => !reshares?.isUnshared(localCopyIdOf(record)) && !isRestricted?.(record))
       .filter(({ record }) => !hasUnsharedPart(placed.localCopy(localCopyIdOf(record)), placed))
   }
 

@@ -8,6 +8,7 @@ import { abortable } from '../../base/abort.ts'
 import { ContentError } from '../../content/index.ts'
 import { safeName } from '../../content/safe-name.ts'
 import type { ResharedDownload } from '../download/download-ports.ts'
+import type { DownloadRecord } from '../download/download-record.ts'
 import {
   isPrivateCopy,
   isPublicFile,
@@ -124,6 +125,17 @@ export class Reshares {
 
   isPublic(copy: LocalCopy): boolean {
     return !isPrivateCopy(copy) && this.#list.get(copy.share?.id ?? '')?.saved.to === 'all'
+  }
+
+  /** Returns a test for whether a download is being saved into a share that has a restricted audience. */
+  restrictedDestinations(): (download: Pick<DownloadRecord, 'target' | 'tree'>) => boolean {
+    const restricted = this.#list.all().filter(({ saved }) => saved.to !== 'all')
+    return ({ target, tree }) =>
+      restricted.some(
+        ({ real, saved }) =>
+          (!saved.isTree || tree !== undefined) &&
+          [real, saved.path, saved.given ?? real].some(root => containsRealPath(root, target))
+      )
   }
 
   /** Whether a local copy refers to a share that the user has removed, or that belongs to another network. */

@@ -190,14 +190,14 @@ export class ShareList {
   }
 
   /** @throws NodeError `disk`, leaving the share listed */
-  async remove(saved: SavedShare): Promise<void> {
-    await this.save([], [saved])
-    await this.#drop(saved)
+  async remove(...shares: SavedShare[]): Promise<void> {
+    await this.save([], shares)
+    for (const saved of shares) await this.#drop(saved)
   }
 
   /** Records that an audience is revoked, so that an old copy of the share list or a damaged journal cannot restore it. */
-  async revoke(grant: AudienceGrant): Promise<void> {
-    await this.#ports.store.setRevoked(grant, true).catch(this.#onError)
+  async revoke(...grants: AudienceGrant[]): Promise<void> {
+    for (const grant of grants) await this.#ports.store.setRevoked(grant, true).catch(this.#onError)
     await this.compact()
   }
 

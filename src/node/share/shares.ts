@@ -22,9 +22,9 @@ import { ShareFiles } from './share-files.ts'
 import type { ShareList } from './share-list.ts'
 import {
   entryAt,
-  realPathAllowingMissing,
   type LocatedEntry,
   notAShareError,
+  realPathAllowingMissing,
   shareAt,
   sharesContaining,
   withheldMessage
@@ -479,7 +479,7 @@ export class Shares {
   }
 
   /**
-   * Removes a share and withdraws its entries.
+   * Removes a share and withdraws its entries. A path also unshares all downloads inside it.
    *
    * @param target - the share's id or path
    * @throws NodeError `not-found`; `disk` if the removal could not be saved, in which case the share remains
@@ -494,12 +494,14 @@ export class Shares {
       this.#list.get(target)?.real ??
       (isAbsolute(target) ? await realPathAllowingMissing(target, this.#ports.scanner) : '')
     const branch = await this.#unshareDownloads(real)
-    const unfinished = await this.#unshareUnfinished(real, (a, b) => a === b)
+    const covers = isAbsolute(target) ? containsRealPath : (a: string, b: string) => a === b
+    const unfinished = await this.#unshareUnfinished(real, covers)
+    const inner = isAbsolute(target) ? await this.#removeResharesInside(real) : undefined
     let sync: ActiveShare
     try {
       sync = await this.#find(target)
     } catch (error) {
-      const ended = reasonOf(error) === 'not-shared' ? (unfinished ?? branch) : undefined
+      const ended = reasonOf(error) === 'not-shared' ? (unfinished ?? branch ?? inner) : undefined
       if (ended === undefined) throw error
       return new ShareFiles(ended).view('paused')
     }
@@ -508,7 +510,7 @@ export class Shares {
     await this.#list.revoke(sync.saved)
     const isEnded = ({ share: link }: LocalCopy): boolean =>
       link !== undefined && containsRealPath(sync.real, link.real) && !this.hasId(link.id)
-    if (!share.reshared && this.#ports.placed.copies().some(isEnded))
+    if (inner !== undefined || (!share.reshared && this.#ports.placed.copies().some(isEnded)))
       share.remarks = [...share.remarks, DOWNLOADS_UNSHARED_REMARK]
     return this.configured.has(share.path) ? { ...share, configured: true } : share
   }
@@ -650,6 +652,20 @@ export class Shares {
       if (share.real !== real && (await share.unshareBelow?.(real)))
         ended = { id: '', path: real, name: basename(real), kind: 'download', to: share.saved.to }
     return ended
+  }
+
+  /** @returns a placeholder share that represents the removed reshares, if there were any */
+  async #removeResharesInside(real: string): Promise<SavedShare | undefined> {
+    const inside = this.#list
+      .all()
+      .filter(
+        share => share.saved.kind === 'download' && share.real !== real && containsRealPath(real, share.real)
+      )
+      .map(({ saved }) => saved)
+    if (inside[0] === undefined) return undefined
+    await this.#list.remove(...inside)
+    await this.#list.revoke(...inside)
+    return { id: '', path: real, name: basename(real), kind: 'download', to: inside[0].to }
   }
 
   /**
