@@ -122,7 +122,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'note: if you moved {}, run: p2pnode share --moved {} NEW_PATH':
     'nota: si moviste {}, ejecuta: p2pnode share --moved {} RUTA_NUEVA',
   '{} is a separate share, and is still shared; to stop sharing it: p2pnode unshare {}':
-    '{} se comparte por separado y se sigue compartiendo; para dejar de compartirlo: p2pnode unshare {}',
+    '{} se sigue compartiendo por separado; para dejar de compartirlo: p2pnode unshare {}',
   '{} is also called {}, and is still shared; to stop sharing it: p2pnode unshare {}':
     '{} también se llama {} y se sigue compartiendo; para dejar de compartirlo: p2pnode unshare {}',
   'to list all files of {}, run: p2pnode share --dry-run PATH':

@@ -283,7 +283,7 @@ export const en = {
     title: 'Followed folders',
     none: 'Follow a peer’s folder to receive its new files, changes and deletions automatically.',
     existingSure: (name: string) =>
-      `You have already downloaded files into a folder called ${name}. If you follow it, files that its author deletes move to that folder’s trash, and files that differ become conflicts. Continue?`,
+      `You have already downloaded files into a folder called ${name}. If you follow it, files that its author deletes will be moved to that folder’s trash, and files that differ from the author’s will be marked as conflicts. Continue?`,
     byLink: 'Folder link',
     asOf: (when: string) => `Up to date as of ${when}.`,
     last: (when: string) => `Last up to date: ${when}.`,
@@ -894,7 +894,7 @@ export const en = {
   unshare: 'Stop sharing',
   unshareSure: (name: string) => `Stop sharing ${name}? Its files stay where they are.`,
   unshareDownloadSure: (name: string) =>
-    `Stop sharing ${name}? Its files stay where they are. Later public downloads are shared with everyone, unless you turn off resharing in Settings.`,
+    `Stop sharing ${name}? Its files stay where they are. Future public downloads will be shared with everyone, unless you turn off “Reshare downloads” in Settings.`,
   unshareDropSure: (name: string, path: string) =>
     `Stop sharing ${name}? The copy made for sharing stays in ${path}.`,
   copyLink: 'Copy link',

@@ -282,9 +282,9 @@ export const es: UiStrings = {
     following: 'Siguiendo',
     started: name => `Siguiendo ${name}. Ya está en tu página de inicio.`,
     title: 'Carpetas seguidas',
-    none: 'Sigue una carpeta de otro nodo para recibir automáticamente sus archivos nuevos, cambios y borrados.',
+    none: 'Sigue una carpeta de otro nodo para recibir automáticamente sus archivos nuevos, cambios y eliminaciones.',
     existingSure: name =>
-      `Ya has descargado archivos en una carpeta llamada ${name}. Si la sigues, los archivos que borre su autor pasarán a la papelera de esa carpeta, y los que difieran serán conflictos. ¿Continuar?`,
+      `Ya has descargado archivos en una carpeta llamada ${name}. Si la sigues, los archivos que borre su autor pasarán a la papelera de esa carpeta, y los que difieran de los del autor se marcarán como conflictos. ¿Continuar?`,
     byLink: 'Enlace de una carpeta',
     asOf: when => `Al día (comprobado: ${when}).`,
     last: when => `Última vez al día: ${when}.`,
@@ -926,7 +926,7 @@ export const es: UiStrings = {
   unshare: 'Dejar de compartir',
   unshareSure: name => `¿Dejar de compartir ${name}? Sus archivos se quedan donde están.`,
   unshareDownloadSure: name =>
-    `¿Dejar de compartir ${name}? Sus archivos se quedan donde están. Las próximas descargas públicas se compartirán con todos, salvo que lo desactives en los ajustes.`,
+    `¿Dejar de compartir ${name}? Sus archivos se quedan donde están. Las próximas descargas públicas se compartirán con todos, salvo que desactives «Compartir las descargas» en los ajustes.`,
   unshareDropSure: (name, path) => `¿Dejar de compartir ${name}? Su copia se queda en ${path}.`,
   copyLink: 'Copiar enlace',
   linkCopied: 'Enlace copiado.',
