@@ -361,6 +361,22 @@ describe('The download queue', function () {
     assert.equal(await isServed(), false)
   })
 
+  it("keeps a track of one rip apart from a later download or follow of another peer's rip", async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben, cleo] = [await net.start('ana'), await net.start('ben'), await net.start('cleo')]
+    await net.write('Records/Larks/Hits/1.txt', 'another rip')
+    await share(net, cleo, 'Records', ['Larks/Live/3.txt'])
+    await share(net, ana, 'Music', ['Larks/Hits/1.txt', 'Larks/Hits/2.txt', 'Larks/Live/3.txt'])
+    for (const track of ['Hits/1.txt', 'Live/3.txt'])
+      await get(ben, '--parents', `cleo/Records/Larks/${track}`)
+    const saved = [
+      await get(ben, '--parents', 'ana/Music/Larks/Hits'),
+      await get(ben, '--parents', 'ana/Music/Larks/Live'),
+      basename((await ben.follow({ target: 'ana/Music/Larks' })).path)
+    ]
+    assert.deepEqual(saved, ['Hits (ana)', 'Live', 'Larks (2)'])
+  })
+
   it('skips the parent folders that `browse` did not show when it fetches a range of rows', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana'), await net.start('ben')]

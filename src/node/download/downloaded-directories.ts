@@ -27,6 +27,8 @@ export class FolderContents {
   /** The subfolders, by local name. */
   readonly folders = new Map<string, FolderContents>()
   readonly cids = new Set<string>()
+  /** The names of the files directly in the folder. Known only for a remote listing. */
+  readonly fileNames = new Set<string>()
   bytes = 0
 
   constructor(name = '') {
@@ -137,6 +139,7 @@ export class DownloadedDirectories {
         const source = foldersOf(file.path)
         const local = localNames(source, apart).map(name => files.safeName(name))
         tree.add(source, local, file)
+        if (source.length === 0) tree.fileNames.add(files.safeName(file.path))
       }
     } catch (error) {
       onError?.(error)

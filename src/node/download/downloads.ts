@@ -11,6 +11,7 @@ import type { Download, GetEvent } from '../api/api.ts'
 import { hasErrorCode, NodeError, stoppingError } from '../api/errors.ts'
 import type { ResumeOptions } from '../api/requests.ts'
 import type { LocalCopy } from '../downloaded-files/downloaded-file-index.ts'
+import { containsRealPath } from '../share/share-refusals.ts'
 import { hasUnsharedPart } from '../share/unshared-parts.ts'
 import type { ReadOptions } from './content-reader.ts'
 import type { DownloadItem } from './download-item.ts'
@@ -158,6 +159,11 @@ export class Downloads implements BlockSource, PieceLogSource {
   /** Returns the records of the downloads in the user's list whose destination is `target`. */
   recordsByDestination(target: string): Array<Readonly<DownloadRecord>> {
     return this.#list.itemsByDestination(target).map(({ record }) => record)
+  }
+
+  /** Returns the records of the downloads whose destination is `folder` or a path inside it. */
+  recordsWithin(folder: string): Array<Readonly<DownloadRecord>> {
+    return this.#list.records().filter(({ target }) => containsRealPath(folder, target))
   }
 
   async cancelUnfinished(target: string, { exceptPaused = false } = {}): Promise<void> {

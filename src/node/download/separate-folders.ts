@@ -39,6 +39,8 @@ interface CollisionContext {
   isTaken(target: string): boolean
   /** The label to append to the folder's name instead of the peer's nickname. */
   label?: string | undefined
+  /** Whether a file that was downloaded on its own into `plain` clashes with one of the folder's files. */
+  hasFileClash?: boolean
 }
 
 /** A candidate directory, with the downloads saved at it (`here`) and below it (`below`). */
@@ -70,12 +72,27 @@ export async function chooseSeparateFolder(
     plain: named.target,
     occupants: byPlainName(dirname(named.target), near).get(named.name.toLowerCase()) ?? new Map(),
     isTaken: () => false,
+    hasFileClash: await clashesWithSingleFile(wanted, named.target, records),
     // The remote parent folder's name distinguishes folders of the same name, except with the `parents` option, where they have
     // the same parent.
     label: named.tree === undefined ? place?.path.split('/').at(-2) : undefined
   })
   const apart = request.names === undefined ? await separation.subfolderRenames(wanted, chosen) : []
   return { ...named, target: chosen.target, ...(apart.length > 0 && { apart: Object.fromEntries(apart) }) }
+}
+
+/** Whether another peer's single file in `directory` has the name of a different file of the folder, as in another rip. */
+async function clashesWithSingleFile(
+  { place, contents }: SourceFolder,
+  directory: string,
+  records: readonly DownloadRecord[]
+): Promise<boolean> {
+  const singles = records.filter(
+    ({ isFolder, target, peers }) =>
+      !isFolder && dirname(target) === directory && !peers?.includes(place?.peer ?? '')
+  )
+  const tree = singles.length === 0 ? undefined : await contents()
+  return singles.some(({ name, cid }) => tree?.fileNames.has(name) && !tree.cids.has(cid))
 }
 
 class FolderCollisionResolver {
@@ -168,6 +185,7 @@ class FolderCollisionResolver {
     // Anyone can forge a share link that names a folder, so a download by link must not be redirected into a share.
     if (!isPlain && wanted.place === undefined && (await destinations.overlapsShare(target))) return undefined
     const choice = await this.#inspect(target, context)
+    if (isPlain && context.hasFileClash && choice.exists && choice.here.length === 0) return undefined
     return (await this.#mayJoin(wanted, choice, isPlain)) ? choice : undefined
   }
 

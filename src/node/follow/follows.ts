@@ -352,7 +352,10 @@ export class Follows implements FollowsApi {
       if (former !== undefined && former.identity !== folder.identity && former.cid !== target.cid)
         return true
       const records = downloads.recordsByDestination(path)
-      return (path !== named && records.length === 0) || records.some(record => isUnrelated(record, target))
+      if (records.length > 0) return records.some(record => isUnrelated(record, target))
+      // The directory may be the parent of other peers' downloads, such as another rip of one of the author's albums.
+      const inside = output === undefined ? downloads.recordsWithin(path) : []
+      return path !== named || inside.some(record => !cameFrom(record, target.from ?? ''))
     }
     const names = numberedPaths(named, files)
     let path = named
