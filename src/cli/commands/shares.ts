@@ -404,7 +404,7 @@ async function unshare(context: Context, targets: string[]) {
       out.warn(
         t`${escapeForTerminal(other.path)} is also called ${escapeForTerminal(target)}, and is still shared; to stop sharing it: p2pnode unshare ${other.id}`
       )
-    for (const inner of shares.filter(each => each.path.startsWith(share.path + sep)))
+    for (const inner of shares.filter(each => each.path.startsWith(join(share.path, sep))))
       out.warn(
         t`${escapeForTerminal(inner.path)} is a separate share, and is still shared; to stop sharing it: p2pnode unshare ${inner.id}`
       )

@@ -479,7 +479,7 @@ export class Shares {
   }
 
   /**
-   * Removes a share and withdraws its entries. A path also unshares all downloads inside it.
+   * Removes a share and the reshares inside it, and withdraws their entries.
    *
    * @param target - the share's id or path
    * @throws NodeError `not-found`; `disk` if the removal could not be saved, in which case the share remains
@@ -494,16 +494,21 @@ export class Shares {
       this.#list.get(target)?.real ??
       (isAbsolute(target) ? await realPathAllowingMissing(target, this.#ports.scanner) : '')
     const branch = await this.#unshareDownloads(real)
-    const covers = isAbsolute(target) ? containsRealPath : (a: string, b: string) => a === b
+    // The id of a reshare with `isTree` stands only for that reshare's downloads, not for everything in its directory.
+    const isWholePath = real !== '' && !this.#list.get(target)?.saved.isTree
+    const covers = isWholePath ? containsRealPath : (a: string, b: string) => a === b
     const unfinished = await this.#unshareUnfinished(real, covers)
-    const inner = isAbsolute(target) ? await this.#removeResharesInside(real) : undefined
+    const inner = isWholePath ? await this.#removeResharesInside(real) : undefined
     let sync: ActiveShare
     try {
       sync = await this.#find(target)
     } catch (error) {
       const ended = reasonOf(error) === 'not-shared' ? (unfinished ?? branch ?? inner) : undefined
       if (ended === undefined) throw error
-      return new ShareFiles(ended).view('paused')
+      return {
+        ...new ShareFiles(ended).view('paused'),
+        ...(inner && { remarks: [DOWNLOADS_UNSHARED_REMARK] })
+      }
     }
     const share = sync.view()
     await this.#list.remove(sync.saved)

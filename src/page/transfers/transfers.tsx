@@ -275,7 +275,9 @@ function Saved({
   const notes = [...skipped.map(w.skippedFile), ...renamed.map(file => w.savedAs(file.name, file.path))]
   const lines = [
     skipped.length > 0 ? w.savedPartly(parentOf(path)) : w.arrived(w.f.bytes(size ?? 0), parentOf(path)),
-    ...(path.endsWith(name) || renamed.some(file => file.path === path) ? [] : [w.savedAs(name, path)]),
+    ...(path.split(/[/\\]/).at(-1) === name || renamed.some(file => file.path === path)
+      ? []
+      : [w.savedAs(name, path)]),
     ...(trash === undefined ? [] : [w.replacedFilesIn(trash)]),
     ...notes
   ]
