@@ -115,7 +115,8 @@ export class FaultSteps {
   /** The author changes the folder while a node is stopped and loses one of its records. */
   async loseRecords(kind: Kind, index: number, records: Records, changes: Change[]): Promise<void> {
     const feed = await this.#follows.follow(kind)
-    const { renamed } = await this.#follows.stateOf(feed, MIRROR)
+    // The loss affects all of the node's follows, not only this feed.
+    const renamed = (await this.#world.node(MIRROR).follows()).flatMap(follow => follow.renamed)
     await this.#world.offline(index, 'stop', async () => {
       for (const path of this.#pathsOf(index, records)) rmSync(path, { force: true })
       await this.#changeWithout(index, feed, changes)

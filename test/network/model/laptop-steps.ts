@@ -113,11 +113,18 @@ export class LaptopSteps {
     if (world.isGroup) return await this.#join()
     this.#own = this.#top
     mkdirSync(this.#top, { recursive: true })
+    if (what.startsWith('old data')) await this.#confirmRestore()
     if (old !== this.#top)
       await (await world.client(index)).request('POST /shares/:id/move', {
         params: { id: old },
         body: { path: this.#top }
       })
+  }
+
+  /** Releases the files that a restored node withholds because they are newer than its backup, as its user would. */
+  async #confirmRestore(): Promise<void> {
+    const client = await this.#world.client(this.#index!)
+    await client.request('POST /shares/confirm')
   }
 
   /**

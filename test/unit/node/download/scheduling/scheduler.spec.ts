@@ -187,7 +187,8 @@ describe('the download scheduler', () => {
       assert.deepEqual(simulation.downloads, [])
       assert.ok(simulation.finished > 100, `${simulation.finished} downloads`)
     }
-    fc.assert(fc.property(fc.noShrink(fc.nat()), run), { numRuns: 2 })
+    // The example reaches every decision, which a random seed may not.
+    fc.assert(fc.property(fc.noShrink(fc.nat()), run), { numRuns: 2, examples: [[1]] })
     const waits = ['disk', 'limit', 'no-source', 'same-path', 'source-busy'].map(reason => `wait ${reason}`)
     assert.deepEqual([...seen].sort(), [
       'bulk beside a reader',
