@@ -30,7 +30,7 @@ export class IdleReaderTimeout {
     this.cancelTimers(item)
     if (item.hasReaders || !item.runsOnlyForReaders) return
     const end = (): void => {
-      this.#timers.delete(item)
+      this.cancelTimers(item)
       if (!item.hasReaders && item.runsOnlyForReaders && item.record.state !== 'done') this.#onEnd(item)
     }
     const { timers } = this.#clock
