@@ -37,7 +37,7 @@ describe(`the web UI for Internet features${chromium === undefined ? ' [skipped:
       const command = await ana.locator('.send code').innerText()
       assert.match(command, new RegExp(`^p2pnode get \\d{4}(-[a-z]+){4} --rendezvous ${dht.address}$`))
       assert.equal(await ana.locator('.scan').count(), 0)
-      await visit(ben, es.find)
+      await visit(ben, es.home.title)
       await enter(ben.getByRole('searchbox'), command)
       await see(ben, es.internet.codeSearch)
       await button(ana, en.sendAnother).click()
@@ -84,7 +84,7 @@ describe(`the web UI for Internet features${chromium === undefined ? ' [skipped:
     await button(ana, en.internet.resendInternet).click()
     await receive('second.txt', 'in second.txt')
 
-    await visit(ben, es.find)
+    await visit(ben, es.home.title)
     await enter(ben.getByRole('searchbox'), invitation)
     await see(ben, es.internet.notice(rendezvous))
     await button(ben, es.group.joinNow).click()
