@@ -68,7 +68,7 @@ async function captureGroup(browser: Browser, canvas: Page): Promise<void> {
     await shareMusic(node, name, canvas)
   }
   const [ben, ana, , dev] = net.nodes as [ProcessNode, ProcessNode, ProcessNode, ProcessNode]
-  await run(ana, 'share', '--wait', await writePhotos(join(ana.folder, 'Pyrenees'), 2041, 28, canvas))
+  await run(ana, 'share', '--wait', await writePhotos(join(ana.folder, 'Pyrenees'), 2043, 28, canvas))
   await eventually(async () => (await ben.search('boathouse')).hits.length > 0)
   await run(dev, 'stop')
 
@@ -89,9 +89,9 @@ async function captureGroup(browser: Browser, canvas: Page): Promise<void> {
   await page.locator('main img').nth(3).waitFor()
   await capture(page, 'found')
 
-  await page.setViewportSize({ width: 1280, height: 630 })
+  await page.setViewportSize({ width: 1280, height: 628 })
   await page.getByRole('link', { name: 'Home', exact: true }).click()
-  await page.locator('main img').nth(5).waitFor()
+  await page.locator('main img').nth(7).waitFor()
   await capture(page, 'home')
 }
 
