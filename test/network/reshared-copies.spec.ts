@@ -98,7 +98,7 @@ describe("A downloaded copy of a peer's folder", () => {
     await eventually(async () => (await hits(dan.node, 'map'))[0]?.providers[0]?.peerId === dan.peerId)
   })
 
-  it('is unshared together with its enclosing share, and the user is told so', async () => {
+  it('is unshared together with its enclosing share, and `unshare` reports this', async () => {
     const parent = join(copy, '..')
     await writeTree(parent, { own: 'own' })
     await ben.node.share(parent)

@@ -39,7 +39,7 @@ export interface SendState {
 
 export const currentSend = signal<SendState | undefined>(undefined)
 
-/** Who may use the next transfer code, as chosen by the user. */
+/** The audience of the next transfer code, as chosen by the user. */
 export const recipientScope = signal<RecipientScope>('network')
 
 let running: AbortController | undefined
