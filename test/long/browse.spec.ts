@@ -95,7 +95,7 @@ describe(`the web UI for browsing${chromium === undefined ? ' [skipped: no chrom
     await page.getByLabel('Sort by').selectOption('Largest first')
     await page.reload()
     await expectTexts('.items li:first-child .name', ['notes.txt'])
-    await page.getByLabel('Sort by').selectOption('Name, A to Z')
+    await page.getByLabel('Sort by').selectOption('A to Z')
 
     await page.locator('.tabs').getByText('Pictures').click()
     await page.locator('.tiles img').nth(2).waitFor()

@@ -90,7 +90,7 @@ describe(`the web UI with a peer's large share${chromium === undefined ? ' [skip
     await page.getByText(`note ${FILES - 60}.txt`).waitFor()
     await page.reload()
     await page.getByText(`note ${FILES - 60}.txt`).waitFor()
-    await page.getByLabel('Sort by').selectOption('Name, Z to A')
+    await page.getByLabel('Sort by').selectOption('Z to A')
     await page.locator('li[aria-posinset="1"]').getByText(`note ${FILES}.txt`).waitFor()
     await scrollTo(page, 1)
     await page.getByText('note 1.txt').waitFor()

@@ -481,7 +481,7 @@ function ViewControls({ order, filter, onFilter, isGrid, hasGrid, listLabel }: V
       <input
         type="text"
         aria-label={w.list.filter}
-        placeholder={w.list.filter}
+        placeholder={w.list.filterPlaceholder}
         value={filter}
         maxLength={200}
         autocapitalize="off"

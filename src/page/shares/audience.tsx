@@ -4,7 +4,7 @@
 import { useEffect, useState } from 'preact/hooks'
 import type { Audience } from '../../node/api/api.ts'
 import { isAdmin } from '../api/client.ts'
-import { peerNameOf, peers, status } from '../api/live.ts'
+import { devices, peerNameOf, peers, status } from '../api/live.ts'
 import { useErrorCapture } from '../ui/attempt.ts'
 import { Dialog } from '../ui/parts.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
@@ -19,7 +19,7 @@ export function audienceChoices(current?: string): Array<{ value: string; label:
   if (!isAdmin.value) return [all]
   const ids = new Set([
     ...(current === undefined ? [] : [current]),
-    ...peers.value.map(({ peerId }) => peerId)
+    ...[...peers.value, ...devices.value].map(({ peerId }) => peerId)
   ])
   const names = [...ids].map(peerNameOf)
   const people = [...ids].slice(0, MAX_PEERS).map(value => {

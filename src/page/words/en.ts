@@ -615,6 +615,7 @@ export const en = {
     sortsLoaded:
       'Only the results found so far are sorted. Choose “Find more” below the list to load the rest.',
     filter: 'Filter by name',
+    filterPlaceholder: 'Filter',
     fewer: 'Show fewer',
     savingSeveral: (n: number) =>
       `Your browser is saving ${files(n)}, one per source. Allow multiple downloads if it asks.`,
@@ -675,8 +676,8 @@ export const en = {
     list: 'List',
     sort: 'Sort by',
     orders: {
-      'name asc': 'Name, A to Z',
-      'name desc': 'Name, Z to A',
+      'name asc': 'A to Z',
+      'name desc': 'Z to A',
       'size desc': 'Largest first',
       'size asc': 'Smallest first',
       'modified desc': 'Newest first',

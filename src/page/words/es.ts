@@ -617,6 +617,7 @@ export const es: UiStrings = {
     sortsLoaded:
       'Solo se ordenan los resultados encontrados hasta ahora. Elige «Buscar más» al final de la lista para cargar el resto.',
     filter: 'Filtrar por nombre',
+    filterPlaceholder: 'Filtrar',
     fewer: 'Ver menos',
     savingSeveral: n =>
       `Tu navegador está guardando ${files(n)}, uno por fuente. Permite varias descargas si te lo pide.`,
@@ -676,8 +677,8 @@ export const es: UiStrings = {
     list: 'Lista',
     sort: 'Ordenar por',
     orders: {
-      'name asc': 'Nombre, de A a Z',
-      'name desc': 'Nombre, de Z a A',
+      'name asc': 'De A a Z',
+      'name desc': 'De Z a A',
       'size desc': 'Más grandes primero',
       'size asc': 'Más pequeños primero',
       'modified desc': 'Más recientes primero',
