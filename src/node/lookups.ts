@@ -32,6 +32,8 @@ export interface LookupsPorts extends Pick<InternalSearchOptions, 'findCopies'> 
   places: Pick<FolderInspector, 'inspect'>
   /** Returns the path at which this node shares a cid, if any. */
   sharedPathOf(cid: string, options: SearchOptions): string | undefined
+  /** Returns the paths of the cids that this node has downloaded, but does not share publicly. */
+  downloadedPathsOf?(cids: readonly string[]): Promise<Map<string, string>>
   isConnected(peer: PeerKey): boolean
   clock: Clock
   offlineMembers(): NonNullable<SearchDoneEvent['offlineMembers']>
@@ -159,7 +161,10 @@ export class Lookups {
       isOwn
     })
     const isConnected = (peer: PeerKey): boolean => view.isConnected(peer) && !options.absent.has(peer)
-    const { rows, numbering } = resultRows(hits, folderInfo, { ...view, isConnected })
+    const cids = [...hits.map(({ cid }) => cid), ...folderInfo.flatMap(folder => [...(folder.cids ?? [])])]
+    const downloaded = options.publicOnly ? undefined : await this.#ports.downloadedPathsOf?.(cids)
+    const localPathOf = (cid: string): string | undefined => view.localPathOf(cid) ?? downloaded?.get(cid)
+    const { rows, numbering } = resultRows(hits, folderInfo, { ...view, isConnected, localPathOf })
     if (next !== undefined) setMostRecent(this.#numberings, next, numbering, MAX_NUMBERINGS)
     return rows
   }

@@ -265,6 +265,22 @@ export class SqliteDownloadedFileIndex implements DownloadedFileIndex {
     return this.#where(id, 'substr(cid, 9, 12) = substr(?, 9, 12) and cid = ? limit 8', cid, cid)
   }
 
+  findCids(ids: readonly string[], cids: readonly string[]): ReturnType<DownloadedFileIndex['findCids']> {
+    const open = this.#openIfExists()
+    const copies = new Map(
+      ids.flatMap(id => open?.copies.get(id) ?? []).map(({ number, copy }) => [number, copy])
+    )
+    if (copies.size === 0) return []
+    // The unary plus makes SQLite scan each local copy's index once, instead of probing it for every cid.
+    const sql = `select * from files indexed by files_by_cid where cid is not null and copy in (select value from json_each(?1))
+      and +substr(cid, 9, 12) in (select substr(value, 9, 12) from json_each(?2)) and cid in (select value from json_each(?2))
+      group by copy, cid`
+    const found = this.#withErrorHandling(() =>
+      this.#file.sql(sql).all(JSON.stringify([...copies.keys()]), JSON.stringify(cids))
+    )
+    return found.map(stored => ({ copy: copies.get(stored.copy as number) as LocalCopy, row: rowOf(stored) }))
+  }
+
   rowsWithState(id: string, states: readonly RowState[], limit = -1): DownloadedFileRow[] {
     return states.flatMap(state => this.#where(id, 'state = ? limit ?', state, limit))
   }

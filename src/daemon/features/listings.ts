@@ -26,7 +26,7 @@ const GROUP_FOLDER_EVENTS = new Set<NodeEvent['type']>([
 
 interface ListingsFeature extends Feature {
   listings: Listings
-  downloaded: Pick<DownloadedFiles, 'open'> & Pick<LocalCopySearch, 'matchingEntries'>
+  downloaded: Pick<DownloadedFiles, 'open'> & Pick<LocalCopySearch, 'matchingEntries' | 'pathsOf'>
   peerFolders: PeerFolders
 }
 
@@ -125,6 +125,7 @@ export function createListings(
   return {
     listings,
     downloaded: {
+      pathsOf: cids => copies.pathsOf(cids),
       matchingEntries: query => copies.matchingEntries(query),
       open: (file, isGuest) => (file.isGroupFolder ? grouped : downloaded).open(file, isGuest)
     },

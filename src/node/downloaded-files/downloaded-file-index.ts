@@ -191,6 +191,11 @@ export interface DownloadedFileIndex {
   rowRanges(id: string): Iterable<RowRange>
   rowsIn(id: string, block: RowRange): DownloadedFileRow[]
   rowsWithCid(id: string, cid: string): DownloadedFileRow[]
+  /** Returns one row for each of the cids in each of the local copies that has it. */
+  findCids(
+    ids: readonly string[],
+    cids: readonly string[]
+  ): Array<{ copy: LocalCopy; row: DownloadedFileRow }>
   rowsWithState(id: string, states: readonly RowState[], limit?: number): DownloadedFileRow[]
   renamedRows(id: string, limit?: number): DownloadedFileRow[]
   /** Returns the rows of the folders that have stored directory nodes. */

@@ -12,6 +12,7 @@ import {
   wordFilterPredicate
 } from '../../catalog/index.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
+import { inspectPath, isIntact } from '../download/saving/on-disk.ts'
 import {
   type DownloadedFileRow,
   isFolderRow,
@@ -20,11 +21,13 @@ import {
   type RowRange,
   savedPathOf
 } from '../downloaded-files/downloaded-file-index.ts'
+import { forEachLimit } from '../timing/for-each-limit.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { DownloadedFilesPorts } from './downloaded-files.ts'
 
 /** After waiting this long for a disk, a search uses the recorded state of the files. */
 export const DISK_TIMEOUT_MS = 2_000
+const CONCURRENT_FILES = 16
 
 /** A possible match. The entry's date is not known yet, and the size of a new file is an estimate. */
 interface Candidate {
@@ -54,6 +57,23 @@ export class LocalCopySearch {
         yield present ?? found.flatMap(asRecorded)
         if (this.#ports.stopped.aborted) return
       }
+  }
+
+  /** Returns the path of each cid that an unchanged downloaded file outside the public shares has. Never rejects. */
+  async pathsOf(cids: readonly string[]): Promise<Map<string, string>> {
+    const { placed, reshares, clock, stopped, onError } = this.#ports
+    using limit = timeLimit(clock, DISK_TIMEOUT_MS, stopped)
+    const paths = new Map<string, string>()
+    const check = async (): Promise<void> => {
+      const ids = placed.copies().flatMap(copy => (reshares.isPublic(copy) ? [] : copy.id))
+      await forEachLimit(placed.findCids(ids, cids), CONCURRENT_FILES, async ({ copy, row }) => {
+        limit.signal.throwIfAborted()
+        const found = await inspectPath(join(copy.root, savedPathOf(row)), row, this.#ports, limit.signal)
+        if (isIntact(found, row.written)) paths.set(found.content.cid, listedPathOf(copy, row))
+      })
+    }
+    await abortable(check(), limit.signal).catch(onError)
+    return paths
   }
 
   /** Returns the local copies to search. Finished downloads are excluded, and can be found only through their reshares. */
@@ -89,7 +109,7 @@ export class LocalCopySearch {
       const isNew = row.placing === row.wanted?.cid
       const { cid, size = 0 } = (isNew ? row.wanted : row.written) ?? {}
       if (!cid || isFolderRow(row) || row.state === 'edited') return []
-      const path = `${copy.isFolder ? `${basename(copy.root)}/` : ''}${savedPathOf(row)}`.normalize()
+      const path = listedPathOf(copy, row)
       const name = basename(path)
       const entry: ListedEntry = { cid, name, path, size, mime: this.#ports.mimeOf(name), modified: Infinity }
       if (isPrivateCopy(copy) || (!isNew && row.origin !== 'public')) entry.restricted = true
@@ -111,6 +131,10 @@ export class LocalCopySearch {
     })
     return (await abortable(Promise.all(checks), limit.signal).catch(onError))?.flat()
   }
+}
+
+function listedPathOf({ isFolder, root }: LocalCopy, row: DownloadedFileRow): string {
+  return `${isFolder ? `${basename(root)}/` : ''}${savedPathOf(row)}`.normalize()
 }
 
 /** Returns the entry as the index records it, with an unknown date, if the file has been written. */
