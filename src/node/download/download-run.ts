@@ -2,6 +2,7 @@
  * One run of a download: executes the required jobs in sequence, until they finish or the run is halted.
  */
 
+import { abortable } from '../../base/abort.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import { parseCid } from '../../content/index.ts'
 import type { ReaderId } from '../../swarm/index.ts'
@@ -45,6 +46,7 @@ export class DownloadRun {
   /** The sources at which the scheduler has granted this download attempt a slot. */
   readonly slots = new Set<PeerKey>()
   readonly #halt = new AbortController()
+  #realTarget = ''
   #job: Job | undefined
   #servingJob: DownloadJob | FolderJob | undefined
   #jobsEnded: Promise<unknown> = Promise.resolve()
@@ -64,6 +66,11 @@ export class DownloadRun {
   /** The same as `job`, but still set while the result is being recorded and reshared. */
   get servingJob(): DownloadJob | FolderJob | undefined {
     return this.#servingJob
+  }
+
+  /** The destination, with symlinks resolved. Set before `servingJob`. */
+  get realTarget(): string {
+    return this.#realTarget
   }
 
   get haltSignal(): AbortSignal {
@@ -135,6 +142,7 @@ export class DownloadRun {
   }
 
   async #runJobs(record: DownloadRecord, ports: JobPorts, options: DownloadRunOptions): Promise<FinishedRun> {
+    this.#realTarget = await abortable(ports.destinations.realPath(record.target), this.haltSignal)
     const fullProviders = this.#expected.filter(peer => !ports.candidates.holders.includes(peer))
     const pool = new SourcePool(
       { ...record, peers: [...new Set([...(record.peers ?? []), ...fullProviders])] },

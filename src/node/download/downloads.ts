@@ -409,7 +409,8 @@ export class Downloads implements BlockSource, PieceLogSource {
         ({ run, record, isInUserList, isReplica }) =>
           run?.servingJob && record.finish === 'hold' && (isInUserList ? reshare !== false : isReplica)
       )
-      .filter(({ record }) => !reshares?.isUnshared(localCopyIdOf(record)) && !isRestricted?.(record))
+      .filter(({ record }) => !reshares?.isUnshared(localCopyIdOf(record)))
+      .filter(({ record, run }) => run && !isRestricted?.(run.realTarget, record.tree !== undefined))
       .filter(({ record }) => !hasUnsharedPart(placed.localCopy(localCopyIdOf(record)), placed))
   }
 

@@ -49,7 +49,7 @@ export interface DownloadAdmission {
   reserve(bytes: number): Promise<void>
 }
 
-export interface JobPorts extends SourcePorts, DownloadAdmission {
+export interface JobPorts extends SourcePorts, DownloadAdmission, Pick<DownloadsOptions, 'destinations'> {
   progress: { updateRecord(fields: DiscoveredRecordFields): void }
   candidates: Pick<SourceCandidates, 'files' | 'holders' | 'mayHave'>
   /** Returns the connected peers that may have some of the content. */

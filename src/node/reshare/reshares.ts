@@ -8,7 +8,6 @@ import { abortable } from '../../base/abort.ts'
 import { ContentError } from '../../content/index.ts'
 import { safeName } from '../../content/safe-name.ts'
 import type { ResharedDownload } from '../download/download-ports.ts'
-import type { DownloadRecord } from '../download/download-record.ts'
 import {
   isPrivateCopy,
   isPublicFile,
@@ -128,13 +127,11 @@ export class Reshares {
   }
 
   /** Returns a test for whether a download is being saved into a share that has a restricted audience. */
-  restrictedDestinations(): (download: Pick<DownloadRecord, 'target' | 'tree'>) => boolean {
+  restrictedDestinations(): (realTarget: string, hasParents: boolean) => boolean {
     const restricted = this.#list.all().filter(({ saved }) => saved.to !== 'all')
-    return ({ target, tree }) =>
+    return (realTarget, hasParents) =>
       restricted.some(
-        ({ real, saved }) =>
-          (!saved.isTree || tree !== undefined) &&
-          [real, saved.path, saved.given ?? real].some(root => containsRealPath(root, target))
+        ({ real, saved }) => (!saved.isTree || hasParents) && containsRealPath(real, realTarget)
       )
   }
 
