@@ -58,7 +58,7 @@ export class DownloadView {
     const flags = state === 'done' ? undefined : item.verifiedBitmap
     const pieces = flags && record.size !== null ? progressMapOf(flags, blockCount(record.size)) : undefined
     this.#shownSources = sources.length
-    const average = (job && this.#recentRate.value) ?? rate
+    const average = (job && this.#recentRate.value) ?? 0
     const problem = item.problem ?? (state === 'finding' ? item.remoteProblem : undefined)
     return {
       id: record.id,
