@@ -42,7 +42,7 @@ export class GetRequestHandler {
     const { kind, text } = parseTargetOrThrow(request.target)
     if (kind === 'encrypted')
       return yield* this.#encryptedFiles.get({ ...request, target: text }, options.signal)
-    const { gaps, ...target } = await this.#ports.targets.resolve(request.target, {
+    const { gaps, hasNamesakes, ...target } = await this.#ports.targets.resolve(request.target, {
       ...options,
       findsName: true,
       ifShown: request.ifShown,
@@ -52,8 +52,11 @@ export class GetRequestHandler {
     if (options.publicOnly && target.place) target.place.publicOnly = true
     const entriesOf = (peer: string, path: string): AsyncIterable<ListedEntry> =>
       this.#ports.peerFolders.entries(peer, path, { signal: options.signal })
-    for await (const event of downloads.get({ ...request, target, entriesOf }, options))
-      yield gaps ? { ...event, gaps } : event
+    const name = (target.name ?? target.cid).toLowerCase()
+    const hasNamesakeInBatch = options.batchNames?.has(name)
+    options.batchNames?.add(name)
+    for await (const event of downloads.get({ ...request, target, entriesOf, hasNamesakeInBatch }, options))
+      yield { ...event, ...(gaps && { gaps }), ...(hasNamesakes && { hasNamesakes }) }
   }
 
   async openContent(request: ReadRequest, { signal, terminal, publicOnly }: AskOptions): Promise<Content> {

@@ -28,6 +28,8 @@ export interface FileNameMatches {
   gaps: Gap[]
   /** Whether the search also matched entries that contain the name's words but do not have that name. */
   hasOthers?: boolean
+  /** Whether a subfolder of a differently named share has the name. Subfolders have no entries, so `files` omits them. */
+  hasSubfolders?: boolean
 }
 
 /**
@@ -45,8 +47,11 @@ export async function findFilesByName(
   const ending = `/${name.replaceAll('\\', '/').replace(/^\.\/|\/$/g, '')}`
   const foldedEnding = folded(ending)
   let hasOthers = false
+  let hasSubfolders = false
   const accepts = ({ path }: Entry): boolean => {
-    const isNamed = folded(`/${path}`).endsWith(foldedEnding)
+    const foldedPath = folded(`/${path}`)
+    const isNamed = foldedPath.endsWith(foldedEnding)
+    hasSubfolders ||= foldedPath.indexOf(`${foldedEnding}/`) > 0
     hasOthers ||= !isNamed
     return isNamed
   }
@@ -76,7 +81,7 @@ export async function findFilesByName(
       return { cid, name, path, size, providers, link }
     }
   )
-  return { files, gaps, hasOthers }
+  return { files, gaps, hasOthers, hasSubfolders }
 }
 
 /**

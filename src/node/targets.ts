@@ -90,6 +90,8 @@ export interface ResolveOptions extends Partial<AskOptions> {
    * the same peer again.
    */
   unanswered?: Map<PeerKey, number>
+  /** The lowercased names of the items that a batch has queued so far. */
+  batchNames?: Set<string>
   /** Requires a name to match a folder of exactly one other node. */
   isFolderOfPeer?: boolean
   /** Disables the search by name. */
@@ -110,6 +112,8 @@ export interface ResolveOptions extends Partial<AskOptions> {
 export interface ResolvedTarget extends DownloadTarget {
   /** The coverage gaps of the search, if the target was found by name in an incomplete search. */
   gaps?: Gap[] | undefined
+  /** The target was found by name, and subfolders of other shares have that name too. */
+  hasNamesakes?: true
 }
 
 /** @throws NodeError `bad-input` for text that is never a valid target: an invitation, part of a link, or several links */
@@ -224,7 +228,7 @@ export class Targets {
   ): Promise<DownloadTarget> {
     return await this.#resolveAtPeer(peer, pinned, { signal, publicOnly, isQueued: true }).catch(error => {
       if (reasonOf(error) !== 'path-missing') throw error
-      const message = `${this.nickname(peer) ?? peer} does not share ${path}; it may have been renamed or removed`
+      const message = `${this.nickname(peer) ?? peer} does not share ${path}; it may have been renamed or removed, or differ in case or accents`
       throw new NodeError({ code: 'not-found', reason: 'path-missing', message }, { cause: error })
     })
   }
@@ -453,6 +457,7 @@ export class Targets {
       ...(await this.#resolveLink(file.link)),
       listedAt: file.path,
       ...(from !== undefined && { from }),
+      ...(named.hasSubfolders && { hasNamesakes: true as const }),
       ...(gaps.length > 0 && { gaps })
     }
   }

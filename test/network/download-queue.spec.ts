@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
-import { readdir, readFile, rename, rm } from 'node:fs/promises'
+import { readdir, readFile, rename, rm, symlink } from 'node:fs/promises'
 import { basename, join, relative } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { mock } from 'node:test'
@@ -356,7 +356,9 @@ describe('The download queue', function () {
     await eventually(isServed, WITHIN)
     assert.equal((await ben.cli('share', net.path('ben/downloads'), '--to', 'ana')).code, 0)
     await ben.cancel(ben.api.downloads()[1]!.id)
-    const { id } = await queue(ben, 'ana/Music/Larks/long.bin', { parents: true })
+    const output = net.path('shortcut')
+    await symlink(net.path('ben/downloads'), output, 'junction')
+    const { id } = await queue(ben, 'ana/Music/Larks/long.bin', { parents: true, output })
     await eventually(() => rowOf(ben, id).bytesDone > 0, WITHIN)
     assert.equal(await isServed(), false)
   })
@@ -375,6 +377,64 @@ describe('The download queue', function () {
       basename((await ben.follow({ target: 'ana/Music/Larks' })).path)
     ]
     assert.deepEqual(saved, ['Hits (ana)', 'Live', 'Larks (2)'])
+  })
+
+  it("keeps a track of one rip apart from the album in another peer's artist folder", async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben, cleo] = [await net.start('ana'), await net.start('ben'), await net.start('cleo')]
+    await net.write('Records/Larks/Hits/1.txt', 'another rip')
+    await share(net, cleo, 'Records', [])
+    await share(net, ana, 'Music', ['Larks/Hits/1.txt', 'Larks/Live/2.txt'])
+    await get(ben, '--parents', 'cleo/Records/Larks/Hits/1.txt')
+    await get(ben, '--parents', 'ana/Music/Larks')
+    assert.deepEqual(await net.read('ben/downloads/Larks'), {
+      'Hits/1.txt': 'another rip',
+      'Hits (ana)/1.txt': '1.txt',
+      'Live/2.txt': '2.txt'
+    })
+  })
+
+  it('separates folders of the same name in a batch with a destination, and in follows', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await share(net, ana, 'Music', ['Larks/Hits/1.txt', 'Owls/Hits/2.txt'])
+    const targets = ['ana/Music/Larks/Hits', 'ana/Music/Owls/Hits']
+    const items = targets.map(target => ({ target, output: `${net.path('usb')}/` }))
+    for (const _ of ['first', 'repeated']) {
+      for (const { id } of (await ben.api.getBatch(items, { signal })).downloads) await isDone(ben, id)
+      assert.deepEqual(await net.read('usb'), { 'Hits/1.txt': '1.txt', 'Hits (Owls)/2.txt': '2.txt' })
+      for (const target of targets) await ben.follow({ target })
+      assert.deepEqual(
+        ben.api.follows.list().map(({ path }) => basename(path)),
+        ['Hits', 'Hits (2)']
+      )
+    }
+  })
+
+  it('warns if subfolders have the same name as a share that is requested by name', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await share(net, ana, 'Music', ['Owls/Hits/1.txt', 'Owls/Music/2.txt'])
+    await share(net, ana, 'Hits', ['3.txt'])
+    await eventually(async () => (await ben.search('ext:txt')).hits.length === 3, WITHIN)
+    assert.match((await ben.cli('get', 'Hits')).err, /other folders are also named Hits/)
+    assert.doesNotMatch((await ben.cli('get', 'Music')).err, /other folders/)
+  })
+
+  it('marks an unshared download as present in search results until one of its files is deleted', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await share(net, ana, 'Music', ['Barn/1.txt', 'Barn/2.txt'])
+    await eventually(async () => (await ben.search('ext:txt')).hits.length === 2, WITHIN)
+    await get(ben, 'ana/Music/Barn')
+    await ben.cli('unshare', net.path('ben/downloads'))
+    const have = async () => {
+      const events = await Array.fromAsync(ben.api.search({ text: 'barn', rows: true }, { signal }))
+      return events.at(-1)?.rows?.map(row => row.have)
+    }
+    assert.deepEqual(await have(), ['all'])
+    await rm(net.path('ben/downloads/Barn/2.txt'))
+    assert.deepEqual(await have(), ['some'])
   })
 
   it('skips the parent folders that `browse` did not show when it fetches a range of rows', async () => {

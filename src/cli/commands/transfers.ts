@@ -169,6 +169,7 @@ async function get(context: Context, words: string[], flags: GetFlags): Promise<
   }
   const body = {
     ...buildGetRequest(target, flags, context.proc),
+    ...(context.proc.stdout.isTTY && /^\d+$/.test(target) && { ifShown: true }),
     ...(flags.isInternet && rendezvousOptionsOf(context, flags))
   }
   // A transfer code or a link to a restricted share is given to one person, who may not be running a node.
@@ -282,6 +283,10 @@ async function download(
       if (event.gaps !== undefined && running === undefined)
         out.warn(
           t`the search was incomplete, so other files may have this name: ${event.gaps.map(coverageGapText).join('; ')}`
+        )
+      if (event.hasNamesakes && running === undefined)
+        out.warn(
+          t`other folders are also named ${escapeForTerminal(event.name)}; to choose one, run: p2pnode search WORDS`
         )
       if (event.type === 'progress') {
         if (event.waiting !== undefined && running?.waiting === undefined) {
@@ -428,7 +433,8 @@ async function resolveDownloadId(
   }
   const [found, ...others] = named
   if (others.length === 0) return found?.id ?? text
-  const message = `${others.length + 1} downloads are called ${text}; specify an id from: p2pnode downloads`
+  const choices = named.map(({ id, state, path }) => `\n  ${id}  ${state}  ${escapeForTerminal(path)}`)
+  const message = `${named.length} downloads are called ${text}; choose one by its id:${choices.join('')}`
   throw new CliError('conflict', message)
 }
 

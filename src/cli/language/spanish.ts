@@ -355,6 +355,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'still checking the files shared by {}': 'aún se están revisando los archivos de {}',
   'the files or tags shared by {} are not cached on this node; to search them, add this search again with --network':
     'los archivos o las etiquetas de {} no están en la caché: para buscar en ellos, añade esta búsqueda de nuevo con --network',
+  'other folders are also named {}; to choose one, run: p2pnode search WORDS':
+    'hay otras carpetas llamadas {}; para elegir una: p2pnode search PALABRAS',
   'the search was incomplete, so other files may have this name: {}':
     'la búsqueda quedó incompleta, así que puede haber otros archivos con este nombre: {}',
   'no file named {} was found, but not every node could be searched; try: p2pnode search WORDS':

@@ -348,15 +348,21 @@ export type Download = z.infer<typeof downloadSchema>
 export type DownloadState = Download['state']
 export type DownloadSource = Download['sources'][number]
 
-const nameGaps = z
-  .array(gapSchema)
-  .optional()
-  .meta({ description: 'the target was a name, and the search for it was incomplete' })
+const nameSearchFields = {
+  gaps: z
+    .array(gapSchema)
+    .optional()
+    .meta({ description: 'the target was a name, and the search for it was incomplete' }),
+  hasNamesakes: z
+    .boolean()
+    .optional()
+    .meta({ description: 'the target was a name, and subfolders of other shares have that name too' })
+}
 
 export const getEventSchema = z.discriminatedUnion('type', [
   /** `waiting`: why the download makes no progress. */
-  downloadSchema.extend({ type: z.literal('progress'), waiting: z.string().optional(), gaps: nameGaps }),
-  downloadSchema.extend({ type: z.literal('done'), gaps: nameGaps })
+  downloadSchema.extend({ type: z.literal('progress'), waiting: z.string().optional(), ...nameSearchFields }),
+  downloadSchema.extend({ type: z.literal('done'), ...nameSearchFields })
 ])
 export type GetEvent = z.infer<typeof getEventSchema>
 

@@ -2,7 +2,7 @@
  * Finds the downloaded folders that occupy, or will occupy, a directory, and lists their contents.
  */
 
-import { basename, dirname, join, sep } from 'node:path'
+import { basename, dirname, join, posix, sep } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
 import { reasonOf } from '../../base/reasons.ts'
 import { MAX_DIRECTORY_ENTRIES } from '../../wire/limits.ts'
@@ -44,12 +44,13 @@ export class FolderContents {
   add(
     source: readonly string[],
     local: readonly string[],
-    file: { cid: string; size: number },
+    file: { cid: string; size: number; name?: string },
     depth = 0
   ): void {
     this.cids.add(file.cid)
     this.bytes += file.size
     const name = local[depth]
+    if (name === undefined && file.name !== undefined) this.fileNames.add(file.name)
     if (name === undefined) return
     const folder = this.folders.get(name) ?? new FolderContents(source[depth])
     this.folders.set(name, folder)
@@ -138,8 +139,7 @@ export class DownloadedDirectories {
         if (++count > MAX_DIRECTORY_ENTRIES) return undefined
         const source = foldersOf(file.path)
         const local = localNames(source, apart).map(name => files.safeName(name))
-        tree.add(source, local, file)
-        if (source.length === 0) tree.fileNames.add(files.safeName(file.path))
+        tree.add(source, local, { ...file, name: files.safeName(posix.basename(file.path)) })
       }
     } catch (error) {
       onError?.(error)

@@ -30,8 +30,9 @@ export async function chooseDestination(
     ? destinationInTree(request, records, ports)
     : destinationOf(request, ports))
   if (request.offer !== undefined) return await unusedDestination(request.target.cid, named, records, ports)
-  const own =
-    request.output === undefined ? await chooseSeparateFolder(request, named, records, ports) : named
+  const mayRename =
+    request.output === undefined || (request.hasNamesakeInBatch && /[/\\]$/.test(request.output))
+  const own = mayRename ? await chooseSeparateFolder(request, named, records, ports) : named
   const destination = request.update && !request.parents ? earlierFolder(request, own, records) : own
   if (!(await ports.destinations.isFollowedPath(destination.target))) return destination
   const replaces = request.update || request.onExists === 'overwrite'

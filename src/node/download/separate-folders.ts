@@ -3,7 +3,7 @@
  * folders merge, the same rule applies to their subfolders.
  */
 
-import { basename, dirname, join } from 'node:path'
+import { basename, dirname, join, sep } from 'node:path'
 import { albumOf } from '../../base/hit-folders.ts'
 import { withoutShareIdSuffix } from '../../wire/list-message.ts'
 import type { DownloadsOptions } from './download-ports.ts'
@@ -39,8 +39,6 @@ interface CollisionContext {
   isTaken(target: string): boolean
   /** The label to append to the folder's name instead of the peer's nickname. */
   label?: string | undefined
-  /** Whether a file that was downloaded on its own into `plain` clashes with one of the folder's files. */
-  hasFileClash?: boolean
 }
 
 /** A candidate directory, with the downloads saved at it (`here`) and below it (`below`). */
@@ -67,12 +65,15 @@ export async function chooseSeparateFolder(
   const near = await occupants.withPathPrefix(named.target)
   const contents = async () => place && (await occupants.list(place))
   const wanted: SourceFolder = { cid, place, identity: folderIdentityOf(request.target), contents }
-  const separation = new FolderCollisionResolver(request.update === true, ports)
+  const singleFiles = records.filter(
+    ({ isFolder, target, peers }) =>
+      !isFolder && target.startsWith(named.target + sep) && !peers?.includes(place?.peer ?? '')
+  )
+  const separation = new FolderCollisionResolver(request.update === true, singleFiles, ports)
   const chosen = await separation.choose(wanted, {
     plain: named.target,
     occupants: byPlainName(dirname(named.target), near).get(named.name.toLowerCase()) ?? new Map(),
     isTaken: () => false,
-    hasFileClash: await clashesWithSingleFile(wanted, named.target, records),
     // The remote parent folder's name distinguishes folders of the same name, except with the `parents` option, where they have
     // the same parent.
     label: named.tree === undefined ? place?.path.split('/').at(-2) : undefined
@@ -81,25 +82,14 @@ export async function chooseSeparateFolder(
   return { ...named, target: chosen.target, ...(apart.length > 0 && { apart: Object.fromEntries(apart) }) }
 }
 
-/** Whether another peer's single file in `directory` has the name of a different file of the folder, as in another rip. */
-async function clashesWithSingleFile(
-  { place, contents }: SourceFolder,
-  directory: string,
-  records: readonly DownloadRecord[]
-): Promise<boolean> {
-  const singles = records.filter(
-    ({ isFolder, target, peers }) =>
-      !isFolder && dirname(target) === directory && !peers?.includes(place?.peer ?? '')
-  )
-  const tree = singles.length === 0 ? undefined : await contents()
-  return singles.some(({ name, cid }) => tree?.fileNames.has(name) && !tree.cids.has(cid))
-}
-
 class FolderCollisionResolver {
   readonly #isUpdate: boolean
   readonly #ports: FolderSeparationPorts
+  /** The files that were downloaded individually from other peers, by directory. */
+  readonly #singleFiles: Map<string, DownloadRecord[]>
 
-  constructor(isUpdate: boolean, ports: FolderSeparationPorts) {
+  constructor(isUpdate: boolean, singleFiles: readonly DownloadRecord[], ports: FolderSeparationPorts) {
+    this.#singleFiles = Map.groupBy(singleFiles, ({ target }) => dirname(target))
     this.#isUpdate = isUpdate
     this.#ports = ports
   }
@@ -146,7 +136,8 @@ class FolderCollisionResolver {
     wanted: SourceFolder,
     { target, here, below }: Choice
   ): Promise<Array<[string, string]>> {
-    if (below.length === 0 && here.every(other => this.#isSame(wanted, other) && !other.hasRenamed)) return []
+    const hasOthersBelow = below.length > 0 || this.#hasSingleFilesIn(target)
+    if (!hasOthersBelow && here.every(other => this.#isSame(wanted, other) && !other.hasRenamed)) return []
     // A folder requested by share link cannot be listed, but an earlier download of the folder shows its subfolders.
     const tree =
       (await wanted.contents()) ?? (await here.findLast(other => hasSameOrigin(wanted, other))?.contents())
@@ -162,8 +153,8 @@ class FolderCollisionResolver {
     const isTaken = (path: string): boolean => taken.has(path.toLowerCase())
     const renamed: Array<[string, string]> = []
     for (const { folder, plain } of subfolders) {
-      const occupants = neighbours.get(basename(plain).toLowerCase())
-      if (occupants === undefined) continue
+      const occupants = neighbours.get(basename(plain).toLowerCase()) ?? new Map()
+      if (occupants.size === 0 && !this.#hasSingleFilesIn(plain)) continue
       const subfolder = subfolderOf(wanted, folder.name, folder)
       const chosen = await this.choose(subfolder, { plain, occupants, isTaken })
       taken.add(chosen.target.toLowerCase())
@@ -172,6 +163,17 @@ class FolderCollisionResolver {
         renamed.push([`${folder.name}/${path}`, name])
     }
     return renamed
+  }
+
+  #hasSingleFilesIn(directory: string): boolean {
+    return this.#singleFiles.keys().some(parent => (parent + sep).startsWith(directory + sep))
+  }
+
+  /** Whether a single file in `directory` has the name of a different file of the folder, as in another rip. */
+  async #clashesWithSingleFile({ contents }: SourceFolder, directory: string): Promise<boolean> {
+    const files = this.#singleFiles.get(directory) ?? []
+    const tree = files.length === 0 ? undefined : await contents()
+    return files.some(({ name, cid }) => tree?.fileNames.has(name) && !tree.cids.has(cid))
   }
 
   async #inspectDirectoryIfUsable(
@@ -185,7 +187,8 @@ class FolderCollisionResolver {
     // Anyone can forge a share link that names a folder, so a download by link must not be redirected into a share.
     if (!isPlain && wanted.place === undefined && (await destinations.overlapsShare(target))) return undefined
     const choice = await this.#inspect(target, context)
-    if (isPlain && context.hasFileClash && choice.exists && choice.here.length === 0) return undefined
+    if (choice.exists && choice.here.length === 0 && (await this.#clashesWithSingleFile(wanted, target)))
+      return undefined
     return (await this.#mayJoin(wanted, choice, isPlain)) ? choice : undefined
   }
 

@@ -331,7 +331,7 @@ export class Follows implements FollowsApi {
     return { id, isNew: true, network, peers: [], asOf: null, conflicts: [], skipped: [], renamed: [] }
   }
 
-  /** Chooses the destination of a new follow. The name is numbered if the folder of an unrelated download has it. */
+  /** Chooses the destination of a new follow. The name is numbered if an unrelated download or follow has it. */
   async #destinationFor(target: DownloadTarget, output: string | undefined): Promise<string> {
     const { files, downloadsFolder, downloads } = this.#ports
     if (output !== undefined && this.#ports.destinations.follows.has(resolve(output))) return resolve(output)
@@ -344,7 +344,9 @@ export class Follows implements FollowsApi {
         this.#ports.destinations.groupFolderName(await this.#ports.destinations.realPath(path)) !== undefined
       )
         return true
-      if (this.#ports.destinations.follows.has(path) || (await files.lstat(path)) === undefined) return false
+      const follower = this.#followers.values().find(({ saved }) => saved.path === path)
+      if (follower !== undefined) return output === undefined && followsAnotherFolder(follower, target)
+      if ((await files.lstat(path)) === undefined) return false
       // Checks the downloaded-file index too, because the folder may no longer be in the download list. A directory downloaded
       // from another share is reused only if `-o` names it.
       const folder = { identity: folderIdentityOf(target), name: target.name }
@@ -423,6 +425,12 @@ export class Follows implements FollowsApi {
           message: `several followed folders are named ${named}; use the id from: p2pnode follows`
         })
   }
+}
+
+/** Whether a follow is known to have another author or path than the target. A folder that was shared again has neither. */
+function followsAnotherFolder({ saved, watch }: Follower, { from, folder }: DownloadTarget): boolean {
+  const known = watch.latest ?? saved.folder
+  return known !== undefined && folder !== undefined && (saved.author !== from || known.path !== folder.path)
 }
 
 /**

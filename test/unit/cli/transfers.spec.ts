@@ -64,7 +64,7 @@ describe('transfer commands', () => {
     cli.node.running = [aDownload({ id: 'd1', name: 'film.mkv' }), aDownload({ id: 'd2', name: 'film.mkv' })]
     const several = await cli.command('cancel film.mkv')
     assert.equal(several.code, 2)
-    assert.match(several.err, /2 downloads are called film\.mkv/)
+    assert.match(several.err, /2 downloads are called film\.mkv.*\n +d1 .*\n +d2 /)
     assert.equal((await cli.command('cancel d2')).out, 'film.mkv: cancelled\n')
     cli.node.running = [aDownload({ id: 'd1', name: 'film.mkv' })]
     assert.match((await cli.command('pause film.mkv')).out, /^film\.mkv: paused/)
