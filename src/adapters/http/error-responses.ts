@@ -21,7 +21,9 @@ export function sendError(
   onError?: (error: unknown) => void
 ): FastifyReply {
   const body = errorBody(error, request)
-  if (body.code === 'unexpected') onError?.(error)
+  const hasClientLeft = reply.raw.destroyed && error instanceof Error && error.name === 'AbortError'
+  if (hasClientLeft) request.log.debug({ err: error }, 'the client cancelled its request')
+  else if (body.code === 'unexpected') onError?.(error)
   if (body.code === 'not-authorised') reply.header('www-authenticate', 'Bearer')
   const status = STATUS_BY_CODE[body.code]
   if (request.headers.accept?.includes(PROBLEM_TYPE)) reply.type(PROBLEM_TYPE)
