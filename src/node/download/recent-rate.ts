@@ -13,6 +13,9 @@ export class RecentRate {
   /** @param bytes - the bytes received so far; undefined while nothing is being received */
   sample(bytes: number | undefined, now: number): void {
     if (bytes === undefined) this.#samples = []
+    // The wait for the first bytes, e.g. behind another download, says nothing about the rate.
+    else if (this.#samples.length === 1 && this.#samples[0]?.bytes === bytes)
+      this.#samples = [{ at: now, bytes }]
     else if (now - (this.#samples.at(-1)?.at ?? -Infinity) >= STEP_MS)
       this.#samples = [...this.#samples.filter(({ at }) => now - at <= WINDOW_MS), { at: now, bytes }]
   }

@@ -2,6 +2,13 @@ import assert from 'node:assert/strict'
 import { RecentRate } from '../../../../src/node/download/recent-rate.ts'
 
 describe('RecentRate', () => {
+  it('ignores the wait for the first bytes', () => {
+    const rate = new RecentRate()
+    for (let second = 0; second <= 14; second++)
+      rate.sample(500 + 100 * Math.max(0, second - 10), second * 1_000)
+    assert.equal(rate.value, 100)
+  })
+
   it('stays within a factor of two of the average rate of a bursty transfer', () => {
     const rate = new RecentRate()
     for (let s = 0; s <= 200; s++) {
