@@ -428,7 +428,9 @@ export async function resolveSharePath(
   if (shares.some(share => path === share.path || path.startsWith(share.path + sep))) return path
   const download = shares.find(({ name, reshared }) => reshared && target.startsWith(`${name}/`))
   if (download && !existsSync(path)) return join(download.path, target.slice(download.name.length))
-  const [named, ...others] = shares.filter(({ name }) => name === target)
+  const byName = shares.filter(({ name }) => name === target)
+  const [named, ...others] =
+    byName.length > 0 || existsSync(path) ? byName : shares.filter(share => basename(share.path) === target)
   if (others.length === 0) return named?.path ?? path
   const paths = [named as Share, ...others].map(share => share.path)
   throw new CliError(

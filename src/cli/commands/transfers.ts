@@ -422,7 +422,8 @@ async function resolveDownloadId(
   const { downloads } = await node.request('GET /downloads')
   if (downloads.some(({ id }) => id === text)) return text
   let named = downloads.filter(({ name }) => name === text)
-  if (named.length === 0) named = downloads.filter(download => savedName(download) === text)
+  if (named.length === 0)
+    named = downloads.filter(download => savedName(download).toLowerCase() === text.toLowerCase())
   if (named.length === 0 && text.length >= SHORT_ID_LENGTH) return idBeginningWith(text, downloads)
   if (actsOn !== undefined && named.length > 1) {
     const changeable = named.filter(({ state }) => actsOn.includes(state))

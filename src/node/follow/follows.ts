@@ -416,7 +416,9 @@ export class Follows implements FollowsApi {
 
   #find(named: string): Follower {
     const all = [...this.#followers.values()]
-    const [found, another] = all.filter(({ saved }) => [saved.id, saved.name, saved.path].includes(named))
+    const exact = all.filter(({ saved }) => [saved.id, saved.name, saved.path].includes(named))
+    const [found, another] =
+      exact.length > 0 ? exact : all.filter(({ saved }) => basename(saved.path) === named)
     if (found !== undefined && another === undefined) return found
     throw found === undefined
       ? new NodeError({ code: 'not-found', message: `${named} is not followed; see: p2pnode follows` })
