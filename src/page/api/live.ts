@@ -396,8 +396,8 @@ export async function downloadAll(items: BatchItem[]): Promise<Batch> {
   return await applyResponse(request, ({ downloads }) => downloads.forEach(upsertRequested))
 }
 
-export async function followFolder(target: string, only?: string[]): Promise<Follow> {
-  return await applyResponse(callApi('POST /follows', { body: { target, only } }), added => {
+export async function followFolder(target: string, only?: string[], output?: string): Promise<Follow> {
+  return await applyResponse(callApi('POST /follows', { body: { target, only, output } }), added => {
     follows.value = withItem(follows.value, added)
   })
 }
