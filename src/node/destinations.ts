@@ -21,6 +21,8 @@ export class Destinations {
   readonly follows = new Set<string>()
   /** The joined group folders, with real paths. */
   groupFolders: ReadonlyArray<{ id: string; path: string; name: string }> = []
+  /** Returns the unfinished downloads in the user's list. */
+  unfinishedDownloads: () => Array<{ id: string; copy?: string | undefined; target: string }> = () => []
   readonly #updates = new Set<{ copy?: string | undefined }>()
   readonly #scanner: Pick<ShareScanner, 'inspect'>
 

@@ -51,7 +51,7 @@ export class DownloadBatch {
   constructor(node: BatchNodeApi, ports: BatchPorts, options: AskOptions) {
     this.#node = node
     this.#ports = ports
-    this.#options = { ...options, unanswered: new Map(), batchNames: new Set() }
+    this.#options = { ...options, unanswered: new Map() }
   }
 
   /**

@@ -2,11 +2,12 @@ import type { ListedEntry } from '../wire/entry.ts'
 import type { AskOptions, Content, GetEvent, GetRequest } from './api/api.ts'
 import { badInputError, type NodeError } from './api/errors.ts'
 import type { ReadRequest } from './api/requests.ts'
-import { openContent } from './download/content-reader.ts'
+import { contentOf, openContent } from './download/content-reader.ts'
 import type { PartFiles } from './download/download-ports.ts'
 import type { DownloadTarget } from './download/download-record.ts'
 import type { Downloads } from './download/downloads.ts'
 import type { DownloadedFiles } from './listings/downloaded-files.ts'
+import type { LocalCopySearch } from './listings/local-copy-search.ts'
 import type { PeerFolders } from './listings/peer-folders.ts'
 import type { LocalContentRegistry } from './local-content/local-content-registry.ts'
 import type { Previews } from './previews.ts'
@@ -22,7 +23,7 @@ export interface GetRequestHandlerPorts {
   holdings: LocalContentRegistry
   downloads: Downloads
   previews: Previews
-  downloaded: Pick<DownloadedFiles, 'open'>
+  downloaded: Pick<DownloadedFiles, 'open'> & Pick<LocalCopySearch, 'findIntact'>
   files: Pick<PartFiles, 'safeName' | 'stat' | 'readBlock'>
   peerFolders: Pick<PeerFolders, 'entries'>
   mimeOf(name: string): string
@@ -52,10 +53,9 @@ export class GetRequestHandler {
     if (options.publicOnly && target.place) target.place.publicOnly = true
     const entriesOf = (peer: string, path: string): AsyncIterable<ListedEntry> =>
       this.#ports.peerFolders.entries(peer, path, { signal: options.signal })
-    const name = (target.name ?? target.cid).toLowerCase()
-    const hasNamesakeInBatch = options.batchNames?.has(name)
-    options.batchNames?.add(name)
-    for await (const event of downloads.get({ ...request, target, entriesOf, hasNamesakeInBatch }, options))
+    // A search often lists unrelated folders of the same name, and `parents` makes `output` the root of a library.
+    const separatesFolders = !options.publicOnly && (kind === 'row' || request.parents)
+    for await (const event of downloads.get({ ...request, target, entriesOf, separatesFolders }, options))
       yield { ...event, ...(gaps && { gaps }), ...(hasNamesakes && { hasNamesakes }) }
   }
 
@@ -65,7 +65,7 @@ export class GetRequestHandler {
     const read = { ...request, target: typed.text }
     if (typed.kind === 'download') return await this.#ports.downloaded.open(typed, publicOnly === true)
     if (typed.kind === 'encrypted')
-      return await this.#encryptedFiles.open(read, inner => this.openContent(inner, { signal }))
+      return await this.#encryptedFiles.open(read, inner => this.openContent(inner, { signal, publicOnly }))
     const target = await this.#ports.targets.resolve(request.target, { terminal, signal })
     const ports = {
       own,
@@ -76,6 +76,10 @@ export class GetRequestHandler {
         ? (request.sparse ? previews.readSparsely : previews.read).bind(previews)
         : downloads.read.bind(downloads)
     }
+    const saved =
+      request.preview && !publicOnly ? await this.#ports.downloaded.findIntact([target.cid]) : undefined
+    const reader = saved?.get(target.cid)?.open()
+    if (reader !== undefined) return contentOf(reader, target.cid, ports, signal)
     return await openContent({ ...request, target }, ports, signal)
   }
 

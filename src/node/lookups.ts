@@ -8,6 +8,7 @@ import { MAX_LISTED_ROWS } from './api/limits.ts'
 import type { ProviderFinder } from './download/sources/provider-finder.ts'
 import type { FolderInspector, InspectOptions } from './listings/folder-inspector.ts'
 import { cleanPath } from './listings/listings.ts'
+import type { LocalCopySearch } from './listings/local-copy-search.ts'
 import type { PeerFolders } from './listings/peer-folders.ts'
 import type { SavedResultRow } from './node-ports.ts'
 import { candidateFolders, folderResults } from './search/folder-results.ts'
@@ -32,8 +33,7 @@ export interface LookupsPorts extends Pick<InternalSearchOptions, 'findCopies'> 
   places: Pick<FolderInspector, 'inspect'>
   /** Returns the path at which this node shares a cid, if any. */
   sharedPathOf(cid: string, options: SearchOptions): string | undefined
-  /** Returns the paths of the cids that this node has downloaded, but does not share publicly. */
-  downloadedPathsOf?(cids: readonly string[]): Promise<Map<string, string>>
+  findDownloaded?: LocalCopySearch['findIntact']
   isConnected(peer: PeerKey): boolean
   clock: Clock
   offlineMembers(): NonNullable<SearchDoneEvent['offlineMembers']>
@@ -162,8 +162,9 @@ export class Lookups {
     })
     const isConnected = (peer: PeerKey): boolean => view.isConnected(peer) && !options.absent.has(peer)
     const cids = [...hits.map(({ cid }) => cid), ...folderInfo.flatMap(folder => [...(folder.cids ?? [])])]
-    const downloaded = options.publicOnly ? undefined : await this.#ports.downloadedPathsOf?.(cids)
-    const localPathOf = (cid: string): string | undefined => view.localPathOf(cid) ?? downloaded?.get(cid)
+    const downloaded = options.publicOnly ? undefined : await this.#ports.findDownloaded?.(cids)
+    const localPathOf = (cid: string): string | undefined =>
+      view.localPathOf(cid) ?? downloaded?.get(cid)?.path
     const { rows, numbering } = resultRows(hits, folderInfo, { ...view, isConnected, localPathOf })
     if (next !== undefined) setMostRecent(this.#numberings, next, numbering, MAX_NUMBERINGS)
     return rows

@@ -90,8 +90,6 @@ export interface ResolveOptions extends Partial<AskOptions> {
    * the same peer again.
    */
   unanswered?: Map<PeerKey, number>
-  /** The lowercased names of the items that a batch has queued so far. */
-  batchNames?: Set<string>
   /** Requires a name to match a folder of exactly one other node. */
   isFolderOfPeer?: boolean
   /** Disables the search by name. */

@@ -33,7 +33,7 @@ function follow(
     placed,
     files,
     reshares,
-    downloads: { list: () => [], finishedDownload: assert.fail },
+    downloads: { internalCopyIds: () => new Set(), list: () => [], finishedDownload: assert.fail },
     clock: new ManualClock(),
     stopped: new AbortController().signal,
     mimeOf: () => '',

@@ -394,14 +394,14 @@ describe('The download queue', function () {
     })
   })
 
-  it('separates folders of the same name in a batch with a destination, and in follows', async () => {
+  it('separates folders of the same name when rows are saved into one directory, and in follows', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana'), await net.start('ben')]
     await share(net, ana, 'Music', ['Larks/Hits/1.txt', 'Owls/Hits/2.txt'])
     const targets = ['ana/Music/Larks/Hits', 'ana/Music/Owls/Hits']
-    const items = targets.map(target => ({ target, output: `${net.path('usb')}/` }))
-    for (const _ of ['first', 'repeated']) {
-      for (const { id } of (await ben.api.getBatch(items, { signal })).downloads) await isDone(ben, id)
+    const rows = (await ben.cli('browse', 'ana')).out.match(/\d+(?= .*Hits\/$)(?<=^ *\d+)/gm)!
+    for (const selection of [rows.join(), rows[1]!]) {
+      await get(ben, selection, '-o', net.path('usb'))
       assert.deepEqual(await net.read('usb'), { 'Hits/1.txt': '1.txt', 'Hits (Owls)/2.txt': '2.txt' })
       for (const target of targets) await ben.follow({ target })
       assert.deepEqual(
@@ -421,7 +421,7 @@ describe('The download queue', function () {
     assert.doesNotMatch((await ben.cli('get', 'Music')).err, /other folders/)
   })
 
-  it('marks an unshared download as present in search results until one of its files is deleted', async () => {
+  it('marks the intact files of an unshared download as present in search results, and plays them without a source', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana'), await net.start('ben')]
     await share(net, ana, 'Music', ['Barn/1.txt', 'Barn/2.txt'])
@@ -434,7 +434,63 @@ describe('The download queue', function () {
     }
     assert.deepEqual(await have(), ['all'])
     await rm(net.path('ben/downloads/Barn/2.txt'))
+    const { hits } = await ben.search('ext:txt')
+    const play = async (file: string) => {
+      const target = hits.find(({ name }) => name === file)!.cid
+      const content = await ben.api.openContent({ target, preview: true, timeoutMs: 3_000 }, { signal })
+      return String(Buffer.concat(await Array.fromAsync(content.read()).finally(() => content.close())))
+    }
+    await play('2.txt')
     assert.deepEqual(await have(), ['some'])
+    await ana.kill()
+    assert.equal(await play('1.txt'), '1.txt')
+  })
+
+  it('does not reshare downloads that were still queued when their directory was unshared', async () => {
+    await using net = await BackupNodes.create()
+    let [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await share(net, ana, 'Music', ['Barn/1.txt', 'Live/2.txt', '3.txt'])
+    await get(ben, 'ana/Music/Barn')
+    const { peerId } = ana.api.status()
+    await ana.kill()
+    const queued = [await queue(ben, `${peerId}/Music/Live`), await queue(ben, `${peerId}/Music/3.txt`)]
+    await ben.cli('unshare', net.path('ben/downloads'))
+    await ben.kill()
+    ben = await net.start('ben')
+    ana = await net.start('ana')
+    for (const { id } of queued) await isDone(ben, id)
+    assert.deepEqual(await ben.shares(), [])
+  })
+
+  it('applies the audience of Downloads to earlier and later downloads and follows inside it', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await share(net, ana, 'Music', ['Barn/1.txt', 'Larks/Hits/2.txt', 'Live/3.txt'])
+    await get(ben, '--parents', 'ana/Music/Larks/Hits')
+    await get(ben, 'ana/Music/Barn')
+    const to = [ana.api.status().peerId]
+    await ben.api.setAudience(net.path('ben/downloads'), to)
+    await ben.follow({ target: 'ana/Music/Live' })
+    await eventually(() => ben.api.shares().length === 3, WITHIN)
+    assert.deepEqual(
+      ben.api.shares().map(each => each.to),
+      [to, to, to]
+    )
+  })
+
+  it('reshares the files that a cancelled download saved once the folder is fetched again', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben] = [
+      await net.start('ana', { rates: { ...SLOW.rates, upload: 1_000_000 } }),
+      await net.start('ben')
+    ]
+    await net.write('Music/Hits/long.bin', randomBytes(4_000_000))
+    await share(net, ana, 'Music', ['Hits/1.txt'])
+    const { id } = await queue(ben, 'ana/Music/Hits')
+    await eventually(() => existsSync(net.path('ben/downloads/Hits/1.txt')), WITHIN)
+    await ben.cancel(id)
+    await get(ben, 'ana/Music/Hits')
+    assert.partialDeepStrictEqual(await ben.shares(), [{ files: 2 }])
   })
 
   it('skips the parent folders that `browse` did not show when it fetches a range of rows', async () => {

@@ -167,7 +167,7 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
     isConnected: peer => search.library.isConnected(peer),
     onCidsFound: cids => downloads.checkForMissingFiles(cids),
     findCopies: downloaded.matchingEntries,
-    downloadedPathsOf: downloaded.pathsOf,
+    findDownloaded: downloaded.findIntact,
     sharedPathOf: (cid, { publicOnly }) =>
       catalog.library.entriesWithCid(publicOnly ? 'account' : 'owner', cid)[0]?.path,
     offlineMembers: () =>

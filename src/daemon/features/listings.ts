@@ -26,7 +26,7 @@ const GROUP_FOLDER_EVENTS = new Set<NodeEvent['type']>([
 
 interface ListingsFeature extends Feature {
   listings: Listings
-  downloaded: Pick<DownloadedFiles, 'open'> & Pick<LocalCopySearch, 'matchingEntries' | 'pathsOf'>
+  downloaded: Pick<DownloadedFiles, 'open'> & Pick<LocalCopySearch, 'matchingEntries' | 'findIntact'>
   peerFolders: PeerFolders
 }
 
@@ -125,7 +125,7 @@ export function createListings(
   return {
     listings,
     downloaded: {
-      pathsOf: cids => copies.pathsOf(cids),
+      findIntact: cids => copies.findIntact(cids),
       matchingEntries: query => copies.matchingEntries(query),
       open: (file, isGuest) => (file.isGroupFolder ? grouped : downloaded).open(file, isGuest)
     },

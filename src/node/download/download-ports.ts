@@ -491,7 +491,7 @@ export interface DownloadsOptions extends TransferPorts {
     usesCopy(copy: LocalCopy): boolean
     isPublic(copy: LocalCopy): boolean
     isUnshared(copy: string): boolean
-    restrictedDestinations?(): (realTarget: string, hasParents: boolean) => boolean
+    restrictedDestinations?(): (realTarget: string) => boolean
   }
   emit?(event: NodeEvent): void
 }

@@ -59,8 +59,8 @@ export interface DownloadRequest
   target: DownloadTarget
   /** An exact destination, used instead of `output`, whose meaning depends on what exists on disk. */
   destination?: Destination
-  /** An earlier item of the same batch has this name, so unrelated folders are separated even inside `output`. */
-  hasNamesakeInBatch?: boolean | undefined
+  /** Whether unrelated folders of the same name get separate directories inside `output` too. */
+  separatesFolders?: boolean | undefined
   /** Default: `user`. */
   owner?: DownloadOwner
   /** Default: any peer. */

@@ -31,7 +31,7 @@ import { DownloadJob } from './jobs/download-job.ts'
 import { FolderJob } from './jobs/folder-job.ts'
 import { followConflictError } from './owners.ts'
 import { RemotePathResolver } from './remote-path-resolver.ts'
-import { recordOrigin } from './saving/local-copies.ts'
+import { publicFilesSavedBy, recordOrigin } from './saving/cancelled-folders.ts'
 import { serveFinalizedFile } from './sources/fetched-file.ts'
 import type { PieceLog, PieceLogSource } from './sources/piece-log.ts'
 import { assertNotBlocked } from './sources/usable-content.ts'
@@ -55,6 +55,10 @@ export class Downloads implements BlockSource, PieceLogSource {
   constructor(options: DownloadsOptions) {
     this.#options = options
     this.#list = new DownloadList(options)
+    options.destinations.unfinishedDownloads = () =>
+      [...this.#list.items()].flatMap(({ record, isInUserList }) =>
+        isInUserList && record.state !== 'done' ? record : []
+      )
     const resolver = new RemotePathResolver(this.#list, options)
     this.#runner = new DownloadRunner(this.#list, resolver, options)
     this.#requests = new DownloadRequests(this.#list, this.#runner, resolver, options)
@@ -301,6 +305,13 @@ export class Downloads implements BlockSource, PieceLogSource {
       if (item.record.state === 'done' && cids.has(item.record.cid)) this.#runner.track(check(item))
   }
 
+  /** Returns the ids of the local copies of previews and replicas, which are not the user's files. */
+  internalCopyIds(): Set<string> {
+    return new Set(
+      this.#list.items().flatMap(({ record, isInUserList }) => (isInUserList ? [] : [localCopyIdOf(record)]))
+    )
+  }
+
   previews(): Download[] {
     return [...this.#list.items()].flatMap(item =>
       item.record.owner === 'preview' ? this.#render(item) : []
@@ -350,9 +361,10 @@ export class Downloads implements BlockSource, PieceLogSource {
     await this.#runner.cancel(item)
     const partial =
       state !== 'done' && item.record.place ? this.#options.placed.localCopy(copy ?? id) : undefined
+    const saved = partial ? publicFilesSavedBy(partial, this.#options.placed) : []
     this.#list.dropUnusedCopies([copy])
     try {
-      if (partial?.isFolder && item.record.bytesDone > 0) recordOrigin(partial, this.#options)
+      if (partial?.isFolder && item.record.bytesDone > 0) recordOrigin(partial, saved, this.#options.placed)
     } catch (error) {
       // The cancellation succeeds even if a full disk prevents recording where the partial folder came from.
       this.#options.onError?.(error)
@@ -410,7 +422,7 @@ export class Downloads implements BlockSource, PieceLogSource {
           run?.servingJob && record.finish === 'hold' && (isInUserList ? reshare !== false : isReplica)
       )
       .filter(({ record }) => !reshares?.isUnshared(localCopyIdOf(record)))
-      .filter(({ record, run }) => run && !isRestricted?.(run.realTarget, record.tree !== undefined))
+      .filter(({ run }) => run && !isRestricted?.(run.realTarget))
       .filter(({ record }) => !hasUnsharedPart(placed.localCopy(localCopyIdOf(record)), placed))
   }
 

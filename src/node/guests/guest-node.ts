@@ -219,7 +219,7 @@ export class GuestNode implements GuestApi {
     // the content.
     const content = await this.#node.openContent(
       { ...request, target, ...(request.sparse && { sparse: false }) },
-      options
+      { ...options, publicOnly: true }
     )
     const started = this.#node.downloads().find(({ id, cid }) => cid === content.cid && !earlier.has(id))
     if (started !== undefined)

@@ -25,7 +25,7 @@ import { forEachLimit } from '../timing/for-each-limit.ts'
 const CONCURRENT_STATS = 16
 
 export interface DownloadedFilesPorts {
-  downloads: Pick<Downloads, 'finishedDownload' | 'list'>
+  downloads: Pick<Downloads, 'finishedDownload' | 'list' | 'internalCopyIds'>
   reshares: Pick<Reshares, 'isPublic'>
   placed: DownloadedFileIndex
   files: Pick<PartFiles, 'lstat' | 'manifestOf' | 'readBlock'>

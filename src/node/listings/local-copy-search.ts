@@ -12,7 +12,8 @@ import {
   wordFilterPredicate
 } from '../../catalog/index.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
-import { inspectPath, isIntact } from '../download/saving/on-disk.ts'
+import type { BlockReader } from '../download/content-reader.ts'
+import { inspectPath, isIntact, manifestOf } from '../download/saving/on-disk.ts'
 import {
   type DownloadedFileRow,
   isFolderRow,
@@ -33,6 +34,12 @@ const CONCURRENT_FILES = 16
 interface Candidate {
   row: DownloadedFileRow
   entry: ListedEntry
+}
+
+interface IntactFile {
+  /** The path that search results show. */
+  path: string
+  open(): BlockReader
 }
 
 export class LocalCopySearch {
@@ -59,21 +66,32 @@ export class LocalCopySearch {
       }
   }
 
-  /** Returns the path of each cid that an unchanged downloaded file outside the public shares has. Never rejects. */
-  async pathsOf(cids: readonly string[]): Promise<Map<string, string>> {
-    const { placed, reshares, clock, stopped, onError } = this.#ports
+  /** Finds unchanged downloaded files outside the public shares, by cid. Never rejects. */
+  async findIntact(cids: readonly string[]): Promise<Map<string, IntactFile>> {
+    const { placed, reshares, downloads, files, clock, stopped, onError } = this.#ports
     using limit = timeLimit(clock, DISK_TIMEOUT_MS, stopped)
-    const paths = new Map<string, string>()
+    const intact = new Map<string, IntactFile>()
     const check = async (): Promise<void> => {
-      const ids = placed.copies().flatMap(copy => (reshares.isPublic(copy) ? [] : copy.id))
+      const internal = downloads.internalCopyIds()
+      const ids = placed
+        .copies()
+        .flatMap(copy => (reshares.isPublic(copy) || internal.has(copy.id) ? [] : copy.id))
       await forEachLimit(placed.findCids(ids, cids), CONCURRENT_FILES, async ({ copy, row }) => {
         limit.signal.throwIfAborted()
-        const found = await inspectPath(join(copy.root, savedPathOf(row)), row, this.#ports, limit.signal)
-        if (isIntact(found, row.written)) paths.set(found.content.cid, listedPathOf(copy, row))
+        const absolute = join(copy.root, savedPathOf(row))
+        const found = await inspectPath(absolute, row, this.#ports, limit.signal)
+        if (!isIntact(found, row.written)) return
+        const open = (): BlockReader => ({
+          name: basename(absolute),
+          manifest: manifestOf(found.content),
+          read: block => files.readBlock(absolute, block),
+          close: () => undefined
+        })
+        intact.set(found.content.cid, { path: listedPathOf(copy, row), open })
       })
     }
     await abortable(check(), limit.signal).catch(onError)
-    return paths
+    return intact
   }
 
   /** Returns the local copies to search. Finished downloads are excluded, and can be found only through their reshares. */

@@ -127,12 +127,9 @@ export class Reshares {
   }
 
   /** Returns a test for whether a download is being saved into a share that has a restricted audience. */
-  restrictedDestinations(): (realTarget: string, hasParents: boolean) => boolean {
+  restrictedDestinations(): (realTarget: string) => boolean {
     const restricted = this.#list.all().filter(({ saved }) => saved.to !== 'all')
-    return (realTarget, hasParents) =>
-      restricted.some(
-        ({ real, saved }) => (!saved.isTree || hasParents) && containsRealPath(real, realTarget)
-      )
+    return realTarget => restricted.some(({ real }) => containsRealPath(real, realTarget))
   }
 
   /** Whether a local copy refers to a share that the user has removed, or that belongs to another network. */
@@ -151,13 +148,19 @@ export class Reshares {
   }
 
   #treeAt(top: RootMetadata): Promise<Reshare> {
-    const terms = { kind: 'download', isTree: true, to: 'all', called: TREE_NAME } as const
+    const terms = { kind: 'download', isTree: true, to: this.#audienceAt(top), called: TREE_NAME } as const
     return this.#lanes.run(
       '',
       async () =>
         this.#resharesContaining(top.real).find(({ isTree, real }) => isTree && real === top.real) ??
         (await this.#list.add(top, { ...terms, only: [], cids: [] }, this.#open))
     )
+  }
+
+  /** Returns the audience for a new reshare: that of the innermost restricted reshare around it, or everyone. */
+  #audienceAt({ real }: RootMetadata): SavedShare['to'] {
+    const restricted = this.#resharesContaining(real).filter(({ saved }) => saved.to !== 'all')
+    return restricted.sort((a, b) => b.real.length - a.real.length)[0]?.saved.to ?? 'all'
   }
 
   #resharesContaining(real: string): Reshare[] {
@@ -176,7 +179,11 @@ export class Reshares {
     // A numeric suffix only avoids a name clash on this disk, so peers see the name without it.
     const called = displayName === basename(root.real).normalize() ? undefined : displayName
     const only = copy.isFolder ? [] : undefined
-    return await this.#list.add(root, { kind: 'download', to: 'all', called, only, cids: [] }, this.#open)
+    return await this.#list.add(
+      root,
+      { kind: 'download', to: this.#audienceAt(root), called, only, cids: [] },
+      this.#open
+    )
   }
 
   /** Removes the reshares inside a folder whose own reshare covers all their files. */

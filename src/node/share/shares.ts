@@ -3,6 +3,7 @@
  */
 
 import { basename, dirname, isAbsolute, join, resolve, sep } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 import { abortable } from '../../base/abort.ts'
 import type { Problem } from '../../base/reasons.ts'
 import { reasonOf } from '../../base/reasons.ts'
@@ -497,7 +498,8 @@ export class Shares {
     // The id of a reshare with `isTree` stands only for that reshare's downloads, not for everything in its directory.
     const isWholePath = real !== '' && !this.#list.get(target)?.saved.isTree
     const covers = isWholePath ? containsRealPath : (a: string, b: string) => a === b
-    const unfinished = await this.#unshareUnfinished(real, covers)
+    const queued = isWholePath ? await this.#unshareQueued(real) : undefined
+    const unfinished = (await this.#unshareUnfinished(real, covers)) ?? queued
     const inner = isWholePath ? await this.#removeResharesInside(real) : undefined
     let sync: ActiveShare
     try {
@@ -533,6 +535,9 @@ export class Shares {
       if (to !== 'all') {
         await this.#unshareDownloads(share.real)
         await this.#unshareUnfinished(share.real, containsRealPath)
+        for (const inner of this.#resharesInside(share.real))
+          if (inner.saved.to === 'all' || isDeepStrictEqual(inner.saved.to, share.saved.to))
+            await this.#list.setAudience(inner, to)
       }
       await this.#list.setAudience(share, to)
       for (const sync of this.#userShares()) if (sync.saved.keptOut !== undefined) sync.onFilesChanged()
@@ -659,18 +664,33 @@ export class Shares {
     return ended
   }
 
+  #resharesInside(real: string): ActiveShare[] {
+    return this.#list
+      .all('download')
+      .filter(share => share.real !== real && containsRealPath(real, share.real))
+  }
+
   /** @returns a placeholder share that represents the removed reshares, if there were any */
   async #removeResharesInside(real: string): Promise<SavedShare | undefined> {
-    const inside = this.#list
-      .all()
-      .filter(
-        share => share.saved.kind === 'download' && share.real !== real && containsRealPath(real, share.real)
-      )
-      .map(({ saved }) => saved)
+    const inside = this.#resharesInside(real).map(({ saved }) => saved)
     if (inside[0] === undefined) return undefined
     await this.#list.remove(...inside)
     await this.#list.revoke(...inside)
     return { id: '', path: real, name: basename(real), kind: 'download', to: inside[0].to }
+  }
+
+  /** Marks the downloads at or below a path that have no local copy yet as unshared, with a placeholder that `openCopy` replaces. */
+  async #unshareQueued(real: string): Promise<SavedShare | undefined> {
+    const { placed, destinations } = this.#ports
+    let ended: SavedShare | undefined
+    for (const { id, copy = id, target } of destinations.unfinishedDownloads()) {
+      const path = await destinations.realPath(target)
+      if (!containsRealPath(real, path) || placed.localCopy(copy) || placed.localCopy(id)) continue
+      placed.create({ id, target: '', root: target, isFolder: false, share: { id, real: path } })
+      ended = { id, path: real, name: basename(real), kind: 'download', to: 'all' }
+    }
+    if (ended !== undefined) await placed.sync()
+    return ended
   }
 
   /**

@@ -151,7 +151,8 @@ function ShareRow({ share }: { share: Share }) {
     const question = DROPPED.test(path) ? w.unshareDropSure(name, path) : sure(name)
     if (confirm(withReplicaNote(question, share)))
       attempt(
-        callApi('DELETE /shares/:id', { params: { id } }).then(
+        // Unlike its id, the path of Downloads also covers the follows and queued downloads inside it.
+        callApi('DELETE /shares/:id', { params: { id: share.reshared && isAdmin.value ? path : id } }).then(
           ({ isStillListed }) => isStillListed && showWarningToast(uiStrings.value.notWithdrawn)
         )
       )

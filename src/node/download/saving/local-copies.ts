@@ -6,6 +6,7 @@ import { basename, dirname, resolve } from 'node:path'
 import { type LocalCopy, newRow, UNKNOWN_SHARE } from '../../downloaded-files/downloaded-file-index.ts'
 import type { DownloadsOptions } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
+import { isOrigin } from './cancelled-folders.ts'
 import { LocalCopyUpdater, type LocalCopyUpdaterPorts } from './local-copy-updater.ts'
 import { inheritedUnsharedState } from './unshared.ts'
 
@@ -40,9 +41,11 @@ export function openCopy(
       (each.identity !== undefined && each.identity === record.identity)
     )
   }
-  const share = isLost
-    ? { id: UNKNOWN_SHARE, real: root }
-    : inheritedUnsharedState(root, isEarlier, { placed, reshares })
+  const wasUnsharedInQueue = placed.localCopy(record.id)?.share?.id === record.id
+  const share =
+    isLost || wasUnsharedInQueue
+      ? { id: UNKNOWN_SHARE, real: root }
+      : inheritedUnsharedState(root, isEarlier, { placed, reshares })
   const copy = { id: record.id, target: record.target, root, isFolder, identity: record.identity, share }
   placed.drop(copy.id)
   placed.create(copy)
@@ -62,21 +65,6 @@ export async function planSingleFile(
   const placement = new LocalCopyUpdater(record, copy, ports, signal)
   await placement.begin({ rows: [{ ...row, wanted: { cid: record.cid, size: size ?? 0 } }] })
   return placement
-}
-
-/** Records the origin of a cancelled download's files, so that another folder with the same name is not merged with them. */
-export function recordOrigin(
-  { id, root, identity }: LocalCopy,
-  { placed }: Pick<DownloadsOptions, 'placed'>
-): void {
-  if (identity === undefined || placed.localCopy(id) !== undefined) return
-  for (const other of placed.copies()) if (isOrigin(other) && other.root === root) placed.drop(other.id)
-  placed.create({ id, target: '', root, isFolder: true, identity })
-}
-
-/** Whether the local copy is a placeholder without index rows, created by `recordOrigin`. */
-function isOrigin({ target, share, identity, cid }: LocalCopy): boolean {
-  return target === '' && share === undefined && cid === undefined && identity !== undefined
 }
 
 /** Drops from the index each of `copies` that no download, follow or share refers to. */

@@ -12,9 +12,11 @@ import {
   savedPathOf
 } from '../../downloaded-files/downloaded-file-index.ts'
 import { servedFolder } from '../../local-content/verified-folder.ts'
+import { realPathsOverlap } from '../../share/share-refusals.ts'
 import type { DownloadsOptions } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import { serveFinalizedFile } from '../sources/fetched-file.ts'
+import { isOrigin } from './cancelled-folders.ts'
 import { inspectPath, isIntact, manifestOf } from './on-disk.ts'
 import { mayReuseContent } from './origins.ts'
 
@@ -32,6 +34,8 @@ export class PreviouslyDownloadedFiles {
   readonly #ports: PreviouslyDownloadedFilesPorts
   readonly #signal: AbortSignal
   readonly #copies: LocalCopy[]
+  /** The placeholders of cancelled downloads that overlap the destination. */
+  readonly #cancelled: LocalCopy[]
   readonly #trashed = new Map<string, string>()
   /** The most recently opened file, cached because a large file is requested several times in a row. */
   #last: { key: string; opened: Promise<{ file: ServedFile; manifest: Manifest } | undefined> } | undefined
@@ -42,6 +46,9 @@ export class PreviouslyDownloadedFiles {
     this.#signal = signal
     const isIsolated = record.owner === 'replica' || record.finish === 'decrypt'
     const all = isIsolated ? [] : ports.placed.copies({ target: record.target })
+    this.#cancelled = (isIsolated ? [] : ports.placed.copies({ target: '' })).filter(
+      copy => isOrigin(copy) && realPathsOverlap(copy.root, record.target)
+    )
     const nonEmpty = all.filter(({ id }) => id === record.copy || ports.placed.totals(id).written > 0)
     const own = nonEmpty.filter(({ id }) => id === record.copy && ports.placed.totals(id).written > 0)
     this.#copies = [...own, ...nonEmpty.filter(({ id }) => id !== record.copy).reverse()].slice(0, MAX_COPIES)
@@ -49,7 +56,9 @@ export class PreviouslyDownloadedFiles {
 
   /** Returns the index row of another download that wrote this content at the absolute `path`. */
   findWrittenRow(path: string, cid: string | undefined): DownloadedFileRow | undefined {
-    return this.#rowsIn(this.#copies, path).find(({ written }) => written?.cid === cid)
+    return this.#rowsIn([...this.#copies, ...this.#cancelled], path).find(
+      ({ written }) => written?.cid === cid
+    )
   }
 
   /** Returns the index rows at `path` of the other downloads whose files this update may replace. */
