@@ -53,9 +53,7 @@ export class GetRequestHandler {
     if (options.publicOnly && target.place) target.place.publicOnly = true
     const entriesOf = (peer: string, path: string): AsyncIterable<ListedEntry> =>
       this.#ports.peerFolders.entries(peer, path, { signal: options.signal })
-    // A search often lists unrelated folders of the same name, and `parents` makes `output` the root of a library.
-    const separatesFolders = !options.publicOnly && (kind === 'row' || request.parents)
-    for await (const event of downloads.get({ ...request, target, entriesOf, separatesFolders }, options))
+    for await (const event of downloads.get({ ...request, target, entriesOf }, options))
       yield { ...event, ...(gaps && { gaps }), ...(hasNamesakes && { hasNamesakes }) }
   }
 

@@ -394,14 +394,15 @@ describe('The download queue', function () {
     })
   })
 
-  it('separates folders of the same name when rows are saved into one directory, and in follows', async () => {
+  it('separates folders of the same name in follows, and inside `output` only on request', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana'), await net.start('ben')]
     await share(net, ana, 'Music', ['Larks/Hits/1.txt', 'Owls/Hits/2.txt'])
     const targets = ['ana/Music/Larks/Hits', 'ana/Music/Owls/Hits']
-    const rows = (await ben.cli('browse', 'ana')).out.match(/\d+(?= .*Hits\/$)(?<=^ *\d+)/gm)!
-    for (const selection of [rows.join(), rows[1]!]) {
-      await get(ben, selection, '-o', net.path('usb'))
+    for (const target of targets) await get(ben, target, '-o', `${net.path('mixed')}/`)
+    assert.deepEqual(await readdir(net.path('mixed')), ['Hits'])
+    for (const selection of [targets, targets.slice(1)]) {
+      for (const target of selection) await ben.get({ target, output: `${net.path('usb')}/`, separate: true })
       assert.deepEqual(await net.read('usb'), { 'Hits/1.txt': '1.txt', 'Hits (Owls)/2.txt': '2.txt' })
       for (const target of targets) await ben.follow({ target })
       assert.deepEqual(

@@ -154,6 +154,11 @@ async function targetOf(
   return { target: target.text, isSent: target.kind === 'code' }
 }
 
+/** Whether a person reads the output. Scripts rely on `-o` merging folders, and on the numbers of rows that were not shown. */
+function isInteractive({ proc, out }: Context): boolean {
+  return proc.stdout.isTTY === true && !out.json
+}
+
 async function print(context: Context, words: string[], flags: GetFlags): Promise<number> {
   return await cat(context, await targetOf(words, context, flags), flags)
 }
@@ -167,9 +172,11 @@ async function get(context: Context, words: string[], flags: GetFlags): Promise<
     context.out.streaming = false
     return await cat(context, { target, isSent }, flags)
   }
+  const isRow = /^\d+$/.test(target)
   const body = {
     ...buildGetRequest(target, flags, context.proc),
-    ...(context.proc.stdout.isTTY && /^\d+$/.test(target) && { ifShown: true }),
+    ...(isRow && isInteractive(context) && { ifShown: true }),
+    ...((isRow || flags.parents) && isInteractive(context) && { separate: true }),
     ...(flags.isInternet && rendezvousOptionsOf(context, flags))
   }
   // A transfer code or a link to a restricted share is given to one person, who may not be running a node.
@@ -204,6 +211,7 @@ async function getRows(context: Context, rows: SelectedRow[], flags: GetFlags): 
   const items = rows.map(({ row, isInRange }) => ({
     ...request,
     target: String(row),
+    ...(isInteractive(context) && { separate: true }),
     ...(isInRange && { ifShown: true })
   }))
   try {

@@ -174,6 +174,13 @@ export const getBodySchema = z.object({
     .boolean()
     .optional()
     .meta({ description: "recreate the target's parent folders, up to the share", examples: [false] }),
+  separate: z
+    .boolean()
+    .optional()
+    .meta({
+      description: 'rename a folder instead of merging it with an unrelated download in `output`',
+      examples: [false]
+    }),
   ifShown: z
     .boolean()
     .optional()

@@ -59,8 +59,6 @@ export interface DownloadRequest
   target: DownloadTarget
   /** An exact destination, used instead of `output`, whose meaning depends on what exists on disk. */
   destination?: Destination
-  /** Whether unrelated folders of the same name get separate directories inside `output` too. */
-  separatesFolders?: boolean | undefined
   /** Default: `user`. */
   owner?: DownloadOwner
   /** Default: any peer. */

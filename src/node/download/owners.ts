@@ -30,8 +30,8 @@ export async function chooseDestination(
     ? destinationInTree(request, records, ports)
     : destinationOf(request, ports))
   if (request.offer !== undefined) return await unusedDestination(request.target.cid, named, records, ports)
-  const { output, separatesFolders } = request
-  const mayRename = output === undefined || (separatesFolders && resolve(output) !== resolve(named.target))
+  const { output, separate } = request
+  const mayRename = output === undefined || (separate && resolve(output) !== resolve(named.target))
   const own = mayRename ? await chooseSeparateFolder(request, named, records, ports) : named
   const destination = request.update && !request.parents ? earlierFolder(request, own, records) : own
   if (!(await ports.destinations.isFollowedPath(destination.target))) return destination

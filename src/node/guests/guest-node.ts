@@ -196,7 +196,10 @@ export class GuestNode implements GuestApi {
     const earlier = new Set(this.#ports.downloads.list(place ? undefined : resolved?.cid).map(({ id }) => id))
     const account = this.#account
     const body = { ...request, target, output, listedAt, parents: resolved && request.parents, account }
-    for await (const event of this.#node.get(body, { ...options, publicOnly: true })) {
+    for await (const event of this.#node.get(
+      { ...body, separate: false },
+      { ...options, publicOnly: true }
+    )) {
       const isStarter = !earlier.has(event.id)
       const hasSecret = isSecret(target) && isStarter
       await record({ id: event.id, account, hasSecret, isStarter })

@@ -3,7 +3,6 @@
  */
 
 import { basename, dirname, isAbsolute, join, resolve, sep } from 'node:path'
-import { isDeepStrictEqual } from 'node:util'
 import { abortable } from '../../base/abort.ts'
 import type { Problem } from '../../base/reasons.ts'
 import { reasonOf } from '../../base/reasons.ts'
@@ -536,8 +535,7 @@ export class Shares {
         await this.#unshareDownloads(share.real)
         await this.#unshareUnfinished(share.real, containsRealPath)
         for (const inner of this.#resharesInside(share.real))
-          if (inner.saved.to === 'all' || isDeepStrictEqual(inner.saved.to, share.saved.to))
-            await this.#list.setAudience(inner, to)
+          if (inner.saved.to === 'all') await this.#list.setAudience(inner, to)
       }
       await this.#list.setAudience(share, to)
       for (const sync of this.#userShares()) if (sync.saved.keptOut !== undefined) sync.onFilesChanged()

@@ -1,6 +1,5 @@
 import { useState } from 'preact/hooks'
 import { remoteFolderPath } from '../../base/hit-folders.ts'
-import type { Download } from '../../node/api/api.ts'
 import { isAdmin } from '../api/client.ts'
 import { downloads, followFolder } from '../api/live.ts'
 import { pathTo } from '../ui/routes.ts'
@@ -32,12 +31,8 @@ export function FollowButton({ target, name, only, ...rest }: FollowButtonProps)
       ({ place, state, missing }) =>
         state === 'done' && !missing && place && remoteFolderPath(place.peerId, place.path) === target
     )
-    // A link does not name its author, so any download with this name may be in the same directory.
-    const isOtherAuthor = ({ place }: Download): boolean =>
-      place !== undefined && /^\w+\//.test(target) && !target.startsWith(`${place.peerId}/`)
     const hasDownloads =
-      earlier !== undefined ||
-      downloads.value.some(each => !isOtherAuthor(each) && each.path.split(/[/\\]/).includes(name))
+      earlier !== undefined || downloads.value.some(({ path }) => path.split(/[/\\]/).includes(name))
     if (isBusy || (hasDownloads && !confirm(w.existingSure(name)))) return
     setBusy(true)
     followFolder(target, only, earlier?.path)

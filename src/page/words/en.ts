@@ -283,7 +283,7 @@ export const en = {
     title: 'Followed folders',
     none: 'Follow a peer’s folder to receive its new files, changes and deletions automatically.',
     existingSure: (name: string) =>
-      `You have already downloaded files into a folder called ${name}. If you follow it, files that its author deletes will be moved to that folder’s trash, and files that differ from the author’s will be marked as conflicts. Continue?`,
+      `You have already downloaded files into a folder called ${name}. If it is a copy of this folder, it may be updated: files that the author deletes go to its trash, and files that differ become conflicts. Follow this folder?`,
     byLink: 'Folder link',
     asOf: (when: string) => `Up to date as of ${when}.`,
     last: (when: string) => `Last up to date: ${when}.`,

@@ -284,7 +284,7 @@ export const es: UiStrings = {
     title: 'Carpetas seguidas',
     none: 'Sigue una carpeta de otro nodo para recibir automáticamente sus archivos nuevos, cambios y eliminaciones.',
     existingSure: name =>
-      `Ya has descargado archivos en una carpeta llamada ${name}. Si la sigues, los archivos que borre su autor pasarán a la papelera de esa carpeta, y los que difieran de los del autor se marcarán como conflictos. ¿Continuar?`,
+      `Ya descargaste archivos en una carpeta llamada ${name}. Si es una copia de esta carpeta, puede que se actualice: los archivos que el autor elimine irán a su papelera y los que difieran serán conflictos. ¿Seguir esta carpeta?`,
     byLink: 'Enlace de una carpeta',
     asOf: when => `Al día (comprobado: ${when}).`,
     last: when => `Última vez al día: ${when}.`,
