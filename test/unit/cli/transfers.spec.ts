@@ -11,6 +11,23 @@ cancel it with: p2pnode cancel d1
 `
 
 describe('transfer commands', () => {
+  it('`get ROW` separates folders and refuses hidden rows in a terminal, but not in a pipe or with --json', async () => {
+    await using cli = await startCliNode()
+    const sent: unknown[] = []
+    cli.node.get = async function* ({ separate, ifShown }) {
+      sent.push([separate, ifShown])
+      yield { type: 'done', ...aDownload({ state: 'done' }) }
+    }
+    await cli.command('get 1', {}, { isTTY: true })
+    await cli.command('get 1')
+    await cli.command('get 1 --json', {}, { isTTY: true })
+    assert.deepEqual(sent, [
+      [true, true],
+      [undefined, undefined],
+      [undefined, undefined]
+    ])
+  })
+
   it('an interrupted `get` prints that the download continues and how to cancel it', async () => {
     await using cli = await startCliNode()
     cli.node.endless = true
