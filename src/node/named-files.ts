@@ -154,7 +154,7 @@ export function requireSingleFile(
     const owners = providers.slice(0, 3).map(peerName)
     return `\n  ${cid}  ${formatBytes(size)}  ${path}  ${owners.join(', ')}`
   })
-  if (files.length > MAX_LISTED) choices.push(`\n  (+${files.length - MAX_LISTED})`)
+  if (files.length > MAX_LISTED) choices.push(`\n  and ${files.length - MAX_LISTED} more`)
   const message = `${hasMore(gaps) ? 'at least ' : ''}${files.length} different ${what}s are named ${name}; choose one ${what === 'file' ? 'by its cid' : 'as PEER/PATH'}:`
   throw badInputError('target', message + choices.join(''), 'ambiguous-name')
 }

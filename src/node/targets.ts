@@ -226,7 +226,7 @@ export class Targets {
   ): Promise<DownloadTarget> {
     return await this.#resolveAtPeer(peer, pinned, { signal, publicOnly, isQueued: true }).catch(error => {
       if (reasonOf(error) !== 'path-missing') throw error
-      const message = `${this.nickname(peer) ?? peer} does not share ${path}; it may have been renamed or removed, or differ in case or accents`
+      const message = `${this.nickname(peer) ?? peer} does not share ${path}; it may have been renamed or removed, or its name may differ in case or accents`
       throw new NodeError({ code: 'not-found', reason: 'path-missing', message }, { cause: error })
     })
   }

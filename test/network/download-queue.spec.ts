@@ -463,6 +463,29 @@ describe('The download queue', function () {
     assert.deepEqual(await ben.shares(), [])
   })
 
+  it('keeps a folder unshared if it was unshared in the queue, cancelled and fetched again', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben] = [await net.start('ana', SLOW), await net.start('ben')]
+    await net.write('Music/Larks/long.bin', randomBytes(20_000_000))
+    await share(net, ana, 'Music', ['Larks/Hits/1.txt'])
+    const output = net.path('usb')
+    const first = await queue(ben, 'ana/Music/Larks', { output, only: ['long.bin'] })
+    await eventually(() => running(ben).length === 1, WITHIN)
+    const second = await queue(ben, 'ana/Music/Larks/Hits', { output: join(output, 'Hits') })
+    assert.equal((await ben.cli('unshare', second.path)).code, 0)
+    for (const { id } of [second, first]) await ben.cancel(id)
+    await get(ben, 'ana/Music/Larks/Hits', '-o', `${output}/`)
+    assert.deepEqual(await ben.shares(), [])
+  })
+
+  it('follows a downloaded folder in place although it has a subfolder of its own name', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await share(net, ana, 'Music', ['Larks/Larks/1.txt'])
+    const { path } = await ben.get({ target: 'ana/Music/Larks' })
+    assert.equal((await ben.follow({ target: 'ana/Music/Larks', output: path })).path, path)
+  })
+
   it('applies the audience of Downloads to earlier and later downloads and follows inside it', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana'), await net.start('ben')]
@@ -470,7 +493,8 @@ describe('The download queue', function () {
     await get(ben, '--parents', 'ana/Music/Larks/Hits')
     await get(ben, 'ana/Music/Barn')
     const to = [ana.api.status().peerId]
-    await ben.api.setAudience(net.path('ben/downloads'), to)
+    for (const audience of ['lan' as const, to])
+      await ben.api.setAudience(net.path('ben/downloads'), audience)
     await ben.follow({ target: 'ana/Music/Live' })
     await eventually(() => ben.api.shares().length === 3, WITHIN)
     assert.deepEqual(

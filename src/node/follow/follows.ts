@@ -369,7 +369,10 @@ export class Follows implements FollowsApi {
   async #isCopyAt(output: string, inside: string, target: DownloadTarget): Promise<boolean> {
     const { files, downloads } = this.#ports
     const folder = { identity: folderIdentityOf(target), name: target.name }
-    if ((await files.lstat(inside)) !== undefined) return false
+    const hasDownloadAt = (path: string): boolean =>
+      downloads.recordsByDestination(path).some(({ identity }) => identity && identity === folder.identity)
+    // An artist's folder may contain an album of the same name.
+    if ((await files.lstat(inside)) !== undefined) return hasDownloadAt(output) && !hasDownloadAt(inside)
     return (
       basename(output) === basename(inside) ||
       downloads.recordsByDestination(output).some(({ name, isFolder }) => isFolder && name === folder.name) ||

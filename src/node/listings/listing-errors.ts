@@ -8,7 +8,7 @@ export function pathMissingError(path: string, listing?: ListingState): NodeErro
   const why =
     listing === 'scanning'
       ? 'its owner is still scanning that share, so try again later'
-      : 'it may have been renamed or removed, or differ in case or accents'
+      : 'it may have been renamed or removed, or its name may differ in case or accents'
   return new NodeError({
     code: 'not-found',
     reason: 'path-missing',

@@ -534,8 +534,10 @@ export class Shares {
       if (to !== 'all') {
         await this.#unshareDownloads(share.real)
         await this.#unshareUnfinished(share.real, containsRealPath)
+        // A nested reshare follows a change to named peers, but is never opened to the whole LAN.
+        const replaced = Array.isArray(to) ? ['all', 'lan', String(share.saved.to)] : ['all']
         for (const inner of this.#resharesInside(share.real))
-          if (inner.saved.to === 'all') await this.#list.setAudience(inner, to)
+          if (replaced.includes(String(inner.saved.to))) await this.#list.setAudience(inner, to)
       }
       await this.#list.setAudience(share, to)
       for (const sync of this.#userShares()) if (sync.saved.keptOut !== undefined) sync.onFilesChanged()
@@ -681,10 +683,17 @@ export class Shares {
   async #unshareQueued(real: string): Promise<SavedShare | undefined> {
     const { placed, destinations } = this.#ports
     let ended: SavedShare | undefined
-    for (const { id, copy = id, target } of destinations.unfinishedDownloads()) {
+    for (const { id, copy = id, target, identity } of destinations.unfinishedDownloads()) {
       const path = await destinations.realPath(target)
       if (!containsRealPath(real, path) || placed.localCopy(copy) || placed.localCopy(id)) continue
-      placed.create({ id, target: '', root: target, isFolder: false, share: { id, real: path } })
+      placed.create({
+        id,
+        target: '',
+        root: target,
+        isFolder: identity !== undefined,
+        identity,
+        share: { id, real: path }
+      })
       ended = { id, path: real, name: basename(real), kind: 'download', to: 'all' }
     }
     if (ended !== undefined) await placed.sync()

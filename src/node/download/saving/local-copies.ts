@@ -29,7 +29,9 @@ export function openCopy(
     copy?.isFolder === isFolder && copy.root === root
   const known = [record.copy ?? record.id, record.id].map(id => placed.localCopy(id)).find(matches)
   const isLost = record.copy !== undefined && record.copy !== record.id && !placed.localCopy(record.copy)
-  if (known !== undefined) return known
+  const own = placed.localCopy(record.id)
+  const wasUnsharedInQueue = own?.target === '' && own.share?.id === record.id
+  if (known !== undefined && !wasUnsharedInQueue) return known
   // Unrelated content may reuse the name of a deleted download.
   const isEarlier = (each: LocalCopy): boolean => {
     if (each.target === '' && each.root === record.target && !isFolder) return true
@@ -41,7 +43,6 @@ export function openCopy(
       (each.identity !== undefined && each.identity === record.identity)
     )
   }
-  const wasUnsharedInQueue = placed.localCopy(record.id)?.share?.id === record.id
   const share =
     isLost || wasUnsharedInQueue
       ? { id: UNKNOWN_SHARE, real: root }
