@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
 import { parsePastedLink } from '../../src/content/index.ts'
 import type { Download } from '../../src/node/api/api.ts'
+import { MAX_SEARCHING_DOWNLOADS, SEARCH_SLICE_MS } from '../../src/node/download/scheduling/searches.ts'
 import { completeClock } from '../../src/node/timing/system-clock.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { BlockGate, content, type Getter, served, startGetter, startSeed } from './transfer-hosts.ts'
@@ -42,20 +43,23 @@ describe('a download whose source is offline', () => {
     let skippedMs = 0
     const clock = completeClock({ now: () => Date.now() + skippedMs })
     await using seed = await startSeed([served(file)])
+    const searched = new Set<string>()
     const finder = {
       knownProviders: async () => [],
       async *find(cid: string) {
+        searched.add(cid)
         if (cid === file.manifest.root) yield seed.peer
       }
     }
     await using getter = await startGetter([], { clock, finder })
     await getter.host.peerStore.merge(seed.host.peerId, { multiaddrs: seed.host.getMultiaddrs() })
-    const lost = Array.from({ length: 8 }, (_, i) => content(5, 100 + i).manifest.root)
+    const lost = Array.from({ length: MAX_SEARCHING_DOWNLOADS }, (_, i) => content(5, 100 + i).manifest.root)
     const waiting = lost.map(cid => get(getter, cid, 60_000).catch(() => undefined))
     const states = () => getter.downloads.list().map(({ state }) => state)
-    await eventually(() => getter.downloads.list().filter(({ waitReason }) => waitReason).length === 8)
+    // A search that starts after the clock has jumped would keep its slot for a whole slice of real time.
+    await eventually(() => searched.size === lost.length)
     const got = get(getter, file.manifest.root, 60_000)
-    skippedMs = 15_000
+    skippedMs = SEARCH_SLICE_MS
     await got
     assert.equal(states().at(-1), 'done')
     for (const { id } of getter.downloads.list()) await getter.downloads.cancel(id)

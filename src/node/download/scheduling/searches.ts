@@ -10,7 +10,7 @@ const MIN_SEARCH_MS = 3_000
 /**
  * The time after which a source search yields to another of equal rank, in ms. Long enough for a DHT lookup and a relayed dial.
  */
-const SEARCH_SLICE_MS = 30_000
+export const SEARCH_SLICE_MS = 30_000
 
 interface Ranked {
   download: DownloadSnapshot
