@@ -89,11 +89,13 @@ export function createListings(
     nameOf,
     onError: err => base.context.log.debug({ err }, 'cannot look up the name of a share')
   })
-  const localCids = (cids: readonly string[], isGuest: boolean): Set<string> => {
+  const localCids = async (cids: readonly string[], isGuest: boolean): Promise<Set<string>> => {
     base.downloads.checkForMissingFiles(new Set(cids))
-    return new Set(
+    const shared = new Set(
       cids.filter(cid => catalog.library.find(isGuest ? 'account' : 'owner', cid).some(() => true))
     )
+    const others = cids.filter(cid => !shared.has(cid))
+    return isGuest || others.length === 0 ? shared : shared.union(await copies.findIntact(others))
   }
   const newFolders = new NewFolders({
     connectedPeers: () =>

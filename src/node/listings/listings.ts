@@ -46,7 +46,7 @@ export interface ListingPorts {
   /** Whether the peer serves a cid. Null if the peer does not respond. */
   peerServesCid(peer: PeerKey, cid: string, signal: AbortSignal): Promise<boolean | null>
   /** Returns the subset of `cids` whose content this node has. */
-  localCids(cids: readonly string[], isGuest: boolean): ReadonlySet<string>
+  localCids(cids: readonly string[], isGuest: boolean): Promise<ReadonlySet<string>>
   clock: Clock
   /** @throws NodeError `not-found` */
   downloadEntries(id: string, uneditedOnly: boolean): Promise<ListedEntry[]>
@@ -90,7 +90,7 @@ export class Listings {
     const folder = folderIn(reading, path)
     const items = folder.items(request)
     const page = items.slice(offset, offset + limit).map(item => itemOf(source, item))
-    const own = this.#ports.localCids(
+    const own = await this.#ports.localCids(
       page.flatMap(({ cid }) => cid ?? []),
       options.publicOnly === true
     )

@@ -90,7 +90,7 @@ export class NewFolders {
     const cids = found.flatMap(({ cid, content = [] }) =>
       [cid ?? [], ...content.map(file => file.cid)].flat()
     )
-    const own = localCids([...new Set(cids)], publicOnly)
+    const own = await localCids([...new Set(cids)], publicOnly)
     const copies = found.map(({ content = [], ...folder }, index) => ({
       ...folderCopy({ ...folder, nickname: '', isOwn: false, isReachable: true }, content),
       ...{ index, since: folder.since, hasAudio: content.some(isAudio) }

@@ -34,7 +34,7 @@ describe("The list of peers' newest folders", () => {
             yield page([item(`${peer}/1`, peer === 'ahead' ? 'audio/mpeg' : 'application/pdf')])
           }
         },
-        localCids: () => new Set(),
+        localCids: async () => new Set(),
         clock,
         stopped: signal,
         onError: assert.ifError
