@@ -422,7 +422,7 @@ describe('The download queue', function () {
     assert.doesNotMatch((await ben.cli('get', 'Music')).err, /other folders/)
   })
 
-  it('marks the intact files of an unshared download as present in search results, and plays them without a source', async () => {
+  it('marks the intact files of an unshared download as present in searches and listings, and plays them without a source', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana'), await net.start('ben')]
     await share(net, ana, 'Music', ['Barn/1.txt', 'Barn/2.txt'])
@@ -443,6 +443,11 @@ describe('The download queue', function () {
     }
     await play('2.txt')
     assert.deepEqual(await have(), ['some'])
+    const { items } = await ben.api.list({ place: 'ana', path: 'Music/Barn' }, { signal })
+    assert.deepEqual(
+      items.map(item => item.have),
+      [true, undefined]
+    )
     await ana.kill()
     assert.equal(await play('1.txt'), '1.txt')
   })
@@ -475,6 +480,21 @@ describe('The download queue', function () {
     assert.equal((await ben.cli('unshare', second.path)).code, 0)
     for (const { id } of [second, first]) await ben.cancel(id)
     await get(ben, 'ana/Music/Larks/Hits', '-o', `${output}/`)
+    assert.deepEqual(await ben.shares(), [])
+  })
+
+  it('keeps the files and folders of an offline peer unshared if they are cancelled and fetched again', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await share(net, ana, 'Music', ['Barn/1.txt', 'Live/2.txt', '3.txt'])
+    await get(ben, 'ana/Music/Barn')
+    const targets = ['Live', '3.txt'].map(name => `${ana.api.status().peerId}/Music/${name}`)
+    await ana.kill()
+    const queued = await Promise.all(targets.map(target => queue(ben, target)))
+    await ben.cli('unshare', net.path('ben/downloads'))
+    for (const { id } of queued) await ben.cancel(id)
+    await net.start('ana')
+    for (const target of targets) await isDone(ben, (await queue(ben, target)).id)
     assert.deepEqual(await ben.shares(), [])
   })
 

@@ -679,21 +679,17 @@ export class Shares {
     return { id: '', path: real, name: basename(real), kind: 'download', to: inside[0].to }
   }
 
-  /** Marks the downloads at or below a path that have no local copy yet as unshared, with a placeholder that `openCopy` replaces. */
+  /**
+   * Marks the downloads at or below a path that have no local copy yet as unshared, with a placeholder that `openCopy` replaces.
+   * The placeholder is recorded as a folder even for a file, so that it is retained if the download is cancelled.
+   */
   async #unshareQueued(real: string): Promise<SavedShare | undefined> {
     const { placed, destinations } = this.#ports
     let ended: SavedShare | undefined
-    for (const { id, copy = id, target, identity } of destinations.unfinishedDownloads()) {
+    for (const { id, copy = id, target } of destinations.unfinishedDownloads()) {
       const path = await destinations.realPath(target)
       if (!containsRealPath(real, path) || placed.localCopy(copy) || placed.localCopy(id)) continue
-      placed.create({
-        id,
-        target: '',
-        root: target,
-        isFolder: identity !== undefined,
-        identity,
-        share: { id, real: path }
-      })
+      placed.create({ id, target: '', root: target, isFolder: true, share: { id, real: path } })
       ended = { id, path: real, name: basename(real), kind: 'download', to: 'all' }
     }
     if (ended !== undefined) await placed.sync()

@@ -30,11 +30,12 @@ export function openCopy(
   const known = [record.copy ?? record.id, record.id].map(id => placed.localCopy(id)).find(matches)
   const isLost = record.copy !== undefined && record.copy !== record.id && !placed.localCopy(record.copy)
   const own = placed.localCopy(record.id)
-  const wasUnsharedInQueue = own?.target === '' && own.share?.id === record.id
+  const wasUnsharedInQueue = own !== undefined && isQueuePlaceholder(own)
   if (known !== undefined && !wasUnsharedInQueue) return known
   // Unrelated content may reuse the name of a deleted download.
   const isEarlier = (each: LocalCopy): boolean => {
-    if (each.target === '' && each.root === record.target && !isFolder) return true
+    if (each.target === '' && each.root === record.target && (!isFolder || isQueuePlaceholder(each)))
+      return true
     if (each.isFolder ? each.root !== root : each.target !== record.target) return false
     const isInPlace = each.isFolder ? !isNew : record.update !== undefined || record.onExists === 'overwrite'
     return (
@@ -51,6 +52,11 @@ export function openCopy(
   placed.drop(copy.id)
   placed.create(copy)
   return copy
+}
+
+/** Whether a local copy only records that its download was unshared while it was queued. */
+function isQueuePlaceholder({ id, target, share }: LocalCopy): boolean {
+  return target === '' && share?.id === id
 }
 
 /** Plans the download of a single file. @param size - null for at most one block */
