@@ -339,7 +339,10 @@ describe('The download queue', function () {
     assert.deepEqual(await shared(), ['Live', 'Mine'])
     const { code, err } = await ben.cli('unshare', net.path('usb'))
     assert.deepEqual([code, await shared()], [0, ['Mine']])
-    assert.match(err, /downloads inside that folder.*Mine is a separate share, and is still shared/s)
+    assert.match(
+      err,
+      /downloads inside that folder.*reshare off.*Mine is a separate share, and is still shared/s
+    )
   })
 
   it('does not serve a running download whose destination is shared with a restricted audience', async () => {

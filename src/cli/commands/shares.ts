@@ -385,7 +385,9 @@ async function unshare(context: Context, targets: string[]) {
     const share = await remove(path).catch(async error => {
       if (error.code !== 'not-found') throw error
       const { downloads } = await node.request('GET /downloads')
-      const [arriving, another] = downloads.filter(({ name, state }) => name === target && state !== 'done')
+      const [arriving, another] = downloads.filter(
+        ({ name, path, state }) => [name, basename(path)].includes(target) && state !== 'done'
+      )
       if (arriving === undefined || another !== undefined) throw error
       return await remove(arriving.path)
     })
@@ -393,6 +395,10 @@ async function unshare(context: Context, targets: string[]) {
     if (share.remarks?.includes(DOWNLOADS_UNSHARED_REMARK))
       out.note(
         t`the downloads inside that folder are no longer shared either; to share one: p2pnode share PATH`
+      )
+    if (share.reshared || share.remarks?.includes(DOWNLOADS_UNSHARED_REMARK))
+      out.note(
+        t`if resharing is on, new public downloads will still be shared with everyone; to turn it off: p2pnode config set reshare off`
       )
     warnIfWithdrawalPending(context, share)
     if (share.configured)

@@ -404,7 +404,8 @@ const change =
     const text = operation.startsWith('DELETE')
       ? removalText(download)
       : progressText(download, proc.stdout.isTTY ? undefined : pipedStateText(download))
-    out.result(download, () => `${escapeForTerminal(download.name)}: ${text}\n`)
+    const name = proc.stdout.isTTY ? savedName(download) : download.name
+    out.result(download, () => `${escapeForTerminal(name)}: ${text}\n`)
   }
 
 function removalText({ state, isFolder, bytesDone, path }: Download): string {

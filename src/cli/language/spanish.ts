@@ -184,6 +184,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'los seguidores conservan tus archivos más recientes, pero los que usan la versión 0.3.0 o anterior los mueven a su papelera',
   'only the first level is shown; open a folder with: p2pnode browse ROW':
     'solo se muestra el primer nivel; para abrir una carpeta: p2pnode browse FILA',
+  'if resharing is on, new public downloads will still be shared with everyone; to turn it off: p2pnode config set reshare off':
+    'si reshare está activado, las nuevas descargas públicas se seguirán ofreciendo a todos; para desactivarlo: p2pnode config set reshare off',
   'the downloads inside that folder are no longer shared either; to share one: p2pnode share PATH':
     'las descargas de esa carpeta también dejan de ofrecerse; para ofrecer una: p2pnode share RUTA',
   'the config file still lists {}, so that path will be public again at the next start':
