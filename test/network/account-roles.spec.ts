@@ -175,6 +175,10 @@ describe('non-administrator accounts', () => {
     })
     await until(() => ana.node.downloads().at(-1)?.state === 'done')
     assert.equal((await guest.call('POST', 'downloads/clear')).json.downloads.length, 1)
+    assert.doesNotMatch(
+      JSON.stringify((await guest.call('GET', 'downloads?all=true')).json.downloads),
+      /"cleared"/
+    )
     assert.deepEqual(
       ana.node.downloads().map(({ id }) => id),
       before

@@ -274,6 +274,26 @@ describe(`the web interface of a node among music-sharing peers${chromium === un
     await plays(phone, 'Dawn')
   })
 
+  it('opens and follows an unshared download after it has been cleared from the list', async () => {
+    await ben.cli('unshare', join(ben.folder, 'downloads'))
+    await using fresh = await openPage(browser, ben, faults, { viewport: LAPTOP })
+    await searchFor(fresh, 'meadowlark covers')
+    await fresh.getByRole('link', { name: 'You have it' }).first().click()
+    await row(fresh, 'CD2').waitFor()
+
+    await searchFor(fresh, 'meadowlark covers')
+    await fresh.getByRole('link', { name: 'Björk Covers', exact: true }).first().click()
+    fresh.once('dialog', dialog => dialog.accept())
+    await button(fresh, 'Follow: Björk Covers').click()
+    await fresh.getByRole('link', { name: 'Following: Björk Covers' }).click()
+    await fresh.getByText('Up to date').waitFor()
+    assert.ok(!(await saved()).includes('Björk Covers'))
+
+    await ben.cli('downloads', 'clear')
+    await fresh.getByRole('link', { name: 'Open: Björk Covers' }).click()
+    await row(fresh, 'CD2').waitFor()
+  })
+
   it('fits 12 results on the screen without overflow in Spanish', async () => {
     await searchFor(page, 'harbour lights')
     await button(page, 'Find more').waitFor()

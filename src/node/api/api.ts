@@ -32,6 +32,7 @@ import type {
 } from './replica-shapes.ts'
 import type {
   AggregateRequest,
+  DownloadsQuery,
   GetRequest,
   HandOverRequest,
   PutRequest,
@@ -452,7 +453,7 @@ export interface NodeApi {
   getBatch(items: readonly BatchItem[], options: AskOptions): Promise<Batch>
   /** The events of `get` for an existing download. Without `timeoutMs`, it waits for a source indefinitely. */
   watchDownload(id: string, request: WatchRequest, options: { signal: AbortSignal }): AsyncIterable<GetEvent>
-  downloads(): Download[]
+  downloads(query?: DownloadsQuery): Download[]
   pause(id: string): Promise<Download>
   resume(id: string, options?: ResumeOptions): Promise<Download>
   /** Hides the finished downloads, and returns them. They stay shared, and can still be updated. */

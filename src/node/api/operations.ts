@@ -334,8 +334,9 @@ export const OPERATIONS = {
   // Transfers
   'GET /downloads': {
     summary: 'list downloads, including finished ones',
-    call: ['read', 'downloads'],
+    call: ['read', 'downloads', 'query'],
     role: 'viewer',
+    query: requests.downloadsQuerySchema,
     ...downloadList
   },
   'POST /downloads': {

@@ -246,6 +246,17 @@ export const getBodySchema = z.object({
 export type GetRequest = z.infer<typeof getBodySchema>
 export type OnExists = NonNullable<GetRequest['onExists']>
 
+export const downloadsQuerySchema = z.object({
+  all: z
+    .stringbool()
+    .optional()
+    .meta({
+      description: 'include cleared downloads; ignored unless the caller is an administrator',
+      examples: ['true']
+    })
+})
+export type DownloadsQuery = z.infer<typeof downloadsQuerySchema>
+
 export const resumeQuerySchema = z.object({
   first: z
     .stringbool()

@@ -319,6 +319,8 @@ export const downloadSchema = z
     missing: z.boolean().optional(),
     /** The download is a finished folder, but some of its files had been removed or changed when a search last found it. */
     incomplete: z.boolean().optional(),
+    /** The download is finished, and has been cleared from the list. */
+    cleared: z.boolean().optional(),
     /**
      * The progress map of an unfinished file: 60 digits in file order, `2` for a complete section, `1` for a partial one, `0` for
      * a missing one.

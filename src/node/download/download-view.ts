@@ -85,6 +85,7 @@ export class DownloadView {
       }),
       ...(record.trash && { trash: record.trash }),
       ...(record.names && { names: record.names }),
+      ...(record.isCleared && { cleared: true }),
       ...(record.changed && { changed: true }),
       ...(item.state.status === 'done' && item.state.lack && { [item.state.lack]: true }),
       ...(pieces === undefined ? {} : { pieces }),

@@ -9,7 +9,7 @@ import type { Warning } from '../../base/reasons.ts'
 import type { BlockSource, ServedFile } from '../../swarm/index.ts'
 import type { Download, GetEvent } from '../api/api.ts'
 import { hasErrorCode, NodeError, stoppingError } from '../api/errors.ts'
-import type { ResumeOptions } from '../api/requests.ts'
+import type { DownloadsQuery, ResumeOptions } from '../api/requests.ts'
 import type { LocalCopy } from '../downloaded-files/downloaded-file-index.ts'
 import { containsRealPath } from '../share/share-refusals.ts'
 import { hasUnsharedPart } from '../share/unshared-parts.ts'
@@ -268,11 +268,11 @@ export class Downloads implements BlockSource, PieceLogSource {
     return items.flatMap(item => (item.isInUserList ? this.#render(item) : []))
   }
 
-  /** Returns the downloads as the user sees them: in queue order, and without the cleared ones. */
-  downloads(): Download[] {
+  /** Returns the downloads as the user sees them: in queue order, and by default without the cleared ones. */
+  downloads({ all }: DownloadsQuery = {}): Download[] {
     return this.#list
       .inQueueOrder()
-      .flatMap(item => (item.isInUserList && !item.record.isCleared ? this.#render(item) : []))
+      .flatMap(item => (item.isInUserList && (all || !item.record.isCleared) ? this.#render(item) : []))
   }
 
   /**

@@ -59,7 +59,13 @@ export const hiddenDevices = computed(
 export const shares = signal<readonly Share[]>([])
 /** The downloads by id. The map is mutated in place, so that the cost of an event does not grow with the number of downloads. */
 const downloadIndex = signal({ byId: new Map<string, Download>() })
-export const downloads = computed<readonly Download[]>(() => [...downloadIndex.value.byId.values()])
+/** For an administrator, includes the cleared downloads, which can still be opened and followed. No event reports changes to those. */
+export const allDownloads = computed<readonly Download[]>(() =>
+  [...downloadIndex.value.byId.values()].filter(({ cleared }) => !cleared || isAdmin.value)
+)
+export const downloads = computed<readonly Download[]>(() =>
+  allDownloads.value.filter(({ cleared }) => !cleared)
+)
 /**
  * The time at which this browser tab saw a download finish, keyed by each of its `targetsOfDownload`. Clearing the download list
  * does not affect it.
@@ -233,7 +239,7 @@ export async function refreshState(): Promise<void> {
     callApi('GET /status'),
     callApi('GET /peers'),
     callApi('GET /shares'),
-    callApi('GET /downloads'),
+    callApi('GET /downloads', { query: { all: true } }),
     callApi('GET /uploads'),
     isAdmin.value ? callApi('GET /follows') : { follows: [] }
   ])
@@ -290,7 +296,8 @@ function applyQueuedEvents(): void {
 }
 
 function updateState(event: NodeEvent): void {
-  if (event.type === 'download:updated' && event.removed) removeDownload(event.download.id)
+  if (event.type === 'download:updated' && event.removed && !event.download.cleared)
+    removeDownload(event.download.id)
   else if (event.type === 'download:updated') upsertDownload(event.download)
   else if (event.type === 'share:added' || event.type === 'share:updated')
     shares.value = withItem(shares.value, event.share)
@@ -407,10 +414,17 @@ export function isInFollowedFolder({ path }: Download): boolean {
   return follows.value.some(follow => follow.path === path)
 }
 
+/** Returns the download that a location of the form `download:ID` names. */
+export function downloadAt(place = ''): Download | undefined {
+  return place.startsWith('download:')
+    ? downloadIndex.value.byId.get(place.slice('download:'.length))
+    : undefined
+}
+
 /** Returns the latest finished download of a followed folder. */
 export function latestDownloadOf(followId: string): Download | undefined {
   const path = follows.value.find(({ id }) => id === followId)?.path
-  return downloads.value.findLast(download => download.state === 'done' && download.path === path)
+  return allDownloads.value.findLast(download => download.state === 'done' && download.path === path)
 }
 
 export async function pauseOrResume(id: string, verb: 'pause' | 'resume'): Promise<void> {
@@ -434,9 +448,7 @@ export async function cancelDownload(id: string): Promise<void> {
 }
 
 export async function clearFinishedDownloads(): Promise<void> {
-  await applyResponse(callApi('POST /downloads/clear'), cleared => {
-    for (const { id } of cleared.downloads) removeDownload(id)
-  })
+  await applyResponse(callApi('POST /downloads/clear'), cleared => cleared.downloads.forEach(upsertDownload))
 }
 
 function upsertRequested(download: Download): void {

@@ -10,7 +10,7 @@ import { SORT_KEYS } from '../../base/item-comparator.ts'
 import type { Listing, ListingRequest } from '../../node/api/listing-shapes.ts'
 import {
   catalogChanges,
-  downloads,
+  downloadAt,
   latestDownloadOf,
   peerNameOf,
   peers,
@@ -323,8 +323,7 @@ function titleOf(place: string): string {
   const w = uiStrings.value
   if (place === 'shares') return w.myShares
   if (place.startsWith(GROUP_FOLDER_PREFIX)) return albumStrings.value.groupFolder
-  if (!isPeerLocation(place))
-    return downloads.value.find(({ id }) => DOWNLOAD + id === place)?.name ?? w.transfers
+  if (!isPeerLocation(place)) return downloadAt(place)?.name ?? w.transfers
   if (peers.value.some(({ peerId }) => peerId === place)) return peerNameOf(place)
   // A search hit's provider may not be connected, so its nickname is taken from the hits.
   return (
@@ -434,7 +433,7 @@ function FolderActions({
               {w.browse.zip}
             </button>
           )}
-          {canPlay && !offlineOwner && (
+          {canPlay && (!offlineOwner || folder.items.some(({ have }) => have)) && (
             <button type="button" onClick={() => play([row])}>
               {w.browse.playAll}
             </button>

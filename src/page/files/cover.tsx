@@ -1,10 +1,12 @@
 /**
  * Shows a folder's cover picture, or else an icon for its kind.
  */
+
 import { useRef } from 'preact/hooks'
 import type { FolderKind } from '../../base/covers.ts'
 import { isViewer } from '../api/client.ts'
 import { type FileKind, kindOf } from '../ui/kinds.ts'
+import { locateOwnFolder } from './own-folder.ts'
 import { type FileListRow, isPeerLocation } from './rows.ts'
 import { fetchThumbnail, type LoadedThumbnail, runQueued, useThumbnail } from './thumbnails.ts'
 
@@ -62,14 +64,14 @@ export function KindIcon({ kind }: { kind: FileKind }) {
   )
 }
 
-/** Loads a folder's cover, from this node's own share if this node has the folder, which saves a request to the peer. */
+/** Loads a folder's cover, from this node's own copy if this node has the folder, which saves a request to the peer. */
 function useCover(
   folder: Folder,
   element: Parameters<typeof useThumbnail>[1]
 ): ReturnType<typeof useThumbnail> {
   const { ownFolder, have, size } = folder
   const { place, path } =
-    have && ownFolder && isPeerLocation(folder.place) ? { place: 'shares', path: ownFolder } : folder
+    (have && ownFolder && isPeerLocation(folder.place) && locateOwnFolder(ownFolder)) || folder
   const key = isViewer.value || folder.isUnlisted ? undefined : `${size} ${place}/${path}`
   const load = (signal: AbortSignal): Promise<LoadedThumbnail> =>
     runQueued(place, signal, () => fetchThumbnail({ place, path }, signal))

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks'
 import { remoteFolderPath } from '../../base/hit-folders.ts'
 import { isAdmin } from '../api/client.ts'
-import { downloads, followFolder } from '../api/live.ts'
+import { allDownloads, followFolder } from '../api/live.ts'
 import { pathTo } from '../ui/routes.ts'
 import { showErrorToast, showToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
@@ -27,12 +27,12 @@ export function FollowButton({ target, name, only, ...rest }: FollowButtonProps)
       </a>
     )
   const start = (): void => {
-    const earlier = downloads.value.findLast(
+    const earlier = allDownloads.value.findLast(
       ({ place, state, missing }) =>
         state === 'done' && !missing && place && remoteFolderPath(place.peerId, place.path) === target
     )
     const hasDownloads =
-      earlier !== undefined || downloads.value.some(({ path }) => path.split(/[/\\]/).includes(name))
+      earlier !== undefined || allDownloads.value.some(({ path }) => path.split(/[/\\]/).includes(name))
     if (isBusy || (hasDownloads && !confirm(w.existingSure(name)))) return
     setBusy(true)
     followFolder(target, only, earlier?.path)

@@ -4,7 +4,7 @@
 import { useState } from 'preact/hooks'
 import type { Arrival } from '../../node/api/api.ts'
 import { arrivals, groupFolders, isGroupMember, showsFolderList, standaloneFollows } from '../api/folders.ts'
-import { downloads, follows, peerDisplayName } from '../api/live.ts'
+import { allDownloads, follows, peerDisplayName } from '../api/live.ts'
 import { FollowRow } from '../follow/followed-folders.tsx'
 import { extensionLabelOf } from '../ui/kinds.ts'
 import { PaginationButtons, paginate } from '../ui/pagination.tsx'
@@ -111,6 +111,6 @@ function ArrivalRow({ arrival }: { arrival: Arrival }) {
 }
 
 function locationOf({ kind, id }: Arrival): string | undefined {
-  const all = kind === 'follow' ? follows.value : downloads.value
+  const all = kind === 'follow' ? follows.value : allDownloads.value
   return all.some(each => each.id === id) ? `${kind}:${id}` : undefined
 }

@@ -5,6 +5,7 @@
 import { remoteFolderPath } from '../../base/hit-folders.ts'
 import type { Download } from '../../node/api/api.ts'
 import { downloadFinishTimes, status } from '../api/live.ts'
+import { locateOwnFolder } from '../files/own-folder.ts'
 import { ancestorFolders, type FileListRow, isPeerLocation } from '../files/rows.ts'
 import { groupFolderAt } from '../search/albums.ts'
 import { downloadProgressText, fractionDone } from '../transfers/progress.ts'
@@ -82,9 +83,8 @@ function LocalCopyLink({
   download: Download | undefined
 }) {
   const album = groupFolderAt(status.value?.peerId, ownFolder ?? '')
-  const shared = album
-    ? pathToFolder(`group-folder:${album.id}`)
-    : ownFolder !== undefined && pathToFolder('shares', ownFolder)
+  const own = locateOwnFolder(ownFolder)
+  const shared = album ? pathToFolder(`group-folder:${album.id}`) : own && pathToFolder(own.place, own.path)
   const href =
     download?.state === 'done' && !download.missing ? pathToFolder(`download:${download.id}`) : shared
   const text = uiStrings.value.youHaveIt

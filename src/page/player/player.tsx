@@ -5,7 +5,7 @@
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { formatDurationAndBitrate } from '../../base/format-tags.ts'
 import { folderOf } from '../../base/hit-folders.ts'
-import { connectionState, isOnline, peerNameOf } from '../api/live.ts'
+import { connectionState, downloadAt, isOnline, peerNameOf } from '../api/live.ts'
 import { KindIcon } from '../files/cover.tsx'
 import { useBlobUrl } from '../files/thumbnails.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
@@ -53,7 +53,8 @@ export function Player() {
     album = folder
       .split('/')
       .slice(artist ? -1 : -2)
-      .join(' / ')
+      .join(' / ') ||
+      (downloadAt(current?.place)?.name ?? '')
   } = current?.tags ?? {}
   useMediaSession(deck, { title, artist, album, artwork: cover === undefined ? [] : [{ src: cover }] })
   return (

@@ -37,7 +37,7 @@ export class ZipSelections {
       throw new NodeError({ code: 'not-found', message: 'this archive has expired; select the files again' })
     const items = (await node.selectFiles(selection, { signal })).map(file => itemOf(file, node, signal))
     const { path = '', names = [] } = selection
-    const download = node.downloads().find(({ id }) => selection.place === `download:${id}`)
+    const download = node.downloads({ all: true }).find(({ id }) => selection.place === `download:${id}`)
     const name =
       (names.length === 1 ? names[0]?.split('/').at(-1) : path.split('/').at(-1)) || download?.name || 'files'
     const isLocal =
