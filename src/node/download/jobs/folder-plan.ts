@@ -95,10 +95,10 @@ export async function planFolder(
     : bytesOf(existing.map(({ manifest }) => manifest))
   const all = isDifference ? wanted : listing.allFiles
   const leaves = all.flatMap(({ path, cid, size, isLarge }) => (isLarge ? [] : { path, cid, size }))
-  const listedBytes = bytesThere + bytesOf(wanted)
-  // The sizes of unread entries are unverified estimates, so the total of an earlier run takes precedence.
-  if (unread.length === 0 || (record.size ?? 0) <= listedBytes)
-    progress.updateRecord({ size: Math.min(listedBytes + bytesOf(unread), Number.MAX_SAFE_INTEGER) })
+  // An earlier run may have counted subfolders that no source can list now.
+  progress.updateRecord({
+    size: Math.max(unread.length > 0 ? (record.size ?? 0) : 0, bytesThere + bytesOf(wanted))
+  })
   return {
     ...folder,
     nodes,
