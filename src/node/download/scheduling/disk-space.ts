@@ -24,6 +24,8 @@ export class DiskSpace {
     if (mayReuse && recent !== undefined && at - recent.at < MEASUREMENT_TTL_MS) return await recent.id
     const id = diskAt(directory, this.#ports).then(disk => {
       if (disk !== undefined) this.freeBytes.set(disk.id, disk.freeBytes)
+      // The user may free space and resume immediately, so a full disk is always measured again.
+      if (disk !== undefined && disk.freeBytes <= 0) this.#recent.delete(directory)
       return disk?.id
     })
     setMostRecent(this.#recent, directory, { at, id }, MAX_DIRECTORIES)
