@@ -80,9 +80,10 @@ const COMMANDS = [
   command('send', item),
   command('get', item),
   command('put', item, fc.boolean()),
-  command('drop', fc.nat(99), fc.option(holder, { freq: 2 })),
   command('edit', item, paths, contents),
+  // `corrupt` needs a replica, and `drop` may remove the last one.
   command('corrupt', fc.nat(99), holder, fc.constantFrom('rot', 'delete', 'bookkeeping')),
+  command('drop', fc.nat(99), fc.option(holder, { freq: 2 })),
   command('interrupt', fc.constantFrom('get', 'send', 'put'), item, node, fc.nat(400)),
   command('restart', node, fc.constantFrom('kill', 'stop')),
   command('leave'),
