@@ -250,6 +250,16 @@ describe('a folder download', () => {
     await assertSame(join(getter.folder, 'files', tree.cid), all)
   })
 
+  it('includes an entry that no source can list in its size', async () => {
+    const files = { 'small.bin': content(1_000, 1), 'large.bin': content(3_000_000, 2) }
+    const folder = folderOf(files)
+    await using seed = await startSeed([servedFolder(folder), served(files['small.bin'])])
+    await using getter = await startGetter([seed])
+    await getter.downloads.add({ target: { cid: folder.cid } })
+    await eventually(() => getter.downloads.list()[0]!.bytesDone === 1_000)
+    assert.equal(Math.floor(getter.downloads.list()[0]!.size! / 1_000), 3_001)
+  })
+
   it('still reports its full size when it resumes and no source has one of its large files', async () => {
     const files = { 'small.bin': content(1_000, 1), 'large.bin': content(3_000_000, 2) }
     const folder = folderOf(files)

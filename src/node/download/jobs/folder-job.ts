@@ -160,7 +160,7 @@ export class FolderJob implements Job {
 
   get problem(): NodeError {
     const left = (this.#files?.plan.files ?? []).filter(file => !this.#files?.placed.has(file))
-    const unread = this.#files?.plan.unread ?? []
+    const unread = this.#files?.plan.unread.map(({ source }) => source) ?? []
     const missing = [...unread, ...left.map(({ shown }) => shown)]
     const { fault } = noSourceError(
       unread[0] ?? left[0]?.shown ?? this.#record.name,

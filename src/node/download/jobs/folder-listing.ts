@@ -79,8 +79,8 @@ export interface FetchListing {
   isFiltered: boolean
   /** The patterns (as typed) and names that match nothing. */
   unmatched: string[]
-  /** Source paths of the subfolders and large files that `read` did not find. */
-  unread: string[]
+  /** The subfolders and large files that `read` did not find. */
+  unread: ListedNode[]
 }
 
 /**
@@ -138,7 +138,7 @@ export async function listFolder(
  * @throws NodeError `bad-input` if the folder has none of them
  */
 function missingNames(names: ReadonlySet<string>, { allFiles, unread }: WalkResult): string[] {
-  const present = new Set([...allFiles.map(({ source }) => source), ...unread])
+  const present = new Set([...allFiles, ...unread].map(({ source }) => source))
   if (present.size > 0) return [...names.difference(present)]
   const message = `the folder has none of the selected files: ${formatPathList([...names])}`
   throw new NodeError({ code: 'bad-input', field: 'names', message })
@@ -191,7 +191,7 @@ class TreeWalk {
     const node = this.#base?.directoryNode
     const old: NodeLookup | undefined = node?.(folder, '') && (slots => node(folder, slots))
     const read = await this.#read(item.cid, old)
-    if (read === undefined) return void found.unread.push(item.source)
+    if (read === undefined) return void found.unread.push(item)
     if (read.kind === 'file') {
       if (item.source === '') throw badContentError(`${this.#root} is not a folder`)
       if (old !== undefined) found.removed.push(folder)

@@ -95,10 +95,12 @@ export async function planFolder(
     : bytesOf(existing.map(({ manifest }) => manifest))
   const all = isDifference ? wanted : listing.allFiles
   const leaves = all.flatMap(({ path, cid, size, isLarge }) => (isLarge ? [] : { path, cid, size }))
-  // An earlier run may have counted subfolders that no source can list now.
-  progress.updateRecord({
-    size: Math.max(unread.length > 0 ? (record.size ?? 0) : 0, bytesThere + bytesOf(wanted))
-  })
+  const listedBytes = bytesThere + bytesOf(wanted)
+  // The sizes of unread entries are slight overestimates, which would make a replica exceed its declared size.
+  const unreadBytes = record.owner === 'replica' ? 0 : bytesOf(unread)
+  // An earlier run may have counted those entries exactly.
+  if (unread.length === 0 || (record.size ?? 0) <= listedBytes)
+    progress.updateRecord({ size: Math.min(listedBytes + unreadBytes, Number.MAX_SAFE_INTEGER) })
   return {
     ...folder,
     nodes,
