@@ -22,7 +22,12 @@ export class Destinations {
   /** The joined group folders, with real paths. */
   groupFolders: ReadonlyArray<{ id: string; path: string; name: string }> = []
   /** Returns the unfinished downloads in the user's list. */
-  unfinishedDownloads: () => Array<{ id: string; copy?: string | undefined; target: string }> = () => []
+  unfinishedDownloads: () => Array<{
+    id: string
+    copy?: string | undefined
+    target: string
+    identity?: string | undefined
+  }> = () => []
   readonly #updates = new Set<{ copy?: string | undefined }>()
   readonly #scanner: Pick<ShareScanner, 'inspect'>
 

@@ -501,6 +501,36 @@ describe('The download queue', function () {
     assert.deepEqual(await ben.shares(), [])
   })
 
+  for (const flags of [['--parents'], []])
+    it(`keeps a folder unshared if it is followed or fetched to another directory, after get ${flags}`, async () => {
+      await using net = await BackupNodes.create()
+      const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+      await share(net, ana, 'Music', ['Larks/Hits/1.txt', 'Larks/Live/2.txt', 'Owls/Hits/3.txt'])
+      for (const album of ['Hits', 'Live'])
+        await get(ben, ...flags, `ana/Music/Larks/${album}`, '-o', net.path('usb/'))
+      for (const { path } of ben.api.downloads()) assert.equal((await ben.cli('unshare', path)).code, 0)
+      await ben.follow({ target: 'ana/Music/Larks/Live' })
+      await eventually(() => existsSync(net.path('ben/downloads/Live/2.txt')), WITHIN)
+      for (const artist of ['Larks', 'Owls']) await get(ben, `ana/Music/${artist}/Hits`)
+      assert.deepEqual(
+        ben.api.entries().flatMap(({ name }) => (name.endsWith('.txt') ? name : [])),
+        ['3.txt']
+      )
+    })
+
+  it('keeps cancelled folders of the same name unshared if they are fetched again in reverse order', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben] = [await net.start('ana', SLOW), await net.start('ben')]
+    await net.write('Music/Long/long.bin', randomBytes(20_000_000))
+    await share(net, ana, 'Music', ['Larks/Hits/1.bin', 'Owls/Hits/2.bin'], 300_000)
+    const targets = ['ana/Music/Larks/Hits', 'ana/Music/Owls/Hits']
+    for (const target of ['ana/Music/Long', ...targets]) await queue(ben, target)
+    assert.equal((await ben.cli('unshare', net.path('ben/downloads'))).code, 0)
+    for (const { id } of ben.api.downloads().toReversed()) await ben.cancel(id)
+    for (const target of targets.toReversed()) await get(ben, target)
+    assert.deepEqual(await ben.shares(), [])
+  })
+
   it('follows a downloaded folder in place although it has a subfolder of its own name', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana'), await net.start('ben')]

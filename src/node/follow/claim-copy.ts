@@ -80,8 +80,11 @@ export async function claimCopy(
       !saved.groupFolder &&
       copy.isFolder &&
       (copy === moved || (copy.root === saved.path && (exists || isSame(copy))))
+    const isSameFolder = (copy: LocalCopy): boolean => !saved.groupFolder && isSame(copy)
     const unknown = { id: UNKNOWN_SHARE, real: saved.path }
-    const inherited = saved.isUnshared ? unknown : inheritedUnsharedState(saved.path, isEarlier, ports)
+    const inherited = saved.isUnshared
+      ? unknown
+      : inheritedUnsharedState(saved.path, { isEarlier, isSameFolder }, ports)
     const share = saved.isNew ? inherited : earlier ? earlier.share : unknown
     placed.drop(id)
     placed.create({ id, target: saved.path, root: saved.path, isFolder: true, share })

@@ -686,10 +686,10 @@ export class Shares {
   async #unshareQueued(real: string): Promise<SavedShare | undefined> {
     const { placed, destinations } = this.#ports
     let ended: SavedShare | undefined
-    for (const { id, copy = id, target } of destinations.unfinishedDownloads()) {
+    for (const { id, copy = id, target, identity } of destinations.unfinishedDownloads()) {
       const path = await destinations.realPath(target)
       if (!containsRealPath(real, path) || placed.localCopy(copy) || placed.localCopy(id)) continue
-      placed.create({ id, target: '', root: target, isFolder: true, share: { id, real: path } })
+      placed.create({ id, target: '', root: target, isFolder: true, identity, share: { id, real: path } })
       ended = { id, path: real, name: basename(real), kind: 'download', to: 'all' }
     }
     if (ended !== undefined) await placed.sync()

@@ -32,22 +32,22 @@ export function openCopy(
   const own = placed.localCopy(record.id)
   const wasUnsharedInQueue = own !== undefined && isQueuePlaceholder(own)
   if (known !== undefined && !wasUnsharedInQueue) return known
+  const hasSameSource = ({ cid, identity }: LocalCopy): boolean =>
+    cid === record.cid || (identity !== undefined && identity === record.identity)
+  const isSameFolder = (each: LocalCopy): boolean =>
+    isFolder && record.owner === 'user' && hasSameSource(each)
   // Unrelated content may reuse the name of a deleted download.
   const isEarlier = (each: LocalCopy): boolean => {
     if (each.target === '' && each.root === record.target && (!isFolder || isQueuePlaceholder(each)))
       return true
     if (each.isFolder ? each.root !== root : each.target !== record.target) return false
     const isInPlace = each.isFolder ? !isNew : record.update !== undefined || record.onExists === 'overwrite'
-    return (
-      isInPlace ||
-      each.cid === record.cid ||
-      (each.identity !== undefined && each.identity === record.identity)
-    )
+    return isInPlace || hasSameSource(each)
   }
   const share =
     isLost || wasUnsharedInQueue
       ? { id: UNKNOWN_SHARE, real: root }
-      : inheritedUnsharedState(root, isEarlier, { placed, reshares })
+      : inheritedUnsharedState(root, { isEarlier, isSameFolder }, { placed, reshares })
   const copy = { id: record.id, target: record.target, root, isFolder, identity: record.identity, share }
   placed.drop(copy.id)
   placed.create(copy)
@@ -82,7 +82,7 @@ export function dropUnusedCopies(
 ): void {
   const used = new Set([...records].map(({ copy, id }) => copy ?? id))
   for (const copy of copies) {
-    const { id, target, follow, root, isFolder, share } = copy
+    const { id, target, follow, root, isFolder, identity, share } = copy
     if (used.has(id) || isOrigin(copy) || (follow !== undefined && destinations.follows.has(target))) continue
     const isUnshared = isFolder && reshares?.isUnshared(id) === true
     if (reshares?.usesCopy(copy) === true) {
@@ -91,7 +91,7 @@ export function dropUnusedCopies(
     } else if (!isUnshared || target !== '' || copy.hasFinished) {
       placed.drop(id)
       // Retain only the user's decision to unshare.
-      if (isUnshared) placed.create({ id, target: '', root, isFolder, share })
+      if (isUnshared) placed.create({ id, target: '', root, isFolder, identity, share })
     }
   }
 }

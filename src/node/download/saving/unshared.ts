@@ -1,5 +1,5 @@
 /**
- * Applies the user's decision to unshare a download to later downloads to the same destination.
+ * Applies the user's decision to unshare a download to later downloads to the same destination, or of the same folder.
  */
 import {
   type LocalCopy,
@@ -19,18 +19,20 @@ function wasUnshared(copy: LocalCopy, { reshares }: Ports): boolean {
 
 /**
  * Returns the `share` for a new local copy in the folder `root`, if the latest download to that destination or to a parent folder
- * was unshared.
+ * was unshared. If there is no such download, the latest download of the same folder to any destination decides.
  *
- * @param isEarlier - whether a local copy that is not a parent folder of `root` counts as such a download
+ * @param options.isEarlier - whether a local copy that is not a parent folder of `root` counts as a download to that destination
+ * @param options.isSameFolder - whether a local copy holds the same remote folder
  */
 export function inheritedUnsharedState(
   root: string,
-  isEarlier: (copy: LocalCopy) => boolean,
+  { isEarlier, isSameFolder }: Record<'isEarlier' | 'isSameFolder', (copy: LocalCopy) => boolean>,
   ports: Ports
 ): ShareLink | undefined {
   const isAncestor = (copy: LocalCopy): boolean =>
     copy.isFolder && copy.root !== root && containsRealPath(copy.root, root)
-  const last = ports.placed.copies().findLast(copy => copy.share && (isAncestor(copy) || isEarlier(copy)))
+  const copies = ports.placed.copies().filter(({ share }) => share !== undefined)
+  const last = copies.findLast(copy => isAncestor(copy) || isEarlier(copy)) ?? copies.findLast(isSameFolder)
   return last && wasUnshared(last, ports) ? { id: UNKNOWN_SHARE, real: root } : undefined
 }
 
