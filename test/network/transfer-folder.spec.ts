@@ -260,7 +260,7 @@ describe('a folder download', () => {
     assert.equal(Math.floor(getter.downloads.list()[0]!.size! / 1_000), 3_001)
   })
 
-  it('still reports its full size when it resumes and no source has one of its large files', async () => {
+  it('still reports its full size and progress when it resumes and no source has one of its large files', async () => {
     const files = { 'small.bin': content(1_000, 1), 'large.bin': content(3_000_000, 2) }
     const folder = folderOf(files)
     const gate = new BlockGate(1)
@@ -273,14 +273,14 @@ describe('a folder download', () => {
     await using getter = await startGetter([seed])
     const id = await getter.downloads.add({ target: { cid: folder.cid } })
     await eventually(() => getter.downloads.list()[0]!.bytesDone > 1_000)
-    await getter.downloads.pause(id)
+    const { bytesDone } = await getter.downloads.pause(id)
     servedFiles.pop()
     gate.open()
     const small = join(getter.folder, 'files', folder.cid, 'small.bin')
     await rm(small)
     await getter.downloads.resume(id)
     await eventually(() => readFile(small))
-    assert.equal(getter.downloads.list()[0]!.size, 3_001_000)
+    assert.partialDeepStrictEqual(getter.downloads.list()[0], { size: 3_001_000, bytesDone })
   })
 
   it('is marked as a folder in its saved record while it runs, for recovery after a crash', async () => {

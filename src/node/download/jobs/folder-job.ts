@@ -68,6 +68,8 @@ export class FolderJob implements Job {
 
   get state(): 'finding' | 'verifying' | 'downloading' {
     if (this.#files === undefined) return 'finding'
+    const { files, unread } = this.#files.plan
+    if (files.length === 0 && unread.length > 0) return 'finding'
     const swarm = this.#groups?.runner?.plan.swarm
     const canProgress = swarm === undefined || (!swarm.isDone && swarm.canProgress)
     return canProgress || this.#ports.clock.steadyNow() - this.lastProgressAt < STALL_MS
@@ -87,7 +89,9 @@ export class FolderJob implements Job {
     // Until the files on disk are known, the earlier run's progress is reported.
     if (this.#files === undefined) return this.#record.bytesDone
     const bytes = this.#files.bytesPlaced + this.#jobs.interruptedBytes + this.#jobs.sum('bytesDone')
-    return Math.min(bytes, this.#record.size ?? 0)
+    // The saved parts of entries that no source can list are known only from the earlier run.
+    const earlierBytes = this.#files.plan.unread.length > 0 ? this.#record.bytesDone : 0
+    return Math.min(Math.max(bytes, earlierBytes), this.#record.size ?? 0)
   }
 
   get bytesPending(): number {
