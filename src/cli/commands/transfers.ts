@@ -17,7 +17,7 @@ import type { ActionRunner, Context } from '../context.ts'
 import { enclosingShare } from '../enclosing-share.ts'
 import { type PathContext, parseOutputPath } from '../input/paths.ts'
 import { parseRowRanges, type SelectedRow } from '../input/row-ranges.ts'
-import { collectRepeatedFlag, parseDurationMs } from '../input/values.ts'
+import { collectRepeatedFlag, foldCaseAndAccents, parseDurationMs } from '../input/values.ts'
 import { t } from '../language/language.ts'
 import type { Output } from '../output.ts'
 import {
@@ -357,7 +357,7 @@ function noteResult({ out, proc }: Pick<Context, 'out' | 'proc'>, body: GetReque
     )
   else if (body.output === undefined && isFolder && !renamed && basename(path) !== name)
     out.note(
-      t`saved under a different name, because a folder named ${escapeForTerminal(name)} already exists`
+      t`saved under a different name, to keep it separate from other folders named ${escapeForTerminal(name)}`
     )
   if (body.only !== undefined && isFolder !== true)
     out.warn(
@@ -431,8 +431,8 @@ async function resolveDownloadId(
   const { downloads } = await node.request('GET /downloads')
   if (downloads.some(({ id }) => id === text)) return text
   let named = downloads.filter(({ name }) => name === text)
-  if (named.length === 0)
-    named = downloads.filter(download => savedName(download).toLowerCase() === text.toLowerCase())
+  for (const fold of [(name: string) => name.toLowerCase(), foldCaseAndAccents])
+    if (named.length === 0) named = downloads.filter(download => fold(savedName(download)) === fold(text))
   if (named.length === 0 && text.length >= SHORT_ID_LENGTH) return idBeginningWith(text, downloads)
   if (actsOn !== undefined && named.length > 1) {
     const changeable = named.filter(({ state }) => actsOn.includes(state))

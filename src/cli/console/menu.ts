@@ -3,6 +3,7 @@
  * prefix of a menu word in the user's language.
  */
 import { parseQueryOrTarget } from '../../typed/parse-target.ts'
+import { foldCaseAndAccents } from '../input/values.ts'
 import type { Language } from '../language/language.ts'
 import { pad } from '../render/table.ts'
 
@@ -196,11 +197,6 @@ export function commandsStartingWith(start: string, language: Language): PrefixM
     const word = ITEMS[command][language].words.find(word => foldCaseAndAccents(word).startsWith(folded))
     return word === undefined ? [] : [{ command, word }]
   })
-}
-
-/** Converts to lower case and removes accents, which some keyboards cannot type. */
-export function foldCaseAndAccents(word: string): string {
-  return word.normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase()
 }
 
 /** Splits text at whitespace, keeping quoted text together. */

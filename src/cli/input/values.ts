@@ -48,3 +48,8 @@ export function parsePercent(field: string, text: string): number {
 export function collectRepeatedFlag(value: string, previous: string[] = []): string[] {
   return [...previous, value]
 }
+
+/** Converts to lower case and removes accents, which some keyboards cannot type. */
+export function foldCaseAndAccents(word: string): string {
+  return word.normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase()
+}

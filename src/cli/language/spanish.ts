@@ -41,8 +41,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
   '{} downloads': '{} descargas',
   'cleared {}': 'quitado de la lista: {}',
   'queued at {}': 'en cola en {}',
-  'saved under a different name, because a folder named {} already exists':
-    'guardada con otro nombre, porque ya existe una carpeta llamada {}',
+  'saved under a different name, to keep it separate from other folders named {}':
+    'guardada con otro nombre, para separarla de otras carpetas llamadas {}',
   'waiting for {}': 'esperando a {}',
   'waiting for {}, who is busy': 'esperando turno con {}',
   'waiting for {}, who is offline': 'esperando a {}, que está sin conexión',

@@ -5,14 +5,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { type CompletionSources, completionsFor } from '../../../src/cli/console/complete.ts'
-import {
-  COMMANDS,
-  foldCaseAndAccents,
-  MENU,
-  menuText,
-  parseLine,
-  shellArgs
-} from '../../../src/cli/console/menu.ts'
+import { COMMANDS, MENU, menuText, parseLine, shellArgs } from '../../../src/cli/console/menu.ts'
+import { foldCaseAndAccents } from '../../../src/cli/input/values.ts'
 import { inLanguage, LANGUAGES, languageOf, t } from '../../../src/cli/language/language.ts'
 import { SPANISH } from '../../../src/cli/language/spanish.ts'
 import { IS_WINDOWS } from '../../support/platform.ts'

@@ -76,6 +76,15 @@ describe('the list of downloads', () => {
     assert.match((await cli.command('cancel bbbbbb')).err, /several ids begin with bbbbbb/)
   })
 
+  it('accepts a download name in any case and without its accents, but prefers the closest match', async () => {
+    await using cli = await startCliNode()
+    cli.node.running = ['Medúlla', 'Año', 'Ano'].map((name, i) =>
+      aDownload({ id: `${i}`, name, path: `/${name}` })
+    )
+    for (const [i, name] of ['medulla', 'año', 'ano'].entries())
+      assert.equal((await cli.command(`pause ${name} --json`)).objects()[0].id, `${i}`)
+  })
+
   it('describes a waiting download with the same text as the web interface and the progress line', () => {
     for (const download of waiting)
       for (const [language, words] of [['en', en] as const, ['es', es] as const]) {
