@@ -511,7 +511,9 @@ describe('The download queue', function () {
       for (const { path } of ben.api.downloads()) assert.equal((await ben.cli('unshare', path)).code, 0)
       await ben.follow({ target: 'ana/Music/Larks/Live' })
       await eventually(() => existsSync(net.path('ben/downloads/Live/2.txt')), WITHIN)
-      for (const artist of ['Larks', 'Owls']) await get(ben, `ana/Music/${artist}/Hits`)
+      await get(ben, 'ana/Music/Owls/Hits')
+      await get(ben, 'ana/Music/Larks/Hits')
+      await get(ben, 'ana/Music/Larks/Hits', '-o', net.path('ben/downloads/Hits/Larks'))
       assert.deepEqual(
         ben.api.entries().flatMap(({ name }) => (name.endsWith('.txt') ? name : [])),
         ['3.txt']

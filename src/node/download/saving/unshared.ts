@@ -19,7 +19,7 @@ function wasUnshared(copy: LocalCopy, { reshares }: Ports): boolean {
 
 /**
  * Returns the `share` for a new local copy in the folder `root`, if the latest download to that destination or to a parent folder
- * was unshared. If there is no such download, the latest download of the same folder to any destination decides.
+ * was unshared. For a new destination, the latest download of the same folder elsewhere also counts.
  *
  * @param options.isEarlier - whether a local copy that is not a parent folder of `root` counts as a download to that destination
  * @param options.isSameFolder - whether a local copy holds the same remote folder
@@ -32,8 +32,10 @@ export function inheritedUnsharedState(
   const isAncestor = (copy: LocalCopy): boolean =>
     copy.isFolder && copy.root !== root && containsRealPath(copy.root, root)
   const copies = ports.placed.copies().filter(({ share }) => share !== undefined)
-  const last = copies.findLast(copy => isAncestor(copy) || isEarlier(copy)) ?? copies.findLast(isSameFolder)
-  return last && wasUnshared(last, ports) ? { id: UNKNOWN_SHARE, real: root } : undefined
+  const last = copies.findLast(copy => isAncestor(copy) || isEarlier(copy))
+  const elsewhere = copies.some(isEarlier) ? undefined : copies.findLast(isSameFolder)
+  const isUnshared = [last, elsewhere].some(copy => copy !== undefined && wasUnshared(copy, ports))
+  return isUnshared ? { id: UNKNOWN_SHARE, real: root } : undefined
 }
 
 /** Returns a function that tests whether a path inside the folder belongs to a nested download that was unshared. */
