@@ -3,7 +3,7 @@
  */
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
-import { readdir, readFile } from 'node:fs/promises'
+import { readdir, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { eventually, type ProcessNode, Testnet } from '../../src/testnet/index.ts'
@@ -285,6 +285,7 @@ describe(`the web interface of a node among music-sharing peers${chromium === un
     await fresh.getByRole('link', { name: 'Björk Covers', exact: true }).first().click()
     fresh.once('dialog', dialog => dialog.accept())
     await button(fresh, 'Follow: Björk Covers').click()
+    await button(fresh, 'Get folder').waitFor({ state: 'detached' })
     await fresh.getByRole('link', { name: 'Following: Björk Covers' }).click()
     await fresh.getByText('Up to date').waitFor()
     assert.ok(!(await saved()).includes('Björk Covers'))
@@ -292,6 +293,22 @@ describe(`the web interface of a node among music-sharing peers${chromium === un
     await ben.cli('downloads', 'clear')
     await fresh.getByRole('link', { name: 'Open: Björk Covers' }).click()
     await row(fresh, 'CD2').waitFor()
+  })
+
+  it("marks a cleared, unshared download in its owner's folder until its files are deleted", async () => {
+    const album = 'Harbour Lights 50'
+    const { path } = await ben.get({ target: `${ana.peerId}/Music/Band 50/${album}` })
+    await ben.cli('unshare', path)
+    await ben.cli('downloads', 'clear')
+    await using fresh = await openPage(browser, ben, faults, { viewport: LAPTOP })
+    const browse = (folder: string) => fresh.goto(`${ben.api}/#/browse?at=${ana.peerId}&path=Music/${folder}`)
+    await browse('Band 50')
+    await row(fresh, album).getByRole('link', { name: 'You have it' }).waitFor()
+    await browse('Band 51')
+    await row(fresh, 'Harbour Lights 51').waitFor()
+    await rm(path, { recursive: true })
+    await browse('Band 50')
+    await button(fresh, `Get folder ${album}`).waitFor()
   })
 
   it('fits 12 results on the screen without overflow in Spanish', async () => {

@@ -141,8 +141,11 @@ export class DownloadList {
     this.#items.delete(item.record.id)
     this.#records = undefined
     this.#ordered &&= this.#ordered.filter(other => other !== item)
-    if (item.isInUserList && !item.record.isCleared)
-      this.#options.emit?.({ type: 'download:updated', download: this.viewOf(item).render(), removed: true })
+    if (item.isInUserList) {
+      // `cleared` would tell listeners that the record is retained.
+      const { cleared: _, ...download } = this.viewOf(item).render()
+      this.#options.emit?.({ type: 'download:updated', download, removed: true })
+    }
     await cleanUp?.()
     await this.#options.store.remove(item.record.id)
   }
@@ -158,13 +161,13 @@ export class DownloadList {
     })
   }
 
-  /** Emits `download:updated` if the download has changed since its last event. */
+  /** Emits `download:updated` if the download has changed since its last event. A cleared download is reported as `removed`. */
   emitIfChanged(item: DownloadItem): void {
     const [{ revision }, { isInUserList }] = [this.viewOf(item), item]
-    if (!isInUserList || item.record.isCleared || this.#reported.get(item) === revision || !this.has(item))
-      return
+    if (!isInUserList || this.#reported.get(item) === revision || !this.has(item)) return
     this.#reported.set(item, revision)
-    this.#options.emit?.({ type: 'download:updated', download: this.viewOf(item).render() })
+    const download = this.viewOf(item).render()
+    this.#options.emit?.({ type: 'download:updated', download, ...(download.cleared && { removed: true }) })
   }
 
   /** Removes the finished downloads that `latest` supersedes, and the oldest ones beyond the limit. */

@@ -59,7 +59,7 @@ export const hiddenDevices = computed(
 export const shares = signal<readonly Share[]>([])
 /** The downloads by id. The map is mutated in place, so that the cost of an event does not grow with the number of downloads. */
 const downloadIndex = signal({ byId: new Map<string, Download>() })
-/** For an administrator, includes the cleared downloads, which can still be opened and followed. No event reports changes to those. */
+/** For an administrator, includes the cleared downloads, which can still be opened and followed. */
 export const allDownloads = computed<readonly Download[]>(() =>
   [...downloadIndex.value.byId.values()].filter(({ cleared }) => !cleared || isAdmin.value)
 )

@@ -30,6 +30,7 @@ import {
 } from '../files/rows.ts'
 import { albumStrings } from '../files/words.ts'
 import { FollowButton } from '../follow/follow-button.tsx'
+import { isTargetFullyFollowed } from '../follow/targets.ts'
 import { queueDownloads, saveZip } from '../list/actions.tsx'
 import { FileList } from '../list/file-list.tsx'
 import type { RowSelection } from '../list/selection.ts'
@@ -422,9 +423,11 @@ function FolderActions({
         <div class="acts">
           {row.target !== null && (
             <>
-              <button type="button" class="main" onClick={() => void queueDownloads([row])}>
-                {offlineOwner ? w.getLater : w.getFolder}
-              </button>
+              {!isTargetFullyFollowed(row.target) && (
+                <button type="button" class="main" onClick={() => void queueDownloads([row])}>
+                  {offlineOwner ? w.getLater : w.getFolder}
+                </button>
+              )}
               <FollowButton target={row.target} name={row.name} />
             </>
           )}

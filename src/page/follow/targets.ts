@@ -36,3 +36,8 @@ export function isTargetFollowed(target: string): boolean {
     return target === remembered || (!isPath && target === remoteFolderPath(author.peerId, share))
   })
 }
+
+/** Whether this browser has followed all files of `target`, so that a download would only save a second copy. */
+export function isTargetFullyFollowed(target: string): boolean {
+  return follows.value.some(({ id, only }) => only === undefined && targets.value.get(id) === target)
+}

@@ -5,13 +5,15 @@ import { computed } from '@preact/signals'
 import { remoteFolderPath } from '../../base/hit-folders.ts'
 import type { Download } from '../../node/api/api.ts'
 import { targetsOfDownload } from '../api/download-targets.ts'
-import { downloads } from '../api/live.ts'
+import { allDownloads } from '../api/live.ts'
 import { ancestorFolders, type FileListRow } from '../files/rows.ts'
 
 const latest = computed(
   () =>
     new Map<string, Download>(
-      downloads.value.flatMap(download => targetsOfDownload(download).map(name => [name, download] as const))
+      allDownloads.value.flatMap(download =>
+        targetsOfDownload(download).map(name => [name, download] as const)
+      )
     )
 )
 
