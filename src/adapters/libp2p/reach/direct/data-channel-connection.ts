@@ -54,8 +54,15 @@ export class DataChannelConnection extends AbstractMultiaddrConnection {
 
   sendData(data: Uint8ArrayList): SendResult {
     if (data.byteLength >= BULK_BYTES) this.bulkAt = performance.now()
-    this.#channel.sendMessageBinary(data.subarray())
-    return { sentBytes: data.byteLength, canSendMore: this.#channel.bufferedAmount() < HIGH_WATER_BYTES }
+    try {
+      this.#channel.sendMessageBinary(data.subarray())
+      return { sentBytes: data.byteLength, canSendMore: this.#channel.bufferedAmount() < HIGH_WATER_BYTES }
+    } catch (error) {
+      // The channel closes on another thread, before its close event arrives. Yamux writes from microtasks that catch nothing,
+      // so the failure is reported asynchronously, as a TCP socket does.
+      setImmediate(() => this.abort(error as Error))
+      return { sentBytes: 0, canSendMore: false }
+    }
   }
 
   async sendClose(): Promise<void> {
