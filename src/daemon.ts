@@ -15,10 +15,10 @@ import {
   writeApiFile
 } from './adapters/http/index.ts'
 import { listenAddresses } from './adapters/libp2p/host/host.ts'
+import { removeAbandonedScratchFolders } from './adapters/os/scratch-folder.ts'
 import { DatabaseFile } from './adapters/sqlite/database-file.ts'
 import { openDataFolder } from './adapters/system/data-folder.ts'
 import { whyNotWritable } from './adapters/system/machine-check.ts'
-import { removeAbandonedScratchFolders } from './adapters/system/scratch-folder.ts'
 import { packageFolder, packageVersion } from './adapters/system/version.ts'
 import { reasonOf } from './base/reasons.ts'
 import { ApiGate, mergeFeatureApis } from './daemon/core/api-gate.ts'

@@ -7,7 +7,7 @@ import { existsSync } from 'node:fs'
 import { setTimeout as wait } from 'node:timers/promises'
 import type { Command } from 'commander'
 import { readApiFile } from '../adapters/http/api-file.ts'
-import { scratchFolder } from '../adapters/system/scratch-folder.ts'
+import { scratchFolder } from '../adapters/os/scratch-folder.ts'
 import { type ApiClient, openClient } from '../client/client.ts'
 import { CliError, errorReport } from '../client/errors.ts'
 import {

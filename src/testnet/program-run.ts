@@ -5,6 +5,7 @@
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { type ChildProcess, HEAP_FLAG, MALLOC_ENV, spawn } from '../adapters/os/programs.ts'
+import { scratchFolderPipes } from '../adapters/os/scratch-folder.ts'
 
 export const BIN = fileURLToPath(new URL('../../bin/p2pnode', import.meta.url))
 
@@ -51,7 +52,7 @@ export class ProgramRun implements AsyncDisposable {
     ]
     const child = spawn(command, rest, {
       // bin/p2pnode exits when the IPC channel closes. A node survives a closed stdout, but must not outlive this process.
-      stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
+      stdio: ['ignore', 'pipe', 'pipe', 'ipc', ...scratchFolderPipes()],
       windowsHide: true,
       env: { ...(flags.length > 0 && MALLOC_ENV), ...process.env, P2PNODE_TAKEN_OVER: 'child', ...env },
       ...(cwd === undefined ? {} : { cwd })

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { mkdir, readdir } from 'node:fs/promises'
 import { basename, join } from 'node:path'
-import { removeAbandonedScratchFolders, scratchFolder } from '../../src/adapters/system/scratch-folder.ts'
+import { removeAbandonedScratchFolders, scratchFolder } from '../../src/adapters/os/scratch-folder.ts'
 
 describe('removeAbandonedScratchFolders', () => {
   it('keeps the folder of a process in another PID namespace', async function () {
@@ -14,7 +14,7 @@ describe('removeAbandonedScratchFolders', () => {
     }
     await using parent = await scratchFolder()
     await using used = await scratchFolder(parent.path)
-    const module = import.meta.resolve('../../src/adapters/system/scratch-folder.ts')
+    const module = import.meta.resolve('../../src/adapters/os/scratch-folder.ts')
     const script = `(await import('${module}')).removeAbandonedScratchFolders(process.argv[1])`
     const node = [process.execPath, '--input-type=module', '-e', script, parent.path]
     assert.equal(spawnSync('unshare', [...unshare, ...node]).status, 0)

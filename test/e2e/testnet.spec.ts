@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdtempDisposable, readdir } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { readApiFile } from '../../src/adapters/http/api-file.ts'
 import { openClient } from '../../src/client/client.ts'
 import { eventually, ProgramRun, runCli, Testnet } from '../../src/testnet/index.ts'
@@ -63,6 +64,22 @@ describe('p2pnode testnet', () => {
 
     await run.end('SIGKILL')
     await eventually(() => assert.rejects(request(), TypeError))
+    await eventually(async () => assert.deepEqual(await readdir(temp), []))
+  })
+
+  it('deletes its folder after SIGKILL only when its nodes have exited, because a stopping node still writes', async function () {
+    requires(this, 'POSIX signals')
+    const { run, temp } = await start(['1', '--json'])
+    const [{ data }] = (await run.line<{ nodes: [Listed] }>(() => true, 50_000)).nodes
+    const pid = (await readApiFile(data))?.pid as number
+    process.kill(pid, 'SIGSTOP')
+    try {
+      await run.end('SIGKILL')
+      await sleep(500)
+      assert.equal((await readApiFile(data))?.pid, pid)
+    } finally {
+      process.kill(pid, 'SIGCONT')
+    }
     await eventually(async () => assert.deepEqual(await readdir(temp), []))
   })
 

@@ -45,7 +45,7 @@ async function testnet(context: Context, given: string, flags: { topology?: stri
     const message = `the "complete" topology supports at most ${MAX_COMPLETE} nodes; for ${count} nodes, add --topology ring, line or star`
     throw new CliError('usage', message, { field: 'nodes' })
   }
-  const { scratchFolder } = await import('../../adapters/system/scratch-folder.ts')
+  const { scratchFolder } = await import('../../adapters/os/scratch-folder.ts')
   const { Testnet } = await import('../../testnet/testnet.ts')
   // A script may close the pipe after the first line.
   proc.outlivesOutput = true

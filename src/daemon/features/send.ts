@@ -13,7 +13,7 @@ import {
   parseAddress
 } from '../../adapters/libp2p/host/addresses.ts'
 import { SendStreams } from '../../adapters/libp2p/send/send-streams.ts'
-import { scratchFolder } from '../../adapters/system/scratch-folder.ts'
+import { scratchFolder } from '../../adapters/os/scratch-folder.ts'
 import { ActiveSends } from '../../node/active-sends.ts'
 import { isLocalOnly, unconnectedBootstrapAddresses } from '../../node/reach/reachability-view.ts'
 import { CodeReceiver } from '../../node/send/code-receiver.ts'

@@ -1,7 +1,7 @@
 /**
  * Sends over the Internet or outside a group, through a temporary node that has a fresh identity and serves nothing else.
  */
-import { scratchFolder } from '../../adapters/system/scratch-folder.ts'
+import { scratchFolder } from '../../adapters/os/scratch-folder.ts'
 import type { SendEvent, SendRequest } from '../../node/api/api.ts'
 import { badInputError, stoppingError } from '../../node/api/errors.ts'
 import type { Network } from '../core/network.ts'

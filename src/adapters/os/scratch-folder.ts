@@ -6,12 +6,16 @@ import { existsSync, statSync } from 'node:fs'
 import { mkdir, mkdtemp, readdir, rm } from 'node:fs/promises'
 import { hostname, tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { spawn } from '../os/programs.ts'
+import type { Writable } from 'node:stream'
+import { spawn } from './programs.ts'
 
 const PID_NAMESPACE = '/proc/self/ns/pid'
 /** Both cleanup scripts wait for the end of standard input, then delete the folder given as their argument. */
 const SHELL_CLEANER = `trap '' HUP INT TERM; read _; command -p rm -rf -- "$0"`
 const NODE_CLEANER = `process.stdin.resume().on('close', () => fs.rmSync(process.argv[1], { recursive: true, force: true }))`
+
+/** The standard input of each running helper process. */
+const pipes = new Set<Writable>()
 
 export interface ScratchFolder extends AsyncDisposable {
   path: string
@@ -30,11 +34,20 @@ export async function scratchFolder(parent: string = tmpdir()): Promise<ScratchF
   })
   // If the helper cannot start, e.g. without a shell, `removeAbandonedScratchFolders` cleans up after a crash.
   cleaner.on('error', () => undefined).unref()
+  if (cleaner.pid !== undefined) pipes.add(cleaner.stdin.once('close', () => pipes.delete(cleaner.stdin)))
   return {
     path,
     [Symbol.asyncDispose]: () =>
       rm(path, { recursive: true, force: true }).finally(() => cleaner.stdin.destroy())
   }
+}
+
+/**
+ * Returns extra `stdio` entries for a child process that writes to scratch folders. If this process dies, the folders are then
+ * deleted only after the child has exited too, so that it cannot create files during or after the deletion.
+ */
+export function scratchFolderPipes(): Writable[] {
+  return [...pipes].filter(pipe => !pipe.destroyed)
 }
 
 /** Deletes this user's scratch folders whose process died together with its helper, as in a power cut. */
