@@ -5,6 +5,7 @@
 import { createHash, randomBytes } from 'node:crypto'
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { scratchFolder } from '../adapters/os/scratch-folder.ts'
 import { untilAborted } from '../base/abort.ts'
 import { eventually } from './eventually.ts'
 import type { TestNode } from './test-node.ts'
@@ -39,7 +40,14 @@ export async function runDemo({ nodes, json, out, signal }: DemoOptions): Promis
     out(json ? JSON.stringify({ type: 'step', step, ...details }) : text)
 
   report('start', `Starting ${nodes} nodes, each in its own process …`, { nodes })
-  await using net = await Testnet.start({ nodes, isolation: 'process', signal, ...DEMO_NETWORK })
+  await using folder = await scratchFolder()
+  await using net = await Testnet.start({
+    nodes,
+    isolation: 'process',
+    folder: folder.path,
+    signal,
+    ...DEMO_NETWORK
+  })
   const steps = runSteps(net, report)
   // An abort stops the nodes mid-operation, so the resulting rejection is expected.
   steps.catch(() => undefined)

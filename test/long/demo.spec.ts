@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { seededRandom } from '../../src/base/random.ts'
 import { DEMO_NETWORK, nodesDialledBy } from '../../src/testnet/demo.ts'
+import { eventually } from '../../src/testnet/eventually.ts'
 import { ProgramRun } from '../../src/testnet/index.ts'
 import { perTest } from '../support/per-test.ts'
 import { requires } from '../support/platform.ts'
@@ -53,6 +54,14 @@ describe('p2pnode demo', () => {
     await run.line(({ step }) => step === 'link', 120_000)
     assert.deepEqual(await run.end('SIGINT'), { code: 130, signal: null })
     assert.deepEqual(await readdir(folder), [])
+  })
+
+  it('leaves no files behind when killed', async function () {
+    requires(this, 'POSIX signals')
+    const run = test.use(new ProgramRun(['demo', '2', '--json'], { env: { TMPDIR: folder } }))
+    await run.line(({ step }) => step === 'link', 120_000)
+    await run.end('SIGKILL')
+    await eventually(async () => assert.deepEqual(await readdir(folder), []))
   })
 
   it('stops starting nodes when interrupted during startup', async function () {

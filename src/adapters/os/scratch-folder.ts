@@ -38,7 +38,7 @@ export async function scratchFolder(parent: string = tmpdir()): Promise<ScratchF
   return {
     path,
     [Symbol.asyncDispose]: () =>
-      rm(path, { recursive: true, force: true }).finally(() => cleaner.stdin.destroy())
+      rm(path, { recursive: true, force: true, maxRetries: 5 }).finally(() => cleaner.stdin.destroy())
   }
 }
 
