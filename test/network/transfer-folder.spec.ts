@@ -260,6 +260,16 @@ describe('a folder download', () => {
     assert.equal(Math.floor(getter.downloads.list()[0]!.size! / 1_000), 3_001)
   })
 
+  it('includes an entry that no source can list in its size only if `only` matches it', async () => {
+    const files = { 'small.bin': content(1_000, 1), 'large.bin': content(3_000_000, 2) }
+    const folder = folderOf({ ...files, 'unwanted.iso': content(2_000_000, 3) })
+    await using seed = await startSeed([servedFolder(folder), served(files['small.bin'])])
+    await using getter = await startGetter([seed])
+    await getter.downloads.add({ target: { cid: folder.cid }, only: ['*.bin'] })
+    await eventually(() => getter.downloads.list()[0]!.bytesDone === 1_000)
+    assert.equal(Math.floor(getter.downloads.list()[0]!.size! / 1_000), 3_001)
+  })
+
   it('still reports its full size and progress when it resumes and no source has one of its large files', async () => {
     const files = { 'small.bin': content(1_000, 1), 'large.bin': content(3_000_000, 2) }
     const folder = folderOf(files)

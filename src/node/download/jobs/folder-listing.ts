@@ -81,6 +81,8 @@ export interface FetchListing {
   unmatched: string[]
   /** The subfolders and large files that `read` did not find. */
   unread: ListedNode[]
+  /** Those of `unread` whose own path matches `only`. */
+  wantedUnread: ListedNode[]
 }
 
 /**
@@ -146,7 +148,15 @@ function missingNames(names: ReadonlySet<string>, { allFiles, unread }: WalkResu
 
 type WalkResult = Omit<
   FetchListing,
-  'hasBase' | 'isDifference' | 'hasAllFiles' | 'files' | 'folders' | 'only' | 'isFiltered' | 'unmatched'
+  | 'hasBase'
+  | 'isDifference'
+  | 'hasAllFiles'
+  | 'files'
+  | 'folders'
+  | 'only'
+  | 'isFiltered'
+  | 'unmatched'
+  | 'wantedUnread'
 >
 
 class TreeWalk {
@@ -278,6 +288,7 @@ function filterByPatterns(
     isDifference,
     files,
     folders,
+    wantedUnread: unread.filter(isWanted),
     privateFolders: privateFolders.filter(path => needed.has(path)),
     only,
     isFiltered: isDifference

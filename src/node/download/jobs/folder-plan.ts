@@ -96,9 +96,8 @@ export async function planFolder(
   const all = isDifference ? wanted : listing.allFiles
   const leaves = all.flatMap(({ path, cid, size, isLarge }) => (isLarge ? [] : { path, cid, size }))
   const listedBytes = bytesThere + bytesOf(wanted)
-  // The sizes of unread entries are slight overestimates, which would make a replica exceed its declared size. With
-  // `only`, it is unknown how much of them is wanted.
-  const unreadBytes = record.owner === 'replica' || record.only?.length ? 0 : bytesOf(unread)
+  // The sizes of unread entries are slight overestimates, which would make a replica exceed its declared size.
+  const unreadBytes = record.owner === 'replica' ? 0 : bytesOf(listing.wantedUnread)
   // An earlier run may have counted those entries exactly.
   if (unread.length === 0 || (record.size ?? 0) <= listedBytes)
     progress.updateRecord({ size: Math.min(listedBytes + unreadBytes, Number.MAX_SAFE_INTEGER) })
