@@ -3,6 +3,7 @@
  * its own paths here, so that the components need not query each other.
  */
 import { shellSafeName } from '../base/shell-safe-name.ts'
+import type { RequestedFolder } from './downloaded-files/downloaded-file-index.ts'
 import { realPathAllowingMissing } from './share/share-lookup.ts'
 import type { ShareScanner } from './share/share-ports.ts'
 import { realPathsOverlap } from './share/share-refusals.ts'
@@ -22,12 +23,14 @@ export class Destinations {
   /** The joined group folders, with real paths. */
   groupFolders: ReadonlyArray<{ id: string; path: string; name: string }> = []
   /** Returns the unfinished downloads in the user's list. */
-  unfinishedDownloads: () => Array<{
-    id: string
-    copy?: string | undefined
-    target: string
-    identity?: string | undefined
-  }> = () => []
+  unfinishedDownloads: () => Array<
+    RequestedFolder & {
+      id: string
+      copy?: string | undefined
+      target: string
+      identity?: string | undefined
+    }
+  > = () => []
   readonly #updates = new Set<{ copy?: string | undefined }>()
   readonly #scanner: Pick<ShareScanner, 'inspect'>
 

@@ -520,6 +520,20 @@ describe('The download queue', function () {
       )
     })
 
+  it('keeps a folder that is known only by its cid unshared after its download is removed from the list', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await share(net, ana, 'Hits', ['1.txt'])
+    const target = (await ana.shares())[0]!.cid!
+    const { id, path } = await ben.get({ target })
+    assert.equal((await ben.cli('unshare', path)).code, 0)
+    await ben.cancel(id)
+    await ben.follow({ target: 'ana/Hits', output: net.path('followed') })
+    await eventually(() => ben.api.downloads()[0]?.state === 'done', WITHIN)
+    await get(ben, target, '-o', net.path('usb/'))
+    assert.deepEqual(await ben.shares(), [])
+  })
+
   it('keeps cancelled folders of the same name unshared if they are fetched again in reverse order', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana', SLOW), await net.start('ben')]

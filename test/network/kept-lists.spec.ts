@@ -44,6 +44,16 @@ describe('The store for the catalogs of offline group members', () => {
     eventually(async () => assert.equal((await found(node, text)).length, count), WITHIN)
   const expectKeptEntries = (node: BackupNode, count: number) =>
     eventually(async () => assert.equal((await node.stats()).catalogue?.['kept-entries'], count), WITHIN)
+  /** Also gives Ben another neighbour, because a node without one does not resolve paths from kept lists. */
+  async function stopAnaWithKeptEntries(count: number) {
+    await admit('cleo', await invite('cleo'), ben)
+    await expectKeptEntries(ben, count)
+    await stop(ana)
+    await eventually(
+      async () => (await ben.search({ text: 'x', offline: true })).done.offlineMembers?.[0]?.list === 'whole',
+      WITHIN
+    )
+  }
 
   beforeEach(async () => {
     net = await BackupNodes.create()
@@ -109,6 +119,58 @@ describe('The store for the catalogs of offline group members', () => {
     await waiting
     assert.deepEqual(await net.read('cleo/downloads'), inside('Meadow', album))
   })
+
+  it("reuses an unshared album's folder, and keeps it unshared, after `cancel` and a new request while its owner is offline", async () => {
+    await share(ana, 'Music', inside('Larks/Meadow', MEADOW))
+    const target = 'ana/Music/Larks/Meadow'
+    const { id, path } = await ben.get({ target })
+    assert.equal((await ben.cli('unshare', path)).code, 0)
+    await ben.cancel(id)
+    await net.write('Music/Larks/Meadow/03 Dusk.mp3', 'dusk')
+    await stopAnaWithKeptEntries(4)
+    const waiting = ben.get({ target })
+    await eventually(() => ben.api.downloads().length === 1, WITHIN)
+    await restart('ana', [ben])
+    assert.equal((await waiting).path, path)
+    assert.deepEqual(await ben.shares(), [])
+  })
+
+  it('keeps an album unshared if it was requested while its owner was offline, and a later version is followed elsewhere', async () => {
+    await share(ana, 'Music', inside('Larks/Meadow', MEADOW))
+    await stopAnaWithKeptEntries(3)
+    const target = 'ana/Music/Larks/Meadow'
+    const cancelled = assert.rejects(ben.get({ target }), /cancelled/)
+    const { id, path } = await eventually(() => ben.api.downloads()[0] ?? assert.fail(), WITHIN)
+    assert.equal((await ben.cli('unshare', path)).code, 0)
+    await ben.cancel(id)
+    await cancelled
+    await net.write('Music/Larks/Meadow/03 Dusk.mp3', 'dusk')
+    await restart('ana', [ben])
+    await expectKeptEntries(ben, 4)
+    await ben.follow({ target, output: net.path('followed') })
+    await eventually(() => ben.api.downloads()[0]?.state === 'done', WITHIN)
+    assert.deepEqual(await ben.shares(), [])
+  })
+
+  for (const isUnshared of [false, true])
+    it(`reuses the empty folder of an offline member's album that was ${isUnshared ? 'unshared and ' : ''}cancelled`, async () => {
+      await share(ana, 'Music', { ...inside('Larks/Meadow', MEADOW), 'Owls/Meadow/Hoot.mp3': 'hoot' })
+      await ben.get({ target: 'ana/Music/Owls/Meadow' })
+      await stopAnaWithKeptEntries(4)
+      const [target, path] = ['ana/Music/Larks/Meadow', net.path('ben/downloads/Meadow (Larks)')]
+      const cancelled = assert.rejects(ben.get({ target }), /cancelled/)
+      // The download has opened and recorded its folder by the time that it gives up its first attempt.
+      await eventually(
+        () => existsSync(path) && ben.api.downloads().some(each => each.waitReason === 'no-source'),
+        WITHIN
+      )
+      if (isUnshared) assert.equal((await ben.cli('unshare', path)).code, 0)
+      assert.equal((await ben.cli('cancel', 'Meadow (Larks)')).code, 0)
+      await cancelled
+      await restart('ana', [ben])
+      assert.equal((await ben.get({ target })).path, path)
+      assert.equal((await ben.shares()).length, isUnshared ? 1 : 2)
+    })
 
   it('lets a folder download report which offline member it is waiting for, after an online member has supplied some of the files', async () => {
     const album = Object.fromEntries([1, 2, 3, 4].map(i => [`${i}.mp3`, `${i}`.repeat(BLOCK_BYTES + 1)]))

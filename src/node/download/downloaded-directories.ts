@@ -81,6 +81,8 @@ type FolderDownload = Omit<DownloadedDirectory, 'contents' | 'order' | 'hasRenam
   Pick<DownloadRecord, 'apart'> & {
     /** The id of the local copy. Undefined if the downloaded-file index has only part of the folder. */
     copy: string | undefined
+    /** The download has left the list, so its directory will not receive the remote folder's current files. */
+    isRemoved?: boolean
   }
 
 /** Looks up downloaded directories for a single request, and lists each remote folder at most once. */
@@ -156,12 +158,14 @@ export class DownloadedDirectories {
     const unlisted = this.#ports.placed
       .copies()
       .filter(({ id, isFolder, follow }) => isFolder && follow === undefined && !listed.has(id))
-      .map(({ id, cid, root, identity, isSelection }) => ({
-        cid,
+      .map(({ id, cid, root, identity, requested, isSelection }) => ({
+        cid: cid ?? requested?.cid,
+        place: requested?.place,
         target: root,
         identity,
         copy: id,
         isDone: true,
+        isRemoved: true,
         isSelection
       }))
     const folders = this.#records.filter(
@@ -183,9 +187,10 @@ export class DownloadedDirectories {
   /** @param inside - only the files below this path are needed */
   #describeDirectory(download: FolderDownload, order: number, inside = ''): DownloadedDirectory {
     const { placed } = this.#ports
-    const { copy = '', place, apart } = download
+    const { copy = '', place, apart, isRemoved } = download
     const load = async (): Promise<FolderContents | undefined> => {
-      if (place !== undefined && placed.totals(copy).files === 0) return await this.list(place, apart)
+      if (place !== undefined && !isRemoved && placed.totals(copy).files === 0)
+        return await this.list(place, apart)
       const tree = new FolderContents()
       for (const row of placed.rowsBelow(copy, inside))
         if (!isFolderRow(row) && row.wanted !== null)

@@ -2,6 +2,7 @@
  * The authoritative record of the files that downloads and follows have written to disk. It determines which files may be
  * replaced, removed, reused and reshared.
  */
+import type { PeerKey } from '../../base/ports.ts'
 import type { FolderNodes } from '../local-content/ports.ts'
 
 /** The files written by one download (including its updates) or one follow. */
@@ -27,6 +28,11 @@ export interface LocalCopy {
   isSelection?: boolean | undefined
   /** Identifies the source by author, share and path, if they are known. */
   identity?: string | undefined
+  /**
+   * The cid and remote path by which a folder was requested. They identify the folder after the download record is removed,
+   * for requests that have no `identity`: those by cid, and those resolved from an offline member's catalog.
+   */
+  requested?: RequestedFolder | undefined
   /** Set if this local copy belongs, or once belonged, to a follow. */
   follow?: FollowSettings | undefined
   shrinking?: DeletionSeries | undefined
@@ -35,6 +41,12 @@ export interface LocalCopy {
    * not share the files again.
    */
   share?: ShareLink | undefined
+}
+
+export interface RequestedFolder {
+  /** Empty if the remote path was never resolved. */
+  cid: string
+  place?: { peer: PeerKey; path: string; pinned?: string | undefined } | undefined
 }
 
 export interface ShareLink {

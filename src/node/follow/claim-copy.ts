@@ -11,7 +11,7 @@ import type { Downloads } from '../download/downloads.ts'
 import { findDownloadToReplace } from '../download/owners.ts'
 import { entriesIn } from '../download/saving/local-changes.ts'
 import { inspectPath, isIntact } from '../download/saving/on-disk.ts'
-import { inheritedUnsharedState } from '../download/saving/unshared.ts'
+import { hasSameSource, inheritedUnsharedState } from '../download/saving/unshared.ts'
 import {
   type DownloadedFileRow,
   isFolderRow,
@@ -80,7 +80,8 @@ export async function claimCopy(
       !saved.groupFolder &&
       copy.isFolder &&
       (copy === moved || (copy.root === saved.path && (exists || isSame(copy))))
-    const isSameFolder = (copy: LocalCopy): boolean => !saved.groupFolder && isSame(copy)
+    const isSameFolder = (copy: LocalCopy): boolean =>
+      !saved.groupFolder && (isSame(copy) || hasSameSource(copy, { cid: version.root, identity }))
     const unknown = { id: UNKNOWN_SHARE, real: saved.path }
     const inherited = saved.isUnshared
       ? unknown

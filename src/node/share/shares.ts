@@ -686,10 +686,19 @@ export class Shares {
   async #unshareQueued(real: string): Promise<SavedShare | undefined> {
     const { placed, destinations } = this.#ports
     let ended: SavedShare | undefined
-    for (const { id, copy = id, target, identity } of destinations.unfinishedDownloads()) {
+    for (const { id, copy = id, target, identity, cid, place } of destinations.unfinishedDownloads()) {
       const path = await destinations.realPath(target)
       if (!containsRealPath(real, path) || placed.localCopy(copy) || placed.localCopy(id)) continue
-      placed.create({ id, target: '', root: target, isFolder: true, identity, share: { id, real: path } })
+      const share = { id, real: path }
+      placed.create({
+        id,
+        target: '',
+        root: target,
+        isFolder: true,
+        identity,
+        requested: { cid, place },
+        share
+      })
       ended = { id, path: real, name: basename(real), kind: 'download', to: 'all' }
     }
     if (ended !== undefined) await placed.sync()

@@ -24,18 +24,20 @@ export function publicFilesSavedBy(copy: LocalCopy, placed: DownloadedFileIndex)
 
 /** Creates the placeholder for a local copy that has been dropped. It takes over the rows of earlier placeholders at its path. */
 export function recordOrigin(
-  { id, root, identity }: LocalCopy,
+  { id, root, identity, requested }: LocalCopy,
   saved: readonly DownloadedFileRow[],
   placed: DownloadedFileIndex
 ): void {
-  if (identity === undefined || placed.localCopy(id) !== undefined) return
+  if ((identity ?? requested?.place) === undefined || placed.localCopy(id) !== undefined) return
   const earlier = placed.copies().filter(other => isOrigin(other) && other.root === root)
-  placed.create({ id, target: '', root, isFolder: true, identity })
+  placed.create({ id, target: '', root, isFolder: true, identity, requested })
   placed.write(id, { rows: [...earlier.flatMap(other => [...placed.rows(other.id)]), ...saved] })
   for (const other of earlier) placed.drop(other.id)
 }
 
 /** Whether the local copy is a placeholder created by `recordOrigin`. */
-export function isOrigin({ target, share, identity, cid }: LocalCopy): boolean {
-  return target === '' && share === undefined && cid === undefined && identity !== undefined
+export function isOrigin({ target, share, identity, requested, cid }: LocalCopy): boolean {
+  return (
+    target === '' && share === undefined && cid === undefined && (identity ?? requested?.place) !== undefined
+  )
 }

@@ -8,7 +8,7 @@ import type { DownloadsOptions } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import { isOrigin } from './cancelled-folders.ts'
 import { LocalCopyUpdater, type LocalCopyUpdaterPorts } from './local-copy-updater.ts'
-import { inheritedUnsharedState } from './unshared.ts'
+import { hasSameSource, inheritedUnsharedState } from './unshared.ts'
 
 /** The `source` of the only index row of a single-file download. */
 export const SINGLE_FILE_SOURCE = '.'
@@ -32,23 +32,22 @@ export function openCopy(
   const own = placed.localCopy(record.id)
   const wasUnsharedInQueue = own !== undefined && isQueuePlaceholder(own)
   if (known !== undefined && !wasUnsharedInQueue) return known
-  const hasSameSource = ({ cid, identity }: LocalCopy): boolean =>
-    cid === record.cid || (identity !== undefined && identity === record.identity)
   const isSameFolder = (each: LocalCopy): boolean =>
-    isFolder && record.owner === 'user' && hasSameSource(each)
+    isFolder && record.owner === 'user' && hasSameSource(each, record)
   // Unrelated content may reuse the name of a deleted download.
   const isEarlier = (each: LocalCopy): boolean => {
     if (each.target === '' && each.root === record.target && (!isFolder || isQueuePlaceholder(each)))
       return true
     if (each.isFolder ? each.root !== root : each.target !== record.target) return false
     const isInPlace = each.isFolder ? !isNew : record.update !== undefined || record.onExists === 'overwrite'
-    return isInPlace || hasSameSource(each)
+    return isInPlace || hasSameSource(each, record)
   }
   const share =
     isLost || wasUnsharedInQueue
       ? { id: UNKNOWN_SHARE, real: root }
       : inheritedUnsharedState(root, { isEarlier, isSameFolder }, { placed, reshares })
-  const copy = { id: record.id, target: record.target, root, isFolder, identity: record.identity, share }
+  const { id, target, identity, cid, place } = record
+  const copy = { id, target, root, isFolder, identity, share, ...(isFolder && { requested: { cid, place } }) }
   placed.drop(copy.id)
   placed.create(copy)
   return copy
@@ -82,7 +81,7 @@ export function dropUnusedCopies(
 ): void {
   const used = new Set([...records].map(({ copy, id }) => copy ?? id))
   for (const copy of copies) {
-    const { id, target, follow, root, isFolder, identity, share } = copy
+    const { id, target, follow, root, isFolder, identity, cid, share } = copy
     if (used.has(id) || isOrigin(copy) || (follow !== undefined && destinations.follows.has(target))) continue
     const isUnshared = isFolder && reshares?.isUnshared(id) === true
     if (reshares?.usesCopy(copy) === true) {
@@ -90,8 +89,9 @@ export function dropUnusedCopies(
       if (target !== '') placed.write(id, { copy: { target: '' } })
     } else if (!isUnshared || target !== '' || copy.hasFinished) {
       placed.drop(id)
-      // Retain only the user's decision to unshare.
-      if (isUnshared) placed.create({ id, target: '', root, isFolder, identity, share })
+      // Retain only the user's decision to unshare, and what identifies the folder.
+      const requested = cid === undefined ? copy.requested : { ...copy.requested, cid }
+      if (isUnshared) placed.create({ id, target: '', root, isFolder, identity, requested, share })
     }
   }
 }
