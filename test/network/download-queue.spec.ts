@@ -534,6 +534,17 @@ describe('The download queue', function () {
     assert.deepEqual(await ben.shares(), [])
   })
 
+  it('says that the cancelled update of a followed folder will start again, and how to stop that', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben] = [await net.start('ana', SLOW), await net.start('ben')]
+    await share(net, ana, 'Long', ['long.bin'], 20_000_000)
+    await ben.follow({ target: 'ana/Long' })
+    await eventually(() => ben.api.downloads().length === 1, WITHIN)
+    const { err } = await ben.cli('cancel', 'Long')
+    const [, id] = /still follow.* unfollow (\w+)/.exec(err) ?? assert.fail(err)
+    assert.equal((await ben.cli('unfollow', id!)).code, 0)
+  })
+
   it('keeps cancelled folders of the same name unshared if they are fetched again in reverse order', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana', SLOW), await net.start('ben')]

@@ -3,6 +3,7 @@
  */
 
 import { basename } from 'node:path'
+import { debuglog } from 'node:util'
 import type { Command } from 'commander'
 import { formatBytes } from '../../base/format-bytes.ts'
 import { type ApiClient, fetchNicknames } from '../../client/client.ts'
@@ -35,6 +36,8 @@ import { commandProgress, pipedStateText, progressText } from '../render/progres
 import { escapeForTerminal } from '../render/safe-text.ts'
 import { formatCount, formatDuration, formatRate, ratesText } from '../render/units.ts'
 import { cat, SENDER_IDLE_NOTICE_MS } from './cat.ts'
+
+const debug = debuglog('p2pnode')
 
 /** The number of most recent finished uploads shown in the table. */
 const MAX_SHOWN_FINISHED = 20
@@ -406,7 +409,23 @@ const change =
       : progressText(download, proc.stdout.isTTY ? undefined : pipedStateText(download))
     const name = proc.stdout.isTTY ? savedName(download) : download.name
     out.result(download, () => `${escapeForTerminal(name)}: ${text}\n`)
+    if (operation.startsWith('DELETE')) await noteIfFollowed(node, out, download)
   }
+
+async function noteIfFollowed(
+  node: ApiClient,
+  out: Output,
+  { path, state, isFolder }: Download
+): Promise<void> {
+  if (out.json || out.quiet || !isFolder || state === 'done') return
+  // Only administrators may list follows. The cancellation has succeeded either way.
+  const listed = await node.request('GET /follows').catch(error => debug('cannot list follows: %O', error))
+  const follow = listed?.follows.find(each => each.path === path)
+  if (follow !== undefined && follow.groupFolder === undefined)
+    out.note(
+      t`you still follow this folder, so the download will start again; to stop following it, run: p2pnode unfollow ${follow.id}`
+    )
+}
 
 function removalText({ state, isFolder, bytesDone, path }: Download): string {
   if (state === 'done')
