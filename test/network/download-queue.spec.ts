@@ -545,6 +545,27 @@ describe('The download queue', function () {
     assert.equal((await ben.cli('unfollow', id!)).code, 0)
   })
 
+  for (const isUnshared of [false, true])
+    it(`does not follow a folder into another ${isUnshared ? 'unshared' : 'reshared'} download of the same name that was removed from the list`, async () => {
+      await using net = await BackupNodes.create()
+      const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+      await share(net, ana, 'Music', ['Larks/Hits/1.txt', 'Owls/Hits/2.txt'])
+      const { id, path } = await ben.get({ target: 'ana/Music/Larks/Hits' })
+      if (isUnshared) assert.equal((await ben.cli('unshare', path)).code, 0)
+      await ben.cancel(id)
+      assert.equal((await ben.follow({ target: 'ana/Music/Owls/Hits' })).path, `${path} (2)`)
+      assert.equal((await ben.follow({ target: 'ana/Music/Larks/Hits' })).path, path)
+    })
+
+  it("does not follow an artist into the parent folder of another peer's album that was removed from the list", async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben, cleo] = [await net.start('ana'), await net.start('ben'), await net.start('cleo')]
+    await share(net, ana, 'Music', ['Larks/Hits/1.txt'])
+    await share(net, cleo, 'Tunes', ['Larks/Hits/2.txt'])
+    await ben.cancel((await ben.get({ target: 'ana/Music/Larks/Hits', parents: true })).id)
+    assert.equal((await ben.follow({ target: 'cleo/Tunes/Larks' })).path, net.path('ben/downloads/Larks (2)'))
+  })
+
   it('keeps cancelled folders of the same name unshared if they are fetched again in reverse order', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana', SLOW), await net.start('ben')]

@@ -152,6 +152,17 @@ describe('The store for the catalogs of offline group members', () => {
     assert.deepEqual(await ben.shares(), [])
   })
 
+  it('does not follow an album into a folder of the same name that was fetched while their owner was offline', async () => {
+    await share(ana, 'Music', { ...inside('Larks/Meadow', MEADOW), 'Owls/Meadow/Hoot.mp3': 'hoot' })
+    await stopAnaWithKeptEntries(4)
+    const waiting = ben.get({ target: 'ana/Music/Larks/Meadow' })
+    await eventually(() => ben.api.downloads().length === 1, WITHIN)
+    await restart('ana', [ben])
+    const { path } = await waiting
+    assert.equal((await ben.follow({ target: 'ana/Music/Owls/Meadow' })).path, `${path} (2)`)
+    assert.equal((await ben.follow({ target: 'ana/Music/Larks/Meadow' })).path, path)
+  })
+
   for (const isUnshared of [false, true])
     it(`reuses the empty folder of an offline member's album that was ${isUnshared ? 'unshared and ' : ''}cancelled`, async () => {
       await share(ana, 'Music', { ...inside('Larks/Meadow', MEADOW), 'Owls/Meadow/Hoot.mp3': 'hoot' })

@@ -11,6 +11,7 @@ import { containsRealPath, pathInside } from '../share/share-refusals.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import { type DownloadRecord, folderIdentityOf, localCopyIdOf, type RemotePath } from './download-record.ts'
+import { type FolderSource, sourceOf } from './folder-source.ts'
 
 /** The timeout for listing a remote folder, in ms. After it, the folder's content is treated as unknown. */
 const LIST_TIMEOUT_MS = 10_000
@@ -58,10 +59,8 @@ export class FolderContents {
   }
 }
 
-/** A folder and its origin. */
-export interface SourceFolder extends Pick<DownloadRecord, 'place' | 'identity'> {
-  /** Unknown for a subfolder. */
-  cid?: string | undefined
+/** A folder and its origin. The cid of a subfolder is unknown. */
+export interface SourceFolder extends FolderSource {
   /** Returns the folder's contents, or undefined if it cannot be listed. Never rejects. */
   contents(): Promise<FolderContents | undefined>
 }
@@ -158,15 +157,13 @@ export class DownloadedDirectories {
     const unlisted = this.#ports.placed
       .copies()
       .filter(({ id, isFolder, follow }) => isFolder && follow === undefined && !listed.has(id))
-      .map(({ id, cid, root, identity, requested, isSelection }) => ({
-        cid: cid ?? requested?.cid,
-        place: requested?.place,
-        target: root,
-        identity,
-        copy: id,
+      .map(copy => ({
+        ...sourceOf(copy),
+        target: copy.root,
+        copy: copy.id,
         isDone: true,
         isRemoved: true,
-        isSelection
+        isSelection: copy.isSelection
       }))
     const folders = this.#records.filter(
       ({ cid, owner, isFolder, place }) => cid !== '' && owner !== 'replica' && (isFolder || place?.isFolder)

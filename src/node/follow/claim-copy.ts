@@ -8,10 +8,11 @@ import { setImmediate as yieldTurn } from 'node:timers/promises'
 import type { DownloadsOptions } from '../download/download-ports.ts'
 import { folderIdentityOf } from '../download/download-record.ts'
 import type { Downloads } from '../download/downloads.ts'
+import { hasSameSource } from '../download/folder-source.ts'
 import { findDownloadToReplace } from '../download/owners.ts'
 import { entriesIn } from '../download/saving/local-changes.ts'
 import { inspectPath, isIntact } from '../download/saving/on-disk.ts'
-import { hasSameSource, inheritedUnsharedState } from '../download/saving/unshared.ts'
+import { inheritedUnsharedState } from '../download/saving/unshared.ts'
 import {
   type DownloadedFileRow,
   isFolderRow,

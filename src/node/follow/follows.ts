@@ -12,6 +12,7 @@ import { badInputError, NodeError, stoppingError } from '../api/errors.ts'
 import type { ResolveConflictRequest } from '../api/follow-shapes.ts'
 import { destinationOf } from '../download/destination.ts'
 import { type DownloadRecord, type DownloadTarget, folderIdentityOf } from '../download/download-record.ts'
+import { areDifferentFolders, locationOf, sourceOf } from '../download/folder-source.ts'
 import { cameFrom, numberedPaths } from '../download/owners.ts'
 import type { LocalContentRegistry } from '../local-content/local-content-registry.ts'
 import { isInside } from '../share/share-refusals.ts'
@@ -355,6 +356,8 @@ export class Follows implements FollowsApi {
         return true
       const records = downloads.recordsByDestination(path)
       if (records.length > 0) return records.some(record => isUnrelated(record, target))
+      if (former === undefined && this.#hasOtherCopy(path, target, { includeNested: output === undefined }))
+        return true
       // The directory may be the parent of other peers' downloads, such as another rip of one of the author's albums.
       const inside = output === undefined ? downloads.recordsWithin(path) : []
       return path !== named || inside.some(record => !cameFrom(record, target.from ?? ''))
@@ -363,6 +366,21 @@ export class Follows implements FollowsApi {
     let path = named
     while (await isTaken(path)) path = names.next().value as string
     return path
+  }
+
+  /** Whether the downloaded-file index has a different folder at `path`, or another peer's folder inside it. */
+  #hasOtherCopy(
+    path: string,
+    target: DownloadTarget,
+    { includeNested }: { includeNested: boolean }
+  ): boolean {
+    const wanted = { cid: target.cid, identity: folderIdentityOf(target) }
+    return this.#ports.placed.copies().some(copy => {
+      if (!copy.isFolder || !isInside(path, copy.root)) return false
+      if (copy.root === path) return areDifferentFolders(sourceOf(copy), wanted)
+      const { owner = target.from } = locationOf(sourceOf(copy))
+      return includeNested && owner !== target.from
+    })
   }
 
   /** Whether `output` is an existing local copy, rather than the parent folder in which to create the path `inside`. */
@@ -447,6 +465,7 @@ function isUnrelated(record: DownloadRecord, target: DownloadTarget): boolean {
   const wanted = folderIdentityOf(target)
   if (cid === target.cid || (identity !== undefined && identity === wanted)) return false
   return (
+    areDifferentFolders(record, { cid: target.cid, identity: wanted }) ||
     !cameFrom(record, target.from ?? '') ||
     (identity !== undefined && wanted !== undefined) ||
     (finish !== 'hold' && update === undefined)

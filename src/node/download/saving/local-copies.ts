@@ -6,9 +6,10 @@ import { basename, dirname, resolve } from 'node:path'
 import { type LocalCopy, newRow, UNKNOWN_SHARE } from '../../downloaded-files/downloaded-file-index.ts'
 import type { DownloadsOptions } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
+import { hasSameSource } from '../folder-source.ts'
 import { isOrigin } from './cancelled-folders.ts'
 import { LocalCopyUpdater, type LocalCopyUpdaterPorts } from './local-copy-updater.ts'
-import { hasSameSource, inheritedUnsharedState } from './unshared.ts'
+import { inheritedUnsharedState } from './unshared.ts'
 
 /** The `source` of the only index row of a single-file download. */
 export const SINGLE_FILE_SOURCE = '.'

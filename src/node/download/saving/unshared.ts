@@ -9,31 +9,8 @@ import {
 import { foldersAbove } from '../../share/published-paths.ts'
 import { containsRealPath, pathInside } from '../../share/share-refusals.ts'
 import type { DownloadsOptions } from '../download-ports.ts'
-import { type DownloadRecord, isSameRemotePath } from '../download-record.ts'
 
-type Source = Pick<DownloadRecord, 'identity' | 'place'>
 type Ports = Pick<DownloadsOptions, 'placed' | 'reshares'>
-
-/**
- * Whether a local copy holds this content, or another version of the same remote folder. If one side knows only the share's id and
- * the other only its name, the owner and the path inside the share decide, because a false match merely withholds a reshare.
- */
-export function hasSameSource(copy: LocalCopy, wanted: Source & { cid: string }): boolean {
-  const held: Source = { identity: copy.identity, place: copy.requested?.place }
-  if ((copy.cid ?? copy.requested?.cid) === wanted.cid) return true
-  if (held.identity && wanted.identity) return held.identity === wanted.identity
-  if (held.place && wanted.place) return isSameRemotePath(held.place, wanted.place)
-  const location = ownerAndPathInShare(held)
-  return location !== undefined && location === ownerAndPathInShare(wanted)
-}
-
-/** Returns undefined for an unknown source, and for a share's root, which would match every other share of its owner. */
-function ownerAndPathInShare({ identity, place }: Source): string | undefined {
-  const [owner, , ...inside]: string[] = place
-    ? [place.peer, ...place.path.split('/')]
-    : JSON.parse(identity ?? '[]')
-  return inside[0] ? [owner, ...inside].join('/') : undefined
-}
 
 /** Whether the user has unshared the local copy. False if its reshare is only dormant, e.g. while the node is on another network. */
 function wasUnshared(copy: LocalCopy, { reshares }: Ports): boolean {
