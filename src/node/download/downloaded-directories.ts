@@ -11,7 +11,7 @@ import { containsRealPath, pathInside } from '../share/share-refusals.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import { type DownloadRecord, folderIdentityOf, localCopyIdOf, type RemotePath } from './download-record.ts'
-import { type FolderSource, sourceOf } from './folder-source.ts'
+import { type Provenance, sourceOf } from './folder-source.ts'
 
 /** The timeout for listing a remote folder, in ms. After it, the folder's content is treated as unknown. */
 const LIST_TIMEOUT_MS = 10_000
@@ -60,7 +60,7 @@ export class FolderContents {
 }
 
 /** A folder and its origin. The cid of a subfolder is unknown. */
-export interface SourceFolder extends FolderSource {
+export interface SourceFolder extends Provenance {
   /** Returns the folder's contents, or undefined if it cannot be listed. Never rejects. */
   contents(): Promise<FolderContents | undefined>
 }

@@ -5,16 +5,16 @@
 import type { LocalCopy } from '../downloaded-files/downloaded-file-index.ts'
 import { type DownloadRecord, isSameRemotePath } from './download-record.ts'
 
-export interface FolderSource extends Pick<DownloadRecord, 'identity' | 'place'> {
+export interface Provenance extends Pick<DownloadRecord, 'identity' | 'place'> {
   cid?: string | undefined
 }
 
-export function sourceOf({ cid, identity, requested }: LocalCopy): FolderSource {
+export function sourceOf({ cid, identity, requested }: LocalCopy): Provenance {
   return { cid: cid ?? requested?.cid, identity, place: requested?.place }
 }
 
 /** Returns a folder's owner, if it is known, and its path inside the share, which is empty for the share's root. */
-export function locationOf({ identity, place }: FolderSource): { owner: string | undefined; path: string } {
+export function locationOf({ identity, place }: Provenance): { owner: string | undefined; path: string } {
   const [owner, , ...inside]: string[] = identity
     ? JSON.parse(identity)
     : place
@@ -27,7 +27,7 @@ export function locationOf({ identity, place }: FolderSource): { owner: string |
  * Whether a local copy holds this content, or another version of the same remote folder. If their shares cannot be compared, the
  * owner and the path inside the share decide, so a false match must be harmless, such as withholding a reshare.
  */
-export function hasSameSource(copy: LocalCopy, wanted: FolderSource & { cid: string }): boolean {
+export function hasSameSource(copy: LocalCopy, wanted: Provenance & { cid: string }): boolean {
   const held = sourceOf(copy)
   if (held.cid === wanted.cid) return true
   if (held.identity && wanted.identity) return held.identity === wanted.identity
@@ -38,7 +38,7 @@ export function hasSameSource(copy: LocalCopy, wanted: FolderSource & { cid: str
 }
 
 /** Whether two folders are known to differ both in content and in their owner or path. */
-export function areDifferentFolders(one: FolderSource, other: FolderSource): boolean {
+export function areDifferentFolders(one: Provenance, other: Provenance): boolean {
   const [a, b] = [locationOf(one), locationOf(other)]
   if (one.cid === other.cid || a.owner === undefined || b.owner === undefined) return false
   return a.owner !== b.owner || a.path !== b.path
