@@ -3,6 +3,8 @@ import { mkdir, readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { ContentError, parsePastedLink } from '../../src/content/index.ts'
 import type { GetRequest } from '../../src/node/api/api.ts'
+import type { ServedFile } from '../../src/swarm/index.ts'
+import { eventually } from '../../src/testnet/index.ts'
 import { content, type Getter, served, startGetter, startSeed } from './transfer-hosts.ts'
 import { failsWith } from './transfer-outcomes.ts'
 
@@ -37,6 +39,26 @@ describe('a failing download', () => {
       message: 'log.txt has changed or is not shared with you; search for it again'
     })
   })
+
+  it('times out on a single-block file that a slow source keeps refusing, and resumes when the source has it', async () => {
+    const small = content(1_000)
+    const files: ServedFile[] = []
+    await using seed = await startSeed(files, { lookupMs: 600 })
+    await using getter = await startGetter([seed])
+    const request = { target: `p2p:${small.manifest.root}?name=note.txt`, timeoutMs: 4_000 }
+    const states: Array<string | undefined> = []
+    using _sampler = setInterval(() => {
+      const [download] = getter.downloads.list()
+      if (states.length > 0 || download?.sources[0]?.state === 'left: not-found') states.push(download?.state)
+    }, 20)
+    await assert.rejects(get(getter, request), /note.txt has changed or is not shared with you/)
+    assert.deepEqual(new Set(states), new Set(['finding']))
+    files.push(served(small))
+    await eventually(async () => {
+      if (getter.downloads.list()[0]?.sources[0]?.state === 'left: not-found') await getter.clock.skip(1_000)
+      return getter.downloads.list()[0]?.state === 'done'
+    })
+  }).timeout(60_000)
 
   it('fails before fetching anything if the path to overwrite is a folder', async () => {
     await using seed = await startSeed([served(file)])

@@ -5,6 +5,7 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { Libp2p, Stream } from '@libp2p/interface'
 import { tcp } from '@libp2p/tcp'
 import { tls } from '@libp2p/tls'
@@ -120,6 +121,8 @@ export async function startSeed(
   files: ServedFile[],
   options: {
     clock?: Clock
+    /** Delays each response, as a slow connection does. */
+    lookupMs?: number
     slots?: number
     bytesPerSecond?: number
     peerBytesPerSecond?: number
@@ -128,7 +131,12 @@ export async function startSeed(
 ): Promise<Seed> {
   const host = await startHost()
   const uploads = new Uploads({ clock, ...options })
-  const source = { find: async (root: string) => files.find(file => file.root === root) }
+  const source = {
+    async find(root: string) {
+      if (options.lookupMs !== undefined) await sleep(options.lookupMs)
+      return files.find(file => file.root === root)
+    }
+  }
   const { knownSources } = options
   const server = new FileServer({
     protocols: openProtocols(host),

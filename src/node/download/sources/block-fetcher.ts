@@ -7,7 +7,7 @@ import type { Swarm } from '../../../swarm/index.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import type { BlockResponse, BlockSession, SourcePorts } from '../download-ports.ts'
 import type { PooledSource, SourcePool } from './source-pool.ts'
-import { requestHave, requestManifest } from './source-requests.ts'
+import { confirmSingleBlock, requestHave, requestManifest } from './source-requests.ts'
 import { type FetchedPiece, SwarmRunner } from './swarm-runner.ts'
 
 export interface FetcherPorts extends Omit<SourcePorts, 'files' | 'store'> {
@@ -53,6 +53,9 @@ export class BlockFetcher {
       blockCount: () => this.#runner?.plan.pieces,
       downloadFrom: async (source, session) => {
         if (this.#runner === undefined) await this.#getManifest(source, session)
+        // Without a confirmation, each retry of a refusing source would count as progress and restart the timeout.
+        if (this.#runner?.plan.pieces === 1 && this.#pool.hasRefused(source.peer))
+          await confirmSingleBlock(session, this.#cid, source.ended.signal)
         await this.#runner?.downloadFrom(source, session)
       },
       onLeft: peer => this.#runner?.onLeft(peer)

@@ -176,7 +176,7 @@ export class SourcePool {
         return this.addSource(peer)
       },
       tryNeighbours: () => this.#tryNeighbours(),
-      hasRefusedOrIsBanned: peer => this.#isBanned(peer) || this.#retries.hasRefused(peer),
+      hasRefusedOrIsBanned: peer => this.#isBanned(peer) || this.hasRefused(peer),
       sourcesHaveAllContent: () =>
         this.respondingCount > 0 && this.#ports.swarm?.()?.areAllMissingBlocksAvailable !== false
     })
@@ -257,6 +257,11 @@ export class SourcePool {
 
   get(peer: PeerKey): PooledSource | undefined {
     return this.#sources.get(peer)
+  }
+
+  /** Whether the peer's last failure was a refusal to serve the content. */
+  hasRefused(peer: PeerKey): boolean {
+    return this.#retries.hasRefused(peer)
   }
 
   /** Passes the sources found so far to `client`, and searches for more until the pool is closed. */

@@ -69,6 +69,21 @@ export async function requestHave(
 }
 
 /**
+ * Confirms that a source has a single-block file, which `requestHave` only assumes.
+ *
+ * @throws SourceError, SourceRefusedError
+ */
+export async function confirmSingleBlock(
+  session: BlockSession,
+  cid: string,
+  signal: AbortSignal
+): Promise<void> {
+  const response = await session.have(cid, 0, { signal })
+  if (response.kind === 'refused') throw new SourceRefusedError(response)
+  if (!response.bits[0]) throw new SourceRefusedError({ reason: 'not-found' })
+}
+
+/**
  * Merges the date and permissions that sources report for a file, which cannot be verified. The oldest date wins, because a
  * downloaded file may carry the date of its download.
  */
