@@ -85,12 +85,19 @@ class Soak implements AsyncDisposable {
     )
     console.log('| - | - | - | - | - | - | - | - |')
     const begin = Date.now()
+    const rounds: Promise<void>[] = []
     for (let minute = 1; minute <= minutes; minute++) {
       const restarting = this.#restart(NODES - 1 - (minute % KILLED))
-      while (Date.now() < begin + minute * 60_000) await Promise.all([this.#runWorkload(), sleep(4_000)])
+      while (Date.now() < begin + minute * 60_000) {
+        const round = this.#runWorkload()
+        rounds.push(round)
+        // A download that waits for its timeout must not pause the workload, because idle nodes hold fewer handles.
+        await Promise.all([Promise.race([round, sleep(8_000)]), sleep(4_000)])
+      }
       await restarting
       await this.#measure(minute)
     }
+    await Promise.all(rounds)
     return this.#isGrowthWithinLimits()
   }
 
@@ -141,6 +148,7 @@ class Soak implements AsyncDisposable {
     const [hit] = hits
     if (hit === undefined) return
     this.#counts.found++
+    const begin = performance.now()
     try {
       await to.get({ target: hit.cid, timeoutMs: 60_000 })
       const path = (await to.peers()).find(({ peerId }) => peerId === from.peerId)?.path
@@ -148,7 +156,8 @@ class Soak implements AsyncDisposable {
     } catch (error) {
       // The file may have changed since it was found.
       this.#counts.failed++
-      console.error(`${to.index} from ${from.index}: ${(error as Error).message}`)
+      const seconds = ((performance.now() - begin) / 1_000).toFixed(0)
+      console.error(`${to.index} from ${from.index}, after ${seconds} s: ${(error as Error).message}`)
     }
   }
 
