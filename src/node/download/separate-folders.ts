@@ -25,6 +25,7 @@ import {
   subdirectoriesOf,
   subfolderOf
 } from './downloaded-directories.ts'
+import { locationOf } from './folder-source.ts'
 
 export type FolderSeparationPorts = DownloadedDirectoryPorts &
   Pick<DownloadsOptions, 'destinations' | 'nicknameOf'>
@@ -275,9 +276,11 @@ async function areRelated(wanted: SourceFolder, other: DownloadedDirectory): Pro
   // A common subfolder counts only if either folder is mostly subfolders, because two rips of an album may have the same
   // subfolder of cover scans.
   if ([ours, theirs].some(tree => isMostly(tree, () => true)) && shareSubfolder(ours, theirs)) return true
-  const path = pathInShare(wanted)
+  const { path } = locationOf(wanted)
   const isNoDisc = (name: string): boolean => albumOf(name) === name
-  return path !== '' && path === pathInShare(other) && [ours, theirs].every(tree => isMostly(tree, isNoDisc))
+  return (
+    path !== '' && path === locationOf(other).path && [ours, theirs].every(tree => isMostly(tree, isNoDisc))
+  )
 }
 
 /** Whether more than half of each folder's files are in the other folder. Search results use the same rule. */
@@ -300,8 +303,4 @@ function shareSubfolder(ours: FolderContents, theirs: FolderContents): boolean {
 /** Whether most of a folder's bytes are in subfolders whose names `counts` accepts. */
 function isMostly({ folders, bytes }: FolderContents, counts: (name: string) => boolean): boolean {
   return 2 * folders.values().reduce((sum, each) => sum + (counts(each.name) ? each.bytes : 0), 0) > bytes
-}
-
-function pathInShare({ place, identity }: SourceFolder): string {
-  return place?.path.split('/').slice(1).join('/') ?? JSON.parse(identity ?? '[]')[2] ?? ''
 }
