@@ -5,6 +5,7 @@ import { ContentError, parsePastedLink } from '../../src/content/index.ts'
 import type { GetRequest } from '../../src/node/api/api.ts'
 import type { ServedFile } from '../../src/swarm/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
+import { folderOf, numbered, servedFolder } from './transfer-folders.ts'
 import { content, type Getter, served, startGetter, startSeed } from './transfer-hosts.ts'
 import { failsWith } from './transfer-outcomes.ts'
 
@@ -58,6 +59,19 @@ describe('a failing download', () => {
       if (getter.downloads.list()[0]?.sources[0]?.state === 'left: not-found') await getter.clock.skip(1_000)
       return getter.downloads.list()[0]?.state === 'done'
     })
+  }).timeout(60_000)
+
+  it('reports the refused small file of a folder as changed, unless another source is offline', async () => {
+    const folder = folderOf(numbered(1, 1_000))
+    const request = { target: `p2p:${folder.cid}?name=notes`, timeoutMs: 1_000 }
+    await using seed = await startSeed([servedFolder(folder)])
+    await using getter = await startGetter([seed])
+    await failsWith(() => get(getter, request), /1.bin has changed or is not shared with you/)
+
+    const offline = await startSeed([])
+    await offline.host.stop()
+    await using other = await startGetter([seed, offline])
+    await failsWith(() => get(other, request), /no source of 1.bin could be reached/)
   }).timeout(60_000)
 
   it('fails before fetching anything if the path to overwrite is a folder', async () => {
