@@ -127,7 +127,7 @@ function messageOf(error: unknown): string {
 }
 
 interface Invalid {
-  validation: { instancePath: string; message?: string }[]
+  validation: { instancePath: string; keyword?: string; message?: string }[]
   validationContext?: string
 }
 
@@ -140,7 +140,8 @@ function invalidInput({ validation, validationContext }: Invalid, request: Fasti
   const field = validation[0]?.instancePath.split('/')[1] ?? ''
   const problem = validation[0]?.message ?? 'wrong'
   if (field === '') return { type: 'error', code: 'bad-input', message: `request body: ${problem}` }
-  const isMissing = (received as Record<string, unknown> | null | undefined)?.[field] === undefined
+  const value = (received as Record<string, unknown> | null | undefined)?.[field]
+  const isMissing = value === undefined
   // Never quote a password, because it would appear on screen and in logs.
   if (field === 'password')
     return {
@@ -149,15 +150,14 @@ function invalidInput({ validation, validationContext }: Invalid, request: Fasti
       message: `password: ${isMissing ? 'is required' : problem}`,
       field
     }
-  const value = quotedValue((received as Record<string, unknown> | null | undefined)?.[field])
+  const isEmpty = value === '' && validation[0]?.keyword === 'too_small'
+  const cause = isEmpty ? 'must not be empty' : `${problem}, got ${quotedValue(value)}`
   const example = exampleOf(schema, field)
   const exampleHint = example === undefined ? '' : `; for example: ${JSON.stringify(example)}`
   return {
     type: 'error',
     code: 'bad-input',
-    message: isMissing
-      ? `${field}: is required${exampleHint}`
-      : `${field}: ${problem}, got ${value}${exampleHint}`,
+    message: `${field}: ${isMissing ? 'is required' : cause}${exampleHint}`,
     field
   }
 }

@@ -89,6 +89,13 @@ describe('transfer commands', () => {
     assert.match((await cli.command('cancel film.mkv')).out, /removed from the list; the file stays/)
   })
 
+  it('`cancel` rejects an empty name', async () => {
+    await using cli = await startCliNode()
+    const { code, err } = await cli.command(['cancel', ''])
+    assert.equal(code, 2)
+    assert.match(err, /id: must not be empty/)
+  })
+
   it('`cancel` prints where the completed files of a folder remain', async () => {
     await using cli = await startCliNode()
     cli.node.running = [aDownload({ id: 'd1', name: 'Trip', path: '/dl/Trip', isFolder: true, bytesDone: 9 })]
