@@ -6,8 +6,8 @@ import type { GetRequest } from '../../src/node/api/api.ts'
 import type { ServedFile } from '../../src/swarm/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { folderOf, numbered, servedFolder } from './transfer-folders.ts'
-import { content, type Getter, served, startGetter, startSeed } from './transfer-hosts.ts'
-import { failsWith } from './transfer-outcomes.ts'
+import { BlockGate, content, type Getter, served, startGetter, startSeed } from './transfer-hosts.ts'
+import { failsWith, received } from './transfer-outcomes.ts'
 
 const MIB = 1024 * 1024
 
@@ -71,7 +71,21 @@ describe('a failing download', () => {
     const offline = await startSeed([])
     await offline.host.stop()
     await using other = await startGetter([seed, offline])
-    await failsWith(() => get(other, request), /no source of 1.bin could be reached/)
+    await assert.rejects(get(other, { ...request, timeoutMs: 5_000 }), /no source of 1.bin could be reached/)
+  }).timeout(60_000)
+
+  it('reports a changed file if the source deletes a large file of a folder during the download', async () => {
+    const folder = folderOf({ 'log.txt': file })
+    const gate = new BlockGate(1)
+    const files = [servedFolder(folder), gate.guard(served(file))]
+    await using seed = await startSeed(files)
+    await using getter = await startGetter([seed])
+    const request = { target: `p2p:${folder.cid}?name=logs`, timeoutMs: 5_000 }
+    const failed = assert.rejects(get(getter, request), /log.txt has changed or is not shared with you/)
+    await received(getter)
+    files.length = 0
+    gate.open()
+    await failed
   }).timeout(60_000)
 
   it('fails before fetching anything if the path to overwrite is a folder', async () => {

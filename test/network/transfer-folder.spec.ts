@@ -215,7 +215,7 @@ describe('a folder download', () => {
     await using getter = await startGetter([seed])
     await failsWith(() => fetched(getter, folder.cid, { timeoutMs: 1_500 }), {
       name: 'NodeError',
-      message: /^3 of 200 files could not be downloaded: no source/
+      message: /^3 of 200 files could not be downloaded: \d+.bin has changed or is not shared with you/
     })
     await assertSame(join(getter.folder, 'files', folder.cid), Object.fromEntries(available))
   })

@@ -31,6 +31,8 @@ export class FileJobs {
   readonly #record: DownloadRecord
   readonly #pool: SourcePool
   readonly #ports: JobPorts
+  /** The files whose last job ended after every source had refused them. */
+  readonly #refused = new Set<FileToFetch>()
   /** The log of verified blocks of each large file, which other downloaders subscribe to. */
   readonly #logs = new Map<FileToFetch, PieceLog>()
   readonly #readers = new Map<string, Map<ReaderId, number>>()
@@ -99,8 +101,15 @@ export class FileJobs {
       throw error
     } finally {
       this.running.delete(wanted)
+      if (job.pool.isRefusedByAll) this.#refused.add(wanted)
+      else this.#refused.delete(wanted)
       for (const view of job.sources) this.#recordSource(view)
     }
+  }
+
+  /** Whether every source has refused the file. The folder's own pool does not see these refusals. */
+  isRefused(wanted: FileToFetch): boolean {
+    return this.running.get(wanted)?.pool.isRefusedByAll ?? this.#refused.has(wanted)
   }
 
   setReadPosition(wanted: FileToFetch, reader: ReaderId, block: number): void {

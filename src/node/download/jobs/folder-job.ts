@@ -19,7 +19,7 @@ import type { LocalCopyUpdater } from '../saving/local-copy-updater.ts'
 import { type FetchedFile, serveFinalizedFile } from '../sources/fetched-file.ts'
 import type { PieceLog } from '../sources/piece-log.ts'
 import type { SourcePool } from '../sources/source-pool.ts'
-import { hasEnded, type SourceView } from '../sources/source-state.ts'
+import type { SourceView } from '../sources/source-state.ts'
 import type { DownloadJob } from './download-job.ts'
 import { FileJobs } from './file-jobs.ts'
 import { FolderFiles } from './folder-files.ts'
@@ -166,13 +166,10 @@ export class FolderJob implements Job {
     const left = (this.#files?.plan.files ?? []).filter(file => !this.#files?.placed.has(file))
     const unread = this.#files?.plan.unread.map(({ source }) => source) ?? []
     const missing = [...unread, ...left.map(({ shown }) => shown)]
-    // A source that refuses small files stays in the pool, which therefore does not know of the refusal.
-    const isRefused =
-      this.#groups?.runner?.plan.swarm.isStalledByRefusals === true &&
-      !this.pool.views().some(({ state }) => hasEnded(state))
+    const refused = left.find(file => this.#jobs.isRefused(file))
     const { fault } = noSourceError(
-      unread[0] ?? left[0]?.shown ?? this.#record.name,
-      isRefused ? 'refused' : this.pool.noSourceReason,
+      refused?.shown ?? missing[0] ?? this.#record.name,
+      refused === undefined ? this.pool.noSourceReason : 'refused',
       this.pool.ownerNickname
     )
     return multiFileError(

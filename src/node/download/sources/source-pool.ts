@@ -227,14 +227,17 @@ export class SourcePool {
   /** The reason why the download has no source. */
   get noSourceReason(): NoSourceReason {
     if (this.#banCount > 0 && this.#validDeliveries === 0) return 'lied'
-    // A source that is being retried still counts with its last failure.
-    const states = this.views()
-      .filter(({ peer }) => !this.#swarmPeers.has(peer))
-      .map(({ peer, state }) => this.#departed.get(peer)?.state ?? state)
+    const states = this.#providerStates()
     if (states.some(isRefusal)) return 'refused'
     const reasons = ['not-dialled', 'relay-used-up', 'random-ports', ...AWAITING_PATH_REASONS] as const
     const isEach = (reason: string): boolean => states.every(state => hasLeftWithReason(state, [reason]))
     return (states.length > 0 && reasons.find(isEach)) || 'unreachable'
+  }
+
+  /** Whether sources are known, and each has responded that it does not have the content. */
+  get isRefusedByAll(): boolean {
+    const states = this.#providerStates()
+    return states.length > 0 && states.every(isRefusal)
   }
 
   /** Whether sources are known, but none can be reached until a relay or a reservation appears. */
@@ -511,6 +514,13 @@ export class SourcePool {
     }
     await this.#searching
     while (this.#running.size > 0) await Promise.all(this.#running)
+  }
+
+  /** Returns the states of the sources, without other downloaders. A source that is being retried counts with its last failure. */
+  #providerStates(): SourceState[] {
+    return this.views()
+      .filter(({ peer }) => !this.#swarmPeers.has(peer))
+      .map(({ peer, state }) => this.#departed.get(peer)?.state ?? state)
   }
 
   #now(): number {
