@@ -7,7 +7,7 @@ import { formatBytes } from '../../base/format-bytes.ts'
 import type { Download } from '../../node/api/api.ts'
 import { t } from '../language/language.ts'
 import type { OutputStream } from '../process-context.ts'
-import { queuePosition, sourceCount, stateText } from './progress.ts'
+import { noSourceReason, queuePosition, sourceCount, stateText } from './progress.ts'
 import { displayWidth, escapeForTerminal } from './safe-text.ts'
 import { type Column, table } from './table.ts'
 import { formatCount, formatPercent, formatRate } from './units.ts'
@@ -45,14 +45,15 @@ const PIPED: readonly Column<Download>[] = [
   PATH
 ]
 
-/** Renders the table, followed by one line per error. */
+/** Renders the table, followed by one line per error and, in a terminal, per download whose sources have failed. */
 export function downloadTable(downloads: readonly Download[], screen: OutputStream): string {
   const idOf = screen.isTTY ? shortIds(downloads) : ({ id }: Download) => id
-  const errors = downloads.flatMap(download =>
-    download.error === null
-      ? []
-      : `${idOf(download)}: ${escapeForTerminal(download.name)}: ${escapeForTerminal(download.error)}\n`
-  )
+  const errors = downloads.flatMap(download => {
+    const { name, error, waitReason, waitingFor } = download
+    const isUnexplained = screen.isTTY && waitReason === 'no-source' && waitingFor === undefined
+    const cause = error !== null ? `: ${escapeForTerminal(error)}` : isUnexplained && noSourceReason(download)
+    return cause ? `${idOf(download)}: ${escapeForTerminal(name)}${cause}\n` : []
+  })
   return table(downloads, screen.isTTY ? terminalColumns(downloads, idOf) : PIPED, screen) + errors.join('')
 }
 

@@ -133,11 +133,11 @@ export function pipedStateText({ state, waitingFor = [] }: Download): string {
   return state === 'queued' ? t`queued at ${peers}` : t`waiting for ${peers}`
 }
 
-function noSourceReason({ sources }: Download): string {
+export function noSourceReason({ sources }: Download): string {
   const isAny = (pattern: RegExp): boolean => sources.some(({ state }) => pattern.test(state))
   // With several sources, the message does not say that the file was withdrawn, because a source that lacks the data may just be
   // another downloader.
-  if (isAny(/^left: (changed|not-found)/))
+  if (isAny(/^left: (changed|not-found|refused)/))
     return sources.length > 1
       ? `: ${t`no reachable source has the missing data; looking for another`}`
       : `: ${t`the source no longer offers it; looking for another`}`

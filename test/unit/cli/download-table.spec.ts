@@ -65,6 +65,17 @@ describe('the list of downloads', () => {
     assert.match((await cli.command('resume 01718189890e_WL2C')).out, /: queued at ana~zBHj, /)
   })
 
+  it('says in a terminal why a download is looking for sources', async () => {
+    await using cli = await startCliNode()
+    const sources = [{ peerId: 'ana', bytes: 0, rate: 0, state: 'left: not-found' }]
+    cli.node.running = [aDownload({ name: 'a.txt', state: 'finding', waitReason: 'no-source', sources })]
+    assert.match(
+      (await cli.command('downloads', {}, TERMINAL)).out,
+      /: a.txt: the source no longer offers it/
+    )
+    assert.doesNotMatch((await cli.command('downloads')).out, /no longer offers/)
+  })
+
   it('abbreviates a download id only if the prefix is unique, so that `pause`, `resume` and `cancel` accept it', async () => {
     await using cli = await startCliNode()
     const ids = ['aaaaaa000000_WL2C', 'bbbbbb000000_WL2C', 'bbbbbb111111_WL2C']
