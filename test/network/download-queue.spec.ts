@@ -557,6 +557,21 @@ describe('The download queue', function () {
       assert.equal((await ben.follow({ target: 'ana/Music/Larks/Hits' })).path, path)
     })
 
+  it('follows a folder in its earlier download, which was saved with a label because its name was taken', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await share(net, ana, 'Music', ['Larks/Hits/1.txt', 'Owls/Hits/2.txt', 'Wrens/Hits/3.txt'])
+    const { path } = await ben.get({ target: 'ana/Music/Larks/Hits' })
+    const [owls, wrens] = [{ target: 'ana/Music/Owls/Hits' }, { target: 'ana/Music/Wrens/Hits' }]
+    await ben.cancel((await ben.get(owls)).id)
+    const followed = await ben.follow(owls)
+    assert.equal(followed.path, `${path} (Owls)`)
+    assert.equal((await ben.follow(owls)).id, followed.id)
+    const { id } = await ben.follow(wrens)
+    await ben.get(wrens)
+    assert.equal((await ben.follow(wrens)).id, id)
+  })
+
   it("does not follow an artist into the parent folder of another peer's album that was removed from the list", async () => {
     await using net = await BackupNodes.create()
     const [ana, ben, cleo] = [await net.start('ana'), await net.start('ben'), await net.start('cleo')]

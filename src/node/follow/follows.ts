@@ -2,7 +2,7 @@
  * The folders that this node follows.
  */
 
-import { basename, isAbsolute, join, resolve } from 'node:path'
+import { basename, dirname, isAbsolute, join, resolve } from 'node:path'
 import type { PeerKey, Random } from '../../base/ports.ts'
 import type { Problem } from '../../base/reasons.ts'
 import { parseCid } from '../../content/index.ts'
@@ -360,12 +360,26 @@ export class Follows implements FollowsApi {
         return true
       // The directory may be the parent of other peers' downloads, such as another rip of one of the author's albums.
       const inside = output === undefined ? downloads.recordsWithin(path) : []
-      return path !== named || inside.some(record => !cameFrom(record, target.from ?? ''))
+      const isUnknownSibling = path !== named && former === undefined
+      return isUnknownSibling || inside.some(record => !cameFrom(record, target.from ?? ''))
     }
     const names = numberedPaths(named, files)
     let path = named
     while (await isTaken(path)) path = names.next().value as string
-    return path
+    const isEarlierCopy =
+      this.#ports.destinations.follows.has(path) || (await files.lstat(path)) !== undefined
+    if (path === named || isEarlierCopy) return path
+    const labelled = this.#findLabelledCopy(named, target)
+    return labelled === undefined || (await isTaken(labelled)) ? path : labelled
+  }
+
+  /** Finds a download of this folder that was saved beside `named` because that name was taken, e.g. `Hits (Queen)`. */
+  #findLabelledCopy(named: string, target: DownloadTarget): string | undefined {
+    const wanted = folderIdentityOf(target)
+    return this.#ports.placed
+      .copies()
+      .filter(({ identity }) => identity !== undefined && identity === wanted)
+      .findLast(({ root }) => dirname(root) === dirname(named) && root.startsWith(`${named} (`))?.root
   }
 
   /** Whether the downloaded-file index has a different folder at `path`, or another peer's folder inside it. */
