@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
-import { readdir, readFile, rename, rm, symlink } from 'node:fs/promises'
+import { mkdir, readdir, readFile, rename, rm, symlink } from 'node:fs/promises'
 import { basename, join, relative } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { mock } from 'node:test'
@@ -570,6 +570,18 @@ describe('The download queue', function () {
     const { id } = await ben.follow(wrens)
     await ben.get(wrens)
     assert.equal((await ben.follow(wrens)).id, id)
+  })
+
+  it("does not follow a folder into a copy that the user named, or into the user's folder with one of its files", async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await share(net, ana, 'Music', ['Larks/Hits/1.txt', 'Owls/Hits/2.txt', 'Owls/Hits/3.txt'])
+    const { path } = await ben.get({ target: 'ana/Music/Larks/Hits' })
+    const target = 'ana/Music/Owls/Hits'
+    await ben.get({ target, output: `${path} (backup)` })
+    await mkdir(`${path} (2)`)
+    await rename(`${path} (backup)/2.txt`, `${path} (2)/2.txt`)
+    assert.equal((await ben.follow({ target })).path, `${path} (3)`)
   })
 
   it("does not follow an artist into the parent folder of another peer's album that was removed from the list", async () => {

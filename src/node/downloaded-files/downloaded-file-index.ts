@@ -46,7 +46,9 @@ export interface LocalCopy {
 export interface RequestedFolder {
   /** Empty if the remote path was never resolved. */
   cid: string
-  place?: { peer: PeerKey; path: string; pinned?: string | undefined } | undefined
+  place?:
+    | { peer: PeerKey; path: string; pinned?: string | undefined; isDefault?: boolean | undefined }
+    | undefined
 }
 
 export interface ShareLink {

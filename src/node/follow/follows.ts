@@ -360,7 +360,7 @@ export class Follows implements FollowsApi {
         return true
       // The directory may be the parent of other peers' downloads, such as another rip of one of the author's albums.
       const inside = output === undefined ? downloads.recordsWithin(path) : []
-      const isUnknownSibling = path !== named && former === undefined
+      const isUnknownSibling = path !== named && former?.root !== path
       return isUnknownSibling || inside.some(record => !cameFrom(record, target.from ?? ''))
     }
     const names = numberedPaths(named, files)
@@ -373,12 +373,15 @@ export class Follows implements FollowsApi {
     return labelled === undefined || (await isTaken(labelled)) ? path : labelled
   }
 
-  /** Finds a download of this folder that was saved beside `named` because that name was taken, e.g. `Hits (Queen)`. */
+  /** Finds a download of this folder that the node, not the user, placed beside `named` because that name was taken, e.g. `Hits (Queen)`. */
   #findLabelledCopy(named: string, target: DownloadTarget): string | undefined {
     const wanted = folderIdentityOf(target)
     return this.#ports.placed
       .copies()
-      .filter(({ identity }) => identity !== undefined && identity === wanted)
+      .filter(
+        ({ identity, requested }) =>
+          identity !== undefined && identity === wanted && requested?.place?.isDefault
+      )
       .findLast(({ root }) => dirname(root) === dirname(named) && root.startsWith(`${named} (`))?.root
   }
 
