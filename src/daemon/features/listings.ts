@@ -9,8 +9,9 @@ import { NodeError, RANDOM_PORTS_MESSAGE, stoppingError } from '../../node/api/e
 import { pickApiMethods } from '../../node/api/methods.ts'
 import type { OfflineMember } from '../../node/api/search-shapes.ts'
 import { DownloadedFiles } from '../../node/listings/downloaded-files.ts'
+import { FolderContents } from '../../node/listings/folder-contents.ts'
 import { GroupFolderFiles } from '../../node/listings/group-folder-files.ts'
-import { Listings } from '../../node/listings/listings.ts'
+import { type ListingPorts, Listings } from '../../node/listings/listings.ts'
 import { LocalCopySearch } from '../../node/listings/local-copy-search.ts'
 import { NewFolders } from '../../node/listings/new-folders.ts'
 import { PeerFolders } from '../../node/listings/peer-folders.ts'
@@ -28,6 +29,8 @@ interface ListingsFeature extends Feature {
   listings: Listings
   downloaded: Pick<DownloadedFiles, 'open'> & Pick<LocalCopySearch, 'matchingEntries' | 'findIntact'>
   peerFolders: PeerFolders
+  contents: FolderContents
+  localCids: ListingPorts['localCids']
 }
 
 export function createListings(
@@ -89,6 +92,7 @@ export function createListings(
     nameOf,
     onError: err => base.context.log.debug({ err }, 'cannot look up the name of a share')
   })
+  const contents = new FolderContents(peerFolders)
   const localCids = async (cids: readonly string[], isGuest: boolean): Promise<Set<string>> => {
     base.downloads.checkForMissingFiles(new Set(cids))
     const shared = new Set(
@@ -132,6 +136,8 @@ export function createListings(
       open: (file, isGuest) => (file.isGroupFolder ? grouped : downloaded).open(file, isGuest)
     },
     peerFolders,
+    contents,
+    localCids,
     api: {
       ...pickApiMethods(listings),
       ...pickApiMethods(newFolders),

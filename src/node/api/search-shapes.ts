@@ -157,7 +157,16 @@ const holderSchema = z.object({
   nickname: z.string(),
   ...folderFields,
   isOwn: z.boolean(),
-  isReachable: z.boolean()
+  isReachable: z.boolean(),
+  modified: z.number().optional().meta({ description: "latest modification time, by the peer's clock" }),
+  isCopy: z
+    .boolean()
+    .optional()
+    .meta({ description: 'true for a download, false for an original; absent if the peer did not answer' }),
+  isPartial: z
+    .literal(true)
+    .optional()
+    .meta({ description: 'the peer is not known to have all files of the result' })
 })
 
 const fileResultSchema = z.object({
@@ -171,6 +180,14 @@ const fileResultSchema = z.object({
   holders: z
     .array(holderSchema.extend({ denied: z.literal(true).optional() }))
     .meta({ description: 'all copies; the first is the preferred one' }),
+  modified: z
+    .number()
+    .optional()
+    .meta({ description: 'modification time at an original, or else at the first holder' }),
+  isCopy: z
+    .literal(true)
+    .optional()
+    .meta({ description: 'every holder of the whole content has it as a download' }),
   have: z.enum(['all', 'some']).optional().meta({ description: 'how many of its files this node has' }),
   ownFolder: z.string().optional()
 })
@@ -185,7 +202,7 @@ const resultRowSchema = fileResultSchema
     offlineFiles: z
       .number()
       .optional()
-      .meta({ description: 'number of files in a more complete copy whose holder is offline' }),
+      .meta({ description: 'the number of files, if only partial holders are online' }),
     format: z.string().optional(),
     hasAudio: z.boolean().optional(),
     matches: z.array(fileResultSchema).optional(),
@@ -209,7 +226,7 @@ const folderResultSchema = z
     target: z.string().meta({ description: 'PEER/PATH of the first provider, usable as a download target' }),
     restricted: z.literal(true).optional(),
     holders: z.array(holderSchema).meta({
-      description: 'peers with mostly the same files; the first has the most complete reachable copy'
+      description: 'peers with the same files or some of them; the first has all'
     }),
     rows: z.array(z.number()).meta({ description: 'row numbers of the hits directly in the folder' }),
     bestRow: z.number().meta({ description: 'row number of the best hit in the folder tree' })
@@ -260,6 +277,12 @@ const searchDoneSchema = z
       .optional()
       .meta({ description: 'only with `folders` or `group`; best first' }),
     rows,
+    areHoldersCut: z
+      .literal(true)
+      .optional()
+      .meta({
+        description: 'some peers have matching files in folders that `folders` or `rows` do not show'
+      }),
     offlineMembers: z
       .array(offlineMemberSchema)
       .optional()
