@@ -23,6 +23,10 @@ const RANKS: ReadonlyArray<[words: RegExp, rank: number]> = [
 /** The rank of an image whose file name matches no rule in `RANKS`. Lower ranks indicate a front cover. */
 const DEFAULT_RANK = 5
 const MAX_ARTWORK_FOLDERS = 2
+/** The number of subfolders with a disc's name that are checked for audio. */
+const MAX_CHECKED_DISCS = 2
+
+type ListChildren = (path: string) => Promise<readonly FolderChild[]>
 
 /** Whether the node can generate a thumbnail for this format. */
 export function hasThumbnail({ mime }: Pick<FolderChild, 'mime'>): boolean {
@@ -30,8 +34,15 @@ export function hasThumbnail({ mime }: Pick<FolderChild, 'mime'>): boolean {
 }
 
 /** Returns the dominant kind of a folder's contents. Undefined if it is not an album and no kind makes up half of its items. */
-export function folderKind(path: string, children: readonly FolderChild[]): FolderKind | undefined {
-  if (discIn(path, children) !== undefined) return 'audio'
+export async function folderKind(
+  path: string,
+  children: readonly FolderChild[],
+  childrenOf: ListChildren
+): Promise<FolderKind | undefined> {
+  return (await discIn(path, children, childrenOf)) === undefined ? dominantKind(children) : 'audio'
+}
+
+function dominantKind(children: readonly FolderChild[]): FolderKind | undefined {
   const kinds = Object.groupBy(children, kindOf)
   // Compares audio files mainly with folders and videos, because an album may have more artwork scans and logs than tracks,
   // whereas a video course may include a few audio files.
@@ -44,15 +55,16 @@ export function folderKind(path: string, children: readonly FolderChild[]): Fold
 /**
  * Yields the candidate cover files of a folder, best first. An audio track is yielded for the cover that may be embedded in it.
  *
- * @param childrenOf - lists another folder; called only if the consumer needs more candidates
+ * @param childrenOf - lists another folder; called only to find a disc, or if the consumer needs more candidates
  */
 export async function* coverArtCandidates<Item extends FolderChild>(
   path: string,
   children: readonly Item[],
   childrenOf: (path: string) => Promise<readonly Item[]>
 ): AsyncGenerator<Item, void> {
-  const kind = folderKind(path, children)
-  if (kind !== 'audio') {
+  const disc = await discIn(path, children, childrenOf)
+  const kind = dominantKind(children)
+  if (disc === undefined && kind !== 'audio') {
     const isNamedCover = (each: Item): boolean =>
       /^(cover|folder|front|poster)\.\w+$/i.test(baseNameOf(each.path))
     const pictures = children.filter(hasThumbnail)
@@ -60,10 +72,10 @@ export async function* coverArtCandidates<Item extends FolderChild>(
     if (kind === 'image') yield* pictures.filter(each => !isNamedCover(each))
     return
   }
-  const [disc, album] = [discIn(path, children), albumOf(path)]
+
   const others: Item[] = []
   let track: Item | undefined
-  for (const home of new Set([path, album, disc ?? path])) {
+  for (const home of new Set([path, albumOf(path), disc ?? path])) {
     const items = home === path ? children : await childrenOf(home)
     track ??= items.find(isAudio)
     const artwork = items.filter(each => kindOf(each) === 'folder' && isArtworkName(baseNameOf(each.path)))
@@ -90,10 +102,19 @@ function childPath(folder: string, child: FolderChild): string {
   return folder === '' ? baseNameOf(child.path) : `${folder}/${baseNameOf(child.path)}`
 }
 
-function discIn(path: string, children: readonly FolderChild[]): string | undefined {
-  return children
+/** Returns a folder's first disc. A subfolder such as `CD4` is a disc only if it has audio. */
+async function discIn(
+  path: string,
+  children: readonly FolderChild[],
+  childrenOf: ListChildren
+): Promise<string | undefined> {
+  const named = children
     .flatMap(child => (kindOf(child) === 'folder' ? childPath(path, child) : []))
-    .find(folder => albumOf(folder) === path)
+    .filter(folder => albumOf(folder) === path)
+
+  for (const folder of named.slice(0, MAX_CHECKED_DISCS))
+    if ((await childrenOf(folder)).some(isAudio)) return folder
+  return undefined
 }
 
 function ranked<Item extends FolderChild>(items: readonly Item[]): Item[] {

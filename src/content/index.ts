@@ -33,5 +33,6 @@ export {
   verifyBlock
 } from './manifest.ts'
 export { ManifestVerifier } from './manifest-verifier.ts'
+export { commonFolderOf, type MediaKind, mediaKindOf } from './media-folder.ts'
 export { formatPlainLink, parsePastedLink } from './pasted-link.ts'
 export { editShards, rootSlotOf, type ShardStore, shardAt, shardPath } from './stored-shards.ts'

@@ -63,6 +63,8 @@ export interface FolderPageItem
   keepsName?: true | undefined
   /** Set if the item's share is a download or a replica, so the provider is not its author. */
   isCopy?: true | undefined
+  /** Whether a folder has audio at any depth. Undefined if unknown. */
+  hasAudio?: boolean | undefined
   tags?: Tags | undefined
   /** Only in a response to `newest`: when most of the folder's files were first shared, in ms since the epoch. */
   since?: number | undefined
@@ -107,6 +109,7 @@ const ITEM = form.record<FolderPageItem, pb.Item>(
     hasNamesake: form.flag,
     keepsName: form.flag,
     isCopy: form.flag,
+    hasAudio: form.optional(form.bool),
     tags: form.optional(TAGS_CODEC),
     since: form.optionalAsEmpty(form.count, 0),
     ...AUDIO_FIELD_CODECS

@@ -90,6 +90,58 @@ describe('the list of folders that peers have recently added', function () {
     assert.deepEqual(folders(ana.api.asGuest('dan')), ['Music/Old', undefined])
   })
 
+  const expectRows = (...expected: string[]): Promise<unknown> =>
+    eventually(async () => {
+      const { folders, rows } = await ben.api.news(options)
+      const shown = rows.map(
+        ({ copies: [first = 0], kind, have = 'none' }) =>
+          `${kind} ${folders[first]?.path} ${folders[first]?.files} ${have}`
+      )
+      assert.deepEqual(shown.sort(), expected)
+    }, WITHIN)
+
+  it('lists a large source tree as one folder, beside older albums, photo folders and shares', async () => {
+    for (const path of ['Lab/Flow/CD4/a.fcs', 'Lab/Flow/CD8/gate.png']) await nodes.write(path)
+    await ana.cli('share', '--wait', nodes.path('Lab'))
+    const modules = Array.from({ length: 120 }, (_, i) => `Music/tcp/lib/${i}/index.ts`)
+    await add(...modules, 'Music/tcp/assets/img/logo.png', 'Music/tcp/sounds/beep.wav')
+
+    await expectRows(
+      'album Music/Old 1 none',
+      'other Lab/Flow/CD4 1 none',
+      'other Music/tcp 122 none',
+      'photos Lab/Flow/CD8 1 none'
+    )
+  })
+
+  it('keeps projects apart that have only a sound in common', async () => {
+    const cleo = await nodes.start('cleo')
+    for (const [name, node] of Object.entries({ Ana: ana, Ben: ben, Cleo: cleo })) {
+      await nodes.write(`${name}/game/beep.wav`, 'beep')
+      await nodes.write(`${name}/game/main.py`)
+      await node.cli('share', '--wait', nodes.path(name))
+    }
+
+    await expectRows('album Music/Old 1 none', 'other Ana/game 2 some', 'other Cleo/game 2 some')
+  })
+
+  it('reports which folders of a listing have audio at any depth', async () => {
+    const expectAudio = (...expected: boolean[]): Promise<unknown> =>
+      eventually(async () => {
+        const listing = await ben.api.list({ place: ana.peerId, path: 'Music' }, options)
+        assert.deepEqual(
+          [listing, ...listing.items].map(({ hasAudio }) => hasAudio),
+          expected
+        )
+      }, WITHIN)
+    await add('Music/Artist/Live/CD1/1.mp3', 'Music/Artist/bio.txt', 'Music/Code/CD4/list.m3u')
+    await expectAudio(true, true, false, true)
+
+    await rm(nodes.path('Music/Artist/Live'), { recursive: true })
+    await add()
+    await expectAudio(true, false, false, true)
+  })
+
   for (const [length, count] of [
     [10, 20],
     [240, 9]

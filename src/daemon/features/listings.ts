@@ -107,6 +107,7 @@ export function createListings(
         .peers()
         .map(({ peerId }) => peerId),
     folders: peerFolders,
+    contents,
     localCids,
     clock,
     stopped: stopping.signal,

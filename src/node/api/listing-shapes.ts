@@ -166,13 +166,16 @@ export const recentFoldersSchema = z
         z.object({
           copies: z
             .array(z.number())
-            .meta({ description: 'indexes into `folders`; the first is the preferred copy' }),
+            .meta({ description: 'indexes into `folders`; the first has the files of all' }),
           since: z.number(),
           have: z.enum(['all', 'some']).optional(),
-          hasAudio: z.boolean()
+          hasAudio: z.boolean(),
+          kind: z
+            .enum(['album', 'photos', 'other'])
+            .meta({ description: "`other`: the nearest common folder of a share's other new folders" })
         })
       )
-      .meta({ description: 'one row per album or other folder, newest first' }),
+      .meta({ description: 'one row per different folder, newest first' }),
     cut: z.array(z.string()).meta({ description: 'peers that have more folders than they listed' }),
     unanswered: z
       .array(z.string())
@@ -180,6 +183,11 @@ export const recentFoldersSchema = z
   })
   .meta({ id: 'News' })
 export type News = z.infer<typeof recentFoldersSchema>
+
+const hasAudio = z
+  .boolean()
+  .optional()
+  .meta({ description: 'whether a folder has audio at any depth; absent if unknown' })
 
 const listingItemSchema = z
   .object({
@@ -195,6 +203,7 @@ const listingItemSchema = z
     target: z.string().nullable(),
     restricted: z.literal(true).optional(),
     ...contentFields,
+    hasAudio,
     tags: hitSchema.shape.tags,
     ...audioFields,
     /**
@@ -218,6 +227,7 @@ export const listingSchema = z
     files: z.number().optional(),
     size: z.number(),
     target: z.string().nullable(),
+    hasAudio,
     incomplete,
     offlineOwner,
     counts: z.object({

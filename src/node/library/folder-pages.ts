@@ -3,7 +3,6 @@
  * Pure.
  */
 
-import { albumOf } from '../../base/hit-folders.ts'
 import type { Entry } from '../../wire/entry.ts'
 import { MAX_LIBRARY_FRAME_BYTES, MAX_LIBRARY_RESPONSE_ENTRIES } from '../../wire/limits.ts'
 import {
@@ -25,11 +24,8 @@ import { type MusicMetadata, tagTexts, withTags } from '../../wire/tags.ts'
 const PAGE_BYTES = MAX_LIBRARY_FRAME_BYTES / 2
 /** The approximate encoded size of an item, excluding its text. */
 const ITEM_BYTES = 80
-/**
- * The number of folders read for each item in a list of the newest folders, because an album's disc subfolders are listed as one
- * folder.
- */
-const DISCS_PER_ALBUM = 4
+/** The number of newest folders read per share. It exceeds the number listed, because some may be blocked. */
+const NEWEST_CANDIDATES = 2 * MAX_NEWEST_FOLDERS
 
 /** The media type of an entry that is a folder. */
 export const FOLDER_MIME = 'inode/directory'
@@ -39,7 +35,9 @@ export interface ListedContent {
   /** Returns a folder's cid and the totals of all files below it. `cid` is undefined while the folder is being built. */
   folderAt(
     inside: string
-  ): { cid: string | undefined; files: number; size: number; modified: number } | undefined
+  ):
+    | { cid: string | undefined; files: number; size: number; modified: number; hasAudio?: boolean }
+    | undefined
   /**
    * Returns a folder's sorted names, starting at `from`. Each subfolder appears a second time with a trailing slash, where its
    * content sorts in path order.
@@ -146,13 +144,9 @@ function* newestItems(
 ): Generator<FolderPageItem, undefined> {
   const folders = shares
     .filter(({ isCopy, isUnlisted }) => !isCopy && !isUnlisted)
-    .flatMap(share => {
-      const albums = Map.groupBy(
-        share.newestFolders?.(DISCS_PER_ALBUM * MAX_NEWEST_FOLDERS) ?? [],
-        ([inside]) => albumOf(inside)
-      )
-      return [...albums].map(([inside, [newest]]) => ({ share, inside, since: newest?.[1] ?? 0 }))
-    })
+    .flatMap(share =>
+      (share.newestFolders?.(NEWEST_CANDIDATES) ?? []).map(([inside, since]) => ({ share, inside, since }))
+    )
   for (const { share, inside, since } of folders.sort((a, b) => b.since - a.since))
     for (const item of itemsAt(
       share,

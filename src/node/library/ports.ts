@@ -77,6 +77,8 @@ export interface FolderRow {
   files: number
   size: number
   modified: number
+  /** Whether any of those files is audio. Absent after a change, until `buildFolders`. */
+  hasAudio?: boolean
 }
 
 export interface FolderMatch {
@@ -178,7 +180,7 @@ export interface FileIndex extends HashCache {
   folders(section: string): Iterable<string[]>
   /**
    * Returns folders, newest first by the median `since` of their own files and those in their disc subfolders, as of the last
-   * `buildFolders`.
+   * `buildFolders`. New folders other than albums and photo folders are replaced by their nearest common folder.
    */
   newestFolders(section: string, limit: number): Array<[path: string, since: number]>
   hasFolderNamed(section: string, name: string): boolean

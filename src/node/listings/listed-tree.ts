@@ -1,6 +1,7 @@
 /**
  * A flat list of files as a tree of folders, sorted on demand. Pure.
  */
+import { isAudio } from '../../base/hit-folders.ts'
 import { itemComparator } from '../../base/item-comparator.ts'
 import { foldText } from '../../catalog/index.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
@@ -17,6 +18,7 @@ export type TreeEntry = ListedEntry &
     isRepeat?: true
   }
 export type TreeItem = TreeEntry | TreeFolder
+type Totals = Pick<ListingItem, 'files' | 'size' | 'modified' | 'hasAudio'>
 
 export class TreeFolder {
   readonly name: string
@@ -31,6 +33,8 @@ export class TreeFolder {
   files = 0
   modified = 0
   restricted: true | undefined
+  /** Whether the folder has audio at any depth. Undefined if unknown. */
+  hasAudio: boolean | undefined = false
   /** Whether different files have the same path anywhere below the folder. */
   isAmbiguous = false
   readonly #folders = new Map<string, TreeFolder>()
@@ -57,7 +61,8 @@ export class TreeFolder {
     }
     if (first !== undefined) return
     folder.#files.set(entry.name, entry)
-    for (const above of ancestors) above.#addToTotals(entry, 1)
+    const totals = { size: entry.size, modified: entry.modified, files: 1, hasAudio: isAudio(entry) }
+    for (const above of ancestors) above.#addToTotals(totals)
   }
 
   /**
@@ -65,11 +70,11 @@ export class TreeFolder {
    *
    * @param totals - the totals of the folder's files, if they are not added individually
    */
-  addFolder(entry: TreeEntry, totals?: Pick<TreeFolder, 'files' | 'size' | 'modified'>): void {
+  addFolder(entry: TreeEntry, totals?: Totals): void {
     const ancestors = this.#ensureFolders(entry.path.split('/'), entry)
     const own = ancestors.at(-1) as TreeFolder
     own.cid = entry.cid
-    if (totals !== undefined) for (const folder of ancestors) folder.#addToTotals(totals, totals.files)
+    if (totals !== undefined) for (const folder of ancestors) folder.#addToTotals(totals)
   }
 
   #ensureFolders(parts: readonly string[], { restricted }: TreeEntry): TreeFolder[] {
@@ -82,7 +87,8 @@ export class TreeFolder {
     return ancestors
   }
 
-  #addToTotals({ size, modified }: Pick<TreeEntry, 'size' | 'modified'>, files: number): void {
+  #addToTotals({ files, size, modified, hasAudio }: Totals): void {
+    if (hasAudio !== false) this.hasAudio ||= hasAudio
     this.size += size
     this.files += files
     this.modified = Math.max(this.modified, modified)

@@ -22,7 +22,13 @@ import { announcedCid, assertUnambiguousShare, cidOf } from './derived-cids.ts'
 import { formatLocalTarget, parseLocalTarget } from './downloaded-files.ts'
 import { type TreeEntry, TreeFolder, type TreeItem } from './listed-tree.ts'
 import { pathMissingError, stillScanningError } from './listing-errors.ts'
-import { ambiguousNameError, type LoadedFolder, readCompleteTree, readFolder } from './loaded-folder.ts'
+import {
+  ambiguousNameError,
+  detectAudio,
+  type LoadedFolder,
+  readCompleteTree,
+  readFolder
+} from './loaded-folder.ts'
 import { ListUnsupportedError, type PeerFolders } from './peer-folders.ts'
 
 const OWN_SOURCE = 'shares'
@@ -103,6 +109,7 @@ export class Listings {
       offset,
       files: folder.files,
       size: folder.size,
+      hasAudio: folder.hasAudio,
       target: targetOf(source, folder),
       ...(reading.listing !== 'whole' && { incomplete: reading.listing }),
       counts: { ...folder.counts(request.album), ...folders },
@@ -232,8 +239,12 @@ export class Listings {
       )
     }
     const peer = source === OWN_SOURCE ? self : source
-    const read = (signal: AbortSignal): Promise<LoadedFolder> =>
-      readFolder(folders.pages(peer, path, depth, { signal, publicOnly, offline }), path, depth)
+    const read = async (signal: AbortSignal): Promise<LoadedFolder> => {
+      const asking = { signal, publicOnly, offline }
+      const loaded = await readFolder(folders.pages(peer, path, depth, asking), path, depth)
+      await detectAudio(loaded, path, () => folders.pages(peer, path, 'all', asking))
+      return loaded
+    }
     try {
       // A single item is not cached, because it is cheap to request, and a download needs its current cid.
       if (depth !== 'item')
@@ -302,6 +313,7 @@ function itemOf(source: string, item: TreeItem): ListingItem {
     target: targetOf(source, item),
     restricted,
     ...(isPeerId(source) && item.cid && { cid: item.cid }),
+    ...(isFolder && { hasAudio: item.hasAudio }),
     ...(!isFolder && item.tags && { tags: item.tags }),
     ...(!isFolder && audioPropertiesOf(item)),
     ...(!isFolder && author && { author, version: item.cid })

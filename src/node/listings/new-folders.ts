@@ -5,17 +5,20 @@ import { abortable } from '../../base/abort.ts'
 import { albumOfExtrasFolder, isAudio } from '../../base/hit-folders.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
+import { commonFolderOf, type FolderContent, type FolderFile, mediaKindOf } from '../../content/index.ts'
 import {
   type FolderPageItem,
   isFolder,
+  type ListDepth,
   MAX_NEWEST_FOLDERS,
   needsUniquePath,
   uniquePath
 } from '../../wire/list-message.ts'
 import type { AskOptions } from '../api/api.ts'
 import type { News } from '../api/listing-shapes.ts'
-import { bestCopyFirst, folderCopy, groupCopies } from '../search/folder-copies.ts'
+import { groupFolders, localShareOf, membersOf } from '../search/folder-groups.ts'
 import { timeLimit } from '../timing/time-limit.ts'
+import { type FolderContents, pathInFolder } from './folder-contents.ts'
 import type { ListingPorts } from './listings.ts'
 import type { PeerFolders } from './peer-folders.ts'
 
@@ -25,28 +28,42 @@ const REUSE_MS = 30_000
 /** The minimum clock skew that is corrected, in ms. A smaller difference may be due to response latency. */
 const SKEW_MS = 30_000
 const MAX_FUTURE_DATES = 2_000
-/** The number of files read from each folder, for detecting duplicates. */
+/** A folder with more files is compared by its cid, and classified by the first page of its listing. */
 const MAX_FILES = 200
 
 export interface NewFoldersPorts extends Pick<ListingPorts, 'localCids'> {
   connectedPeers(): PeerKey[]
   folders: Pick<PeerFolders, 'newestFolders' | 'pages'>
+  contents: Pick<FolderContents, 'list'>
   clock: Clock
   stopped: AbortSignal
   onError(error: unknown): void
 }
 
-interface NewFolder extends Pick<FolderPageItem, 'path' | 'cid' | 'files' | 'size' | 'restricted'> {
+type NewsRow = News['rows'][number]
+
+interface Inspection extends Pick<NewsRow, 'kind' | 'hasAudio'> {
+  /** Undefined unless the folder was listed completely. */
+  content: FolderContent | undefined
+  /** The cids of the files that were listed. */
+  fileCids: string[]
+}
+
+interface ListedFolder
+  extends Pick<FolderPageItem, 'path' | 'share' | 'cid' | 'files' | 'size' | 'restricted' | 'hasAudio'> {
+  peerId: PeerKey
   /** The time when the folder was first shared, by this node's clock. */
   since: number
-  /** The folder's first files, once they have been listed. */
-  content?: Array<{ cid: string; mime: string }> | undefined
 }
+
+type NewFolder = ListedFolder & Inspection
 
 interface CachedResponse {
   /** The peer's newest folders. Undefined until the first response, and after a failure. */
   items?: NewFolder[] | undefined
   isCut?: boolean
+  /** The folders that the last request inspected, which are not listed again while they are unchanged. */
+  inspected?: NewFolder[]
   loading?: Promise<void> | undefined
   /** The expiry time, on the `steadyNow` clock. */
   expiresAt: number
@@ -79,70 +96,121 @@ export class NewFolders {
       responses.set(peer, response)
       if (response.expiresAt <= clock.steadyNow()) response.loading ??= this.#load(peer, response, publicOnly)
     }
+
     using limit = timeLimit(clock, WAIT_MS, signal)
     await abortable(Promise.all(responses.values().map(({ loading }) => loading)), limit.signal).catch(
       onError
     )
     signal.throwIfAborted()
-    const found = [...responses]
-      .flatMap(([peerId, { items = [] }]) => items.map(item => ({ peerId, ...item })))
-      .sort((a, b) => b.since - a.since)
-    const cids = found.flatMap(({ cid, content = [] }) =>
-      [cid ?? [], ...content.map(file => file.cid)].flat()
-    )
+
+    const found = [...responses.values()].flatMap(({ items = [] }) => items).sort(newestFirst)
+    const cids = found.flatMap(({ cid, fileCids }) => fileCids.concat(cid ?? []))
     const own = await localCids([...new Set(cids)], publicOnly)
-    const copies = found.map(({ content = [], ...folder }, index) => ({
-      ...folderCopy({ ...folder, nickname: '', isOwn: false, isReachable: true }, content),
-      ...{ index, since: folder.since, hasAudio: content.some(isAudio) }
-    }))
-    const rows = groupCopies(copies).map(group => {
-      const best = bestCopyFirst(group, cid => own.has(cid))
-      const since = Math.min(...group.map(copy => copy.since))
-      return {
-        ...best,
-        copies: best.copies.map(({ index }) => index),
-        since,
-        hasAudio: best.copies[0].hasAudio
-      }
-    })
     return {
-      folders: found.map(({ content: _, ...folder }) => ({
-        ...folder,
-        have: own.has(folder.cid ?? '') || undefined
+      folders: found.map(({ peerId, path, cid, files, size, since, restricted }) => ({
+        ...{ peerId, path, cid, files, size, since, restricted },
+        have: own.has(cid ?? '') || undefined
       })),
-      rows: rows.sort((a, b) => b.since - a.since),
+      rows: rowsOf(found, own),
       cut: [...responses].flatMap(([peer, { items, isCut }]) => (items && isCut ? peer : [])),
       unanswered: [...responses].flatMap(([peer, { items, loading }]) => (items && !loading ? [] : peer))
     }
   }
 
   async #load(peer: PeerKey, response: CachedResponse, publicOnly: boolean): Promise<void> {
-    const { folders, clock, stopped, onError } = this.#ports
-    const options = { signal: stopped, publicOnly }
-    const known = new Map(response.items?.map(({ cid, content }) => [cid, content]))
+    const { clock, stopped, onError } = this.#ports
     response.expiresAt = clock.steadyNow() + REUSE_MS
-    const page = await folders.newestFolders(peer, options).catch(error => void onError(error))
-    const skew = (page?.now ?? clock.now()) - clock.now()
-    const items = page?.items.map((item): NewFolder => {
-      const { cid, files, size, restricted } = item
-      const path = needsUniquePath(item) ? uniquePath(item) : item.path
-      const since = this.#dateOf(peer, item, Math.abs(skew) > SKEW_MS ? skew : 0)
-      return { path, cid, files, size, since, restricted, content: cid ? known.get(cid) : undefined }
-    })
-    // p2pnode 0.5.0 does not report whether it truncated its list, and lists artwork folders separately from their albums.
-    response.isCut = page?.now === undefined ? items?.length === MAX_NEWEST_FOLDERS : page.isCut === true
-    response.items = items
     try {
-      for (const item of items ?? []) item.content ??= await this.#contentOf(peer, item.path, options)
+      response.items = await this.#request(peer, response, { signal: stopped, publicOnly })
     } catch (error) {
+      response.items = undefined
       onError(error)
     }
-    const albums = new Set(items?.flatMap(({ path, content }) => (content?.some(isAudio) ? path : [])))
-    response.items = items?.filter(({ path }) => {
-      const album = albumOfExtrasFolder(path, albums.has(path))
-      return album === path || !albums.has(album)
-    })
     response.loading = undefined
+  }
+
+  /** Returns a peer's albums and photo folders, and one folder for the rest of each share. */
+  async #request(peerId: PeerKey, response: CachedResponse, options: AskOptions): Promise<NewFolder[]> {
+    const { folders, clock } = this.#ports
+    const page = await folders.newestFolders(peerId, options)
+    const skew = (page.now ?? clock.now()) - clock.now()
+    const listed = page.items.map(item =>
+      listedFolder(peerId, item, this.#dateOf(peerId, item, Math.abs(skew) > SKEW_MS ? skew : 0))
+    )
+    // p2pnode 0.5.0 does not report whether it truncated its list.
+    response.isCut = page.now === undefined ? listed.length === MAX_NEWEST_FOLDERS : page.isCut === true
+
+    const earlier = response.inspected ?? []
+    const inspected: NewFolder[] = []
+    const isFirstResponse = response.items === undefined
+    response.inspected = inspected
+    for (const folder of listed.sort(newestFirst)) {
+      inspected.push(await this.#inspect(folder, earlier, options))
+      // A slow peer's albums appear one by one.
+      if (isFirstResponse) response.items = withoutAlbumParts(inspected).filter(isMedia)
+    }
+
+    const separate = withoutAlbumParts(inspected)
+    const shown = separate.filter(isMedia)
+    const others = separate.filter(folder => !isMedia(folder))
+    for (const ofShare of Map.groupBy(others, ({ share }) => share).values()) {
+      const common = await this.#commonFolder(ofShare as [NewFolder], options)
+      if (common === undefined || shown.some(({ path }) => path === common.path)) continue
+
+      const folder = await this.#inspect(common, [...inspected, ...earlier], options)
+      inspected.push(folder)
+      shown.push({ ...folder, kind: 'other' })
+    }
+    return shown
+  }
+
+  /**
+   * Returns the nearest common folder of folders in one share. Undefined if it no longer exists.
+   *
+   * @param folders - newest first
+   */
+  async #commonFolder(
+    folders: readonly [NewFolder, ...NewFolder[]],
+    options: AskOptions
+  ): Promise<ListedFolder | undefined> {
+    const [{ peerId, share, since }] = folders
+    const path = folders.map(folder => folder.path).reduce(commonFolderOf)
+    const listed = folders.find(folder => folder.path === path)
+    if (listed !== undefined) return { ...listed, since }
+
+    const [item] = await this.#firstPage({ peerId, share, path }, 'item', options)
+    return item && listedFolder(peerId, item, since)
+  }
+
+  async #inspect(
+    folder: ListedFolder,
+    earlier: readonly NewFolder[],
+    options: AskOptions
+  ): Promise<NewFolder> {
+    const known = earlier.find(
+      ({ cid, path }) => cid !== undefined && cid === folder.cid && path === folder.path
+    )
+    if (known !== undefined) return { ...known, ...folder, hasAudio: known.hasAudio }
+
+    const content = folder.files > MAX_FILES ? undefined : await this.#ports.contents.list(folder, options)
+    const files = content?.files ?? filesIn(folder, await this.#firstPage(folder, 'all', options))
+    return {
+      ...folder,
+      content,
+      fileCids: files.map(({ cid }) => cid),
+      kind: mediaKindOf(folder.path, files) ?? 'other',
+      hasAudio: folder.hasAudio ?? files.some(isAudio)
+    }
+  }
+
+  async #firstPage(
+    { peerId, share, path }: Pick<ListedFolder, 'peerId' | 'share' | 'path'>,
+    depth: ListDepth,
+    options: AskOptions
+  ): Promise<FolderPageItem[]> {
+    for await (const { items } of this.#ports.folders.pages(peerId, path, depth, options))
+      return items.filter(item => item.share === share)
+    return []
   }
 
   /**
@@ -156,14 +224,57 @@ export class NewFolders {
     if (date < since - skew) setMostRecent(this.#futureDates, key, date, MAX_FUTURE_DATES)
     return date
   }
+}
 
-  async #contentOf(peer: PeerKey, path: string, options: AskOptions): Promise<NewFolder['content']> {
-    const files: NonNullable<NewFolder['content']> = []
-    for await (const { items } of this.#ports.folders.pages(peer, path, 'all', options)) {
-      for (const item of items)
-        if (item.cid && !isFolder(item)) files.push({ cid: item.cid, mime: item.mime })
-      if (files.length >= MAX_FILES) break
+function rowsOf(found: readonly NewFolder[], own: ReadonlySet<string>): NewsRow[] {
+  // Providers never list downloads as new.
+  const originals = found.map((folder, index) => ({
+    ...folder,
+    index,
+    isCopy: false,
+    isOwn: false,
+    isReachable: true
+  }))
+
+  const rows = groupFolders(originals).map((group): NewsRow => {
+    const [target] = group.whole
+    const members = membersOf(group)
+    return {
+      copies: members.map(({ index }) => index),
+      since: Math.min(...members.map(({ since }) => since)),
+      have: localShareOf(target, cid => own.has(cid), target.fileCids),
+      hasAudio: target.hasAudio,
+      kind: target.kind
     }
-    return files.slice(0, MAX_FILES)
-  }
+  })
+  return rows.sort(newestFirst)
+}
+
+function listedFolder(peerId: PeerKey, item: FolderPageItem, since: number): ListedFolder {
+  const { share, cid, files, size, restricted, hasAudio } = item
+  const path = needsUniquePath(item) ? uniquePath(item) : item.path
+  return { peerId, path, share, cid, files, size, restricted, hasAudio, since }
+}
+
+function filesIn(folder: ListedFolder, items: readonly FolderPageItem[]): FolderFile[] {
+  return items.flatMap(({ path, cid, mime }) =>
+    cid === undefined || isFolder({ mime }) ? [] : { path: pathInFolder(folder.path, path), cid, mime }
+  )
+}
+
+/** Removes the artwork and bonus folders of albums, which p2pnode 0.5.0 lists separately. */
+function withoutAlbumParts(folders: readonly NewFolder[]): NewFolder[] {
+  const albums = new Set(folders.flatMap(({ path, kind }) => (kind === 'album' ? path : [])))
+  return folders.filter(({ path, hasAudio }) => {
+    const album = albumOfExtrasFolder(path, hasAudio)
+    return album === path || !albums.has(album)
+  })
+}
+
+function isMedia({ kind }: NewFolder): boolean {
+  return kind !== 'other'
+}
+
+function newestFirst(a: { since: number }, b: { since: number }): number {
+  return b.since - a.since
 }

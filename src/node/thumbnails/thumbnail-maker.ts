@@ -53,10 +53,16 @@ export class ThumbnailMaker {
     size: ThumbnailSize,
     signal: AbortSignal
   ): Promise<Thumbnail> {
-    const childrenOf: RequesterView['childrenOf'] = folder =>
-      this.#ports.queue.run(view.requester, () => view.childrenOf(folder), signal)
+    const listed = new Map<string, ReturnType<RequesterView['childrenOf']>>()
+    const childrenOf: RequesterView['childrenOf'] = folder => {
+      const listing =
+        listed.get(folder) ?? this.#ports.queue.run(view.requester, () => view.childrenOf(folder), signal)
+      listed.set(folder, listing)
+      return listing
+    }
+
     const children = await childrenOf(path)
-    const kind = folderKind(path, children)
+    const kind = await folderKind(path, children, childrenOf)
     let tried = 0
     for await (const { id } of coverArtCandidates(path, children, childrenOf)) {
       const jpeg = id ? await this.#fileThumbnail(view, id, size, signal) : undefined

@@ -1420,6 +1420,10 @@ export var Item;
                     w.uint32(144);
                     w.uint32(obj.track);
                 }
+                if (obj.hasAudio != null) {
+                    w.uint32(152);
+                    w.bool(obj.hasAudio);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -1524,6 +1528,10 @@ export var Item;
                         }
                         case 18: {
                             obj.track = reader.uint32();
+                            break;
+                        }
+                        case 19: {
+                            obj.hasAudio = reader.bool();
                             break;
                         }
                         default: {
@@ -1671,6 +1679,13 @@ export var Item;
                             yield {
                                 field: `${prefix}.track`,
                                 value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 19: {
+                            yield {
+                                field: `${prefix}.hasAudio`,
+                                value: reader.bool()
                             };
                             break;
                         }

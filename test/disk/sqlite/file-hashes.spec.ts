@@ -113,10 +113,7 @@ describe('The hashes in the file index', () => {
     await index.write(section, [at('b/song', 2)], ['a/song'])
     await index.write(section, [at('c/song', 3)], [])
     await index.buildFolders(section)
-    assert.deepEqual(index.newestFolders(section.id, 20).sort(), [
-      ['b', 1],
-      ['c', 1]
-    ])
+    assert.deepEqual(index.newestFolders(section.id, 20), [['', 1]])
   })
 
   it('are pruned a day after their file leaves the index, unless the caller of prune() asks to keep that path', async () => {

@@ -25,6 +25,7 @@ describe('A file index with the first schema', () => {
     {
       using database = new DatabaseSync(path)
       database.exec('drop index folder_by_since; drop index hashed_by_cid; alter table folder drop since')
+      database.exec('alter table folder drop has_audio; alter table folder drop is_media')
       database.exec("insert into words (words) values ('delete-all'); pragma user_version = 1")
     }
     const index = stack.use(openIndex(path))

@@ -18,6 +18,11 @@ async function coverOf(files: string, folder = 'M/A'): Promise<string | undefine
   return (await covers.next()).value?.path.slice('M/A/'.length)
 }
 
+function kindOf(files: string): ReturnType<typeof folderKind> {
+  const paths = files.split(', ').map(path => `A/${path}`)
+  return folderKind('A', childrenIn(paths, 'A'), async path => childrenIn(paths, path))
+}
+
 describe('the cover of a folder', () => {
   for (const [files, expected, folder] of [
     ['1.mp3, Cover Back.jpg, Cover Front.jpg', 'Cover Front.jpg'],
@@ -39,26 +44,25 @@ describe('the cover of a folder', () => {
 })
 
 describe('the media kind of a folder (audio, image, video or document)', () => {
-  it('is derived from the types of its files, including the files in disc subfolders such as CD1', () => {
-    const kindOf = (files: string) =>
-      folderKind(
-        'A',
-        childrenIn(
-          files.split(', ').map(path => `A/${path}`),
-          'A'
-        )
-      )
+  it('is derived from the types of its files, including the files in disc subfolders such as CD1', async () => {
     assert.deepEqual(
-      [
-        '1.mp3, a.jpg, b.jpg, a.log',
-        'CD1/1.mp3',
-        'a.jpg, b.mp4, c.jpg',
-        'a.mkv, a.srt',
-        'a.pdf, b.docx',
-        'x/1.mp3, y/1.mp3, 1.mp3'
-      ].map(kindOf),
+      await Promise.all(
+        [
+          '1.mp3, a.jpg, b.jpg, a.log',
+          'CD1/1.mp3',
+          'a.jpg, b.mp4, c.jpg',
+          'a.mkv, a.srt',
+          'a.pdf, b.docx',
+          'x/1.mp3, y/1.mp3, 1.mp3'
+        ].map(kindOf)
+      ),
       ['audio', 'audio', 'image', 'video', 'document', undefined]
     )
-    assert.equal(folderKind('A', []), undefined)
+    assert.equal(await folderKind('A', [], async () => []), undefined)
+  })
+
+  it('is not audio if subfolders with the names of discs have no audio', async () => {
+    assert.equal(await kindOf('CD4/a.fcs, CD8/a.fcs'), undefined)
+    assert.equal(await coverOf('CD4/gate.png, CD8/gate.png'), undefined)
   })
 })

@@ -1,7 +1,6 @@
 /**
  * Computes the cids of the folders that have changed, and encodes their directory nodes.
  */
-import { albumOf, albumOfExtrasFolder, isAudio } from '../../../base/hit-folders.ts'
 import {
   buildDirectory,
   cidText,
@@ -16,11 +15,10 @@ import {
   type ShardStore
 } from '../../../content/index.ts'
 import type { DatabaseFile } from '../database-file.ts'
-import { escapeName, joinPath, unescapeName } from './schema.ts'
+import { summariseFolder } from './folder-summary.ts'
+import { escapeName, unescapeName } from './schema.ts'
 
 const NAMES_PER_STEP = 1_000
-/** If a folder has subfolders and its own files are at most this many images, as in an artist's folder, it gets no first-shared time. */
-const MAX_COVERS = 3
 
 type Subfolder = [
   name: string,
@@ -99,7 +97,7 @@ function* buildFolder(database: DatabaseFile, id: number): Generator<void, void>
     .get(id)
   database
     .sql(
-      'update folder set cid = ?, dag_size = ?, earlier = ?, earlier_dag_size = ?, is_sharded = ?, modified = ?, since = ? where id = ?'
+      'update folder set cid = ?, dag_size = ?, earlier = ?, earlier_dag_size = ?, is_sharded = ?, modified = ? where id = ?'
     )
     .run(
       folder?.files || folder?.path === '' ? built.cid : '',
@@ -108,41 +106,9 @@ function* buildFolder(database: DatabaseFile, id: number): Generator<void, void>
       earlier?.dagSize ?? null,
       Number(needsShards),
       subfolders.reduce((time, each) => Math.max(time, each[5]), Number(newest?.time)),
-      firstShared(database, id),
       id
     )
-}
-
-/**
- * Returns the median first-shared time of a folder's tracks, or of its files if it has no tracks. Clears the first-shared times
- * of its disc and artwork subfolders.
- */
-function firstShared(database: DatabaseFile, id: number): number | null {
-  const [share, inside, total] = database
-    .arrayRowStatement(
-      'select s.name, path, f.files from folder f join section s on number = section where f.id = ?'
-    )
-    .get(id) as unknown as [string, string, number]
-  const path = joinPath(share, inside)
-  const subfolders = database
-    .arrayRowStatement('select id, name from folder where parent = ?')
-    .all(id) as unknown as Array<[number, string]>
-  const filesIn = (folder: number): Array<{ mime: string; since: number | null }> =>
-    database.sql('select mime, since from file where folder = ? and withheld is null').all(folder) as never
-  const discs = subfolders.flatMap(([each, name]) => (albumOf(`${path}/${name}`) === path ? each : []))
-  const files = [id, ...discs].flatMap(filesIn)
-  const tracks = files.filter(isAudio)
-  const isPart = (name: string, hasAudio: boolean): boolean =>
-    albumOfExtrasFolder(`${path}/${name}`, hasAudio) === path
-  const extras = (tracks.length > 0 ? subfolders : []).flatMap(([each, name]) =>
-    isPart(name, true) || (isPart(name, false) && !filesIn(each).some(isAudio)) ? each : []
-  )
-  for (const part of [...discs, ...extras])
-    database.sql('update folder set since = null where id = ?1 or parent = ?1').run(part)
-  const isArtwork = files.length <= MAX_COVERS && files.every(({ mime }) => mime.startsWith('image/'))
-  if (isArtwork && total > files.length) return null
-  const times = Float64Array.from(tracks.length > 0 ? tracks : files, ({ since }) => since ?? 0).sort()
-  return times[(times.length - 1) >> 1] || null
+  summariseFolder(database, id)
 }
 
 function* markAllStale(database: DatabaseFile, folder: number): Generator<void, void> {

@@ -4,7 +4,13 @@
 import { randomBytes } from 'node:crypto'
 import type { SQLInputValue } from 'node:sqlite'
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
-import { buildDirectory, isShardedLegacy, shardAt, shardPath } from '../../../content/index.ts'
+import {
+  buildDirectory,
+  commonFolderOf,
+  isShardedLegacy,
+  shardAt,
+  shardPath
+} from '../../../content/index.ts'
 import type { FileRow, FolderMatch, FolderRow, IndexSection, RowSearch } from '../../../node/library/ports.ts'
 import { entriesIn } from './folder-nodes.ts'
 import { IndexStorage, type StorageOptions } from './index-storage.ts'
@@ -28,6 +34,8 @@ const CID_BATCH_ROWS = 16
 /** A scan reads all rows of a folder in one query, unless the folder has more than this many. */
 const MAX_FOLDER_ROWS = 500
 const MAX_CACHED_FOLDERS = 32
+/** Among folders other than albums and photo folders, those shared this long before a section's latest are no longer new. */
+const NEW_FOLDERS_MS = 7 * 24 * 3_600_000
 /** Prefix of every folder cid. Most lookups are for small files, whose cids have another codec. */
 const DAG_PB_PREFIX = 'bafybei'
 const FOLDER_ID = '(select id from folder where section = ? and path = ?)'
@@ -177,12 +185,16 @@ export class IndexReader {
   }
 
   folder(id: string, path: string): FolderRow | undefined {
-    const [row] = this.select<[string | null, number, number, number]>(
-      "select cid, files, size, modified from folder where section = ? and path = ? and (files > 0 or path = '')",
+    const [row] = this.select<[string | null, number, number, number, number | null]>(
+      "select cid, files, size, modified, has_audio from folder where section = ? and path = ? and (files > 0 or path = '')",
       this.#getSectionNumber(id),
       path
     )
-    return row && { cid: row[0] || undefined, files: row[1], size: row[2], modified: row[3] }
+    if (row === undefined) return undefined
+
+    const [cid, files, size, modified, audio] = row
+    const isSummarised = cid !== null && audio !== null
+    return { cid: cid || undefined, files, size, modified, ...(isSummarised && { hasAudio: audio === 1 }) }
   }
 
   *folders(id: string): Generator<string[]> {
@@ -196,9 +208,26 @@ export class IndexReader {
   }
 
   newestFolders(id: string, limit: number): Array<[path: string, since: number]> {
-    const sql =
-      'select path, since from folder where section = ? and since is not null and files > 0 order by since desc limit +?'
-    return this.select(sql, this.#getSectionNumber(id), limit)
+    const section = this.#getSectionNumber(id)
+    const dated = 'from folder where section = ? and is_media = ? and since is not null and files > 0'
+    const newest = `select path, since ${dated} order by since desc limit +?`
+    const media = this.select<[string, number]>(newest, section, 1, limit)
+    const [[, latest] = []] = this.select<[string, number]>(newest, section, 0, 1)
+    if (latest === undefined) return media
+
+    // A folder that contains the first and the last path contains all paths between them.
+    const [[first, last] = []] = this.select<[string | null, string | null]>(
+      `select min(path || '/'), max(path || '/') ${dated} and since > ?`,
+      section,
+      0,
+      latest - NEW_FOLDERS_MS
+    )
+    if (!first || !last) return media
+
+    const common = commonFolderOf(first.slice(0, -1), last.slice(0, -1))
+    const folders = new Map(media)
+    folders.set(common, Math.max(latest, folders.get(common) ?? 0))
+    return [...folders].sort(([, a], [, b]) => b - a).slice(0, limit)
   }
 
   hasFolderNamed(id: string, name: string): boolean {

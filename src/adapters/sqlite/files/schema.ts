@@ -7,6 +7,7 @@ import type { DatabaseSync } from 'node:sqlite'
 import { cidSortKey, cidToBytes } from '../../../wire/ids.ts'
 import { DatabaseFile, type DatabaseOptions } from '../database-file.ts'
 import { entryIndexTerms } from '../row-words.ts'
+import { summariseAllFolders } from './folder-summary.ts'
 
 /** The upper bits of a file's id are the number of its section, so a section is a range of ids. */
 export const IDS_PER_SECTION = 2 ** 32
@@ -119,7 +120,7 @@ export function indexDatabase(
 ): DatabaseFile {
   return new DatabaseFile(path, {
     ...options,
-    migrations: [SCHEMA, reindexWords, FOLDER_TIMES, REREAD_TAGS],
+    migrations: [SCHEMA, reindexWords, FOLDER_TIMES, REREAD_TAGS, addFolderKinds],
     synchronous: 'normal',
     isRebuildable: true,
     onOpen: connection => connection.exec(SETTINGS)
@@ -146,6 +147,17 @@ function reindexWords(connection: DatabaseSync): void {
     const path = joinPath(names.get(sectionOf(id)) as string, joinPath(folder, unescapeName(name)))
     insert.run(BigInt(id), entryIndexTerms({ path, mime }))
   }
+}
+
+/** Migration: adds `folder.has_audio`, which covers any depth, and `folder.is_media`, which marks albums and photo folders. */
+function addFolderKinds(connection: DatabaseSync): void {
+  connection.exec(`
+    alter table folder add has_audio integer;
+    alter table folder add is_media integer not null default 0;
+    drop index folder_by_since;
+  `)
+  summariseAllFolders(connection)
+  connection.exec('create index folder_by_since on folder (section, is_media, since) where since is not null')
 }
 
 /** Returns the first and last possible row id of a section. */

@@ -34,6 +34,7 @@ describe("The list of peers' newest folders", () => {
             yield page([item(`${peer}/1`, peer === 'ahead' ? 'audio/mpeg' : 'application/pdf')])
           }
         },
+        contents: { list: async () => undefined },
         localCids: async () => new Set(),
         clock,
         stopped: signal,
