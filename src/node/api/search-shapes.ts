@@ -277,12 +277,9 @@ const searchDoneSchema = z
       .optional()
       .meta({ description: 'only with `folders` or `group`; best first' }),
     rows,
-    areHoldersCut: z
-      .literal(true)
-      .optional()
-      .meta({
-        description: 'some peers have matching files in folders that `folders` or `rows` do not show'
-      }),
+    areHoldersCut: z.literal(true).optional().meta({
+      description: 'some peers have matching files in folders that `folders` or `rows` do not show'
+    }),
     offlineMembers: z
       .array(offlineMemberSchema)
       .optional()
