@@ -134,6 +134,7 @@ describe('the README', function () {
       stripVTControlCharacters(text)
         .replaceAll(folder, '/tmp/p2p')
         .replace(/^.*\r(?!\n)|\r/gm, '')
+        .replace(/\d{4}-\d\d-\d\d/g, date => ' '.repeat(date.length))
         .replace(/~\w{4}|[\d.]+ m?s\b|^LICENSE: .*\n/gm, '')
         .trim()
     try {

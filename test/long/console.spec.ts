@@ -108,7 +108,7 @@ const LANGUAGES: Record<string, Words> = {
     shared: /\d+ B +ready +all/,
     search: 'search',
     hit: /this node\s+1 +(\S+)\.txt /,
-    found: /1 hit in .*get ROW/,
+    found: /1 file in .*get ROW/,
     begun: 'pee',
     completed: /peers/,
     neighbour: /PEER .*ROLE[\s\S]*~\w{4} .*neighbour/,
@@ -126,7 +126,7 @@ const LANGUAGES: Record<string, Words> = {
     shared: /\d+ B +listo +todos/,
     search: 'buscar',
     hit: /este nodo\s+1 +(\S+)\.txt /,
-    found: /1 resultado en .*bajar FILA/,
+    found: /1 archivo en .*bajar FILA/,
     begun: 'par',
     completed: /pares/,
     neighbour: /PAR .*ROL[\s\S]*~\w{4} .*vecino/,
@@ -235,7 +235,7 @@ describe(`p2pnode console at a terminal${skipNote}`, function () {
     terminal.type('\r')
     await terminal.shows(/ready +all .*elbe\.txt/)
     terminal.type('search elbe\r')
-    await terminal.shows(/1 hit in/)
+    await terminal.shows(/1 file in/)
     await terminal.shows(PROMPT)
     terminal.type('get \t')
     await terminal.shows(/get 1/)

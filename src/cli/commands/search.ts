@@ -24,7 +24,7 @@ import { searchCoverageLine } from '../render/coverage.ts'
 import { DelayedStatusLine } from '../render/delayed-status-line.ts'
 import { floodSvg } from '../render/flood-svg.ts'
 import { escapeForTerminal } from '../render/safe-text.ts'
-import { pipedResultLines, terminalLines } from '../render/search-results.ts'
+import { pipedResultLines, rowCountText, terminalLines } from '../render/search-results.ts'
 import { searchStageNotes, searchStageTable } from '../render/search-stages.ts'
 import { formatCount, formatDuration } from '../render/units.ts'
 
@@ -136,17 +136,33 @@ async function search(context: Context, words: string[], flags: SearchFlags) {
       const names = new Map([...found, ...(await fetchNicknames(node)), [peerId, nickname]])
       await saveFloodSvg(svg, peerId, names, text, event)
     }
-    return event.hits === 0 ? EXIT_CODES.nothingFound : EXIT_CODES.done
+    return hasResults(event) ? EXIT_CODES.done : EXIT_CODES.nothingFound
   }
   throw new CliError('not-running', 'the node stopped during the search')
 }
 
+/** A later page may have rows but no new hits, if its folders contain only files that were found before. */
+function hasResults({ hits, rows = [], folders = [] }: SearchDone): boolean {
+  return hits > 0 || rows.length > 0 || folders.length > 0
+}
+
+/** Counts what a page has printed. */
+function countText({ hits, rows }: SearchDone, { isTTY }: OutputStream): string {
+  if (rows !== undefined) return rowCountText(rows)
+  return isTTY ? hitCountText(hits) : formatCount(hits, 'hit')
+}
+
+function hitCountText(hits: number): string {
+  return formatCount(hits, 'file or folder', 'files or folders')
+}
+
 /** Prints the notes that follow the hits. The last line reports the search's coverage. */
 async function explainEnd(context: Context, request: SearchQuery, done: SearchDone): Promise<void> {
-  const { client, out } = context
+  const { client, out, proc } = context
   const { text = '', after, ttl, strategy = 'auto' } = request
-  const { hits, gaps = [], elapsedMs } = done
-  const isEmpty = hits === 0 && after === undefined
+  const { gaps = [], elapsedMs } = done
+  const isFound = hasResults(done)
+  const isEmpty = !isFound && after === undefined
   // A search without results is retried with its words as prefixes, unless the node withheld the query from peers: the retry
   // would reveal the query to them.
   const prefixes =
@@ -155,14 +171,16 @@ async function explainEnd(context: Context, request: SearchQuery, done: SearchDo
   if (similar !== undefined) out.note(t`download one with: p2pnode get ROW`)
   else if (isEmpty && (await (await client()).request('GET /status')).neighbours === 0)
     out.note(t`nothing found locally, and this node has no neighbours to query; see: p2pnode status`)
-  else if (hits === 0) out.note(t`nothing found in ${formatDuration(elapsedMs)}`)
+  else if (!isFound) out.note(t`nothing found in ${formatDuration(elapsedMs)}`)
   else
     out.note(
-      t`${formatCount(hits, 'hit')} in ${formatDuration(elapsedMs)}; download one with: p2pnode get ROW`
+      t`${countText(done, proc.stdout)} in ${formatDuration(elapsedMs)}; download one with: p2pnode get ROW`
     )
+  if ((similar ?? done).areHoldersCut)
+    out.note(t`some peers have matches in folders that are not shown; add --from PEER`)
   if (done.suggestions !== undefined)
     out.note(t`did you mean: ${done.suggestions.map(escapeForTerminal).join(' | ')}`)
-  if (done.wholeWordsOnly && (hits === 0 || PREFIX_TERM.test(text)))
+  if (done.wholeWordsOnly && (!isFound || PREFIX_TERM.test(text)))
     out.note(t`most nodes in this network match whole words only: type the complete words`)
   if (text.includes('\ufffd')) out.note('\ufffd replaces characters that were not valid UTF-8; retype them')
   if (SHORT_PREFIX.test(text))
@@ -252,9 +270,7 @@ async function* printHits(
         print()
       }
       if (hits.size > 0)
-        waiting.show(
-          () => t`${formatCount(hits.size, 'hit')} so far; still searching (Ctrl-C shows them now)`
-        )
+        waiting.show(() => t`${hitCountText(hits.size)} so far; still searching (Ctrl-C shows them now)`)
       yield event
     }
   } finally {

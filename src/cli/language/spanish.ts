@@ -296,6 +296,16 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'estas carpetas coinciden; descarga una con: p2pnode get "PEER/PATH"',
   'you have it': 'lo tienes',
   'you have some': 'tienes parte',
+  copy: 'copia',
+  partial: 'parcial',
+  '{} folder': '{} carpeta',
+  '{} folders': '{} carpetas',
+  '{} and {}': '{} y {}',
+  'no new rows': 'ninguna fila nueva',
+  'only partial copies are online; a download waits for the rest':
+    'solo hay copias parciales en línea; la descarga esperará al resto',
+  'some peers have matches in folders that are not shown; add --from PEER':
+    'algunos nodos tienen resultados en carpetas que no se muestran; añade --from PEER',
   'size unknown': 'tamaño desconocido',
   unconfirmed: 'sin confirmar',
   'did you mean: {}': 'quizá quisiste decir: {}',

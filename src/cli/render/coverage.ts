@@ -11,23 +11,39 @@ type SearchDone = Extract<SearchEvent, { type: 'done' }>
 
 const NAMED_PEERS = 3
 
-/** Summarises a search's coverage in one line. */
+/** The gaps that an absent peer causes. */
+const ABSENCE_REASONS: ReadonlySet<GapReason> = new Set(['unreachable', 'timeout'])
+
+/** Only a few offline members are named. Those whose member catalog is incomplete come first, and those without one last. */
+const MEMBER_ORDER = { partial: 0, 'no-room': 0, whole: 1, none: 2 } as const
+
+/**
+ * Summarises a search's coverage in one line. An absent member is named once: as offline if the state of its member catalog
+ * explains what is missing, and otherwise in the gap that it caused.
+ */
 export function searchCoverageLine(done: SearchDone, request: SearchQuery): string {
-  const unreached = new Set(
-    done.gaps.flatMap(({ reason, peers }) =>
-      reason === 'unreachable' ? peers.map(({ peerId }) => peerId) : []
-    )
-  )
-  const members = done.offlineMembers?.filter(({ peerId, list }) => list || !unreached.has(peerId)) ?? []
-  // Only a few offline members are named. Those whose stored member catalog is incomplete come first, and those without one last.
-  const priority = ({ list }: (typeof members)[number]): number =>
-    list === undefined ? 0 : list === 'whole' ? 1 : 2
-  const peers = members.toSorted((a, b) => priority(b) - priority(a))
-  const offline = peers.length === 0 ? '' : `; ${t`offline: ${namesOf({ count: peers.length, peers })}`}`
-  return searchedText(done, request) + offline
+  const absences = done.gaps.filter(({ reason }) => ABSENCE_REASONS.has(reason))
+  const unreached = new Set(absences.flatMap(({ peers }) => peers.map(({ peerId }) => peerId)))
+  const members = (done.offlineMembers ?? [])
+    .filter(({ peerId, list }) => list || !unreached.has(peerId))
+    .sort((a, b) => MEMBER_ORDER[a.list ?? 'none'] - MEMBER_ORDER[b.list ?? 'none'])
+  if (members.length === 0) return searchedText(done, done.gaps, request)
+
+  const offline = new Set(members.map(({ peerId }) => peerId))
+  const gaps = done.gaps.flatMap(gap => (absences.includes(gap) ? withoutPeers(gap, offline) : gap))
+
+  return `${searchedText(done, gaps, request)}; ${t`offline: ${namesOf({ count: members.length, peers: members })}`}`
 }
 
-function searchedText(done: SearchDone, request: SearchQuery): string {
+/** Returns the rest of a gap, or nothing if only the given peers caused it. */
+function withoutPeers(gap: Gap, peerIds: ReadonlySet<string>): Gap[] {
+  const peers = gap.peers.filter(({ peerId }) => !peerIds.has(peerId))
+  const removed = gap.peers.length - peers.length
+
+  return removed > 0 && removed >= gap.count ? [] : [{ ...gap, peers, count: gap.count - removed }]
+}
+
+function searchedText(done: SearchDone, namedGaps: readonly Gap[], request: SearchQuery): string {
   const { coverage, gaps } = done
   const { providers, covered, files, filesCovered } = coverage
   if (gaps.length === 0) {
@@ -39,7 +55,7 @@ function searchedText(done: SearchDone, request: SearchQuery): string {
       ? t`no known node shares any public files`
       : t`${escapeForTerminal(request.from)} shares no public files`
   }
-  const clauses = gaps.map(gap => `${coverageGapText(gap)}: ${remedyOf(gap.reason, done, request)}`)
+  const clauses = namedGaps.map(gap => `${coverageGapText(gap)}: ${remedyOf(gap.reason, done, request)}`)
   // A provider with more matches than it returned counts as not searched, so "searched N of M files" would be misleading.
   if (gaps.some(({ reason }) => reason === 'more')) return clauses.join('; ')
   const searched =

@@ -74,6 +74,23 @@ export function shortenMiddle(text: string, columns: number): string {
   return begin + end
 }
 
+/** Joins `parts`, which include their separators, into lines that fit `columns`. A part is split only if it fits no line. */
+export function wrap(parts: readonly string[], columns: number): string[] {
+  const fits = (text: string): boolean => displayWidth(text.trimEnd()) <= columns
+  const pieces = parts.flatMap(part =>
+    fits(part) ? part : Array.from(graphemes(part), ({ segment }) => segment)
+  )
+
+  const lines: string[] = []
+  for (const piece of pieces) {
+    const last = lines.at(-1)
+    if (last !== undefined && fits(last + piece)) lines[lines.length - 1] = last + piece
+    else lines.push(piece)
+  }
+
+  return lines.map(line => line.trimEnd())
+}
+
 function columnsOf(grapheme: string): number {
   if (WIDE.test(grapheme)) return 2
   return ZERO_WIDTH.test(grapheme[0] as string) ? 0 : 1

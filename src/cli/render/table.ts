@@ -81,6 +81,17 @@ export function formatPairs(rows: readonly (readonly [name: string, value: strin
     .concat('\n')
 }
 
+/** Joins rows of sanitised cells into lines of equal width, and omits empty columns. */
+export function alignCells(rows: readonly string[][], rightAlignedColumn?: number): string[] {
+  const widths = (rows[0] ?? []).map((_, i) =>
+    rows.reduce((most, row) => Math.max(most, displayWidth(row[i] ?? '')), 0)
+  )
+
+  return rows.map(row =>
+    row.flatMap((cell, i) => (widths[i] ? pad(cell, widths[i], i === rightAlignedColumn) : [])).join('  ')
+  )
+}
+
 export function pad(cell: string, columns: number, right = false): string {
   const space = ' '.repeat(Math.max(0, columns - displayWidth(cell)))
   return right ? space + cell : cell + space

@@ -1,5 +1,5 @@
 /**
- * Human-readable formatting of rates, durations, counts and percentages.
+ * Human-readable formatting of rates, durations, dates, counts and percentages.
  */
 import { formatBytes } from '../../base/format-bytes.ts'
 import type { TransferRates } from '../../node/api/api.ts'
@@ -31,6 +31,20 @@ export function formatDuration(ms: number): string {
   if (seconds < 86_400)
     return `${Math.floor(seconds / 3_600)}h ${twoDigits(Math.floor((seconds % 3_600) / 60))}m`
   return `${Math.floor(seconds / 86_400)}d ${Math.floor((seconds % 86_400) / 3_600)}h`
+}
+
+/** Formats a local time, e.g. `2026-05-12 09:30`. Returns an empty string if it is unknown or has no four-digit year. */
+export function formatDateTime(ms = NaN): string {
+  const local = new Date(ms - new Date(ms).getTimezoneOffset() * 60_000)
+  const year = local.getUTCFullYear()
+  const isValid = year >= 1_000 && year <= 9_999
+
+  return isValid ? local.toISOString().slice(0, 16).replace('T', ' ') : ''
+}
+
+/** Like `formatDateTime`, without the time of day. */
+export function formatDate(ms?: number): string {
+  return formatDateTime(ms).slice(0, 10)
 }
 
 /** Formats a count with its noun, e.g. `1 file` or `2 files`. */

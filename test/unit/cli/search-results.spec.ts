@@ -43,12 +43,12 @@ describe('Search results on a terminal', () => {
       fileAt(4, 'Music/Larks/Meadow/07 Dawn II.mp3')
     ]
     const rows = [
-      fileAt(1, 'Music/Owls/Barn/01 Dawn.mp3', { duration: 247, bitrate: 320_000 }),
+      fileAt(1, 'Music/Owls/Barn/02 Dawn.mp3', { duration: 247, bitrate: 320_000 }),
       { ...folderAt(2, 'Music/Larks/Meadow', matches), format: 'MP3', bitrate: 160_000 }
     ]
     assert.deepEqual(squeezed(linesOf(rows)), [
       'Music/Owls/Barn/ ana~aaaa',
-      '1 01 Dawn.mp3 4:07 320 kbit/s 12 B',
+      '1 02 Dawn.mp3 4:07 320 kbit/s 12 B',
       '2 Music/Larks/Meadow/ MP3 160 12 files, 50 MiB ana~aaaa',
       '3 01 Dawn.mp3 12 B',
       'J. Wren',
@@ -59,7 +59,7 @@ describe('Search results on a terminal', () => {
     assert.match(linesOf(unreachable, { offline: new Set([ANA.peerId]) })[0] ?? '', /ana~aaaa \(offline\)$/)
   })
 
-  it('mention that an offline peer has a more complete copy of a listed folder', () => {
+  it('mention the more complete offline copy that a 0.6.0 node reports', () => {
     const row = { ...folderAt(1, 'Music/Meadow', []), offlineFiles: 14 }
     assert.equal(squeezed(linesOf([row]))[1], 'a more complete copy is offline: 14 files')
   })
@@ -88,6 +88,35 @@ describe('Search results on a terminal', () => {
     assert.deepEqual(cli.node.calls, [['search', { text: 'song', group: true, rows: true, offline: true }]])
   })
 
+  it('are counted by row, and are a success even if a later page has no new hits', async () => {
+    await using cli = await startCliNode()
+    const rows = [folderAt(3, 'A', [fileAt(4, 'A/a'), fileAt(undefined, 'A/b')]), folderAt(5, 'B', [])]
+    cli.node.hits = []
+    cli.node.doneOverrides = { rows: [{ ...folderAt(1, 'C', []), isRepeated: true }, ...rows] }
+
+    const { code, err } = await cli.command('search --more', {}, { isTTY: true, columns: 80 })
+    assert.equal(code, 0)
+    assert.match(err, /^2 folders and 1 file in /)
+  })
+
+  it('report that holders were cut', async () => {
+    await using cli = await startCliNode()
+    cli.node.doneOverrides = { areHoldersCut: true }
+    assert.match((await cli.command('search lab')).err, /not shown; add --from PEER/)
+  })
+
+  it('give one state for an absent member', async () => {
+    await using cli = await startCliNode()
+    cli.node.doneOverrides = {
+      coverage: { providers: 3, covered: 1, files: 9, filesCovered: 5 },
+      gaps: [{ reason: 'unreachable', count: 2, peers: [ANA, { peerId: 'bbbb', nickname: 'ben' }] }],
+      offlineMembers: [{ ...ANA, list: 'partial' }]
+    }
+
+    const { err } = await cli.command('search lab', {}, { isTTY: true, columns: 80 })
+    assert.match(err, /5 of 9 files; ben~bbbb could not be reached: [^;]*; offline: ana~aaaa \(part of/)
+  })
+
   it('end with the group members that are offline', () => {
     const coverage = { providers: 1, covered: 1, files: 5, filesCovered: 5 }
     const done = {
@@ -103,5 +132,104 @@ describe('Search results on a terminal', () => {
       searchCoverageLine({ ...done, offlineMembers: [ANA] }, {}),
       'searched all 5 files on 1 node; offline: ana~aaaa'
     )
+  })
+})
+
+describe('The facts that tell search rows apart', () => {
+  type Holder = ResultRow['holders'][number]
+  const at = (hour: number): number => new Date(2026, 4, 12, hour).getTime()
+  const holder = (nickname: string, path: string, more: Partial<Holder> = {}): Holder => ({
+    peerId: `${nickname}-0000`,
+    nickname,
+    path,
+    isOwn: false,
+    isReachable: true,
+    ...more
+  })
+  const folder = (row: number, path: string, more: Partial<ResultRow> = {}): ResultRow => ({
+    ...folderAt(row, path, []),
+    modified: at(9),
+    ...more
+  })
+
+  for (const columns of [40, 80, 120])
+    for (const kind of ['heading', 'folder', 'file'] as const)
+      it(`are complete for ${kind}s of one name at ${columns} columns`, () => {
+        const path = (year: number): string =>
+          `${'Faculty/'.repeat(9)}${year}/${'Autumn/'.repeat(9)}CS101/Week 3`
+        const files = kind === 'file' ? undefined : 12
+        const copy = { isCopy: true, have: 'some', modified: at(14) } as const
+        const rows = [folder(1, path(2026), { kind, files }), folder(2, path(2027), { kind, files, ...copy })]
+        const lines = linesOf(rows, { columns })
+
+        const totals = kind === 'file' ? ' 50 MiB' : '/ 12 files, 50 MiB'
+        assert.equal(
+          squeezed(lines).join(' '),
+          `1 …/2026/…/CS101/Week 3${totals} 2026-05-12 09:00 ana~aaaa ` +
+            `2 …/2027/…/CS101/Week 3${totals} 2026-05-12 14:00 ana~aaaa copy you have some`
+        )
+        for (const line of lines) assert.ok(displayWidth(line) < columns, line)
+      })
+
+  it('include a difference in the middle of a folder name that is wider than the screen', () => {
+    const paths = [1, 2].map(n => `${'東'.repeat(30)}${n}${'京'.repeat(30)}/Lab`)
+    const text = squeezed(
+      linesOf(
+        paths.map((path, i) => folder(i + 1, path)),
+        { columns: 40 }
+      )
+    ).join('')
+    for (const path of paths) assert.ok(text.includes(path), text)
+  })
+
+  it('are shown for different matches of one name', () => {
+    const rows = ['ana', 'ben'].map((name, i) => {
+      const path = `${name}/main.py`
+      const { kind: _, ...match } = fileAt(2 * i + 2, path, {
+        cid: name,
+        modified: at(9),
+        holders: [holder(name, path)]
+      })
+      return folder(2 * i + 1, name, { matches: [match] })
+    })
+    assert.equal(squeezed(linesOf(rows))[3], '4 ben/main.py 12 B 2026-05-12 ben~0000')
+  })
+
+  it('leave an album on one line, and give other folders a date if it is valid', () => {
+    const album = folder(1, 'Music/Larks/Meadow', { hasAudio: true, format: 'MP3', bitrate: 320_000 })
+    assert.deepEqual(squeezed(linesOf([album])), ['1 Music/Larks/Meadow/ MP3 320 12 files, 50 MiB ana~aaaa'])
+    assert.match(linesOf([album], { columns: 120 }).join(), /2026-05-12/)
+
+    const rows = [at(9), undefined, -1e15, 8e15, 1e300, NaN].map((modified, i) =>
+      folder(i + 1, `Lab ${i}`, { modified })
+    )
+    assert.deepEqual(
+      linesOf(rows).map(line => /MiB(.*)ana/.exec(line)?.[1]?.trim()),
+      ['2026-05-12', '', '', '', '', '']
+    )
+  })
+
+  it('name the owner and its path, even if the target is a copy', () => {
+    const holders = [
+      holder('ben', 'Exam', { isCopy: true }),
+      holder('ana', 'CS101/Exam', { isCopy: false, isReachable: false })
+    ]
+    const lines = linesOf([folder(1, 'Exam', { holders })], { offline: new Set(['ana-0000']) })
+    assert.match(lines.join(), /CS101\/Exam\/ .* ana~0000 \(offline\) \+1$/)
+  })
+
+  it('do not present a partial holder as a source of the whole folder', () => {
+    const holders = [
+      holder('ana', 'Exam', { isReachable: false }),
+      holder('ben', 'Exam', { isPartial: true })
+    ]
+    const rows = [folder(1, 'Exam', { holders, offlineFiles: 12 })]
+    const offline = new Set(['ana-0000'])
+
+    assert.match(
+      linesOf(rows, { offline }).join('\n'),
+      /ana~0000 \(offline\)\n +only partial copies are online/
+    )
+    assert.match(linesOf(rows, { offline, columns: 120 })[0] ?? '', /\(offline\), ben~0000 \(partial\)$/)
   })
 })
