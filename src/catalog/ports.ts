@@ -35,10 +35,9 @@ export interface FoundEntries {
 
 /** The totals of all files below a folder of a cached provider. */
 export interface CachedFolder {
-  files: number
-  size: number
-  /** Returns the cids of the first `limit` files, in path order. */
-  cids(limit: number): string[]
+  totals: { files: number; size: number; modified: number }
+  /** Returns up to `limit` of the files at any depth. */
+  files(limit: number): Entry[]
 }
 
 /** The metadata of a catalog page, without its entries. */

@@ -15,6 +15,8 @@ export interface FolderFile {
   mime: string
 }
 
+export type SizedFile = FolderFile & { size: number }
+
 /** All files of a folder, at any depth. */
 export class FolderContent {
   readonly files: readonly FolderFile[]
@@ -22,6 +24,7 @@ export class FolderContent {
   readonly isAlbum: boolean
   /** The files that count in a comparison: all except an album's covers. */
   readonly counted: readonly FolderFile[]
+  #allCids: Set<string> | undefined
   #cachedCids: Set<string> | undefined
   #cachedLocations: Set<string> | undefined
   #cachedSignature: string | undefined
@@ -66,6 +69,11 @@ export class FolderContent {
     return other.#locations.isSubsetOf(this.#locations)
   }
 
+  hasCid(cid: string): boolean {
+    this.#allCids ??= new Set(this.files.map(file => file.cid))
+    return this.#allCids.has(cid)
+  }
+
   get #identifiers(): Set<string> {
     return this.isAlbum ? this.#cids : this.#locations
   }
@@ -79,6 +87,11 @@ export class FolderContent {
     this.#cachedLocations ??= new Set(this.files.map(locationOf))
     return this.#cachedLocations
   }
+}
+
+/** Makes a path relative to a folder, whose own path may identify the share differently. */
+export function pathInFolder(folder: string, path: string): string {
+  return path.split('/').slice(folder.split('/').length).join('/')
 }
 
 /** Whether an album may have a file of this type. */

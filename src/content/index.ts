@@ -22,7 +22,13 @@ export {
 } from './directory-node.ts'
 export { DirectoryVerifier } from './directory-verifier.ts'
 export { ContentError, isSendersFault } from './errors.ts'
-export { FolderContent, type FolderFile, isAlbumFile } from './folder-content.ts'
+export {
+  FolderContent,
+  type FolderFile,
+  isAlbumFile,
+  pathInFolder,
+  type SizedFile
+} from './folder-content.ts'
 export { fileSizeOf } from './inner-node.ts'
 export { formatLink, type Link, parseLink } from './link.ts'
 export {

@@ -28,7 +28,6 @@ import {
 } from '../../catalog/index.ts'
 import { DISK_RESERVE_BYTES } from '../../node/download/disk-full.ts'
 import type { Entry } from '../../wire/entry.ts'
-import { cidFromBytes } from '../../wire/ids.ts'
 import { freeBytes } from '../os/free-space.ts'
 import { rowsByCid, searchCandidates } from './candidates.ts'
 import { deleteDatabase, isBusy, isTransientDiskError } from './database.ts'
@@ -202,18 +201,16 @@ export class SqliteEntryStore implements MemberCatalogStore {
     return next === undefined ? { matches } : { matches, cursor: next }
   }
 
-  /** Returns the totals and cids of a provider's folder, or undefined if the store has no file below it. */
+  /** Returns the totals and files of a provider's folder, or undefined if the store has no file below it. */
   folder(provider: PeerKey, path: string): CachedFolder | undefined {
     const number = this.#writer.numbers.get(provider)
     if (number === undefined) return undefined
     const marks = folderNameTerms(path.slice(path.lastIndexOf('/') + 1))
     const values = [buildFtsQuery({ ...MATCH_ALL_QUERY, marks }, [number]) as string, `${path}/`, `${path}0`]
-    const { files, size } = this.#read(sql => sql.totalsBelow.get(...values)) ?? {}
-    const cids = (limit: number): string[] =>
-      (this.#read(sql => sql.cidsBelow.all(...values, limit)) ?? []).map(({ cid }) =>
-        cidFromBytes(cid as Uint8Array)
-      )
-    return files ? { files: files as number, size: size as number, cids } : undefined
+    const totals = { files: 0, size: 0, modified: 0, ...this.#read(sql => sql.totalsBelow.get(...values)) }
+    const files = (limit: number): Entry[] =>
+      (this.#read(sql => sql.filesBelow.all(...values, limit) as unknown as EntryRow[]) ?? []).map(entryOf)
+    return totals.files > 0 ? { totals, files } : undefined
   }
 
   filesBetween(provider: PeerKey, from: string, to: string, limit: number): Entry[] {

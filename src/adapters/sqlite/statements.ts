@@ -65,8 +65,10 @@ export function prepareStatements(database: DatabaseSync) {
     idsByWords: rows(
       'select rowid from entry_words where entry_words match ? and rowid < cast(? as integer) order by rowid desc limit +?'
     ),
-    totalsBelow: prepare(`select count(*) as files, total(e.size) as size ${BELOW}`),
-    cidsBelow: prepare(`select e.cid ${BELOW} order by e.path limit +?`),
+    totalsBelow: prepare(
+      `select count(*) as files, total(e.size) as size, max(e.modified) as modified ${BELOW}`
+    ),
+    filesBelow: rows(`select ${ENTRY} ${BELOW} limit +?`),
     between: rows(`select ${ENTRY} ${BETWEEN} order by e.path limit +?`),
     totalsBetween: prepare(
       `select count(*) as files, total(e.size) as size, coalesce(max(e.modified), 0) as modified ${BETWEEN}`

@@ -153,9 +153,10 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
   const places = new FolderInspector({
     cache: catalog.others,
     census: () => catalog.sync.census(),
-    restrictedProviders: () => core.restricted.listings.providers(),
+    self,
     isConnected: peer => search.library.isConnected(peer),
     peerFolders,
+    contents: listed.contents,
     clock,
     onError: err => log.debug({ err }, 'folders of a search')
   })
@@ -168,6 +169,8 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
     onCidsFound: cids => downloads.checkForMissingFiles(cids),
     findCopies: downloaded.matchingEntries,
     findDownloaded: downloaded.findIntact,
+    isShared: (cid, { publicOnly }) =>
+      catalog.library.find(publicOnly ? 'public' : 'owner', cid).some(() => true),
     sharedPathOf: (cid, { publicOnly }) =>
       catalog.library.entriesWithCid(publicOnly ? 'account' : 'owner', cid)[0]?.path,
     offlineMembers: () =>

@@ -11,7 +11,7 @@ import type { OfflineMember } from '../../node/api/search-shapes.ts'
 import { DownloadedFiles } from '../../node/listings/downloaded-files.ts'
 import { FolderContents } from '../../node/listings/folder-contents.ts'
 import { GroupFolderFiles } from '../../node/listings/group-folder-files.ts'
-import { type ListingPorts, Listings } from '../../node/listings/listings.ts'
+import { Listings } from '../../node/listings/listings.ts'
 import { LocalCopySearch } from '../../node/listings/local-copy-search.ts'
 import { NewFolders } from '../../node/listings/new-folders.ts'
 import { PeerFolders } from '../../node/listings/peer-folders.ts'
@@ -30,7 +30,6 @@ interface ListingsFeature extends Feature {
   downloaded: Pick<DownloadedFiles, 'open'> & Pick<LocalCopySearch, 'matchingEntries' | 'findIntact'>
   peerFolders: PeerFolders
   contents: FolderContents
-  localCids: ListingPorts['localCids']
 }
 
 export function createListings(
@@ -96,7 +95,7 @@ export function createListings(
   const localCids = async (cids: readonly string[], isGuest: boolean): Promise<Set<string>> => {
     base.downloads.checkForMissingFiles(new Set(cids))
     const shared = new Set(
-      cids.filter(cid => catalog.library.find(isGuest ? 'account' : 'owner', cid).some(() => true))
+      cids.filter(cid => catalog.library.find(isGuest ? 'public' : 'owner', cid).some(() => true))
     )
     const others = cids.filter(cid => !shared.has(cid))
     return isGuest || others.length === 0 ? shared : shared.union(await copies.findIntact(others))
@@ -138,7 +137,6 @@ export function createListings(
     },
     peerFolders,
     contents,
-    localCids,
     api: {
       ...pickApiMethods(listings),
       ...pickApiMethods(newFolders),

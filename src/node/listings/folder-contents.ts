@@ -2,7 +2,7 @@
  * Lists all files of a folder, so that it can be compared with others. Lists are cached by cid.
  */
 import { baseNameOf } from '../../base/hit-folders.ts'
-import { FolderContent, type FolderFile } from '../../content/index.ts'
+import { FolderContent, type FolderFile, pathInFolder, type SizedFile } from '../../content/index.ts'
 import { type FolderPageItem, isFolder } from '../../wire/list-message.ts'
 import type { AskOptions } from '../api/api.ts'
 import { type KnownFolder, versionOf } from '../search/folder-groups.ts'
@@ -20,7 +20,6 @@ const MAX_CACHED_FILES = 50_000
  */
 const FILES_PER_REQUEST = 200
 
-export type SizedFile = FolderFile & { size: number }
 type FolderAddress = Pick<KnownFolder, 'peerId' | 'path' | 'cid' | 'files' | 'size'>
 
 export class FolderContents {
@@ -148,11 +147,6 @@ export function completeContent(
   return files?.length && files.length === folder.files
     ? new FolderContent(baseNameOf(folder.path), files)
     : undefined
-}
-
-/** Makes a path relative to a folder, whose own path may identify the share differently. */
-export function pathInFolder(folder: string, path: string): string {
-  return path.split('/').slice(folder.split('/').length).join('/')
 }
 
 function peerKeyOf(folder: FolderAddress): string {

@@ -5,7 +5,13 @@ import { abortable } from '../../base/abort.ts'
 import { albumOfExtrasFolder, isAudio } from '../../base/hit-folders.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
-import { commonFolderOf, type FolderContent, type FolderFile, mediaKindOf } from '../../content/index.ts'
+import {
+  commonFolderOf,
+  type FolderContent,
+  type FolderFile,
+  mediaKindOf,
+  pathInFolder
+} from '../../content/index.ts'
 import {
   type FolderPageItem,
   isFolder,
@@ -18,7 +24,7 @@ import type { AskOptions } from '../api/api.ts'
 import type { News } from '../api/listing-shapes.ts'
 import { groupFolders, localShareOf, membersOf } from '../search/folder-groups.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import { type FolderContents, pathInFolder } from './folder-contents.ts'
+import type { FolderContents } from './folder-contents.ts'
 import type { ListingPorts } from './listings.ts'
 import type { PeerFolders } from './peer-folders.ts'
 

@@ -2,7 +2,7 @@
  * Decides which folders share a row, in search results and on Home, and which of them the row downloads. Only equal cids or
  * complete listings combine folders: unknown counts as different. Pure. Rules: docs/reference/search.md, "Folders".
  */
-import { baseNameOf, folderOf } from '../../base/hit-folders.ts'
+import { baseNameOf, compareNames, folderOf, remoteFolderPath } from '../../base/hit-folders.ts'
 import type { FolderContent } from '../../content/index.ts'
 import { safeName } from '../../content/safe-name.ts'
 import type { FolderHolder, ResultRow } from '../../search/index.ts'
@@ -79,6 +79,17 @@ export function originRankOf({ isCopy }: Pick<FolderHolder, 'isCopy'>): number {
   return isCopy ? 2 : 0
 }
 
+/** Returns the first holder that is most likely to have the original. */
+export function ownerAmong<Holder extends Pick<FolderHolder, 'isCopy'>>(
+  holders: readonly [Holder, ...Holder[]]
+): Holder {
+  return holders.reduce((best, each) => (originRankOf(each) < originRankOf(best) ? each : best))
+}
+
+export function targetOf({ peerId, path }: Pick<FolderHolder, 'peerId' | 'path'>): string {
+  return remoteFolderPath(peerId, path)
+}
+
 /** Sorts the best download target first. */
 export function byPreference(a: KnownFolder, b: KnownFolder): number {
   return (
@@ -87,7 +98,8 @@ export function byPreference(a: KnownFolder, b: KnownFolder): number {
     (b.files ?? 0) - (a.files ?? 0) ||
     Number(a.isOwn) - Number(b.isOwn) ||
     // A deeper path includes more parent folders, such as the artist's.
-    b.path.split('/').length - a.path.split('/').length
+    b.path.split('/').length - a.path.split('/').length ||
+    compareNames(targetOf(a), targetOf(b))
   )
 }
 
@@ -122,9 +134,11 @@ function splitByCompleteness<Folder extends KnownFolder>(
 }
 
 function equalSets<Folder extends KnownFolder>(folders: readonly Folder[]): Folder[][] {
-  const versions = Map.groupBy(folders, folder => versionOf(folder) ?? folder).values()
-  const bySignature = Map.groupBy(versions, same => contentOf(same)?.signature ?? same)
-  return Array.from(bySignature.values(), sets => sets.flat())
+  const listed = folders.filter(({ cid, content }) => cid !== undefined && content !== undefined)
+  const byVersion = new Map(listed.map(folder => [versionOf(folder), folder.content]))
+  const identityOf = (folder: Folder): string | Folder =>
+    (folder.content ?? byVersion.get(versionOf(folder)))?.signature ?? versionOf(folder) ?? folder
+  return [...Map.groupBy(folders, identityOf).values()]
 }
 
 /** Splits equal folders, so that each of one peer's originals has a row. Other folders join the row with the most similar path. */

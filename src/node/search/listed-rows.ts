@@ -84,7 +84,7 @@ export class ListedRows {
     const replace = (last: number, results: readonly ResultRow[]): void => {
       rows.splice(last)
       for (const result of results) {
-        const isHeading = result.kind === 'heading' || result.showsMatches
+        const isHeading = result.showsMatches ?? result.kind === 'heading'
         if (!result.isRepeated) set(result.row, { ...savedRow(result), isHeading })
         for (const match of result.matches ?? []) if (match.row !== undefined) set(match.row, savedRow(match))
       }
@@ -233,9 +233,18 @@ export class ListedRows {
   }
 }
 
-function savedRow({ target, name, size = 0, restricted, holders }: FileResult): SavedResultRow {
+function savedRow({
+  kind,
+  target,
+  name,
+  size = 0,
+  restricted,
+  holders
+}: FileResult & Partial<Pick<ResultRow, 'kind'>>): SavedResultRow {
   const [first, ...others] = holders
-  const copies = others.flatMap(({ peerId, path, denied }) => (denied ? [] : remoteFolderPath(peerId, path)))
+  // The holders of a heading need not have the same files.
+  const equal = kind === 'heading' ? [] : others.filter(({ denied, isPartial }) => !denied && !isPartial)
+  const copies = equal.map(({ peerId, path }) => remoteFolderPath(peerId, path))
   return { cid: target, name, size, restricted, from: first?.peerId, path: first?.path, copies }
 }
 

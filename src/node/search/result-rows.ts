@@ -6,35 +6,50 @@ import {
   albumOfExtrasFolder,
   baseNameOf,
   compareNames,
-  displayLocationOf,
   folderOf,
   isAudio,
-  locationsOf,
   remoteFolderPath
 } from '../../base/hit-folders.ts'
 import { folderMatches, type ParsedQuery } from '../../catalog/index.ts'
+import { FolderContent, isAlbumFile } from '../../content/index.ts'
 import type { FileResult, FolderHolder, ResultRow } from '../../search/index.ts'
 import { isFolder } from '../../wire/list-message.ts'
 import type { Hit } from '../api/api.ts'
-import { bestCopyFirst, type FolderCopy, folderCopy, groupCopies, isNestedWith } from './folder-copies.ts'
 import {
   candidateFolders,
   deservesResultRow,
+  fileHitsOf,
   type HitFolder,
-  holderOf,
+  holdersOf,
+  type InspectedPage,
+  isOnThisPage,
+  type LocatedHit,
+  locationKeyOf,
   type RemoteFolder
-} from './folder-results.ts'
-import { isDeniedByAllProviders, sortDeniedLast } from './hit-order.ts'
+} from './candidate-folders.ts'
+import {
+  byPreference,
+  type FolderGroup,
+  groupFolders,
+  localShareOf,
+  membersOf,
+  ownerAmong,
+  targetOf,
+  versionOf
+} from './folder-groups.ts'
+import { isDeniedByAllProviders } from './hit-order.ts'
+import { matchingFilesOf } from './open-comparisons.ts'
+import { type Heading, underHeadings } from './row-headings.ts'
+import { type Branch, type NumberedRows, numberRows, type RowNumbering, wasHeading } from './row-order.ts'
 
-/** The number of matches that get row numbers across all folders, and the minimum per folder. */
-const NUMBERED_MATCHES = 50
-const MIN_NUMBERED_MATCHES = 2
 /** The minimum number of matching tracks for which the album is shown as a single result. */
 const MIN_ALBUM_TRACKS = 3
 
 export interface RowContext {
   query: ParsedQuery
-  /** Returns the path of a file or folder on this node, if it has the cid. */
+  /** Whether this node has an intact file or folder with this cid. */
+  isLocal(cid: string): boolean
+  /** Returns the path of a file on this node, if it has the cid. */
   localPathOf(cid: string): string | undefined
   isConnected(peer: string): boolean
   /** Whether every match gets a row number. */
@@ -42,140 +57,167 @@ export interface RowContext {
   earlier: RowNumbering
 }
 
-/** The rows that the earlier pages of a search have shown. */
-export interface RowNumbering {
-  last: number
-  /** The rows of folders, by the `PEER/PATH` of each copy. */
-  folders: ReadonlyMap<string, number>
+/** One page of hits. Its `folders` are the inspected ones from `foldersForRows`. */
+export interface HitPage extends InspectedPage {
+  hits: readonly Hit[]
+  located: readonly LocatedHit[]
 }
 
-type Copy = FolderCopy & { remote: RemoteFolder }
+type Group = FolderGroup<RemoteFolder>
 
-interface Branch {
-  result: Omit<ResultRow, 'row'>
-  /** The `PEER/PATH` of each copy of the result. */
-  targets: string[]
-  /** The row number of the best hit in this result or the results nested under it. */
-  rank: number
-  below: Branch[]
+interface PageContext extends RowContext, Pick<InspectedPage, 'copies'> {
+  locations: ReadonlyMap<Hit, LocatedHit[]>
 }
 
 /** Returns the folders that may become rows. Disc and artwork subfolders count as part of their album. */
-export function foldersForRows(hits: readonly Hit[], query: ParsedQuery): HitFolder[] {
-  const albums = new Set(
-    hits
-      .filter(isAudio)
-      .flatMap(locationsOf)
-      .map(({ provider, path }) => remoteFolderPath(provider.peerId, albumOf(folderOf(path))))
-  )
-  return candidateFolders(hits, query, (peer, folder, hit) => {
+export function foldersForRows(located: readonly LocatedHit[], query: ParsedQuery): HitFolder[] {
+  const withAudio = new Set<string>()
+  for (const { hit, provider, path } of located)
+    for (const folder of isAudio(hit) ? [folderOf(path), albumOf(folderOf(path))] : [])
+      withAudio.add(remoteFolderPath(provider.peerId, folder))
+
+  return candidateFolders(located, query, (peer, folder, hit) => {
+    const hasAudio = (path: string): boolean => withAudio.has(remoteFolderPath(peer, path))
+    const isDiscWithoutAudio = albumOf(folder) !== folder && !hasAudio(folder)
     const album = albumOfExtrasFolder(folder, isAudio(hit))
-    return (albums.has(remoteFolderPath(peer, album)) ? album : albumOf(folder)) || folder
+    return album !== '' && hasAudio(album) && !isDiscWithoutAudio ? album : folder
   })
 }
 
-/** Returns the rows in display order, numbered. @param remoteFolders - the folders from `foldersForRows` */
-export function resultRows(
-  hits: readonly Hit[],
-  remoteFolders: readonly RemoteFolder[],
-  context: RowContext
-): { rows: ResultRow[]; numbering: RowNumbering } {
-  const copies = remoteFolders.map(copyOf)
-  const groups = groupCopies(
-    copies.filter(({ remote }) => !isHeading(remote)),
-    context.query.words
+/** Returns the rows in display order, numbered. */
+export function resultRows({ hits, located, folders, copies }: HitPage, given: RowContext): NumberedRows {
+  const context = { ...given, copies, locations: Map.groupBy(located.filter(mayNameFile), ({ hit }) => hit) }
+  const groups = groupFolders(folders).filter(group => membersOf(group).some(deservesResultRow))
+  const { headings = [], plain = [] } = Object.groupBy(groups, ({ whole }) =>
+    isHeading(whole[0]) || wasHeading(whole, context.earlier) ? 'headings' : 'plain'
   )
-  const headings = copies.filter(({ remote }) => isHeading(remote))
-  const claimed = new Set<Hit>()
-  const branches = groups
-    .map(group => ({ group, own: sortDeniedLast(new Set(group.flatMap(({ remote }) => hitsIn(remote)))) }))
-    .filter(({ group, own }) => own.length > 1 || group.some(({ remote }) => deservesResultRow(remote)))
-    .sort((a, b) => b.own.length - a.own.length)
-    .flatMap(({ group, own }) => {
-      // A hit names one path per peer, so a second copy of an artist's folder at that peer has no hits except its own folder
-      // entry.
-      const sameSizeHeading = own.length === 0 && headings.find(({ size }) => size && size === group[0].size)
-      return sameSizeHeading ? [] : folderBranch(group, own, claimed, context)
-    })
-  for (const hit of headings.flatMap(({ remote }) => artworkIn(remote))) claimed.add(hit)
-  for (const { hit, depth } of remoteFolders.flatMap(remote => remote.hits)) if (depth === 0) claimed.add(hit)
-  branches.push(...hits.flatMap(hit => (claimed.has(hit) ? [] : fileBranch(hit, context))))
-  return numbered(underHeadings(branches, headings, context), context)
+
+  const inFolderRows = plain.flatMap(membersOf).flatMap(directHitsOf).filter(mayNameFile)
+  const folderEntries = folders.flatMap(folder => folder.hits.filter(({ depth }) => depth === 0))
+  const claimed = new Set([...inFolderRows, ...folderEntries].map(({ hit }) => hit))
+
+  const results = [
+    ...plain.map(group => folderBranch(group, context)),
+    ...hits.flatMap(hit => (claimed.has(hit) ? [] : fileBranch(hit, context)))
+  ]
+  const top = underHeadings(
+    results,
+    headings.map(group => headingOf(group, claimed, context)),
+    context.query.filters.length > 0
+  )
+  return numberRows(top, context.earlier, context.numbersAllMatches)
 }
 
-function copyOf(remote: RemoteFolder): Copy {
-  const known = remote.hits.flatMap(({ hit }) => (isFolder(hit) ? [] : hit))
-  const entry = remote.hits.find(
-    ({ hit, path, depth }) => depth === 0 && isFolder(hit) && albumOf(path) === path
-  )
-  const cid = entry?.hit.cid ?? remote.cid
-  return { ...folderCopy({ ...holderOf(remote), cid }, known, remote.cids), remote }
+/** A public file must not be shown, and then saved and reshared, under its name in a restricted share. */
+function mayNameFile({ hit, restricted }: LocatedHit): boolean {
+  return !restricted || hit.restricted === true
 }
 
-function hitsIn({ hits }: RemoteFolder): Hit[] {
-  return hits.flatMap(({ hit, depth }) => (depth === 1 && !isFolder(hit) ? hit : []))
+function directHitsOf(folder: RemoteFolder): LocatedHit[] {
+  return fileHitsOf(folder).filter(({ depth }) => depth === 1)
 }
 
 /** Whether a folder is shown as a heading, because at least half of its matches belong to other results. */
-function isHeading(remote: RemoteFolder): boolean {
-  const below = remote.hits.filter(({ hit, depth }) => depth > (isFolder(hit) ? 0 : 1)).length
-  return below > 0 && below >= hitsIn(remote).length - artworkIn(remote).length
+function isHeading(folder: RemoteFolder): boolean {
+  const below = folder.hits.filter(({ hit, depth }) => depth > (isFolder(hit) ? 0 : 1)).length
+  return below > 0 && below >= directHitsOf(folder).length
 }
 
-/** Returns the images directly in a folder that contains music. */
-function artworkIn(remote: RemoteFolder): Hit[] {
-  const hasMusic = remote.hits.some(({ hit }) => isAudio(hit))
-  return hasMusic ? hitsIn(remote).filter(({ mime }) => mime.startsWith('image/')) : []
+function headingOf(group: Group, claimed: ReadonlySet<Hit>, context: RowContext): Heading {
+  const [target] = group.whole
+  const files = matchingFilesOf(target)
+  return {
+    branch: branchOf('heading', group, context),
+    folders: [...group.whole, ...group.partial],
+    isCollection:
+      files.some(isAudio) && files.every(file => isAlbumFile(file) || file.mime.startsWith('video/')),
+    hasFilesElsewhere: directHitsOf(target).some(({ hit }) => claimed.has(hit) || !isOnThisPage({ hit }))
+  }
 }
 
-function branchOf(kind: ResultRow['kind'], group: readonly Copy[], context: RowContext): Branch {
-  const { copies, have } = bestCopyFirst(group, cid => context.localPathOf(cid) !== undefined)
-  const [{ remote, peerId, path, files, size, cid, content, count }] = copies
-  const fuller = copies.find(copy => !copy.isReachable && copy.count > count)
-  const known = remote.hits.flatMap(({ hit }) => (isFolder(hit) ? [] : hit))
-  const ownFile = have && content.values().map(context.localPathOf).find(Boolean)
+function branchOf(kind: ResultRow['kind'], group: Group, context: RowContext): Branch {
+  const [target] = group.whole
+  const { path, cid, files, size, restricted, content } = target
+  const known = fileHitsOf(target).map(({ hit }) => hit)
+  const isOnlyPartOnline =
+    !target.isReachable && group.partial.some(({ isReachable, isOwn }) => isReachable && !isOwn)
+  const local = localCopyOf(group, context)
+
   const result = {
     kind,
     name: baseNameOf(path),
     path,
-    target: remoteFolderPath(peerId, path),
+    target: targetOf(target),
     cid,
     files,
     size,
-    restricted: remote.restricted,
-    holders: copies.map(copy => holderOf(copy.remote)),
-    have,
-    offlineFiles: kind === 'folder' && have !== 'all' ? fuller?.files : undefined,
-    ownFolder: copies.find(({ isOwn }) => isOwn)?.path ?? (ownFile ? albumOf(folderOf(ownFile)) : undefined),
-    hasAudio: known.some(isAudio) || (known.length === files ? false : undefined),
+    restricted,
+    holders: holdersOf(group),
+    ...originOf(group.whole),
+    ...local,
+    offlineFiles: isOnlyPartOnline && local.have !== 'all' ? files : undefined,
+    hasAudio: content?.hasAudio ?? (known.some(isAudio) || (known.length === files ? false : undefined)),
     ...(kind === 'folder' && audioSummaryOf(known, known.length === files))
   }
-  const rank = group
-    .flatMap(copy => copy.remote.hits)
-    .reduce((best, { hit }) => Math.min(best, hit.row), Infinity)
-  return { result, targets: copies.map(each => remoteFolderPath(each.peerId, each.path)), rank, below: [] }
+  const ranking = rankingOf(membersOf(group).flatMap(({ hits }) => hits))
+  return { result, targets: group.whole.map(targetOf), version: versionOf(target), ...ranking, below: [] }
 }
 
-/** @param claimed - the hits that other folders show; this folder's hits are added to it */
-function folderBranch(group: readonly Copy[], own: Hit[], claimed: Set<Hit>, context: RowContext): Branch {
+function localCopyOf(
+  group: Group,
+  { isLocal, localPathOf }: RowContext
+): Pick<ResultRow, 'have' | 'ownFolder'> {
+  const [target] = group.whole
+  const own = membersOf(group).find(({ isOwn }) => isOwn)
+  const { counted } = target.content ?? new FolderContent(baseNameOf(target.path), matchingFilesOf(target))
+  const cids = counted.map(({ cid }) => cid)
+
+  const isSameVersion = own?.cid !== undefined && versionOf(own) === versionOf(target)
+  const have = isSameVersion ? 'all' : (localShareOf(target, isLocal, cids) ?? (own && 'some'))
+  if (have === undefined || own !== undefined) return { have, ownFolder: own?.path }
+
+  const file = cids.values().map(localPathOf).find(Boolean)
+  const folder = file && folderOf(file)
+  return { have, ownFolder: folder && counted.some(isAudio) ? albumOf(folder) : folder }
+}
+
+function originOf([first, ...others]: ReadonlyArray<Pick<FolderHolder, 'modified' | 'isCopy'>>): Pick<
+  FileResult,
+  'modified' | 'isCopy'
+> {
+  const owner = first && ownerAmong([first, ...others])
+  return { modified: owner?.modified || first?.modified || undefined, isCopy: owner?.isCopy || undefined }
+}
+
+function rankingOf(
+  hits: ReadonlyArray<Pick<LocatedHit, 'hit' | 'score'>>
+): Pick<Branch, 'rank' | 'rankingClass' | 'newCids'> {
+  return {
+    rank: hits.reduce((best, { hit }) => Math.min(best, hit.row), Infinity),
+    rankingClass: hits.reduce((best, { score = 0 }) => Math.max(best, Math.floor(score)), 0),
+    newCids: new Set(hits.filter(isOnThisPage).map(({ hit }) => hit.cid))
+  }
+}
+
+function folderBranch(group: Group, context: PageContext): Branch {
   const branch = branchOf('folder', group, context)
-  const { files = 0, holders } = branch.result
-  const isMatch = group.some(({ path }) => folderMatches(context.query, path))
-  const isMost = 2 * own.length > files
-  const isOneResult = isMatch
+  const members = membersOf(group)
+  const direct = [...Map.groupBy(members.flatMap(directHitsOf).filter(mayNameFile), ({ hit }) => hit)]
+
+  const isNamed = members.some(({ path }) => folderMatches(context.query, path))
+  const isMost = 2 * direct.length > (branch.result.files ?? 0)
+  const isOneResult = isNamed
     ? isMost || context.query.filters.length === 0
-    : isMost && own.filter(isAudio).length >= MIN_ALBUM_TRACKS
-  const matches = own.flatMap(hit =>
-    claimed.has(hit) && !isOneResult ? [] : fileResult(hit, context, holders[0])
-  )
-  for (const hit of own) claimed.add(hit)
+    : isMost && direct.filter(([hit]) => isAudio(hit)).length >= MIN_ALBUM_TRACKS
+
+  const matches = direct
+    .sort(([a], [b]) => a.row - b.row)
+    .map(([hit, here]) => fileResult(hit, context, here))
   if (isOneResult) matches.sort((a, b) => compareNames(a.path, b.path))
-  Object.assign(branch.result, {
-    matches,
-    isNamed: isMatch,
-    showsMatches: !isOneResult && matches.length > 0
-  })
-  return branch
+  return {
+    ...branch,
+    result: { ...branch.result, matches, isNamed, showsMatches: !isOneResult && matches.length > 0 }
+  }
 }
 
 function audioSummaryOf(
@@ -196,101 +238,61 @@ function audioSummaryOf(
   }
 }
 
-/** @param folder - the folder copy under which the file is shown */
-function fileResult(hit: Hit, { localPathOf, isConnected }: RowContext, folder?: FolderHolder): FileResult {
-  const { cid, size, mime, tags, duration, bitrate, restricted, providers } = hit
-  const locations = locationsOf(hit)
-  const { provider, path } =
-    locations.find(each => each.provider.peerId === folder?.peerId) ?? displayLocationOf(hit)
-  const own = locations.find(each => each.provider.how === 'own')?.path ?? localPathOf(cid)
-  const holders = providers
-    .toSorted((a, b) => Number(b === provider) - Number(a === provider))
-    .map(({ peerId, nickname, how, confirmed, denied, path: at = hit.path }) => ({
-      peerId,
-      nickname,
-      path: at,
-      isOwn: how === 'own',
-      isReachable: !denied && (confirmed || isConnected(peerId)),
-      denied
-    }))
+/** @param here - the file's locations in the folder row under which it is shown, best first */
+function fileResult(hit: Hit, context: PageContext, here?: readonly LocatedHit[]): FileResult {
+  const { cid, size, mime, tags, duration, bitrate, restricted } = hit
+  const located = fileHoldersOf(here ?? context.locations.get(hit) ?? [], context)
+  if (here === undefined) located.sort(byPreference)
+
+  const others = fileHoldersOf(
+    hit.providers.map(provider => ({ hit, provider, path: provider.path ?? hit.path })),
+    context
+  )
+  const holders = [...Map.groupBy([...located, ...others], ({ peerId }) => peerId).values()].flatMap(same =>
+    same.slice(0, 1)
+  )
+
+  const path = holders[0]?.path ?? hit.path
+  const name = here === undefined ? hit.name : baseNameOf(path)
+  const own = holders.find(({ isOwn }) => isOwn)?.path ?? context.localPathOf(cid)
   const mine = own !== undefined && { have: 'all' as const, ownFolder: folderOf(own) }
-  const name = folder === undefined ? hit.name : baseNameOf(path)
-  return { name, path, target: cid, cid, size, mime, tags, duration, bitrate, restricted, holders, ...mine }
+  return {
+    name,
+    path,
+    target: cid,
+    cid,
+    size,
+    mime,
+    tags,
+    duration,
+    bitrate,
+    restricted,
+    holders,
+    ...originOf(located),
+    ...mine
+  }
 }
 
-function fileBranch(hit: Hit, context: RowContext): Branch {
+function fileHoldersOf(
+  locations: ReadonlyArray<Omit<LocatedHit, 'mime'>>,
+  { copies, isConnected }: PageContext
+): FileResult['holders'] {
+  return locations.map(location => {
+    const { provider, path, modified } = location
+    const { peerId, nickname, how, confirmed, denied } = provider
+    const isCopy = copies.get(locationKeyOf(location))
+    const isReachable = !denied && (confirmed || isCopy !== undefined || isConnected(peerId))
+    return { peerId, nickname, path, isOwn: how === 'own', isReachable, denied, modified, isCopy }
+  })
+}
+
+function fileBranch(hit: Hit, context: PageContext): Branch {
+  const locations = context.locations.get(hit) ?? []
   return {
     result: { kind: 'file', ...fileResult(hit, context) },
-    targets: locationsOf(hit).map(({ provider, path }) => remoteFolderPath(provider.peerId, path)),
-    rank: isDeniedByAllProviders(hit) ? Number.MAX_SAFE_INTEGER : hit.row,
+    targets: fileHoldersOf(locations, context).sort(byPreference).map(targetOf),
+    ...rankingOf([{ hit }, ...locations]),
+    ...(isDeniedByAllProviders(hit) && { rank: Number.MAX_SAFE_INTEGER }),
     below: []
   }
-}
-
-/**
- * Nests results under headings, innermost first. Folders that contain the same result, such as an artist at several peers, form
- * one heading. A heading downloads one peer's folder, so the results that this folder lacks are listed beside the heading.
- */
-function underHeadings(results: Branch[], headings: readonly Copy[], context: RowContext): Branch[] {
-  const byTarget = new Map(headings.map(each => [remoteFolderPath(each.peerId, each.path), each]))
-  const above = (target: string): Copy[] => {
-    const folder = folderOf(target)
-    return folder === '' ? [] : [byTarget.get(folder) ?? [], above(folder)].flat()
-  }
-  const outer = new Set(byTarget.keys().flatMap(above))
-  const inner = headings.filter(each => !outer.has(each))
-  if (inner.length === 0) return results
-  const groupOf = new Map(inner.map(each => [each, [each]]))
-  const parents = results.map(({ targets }) => targets.flatMap(above).filter(each => groupOf.has(each)))
-  for (const [first, ...others] of parents)
-    for (const other of others) {
-      const [group = [], joined = []] = [first && groupOf.get(first), groupOf.get(other)]
-      if (group === joined || joined.some(each => group.some(isNestedWith(each)))) continue
-      group.push(...joined)
-      for (const each of joined) groupOf.set(each, group)
-    }
-  const byGroup = Map.groupBy(results, (_, i) => groupOf.get(parents[i]?.[0] as Copy))
-  const level = [...byGroup].flatMap(([group, below]): Branch[] => {
-    if (group === undefined) return below
-    const rank = below.reduce((best, each) => Math.min(best, each.rank), Infinity)
-    const heading = branchOf('heading', group, context)
-    const { inside, beside = [] } = Object.groupBy(below, each =>
-      isCoveredBy(heading, each) ? 'inside' : 'beside'
-    )
-    return inside === undefined ? beside : [{ ...heading, below: inside, rank }, ...beside]
-  })
-  return underHeadings(level, [...outer], context)
-}
-
-/** Whether this node has all files of a result once it has downloaded the heading's folder. */
-function isCoveredBy(heading: Branch, { result }: Branch): boolean {
-  const isInHeading = ({ peerId, path }: FolderHolder): boolean =>
-    remoteFolderPath(peerId, path).startsWith(`${heading.result.target}/`)
-  const isComplete = ({ files, size }: FolderHolder): boolean =>
-    result.kind === 'file' || (files === result.files && size === result.size)
-  return result.have === 'all' || result.holders.some(copy => isInHeading(copy) && isComplete(copy))
-}
-
-function numbered(top: Branch[], { earlier, numbersAllMatches }: RowContext): ReturnType<typeof resultRows> {
-  const rows: ResultRow[] = []
-  const folders = new Map(earlier.folders)
-  let { last } = earlier
-  const maxNumbered = numbersAllMatches
-    ? Infinity
-    : Math.max(MIN_NUMBERED_MATCHES, Math.floor(NUMBERED_MATCHES / top.length))
-  const isUnreachable = ({ result }: Branch): number => Number(!result.holders.some(each => each.isReachable))
-  const add = ({ result, targets, below }: Branch, parent?: number): void => {
-    const known = targets.map(target => earlier.folders.get(target)).find(Boolean)
-    const row = known ?? ++last
-    if (result.kind !== 'file') for (const target of targets) folders.set(target, row)
-    const all = result.matches?.length ?? 0
-    const count = !numbersAllMatches && !result.showsMatches ? 0 : all > maxNumbered + 1 ? maxNumbered : all
-    const matches = result.matches?.map((match, i) => (i < count ? { ...match, row: ++last } : match))
-    rows.push({ ...result, row, parent, matches, isRepeated: known === undefined ? undefined : true })
-    // All rows under a heading match through the heading's name, so rows with a reachable provider are listed first.
-    for (const each of below.sort((a, b) => isUnreachable(a) - isUnreachable(b) || a.rank - b.rank))
-      add(each, row)
-  }
-  for (const branch of top.sort((a, b) => a.rank - b.rank)) add(branch)
-  return { rows, numbering: { last, folders } }
 }

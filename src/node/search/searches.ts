@@ -12,8 +12,10 @@ import type { EntryStore, ParsedQuery } from '../../catalog/index.ts'
 import { matches } from '../../catalog/index.ts'
 import {
   type FindResponse,
+  HitLocations,
   LocalResponder,
   mergeStageReports,
+  type PageLocations,
   type PreparedQuery,
   type ProvidersToSearch,
   Reputation,
@@ -117,6 +119,8 @@ export interface InternalSearchOptions extends Omit<SearchOptions, 'terminal'> {
   isLocal?: boolean | undefined
   /** Finds this node's downloaded files that it does not share. Not used with `publicOnly`. */
   findCopies?: ((query: ParsedQuery) => AsyncIterable<ListedEntry[]>) | undefined
+  /** Called at the end of each result page with all paths of its hits. */
+  onLocations?: ((page: PageLocations) => void) | undefined
 }
 
 /** The state of a search across all its result pages. */
@@ -256,13 +260,24 @@ export class Searches {
    * @param request - its `from` is a PeerId, and its `after` a token
    * @throws NodeError synchronously: `bad-input`, or `conflict` if too many searches are running
    */
-  search(request: SearchQuery, { signal, ...options }: InternalSearchOptions): AsyncIterable<SearchEvent> {
+  search(
+    request: SearchQuery,
+    { signal, onLocations, ...options }: InternalSearchOptions
+  ): AsyncIterable<SearchEvent> {
     const search =
       request.after === undefined
         ? this.#beginSearch(request, options)
         : this.#continueSearch(request.after, request, options)
     this.#checkCapacity()
-    return this.#runResultPages(search, request.all === true, AbortSignal.any([signal, this.#ended.signal]))
+
+    const { progress, checked } = search
+    progress.locations = onLocations && (progress.locations ?? new HitLocations(checked.query))
+    return this.#runResultPages(
+      search,
+      request.all === true,
+      AbortSignal.any([signal, this.#ended.signal]),
+      onLocations
+    )
   }
 
   /** Returns the parsed query of a request that `search` has accepted. */
@@ -327,11 +342,17 @@ export class Searches {
     for (const { entry, providers } of [...progress.pool.values()])
       if (isBlocked(entry.cid) || providers.every(({ peerId }) => isBlocked(peerId)))
         progress.pool.delete(entry.cid)
+    progress.locations?.removeBlocked(isBlocked)
     return { ...earlier, checked, progress }
   }
 
   /** Yields the hits of one result page, or of every page with `isAll`, followed by a single `done`. */
-  async *#runResultPages(search: Search, isAll: boolean, signal: AbortSignal): AsyncGenerator<SearchEvent> {
+  async *#runResultPages(
+    search: Search,
+    isAll: boolean,
+    signal: AbortSignal,
+    onLocations: InternalSearchOptions['onLocations']
+  ): AsyncGenerator<SearchEvent> {
     const { self, links, emit, clock } = this.#options
     const { checked, progress } = search
     const { timeoutMs, isWithheld } = checked.options
@@ -350,6 +371,7 @@ export class Searches {
           if (hit.type === 'hit') total.hits++
           return { ...hit, elapsedMs: total.elapsedMs + hit.elapsedMs }
         })
+        if (progress.locations) onLocations?.(progress.locations.page)
         total.stages = mergeStageReports(total.stages, done.stages)
         total.elapsedMs += done.elapsedMs
         if (!isAll || !hasMore || progress.isStuck) {

@@ -24,6 +24,7 @@ import {
   MIN_PROBE_MS,
   ROWS_TO_CONFIRM
 } from '../constants.ts'
+import { allLocationsOf } from './hit-locations.ts'
 import type { Reputation } from './reputation.ts'
 import type { Hit, SearchStage } from './results.ts'
 
@@ -245,7 +246,9 @@ export class HitVerifier {
   #withholdHit(sender: Sender, hit: StageHit): void {
     const { cid } = hit.entry
     const senders = this.#sendersOf.get(cid) ?? new Set()
-    if (!sender.held.has(cid)) sender.held.set(cid, hit)
+    const held = sender.held.get(cid)
+    if (held === undefined) sender.held.set(cid, hit)
+    else sender.held.set(cid, { ...held, locations: allLocationsOf(held).concat(allLocationsOf(hit)) })
     this.#sendersOf.set(cid, senders.add(sender))
   }
 

@@ -3,6 +3,7 @@
  */
 
 import { CoverageTracker } from './coverage.ts'
+import type { HitLocations } from './hit-locations.ts'
 import { HitPool } from './hit-pool.ts'
 import type { HitRow } from './results.ts'
 
@@ -17,6 +18,8 @@ export class SearchProgress {
   /** The cids shown on any result page so far. A cid's result row is retained only if it may still gain a provider. */
   shown = new Map<string, HitRow | undefined>()
   pool = new HitPool()
+  /** Set if the results include folders. */
+  locations: HitLocations | undefined
   nextRow = 1
   /** The position of the next read of the local catalog. Undefined once it has been read to its end. */
   local: { cursor?: string | undefined } | undefined = {}
@@ -42,7 +45,7 @@ export class SearchProgress {
     ]
     return hits.reduce(
       (sum, { path }) => sum + HIT_BYTES + 2 * path.length,
-      this.shown.size * SHOWN_BYTES + this.coverage.size * SOURCE_BYTES
+      this.shown.size * SHOWN_BYTES + this.coverage.size * SOURCE_BYTES + (this.locations?.bytes ?? 0)
     )
   }
 
@@ -54,7 +57,8 @@ export class SearchProgress {
     return Object.assign(new SearchProgress(), this, {
       coverage: this.coverage.copy(),
       shown: new Map(this.shown),
-      pool: this.pool.copy()
+      pool: this.pool.copy(),
+      locations: this.locations?.copy()
     })
   }
 }

@@ -70,11 +70,12 @@ export class ResultPage {
 
   /** Adds trusted hits. A hit for a row that is already shown updates it immediately; a new hit is pooled until `fill`. */
   add(hits: readonly StageHit[], elapsedMs: number): void {
-    const { shown, pool } = this.#progress
+    const { shown, pool, locations } = this.#progress
     for (const hit of hits) {
+      locations?.add(hit)
       if (this.results.has(hit.entry.cid)) this.#show(hit, elapsedMs)
       else if (shown.has(hit.entry.cid)) this.#updateEarlierRow(hit)
-      else pool.add(hit)
+      else pool.add(hit.locations ? { ...hit, locations: undefined } : hit)
     }
   }
 
@@ -117,6 +118,13 @@ export class ResultPage {
     if (unverified.length > 0) this.fill([], elapsedMs)
     for (const { stage } of this.#progress.pool.values())
       this.#ports.stages.countDroppedHits(stage, 'limit', 1)
+
+    this.#progress.locations?.closePage({
+      rows: this.results.first(this.results.size),
+      isShown: cid => this.#progress.shown.has(cid),
+      limit: this.#options.limit,
+      showsFoldersAlone: this.#options.isByAlbum === true
+    })
   }
 
   /** Retains for later result pages the rows that may still gain one of the `unfinished` peers as a provider. */

@@ -39,6 +39,13 @@ export interface Hit {
   score?: number | undefined
   /** Set if the hit is from a restricted share. */
   restricted?: true | undefined
+  /** All paths of the file, if the hit combines several entries. */
+  locations?: HitLocation[] | undefined
+}
+
+/** One provider's entry for a hit. */
+export interface HitLocation extends Pick<Hit, 'entry' | 'score' | 'restricted'> {
+  provider: RowProvider
 }
 
 export interface HitRow extends AudioProperties {

@@ -173,12 +173,19 @@ export class StoreSearch {
         ...(peer !== self && { path })
       }))
       const { restricted, ...entry }: ListedEntry = named.entry
+      const locations = same.map(({ provider, entry, score }) => ({
+        entry,
+        provider: this.#toRowProvider(provider, live),
+        score,
+        restricted
+      }))
       return {
         entry,
         providers,
         from: named.provider,
         score: same[0]?.score,
-        ...(restricted && { restricted })
+        ...(restricted && { restricted }),
+        ...(same.length > 1 && { locations })
       }
     })
   }

@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict'
 import { matchingFolderOf, parseQuery } from '../../../../src/catalog/index.ts'
 import type { Hit } from '../../../../src/node/api/api.ts'
-import { candidateFolders, folderResults } from '../../../../src/node/search/folder-results.ts'
+import {
+  candidateFolders,
+  describedByHits,
+  locateHits
+} from '../../../../src/node/search/candidate-folders.ts'
+import { folderResults } from '../../../../src/node/search/folder-results.ts'
 import { hitFolderRows } from '../../../../src/node/search/folder-rows.ts'
 
 function foldersShown(text: string, paths: string[]): string[] {
@@ -19,8 +24,8 @@ function foldersShown(text: string, paths: string[]): string[] {
       elapsedMs: 0
     })
   )
-  const folders = candidateFolders(hits, parseQuery(text, 0)).map(folder => ({
-    ...folder,
+  const folders = candidateFolders(locateHits(hits), parseQuery(text, 0)).map(folder => ({
+    ...describedByHits(folder),
     isReachable: true
   }))
   const shown = folderResults(folders).map(({ path }) => path)

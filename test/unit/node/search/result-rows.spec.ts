@@ -1,55 +1,41 @@
 import assert from 'node:assert/strict'
-import { albumOf, baseNameOf } from '../../../../src/base/hit-folders.ts'
-import { parseQuery } from '../../../../src/catalog/index.ts'
-import type { Hit } from '../../../../src/node/api/api.ts'
-import { foldersForRows, type RowNumbering, resultRows } from '../../../../src/node/search/result-rows.ts'
+import { albumOf } from '../../../../src/base/hit-folders.ts'
 import { withFlushMarks } from '../../../../src/node/timing/with-flush-marks.ts'
-import { aHit } from '../../../support/api-samples.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
+import { ModelPeers, type ModelShare, sharesOf } from '../../../support/model-peers.ts'
 
 const tracks = (folder: string, count: number, name = 'song') =>
   Array.from({ length: count }, (_, i) => `${folder}/${name}${i + 1}.mp3`)
+const inFolder = (folder: string, ...names: string[]) => names.map(name => `${folder}/${name}`)
+const students = Array.from({ length: 30 }, (_, i) => `s${i}`)
 
-/** Builds the result rows for `libraries`. Every file matches, and its name is its cid. The peer `away` is offline. */
-function search(
-  text: string,
-  libraries: Record<string, string[]>,
-  own: string[] = [],
-  earlier?: RowNumbering
-) {
-  const files = Object.entries(libraries).flatMap(([peerId, paths]) => paths.map(path => ({ peerId, path })))
-  const hits = [...Map.groupBy(files, ({ path }) => baseNameOf(path))].map(
-    ([cid, locations], i): Hit =>
-      aHit({
-        row: i + 1,
-        cid,
-        name: cid,
-        path: locations[0]?.path ?? '',
-        mime: cid.endsWith('.mp3') ? 'audio/mpeg' : 'image/jpeg',
-        providers: locations.map(each => ({
-          ...each,
-          nickname: '',
-          how: 'known',
-          confirmed: each.peerId !== 'away'
-        }))
-      })
+/** Returns one line per row. A peer whose name starts with `away` is offline, and `me` is the searcher. */
+async function search(text: string, originals: Record<string, string[]>, downloads: ModelShare[] = []) {
+  const rows = await new ModelPeers([...downloads, ...sharesOf(originals)]).rows(text)
+  return rows.map(({ kind, holders, path, have, parent, isCopy, offlineFiles }) =>
+    [
+      parent && '>',
+      kind,
+      holders.length > 4
+        ? `${holders[0]?.peerId}+${holders.length - 1}`
+        : holders.map(({ peerId, isPartial }) => (isPartial ? `(${peerId})` : peerId)),
+      path,
+      isCopy && 'copy',
+      have,
+      offlineFiles && 'waits'
+    ]
+      .filter(Boolean)
+      .join(' ')
   )
-  const query = parseQuery(text, 0)
-  const places = foldersForRows(hits, query).map(folder => {
-    const count = libraries[folder.provider.peerId]?.filter(path => path.startsWith(`${folder.path}/`)).length
-    return { ...folder, files: count, size: count, isReachable: folder.provider.confirmed }
-  })
-  const { rows, numbering } = resultRows(hits, places, {
-    query,
-    localPathOf: cid => own.find(path => baseNameOf(path) === cid),
-    isConnected: () => false,
-    numbersAllMatches: false,
-    earlier: earlier ?? { last: 0, folders: new Map() }
-  })
-  const lines = rows.map(({ row, kind, holders, path, have }) =>
-    [row, kind, holders.map(({ peerId }) => peerId), path, have].filter(Boolean).join(' ')
-  )
-  return { rows, numbering, lines }
+}
+
+/** Each peer has downloaded a folder, and has since lost the `missing` files. */
+function downloaded(peers: string[], paths: string[], missing: string[] = []): ModelShare[] {
+  return sharesOf(Object.fromEntries(peers.map(peer => [peer, paths]))).map(share => ({
+    ...share,
+    downloaded: share.files,
+    files: Object.fromEntries(Object.entries(share.files).filter(([path]) => !missing.includes(path)))
+  }))
 }
 
 describe('The grouping of search hits into rows', () => {
@@ -60,112 +46,222 @@ describe('The grouping of search hits into rows', () => {
       assert.equal(albumOf(album), album)
   })
 
-  it('lists a folder of tracks even if it is named "Covers", and omits the picture artist.jpg', () => {
-    const ana = [
-      'M/Larks/artist.jpg',
-      'M/Larks/single.mp3',
-      ...tracks('M/Larks/Covers', 2),
-      'M/Larks/One/a.mp3'
+  const distinct: Array<[what: string, query: string, Record<string, string[]>, rows: string[]]> = [
+    [
+      'two different Trip/Pictures folders',
+      'pictures',
+      {
+        ana: inFolder('Trip/Pictures', 'a.jpg', 'b.jpg', 'cover.jpg=1'),
+        ben: inFolder('Trip/Pictures', 'a.jpg', 'b.jpg', 'cover.jpg=2')
+      },
+      ['folder ana Trip/Pictures', 'folder ben Trip/Pictures']
+    ],
+    [
+      'an album and a flat mix of 400 tracks that includes it',
+      'song*',
+      { ana: tracks('M/Meadow', 10), ben: [...tracks('M/Mix', 10), ...tracks('M/Mix', 390, 'other')] },
+      ['folder ana M/Meadow', 'folder ben M/Mix']
+    ],
+    [
+      "folders with one common recording beside each student's own scans",
+      'dictation',
+      {
+        ana: inFolder('W/Dictation', 'text.mp3', 'scans/1.jpg=a'),
+        ben: inFolder('W/Dictation', 'text.mp3', 'scans/1.jpg=b')
+      },
+      ['folder ana W/Dictation', 'folder ben W/Dictation']
+    ],
+    [
+      'a Lab 1 whose files are all in Lab 2',
+      'lab',
+      { ana: [...inFolder('C/Lab 2', 'a.py', 'b.py', 'c.py'), ...inFolder('C/Lab 1', 'a.py', 'b.py')] },
+      ['folder ana C/Lab 1', 'folder ana C/Lab 2']
+    ],
+    [
+      'games with one common sound',
+      'game',
+      { me: inFolder('W/game', 'beep.wav', 'main.py=1'), ben: inFolder('W/game', 'beep.wav', 'main.py=2') },
+      ['folder ben W/game some', 'folder me W/game all']
+    ],
+    [
+      'two albums and a folder that mixes them under another name',
+      'hits',
+      {
+        ana: tracks('M/Hits', 4, 'lark'),
+        ben: tracks('M/Hits', 4, 'owl'),
+        cleo: [...tracks('M/All Hits', 4, 'lark'), ...tracks('M/All Hits', 4, 'owl')]
+      },
+      ['folder ana M/Hits', 'folder ben M/Hits', 'folder cleo M/All Hits']
+    ],
+    [
+      'folders named CD4 and CD8 that have no audio',
+      'sample',
+      {
+        ana: [
+          ...inFolder('L/CD4', 'sample 1.fcs', 'sample 2.fcs'),
+          ...inFolder('L/CD8', 'sample 3.fcs', 'sample 4.fcs')
+        ]
+      },
+      ['folder ana L/CD4', 'folder ana L/CD8']
     ]
-    assert.deepEqual(search('larks', { ana }).lines, [
-      '1 heading ana M/Larks',
-      '2 file ana M/Larks/single.mp3',
-      '3 folder ana M/Larks/Covers',
-      '4 folder ana M/Larks/One'
+  ]
+  for (const [what, query, libraries, rows] of distinct)
+    it(`does not merge ${what}`, async () => assert.deepEqual((await search(query, libraries)).sort(), rows))
+
+  it('merges albums whose tracks are equal, whatever their names and covers, and prefers the path with the artist', async () => {
+    const ana = inFolder('Meadow 1999', '1.mp3=a', '2.mp3=b', 'folder.jpg')
+    const ben = inFolder('M/Larks/Meadow', 'CD1/Dawn.mp3=a', 'CD2/Dusk.mp3=b', 'Cover.png')
+    assert.deepEqual(await search('meadow', { ana, ben }), ['folder ben,ana M/Larks/Meadow'])
+  })
+
+  it('merges a download whose names were made portable', async () => {
+    const copy = downloaded(['ben'], ['Quiz_/why_.md=x'])
+    assert.deepEqual(await search('quiz', { ana: ['C/Quiz?/why?.md=x', 'C/Quiz?/b.md'] }, copy), [
+      'folder ana,(ben) C/Quiz?'
     ])
   })
 
-  it("lists an album under an artist's heading only if a download of the heading includes the whole album", () => {
-    const { rows } = search('larks', {
-      ana: [
-        ...tracks('M/Larks/Meadow', 2),
-        ...tracks('M/Larks/Barn', 9, 'b'),
-        ...tracks('M/Larks/Live', 2, 'l')
-      ],
-      cleo: [
-        ...tracks('M/Larks/Meadow', 2),
-        ...tracks('M/Larks/Hits', 2, 'h'),
-        ...tracks('M/Larks/Live', 3, 'l')
-      ]
+  describe('for a handout that thirty students have downloaded', () => {
+    const files = ['exam.txt=Monday', 'a.pdf', 'draft.md']
+    const copies = downloaded(students, inFolder('Midterm', ...files))
+    const withTeacher = (...names: string[]) =>
+      search('midterm', { teacher: inFolder('C/Midterm', ...names) }, copies)
+
+    it('shows one row, also after a file is added @slow', async () => {
+      assert.deepEqual(await withTeacher(...files), ['folder teacher+30 C/Midterm'])
+      assert.deepEqual(await withTeacher(...files, 'b.pdf'), ['folder teacher+30 C/Midterm'])
     })
-    assert.deepEqual(
-      rows.map(({ target, parent }) => [target, parent]),
-      [
-        ['ana/M/Larks', undefined],
-        ['ana/M/Larks/Meadow', 1],
-        ['ana/M/Larks/Barn', 1],
-        ['cleo/M/Larks/Live', undefined],
-        ['cleo/M/Larks/Hits', undefined]
-      ]
-    )
+
+    it("shows the teacher's folder before the copies after a correction or a deletion @slow", async () => {
+      const rows = ['folder teacher C/Midterm', 'folder s0+29 Midterm copy']
+      assert.deepEqual(await withTeacher('exam.txt=Friday', 'a.pdf', 'draft.md'), rows)
+      assert.deepEqual(await withTeacher('exam.txt=Monday', 'a.pdf'), rows)
+    })
+
+    it('shows the corrected file before the outdated one', async () => {
+      const teacher = ['C/Midterm/exam.txt=Friday']
+      assert.deepEqual(await search('exam', { teacher }, copies), [
+        'file teacher C/Midterm/exam.txt',
+        'file s0+29 Midterm/exam.txt copy'
+      ])
+    })
   })
 
-  it("keeps two albums without a common track in separate rows, even if one peer's folder mixes them", () => {
-    const { rows } = search('hits', {
-      ana: tracks('M/Larks/Hits', 4, 'lark'),
-      ben: tracks('M/Owls/Hits', 4, 'owl'),
-      cleo: [...tracks('Hits', 4, 'lark'), ...tracks('Hits', 4, 'owl')]
+  for (const layout of [
+    ['data.csv', 'main.py'],
+    ['data/a.csv', 'sounds/beep.wav', 'README', 'src/main.py']
+  ])
+    it(`gives each of thirty projects with ${layout.at(-1)} a row that downloads it @slow`, async () => {
+      const projectOf = (peer: string) =>
+        inFolder('W/weather', ...layout).map(path => path.replace('.py', `.py=${peer}`))
+      const peers = new ModelPeers(
+        sharesOf(Object.fromEntries(students.map(peer => [peer, projectOf(peer)])))
+      )
+      const projects = (await peers.rows('weather', 10)).filter(({ name }) => name === 'weather')
+
+      assert.deepEqual(
+        projects.map(({ target }) => target).sort(),
+        students.map(peer => `${peer}/W/weather`).sort()
+      )
     })
-    assert.deepEqual(rows.map(({ target }) => target).sort(), [
-      'ana/M/Larks/Hits',
-      'ben/M/Owls/Hits',
-      'cleo/Hits'
+
+  it('shows equal folders of one peer on as many pages as they need', async () => {
+    const runs = Array.from({ length: 25 }, (_, i) => `E/run ${i}`)
+    const peers = new ModelPeers(sharesOf({ ana: runs.map(run => `${run}/settings.ini`) }))
+
+    assert.deepEqual(
+      (await peers.rows('run', 10)).map(({ path }) => path),
+      runs
+    )
+    assert.equal(peers.pages, 3)
+  })
+
+  it('targets an offline holder of the whole folder if only partial holders are online, and says so', async () => {
+    const copy = downloaded(['ben'], inFolder('Lab', 'a.py', 'b.py'), ['b.py'])
+    assert.deepEqual(await search('lab', { away: inFolder('C/Lab', 'a.py', 'b.py') }, copy), [
+      'folder away,(ben) C/Lab waits'
     ])
   })
 
-  it('prefers, among equal copies of an album, the path that includes the artist', () => {
-    const { lines } = search('meadow', { ana: tracks('Meadow', 3), ben: tracks('M/Larks/Meadow', 3) })
-    assert.deepEqual(lines, ['1 folder ben,ana M/Larks/Meadow'])
-  })
-
-  it('does not merge two album rips that share only their cover scans', () => {
-    const rip = (name: string) => [
-      ...tracks('M/Meadow', 2, name),
-      ...[1, 2, 3].map(i => `M/Meadow/Scans/${i}.jpg`)
-    ]
-    assert.deepEqual(search('meadow', { ana: rip('a'), ben: rip('b') }, ['Mine/1.jpg']).lines, [
-      '1 folder ana M/Meadow',
-      '2 folder ben M/Meadow'
+  it("does not say that the user has a folder whose download keeps the author's cid but lacks a file", async () => {
+    const files = inFolder('Lab', 'a.py', 'b.py')
+    assert.deepEqual(await search('lab', { ana: files }, downloaded(['me'], files, ['b.py'])), [
+      'folder ana,(me) Lab some'
     ])
   })
 
-  it("shows one peer's partial album and another peer's full album as one row, but lists a compilation containing those tracks separately", () => {
-    const { lines } = search('music', {
-      ana: tracks('Music/Meadow', 6),
-      ben: tracks('Music/1999 Meadow', 2),
-      cleo: [...tracks('Music/Party', 6), ...tracks('Music/Party', 9, 'other')]
-    })
+  it('does not trust a cached catalog that has missed a correction', async () => {
+    const version = (day: string) =>
+      sharesOf({ ana: ['C/Lab/a.py', `C/Lab/due.txt=${day}`], me: ['Mine/a.py', 'Mine/due.txt=12'] })
+    const [row] = await new ModelPeers(version('19'), { catalogs: version('12') }).rows('lab')
+    assert.equal(row?.have, 'some')
+  })
+
+  it('lists no files of folders with equal cids, and lists an unchanged large subfolder once @slow', async () => {
+    const data = Array.from({ length: 500 }, (_, i) => `data/${i}.csv`)
+    const old = inFolder('Course', 'exam 1.md', 'exam 2.md', ...data)
+    const shares = [...sharesOf({ ana: old }), ...downloaded(['ben'], old)]
+    const peers = new ModelPeers(shares, { catalogs: [] })
+    await peers.rows('exam')
+    assert.deepEqual(peers.listings, [])
+
+    for (const added of ['a.md', 'b.md']) {
+      shares.splice(0, 1, ...sharesOf({ ana: [...old, `Course/${added}`] }))
+      peers.listings.length = 0
+      assert.equal((await peers.rows('exam')).length, 1)
+    }
+    assert.deepEqual(peers.listings, ['ana/Course children'])
+  })
+
+  it('lists Week 2 before Week 10, and folders of one name together', async () => {
+    const ana = ['2026', '2027'].flatMap(year =>
+      [10, 2].map(week => `C/${year}/Week ${week}/a.md=${year}${week}`)
+    )
+    const paths = ['2026/Week 2', '2027/Week 2', '2026/Week 10', '2027/Week 10']
     assert.deepEqual(
-      lines
-        .filter(line => line.includes('folder'))
-        .map(line => line.slice(9))
-        .sort(),
-      ['ana,ben Music/Meadow', 'cleo Music/Party']
+      await search('week', { ana }),
+      paths.map(path => `folder ana C/${path}`)
     )
   })
 
-  it("lists an offline peer's fuller copy of an album first only if this node already has every track that online peers offer", () => {
-    const libraries = { away: tracks('M/Meadow', 5), ana: tracks('M/Meadow', 4) }
-    assert.deepEqual(
-      [0, 4, 5].flatMap(count => search('meadow', libraries, tracks('Mine', count)).lines),
-      ['1 folder ana,away M/Meadow', '1 folder away,ana M/Meadow some', '1 folder away,ana M/Meadow all']
+  it('lists a folder of tracks that is named "Covers", and the loose files of an artist', async () => {
+    const ana = inFolder('M/Larks', 'artist.jpg', 'single.mp3', ...tracks('Covers', 2), 'One/a.mp3')
+    assert.deepEqual(await search('larks', { ana }), [
+      'heading ana M/Larks',
+      '> file ana M/Larks/artist.jpg',
+      '> file ana M/Larks/single.mp3',
+      '> folder ana M/Larks/Covers',
+      '> folder ana M/Larks/One'
+    ])
+  })
+
+  it("lists an album under an artist's heading only if a download of the heading includes the whole album", async () => {
+    const ana = inFolder(
+      'M/Larks',
+      ...tracks('Meadow', 2),
+      ...tracks('Barn', 9, 'b'),
+      ...tracks('Live', 2, 'l')
     )
-    assert.equal(search('meadow', libraries).rows[0]?.offlineFiles, 5)
+    const cleo = inFolder(
+      'M/Larks',
+      ...tracks('Meadow', 2),
+      ...tracks('Hits', 2, 'h'),
+      ...tracks('Live', 3, 'l')
+    )
+    assert.deepEqual(await search('larks', { ana, cleo }), [
+      'heading ana,cleo M/Larks',
+      '> folder ana M/Larks/Barn',
+      '> folder ana,cleo M/Larks/Meadow',
+      'folder cleo M/Larks/Hits',
+      'folder cleo,(ana) M/Larks/Live'
+    ])
   })
 
-  it('does not mark an album as fully owned if another provider has a track that this node lacks', () => {
-    const edition = (bonus: string) => [...tracks('M/Meadow', 3), `M/Meadow/${bonus}.mp3`]
-    const { lines } = search('meadow', { ana: edition('live'), ben: edition('demo') }, edition('live'))
-    assert.deepEqual(lines, ['1 folder ben,ana M/Meadow some'])
-  })
-
-  it('numbers each matching file listed under a folder row, and continues the numbering on the next result page', () => {
-    const first = search('rain', { ana: ['M/A/rain1.mp3', 'M/A/rain2.mp3'] })
-    assert.partialDeepStrictEqual(first.rows, [{ row: 1, matches: [{ row: 2 }, { row: 3 }] }])
-    const ana = ['M/A/rain3.mp3', 'M/A/rain4.mp3', 'M/B/rain5.mp3']
-    assert.partialDeepStrictEqual(search('rain', { ana }, [], first.numbering).rows, [
-      { row: 1, isRepeated: true, matches: [{ row: 4 }, { row: 5 }] },
-      { row: 6, kind: 'file' }
+  it('numbers the matches of a folder, and continues the numbering on the next result page', async () => {
+    const peers = new ModelPeers(sharesOf({ ana: ['M/A/rain 1.mp3', 'M/A/rain 2.mp3', 'M/B/rain 5.mp3'] }))
+    assert.partialDeepStrictEqual(await peers.rows('rain', 1), [
+      { row: 1, matches: [{ row: 2 }, { row: 3 }] },
+      { row: 4, kind: 'file' }
     ])
   })
 
