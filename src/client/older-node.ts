@@ -30,7 +30,7 @@ export interface ApiDescription {
  */
 const DISPENSABLE: Partial<Record<OperationName, readonly string[]>> = {
   'GET /search': ['folders', 'group', 'rows'],
-  'GET /browse/:peer': ['collapseAbove'],
+  'GET /browse/:peer': ['collapseAbove', 'foldersFirst'],
   'POST /shares': ['yes']
 }
 

@@ -4,8 +4,10 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
+import { run } from '../../src/cli/main.ts'
 import type { ListingRequest } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
+import { aProcessContext } from '../support/cli-context.ts'
 import { writeTree } from '../support/file-tree.ts'
 import { type Daemon, startDaemon } from '../support/running-daemon.ts'
 import { zipEntries } from '../support/zip-entries.ts'
@@ -91,6 +93,36 @@ describe('Folders of a peer', function () {
     assert.deepEqual(await browse('ana'), [true, 'Music', 'Tax'])
     assert.deepEqual(await browse('1'), [true, 'Music', 'Ana [live]', 'holidays.txt'])
     assert.deepEqual(await browse('2'), [undefined, ...TRACKS.toSorted(), 'cover.jpg'])
+  })
+
+  const inTerminal = async (...words: string[]): Promise<string> => {
+    const proc = aProcessContext()
+    Object.assign(proc.stdout, { isTTY: true, columns: 120 })
+    assert.equal(await run(['--data', ben.data, ...words], proc), 0, proc.printed.err)
+    return proc.printed.out
+  }
+
+  it('are browsed in a terminal with folders first, in natural order, under the numbers that `get` takes', async () => {
+    const out = await inTerminal('browse', 'ana/Music/Ana [live]')
+    const files = [...TRACKS, 'cover.jpg']
+    const paths = ['Music/Ana [live]/', `${ALBUM}/`, ...files.map(name => `${ALBUM}/${name}`)]
+    assert.deepEqual(
+      out
+        .trimEnd()
+        .split('\n')
+        .slice(1)
+        .map(line => line.trim().replace(/ .*\d{4}-\d\d-\d\d /, '')),
+      paths.map((path, i) => `${i + 1} ${path}`)
+    )
+
+    assert.deepEqual(await get('3-4'), TRACKS.slice(0, 2))
+    assert.deepEqual(await get('2'), files.toSorted())
+    assert.deepEqual(await get('1-6'), files.toSorted())
+  })
+
+  it('are previewed in natural order in a terminal', async () => {
+    const out = await inTerminal('share', '--dry-run', join(folder, 'Music'))
+    assert.deepEqual(out.match(/\d+ \w+\.mp3/g), TRACKS)
   })
 
   it('have their own row in search results', async () => {

@@ -13,8 +13,10 @@ import type { Context } from '../context.ts'
 import { t } from '../language/language.ts'
 import { offlineMemberText, usesMemberCatalogs } from '../member-catalogs.ts'
 import type { OutputStream } from '../process-context.ts'
+import { DelayedStatusLine } from '../render/delayed-status-line.ts'
 import { escapeForTerminal, jsonLine, shortenMiddle } from '../render/safe-text.ts'
 import { pad } from '../render/table.ts'
+import { formatDate } from '../render/units.ts'
 
 /** Above this many files, a terminal shows one folder at a time. */
 const MAX_SHOWN_FILES = 1_000
@@ -36,11 +38,17 @@ export async function browse(
   const { kind, text } = parseQueryOrTarget(typed)
   const peer = kind === 'link' ? text : typed
   const query = {
-    ...(proc.stdout.isTTY && !out.json && { collapseAbove: MAX_SHOWN_FILES }),
+    ...(proc.stdout.isTTY && !out.json && { collapseAbove: MAX_SHOWN_FILES, foldersFirst: true }),
     ...((await usesMemberCatalogs(context, 'GET /browse/:peer', flags.offline)) && { offline: true })
   }
   const printer = (out.json ? jsonPrinter : rowPrinter)(proc.stdout)
+
+  // The node sorts a terminal's list before it sends the first entry.
+  using waiting = new DelayedStatusLine(proc.stdout)
+  if (query.foldersFirst) waiting.show(() => t`listing the files`)
+
   for await (const event of (await client()).events('GET /browse/:peer', { params: { peer }, query })) {
+    waiting.clear()
     if (event.type === 'entry') {
       const { type: _, ...entry } = event
       printer.add(entry)
@@ -85,6 +93,7 @@ function jsonPrinter(screen: OutputStream): Printer {
 function rowPrinter(screen: OutputStream): Printer {
   const numbered: ListedEntry[] = []
   const print = (cells: EntryCells): unknown => screen.write(entryRow(cells, screen))
+  const day = screen.isTTY ? formatDate : utcDate
   let row = 0
   return {
     add(entry) {
@@ -116,7 +125,7 @@ function entryRow(
   return `${prefix}${shortenMiddle(escapeForTerminal(path), width)}\n`
 }
 
-function day(ms: number): string {
+function utcDate(ms: number): string {
   const date = new Date(ms)
   return Number.isNaN(date.getTime()) ? '' : date.toISOString().slice(0, 10)
 }

@@ -16,7 +16,9 @@ import { EXIT_CODES, exitCodeOf } from '../../client/exit-codes.ts'
 import { TEMPORARY_NODE_NOTICE } from '../../daemon/core/temporary-node.ts'
 import type { Audience, Served, Share, SharePreview, WaitingFile } from '../../node/api/api.ts'
 import { badValueError } from '../../node/api/errors.ts'
+import { MAX_LISTED_ROWS } from '../../node/api/limits.ts'
 import { PEER_ID } from '../../node/api/typed-values.ts'
+import { comparePaths } from '../../node/search/folder-rows.ts'
 import {
   ALSO_PUBLIC_REMARK,
   DOWNLOADS_UNSHARED_REMARK,
@@ -33,6 +35,7 @@ import { collectRepeatedFlag } from '../input/values.ts'
 import { expandWildcards } from '../input/wildcards.ts'
 import { formatInteger, t } from '../language/language.ts'
 import type { OutputStream, ProcessContext } from '../process-context.ts'
+import { DelayedStatusLine } from '../render/delayed-status-line.ts'
 import { hashProgressText } from '../render/progress.ts'
 import { escapeForTerminal } from '../render/safe-text.ts'
 import { table } from '../render/table.ts'
@@ -328,14 +331,36 @@ async function preview(context: Context, node: ApiClient, paths: string[], inclu
   out.streaming = true
   return await forEachArgument(context, paths, async typed => {
     const path = parsePathInput('path', typed, proc)
-    for await (const event of node.events('POST /shares/preview', {
-      body: { path, ...included }
-    })) {
+    const events = node.events('POST /shares/preview', { body: { path, ...included } })
+    const isSorted = proc.stdout.isTTY === true && !out.json
+
+    for await (const event of isSorted ? inNaturalOrder(events, proc.stdout) : events) {
       out.event(event)
       if (event.type === 'remark') out.note(`note: ${escapeForTerminal(event.message)}`)
       else if (!out.json) proc.stdout.write(`${escapeForTerminal(previewLine(event))}\n`)
     }
   })
+}
+
+/** Sorts a preview's paths, in batches to bound memory. */
+async function* inNaturalOrder(
+  events: AsyncIterable<SharePreview>,
+  screen: OutputStream
+): AsyncGenerator<SharePreview> {
+  const batch: Array<Extract<SharePreview, { path: string }>> = []
+  using waiting = new DelayedStatusLine(screen)
+
+  for await (const event of events) {
+    const hasPath = event.type !== 'remark' && event.type !== 'done'
+    if (hasPath && batch.push(event) < MAX_LISTED_ROWS) {
+      waiting.show(() => t`listing the files`)
+      continue
+    }
+
+    waiting.clear()
+    if (event.type !== 'remark') yield* batch.splice(0).sort((a, b) => comparePaths(a.path, b.path))
+    if (!hasPath) yield event
+  }
 }
 
 /** Runs `work` for each argument, continuing after a failure, and returns the exit code. */

@@ -2,6 +2,7 @@
  * Tab completion in the console: menu commands, paths, result numbers of the last search and value names.
  */
 import { readdir } from 'node:fs/promises'
+import { compareNames } from '../../base/hit-folders.ts'
 import { type PathContext, parsePathInput } from '../input/paths.ts'
 import type { Language } from '../language/language.ts'
 import { escapeForTerminal } from '../render/safe-text.ts'
@@ -72,7 +73,7 @@ async function completePath(text: string, { pathContext }: CompletionSources): P
     const names = entries
       .filter(({ name }) => name.startsWith(start) && name.startsWith('.') === start.startsWith('.'))
       .map(entry => (entry.isDirectory() ? `${entry.name}/` : entry.name))
-    return [usableCandidates(names.sort()), start]
+    return [usableCandidates(names.sort(compareNames)), start]
   } catch {
     // The folder is missing or unreadable, so there are no completions.
     return [[], start]

@@ -241,6 +241,8 @@ export interface AskOptions {
 export interface BrowseOptions extends AskOptions {
   /** If there are more files than this, only the top level is listed, including entries for its folders. */
   collapseAbove?: number | undefined
+  /** Whether a numbered list has entries for its subfolders, followed by its files, both in natural order. */
+  foldersFirst?: boolean | undefined
   /** An output object that is filled in by the time the listing ends. */
   summary?: BrowseSummary | undefined
 }

@@ -129,7 +129,11 @@ export const browseQuerySchema = z.object({
     .int()
     .min(0)
     .optional()
-    .meta({ description: 'list only the top level if there are more files than this', examples: [1000] })
+    .meta({ description: 'list only the top level if there are more files than this', examples: [1000] }),
+  foldersFirst: z
+    .stringbool()
+    .optional()
+    .meta({ description: 'list the subfolders and then the files, both in natural order' })
 })
 export const browseSummarySchema = z.object({
   incomplete,

@@ -11,7 +11,7 @@ import type { BrowseOptions, FileResult, ResultRow } from '../api/api.ts'
 import { badInputError, NodeError } from '../api/errors.ts'
 import { MAX_LISTED_ROWS } from '../api/limits.ts'
 import type { ResultRowStore, SavedResultRow } from '../node-ports.ts'
-import { isAboveListing, subfolderRows } from './folder-rows.ts'
+import { inDisplayOrder, isAboveListing, subfolderRows } from './folder-rows.ts'
 
 /** The maximum number of terminals whose result rows are remembered. The terminal with the oldest list is evicted first. */
 const MAX_TERMINALS = 64
@@ -119,20 +119,20 @@ export class ListedRows {
     })
   }
 
-  /** Numbers a peer's entries while yielding them, and then numbers its subfolders. */
-  async *numberEntries<E extends ListedEntry>(
-    entries: AsyncIterable<E>,
+  /** Numbers a peer's entries while yielding them, and then numbers the subfolders that have no entry. */
+  async *numberEntries(
+    entries: AsyncIterable<ListedEntry>,
     peer: PeerKey,
-    { terminal, summary }: BrowseOptions
-  ): AsyncGenerator<E> {
+    { terminal, summary, foldersFirst }: BrowseOptions
+  ): AsyncGenerator<ListedEntry> {
     const rows = this.beginList(terminal)
     const listed: ListedEntry[] = []
     try {
-      for await (const entry of entries) {
+      for await (const entry of foldersFirst ? inDisplayOrder(entries, summary) : entries) {
         const path = entry.uniquePath ?? entry.path
         // Unlike its cid, a folder's path identifies its share, and can be browsed further.
         const cid =
-          isFolder(entry) && (summary?.collapsed || entry.uniquePath)
+          isFolder(entry) && (summary?.collapsed || entry.uniquePath || entry.cid === '')
             ? remoteFolderPath(peer, path)
             : entry.cid
         if (listed.length <= MAX_LISTED_ROWS)
