@@ -19,7 +19,7 @@ const LIBRARIES = {
     'Larks/Live/Scans/back.jpg'
   ],
   cleo: [
-    ...tracks('Larks - Meadow', 'meadow', 2),
+    ...tracks('Larks (1999)/Meadow', 'meadow', 2),
     ...tracks('Larks - Barn', 'barn', 4),
     ...tracks('Larks - Meadow (FLAC)', 'meadow', 6, 'flac')
   ],
@@ -53,7 +53,7 @@ describe('Search results from peers with overlapping files', function () {
     const lines = proc.printed.out.split('\n').filter(Boolean)
     return lines.map(line =>
       line
-        .replace(/~\w+|(\d+ files, )?\d+ B/g, '')
+        .replace(/~\w+|\d{4}-\d\d-\d\d|(\d+ files, )?\d+ B/g, '')
         .trim()
         .replace(/ +/g, ' ')
     )

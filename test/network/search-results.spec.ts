@@ -17,7 +17,8 @@ const SEARCH_MODES: Record<string, { searcher?: Partial<NodeOptions>; isRestrict
 
 const numbered = (count: number, name: (i: number) => string) =>
   Array.from({ length: count }, (_, i) => name(i + 1))
-const tracks = (count: number, folder: string) => numbered(count, i => `${folder}/${i} tune.txt`)
+const tracks = (count: number, folder: string, ending = 'txt') =>
+  numbered(count, i => `${folder}/${i} tune.${ending}`)
 
 /** Writes and shares `paths`. By default, files with the same name have the same content; `contentOf` overrides that. */
 async function share(
@@ -166,28 +167,26 @@ describe('Search results', function () {
       })
     })
 
-  it('show similar folders as one row, with the path of the most complete copy that an online provider has', async () => {
+  it('show a partial album in the row of the whole one, and separately once that is offline', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben, cleo] = [
       await net.start('ana'),
       await net.start('ben', { reshare: false }),
       await net.start('cleo')
     ]
-    await share(net, ana, 'Music', [...tracks(7, 'Jazz/Meadow'), 'Jazz/Other/other.txt'])
+    await share(net, ana, 'Music', [...tracks(7, 'Jazz/Meadow', 'mp3'), 'Jazz/Other/other.txt'])
     await share(net, cleo, 'Records', [
-      ...tracks(10, '1959/Meadow (Deluxe)'),
+      ...tracks(10, '1959/Meadow', 'mp3'),
       ...numbered(20, i => `Mix/song ${i}.txt`)
     ])
     await waitForResults(ben, 'meadow', 17)
-    assert.deepEqual((await foldersOf(ben, 'meadow')).map(described), [
-      'Records/1959/Meadow (Deluxe) 10 cleo,ana'
-    ])
+    assert.deepEqual((await foldersOf(ben, 'meadow')).map(described), ['Records/1959/Meadow 10 cleo,ana'])
 
     await cleo.kill()
-    await eventually(async () => {
-      assert.equal((await foldersOf(ben, 'meadow'))[0]?.target, `${ana.peerId}/Music/Jazz/Meadow`)
-    }, WITHIN)
-    assert.equal((await fetched(net, ben, (await foldersOf(ben, 'meadow'))[0] as FolderResult)).length, 7)
+    const partial = async () =>
+      (await foldersOf(ben, 'meadow')).find(({ target }) => target === `${ana.peerId}/Music/Jazz/Meadow`)
+    await eventually(async () => assert.ok(await partial()), WITHIN)
+    assert.equal((await fetched(net, ben, (await partial()) as FolderResult)).length, 7)
   })
 
   for (const way of ['cached', 'uncached']) {
@@ -196,8 +195,8 @@ describe('Search results', function () {
       const ben = await net.start('ben', SEARCH_MODES[way]?.searcher)
       const [ana, cleo, dan] = [await net.start('ana'), await net.start('cleo'), await net.start('dan')]
       const both = (folder: string) => [`${folder}/rain 1.txt`, `${folder}/rain 2.txt`]
-      await share(net, ana, 'A', [...both('Album'), ...tracks(5, 'Album')])
-      await share(net, cleo, 'C', [...both('Album'), ...tracks(7, 'Album')])
+      await share(net, ana, 'A', [...both('Album'), ...tracks(5, 'Album', 'mp3')])
+      await share(net, cleo, 'C', [...both('Album'), ...tracks(7, 'Album', 'mp3')])
       await share(net, dan, 'D', [...both('Party'), ...numbered(8, i => `Party/dance ${i}.txt`)])
       await waitForResults(ben, 'rain', 6)
       assert.deepEqual((await foldersOf(ben, 'rain')).map(described).sort(), [

@@ -7,7 +7,7 @@ import { requires } from '../support/platform.ts'
 describe('A folder in search results', function () {
   requires(this, 'POSIX signals')
 
-  it('ranks a reachable provider first while the provider with the most files is unresponsive', async () => {
+  it('gives a partial album its own result while the provider of the whole album is unresponsive', async () => {
     await using net = await Testnet.start({ nodes: 3, isolation: 'process' })
     const [ana, ben, cleo] = net.nodes as [ProcessNode, ProcessNode, ProcessNode]
     for (const [node, count] of [
@@ -16,14 +16,14 @@ describe('A folder in search results', function () {
     ] as const) {
       const album = join(node.folder, 'Music', 'Meadow')
       await mkdir(album, { recursive: true })
-      for (let i = 0; i < count; i++) await writeFile(join(album, `${i}.txt`), `track ${i}`)
+      for (let i = 0; i < count; i++) await writeFile(join(album, `${i}.mp3`), `track ${i}`)
       await node.share(join(node.folder, 'Music'), { tags: true })
     }
     const holders = async () =>
-      (await ben.search({ text: 'meadow', group: true })).done.folders?.[0]?.holders.map(
-        ({ files, isReachable }) => `${files} ${isReachable}`
+      (await ben.search({ text: 'meadow', group: true })).done.folders?.map(folder =>
+        folder.holders.map(({ files, isReachable }) => `${files} ${isReachable}`).join(', ')
       )
-    await eventually(async () => assert.deepEqual(await holders(), ['7 true', '6 true']), { within: 30_000 })
+    await eventually(async () => assert.deepEqual(await holders(), ['7 true, 6 true']), { within: 30_000 })
     await eventually(async () => assert.equal((await ben.status()).catalogue.entries, 15), { within: 30_000 })
     process.kill(cleo.pid, 'SIGSTOP')
     try {

@@ -5,8 +5,8 @@ import {
   candidateFolders,
   describedByHits,
   locateHits
-} from '../../../../src/node/search/candidate-folders.ts'
-import { folderResults } from '../../../../src/node/search/folder-results.ts'
+} from '../../../../src/node/results/candidate-folders.ts'
+import { folderResults } from '../../../../src/node/results/folder-results.ts'
 import { hitFolderRows } from '../../../../src/node/search/folder-rows.ts'
 
 function foldersShown(text: string, paths: string[]): string[] {

@@ -4,9 +4,9 @@
 import type { PageLocations, SearchDoneEvent } from '../../search/index.ts'
 import type { Hit, SearchEvent, SearchOptions, SearchQuery } from '../api/api.ts'
 import { MAX_LISTED_ROWS } from '../api/limits.ts'
-import type { InspectOptions } from '../listings/folder-inspector.ts'
+import type { ListedRows } from '../search/listed-rows.ts'
 import { type LocatedHit, locateHits } from './candidate-folders.ts'
-import type { ListedRows } from './listed-rows.ts'
+import type { InspectOptions } from './folder-inspector.ts'
 
 export type HitEvent = Exclude<SearchEvent, SearchDoneEvent>
 

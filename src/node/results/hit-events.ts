@@ -5,13 +5,13 @@ import type { ParsedQuery } from '../../catalog/index.ts'
 import type { FolderResult, SearchDoneEvent } from '../../search/index.ts'
 import type { SearchEvent } from '../api/api.ts'
 import { MAX_LISTED_ROWS } from '../api/limits.ts'
-import type { FolderInspector } from '../listings/folder-inspector.ts'
 import type { SavedResultRow } from '../node-ports.ts'
+import { hitFolderRows } from '../search/folder-rows.ts'
+import type { Searches } from '../search/searches.ts'
 import { candidateFolders, isOnThisPage } from './candidate-folders.ts'
 import type { CollectedPage } from './collected-page.ts'
+import type { FolderInspector } from './folder-inspector.ts'
 import { folderResults } from './folder-results.ts'
-import { hitFolderRows } from './folder-rows.ts'
-import type { Searches } from './searches.ts'
 
 type NumberedRow = SavedResultRow & { row: number }
 

@@ -16,6 +16,17 @@ import type { FileResult, FolderHolder, ResultRow } from '../../search/index.ts'
 import { isFolder } from '../../wire/list-message.ts'
 import type { Hit } from '../api/api.ts'
 import {
+  byPreference,
+  type FolderGroup,
+  groupFolders,
+  localShareOf,
+  membersOf,
+  ownerAmong,
+  targetOf,
+  versionOf
+} from '../search/folder-groups.ts'
+import { isDeniedByAllProviders } from '../search/hit-order.ts'
+import {
   candidateFolders,
   deservesResultRow,
   fileHitsOf,
@@ -27,17 +38,6 @@ import {
   locationKeyOf,
   type RemoteFolder
 } from './candidate-folders.ts'
-import {
-  byPreference,
-  type FolderGroup,
-  groupFolders,
-  localShareOf,
-  membersOf,
-  ownerAmong,
-  targetOf,
-  versionOf
-} from './folder-groups.ts'
-import { isDeniedByAllProviders } from './hit-order.ts'
 import { matchingFilesOf } from './open-comparisons.ts'
 import { type Heading, underHeadings } from './row-headings.ts'
 import { type Branch, type NumberedRows, numberRows, type RowNumbering, wasHeading } from './row-order.ts'
@@ -92,10 +92,7 @@ export function resultRows({ hits, located, folders, copies }: HitPage, given: R
     isHeading(whole[0]) || wasHeading(whole, context.earlier) ? 'headings' : 'plain'
   )
 
-  const inFolderRows = plain.flatMap(membersOf).flatMap(directHitsOf).filter(mayNameFile)
-  const folderEntries = folders.flatMap(folder => folder.hits.filter(({ depth }) => depth === 0))
-  const claimed = new Set([...inFolderRows, ...folderEntries].map(({ hit }) => hit))
-
+  const claimed = hitsInFolderRows(plain, folders, context)
   const results = [
     ...plain.map(group => folderBranch(group, context)),
     ...hits.flatMap(hit => (claimed.has(hit) ? [] : fileBranch(hit, context)))
@@ -106,6 +103,24 @@ export function resultRows({ hits, located, folders, copies }: HitPage, given: R
     context.query.filters.length > 0
   )
   return numberRows(top, context.earlier, context.numbersAllMatches)
+}
+
+/** Returns the hits that need no row of their own. */
+function hitsInFolderRows(
+  groups: readonly Group[],
+  folders: readonly RemoteFolder[],
+  { locations }: PageContext
+): Set<Hit> {
+  const entries = folders.flatMap(folder => folder.hits.filter(({ depth }) => depth === 0))
+  const inTargets = groups.flatMap(({ whole }) => directHitsOf(whole[0])).filter(mayNameFile)
+
+  // A row does not download another holder's cover, so the same picture elsewhere still needs a row.
+  const inHolders = new Set(groups.flatMap(membersOf).flatMap(directHitsOf).map(locationKeyOf))
+  const onlyInHolders = locations
+    .values()
+    .filter(all => all.every(each => inHolders.has(locationKeyOf(each))))
+
+  return new Set([entries, inTargets, ...onlyInHolders].flat().map(({ hit }) => hit))
 }
 
 /** A public file must not be shown, and then saved and reshared, under its name in a restricted share. */

@@ -3,7 +3,6 @@
  */
 import { baseNameOf, remoteFolderPath } from '../../base/hit-folders.ts'
 import type { FolderResult } from '../../search/index.ts'
-import { deservesResultRow, holdersOf, type RemoteFolder } from './candidate-folders.ts'
 import {
   type FolderGroup,
   folderNameOf,
@@ -11,7 +10,8 @@ import {
   membersOf,
   originRankOf,
   ownerAmong
-} from './folder-groups.ts'
+} from '../search/folder-groups.ts'
+import { deservesResultRow, holdersOf, type RemoteFolder } from './candidate-folders.ts'
 
 /**
  * Returns the results ordered by their best hits, each folder before its subfolders. Downloads follow the originals of their name.

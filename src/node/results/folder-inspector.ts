@@ -12,6 +12,11 @@ import type { ProvidersToSearch } from '../../search/index.ts'
 import { type FolderPageItem, isFolder, needsUniquePath, uniquePath } from '../../wire/list-message.ts'
 import type { AskOptions } from '../api/api.ts'
 import { FOLDER_MIME } from '../library/folder-pages.ts'
+import { completeContent, type FolderContents, MAX_COMPARED_FILES } from '../listings/folder-contents.ts'
+import type { PeerFolders } from '../listings/peer-folders.ts'
+import { forEachLimit } from '../timing/for-each-limit.ts'
+import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
+import { timeLimit } from '../timing/time-limit.ts'
 import {
   describedByHits,
   fileHitsOf,
@@ -20,13 +25,8 @@ import {
   type LocatedHit,
   locationKeyOf,
   type RemoteFolder
-} from '../search/candidate-folders.ts'
-import { foldersToList, matchingFilesOf, peersInDoubt } from '../search/open-comparisons.ts'
-import { forEachLimit } from '../timing/for-each-limit.ts'
-import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
-import { timeLimit } from '../timing/time-limit.ts'
-import { completeContent, type FolderContents, MAX_COMPARED_FILES } from './folder-contents.ts'
-import type { PeerFolders } from './peer-folders.ts'
+} from './candidate-folders.ts'
+import { foldersToList, matchingFilesOf, peersInDoubt } from './open-comparisons.ts'
 
 /** The total timeout for all requests, in ms, plus 1 ms per folder. */
 const WAIT_MS = 2_000
