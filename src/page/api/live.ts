@@ -17,7 +17,7 @@ import type {
   Upload
 } from '../../node/api/api.ts'
 import { ApiError, callApi, isAdmin, sessionState, storageKey, streamEvents } from './client.ts'
-import { targetsOfDownload } from './download-targets.ts'
+import { DownloadHistory } from './download-history.ts'
 import { latestResponseSetter } from './latest-response.ts'
 import { tryLock, waitForLockRetry } from './tabs.ts'
 
@@ -66,11 +66,7 @@ export const allDownloads = computed<readonly Download[]>(() =>
 export const downloads = computed<readonly Download[]>(() =>
   allDownloads.value.filter(({ cleared }) => !cleared)
 )
-/**
- * The time at which this browser tab saw a download finish, keyed by each of its `targetsOfDownload`. Clearing the download list
- * does not affect it.
- */
-export const downloadFinishTimes = new Map<string, number>()
+export const downloadHistory = new DownloadHistory()
 export const uploads = signal<readonly Upload[]>([])
 /** The followed folders. Empty for roles other than admin. */
 export const follows = signal<readonly Follow[]>([])
@@ -463,13 +459,14 @@ function upsertRequested(download: Download): void {
 /** Adds or updates a download. */
 function upsertDownload(download: Download): void {
   if (removed.has(download.id)) return
+  if (!downloadIndex.peek().byId.has(download.id)) downloadHistory.recordStart(download, Date.now())
   recordFinished(download)
   downloadIndex.value = { byId: downloadIndex.peek().byId.set(download.id, download) }
 }
 
 function recordFinished(download: Download): void {
   if (download.state === 'done' && downloadIndex.peek().byId.get(download.id)?.state !== 'done')
-    for (const name of targetsOfDownload(download)) downloadFinishTimes.set(name, Date.now())
+    downloadHistory.recordFinish(download, Date.now())
 }
 
 function removeDownload(id: string): void {

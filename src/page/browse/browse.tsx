@@ -9,6 +9,7 @@ import { remoteFolderPath } from '../../base/hit-folders.ts'
 import { SORT_KEYS } from '../../base/item-comparator.ts'
 import type { Listing, ListingRequest } from '../../node/api/listing-shapes.ts'
 import {
+  allDownloads,
   catalogChanges,
   downloadAt,
   latestDownloadOf,
@@ -33,6 +34,7 @@ import { FollowButton } from '../follow/follow-button.tsx'
 import { isTargetFullyFollowed } from '../follow/targets.ts'
 import { queueDownloads, saveZip } from '../list/actions.tsx'
 import { FileList } from '../list/file-list.tsx'
+import { isPending } from '../list/row-downloads.ts'
 import type { RowSelection } from '../list/selection.ts'
 import { SelectionBar } from '../list/selection-bar.tsx'
 import { SortMenu, type SortOrder } from '../list/sort-menu.tsx'
@@ -169,13 +171,7 @@ function Folder({ at, place, path }: FolderLocation & { at: string }) {
   const folder = latest.current
   return (
     <>
-      <Heading
-        title={groupFolder?.name ?? titleOf(place)}
-        at={at}
-        place={place}
-        path={path}
-        size={folder?.size}
-      >
+      <Heading title={groupFolder?.name ?? titleOf(place)} at={at} place={place} path={path} folder={folder}>
         {isGroupRoot && groupFolder !== undefined && <AddToFolder folder={groupFolder} />}
       </Heading>
       {folder !== undefined && (
@@ -188,7 +184,7 @@ function Folder({ at, place, path }: FolderLocation & { at: string }) {
               path={path}
               folder={folder}
               matches={query.filter ? folder.total : undefined}
-              canPlay={!isAlbum && folder.counts.audio + folder.counts.folders > 0}
+              canPlay={!isAlbum && folder.hasAudio === true}
             />
           )}
           <ViewControls
@@ -277,7 +273,7 @@ function Folder({ at, place, path }: FolderLocation & { at: string }) {
   )
 }
 
-/** Lists the folder again during a scan, and after the shares, or the files that the peer announces, have changed. */
+/** Lists the folder again during a scan, after downloads from the peer, and after the shares, or the files that the peer announces, have changed. */
 function useRefresh(pager: Pager, place: string): void {
   const version =
     place === 'shares'
@@ -295,6 +291,11 @@ function useRefresh(pager: Pager, place: string): void {
     catalogChanges.addEventListener(place, () => setOutdated(true), { signal: ended.signal })
     return () => ended.abort()
   }, [place])
+  // Only the node can tell whether a download that began before the listing has its content.
+  const isDownloading = allDownloads.value.some(
+    download => download.place?.peerId === place && isPending(download)
+  )
+  useEffect(() => (isDownloading ? () => setOutdated(true) : undefined), [isDownloading])
   const isRestricted =
     isPeerLocation(place) && pager.listing.value?.items.some(({ restricted }) => restricted)
   useEffect(() => {
@@ -338,9 +339,9 @@ function Heading({
   at,
   place,
   path,
-  size,
+  folder,
   children
-}: FolderLocation & { title: string; at: string; size: number | undefined; children: ComponentChildren }) {
+}: FolderLocation & { title: string; at: string; folder: Listing | undefined; children: ComponentChildren }) {
   const w = uiStrings.value
   const heading = useRef<HTMLHeadingElement>(null)
   // Focus the heading, because the focused link that led here has been removed.
@@ -355,7 +356,15 @@ function Heading({
   return (
     <header>
       {path !== '' || place.startsWith(DOWNLOAD) ? (
-        <FolderCover folder={{ place, path, ...(size === undefined ? { isUnlisted: true } : { size }) }} />
+        <FolderCover
+          folder={{
+            place,
+            path,
+            ...(folder === undefined
+              ? { isUnlisted: true }
+              : { size: folder.size, hasAudio: folder.hasAudio })
+          }}
+        />
       ) : (
         isPeerLocation(place) && <PeerAvatar seed={place} size={44} />
       )}

@@ -27,11 +27,11 @@ const KINDS: Readonly<Record<FolderKind, FileKind>> = {
   audio: 'sound',
   image: 'picture',
   video: 'video',
-  document: 'text'
+  document: 'folder'
 }
 
 type Folder = Pick<FileListRow, 'place' | 'path'> &
-  Partial<Pick<FileListRow, 'size' | 'hasAudio' | 'isHeading' | 'ownFolder' | 'have'>> & {
+  Partial<Pick<FileListRow, 'size' | 'hasAudio' | 'ownFolder' | 'have'>> & {
     /** Whether the folder is not known to exist, in which case no cover is requested. */
     isUnlisted?: boolean
   }
@@ -40,10 +40,20 @@ type Folder = Pick<FileListRow, 'place' | 'path'> &
 export function FolderCover({ folder }: { folder: Folder }) {
   const element = useRef<HTMLSpanElement>(null)
   const { url, kind } = useCover(folder, element)
-  const icon = kind ? KINDS[kind] : folder.hasAudio && !folder.isHeading ? 'sound' : 'folder'
+  // p2pnode 0.6.0 reports any folder with a subfolder such as `CD4` as audio.
+  const isMistaken = kind === 'audio' && folder.hasAudio === false
+  const icon = kind === undefined || isMistaken ? 'folder' : KINDS[kind]
   return (
     <span ref={element} class="cover" data-kind={icon}>
       {url === undefined ? <KindIcon kind={icon} /> : <img src={url} alt="" />}
+    </span>
+  )
+}
+
+export function FolderIcon() {
+  return (
+    <span class="cover" data-kind="folder">
+      <KindIcon kind="folder" />
     </span>
   )
 }

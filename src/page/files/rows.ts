@@ -1,8 +1,9 @@
 /**
  * The rows of the list that shows search results and folders. Pure.
  */
-import { folderOf, remoteFolderPath } from '../../base/hit-folders.ts'
+import { folderOf, isAudio, remoteFolderPath } from '../../base/hit-folders.ts'
 import type { Listing, ListingItem } from '../../node/api/listing-shapes.ts'
+import type { DatePrecision } from '../words/format.ts'
 
 /** The thresholds above which a download needs confirmation. */
 const CONFIRM_FILES = 1_000
@@ -12,6 +13,8 @@ export interface RowHolder {
   peerId: string
   nickname?: string | undefined
   state: 'here' | 'away' | 'denied'
+  /** Undefined if unknown, and for an original other than the owner's. */
+  role?: 'owner' | 'copy' | 'partial' | undefined
 }
 
 export interface FileListRow extends ListingItem {
@@ -28,14 +31,19 @@ export interface FileListRow extends ListingItem {
   hasPart?: boolean | undefined
   /** Whether `files` and `size` are unknown, because the folder's provider has not reported them. */
   isUncounted?: boolean | undefined
-  /** The other locations of the same item. */
+  /** The other locations that have the whole item. */
   copies?: ReadonlyArray<Pick<FileListRow, 'place' | 'path'>> | undefined
-  /** The file count of a more complete copy of the folder at a provider that is offline. */
+  /** The holder that a search result names first, and whose parent folder it shows. It need not be the download target. */
+  origin?: (Pick<FileListRow, 'place' | 'path'> & Pick<RowHolder, 'role'>) | undefined
+  /** Whether the whole item exists only as a download. */
+  isCopy?: boolean | undefined
+  /** The parent folders to show beside the name, outermost first. */
+  parentNames?: readonly string[] | undefined
+  datePrecision?: DatePrecision | undefined
+  /** The folder's file count, if only partial holders are online. */
   offlineFiles?: number | undefined
   /** The audio format of a folder's tracks. */
   format?: string | undefined
-  /** Whether the folder contains audio. Undefined if unknown. */
-  hasAudio?: boolean | undefined
   isHeading?: boolean | undefined
   /** The hits in a folder, or the rows under a heading. */
   matches?: readonly FileListRow[] | undefined
@@ -70,11 +78,13 @@ export function rowOf(
   item: ListingItem,
   place: string,
   listedAt: number,
-  listing?: Pick<Listing, 'offlineOwner'>
+  listing?: Pick<Listing, 'offlineOwner' | 'hasAudio'>
 ): FileListRow {
   const state = listing?.offlineOwner ? 'away' : 'here'
   const holders: RowHolder[] = isPeerLocation(place) ? [{ peerId: place, state }] : []
-  return { ...item, key: remoteFolderPath(place, item.path), place, holders, listedAt }
+  // An older peer does not report which subfolders have the listed folder's audio.
+  const hasAudio = item.isFolder && (item.hasAudio ?? listing?.hasAudio)
+  return { ...item, hasAudio, key: remoteFolderPath(place, item.path), place, holders, listedAt }
 }
 
 export function folderRow(
@@ -95,7 +105,27 @@ export function isOffline({ have, holders }: FileListRow): boolean {
   return !have && holders.length > 0 && holders.every(({ state }) => state !== 'here')
 }
 
-export { isAudio as isTrack } from '../../base/hit-folders.ts'
+export { isAudio as isTrack }
+
+export function isPlayable(row: FileListRow): boolean {
+  return row.isFolder ? row.hasAudio === true : isAudio(row)
+}
+
+/** Returns a row, and its `matches` at any depth. */
+export function withNestedRows(row: FileListRow): FileListRow[] {
+  return [row, ...(row.matches ?? []).flatMap(withNestedRows)]
+}
+
+/** Returns the rows that lines stand for. A collapsed heading hides rows of other peers, which its own folder may not contain. */
+export function rowsOfLines(lines: readonly VisibleRow[]): FileListRow[] {
+  const withHidden = (row: FileListRow): FileListRow[] =>
+    row.isHeading ? [row, ...(row.matches ?? []).flatMap(withHidden)] : [row]
+
+  return lines.flatMap(({ row, lack, isOpen }) => {
+    if (row === undefined || lack) return []
+    return isOpen ? row : withHidden(row)
+  })
+}
 
 /**
  * Flattens the tree: each row is followed by its content if it is expanded.

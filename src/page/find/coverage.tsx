@@ -4,6 +4,7 @@
 
 import type { Gap } from '../../node/api/api.ts'
 import { peerDisplayName } from '../api/live.ts'
+import { withoutOfflineMembers } from '../search/gaps.ts'
 import * as search from '../search/search.ts'
 import { memberCatalogStatusText } from '../ui/presence.ts'
 import { uiStrings } from '../words/ui-strings.ts'
@@ -35,13 +36,16 @@ export function SearchCoverage() {
   return (
     <p>
       {gaps.length === 0 && w.coverage.all(coverage.files, coverage.providers)}
-      {gaps.map(gap => (
+      {withoutOfflineMembers(gaps, offline).map(gap => (
         <bdi key={gap.reason}>{w.coverage.gaps[gap.reason](namesOf(gap))} </bdi>
       ))}
       {others.length > 0 && <bdi> {w.offlineMembers(namesOf({ peers: others, count: others.length }))}</bdi>}
       {described.map(member => (
         <bdi key={member.peerId}> {memberCatalogStatusText(member, w)}</bdi>
-      ))}{' '}
+      ))}
+      {search.areHoldersCut.value && ` ${w.coverage.holdersCut}`}
+      {search.rows.value.some(({ offlineFiles, have }) => offlineFiles && have !== 'all') &&
+        ` ${w.coverage.partlyOffline}`}{' '}
       {has('withheld')
         ? searchAgainButton(w.coverage.askPeers, { network: true })
         : next === undefined &&

@@ -2,7 +2,7 @@
  * The Find view, which shows search results, or the home view if there is no search.
  */
 
-import { signal } from '@preact/signals'
+import { computed, signal } from '@preact/signals'
 import { useLayoutEffect } from 'preact/hooks'
 import { isViewer } from '../api/client.ts'
 import { SortMenu, type SortOrder } from '../list/sort-menu.tsx'
@@ -30,6 +30,12 @@ search.queryText.subscribe(() => {
 const setOrder = (next: SortOrder): void => {
   order.value = next
 }
+
+/** Whether the rows show more files than were counted, because some have the same content. */
+const hasRepeatedFiles = computed(() => {
+  const files = search.rows.value.flatMap(row => (row.kind === 'file' ? [row] : (row.matches ?? [])))
+  return new Set(files.map(({ cid }) => cid)).size < files.length
+})
 
 export function FindView() {
   const urlQuery = isViewer.value ? '' : (routeParameters.value.q ?? '')
@@ -87,6 +93,7 @@ function SearchStatus() {
         {search.isStopped.value && count === 0 && w.searchStopped}
         {isSearching && (count === 0 ? w.asking : <b>{w.soFar(counted)}</b>)}
         {!isSearching && count > 0 && <b>{w.over(counted)}</b>}{' '}
+        {!isSearching && hasRepeatedFiles.value && w.coverage.countedOnce}
         {isSearching && (
           <button type="button" class="link" onClick={search.stop}>
             {w.stop}

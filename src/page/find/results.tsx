@@ -9,6 +9,7 @@ import { SelectionBar } from '../list/selection-bar.tsx'
 import type { SortOrder } from '../list/sort-menu.tsx'
 import { withGroupFolderRows } from '../search/albums.ts'
 import { isFilterActive } from '../search/filter.ts'
+import { withLabels } from '../search/namesakes.ts'
 import * as search from '../search/search.ts'
 import { shownRows } from '../search/shown-rows.ts'
 import { uiStrings } from '../words/ui-strings.ts'
@@ -25,7 +26,7 @@ export function Results({ order, onOrder }: { order: SortOrder; onOrder(next: So
   const rows = useMemo(() => {
     const found = shownRows(search.rows.value, search.filter.value, search.startedAt.value)
     return sorted(
-      withGroupFolderRows(found),
+      withLabels(withGroupFolderRows(found)),
       order,
       frozenOrder.current?.order === order ? frozenOrder.current.rows : []
     )
@@ -85,5 +86,7 @@ function sorted(
     sort === 'holders'
       ? (a: FileListRow, b: FileListRow) => online(a) - online(b)
       : itemComparator(sort, order)
-  return rows.map(row => ({ ...row, matches: row.matches?.toSorted(compare) })).sort(compare)
+  const sortAll = (level: readonly FileListRow[]): FileListRow[] =>
+    level.map(row => ({ ...row, matches: row.matches && sortAll(row.matches) })).sort(compare)
+  return sortAll(rows)
 }

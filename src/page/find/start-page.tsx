@@ -8,6 +8,7 @@ import { isAdmin, isViewer } from '../api/client.ts'
 import { arrivals, groupFolders, showsFolderList } from '../api/folders.ts'
 import { devices, peerDisplayName, peers, status } from '../api/live.ts'
 import { firstRunStep } from '../home/first-run.ts'
+import { GroupFolderShortcuts } from '../home/folder-shortcuts.tsx'
 import { NewFolders, useNewFolders } from '../home/news.tsx'
 import { ReceivePrompt, SendActions, ShareActions } from '../shares/actions.tsx'
 import { BrowseLink } from '../ui/browse-link.tsx'
@@ -122,6 +123,7 @@ function Home({ field }: { field: ComponentChildren }) {
           ))}
         </ul>
       </section>
+      {newFolders.length > 0 && <GroupFolderShortcuts />}
       {newFolders.length > 0 && <NewFolders rows={newFolders} />}
       {hasHoldings && <LocalContent />}
       <WavyBorder

@@ -30,6 +30,7 @@ import { pathTo, pathToFolder } from '../ui/routes.ts'
 import { showToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import { CreateFolder, JoinFolder } from './folder-dialogs.tsx'
+import { cardIdOf } from './folder-shortcuts.tsx'
 
 /** The polling interval for stray files, in ms, because no event reports a file saved at the top level of a group folder. */
 const STRAYS_POLL_MS = 5_000
@@ -114,7 +115,7 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
   const share = shares.value.find(share => share.id === own?.share)
   const leftOut = isMissing ? 0 : (share?.errors.length ?? 0)
   return (
-    <li class="row">
+    <li class="row" id={cardIdOf(id)}>
       <FileKindBadge kind="folder" label="" />
       <div class="what">
         <h3>

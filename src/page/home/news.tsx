@@ -2,13 +2,14 @@
  * The folders that the connected peers have shared most recently.
  */
 import { signal } from '@preact/signals'
+import type { ComponentChildren } from 'preact'
 import { useEffect, useMemo, useState } from 'preact/hooks'
 import { baseNameOf, folderOf } from '../../base/hit-folders.ts'
 import type { News } from '../../node/api/api.ts'
 import { callApi, isViewer } from '../api/client.ts'
 import { groupFolders } from '../api/folders.ts'
 import { peerNameOf, peers } from '../api/live.ts'
-import { FolderCover } from '../files/cover.tsx'
+import { FolderCover, FolderIcon } from '../files/cover.tsx'
 import { type FileListRow, folderRow, visibleRowsOf } from '../files/rows.ts'
 import { DownloadButton } from '../list/download-button.tsx'
 import { Holders, PlayButton, RowCheckbox } from '../list/file-row-view.tsx'
@@ -19,7 +20,7 @@ import { pathToFolder } from '../ui/routes.ts'
 import { isWideViewport } from '../ui/wide.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 
-const SHOWN = { wide: 12, narrow: 6 }
+const SHOWN = { wide: { tiles: 12, lines: 6 }, narrow: { tiles: 6, lines: 4 } }
 const NAMED_PEERS = 3
 /**
  * The polling intervals while some peers have yet to respond and after all have responded, in ms. No event reports a late
@@ -28,6 +29,8 @@ const NAMED_PEERS = 3
 const RETRY_MS = 3_000
 const REFRESH_MS = 60_000
 
+type NewFolderRow = FileListRow & { isTile: boolean }
+
 const NO_NEWS: News & { askedAt: number } = { folders: [], rows: [], cut: [], unanswered: [], askedAt: 0 }
 const news = signal(NO_NEWS)
 
@@ -35,7 +38,7 @@ const news = signal(NO_NEWS)
  * Returns the recently shared folders, and polls for them while Home is shown. Group folders are omitted, because Home lists them
  * separately.
  */
-export function useNewFolders(): FileListRow[] {
+export function useNewFolders(): NewFolderRow[] {
   useEffect(() => {
     const ended = new AbortController()
     let timer: ReturnType<typeof setTimeout> | undefined
@@ -59,7 +62,7 @@ export function useNewFolders(): FileListRow[] {
   }, [peers.value])
   return useMemo(() => {
     const { folders, rows, askedAt } = news.value
-    return rows.flatMap(({ copies: indexes, since, have, hasAudio }): FileListRow[] => {
+    return rows.flatMap(({ copies: indexes, since, have, hasAudio, kind }): NewFolderRow[] => {
       const copies = indexes.flatMap(index => folders[index] ?? [])
       const [first] = copies
       if (first === undefined || groupFolderAt(first.peerId, first.path) !== undefined) return []
@@ -69,54 +72,58 @@ export function useNewFolders(): FileListRow[] {
       }))
       const mine = { have: have === 'all' || undefined, hasPart: have === 'some' }
       const row = folderRow(first.peerId, first.path, askedAt, first)
-      return [{ ...row, ...mine, cid: first.cid, holders, hasAudio, modified: since }]
+      return [
+        { ...row, ...mine, cid: first.cid, holders, hasAudio, modified: since, isTile: kind !== 'other' }
+      ]
     })
   }, [news.value, groupFolders.value])
 }
 
-export function NewFolders({ rows }: { rows: readonly FileListRow[] }) {
+export function NewFolders({ rows }: { rows: readonly NewFolderRow[] }) {
   const w = uiStrings.value
   const selection = useSelection()
   const [isAll, setAll] = useState(false)
-  const maxShown = SHOWN[isWideViewport.value ? 'wide' : 'narrow']
-  const shown = isAll ? rows : rows.slice(0, maxShown)
-  const lines = visibleRowsOf(shown, () => undefined)
+
+  const max = SHOWN[isWideViewport.value ? 'wide' : 'narrow']
+  const lines = rows.filter(({ isTile }) => !isTile).slice(0, isAll ? undefined : max.lines)
+  const tiles = rows.filter(({ isTile }) => isTile).slice(0, isAll ? undefined : max.tiles)
+  const shown = [...lines, ...tiles]
+  const checkboxOf = (row: NewFolderRow): ComponentChildren => (
+    <RowCheckbox
+      name={row.name}
+      isSelected={selection.has(row)}
+      onSelect={isRange =>
+        selection.toggle(
+          visibleRowsOf(shown, () => undefined),
+          shown.indexOf(row),
+          isRange
+        )
+      }
+    />
+  )
+
   const { unanswered, cut } = news.value
   const named = (all: string[]): string =>
     w.coverage.nodes(all.slice(0, NAMED_PEERS).map(peerNameOf), Math.max(0, all.length - NAMED_PEERS))
   return (
     <section class="news" aria-label={w.news.title}>
       <h2>{w.news.title}</h2>
-      <ul class="covers" aria-label={w.browse.items}>
-        {shown.map((row, i) => (
-          <li key={row.key}>
-            <a
-              href={pathToFolder(row.place, row.path)}
-              title={`${row.path}\n${w.news.since(w.f.date(row.modified))}`}
-            >
-              <FolderCover folder={row} />
-              <b class="name">
-                <bdi>{row.name}</bdi>
-              </b>
-            </a>
-            <p class="in-folder">
-              <bdi>{baseNameOf(folderOf(row.path)) || w.files(row.files)}</bdi>
-            </p>
-            <Holders row={row} />
-            <span class="col-get">
-              <DownloadButton row={row} />
-            </span>
-            <RowCheckbox
-              name={row.name}
-              isSelected={selection.has(row)}
-              onSelect={isRange => selection.toggle(lines, i, isRange)}
-            />
-            <PlayButton row={row} />
-          </li>
-        ))}
-      </ul>
+      {lines.length > 0 && (
+        <ul class="new-lines" aria-label={w.news.others}>
+          {lines.map(row => (
+            <FolderLine key={row.key} row={row} checkbox={checkboxOf(row)} />
+          ))}
+        </ul>
+      )}
+      {tiles.length > 0 && (
+        <ul class="covers" aria-label={w.browse.items}>
+          {tiles.map(row => (
+            <FolderTile key={row.key} row={row} checkbox={checkboxOf(row)} />
+          ))}
+        </ul>
+      )}
       <p>
-        {rows.length > maxShown && (
+        {(isAll || rows.length > shown.length) && (
           <button type="button" class="link" aria-expanded={isAll} onClick={() => setAll(!isAll)}>
             {isAll ? w.list.fewer : w.group.showAll(rows.length)}
           </button>
@@ -127,4 +134,65 @@ export function NewFolders({ rows }: { rows: readonly FileListRow[] }) {
       <SelectionBar selection={selection} />
     </section>
   )
+}
+
+interface FolderProps {
+  row: FileListRow
+  checkbox: ComponentChildren
+}
+
+function FolderTile({ row, checkbox }: FolderProps) {
+  const w = uiStrings.value
+  return (
+    <li>
+      <a href={pathToFolder(row.place, row.path)} title={tooltipOf(row)}>
+        <FolderCover folder={row} />
+        <b class="name">
+          <bdi>{row.name}</bdi>
+        </b>
+      </a>
+      <p class="in-folder">
+        <bdi>{baseNameOf(folderOf(row.path)) || w.files(row.files)}</bdi>
+      </p>
+      <Holders row={row} />
+      <span class="col-get">
+        <DownloadButton row={row} />
+      </span>
+      {checkbox}
+      <PlayButton row={row} />
+    </li>
+  )
+}
+
+function FolderLine({ row, checkbox }: FolderProps) {
+  const w = uiStrings.value
+  return (
+    <li>
+      {checkbox}
+      <FolderIcon />
+      <div>
+        <p>
+          <a class="name" href={pathToFolder(row.place, row.path)} title={tooltipOf(row)}>
+            <bdi>{row.name}</bdi>
+          </a>
+          <bdi class="in-folder">{baseNameOf(folderOf(row.path))}</bdi>
+        </p>
+        <p>
+          <Holders row={row} />
+          <span>
+            {w.files(row.files)}, {w.f.bytes(row.size)}
+          </span>
+          <span>{w.f.shortDate(row.modified)}</span>
+        </p>
+      </div>
+      <span class="col-get">
+        <DownloadButton row={row} />
+      </span>
+    </li>
+  )
+}
+
+function tooltipOf({ path, modified }: FileListRow): string {
+  const w = uiStrings.value
+  return `${path}\n${w.news.since(w.f.date(modified))}`
 }

@@ -2,11 +2,10 @@
  * A button that downloads a row's file or folder, or else shows its download state.
  */
 
-import { remoteFolderPath } from '../../base/hit-folders.ts'
 import type { Download } from '../../node/api/api.ts'
-import { downloadFinishTimes, status } from '../api/live.ts'
+import { downloadHistory, status } from '../api/live.ts'
 import { locateOwnFolder } from '../files/own-folder.ts'
-import { ancestorFolders, type FileListRow, isPeerLocation } from '../files/rows.ts'
+import { type FileListRow, isPeerLocation } from '../files/rows.ts'
 import { groupFolderAt } from '../search/albums.ts'
 import { downloadProgressText, fractionDone } from '../transfers/progress.ts'
 import { pathTo, pathToFolder } from '../ui/routes.ts'
@@ -57,18 +56,10 @@ export function DownloadButton({ row, label }: { row: FileListRow; label?: strin
   )
 }
 
-/**
- * Whether this node has the row's file or folder. `have` already reflects the downloads that finished before the row was listed,
- * so a download matched by path or parent folder counts only if it finished after `listedAt`.
- */
-function hasLocally(
-  { have, cid = '', place, path, listedAt }: FileListRow,
-  download: Download | undefined
-): boolean {
+/** Whether this node has the row's file or folder. */
+function hasLocally(row: FileListRow, download: Download | undefined): boolean {
   const isIntact = download?.state === 'done' && !download.missing && !download.incomplete
-  if (have || (isIntact && download.cid === cid)) return true
-  const names = [cid, remoteFolderPath(place, path), ...ancestorFolders({ place, path })]
-  return names.some(name => (downloadFinishTimes.get(name) ?? 0) > listedAt)
+  return row.have || (isIntact && download.cid === row.cid) || downloadHistory.hasDelivered(row)
 }
 
 /**

@@ -2,11 +2,12 @@
  * One file or folder of the list.
  */
 
+import { Fragment } from 'preact'
 import { formatDurationAndBitrate, formatTags } from '../../base/format-tags.ts'
 import { folderOf } from '../../base/hit-folders.ts'
 import { peerNameOf } from '../api/live.ts'
 import { FileIcon, FolderCover } from '../files/cover.tsx'
-import { type FileListRow, isOffline, isTrack, type VisibleRow } from '../files/rows.ts'
+import { type FileListRow, isOffline, isPlayable, type VisibleRow } from '../files/rows.ts'
 import { currentTrack, play } from '../player/playback.ts'
 import { Icon } from '../ui/icon.tsx'
 import { extensionLabelOf, splitByMatches as markedParts } from '../ui/kinds.ts'
@@ -15,7 +16,7 @@ import { isWideViewport } from '../ui/wide.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 import { DownloadButton } from './download-button.tsx'
 
-const NAMED_HOLDERS = 2
+const NAMED_HOLDERS = { wide: 2, narrow: 1 }
 
 interface Props {
   row: FileListRow
@@ -45,7 +46,8 @@ export function FileRowView({
 }: Props) {
   const w = uiStrings.value
   const { name, isFolder, tags, matches = [] } = row
-  const parentPath = kind === 'folder' || line.depth > 0 ? '' : folderOf(row.path)
+  const isStacked = kind === 'results' && !isWideViewport.value
+  const count = isFolder && !row.isUncounted ? w.files(row.files) : ''
   // The tags add nothing if the name contains the title, and a folder view's heading or the path shows the rest.
   const showsAlbum =
     kind === 'folder' || Object.values(tags ?? {}).every((tag = '') => row.path.includes(tag))
@@ -79,20 +81,14 @@ export function FileRowView({
             <Marked text={name} words={marked} />
           </button>
         )}
-        {parentPath !== '' && (
-          <a class="in-folder" href={minorLink(row.place, parentPath)} title={parentPath}>
-            <Marked
-              text={parentPath
-                .split('/')
-                .slice(parentPath.includes('/') ? 1 : 0)
-                .slice(-2)
-                .join(' / ')}
-              words={marked}
-            />
-          </a>
+        <RowMarks row={row} />
+        <span class="whereabouts">
+          {isStacked && <Holders row={row} />}
+          <ParentFolders row={row} marked={marked} />
+        </span>
+        {row.showsMatches && !row.isHeading && (
+          <span class="matches">{w.list.matchingFiles(matches.length)}</span>
         )}
-        {row.showsMatches && !row.isHeading && <span class="matches">{w.list.matches(matches.length)}</span>}
-        {row.offlineFiles && <span class="matches">{w.list.offlineFiles(row.offlineFiles)}</span>}
         {tags && !isRepetition && (
           <span class="music-tags">
             <Marked text={formatTags(tags)} words={marked} />
@@ -100,12 +96,16 @@ export function FileRowView({
         )}
       </div>
       <p class="facts">
-        <Holders row={row} />
-        <span class="col-modified">{w.f.date(row.modified)}</span>
+        {!isStacked && <Holders row={row} />}
+        {isStacked && count !== '' && <span>{count}</span>}
+        <span class="col-modified">
+          {kind === 'results' ? w.f.shortDate(row.modified, row.datePrecision) : w.f.date(row.modified)}
+        </span>
         <span class="col-format">{formatOf(row)}</span>
         <span class="col-duration">{formatDurationAndBitrate({ duration: row.duration })}</span>
         <span class="col-size">
-          {!row.isUncounted && `${isFolder ? `${w.files(row.files)}, ` : ''}${w.f.bytes(row.size)}`}
+          {!isStacked && count !== '' && `${count}, `}
+          {!row.isUncounted && w.f.bytes(row.size)}
         </span>
       </p>
       <span class="col-play">
@@ -118,9 +118,46 @@ export function FileRowView({
   )
 }
 
+function RowMarks({ row: { isCopy, offlineFiles, have } }: { row: FileListRow }) {
+  const { list } = uiStrings.value
+  return (
+    <span class="row-marks">
+      {isCopy && (
+        <span class="row-mark" title={list.copyHelp}>
+          {list.roles.copy}
+        </span>
+      )}
+      {offlineFiles !== undefined && !have && (
+        <span class="row-mark" title={list.offlineFiles(offlineFiles)}>
+          {list.partlyOffline}
+        </span>
+      )}
+    </span>
+  )
+}
+
+function ParentFolders({ row, marked }: Pick<Props, 'row' | 'marked'>) {
+  const { parentNames = [] } = row
+  const { place, path } = row.origin ?? row
+  if (parentNames.length === 0) return null
+
+  return (
+    <a class="in-folder" href={minorLink(place, folderOf(path))} title={folderOf(path)}>
+      {parentNames.map((name, i) => (
+        <Fragment key={i}>
+          {i > 0 && ' / '}
+          <span>
+            <Marked text={name} words={marked} />
+          </span>
+        </Fragment>
+      ))}
+    </a>
+  )
+}
+
 export function PlayButton({ row }: { row: FileListRow }) {
   const { player } = uiStrings.value
-  if (!(row.isFolder ? row.hasAudio !== false : isTrack(row)) || isOffline(row)) return null
+  if (!isPlayable(row) || isOffline(row)) return null
   return (
     <button
       type="button"
@@ -151,24 +188,30 @@ export function RowCheckbox({
   )
 }
 
-export function Holders({ row: { holders, have } }: { row: FileListRow }) {
+/** Names a row's `origin`, and then the other holders. */
+export function Holders({ row: { holders, have, origin } }: { row: FileListRow }) {
   const w = uiStrings.value
-  const present = holders.filter(({ state }) => state !== 'denied')
-  const named = present
-    .toSorted((a, b) => Number(b.state === 'here') - Number(a.state === 'here'))
-    .map(({ peerId, nickname, state }) => ({
-      peerId,
+  const named = holders
+    .filter(({ state }) => state !== 'denied')
+    .map(({ peerId, nickname, state, role }) => ({
+      place: peerId,
+      role,
       name: `${nickname || peerNameOf(peerId)}${state === 'away' ? ` (${w.group.offline})` : ''}`
     }))
+  if (named.length === 0)
+    return <span class="col-holders">{have || holders.length === 0 ? w.onThisComputer : w.goneHit}</span>
+  if (origin?.place === 'shares') named.unshift({ place: origin.place, role: origin.role, name: w.list.you })
+
+  const max = NAMED_HOLDERS[isWideViewport.value ? 'wide' : 'narrow']
+  const described = named.map(({ name, role }) => (role ? `${name}: ${w.list.roles[role]}` : name))
   return (
-    <span class="col-holders" title={named.map(({ name }) => name).join(', ')}>
-      {named.length === 0 && (have || holders.length === 0 ? w.onThisComputer : w.goneHit)}
-      {named.slice(0, NAMED_HOLDERS).map(({ peerId, name }) => (
-        <a key={peerId} href={minorLink(peerId)}>
+    <span class="col-holders" title={described.join(', ')}>
+      {named.slice(0, max).map(({ place, name, role }) => (
+        <a key={place} href={minorLink(place)} data-role={role}>
           <bdi>{name}</bdi>
         </a>
       ))}
-      {named.length > NAMED_HOLDERS && `+${named.length - NAMED_HOLDERS}`}
+      {named.length > max && `+${named.length - max}`}
     </span>
   )
 }

@@ -77,7 +77,9 @@ function Details({ row, onClose }: Props) {
         </p>
       )}
       <p>
-        {[w.f.bytes(row.size), formatDurationAndBitrate(row)].filter(Boolean).join(', ')}
+        {[w.f.bytes(row.size), formatDurationAndBitrate(row), w.f.shortDate(row.modified, row.datePrecision)]
+          .filter(Boolean)
+          .join(', ')}
         {folder !== '' && (
           <>
             ,{' '}
@@ -97,13 +99,16 @@ function Details({ row, onClose }: Props) {
       </div>
       <ErrorMessage text={problem} />
       <ul class="people">
-        {holders.map(({ peerId, nickname, state }) => (
+        {holders.map(({ peerId, nickname, state, role }) => (
           <li key={peerId}>
             <PeerAvatar seed={peerId} size={28} />
             <BrowseLink at={peerId}>
               <bdi>{nickname || peerNameOf(peerId)}</bdi>
             </BrowseLink>
-            <span>{w[state]}</span>
+            <span>
+              {role && `${w.list.roles[role]}, `}
+              {w[state]}
+            </span>
           </li>
         ))}
       </ul>

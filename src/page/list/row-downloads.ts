@@ -5,7 +5,7 @@ import { computed } from '@preact/signals'
 import { remoteFolderPath } from '../../base/hit-folders.ts'
 import type { Download } from '../../node/api/api.ts'
 import { targetsOfDownload } from '../api/download-targets.ts'
-import { allDownloads } from '../api/live.ts'
+import { allDownloads, downloadHistory } from '../api/live.ts'
 import { ancestorFolders, type FileListRow } from '../files/rows.ts'
 
 const latest = computed(
@@ -20,10 +20,10 @@ const latest = computed(
 /**
  * Returns the download of the row's own file or folder, or of a selection that includes it. A pending download takes precedence.
  */
-export function downloadOf({ cid = '', target, place, path }: FileListRow): Download | undefined {
-  const found = [cid, target ?? '', remoteFolderPath(place, path)].flatMap(
-    name => latest.value.get(name) ?? []
-  )
+export function downloadOf(row: FileListRow): Download | undefined {
+  const found = [row.cid ?? '', row.target ?? '', remoteFolderPath(row.place, row.path)]
+    .flatMap(name => latest.value.get(name) ?? [])
+    .filter(download => !downloadHistory.isOutdated(download, row))
   return found.find(isPending) ?? found[0]
 }
 
@@ -32,6 +32,6 @@ export function pendingDownloadOf(row: FileListRow): Download | undefined {
   return [downloadOf(row), ...ancestorFolders(row).map(folder => latest.value.get(folder))].find(isPending)
 }
 
-function isPending(download: Download | undefined): boolean {
+export function isPending(download: Download | undefined): boolean {
   return download !== undefined && download.state !== 'done' && download.state !== 'failed'
 }

@@ -2,7 +2,7 @@
  * The toolbar of actions for the selected rows.
  */
 import type { ComponentChildren } from 'preact'
-import { isPeerLocation, isTrack, outermostRows, totalsOf } from '../files/rows.ts'
+import { isPeerLocation, isPlayable, outermostRows, totalsOf } from '../files/rows.ts'
 import { play } from '../player/playback.ts'
 import { useAction } from '../ui/attempt.ts'
 import { showErrorToast } from '../ui/toast.tsx'
@@ -43,7 +43,7 @@ export function SelectionBar({
             {w.browse.getSelected}
           </button>
         )}
-        {rows.some(row => row.isFolder || isTrack(row)) && (
+        {rows.some(isPlayable) && (
           <button type="button" onClick={() => play(rows)}>
             {w.player.play}
           </button>

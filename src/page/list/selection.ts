@@ -10,6 +10,7 @@ import {
   type FileListRow,
   foldersToListBeforeDeselect,
   rowOf,
+  rowsOfLines,
   type VisibleRow,
   withoutRows
 } from '../files/rows.ts'
@@ -47,7 +48,7 @@ export function useSelection(load?: (from: number, to: number) => Promise<FileLi
   }
   const set = (lines: readonly VisibleRow[], isOn: boolean, all = lines): void => {
     const apply = async (rows: readonly FileListRow[]): Promise<void> => {
-      const shown = rowsOf(all)
+      const shown = rowsOfLines(all)
       const folders = isOn ? [] : foldersToListBeforeDeselect([...selected.values()], rows, shown)
       const others = folders.length === 0 ? shown : [...shown, ...(await hiddenRows(folders, shown))]
       update(current => {
@@ -55,7 +56,7 @@ export function useSelection(load?: (from: number, to: number) => Promise<FileLi
         return new Map(next.map(row => [row.key, row]))
       })
     }
-    const known = rowsOf(lines)
+    const known = rowsOfLines(lines)
     const missing = lines.filter(({ row }) => row === undefined)
     const [first, last] = [missing[0], missing.at(-1)]
     if (first && last && load)
@@ -77,10 +78,6 @@ export function useSelection(load?: (from: number, to: number) => Promise<FileLi
     set(lines.slice(Math.min(at, other), Math.max(at, other) + 1), !has(row), lines)
   }
   return { selected, has, update, clear: () => update(new Map()), toggle, set }
-}
-
-function rowsOf(lines: readonly VisibleRow[]): FileListRow[] {
-  return lines.flatMap(({ row, lack }) => (lack ? [] : (row ?? [])))
 }
 
 async function hiddenRows(

@@ -18,7 +18,6 @@ export function SortMenu({
   onOrder(next: SortOrder): void
 }) {
   const w = uiStrings.value
-  const absent = kind === 'folder' ? 'holders' : 'modified'
   return (
     <select
       aria-label={w.browse.sort}
@@ -31,7 +30,7 @@ export function SortMenu({
       {kind === 'results' && <option value="">{w.list.bestFirst}</option>}
       {Object.entries(w.browse.orders).map(
         ([value, label]) =>
-          !value.startsWith(absent) && (
+          (kind === 'results' || !value.startsWith('holders')) && (
             <option key={value} value={value}>
               {label}
             </option>

@@ -37,6 +37,8 @@ export const suggestions = signal<readonly string[]>([])
 export const isStopped = signal(false)
 /** The `done` event of the last result page. */
 export const doneEvent = signal<Extract<SearchEvent, { type: 'done' }> | undefined>(undefined)
+/** Whether any result page omitted folders with matching files. */
+export const areHoldersCut = signal(false)
 
 /** The pasted share links by download id, so that a linked folder can be followed later. */
 export const pastedLinks = new Map<string, string>()
@@ -65,6 +67,7 @@ function reset(words: string): void {
   fallbackQuery.value = ''
   suggestions.value = []
   doneEvent.value = undefined
+  areHoldersCut.value = false
   queryText.value = words
   hits.value = []
   rows.value = []
@@ -152,6 +155,7 @@ async function collect(words: string, options: SearchQuery, signal: AbortSignal)
         completedRows = rows.value
         batch(() => {
           doneEvent.value = data
+          if (data.areHoldersCut) areHoldersCut.value = true
           publishHits()
         })
         lastRow = [...byRow.keys()].reduce((last, row) => Math.max(last, row), 0)

@@ -2,11 +2,13 @@
  * Converts the node's result rows to the rows of a list. Pure.
  */
 import type { FileResult, ResultRow } from '../../node/api/api.ts'
-import { type FileListRow, folderRow, type RowHolder, rowOf } from '../files/rows.ts'
+import { type FileListRow, folderRow, isPlayable, type RowHolder, rowOf } from '../files/rows.ts'
 import type { ResultFilter } from './filter.ts'
 
 /** A folder whose own name does not match starts expanded if it has at most this many matches. */
 const FEW_MATCHES = 4
+
+type Holder = FileResult['holders'][number]
 
 /**
  * @param results - the rows of all result pages
@@ -28,14 +30,18 @@ export function shownRows(
     const { kind, row, path, holders, format, bitrate, duration, hasAudio, showsMatches = false } = result
     if (kind === 'file') return fileRow(result, listedAt)
     const files = (byNumber.get(row) ?? []).flatMap(({ matches = [] }) => matches)
-    const matches = [...(byParent.get(row) ?? []).map(convert), ...files.map(file => fileRow(file, listedAt))]
+    const matches = [
+      ...(byParent.get(row) ?? []).map(convert),
+      ...files.map(file => matchRow(file, result, listedAt))
+    ]
     const isHeading = kind === 'heading' || byParent.has(row)
     return {
       ...folderRow(placeOf(holders[0]), path, listedAt, result),
-      ...common(isHeading ? { ...result, holders: holders.slice(0, 1) } : result),
+      ...common(kind === 'heading' ? { ...result, holders: holders.slice(0, 1) } : result),
       // Folders sort by the format of their content.
       mime: matches.find(({ mime }) => mime.startsWith('audio/'))?.mime ?? matches[0]?.mime ?? '',
-      ...{ format, bitrate, duration, hasAudio, matches, isHeading, offlineFiles: result.offlineFiles },
+      hasAudio: hasAudio || matches.some(isPlayable),
+      ...{ format, bitrate, duration, matches, isHeading, offlineFiles: result.offlineFiles },
       showsMatches: matches.length > 0 && (isHeading || showsMatches || isFiltered),
       startsOpen: isHeading || (showsMatches && matches.length <= FEW_MATCHES && !isOnlyFolders)
     }
@@ -63,23 +69,63 @@ function fileRow(file: FileResult, listedAt: number): FileListRow {
     modified: 0,
     files: 1
   }
-  return { ...rowOf(item, placeOf(holders[0]), listedAt), ...common(file), key: target }
+  const row = rowOf(item, placeOf(holders[0]), listedAt)
+  return { ...row, ...common(file), key: `${row.key} ${target}` }
 }
 
-function common({ cid, holders, have, ownFolder }: FileResult): Partial<FileListRow> {
-  const peers = holders.flatMap(({ peerId, nickname, isOwn, isReachable, denied }): RowHolder[] =>
-    isOwn ? [] : [{ peerId, nickname, state: denied ? 'denied' : isReachable ? 'here' : 'away' }]
+/** Converts a match of a folder. Other folders may have the same file, which is selected and saved separately there. */
+function matchRow(file: FileResult, folder: ResultRow, listedAt: number): FileListRow {
+  const row = fileRow(file, listedAt)
+  const place = placeOf(folder.holders[0])
+  const inside = file.holders.find(
+    holder => placeOf(holder) === place && holder.path.startsWith(`${folder.path}/`)
   )
+  const location = inside && { place, path: inside.path }
+  return { ...row, ...location, copies: [], key: `${folder.target} ${row.key}` }
+}
+
+function common({ cid, holders, have, ownFolder, modified = 0, isCopy }: FileResult): Partial<FileListRow> {
+  const whole = holders.filter(({ isPartial, denied }) => !isPartial && !denied)
+  const owner = whole.find(holder => holder.isCopy === false)
+  const origin = owner ?? whole.find(holder => holder.isCopy === undefined) ?? whole[0]
+  const peers = holders
+    .filter(({ isOwn }) => !isOwn)
+    .sort((a, b) => Number(b === origin) - Number(a === origin))
+    .map(
+      (holder): RowHolder => ({
+        peerId: holder.peerId,
+        nickname: holder.nickname,
+        state: stateOf(holder),
+        role: roleOf(holder, owner)
+      })
+    )
+
   return {
     cid,
     ownFolder,
+    modified,
+    isCopy,
+    origin: origin && { place: placeOf(origin), path: origin.path, role: roleOf(origin, owner) },
     holders: peers.filter(({ peerId }, i) => peers.findIndex(each => each.peerId === peerId) === i),
-    copies: holders.slice(1).map(holder => ({ place: placeOf(holder), path: holder.path })),
+    copies: whole
+      .filter(holder => holder !== holders[0])
+      .map(holder => ({ place: placeOf(holder), path: holder.path })),
     have: have === 'all' || undefined,
     hasPart: have === 'some'
   }
 }
 
-function placeOf(holder: FileResult['holders'][number] | undefined): string {
+function stateOf({ denied, isReachable }: Holder): RowHolder['state'] {
+  if (denied) return 'denied'
+  return isReachable ? 'here' : 'away'
+}
+
+function roleOf(holder: Holder, owner: Holder | undefined): RowHolder['role'] {
+  if (holder === owner) return 'owner'
+  if (holder.isPartial) return 'partial'
+  return holder.isCopy ? 'copy' : undefined
+}
+
+function placeOf(holder: Holder | undefined): string {
   return holder === undefined || holder.isOwn ? 'shares' : holder.peerId
 }

@@ -515,6 +515,9 @@ export const en = {
       horizon: (who: string) => `The search did not cover ${who}.`,
       withheld: (_: string) => 'This text may be part of a secret, so it was not sent to other nodes.'
     },
+    holdersCut: 'Some folders with these files are not shown. Add a word to narrow the search.',
+    partlyOffline: 'Only part of a “partly offline” folder can be downloaded now; the rest will wait.',
+    countedOnce: 'Identical files count once.',
     askPeers: 'Send it anyway',
     wider: 'Widen the search'
   },
@@ -621,7 +624,12 @@ export const en = {
       `Your browser is saving ${files(n)}, one per source. Allow multiple downloads if it asks.`,
     selectAll: 'Select all',
     expand: (name: string) => `Contents of ${name}`,
-    offlineFiles: (n: number) => `${f.number(n)} files in an offline copy`,
+    partlyOffline: 'partly offline',
+    offlineFiles: (n: number) => `No online source has all ${files(n)}. The rest will wait.`,
+    roles: { owner: 'owner', copy: 'copy', partial: 'some files' },
+    copyHelp: 'A downloaded copy. No original with the same content was found.',
+    you: 'you',
+    matchingFiles: (n: number) => (n === 1 ? '1 matching file' : `${f.number(n)} matching files`),
     matches: (n: number) => (n === 1 ? '1 match' : `${f.number(n)} matches`),
     more: (n: number) => `Open the folder to see ${f.number(n)} more`,
     hasPart: 'You have some of these files',
@@ -653,6 +661,8 @@ export const en = {
 
   news: {
     title: 'New from your peers',
+    others: 'Other new folders',
+    notJoined: 'not joined',
     since: (date: string) => `First shared: ${date}`,
     cut: (names: string) => `Showing only the newest folders from ${names}.`,
     unanswered: (names: string) => `No response yet from ${names}.`

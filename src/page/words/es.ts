@@ -512,6 +512,11 @@ export const es: UiStrings = {
       horizon: who => `La búsqueda no incluyó a ${who}.`,
       withheld: () => 'Este texto puede ser parte de un secreto, así que no se envió a otros nodos.'
     },
+    holdersCut:
+      'No se muestran algunas carpetas con estos archivos. Añade una palabra para acotar la búsqueda.',
+    partlyOffline:
+      'De una carpeta marcada «parcial» solo se puede descargar una parte ahora; el resto quedará en espera.',
+    countedOnce: 'Los archivos idénticos cuentan una vez.',
     askPeers: 'Enviarlo de todos modos',
     wider: 'Ampliar la búsqueda'
   },
@@ -623,7 +628,12 @@ export const es: UiStrings = {
       `Tu navegador está guardando ${files(n)}, uno por fuente. Permite varias descargas si te lo pide.`,
     selectAll: 'Seleccionar todo',
     expand: name => `Contenido de ${name}`,
-    offlineFiles: n => `${f.number(n)} archivos en una copia sin conexión`,
+    partlyOffline: 'parcial',
+    offlineFiles: n => `Ninguna fuente conectada tiene los ${files(n)}. El resto quedará en espera.`,
+    roles: { owner: 'propietario', copy: 'copia', partial: 'algunos archivos' },
+    copyHelp: 'Una copia descargada. No se encontró ningún original con el mismo contenido.',
+    you: 'tú',
+    matchingFiles: n => (n === 1 ? '1 archivo coincide' : `${f.number(n)} archivos coinciden`),
     matches: n => (n === 1 ? '1 coincidencia' : `${f.number(n)} coincidencias`),
     more: n => `Abre la carpeta para ver ${f.number(n)} más`,
     hasPart: 'Ya tienes algunos de estos archivos',
@@ -654,6 +664,8 @@ export const es: UiStrings = {
 
   news: {
     title: 'Novedades de otros nodos',
+    others: 'Otras carpetas nuevas',
+    notJoined: 'sin unirte',
     since: date => `Compartido el ${date}`,
     cut: names => `Solo se muestran las carpetas más recientes de ${names}.`,
     unanswered: names => `Aún no hay respuesta de ${names}.`

@@ -1,6 +1,8 @@
 /**
  * Locale-specific formatting of numbers, sizes and times.
  */
+export type DatePrecision = 'day' | 'minute' | 'second'
+
 export interface LocaleFormatter {
   number(n: number): string
   bytes(n: number): string
@@ -9,6 +11,8 @@ export interface LocaleFormatter {
   time(ms: number): string
   /** Formats a date. Returns an empty string for an invalid timestamp, which a peer may send. */
   date(ms: number): string
+  /** Like `date`, but omits the current year, and can add the time. */
+  shortDate(ms: number, precision?: DatePrecision): string
   list(names: readonly string[]): string
 }
 
@@ -26,12 +30,17 @@ function lazily<T>(make: () => T): () => T {
   }
 }
 
+function isValidDate(ms: number): boolean {
+  return ms > 0 && !Number.isNaN(new Date(ms).getTime())
+}
+
 export function formatterFor(baseLanguage: string): LocaleFormatter {
   // Prefer the browser's regional variant, because e.g. en-GB and en-US format dates differently.
   const language = navigator.languages.find(name => name.split('-')[0] === baseLanguage) ?? baseLanguage
   const integer = lazily(() => new Intl.NumberFormat(language, { maximumFractionDigits: 0 }))
   const short = lazily(() => new Intl.NumberFormat(language, { maximumSignificantDigits: 2 }))
   const clock = lazily(() => new Intl.DateTimeFormat(language, { hour: '2-digit', minute: '2-digit' }))
+  const exactClock = lazily(() => new Intl.DateTimeFormat(language, { timeStyle: 'medium' }))
   const day = lazily(() => new Intl.DateTimeFormat(language, { day: 'numeric', month: 'short' }))
   const dated = lazily(() => new Intl.DateTimeFormat(language, { dateStyle: 'medium' }))
   const names = lazily(() => new Intl.ListFormat(language, { type: 'conjunction' }))
@@ -54,7 +63,15 @@ export function formatterFor(baseLanguage: string): LocaleFormatter {
       const isToday = new Date(ms).toDateString() === new Date().toDateString()
       return isToday ? clock().format(ms) : `${day().format(ms)}, ${clock().format(ms)}`
     },
-    date: ms => (ms > 0 && !Number.isNaN(new Date(ms).getTime()) ? dated().format(ms) : ''),
+    date: ms => (isValidDate(ms) ? dated().format(ms) : ''),
+    shortDate: (ms, precision = 'day') => {
+      if (!isValidDate(ms)) return ''
+
+      const isThisYear = new Date(ms).getFullYear() === new Date().getFullYear()
+      const date = (isThisYear ? day : dated)().format(ms)
+      if (precision === 'day') return date
+      return `${date}, ${(precision === 'minute' ? clock : exactClock)().format(ms)}`
+    },
     list: items => names().format(items)
   }
 }

@@ -1,15 +1,19 @@
 import assert from 'node:assert/strict'
 import type { ResultRow } from '../../../src/node/api/api.ts'
+import { DownloadHistory } from '../../../src/page/api/download-history.ts'
 import { targetsOfDownload } from '../../../src/page/api/download-targets.ts'
 import {
   folderRow,
   foldersToListBeforeDeselect,
   needsDownloadConfirmation,
   outermostRows,
+  rowsOfLines,
   visibleRowsOf,
   withoutRows
 } from '../../../src/page/files/rows.ts'
 import { NO_FILTER } from '../../../src/page/search/filter.ts'
+import { withoutOfflineMembers } from '../../../src/page/search/gaps.ts'
+import { withLabels } from '../../../src/page/search/namesakes.ts'
 import { shownRows } from '../../../src/page/search/shown-rows.ts'
 import { downloadGroups } from '../../../src/page/transfers/groups.ts'
 import { aDownload } from '../../support/api-samples.ts'
@@ -43,6 +47,98 @@ describe('search result rows', () => {
         ['B', 0, true, false]
       ]
     )
+  })
+})
+
+describe('similar search results', () => {
+  type Holder = ResultRow['holders'][number]
+  const holder = (peerId: string, path: string, more: Partial<Holder> = {}): Holder => ({
+    peerId,
+    nickname: '',
+    path,
+    isOwn: false,
+    isReachable: true,
+    ...more
+  })
+  const selectAll = (...results: ResultRow[]): string[] => {
+    const lines = visibleRowsOf(shownRows(results, NO_FILTER, 0), () => undefined)
+    return outermostRows(rowsOfLines(lines)).map(({ key }) => key)
+  }
+
+  it('stay selected beside a folder that has only some of their files', () => {
+    const holders = [holder('ben', 'B/Lab'), holder('ana', 'A/Lab', { isPartial: true })]
+    assert.deepEqual(selectAll(result(1, 'A'), result(2, 'B/Lab', { holders })), ['ana/A', 'ben/B/Lab'])
+  })
+
+  it("are selected with another peer's collapsed heading", () => {
+    const hidden = result(2, 'A/Lab', { parent: 1, holders: [holder('ben', 'A/Lab')] })
+    assert.deepEqual(selectAll(result(1, 'A', { kind: 'heading' }), hidden), ['ana/A', 'ben/A/Lab'])
+  })
+
+  it('each have their own row for a common file', () => {
+    const holders = [holder('ana', 'A/x'), holder('ana', 'B/x')]
+    const matches = [result(9, 'A/x', { target: 'cid', holders })]
+    const rows = shownRows([result(1, 'A', { matches }), result(2, 'B', { matches })], NO_FILTER, 0)
+    const files = rows.flatMap(row => row.matches ?? [])
+
+    assert.notEqual(files[0]?.key, files[1]?.key)
+    assert.deepEqual(
+      outermostRows([rows[0]!, ...files]).map(({ path }) => path),
+      ['A', 'B/x']
+    )
+  })
+
+  it('name the owner first, and give no role to a peer that did not answer', () => {
+    const holders = [
+      holder('ben', 'A'),
+      holder('dan', 'A', { isCopy: false, isPartial: true }),
+      holder('ana', 'A', { isCopy: false })
+    ]
+    const [row] = shownRows([result(1, 'A', { holders })], NO_FILTER, 0)
+    assert.deepEqual(
+      row?.holders.map(({ peerId, role }) => `${peerId} ${role}`),
+      ['ana owner', 'ben undefined', 'dan partial']
+    )
+  })
+
+  it('show as many parent folders, and as much of the time, as tell them apart', () => {
+    const results = [
+      result(1, '2026/CS/Labs/Lab', { modified: 1_000 }),
+      result(2, '2027/CS/Labs/Lab', { modified: 61_000 }),
+      result(3, '2027/CS/Labs/Exam', { modified: 61_000 })
+    ]
+    assert.deepEqual(
+      withLabels(shownRows(results, NO_FILTER, 0)).map(row => `${row.parentNames} ${row.datePrecision}`),
+      ['2026,CS,Labs minute', '2027,CS,Labs minute', 'CS,Labs undefined']
+    )
+  })
+})
+
+describe('the download history of a tab', () => {
+  it('does not count a download of a path that started before its changed content was listed', () => {
+    const history = new DownloadHistory()
+    const download = aDownload({ cid: 'old', place: { peerId: 'ana', path: 'A', isFolder: true } })
+    history.recordStart(download, 10)
+    history.recordFinish(download, 30)
+
+    const changed = { ...folderRow('ana', 'A', 20, {}), cid: 'new' }
+    const rows = [changed, { ...changed, cid: 'old' }, folderRow('ana', 'A/B', 5, {})]
+    assert.deepEqual(
+      rows.map(row => history.hasDelivered(row)),
+      [false, true, true]
+    )
+    assert.ok(history.isOutdated(download, changed))
+  })
+})
+
+describe('the gaps of a search', () => {
+  it('omit members that are reported as offline', () => {
+    const peers = ['ana', 'ben'].map(peerId => ({ peerId, nickname: '' }))
+    const gap = { reason: 'unreachable' as const, count: 2, peers }
+    assert.deepEqual(withoutOfflineMembers([gap], peers), [])
+    assert.deepEqual(withoutOfflineMembers([gap], [{ peerId: 'ana' }]), [
+      { ...gap, count: 1, peers: peers.slice(1) }
+    ])
   })
 })
 

@@ -5,24 +5,65 @@ import { ManualClock } from '../../../support/manual-clock.ts'
 
 const HOUR = 3_600_000
 
+function item(path: string, mime: string): FolderPageItem {
+  return { path, mime, cid: path, share: 's', files: 1, size: 1, modified: 0, entries: [] }
+}
+
+function page(items: FolderPageItem[]): FolderPage {
+  return { items, more: false, listing: 'whole' }
+}
+
 describe("The list of peers' newest folders", () => {
+  it('combines the folders that an older peer lists separately, and lists unchanged ones only once', async () => {
+    const { signal } = new AbortController()
+    const files = [
+      item('W/Live/1', 'audio/mpeg'),
+      ...['src', 'tests', 'old'].map(name => item(`W/tcp/${name}/1`, 'text/plain'))
+    ]
+    const below = (folder: string): FolderPageItem[] =>
+      files.filter(({ path }) => path.startsWith(`${folder}/`))
+    const folderAt = (path: string): FolderPageItem => ({
+      ...item(path, 'inode/directory'),
+      files: below(path).length
+    })
+    const listed: string[] = []
+    const folders = new NewFolders({
+      connectedPeers: () => ['ana'],
+      folders: {
+        newestFolders: async () => page(['W/Live', 'W/tcp/src', 'W/tcp/tests'].map(folderAt)),
+        async *pages(_, path, depth) {
+          if (depth === 'all') listed.push(path)
+          yield page(depth === 'all' ? below(path) : [folderAt(path)])
+        }
+      },
+      contents: { list: async () => undefined },
+      localCids: async () => new Set(),
+      clock: new ManualClock(),
+      stopped: signal,
+      onError: assert.ifError
+    })
+
+    await folders.news({ signal })
+    folders.invalidate('ana')
+    const news = await folders.news({ signal })
+
+    assert.deepEqual(
+      news.folders.map(({ path, files }) => `${path} ${files}`),
+      ['W/Live 1', 'W/tcp 3']
+    )
+    assert.deepEqual(
+      news.rows.map(({ kind }) => kind),
+      ['album', 'other']
+    )
+    assert.deepEqual(listed, [...new Set(listed)])
+  })
+
   for (const reportsTime of [true, false])
     it(`ranks a future-dated folder below folders added later, if the peer with the fast clock ${reportsTime ? 'reports' : 'omits'} its current time`, async () => {
       const clock = new ManualClock()
       await clock.advance(HOUR)
       const { signal } = new AbortController()
       const dates = new Map([['ahead', clock.now() + 24 * HOUR]])
-      const item = (path: string, mime: string): FolderPageItem => ({
-        path,
-        mime,
-        cid: path,
-        share: 's',
-        files: 1,
-        size: 1,
-        modified: 0,
-        entries: []
-      })
-      const page = (items: FolderPageItem[]): FolderPage => ({ items, more: false, listing: 'whole' })
       const folders = new NewFolders({
         connectedPeers: () => [...dates.keys()],
         folders: {
