@@ -75,7 +75,7 @@ describe('Search results from peers with overlapping files', function () {
     assert.deepEqual(lines.map(line => line.slice(2).replace(/.*Barn\/ MP3 \S+ \S+/, 'Barn')).sort(), [
       'Barn you have it',
       'Live/ MP3 ana you have some',
-      'Meadow/ MP3 ana +1',
+      'Meadow/ MP3 ana',
       'Music/Larks - Meadow (FLAC)/ FLAC cleo',
       'Music/Larks/ ana you have some'
     ])

@@ -25,6 +25,10 @@ describe('A folder in search results', function () {
       )
     await eventually(async () => assert.deepEqual(await holders(), ['7 true, 6 true']), { within: 30_000 })
     await eventually(async () => assert.equal((await ben.status()).catalogue.entries, 15), { within: 30_000 })
+    // A catalog that was announced during a scan does not prove a folder's totals.
+    await eventually(async () => assert.deepEqual((await ben.search('size:>1GB')).done.gaps, []), {
+      within: 30_000
+    })
     process.kill(cleo.pid, 'SIGSTOP')
     try {
       await eventually(async () => assert.deepEqual(await holders(), ['6 true', '7 false']), {

@@ -152,6 +152,7 @@ function withNamesakesTogether(branches: readonly Branch[]): Branch[] {
   const nameOf = ({ result }: Branch): string =>
     result.kind === 'file' ? result.name : `${folderNameOf(result)}/`
   const originOf = (branch: Branch): number => originRankOf(ownerOf(branch) ?? {})
+  const isLocal = ({ result }: Branch): number => Number(result.holders.every(({ isOwn }) => isOwn))
   const originalsIn = (branch: Branch): Branch[] =>
     branch.result.isCopy ? [] : [branch, ...branch.below.flatMap(originalsIn)]
 
@@ -160,7 +161,9 @@ function withNamesakesTogether(branches: readonly Branch[]): Branch[] {
     if (branch.result.holders.every(({ denied }) => denied)) return branch
     return (branch.result.isCopy && anchors.get(nameOf(branch))) || nameOf(branch)
   })
-  return [...byName.values()].flatMap(same => same.sort((a, b) => originOf(a) - originOf(b)))
+  return [...byName.values()].flatMap(same =>
+    same.sort((a, b) => originOf(a) - originOf(b) || isLocal(a) - isLocal(b))
+  )
 }
 
 function ownerOf({ result }: Branch): ResultRow['holders'][number] | undefined {
