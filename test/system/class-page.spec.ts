@@ -159,11 +159,21 @@ describe(`the web interface in a class${chromium === undefined ? ' [skipped: no 
     await expectSaved('main.py', ['main by ben'])
   })
 
-  it('names an absent member once', async () => {
-    await node(BEN).kill()
+  it('names an absent member once, and marks a folder of which only a part is online', async () => {
+    await writeFiles(pages.path(BEN, 'Work'), {
+      'Survey/a.csv': 'a',
+      'Survey/b.csv': 'b',
+      'Survey/c.md': 'c'
+    })
+    await node(BEN).cli('scan')
+    await eventually(async () => (await node(CLEO).search({ text: 'survey' })).hits.length === 3, SOON)
+    await node(ANA).get({ target: `${node(BEN).peerId}/Work/Survey`, only: ['*.csv'] })
+    await node(BEN).stop()
+
     await eventually(async () => {
-      await search('game')
+      await search('survey')
       assert.deepEqual((await page.locator('.life').innerText()).match(/\bben\b( is)?/g), ['ben is'])
+      assert.deepEqual(await rows('Survey').locator('.row-mark').allTextContents(), ['partly offline'])
     }, SOON)
     await inspect(page, 'class-absent')
   })
