@@ -25,7 +25,6 @@ export { ContentError, isSendersFault } from './errors.ts'
 export {
   FolderContent,
   type FolderFile,
-  isAlbumFile,
   pathInFolder,
   type SizedFile
 } from './folder-content.ts'
@@ -39,6 +38,6 @@ export {
   verifyBlock
 } from './manifest.ts'
 export { ManifestVerifier } from './manifest-verifier.ts'
-export { commonFolderOf, type MediaKind, mediaKindOf } from './media-folder.ts'
+export { commonFolderOf, isCollectionFile, type MediaKind, mediaKindOf } from './media-folder.ts'
 export { formatPlainLink, parsePastedLink } from './pasted-link.ts'
 export { editShards, rootSlotOf, type ShardStore, shardAt, shardPath } from './stored-shards.ts'

@@ -26,7 +26,7 @@ export function mediaKindOf(path: string, files: readonly TypedFile[]): MediaKin
   const isOwn = (file: TypedFile): boolean => !file.path.includes('/')
   const isTrack = (file: TypedFile): boolean =>
     isAudio(file) && (isOwn(file) || albumOf(`${path}/${folderOf(file.path)}`) === path)
-  if (files.some(isTrack) && files.every(file => isAlbumFile(file) || isVideo(file))) return 'album'
+  if (files.some(isTrack) && files.every(isCollectionFile)) return 'album'
 
   const shots = files.filter(file => isPhoto(file) || isVideo(file))
   const hasOwnPhoto = shots.some(file => isOwn(file) && isPhoto(file))
@@ -38,6 +38,11 @@ export function commonFolderOf(a: string, b: string): string {
   let common = a
   while (common !== '' && !`${b}/`.startsWith(`${common}/`)) common = folderOf(common)
   return common
+}
+
+/** Whether a music collection may have a file of this type. */
+export function isCollectionFile(file: TypedFile): boolean {
+  return isAlbumFile(file) || isVideo(file)
 }
 
 function isPhoto({ path, mime }: TypedFile): boolean {

@@ -28,7 +28,7 @@ import { ManualClock } from './manual-clock.ts'
 export type Texts = Record<string, string>
 
 export interface ModelShare {
-  /** `me` is the searcher, and a peer whose name starts with `away` is offline. */
+  /** `me` is the searcher. A peer whose name starts with `away` is offline, and one with `far` must be dialled. */
   peer: string
   name: string
   files: Texts
@@ -65,6 +65,7 @@ export function textsBelow(files: Texts, folder: string): Texts {
 export class ModelPeers {
   /** The requests for a folder's files, as `PEER/PATH DEPTH`. */
   readonly listings: string[] = []
+  readonly dials: string[] = []
   readonly listed = new ListedRows({ load: async () => [], save: async () => undefined }, rethrow)
   /** The number of result pages of the last search. */
   pages = 0
@@ -107,7 +108,8 @@ export class ModelPeers {
       self: 'me',
       cache: { search: () => ({ matches: [] }), folder: cachedFolder },
       census: () => ({ providers: providers as never }),
-      isConnected: isOnline,
+      isConnected: peer => isOnline(peer) && !peer.startsWith('far'),
+      connect: async peer => this.dials.push(peer) > 0 && isOnline(peer),
       peerFolders,
       contents: new FolderContents(peerFolders),
       clock,

@@ -156,6 +156,7 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
     self,
     isConnected: peer => search.library.isConnected(peer),
     peerFolders,
+    connect: (...dial) => search.library.connect(...dial),
     contents: listed.contents,
     clock,
     onError: err => log.debug({ err }, 'folders of a search')

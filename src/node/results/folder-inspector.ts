@@ -51,6 +51,8 @@ export interface FolderInspectorPorts {
   cache: Pick<EntryStore, 'search'> & { folder(provider: PeerKey, path: string): CachedFolder | undefined }
   census(): Pick<ProvidersToSearch, 'providers'>
   isConnected(peer: PeerKey): boolean
+  /** Dials a peer, and returns whether it is connected. */
+  connect(peer: PeerKey, dialMs: number, signal: AbortSignal): Promise<boolean>
   peerFolders: Pick<PeerFolders, 'items' | 'offlineOwner'>
   contents: Pick<FolderContents, 'known' | 'list'>
   clock: Clock
@@ -87,21 +89,22 @@ export class FolderInspector {
 
     const answers = inspection.askProviders()
     await abortable(answers, slow.signal).catch(onError)
-    await Promise.all([answers, inspection.listFiles(), this.#dialPeersInDoubt(inspection)])
+    await Promise.all([answers, inspection.listFiles(), this.#dialPeersInDoubt(inspection, limit.signal)])
     await inspection.listFiles()
 
     options.signal.throwIfAborted()
     return inspection.result()
   }
 
-  async #dialPeersInDoubt(inspection: PageInspection): Promise<void> {
+  async #dialPeersInDoubt(inspection: PageInspection, signal: AbortSignal): Promise<void> {
     const now = this.#ports.clock.steadyNow()
     const peers = inspection
       .peersToDial()
       .filter(peer => now - (this.#failedDials.get(peer) ?? -Infinity) > REDIAL_MS)
 
     await forEachLimit(peers.slice(0, MAX_DIALS), CONCURRENT_PEERS, async peer => {
-      if (!(await inspection.ask(peer))) setMostRecent(this.#failedDials, peer, now, MAX_FAILED_DIALS)
+      if (await this.#ports.connect(peer, WAIT_MS, signal)) await inspection.ask(peer)
+      else setMostRecent(this.#failedDials, peer, now, MAX_FAILED_DIALS)
     })
   }
 }
@@ -159,8 +162,8 @@ class PageInspection {
       : [...peersInDoubt([...this.#folders.values()].flat())].filter(peer => unasked.has(peer))
   }
 
-  /** Requests a peer's items for its folders and files, and returns whether it has answered. */
-  async ask(peer: PeerKey): Promise<boolean> {
+  /** Requests a peer's items for its folders and files. */
+  async ask(peer: PeerKey): Promise<void> {
     const folders = this.#candidates.get(peer) ?? []
     const files = this.#isOfflineMember(peer) ? [] : (this.#files.get(peer) ?? [])
     const items: ItemsByPath = new Map()
@@ -183,7 +186,6 @@ class PageInspection {
       for (const { cid, isCopy = false } of items.get(file.path) ?? [])
         if (cid === file.hit.cid) this.#recordOrigin(file, isCopy)
     await this.#describe(peer, items)
-    return items.size > 0
   }
 
   /** Lists the files of the folders whose cids and totals leave a comparison open. */

@@ -11,7 +11,7 @@ import {
   remoteFolderPath
 } from '../../base/hit-folders.ts'
 import { folderMatches, type ParsedQuery } from '../../catalog/index.ts'
-import { FolderContent, isAlbumFile } from '../../content/index.ts'
+import { FolderContent, isCollectionFile } from '../../content/index.ts'
 import type { FileResult, FolderHolder, ResultRow } from '../../search/index.ts'
 import { isFolder } from '../../wire/list-message.ts'
 import type { Hit } from '../api/api.ts'
@@ -144,8 +144,7 @@ function headingOf(group: Group, claimed: ReadonlySet<Hit>, context: RowContext)
   return {
     branch: branchOf('heading', group, context),
     folders: [...group.whole, ...group.partial],
-    isCollection:
-      files.some(isAudio) && files.every(file => isAlbumFile(file) || file.mime.startsWith('video/')),
+    isCollection: files.some(isAudio) && files.every(isCollectionFile),
     hasFilesElsewhere: directHitsOf(target).some(({ hit }) => claimed.has(hit) || !isOnThisPage({ hit }))
   }
 }
@@ -239,7 +238,8 @@ function audioSummaryOf(
   files: readonly Hit[],
   isAll: boolean
 ): Pick<ResultRow, 'format' | 'bitrate' | 'duration'> {
-  const tracks = files.filter(isAudio)
+  // A project's sound effects do not make it music.
+  const tracks = files.every(isCollectionFile) ? files.filter(isAudio) : []
   const extensions = (tracks.length > 0 ? tracks : files).flatMap(
     ({ name }) => /\.([a-z\d]{1,4})$/i.exec(name)?.[1]?.toUpperCase() ?? []
   )

@@ -79,6 +79,11 @@ export class LibraryStreams extends HostService<LibraryStreamsInit> implements L
     return directConnection(this.options.host, peer) !== undefined
   }
 
+  /** Looks up a peer's addresses and dials it, unless dialing is disabled. Returns whether it is connected. */
+  async connect(peer: PeerKey, dialMs: number, signal: AbortSignal): Promise<boolean> {
+    return this.isConnected(peer) || (await this.#dial(peer, dialMs, signal)) !== undefined
+  }
+
   async find(
     peer: PeerKey,
     request: FindRequest,

@@ -165,6 +165,24 @@ describe('The grouping of search hits into rows', () => {
       )
     })
 
+  it('dials unconnected holders only while the owner is unknown, and does not redial an offline one', async () => {
+    const files = inFolder('Lab', 'a.py')
+    const ownedBy = (owner: string) =>
+      new ModelPeers([...sharesOf({ [owner]: files }), ...downloaded(['ben', 'far1', 'away'], files)])
+
+    const near = ownedBy('ana')
+    await near.rows('lab')
+    assert.deepEqual(near.dials, [])
+
+    const far = ownedBy('far2')
+    await far.rows('lab')
+    assert.equal((await far.rows('lab'))[0]?.target, 'far2/Lab')
+    assert.deepEqual(
+      far.dials.filter(peer => peer === 'away'),
+      ['away']
+    )
+  })
+
   it('shows equal folders of one peer on as many pages as they need', async () => {
     const runs = Array.from({ length: 25 }, (_, i) => `E/run ${i}`)
     const peers = new ModelPeers(sharesOf({ ana: runs.map(run => `${run}/settings.ini`) }))
