@@ -99,7 +99,7 @@ export function resultRows({ hits, located, folders, copies }: HitPage, given: R
   ]
   const top = underHeadings(
     results,
-    headings.map(group => headingOf(group, claimed, context)),
+    headings.map(group => headingOf(group, context)),
     context.query.filters.length > 0
   )
   return numberRows(top, context.earlier, context.numbersAllMatches)
@@ -112,9 +112,10 @@ function hitsInFolderRows(
   { locations }: PageContext
 ): Set<Hit> {
   const entries = folders.flatMap(folder => folder.hits.filter(({ depth }) => depth === 0))
-  const inTargets = groups.flatMap(({ whole }) => directHitsOf(whole[0])).filter(mayNameFile)
+  const originals = groups.filter(({ whole }) => !ownerAmong(whole).isCopy)
+  const inTargets = originals.flatMap(({ whole }) => directHitsOf(whole[0])).filter(mayNameFile)
 
-  // A row does not download another holder's cover, so the same picture elsewhere still needs a row.
+  // A file that is also outside these rows keeps its own: a download must not hide its author, and a row omits others' covers.
   const inHolders = new Set(groups.flatMap(membersOf).flatMap(directHitsOf).map(locationKeyOf))
   const onlyInHolders = locations
     .values()
@@ -138,14 +139,14 @@ function isHeading(folder: RemoteFolder): boolean {
   return below > 0 && below >= directHitsOf(folder).length
 }
 
-function headingOf(group: Group, claimed: ReadonlySet<Hit>, context: RowContext): Heading {
+function headingOf(group: Group, context: RowContext): Heading {
   const [target] = group.whole
   const files = matchingFilesOf(target)
   return {
     branch: branchOf('heading', group, context),
     folders: [...group.whole, ...group.partial],
     isCollection: files.some(isAudio) && files.every(isCollectionFile),
-    hasFilesElsewhere: directHitsOf(target).some(({ hit }) => claimed.has(hit) || !isOnThisPage({ hit }))
+    hasOwnFiles: directHitsOf(target).length > 0
   }
 }
 
@@ -268,7 +269,8 @@ function fileResult(hit: Hit, context: PageContext, here?: readonly LocatedHit[]
   )
 
   const path = holders[0]?.path ?? hit.path
-  const name = here === undefined ? hit.name : baseNameOf(path)
+  const isNamedByCopy = located.some(each => each.isCopy && each.path === hit.path)
+  const name = here === undefined && !isNamedByCopy ? hit.name : baseNameOf(path)
   const own = holders.find(({ isOwn }) => isOwn)?.path ?? context.localPathOf(cid)
   const mine = own !== undefined && { have: 'all' as const, ownFolder: folderOf(own) }
   return {

@@ -12,8 +12,8 @@ export interface Heading {
   folders: [RemoteFolder, ...RemoteFolder[]]
   /** Whether its matches are music, as in an artist's folder. */
   isCollection: boolean
-  /** Whether another folder row or an earlier page shows some of the files that are directly in it. */
-  hasFilesElsewhere: boolean
+  /** Whether some matches are directly in it, as in a project. */
+  hasOwnFiles: boolean
 }
 
 /**
@@ -40,7 +40,7 @@ export function underHeadings(
   const combined = combineCollections(inner, results.map(related))
   const isShown = (heading: Heading): boolean => combined.get(heading)?.[0] === heading
 
-  const overlapping = new Set(inner.filter(heading => heading.hasFilesElsewhere))
+  const overlapping = new Set<Heading>()
   const byHeading = Map.groupBy(results, result => {
     const containing = [...new Set(result.targets.flatMap(above))]
     const parents = containing.filter(isShown)
@@ -58,8 +58,8 @@ export function underHeadings(
 
     const all = (combined.get(heading) ?? []).map(each => each.branch)
     const holders = all.flatMap(({ result }) => result.holders)
-    // The rows under a heading cannot replace it in a range if they are not all of its matches.
-    const isOneResult = overlapping.has(heading) && !isCollection && !isFiltered
+    // In a range, the rows under such a heading would yield loose files, or only part of it.
+    const isOneResult = (heading.hasOwnFiles || overlapping.has(heading)) && !isCollection && !isFiltered
     const result = { ...branch.result, holders, ...(isOneResult && { showsMatches: false }) }
     return [{ ...branch, result, below, rank: Math.min(...all.map(({ rank }) => rank)) }]
   })

@@ -135,11 +135,16 @@ function inDisplayOrder(ranked: readonly Branch[]): Branch[] {
 
 /** Lets equally good matches in one parent folder exchange their positions, so that `Week 2` precedes `Week 10`. */
 function withSiblingsByName(branches: readonly Branch[]): Branch[] {
+  const pathOf = (branch: Branch): string => targetOf(ownerOf(branch) ?? { peerId: '', path: '' })
+  const paths = new Set(branches.map(pathOf))
   const described = branches.map(branch => {
-    const owner = ownerOf(branch)
-    const path = owner === undefined ? '' : targetOf(owner)
-    return { branch, path, key: `${branch.rankingClass} ${branch.result.kind === 'file'} ${folderOf(path)}` }
+    const path = pathOf(branch)
+    // A subfolder sorts with the row that contains it, and so follows that row.
+    let top = path
+    for (let above = folderOf(path); above !== ''; above = folderOf(above)) if (paths.has(above)) top = above
+    return { branch, path, key: `${branch.rankingClass} ${branch.result.kind === 'file'} ${folderOf(top)}` }
   })
+
   const siblings = Map.groupBy(
     described.toSorted((a, b) => compareNames(a.path, b.path)).reverse(),
     ({ key }) => key
@@ -147,7 +152,7 @@ function withSiblingsByName(branches: readonly Branch[]): Branch[] {
   return described.flatMap(({ key }) => siblings.get(key)?.pop()?.branch ?? [])
 }
 
-/** Moves rows of one name together, originals first. A download follows the heading that has an original of its name. */
+/** Moves rows of one name together, originals first. A download follows the row that has an original of its name or files. */
 function withNamesakesTogether(branches: readonly Branch[]): Branch[] {
   const nameOf = ({ result }: Branch): string =>
     result.kind === 'file' ? result.name : `${folderNameOf(result)}/`
@@ -157,9 +162,14 @@ function withNamesakesTogether(branches: readonly Branch[]): Branch[] {
     branch.result.isCopy ? [] : [branch, ...branch.below.flatMap(originalsIn)]
 
   const anchors = new Map(branches.flatMap(top => originalsIn(top).map(each => [nameOf(each), nameOf(top)])))
+  for (const each of branches)
+    if (each.result.kind === 'file' && !each.result.isCopy) anchors.set(each.result.target, nameOf(each))
+  const anchorOf = (branch: Branch): string | undefined =>
+    [nameOf(branch), ...branch.newCids].map(key => anchors.get(key)).find(Boolean)
+
   const byName = Map.groupBy(branches, branch => {
     if (branch.result.holders.every(({ denied }) => denied)) return branch
-    return (branch.result.isCopy && anchors.get(nameOf(branch))) || nameOf(branch)
+    return (branch.result.isCopy && anchorOf(branch)) || nameOf(branch)
   })
   return [...byName.values()].flatMap(same =>
     same.sort((a, b) => originOf(a) - originOf(b) || isLocal(a) - isLocal(b))

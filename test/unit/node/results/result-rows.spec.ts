@@ -165,6 +165,26 @@ describe('The grouping of search hits into rows', () => {
       )
     })
 
+  it("shows the author's file before a download that has both of its versions", async () => {
+    const copy = downloaded(['ben'], ['Algebra/sheet.pdf=old', 'Algebra/sheet (2).pdf=new'])
+    const rows = await new ModelPeers([...copy, ...sharesOf({ ana: ['C/Algebra/sheet.pdf=new'] })]).rows(
+      'sheet'
+    )
+    assert.deepEqual(
+      rows.map(({ name, path }) => [name, path]),
+      [
+        ['sheet.pdf', 'C/Algebra/sheet.pdf'],
+        ['Algebra', 'Algebra']
+      ]
+    )
+  })
+
+  it('downloads a project whole if a range includes its heading', async () => {
+    const peers = new ModelPeers(sharesOf({ ana: inFolder('C/shop', 'README', 'src/a.js', 'test/b.js') }))
+    const requests = new Map((await peers.rows('shop')).map(({ row }) => [row, {}]))
+    assert.deepEqual(Object.fromEntries(await peers.listed.replacementRows(requests)), { 2: 1, 3: 1, 4: 1 })
+  })
+
   it('dials unconnected holders only while the owner is unknown, and does not redial an offline one', async () => {
     const files = inFolder('Lab', 'a.py')
     const ownedBy = (owner: string) =>
