@@ -6,6 +6,8 @@ import { type FileListRow, withNestedRows } from '../files/rows.ts'
 import type { DatePrecision } from '../words/format.ts'
 
 const SHOWN_PARENTS = 2
+/** About this many characters of parent folders fit on a phone. */
+const PARENT_CHARS = 18
 const MINUTE_MS = 60_000
 
 type Labels = Pick<FileListRow, 'parentNames' | 'datePrecision'>
@@ -40,11 +42,30 @@ function labelsOf(namesakes: readonly FileListRow[]): Array<[FileListRow, Labels
 
   return [...byOwner.values()].flatMap(rows => {
     const endings = Map.groupBy(rows.flatMap(parentEndingsOf), names => names.join('/'))
+    const common = rows
+      .map(row => new Set(parentsOf(row).flatMap(wordsIn)))
+      .reduce((a, b) => a.intersection(b))
     return rows.map((row): [FileListRow, Labels] => {
       const unique = parentEndingsOf(row).find(names => endings.get(names.join('/'))?.length === 1)
-      return [row, { datePrecision, parentNames: rows.length > 1 ? unique : undefined }]
+      return [
+        row,
+        { datePrecision, parentNames: rows.length > 1 ? unique && shortened(unique, common) : undefined }
+      ]
     })
   })
+}
+
+/** Omits the words that all rows have in common from a long path, so that truncation cannot hide the difference. */
+function shortened(names: string[], common: ReadonlySet<string>): string[] {
+  const words = names.flatMap(wordsIn)
+  if (names.join(' / ').length <= PARENT_CHARS || words.every(word => common.has(word))) return names
+
+  const kept = words.map(word => (common.has(word) ? '…' : word))
+  return [kept.filter((word, i) => word !== '…' || kept[i - 1] !== '…').join(' ')]
+}
+
+function wordsIn(name: string): string[] {
+  return name.split(/[ _-]+/)
 }
 
 /** Returns the coarsest precision at which different dates look different. */

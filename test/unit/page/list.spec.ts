@@ -101,6 +101,16 @@ describe('similar search results', () => {
     )
   })
 
+  it('keep the words in which long parent folders differ', () => {
+    const results = ['Biology', 'Geology'].map((subject, i) =>
+      result(i + 1, `Basic ${subject} for first year students/Labs`)
+    )
+    assert.deepEqual(
+      withLabels(shownRows(results, NO_FILTER, 0)).map(row => row.parentNames),
+      [['… Biology …'], ['… Geology …']]
+    )
+  })
+
   it('show as many parent folders, and as much of the time, as tell them apart', () => {
     const results = [
       result(1, '2026/CS/Labs/Lab', { modified: 1_000 }),
