@@ -6,7 +6,7 @@ import { dirname } from 'node:path'
 import { realPathOrOriginal } from '../adapters/system/home-folder.ts'
 import type { ApiClient } from '../client/client.ts'
 import type { Share } from '../node/api/api.ts'
-import { isInside } from '../node/share/share-refusals.ts'
+import { isInside } from '../node/paths.ts'
 
 /** @param output - an absolute path, which need not exist */
 export async function enclosingShare(node: ApiClient, output: string): Promise<Share | undefined> {

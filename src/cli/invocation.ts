@@ -5,7 +5,7 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs'
 import { delimiter, isAbsolute, join, relative, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { COMMAND_NAME_PATTERN } from '../base/command-names.ts'
-import { isInside } from '../node/share/share-refusals.ts'
+import { isInside } from '../node/paths.ts'
 import { defaultDataFolder } from './input/paths.ts'
 import type { ProcessContext } from './process-context.ts'
 

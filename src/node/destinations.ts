@@ -4,9 +4,9 @@
  */
 import { shellSafeName } from '../base/shell-safe-name.ts'
 import type { RequestedFolder } from './downloaded-files/downloaded-file-index.ts'
+import { realPathsOverlap } from './paths.ts'
 import { realPathAllowingMissing } from './share/share-lookup.ts'
 import type { ShareScanner } from './share/share-ports.ts'
-import { realPathsOverlap } from './share/share-refusals.ts'
 
 export interface SharedRoot {
   /** The real path, with symlinks resolved. */

@@ -39,12 +39,12 @@ import type { MemberCatalogContent } from './listings/member-catalog-content.ts'
 import type { PeerFolders } from './listings/peer-folders.ts'
 import { findFilesByName, foldersMatching, requireSingleFile } from './named-files.ts'
 import type { HostView } from './node-ports.ts'
+import { isInside } from './paths.ts'
 import type { Contacts } from './peers/ports.ts'
 import type { ListedRows } from './search/listed-rows.ts'
 import type { Searches } from './search/searches.ts'
 import { refuseSecrets } from './secrets.ts'
 import type { LocatedEntry } from './share/share-lookup.ts'
-import { isInside } from './share/share-refusals.ts'
 import type { Shares } from './share/shares.ts'
 
 const NAME_SEARCH_MS = 3_000

@@ -3,7 +3,7 @@
 import { homedir } from 'node:os'
 import type { FastifyRequest } from 'fastify'
 import { badInputError } from '../../node/api/errors.ts'
-import { isInside } from '../../node/share/share-refusals.ts'
+import { isInside } from '../../node/paths.ts'
 import { realpath } from '../os/user-fs.ts'
 
 export async function containsUserHomeFolder(path: string): Promise<boolean> {

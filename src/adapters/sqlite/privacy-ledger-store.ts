@@ -5,6 +5,7 @@ import { existsSync } from 'node:fs'
 import { sep } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { debuglog } from 'node:util'
+import { containsRealPath } from '../../node/paths.ts'
 import type {
   DataFolderCopy,
   FileLocation,
@@ -17,7 +18,6 @@ import type {
   PrivateFile,
   PrivatePath
 } from '../../node/share/privacy/ports.ts'
-import { containsRealPath } from '../../node/share/share-refusals.ts'
 import { dataPath } from '../../node/stored-state.ts'
 import { mountOf } from '../os/disks.ts'
 import { connect } from './connection.ts'

@@ -1,4 +1,4 @@
-import { isInside } from '../../node/share/share-refusals.ts'
+import { isInside } from '../../node/paths.ts'
 import { realpath } from '../os/user-fs.ts'
 
 /** Whether an absolute path is the home folder or contains it. `home` is empty for a user who has none. */

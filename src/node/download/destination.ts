@@ -5,7 +5,7 @@
 import { dirname, join, resolve } from 'node:path'
 import type { OnExists } from '../api/api.ts'
 import { badInputError, NodeError } from '../api/errors.ts'
-import { containsRealPath, pathInside, realPathsOverlap } from '../share/share-refusals.ts'
+import { containsRealPath, pathInside, realPathsOverlap } from '../paths.ts'
 import type { DownloadsOptions, PartFiles, TargetStats } from './download-ports.ts'
 import type { Destination, DownloadRecord, DownloadRequest } from './download-record.ts'
 import { localNames } from './downloaded-directories.ts'

@@ -5,7 +5,7 @@
 import { resolve } from 'node:path'
 import { withoutShareIdSuffix } from '../../wire/list-message.ts'
 import { notAFileError } from '../api/errors.ts'
-import { isInside } from '../share/share-refusals.ts'
+import { isInside } from '../paths.ts'
 import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import { destinationOf, fileToSkip } from './destination.ts'
 import { DownloadItem } from './download-item.ts'

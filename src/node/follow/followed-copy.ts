@@ -22,8 +22,8 @@ import {
   savedPathOf,
   UNKNOWN_SHARE
 } from '../downloaded-files/downloaded-file-index.ts'
+import { isInside } from '../paths.ts'
 import type { CopyMonitor, CopyMonitors, CopyObserver } from '../reshare/copy-monitor.ts'
-import { isInside } from '../share/share-refusals.ts'
 import { type ClaimPorts, claimCopy, findRenamedPath } from './claim-copy.ts'
 import type { SavedFollow } from './ports.ts'
 import { RetainedVersions, type RetainedVersionsPorts } from './retained-versions.ts'

@@ -15,7 +15,7 @@ import { type DownloadRecord, type DownloadTarget, folderIdentityOf } from '../d
 import { areDifferentFolders, locationOf, sourceOf } from '../download/folder-source.ts'
 import { cameFrom, numberedPaths } from '../download/owners.ts'
 import type { LocalContentRegistry } from '../local-content/local-content-registry.ts'
-import { isInside } from '../share/share-refusals.ts'
+import { isInside } from '../paths.ts'
 import { parseTargetOrThrow, type Targets } from '../targets.ts'
 import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import { findMovedCopy } from './claim-copy.ts'

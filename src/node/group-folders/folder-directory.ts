@@ -9,7 +9,7 @@ import { badInputError, conflictError, formatPathList } from '../api/errors.ts'
 import type { MovedStrayFiles } from '../api/group-folder-shapes.ts'
 import { PEER_ID } from '../api/typed-values.ts'
 import { numberedPaths } from '../download/owners.ts'
-import { isInside } from '../share/share-refusals.ts'
+import { isInside } from '../paths.ts'
 import type { GroupFolderPorts, SavedGroupFolder, Subfolder } from './folder-ports.ts'
 import {
   devicesByDirectoryName,

@@ -1,7 +1,7 @@
 import type { PartFiles } from '../download/download-ports.ts'
 import type { Downloads } from '../download/downloads.ts'
-import type { BatchPorts } from '../download-batch.ts'
 import type { LocalContentRegistry } from '../local-content/local-content-registry.ts'
+import type { BatchPorts } from '../requests/download-batch.ts'
 import type { SavedSearches } from '../search/saved-searches.ts'
 import type { Shares } from '../share/shares.ts'
 import type { Targets } from '../targets.ts'

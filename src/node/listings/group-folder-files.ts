@@ -19,8 +19,8 @@ import {
   savedPathOf
 } from '../downloaded-files/downloaded-file-index.ts'
 import { FOLDER_MIME } from '../library/folder-pages.ts'
+import { isInside } from '../paths.ts'
 import type { FileMetadata, FoundFile, ShareScanner } from '../share/share-ports.ts'
-import { isInside } from '../share/share-refusals.ts'
 import type { SharedContent } from '../share/shared-content.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
 import type { TreeEntry } from './listed-tree.ts'

@@ -10,10 +10,10 @@ import type { BlockSource } from '../../swarm/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { LeftOut } from '../api/api.ts'
 import { badInputError, conflictError, hasErrorCode, NodeError, notFoundError } from '../api/errors.ts'
+import { isInside } from '../paths.ts'
 import type { PrivacyLedger } from '../share/privacy/privacy-ledger.ts'
 import { RECEIVED_PRIVATELY_MESSAGE } from '../share/privacy/verdicts.ts'
 import type { ShareScanner } from '../share/share-ports.ts'
-import { isInside } from '../share/share-refusals.ts'
 import type { Shares } from '../share/shares.ts'
 
 export interface OriginalFile extends Pick<Entry, 'cid' | 'name' | 'size'> {

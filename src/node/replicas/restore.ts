@@ -9,7 +9,7 @@ import type { RestoreEvent, RestoreRequest } from '../api/api.ts'
 import { badInputError, formatPathList, NodeError } from '../api/errors.ts'
 import type { PartFiles } from '../download/download-ports.ts'
 import type { Downloads } from '../download/downloads.ts'
-import { isInside } from '../share/share-refusals.ts'
+import { isInside } from '../paths.ts'
 import { type EncryptedCopies, isEncryptedName } from './encrypted-copies.ts'
 import type { ReplicaService } from './replica-service.ts'
 

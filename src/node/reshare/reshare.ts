@@ -14,6 +14,7 @@ import {
   type LocalCopy,
   savedPathOf
 } from '../downloaded-files/downloaded-file-index.ts'
+import { containsRealPath, pathInside } from '../paths.ts'
 import type { ActiveShare, FinishedDownload } from '../share/active-share.ts'
 import type { FolderEntry } from '../share/entries/fetched-folders.ts'
 import { RowReconciler } from '../share/entries/row-reconciler.ts'
@@ -21,7 +22,6 @@ import { type EntriesPorts, type OriginalFolders, ShareEntries } from '../share/
 import { missingRootError, type RootPorts, ShareRoot } from '../share/scan/share-root.ts'
 import { isUnderAny, ShareFiles } from '../share/share-files.ts'
 import type { SavedShare, SharePorts } from '../share/share-ports.ts'
-import { containsRealPath, pathInside } from '../share/share-refusals.ts'
 import type { ShareUpdates } from '../share/share-updates.ts'
 import { hasUnsharedPart, unsharePart } from '../share/unshared-parts.ts'
 import type { CopyMonitor, CopyMonitors, CopyObserver, InspectResult } from './copy-monitor.ts'

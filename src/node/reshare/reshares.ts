@@ -15,11 +15,11 @@ import {
   savedPathOf,
   UNKNOWN_SHARE
 } from '../downloaded-files/downloaded-file-index.ts'
+import { containsRealPath, pathInside } from '../paths.ts'
 import type { ActiveShare, FinishedDownload } from '../share/active-share.ts'
 import { cacheHashes } from '../share/hashing/cache-hashes.ts'
 import type { ShareList } from '../share/share-list.ts'
 import type { RootMetadata, SavedShare } from '../share/share-ports.ts'
-import { containsRealPath, pathInside } from '../share/share-refusals.ts'
 import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import { migrateReshare } from './migration.ts'
 import { Reshare, type ResharePorts } from './reshare.ts'

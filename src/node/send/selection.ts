@@ -8,9 +8,9 @@ import { MAX_DIRECTORY_ENTRIES, MAX_NAME_BYTES, MAX_PATH_DEPTH } from '../../wir
 import type { SendRequest, ShareError } from '../api/api.ts'
 import { badInputError, type NodeError } from '../api/errors.ts'
 import { MAX_SENT_PATHS } from '../api/limits.ts'
+import { isInside } from '../paths.ts'
 import { excludedItemError } from '../share/left-out.ts'
 import type { InventoryItem } from '../share/share-ports.ts'
-import { isInside } from '../share/share-refusals.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
 import type { SendScanner } from './send-ports.ts'
 

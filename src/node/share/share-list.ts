@@ -7,6 +7,7 @@ import type { PeerKey } from '../../base/ports.ts'
 import type { Audience } from '../api/api.ts'
 import { collectionOf, entriesSection } from '../library/viewers.ts'
 import type { LocalContentOptions } from '../local-content/local-content-registry.ts'
+import { containsRealPath, isInside, pathInside } from '../paths.ts'
 import { KEEP_ALIVE } from '../timing/timers.ts'
 import type { ActiveShare } from './active-share.ts'
 import type { EntriesPorts } from './entries/share-entries.ts'
@@ -21,7 +22,6 @@ import {
   type SavedShare,
   type SharePorts
 } from './share-ports.ts'
-import { containsRealPath, isInside, pathInside } from './share-refusals.ts'
 import { ShareUpdates } from './share-updates.ts'
 
 /** The interval between checks of the share roots, which detect a remounted drive, in ms. */

@@ -6,10 +6,10 @@ import { basename, dirname, isAbsolute, join, resolve } from 'node:path'
 import type { Entry } from '../../wire/entry.ts'
 import type { FolderId } from '../../wire/follow-message.ts'
 import { NodeError } from '../api/errors.ts'
+import { containsRealPath, isInside, pathInside } from '../paths.ts'
 import type { ActiveShare } from './active-share.ts'
 import { WITHHELD_ERRORS } from './privacy/verdicts.ts'
 import type { ShareScanner } from './share-ports.ts'
-import { containsRealPath, isInside, pathInside } from './share-refusals.ts'
 
 export interface LocatedEntry extends Pick<Entry, 'cid' | 'name' | 'size'> {
   /** For a folder, the number of published paths that are missing from `cid` without being deleted. */

@@ -2,11 +2,12 @@
  * Checks whether a path may be shared. It must exist, be outside the data folder, and not overlap another share.
  */
 
-import { isAbsolute, relative, sep } from 'node:path'
+import { isAbsolute } from 'node:path'
 import type { Reason } from '../../base/reasons.ts'
 import { shellSafeName } from '../../base/shell-safe-name.ts'
 import type { Audience } from '../api/api.ts'
 import { badInputError, type NodeError } from '../api/errors.ts'
+import { containsRealPath, isInside } from '../paths.ts'
 import type { RootMetadata, SavedShare, ShareScanner } from './share-ports.ts'
 
 /**
@@ -77,27 +78,6 @@ export function refuseOverlap(
 function audienceName(to: Audience, nicknameOf?: (peer: string) => string | undefined): string {
   if (typeof to === 'string') return to === 'all' ? 'everyone' : 'the LAN'
   return to.map(peer => `${nicknameOf?.(peer) ?? ''}~${peer.slice(-4)}`).join(', ')
-}
-
-/** Whether `path` is `folder` or is inside it. Both paths must be real and absolute. */
-export function isInside(folder: string, path: string): boolean {
-  const inside = relative(folder, path)
-  return inside !== '..' && !inside.startsWith(`..${sep}`) && !isAbsolute(inside)
-}
-
-/** `isInside` for normalised paths, fast enough to run against every share. */
-export function containsRealPath(folder: string, path: string): boolean {
-  if (path.length === folder.length) return path === folder
-  return (path[folder.length] === sep || folder.endsWith(sep)) && path.startsWith(folder)
-}
-
-export function realPathsOverlap(a: string, b: string): boolean {
-  return containsRealPath(a, b) || containsRealPath(b, a)
-}
-
-/** Returns the `/`-separated path of `path` relative to `folder`. Both paths must be real and absolute. */
-export function pathInside(folder: string, path: string): string {
-  return relative(folder, path).split(sep).join('/')
 }
 
 export function cannotShareError(message: string, reason?: Reason): NodeError {

@@ -11,6 +11,7 @@ import type { Entry } from '../../wire/entry.ts'
 import type { Audience, Share, SharePreview } from '../api/api.ts'
 import { conflictError, NodeError } from '../api/errors.ts'
 import type { LocalCopy } from '../downloaded-files/downloaded-file-index.ts'
+import { containsRealPath, pathInside, realPathsOverlap } from '../paths.ts'
 import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import type { ActiveShare } from './active-share.ts'
 import { HashQueue } from './hashing/hash-queue.ts'
@@ -31,14 +32,7 @@ import {
 } from './share-lookup.ts'
 import type { FoundFile, SavedShare, SharePorts } from './share-ports.ts'
 import { previewOf } from './share-preview.ts'
-import {
-  cannotShareError,
-  containsRealPath,
-  inspectShareable,
-  pathInside,
-  realPathsOverlap,
-  refuseOverlap
-} from './share-refusals.ts'
+import { cannotShareError, inspectShareable, refuseOverlap } from './share-refusals.ts'
 import { DOWNLOADS_UNSHARED_REMARK, MOVED_INTO_SHARE_MESSAGE } from './share-summary.ts'
 import { ShareSync } from './share-sync.ts'
 import { SharedContent } from './shared-content.ts'

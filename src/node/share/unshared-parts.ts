@@ -10,7 +10,7 @@ import {
   savedPathOf,
   UNKNOWN_SHARE
 } from '../downloaded-files/downloaded-file-index.ts'
-import { containsRealPath } from './share-refusals.ts'
+import { containsRealPath } from '../paths.ts'
 
 /**
  * Unshares part of a local copy. The change is durable after `placed.sync`.

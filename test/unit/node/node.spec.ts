@@ -3,9 +3,12 @@ import { rename } from 'node:fs/promises'
 import { Readable } from 'node:stream'
 import { sortByPath } from '../../../src/node/announce/browse.ts'
 import { pickApiMethods } from '../../../src/node/api/methods.ts'
-import { GetRequestHandler, type GetRequestHandlerPorts } from '../../../src/node/get-request-handler.ts'
-import { Lookups, type LookupsPorts } from '../../../src/node/lookups.ts'
 import { NodeSummary, type SummaryPorts } from '../../../src/node/node-summary.ts'
+import {
+  GetRequestHandler,
+  type GetRequestHandlerPorts
+} from '../../../src/node/requests/get-request-handler.ts'
+import { Lookups, type LookupsPorts } from '../../../src/node/requests/lookups.ts'
 import { ListedRows } from '../../../src/node/search/listed-rows.ts'
 import type { ShareWatcher } from '../../../src/node/share/share-ports.ts'
 import { problemsOf } from '../../../src/node/share/share-summary.ts'

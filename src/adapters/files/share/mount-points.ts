@@ -3,7 +3,7 @@
  */
 
 import { dirname, join } from 'node:path'
-import { containsRealPath, pathInside } from '../../../node/share/share-refusals.ts'
+import { containsRealPath, pathInside } from '../../../node/paths.ts'
 import { readFile, stat } from '../../os/user-fs.ts'
 import { isMissing } from '../common/disk-error.ts'
 

@@ -5,7 +5,7 @@
 import { basename } from 'node:path'
 import type { DropsApi, FileToAdd, NodeApi } from '../../../node/api/api.ts'
 import { formatPathList, NodeError } from '../../../node/api/errors.ts'
-import { isInside } from '../../../node/share/share-refusals.ts'
+import { isInside } from '../../../node/paths.ts'
 
 export class FormUpload {
   readonly #drops: DropsApi

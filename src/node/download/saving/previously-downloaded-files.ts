@@ -12,7 +12,7 @@ import {
   savedPathOf
 } from '../../downloaded-files/downloaded-file-index.ts'
 import { servedFolder } from '../../local-content/verified-folder.ts'
-import { realPathsOverlap } from '../../share/share-refusals.ts'
+import { realPathsOverlap } from '../../paths.ts'
 import type { DownloadsOptions } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import { serveFinalizedFile } from '../sources/fetched-file.ts'

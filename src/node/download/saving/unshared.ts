@@ -6,8 +6,8 @@ import {
   type ShareLink,
   UNKNOWN_SHARE
 } from '../../downloaded-files/downloaded-file-index.ts'
+import { containsRealPath, pathInside } from '../../paths.ts'
 import { foldersAbove } from '../../share/published-paths.ts'
-import { containsRealPath, pathInside } from '../../share/share-refusals.ts'
 import type { DownloadsOptions } from '../download-ports.ts'
 
 type Ports = Pick<DownloadsOptions, 'placed' | 'reshares'>

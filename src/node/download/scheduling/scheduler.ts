@@ -3,7 +3,7 @@
  * and `request-order.ts` orders the requests of the running downloads.
  */
 import type { PeerKey } from '../../../base/ports.ts'
-import { realPathsOverlap } from '../../share/share-refusals.ts'
+import { realPathsOverlap } from '../../paths.ts'
 import type {
   DownloadKind,
   DownloadSnapshot,

@@ -8,8 +8,8 @@ import {
   isFolderRow,
   savedPathOf
 } from '../../downloaded-files/downloaded-file-index.ts'
+import { containsRealPath, pathInside } from '../../paths.ts'
 import type { SavedShare } from '../share-ports.ts'
-import { containsRealPath, pathInside } from '../share-refusals.ts'
 import type { PrivatePath } from './ports.ts'
 import { mayPublishIn } from './publish-permission.ts'
 

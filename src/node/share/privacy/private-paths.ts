@@ -3,7 +3,7 @@
  */
 import { dirname } from 'node:path'
 import { MultiMap } from '../../../base/multi-map.ts'
-import { containsRealPath } from '../share-refusals.ts'
+import { containsRealPath } from '../../paths.ts'
 import type { PrivacyLedgerStore, PrivateContentArrival, PrivatePath } from './ports.ts'
 
 /** The suffix of a download that is saved beside an existing name. */
