@@ -135,7 +135,7 @@ async function getOurs(node: Libp2p, job: Job, peer: string): Promise<string> {
       }
     },
     holdings: { find: async () => undefined, findPublic: async () => undefined },
-    destinations: new Destinations(new Scanner()),
+    destinations: new Destinations(new Scanner(), { data: [], downloads: '' }),
     self: node.peerId.toString(),
     clock,
     random: { next: Math.random, bytes: length => crypto.getRandomValues(new Uint8Array(length)) },

@@ -5,6 +5,7 @@
 import { shellSafeName } from '../base/shell-safe-name.ts'
 import type { RequestedFolder } from './downloaded-files/downloaded-file-index.ts'
 import { realPathsOverlap } from './paths.ts'
+import { DataFolderGuard, type GuardedFolders } from './placement/guard.ts'
 import { realPathAllowingMissing } from './share/share-lookup.ts'
 import type { ShareScanner } from './share/share-ports.ts'
 
@@ -16,6 +17,7 @@ export interface SharedRoot {
 }
 
 export class Destinations {
+  readonly guard: DataFolderGuard
   /** The shares that the user has created. */
   readonly shares = new Set<{ real: string; isFolder: boolean }>()
   /** The paths of followed folders, as the user entered them. */
@@ -34,7 +36,8 @@ export class Destinations {
   readonly #updates = new Set<{ copy?: string | undefined }>()
   readonly #scanner: Pick<ShareScanner, 'inspect'>
 
-  constructor(scanner: Pick<ShareScanner, 'inspect'>) {
+  constructor(scanner: Pick<ShareScanner, 'inspect'>, guarded: GuardedFolders) {
+    this.guard = new DataFolderGuard(guarded, path => this.realPath(path))
     this.#scanner = scanner
   }
 

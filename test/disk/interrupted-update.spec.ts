@@ -34,7 +34,13 @@ describe('An update of a downloaded folder that runs after the previous update w
 
   function nextRun() {
     const record = { id: 'run', copy: 'copy', target: root, update: { isConfirmed: true } } as DownloadRecord
-    const base = { files: net.files, placed: net.placed, holdings: net.served, clock: systemClock }
+    const base = {
+      destinations: net.destinations,
+      files: net.files,
+      placed: net.placed,
+      holdings: net.served,
+      clock: systemClock
+    }
     const earlier = new PreviouslyDownloadedFiles(record, { ...base, replaceable: new Set() }, signal)
     const row = { ...net.placed.row('copy', 'a')!, wanted: content('v3') }
     return { record, copy: net.placed.localCopy('copy')!, ports: { ...base, earlier }, row }

@@ -60,7 +60,7 @@ export class ShareFixture implements AsyncDisposable {
   readonly folder: TemporaryFolder
   readonly shares: Shares
   readonly reshares: Reshares
-  readonly destinations = new Destinations(new Scanner())
+  readonly destinations = new Destinations(new Scanner(), { data: [], downloads: '' })
   readonly #list: ShareList
   readonly files = diskPartFiles()
   readonly ledger: PrivacyLedger

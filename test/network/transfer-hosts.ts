@@ -215,7 +215,7 @@ export async function startGetter(
     store: new DiskDownloadStore(join(data, 'downloads')),
     finder,
     holdings: { find: async () => undefined, findPublic: async () => undefined },
-    destinations: new Destinations(new Scanner()),
+    destinations: new Destinations(new Scanner(), { data: [], downloads: '' }),
     self: host.peerId.toString(),
     random: { next: Math.random, bytes: length => crypto.getRandomValues(new Uint8Array(length)) },
     folder: join(data, 'files'),

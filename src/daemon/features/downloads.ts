@@ -138,10 +138,9 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
   const { listings, downloaded, peerFolders } = listed
   const thumbnails = createThumbnails(core, { listings, downloaded, peerFolders })
   const requestPorts = { targets, peerFolders, onUserWaits: () => transfer.hashPool.throttle() }
-  const folders = { data: context.dataFolder, downloadsFolder: options.downloads }
   const fetching = new GetRequestHandler({
     ...requestPorts,
-    ...folders,
+    guard: destinations.guard,
     self,
     holdings,
     downloads,

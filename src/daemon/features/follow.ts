@@ -99,7 +99,6 @@ export function createFollows(
     destinations: base.destinations,
     loops,
     downloadsFolder: options.downloads,
-    dataFolder: context.dataFolder,
     network: context.group?.view().id,
     neighbours,
     nicknameOf: peer => targets.nickname(peer),

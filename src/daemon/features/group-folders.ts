@@ -43,7 +43,7 @@ export function createGroupFolders(
     realPath: path => base.destinations.realPath(path),
     destinations: base.destinations,
     downloadsFolder: options.downloads,
-    dataFolder: context.dataFolder,
+    guard: base.destinations.guard,
     random,
     onChange: () => {
       members?.publishFolders(folders.folderPointers())

@@ -22,11 +22,19 @@ import type { FeatureBase } from './downloads.ts'
 import { lanAddress } from './send.ts'
 
 export function createReceiveFeature(
-  { context, network: { view }, disks, ledger, shares, transfer: { holdings } }: FeatureBase,
+  {
+    context,
+    network: { view },
+    destinations: { guard },
+    disks,
+    ledger,
+    shares,
+    transfer: { holdings }
+  }: FeatureBase,
   arrivals: ArrivalLog,
   groupFolders: GroupFoldersApi | undefined
 ): Feature & { drops: Feature & { incoming: IncomingFiles; guestItems: GuestItems } } {
-  const { self, dataFolder, nickname, clock, random, log, options, dataPath, onCorrupt } = context
+  const { self, nickname, clock, random, log, options, dataPath, onCorrupt } = context
   const onError = (err: unknown): void => log.debug({ err }, 'receive')
   const ports = {
     downloads: options.downloads,
@@ -44,7 +52,7 @@ export function createReceiveFeature(
   const drops = new BrowserUploads({ ...ports, incoming, staging, holdings, guestItems, random })
   const listener = inboxListener(() => lanAddress(view.addresses()))
   const groupName = (): string | undefined => context.group?.view().name
-  const receives = new WebInboxes({ ...ports, incoming, nickname, dataFolder, listener, groupName })
+  const receives = new WebInboxes({ ...ports, incoming, nickname, guard, listener, groupName })
   return {
     api: { receive: (request, options) => arrivals.recordUploads(receives.receive(request, options)) },
     services: { work: [receives] },

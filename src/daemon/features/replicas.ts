@@ -99,7 +99,7 @@ export function createReplicas(base: FeatureBase, added: IncomingFiles): Feature
     clock,
     self,
     access,
-    data: context.dataFolder,
+    guard: base.destinations.guard,
     replicas,
     originals,
     proofs,

@@ -68,6 +68,7 @@ export function createSendFeature(base: FeatureBase): Feature & { open: ActiveSe
     joins,
     spool: dataPath('spool'),
     scratchFolder,
+    guard: base.destinations.guard,
     remove: path => rm(path, { recursive: true, force: true }),
     mimeOf: mimeType,
     onError,
@@ -97,10 +98,10 @@ export function createSendFeature(base: FeatureBase): Feature & { open: ActiveSe
             : sends.send(request, { signal })
         return open.track(events, basename(request.paths[0] ?? ''), signal)
       },
-      get(request, options) {
-        fetching.validate(request)
+      async *get(request, options) {
+        await fetching.validate(request)
         const { kind, text } = parseTargetOrThrow(request.target)
-        return kind === 'code'
+        yield* kind === 'code'
           ? receiving.get({ ...request, target: text }, options)
           : fetching.get(request, options)
       },

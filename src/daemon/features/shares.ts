@@ -61,7 +61,10 @@ export function createShares({
   const { reshare = true } = options
   const onError = (err: unknown): void => log.debug({ err }, 'downloaded files')
   const scanner = new Scanner()
-  const destinations = new Destinations(scanner)
+  const destinations = new Destinations(scanner, {
+    data: [dataFolder, options.mainData ?? dataFolder],
+    downloads: options.downloads
+  })
   const disks = new MountedDisks(dataPath('disks.json'), {
     onCorrupt,
     onError,

@@ -4,15 +4,15 @@
 
 import { dirname, join, resolve } from 'node:path'
 import type { OnExists } from '../api/api.ts'
-import { badInputError, NodeError } from '../api/errors.ts'
-import { containsRealPath, pathInside, realPathsOverlap } from '../paths.ts'
+import { NodeError } from '../api/errors.ts'
+import { pathInside } from '../paths.ts'
 import type { DownloadsOptions, PartFiles, TargetStats } from './download-ports.ts'
 import type { Destination, DownloadRecord, DownloadRequest } from './download-record.ts'
 import { localNames } from './downloaded-directories.ts'
 import { nativePath } from './native-path.ts'
 import { TRASH_FOLDER } from './saving/trash-rules.ts'
 
-type Ports = Pick<DownloadsOptions, 'folder' | 'files' | 'destinations' | 'dataFolder'>
+type Ports = Pick<DownloadsOptions, 'folder' | 'files' | 'destinations'>
 
 /** Returns a request's destination. If `output` is a folder or ends with a slash, the result keeps its own name inside it. */
 export async function destinationOf(
@@ -30,8 +30,6 @@ export async function destinationOf(
 
 /**
  * Returns the destination of a request with `parents`, for which `output` is always a folder.
- *
- * @throws NodeError `bad-input`
  */
 export async function destinationInTree(
   request: DownloadRequest,
@@ -44,7 +42,6 @@ export async function destinationInTree(
   for (const part of localParents(request, tree, records))
     folder = await parentIn(folder, files.safeName(part), ports)
   const destination = await destinationOf({ target: request.target }, { folder, files })
-  await refuseDataFolder(destination.target, ports)
   return { ...destination, tree }
 }
 
@@ -95,19 +92,6 @@ async function parentIn(folder: string, name: string, { files, destinations }: P
     if ((await files.stat(path))?.isFolder !== false && !(await destinations.isFollowedPath(path)))
       return path
   }
-}
-
-async function refuseDataFolder(path: string, { destinations, dataFolder, folder }: Ports): Promise<void> {
-  if (dataFolder === undefined) return
-  const [real, data] = await Promise.all([destinations.realPath(path), destinations.realPath(dataFolder)])
-  if (!realPathsOverlap(data, real)) return
-  const downloads = await destinations.realPath(folder)
-  if (!containsRealPath(data, downloads) || !containsRealPath(downloads, real))
-    throw badInputError(
-      'parents',
-      `${path} overlaps the data folder of this node; choose another folder with -o`,
-      'data-folder'
-    )
 }
 
 /**

@@ -169,6 +169,7 @@ export class DownloadRequests {
   async #create(request: DownloadRequest, destination: Destination): Promise<DownloadItem> {
     assertNotBlocked(request.target, this.#options)
     const { target } = destination
+    await this.#options.destinations.guard.check(target, { owner: request.owner })
     const skipped = await fileToSkip(target, request.onExists, this.#options.files)
     const { clock, random, self } = this.#options
     const now = clock.now()

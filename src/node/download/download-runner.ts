@@ -153,9 +153,11 @@ export class DownloadRunner {
   }
 
   async #portsFor(item: DownloadItem, run: DownloadRun): Promise<Omit<JobPorts, 'listed'>> {
-    const { files, client, limit } = this.#options
+    const { files, client, limit, destinations } = this.#options
     assertNotBlocked(item.record, this.#options)
     await files.checkMounted(item.record.target)
+    // A symlink may have changed while the download was queued.
+    await destinations.guard.check(item.record.target, { owner: item.record.owner })
     const local = await localContentFor(item.record, this.#options)
     if (local.isPrivate) this.#onRestricted(item)
     await this.#recordIfPrivate(item)

@@ -34,7 +34,6 @@ export interface FollowsPorts extends Omit<FollowerPorts, 'save' | 'onUpdated'> 
   targets: Pick<Targets, 'resolve' | 'entriesOf'>
   holdings: Pick<LocalContentRegistry, 'isPublic' | 'register'>
   downloadsFolder: string
-  dataFolder: string
   /** The id of this node's group. Follows of another network are retained, but send no requests. */
   network: string | undefined
   random: Random
@@ -289,7 +288,7 @@ export class Follows implements FollowsApi {
     target: DownloadTarget,
     { output, only, keepDeleted }: FollowRequest
   ): Promise<SavedFollow> {
-    const { targets, finder, self, files, downloadsFolder, dataFolder, destinations } = this.#ports
+    const { targets, finder, self, files, destinations } = this.#ports
     const { cid, name = cid, restricted = false } = target
     const isFile = targets.entriesOf(cid).some(({ mime }) => mime !== 'inode/directory')
     if (parseCid(cid).codec === 'raw' || isFile)
@@ -305,13 +304,8 @@ export class Follows implements FollowsApi {
         `the author of ${name} cannot be determined; use the author's link, PEER/PATH, or a row number from search or browse`
       )
     const path = await this.#destinationFor({ ...target, from: author }, output)
-    const [real, data] = [await destinations.realPath(path), await destinations.realPath(dataFolder)]
-    if (
-      isInside(real, data) ||
-      (isInside(data, real) && !isInside(await destinations.realPath(downloadsFolder), real))
-    )
-      throw badInputError('output', `${path} overlaps the data folder of this node`, 'data-folder')
-    if ((await files.stat(real))?.isFolder === false)
+    await destinations.guard.checkTree(path)
+    if ((await files.stat(path))?.isFolder === false)
       throw badInputError('output', `${path} is a file; choose another folder with -o`, 'not-a-folder')
     return {
       ...this.#createDefaultFields(),

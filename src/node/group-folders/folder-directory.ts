@@ -177,12 +177,10 @@ export class GroupFolderDirectories {
    * @throws NodeError unless this folder can have exclusive use of its directory
    */
   async check(folder: SavedGroupFolder, others: readonly SavedGroupFolder[]): Promise<void> {
-    const { files, follows, realPath, dataFolder, downloadsFolder } = this.#ports
+    const { files, follows, realPath, guard, downloadsFolder } = this.#ports
     const { path } = folder
     const overlaps = (other: string): boolean => isInside(other, path) || isInside(path, other)
-    const [data, downloads] = [await realPath(dataFolder), await realPath(downloadsFolder)]
-    if (isInside(path, data) || (isInside(data, path) && !isInside(downloads, path)))
-      throw badInputError('output', `${path} overlaps the data folder of this node`, 'data-folder')
+    await guard.checkTree(path)
     if ((await files.stat(path))?.isFolder === false)
       throw badInputError('output', `${path} is a file; choose another folder with -o`, 'not-a-folder')
     await files.checkMounted(path).catch(error => {
@@ -193,7 +191,7 @@ export class GroupFolderDirectories {
       follows.memberFollows().flatMap(each => (each.groupFolder === folder.id ? each.id : []))
     )
     const used = others.filter(other => overlaps(other.path)).map(({ name }) => `the group folder ${name}`)
-    if (isInside(path, downloads)) used.push('the downloads folder')
+    if (isInside(path, await realPath(downloadsFolder))) used.push('the downloads folder')
     for (const { id, name, path: other } of follows.list())
       if (!own.has(id) && overlaps(await realPath(other))) used.push(`the followed folder ${name}`)
     if (used.length === 0) return

@@ -10,6 +10,7 @@ import type { ShareRecoveries } from '../follow/share-recoveries.ts'
 import type { GroupSigner } from '../group/group-ports.ts'
 import type { Membership } from '../group/membership.ts'
 import type { Roster } from '../group/roster.ts'
+import type { DataFolderGuard } from '../placement/guard.ts'
 import type { Shares } from '../share/shares.ts'
 import type { AnnouncedGroupFolder } from './folder-rules.ts'
 
@@ -74,7 +75,7 @@ export interface GroupFolderPorts {
   /** Resolves the symlinks in a path, whether or not the path exists. */
   realPath(path: string): Promise<string>
   downloadsFolder: string
-  dataFolder: string
+  guard: DataFolderGuard
   random: Random
   /** Called when the group folders that this device's record lists, or the known group folders, have changed. */
   onChange(): void

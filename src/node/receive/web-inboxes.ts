@@ -10,7 +10,7 @@ import type { ReceiveEvent, ReceiveRequest } from '../api/api.ts'
 import { badInputError, NodeError, stoppingError } from '../api/errors.ts'
 import type { GroupFolder } from '../api/group-folder-shapes.ts'
 import { receiveBodySchema } from '../api/receive-shapes.ts'
-import { isInside } from '../paths.ts'
+import type { DataFolderGuard } from '../placement/guard.ts'
 import { realPathAllowingMissing } from '../share/share-lookup.ts'
 import type { ShareScanner } from '../share/share-ports.ts'
 import type { Shares } from '../share/shares.ts'
@@ -44,7 +44,7 @@ const EXPIRY_CHECK_MS = 1_000
 export interface WebInboxesPorts {
   nickname: string
   downloads: string
-  dataFolder: string
+  guard: DataFolderGuard
   listener: InboxListener
   files: ReceivedFiles
   scanner: Pick<ShareScanner, 'inspect'>
@@ -109,16 +109,11 @@ export class WebInboxes {
 
   /** Validates and creates the destination folder. @returns its real path */
   async #prepare(given: string): Promise<string> {
-    const { scanner, dataFolder, files } = this.#ports
+    const { scanner, guard, files } = this.#ports
     if (typeof given !== 'string' || !isAbsolute(given))
       throw badInputError('folder', `${given} is not an absolute path`, 'relative-path')
     const folder = await realPathAllowingMissing(given, scanner)
-    if (isInside(await realPathAllowingMissing(dataFolder, scanner), folder))
-      throw badInputError(
-        'folder',
-        `${given} is inside the data folder of this node; choose another folder`,
-        'data-folder'
-      )
+    await guard.check(given, { field: 'folder' })
     const existing = await scanner.inspect(folder)
     if (typeof existing !== 'string' && existing.kind === 'file')
       throw badInputError('folder', `${given} is a file, not a folder`, 'not-a-folder')

@@ -9,7 +9,7 @@ import type { RestoreEvent, RestoreRequest } from '../api/api.ts'
 import { badInputError, formatPathList, NodeError } from '../api/errors.ts'
 import type { PartFiles } from '../download/download-ports.ts'
 import type { Downloads } from '../download/downloads.ts'
-import { isInside } from '../paths.ts'
+import type { DataFolderGuard } from '../placement/guard.ts'
 import { type EncryptedCopies, isEncryptedName } from './encrypted-copies.ts'
 import type { ReplicaService } from './replica-service.ts'
 
@@ -18,7 +18,7 @@ const LOST_TIMEOUT_MS = 5_000
 
 export interface RestorePorts {
   self: PeerKey
-  data: string
+  guard: DataFolderGuard
   replicas: ReplicaService
   encrypted: EncryptedCopies
   downloads: Pick<Downloads, 'get'>
@@ -37,8 +37,7 @@ export async function* restore(
   signal: AbortSignal
 ): AsyncGenerator<RestoreEvent> {
   if (!isAbsolute(folder)) throw badInputError('folder', `${folder} is not an absolute path`, 'relative-path')
-  if (isInside(ports.data, folder))
-    throw badInputError('folder', `${folder} is inside the data folder of this node`, 'data-folder')
+  await ports.guard.check(folder, { field: 'folder' })
   if ((await ports.files.stat(folder))?.isFolder === false)
     throw badInputError('folder', `${folder} is not a folder`, 'not-a-folder')
   const unlisted = await abortable(ports.replicas.lists.readAll(), signal)
@@ -79,7 +78,7 @@ async function itemsOf({ replicas, encrypted, self }: RestorePorts): Promise<Ite
 }
 
 async function* restoreItem(
-  { replicas, downloads, data }: RestorePorts,
+  { replicas, downloads }: RestorePorts,
   { file, key, ...version }: Item,
   output: string,
   signal: AbortSignal
@@ -92,8 +91,6 @@ async function* restoreItem(
       ...details,
       reason: 'it is encrypted and needs its link, which contains the key; run: p2pnode get p2pe:…'
     }
-  if (isInside(output, data))
-    return yield { type: 'failed', ...details, reason: `${output} contains the data folder of this node` }
   const request = {
     target: { cid, name: basename(output) },
     output: `${dirname(output)}/`,

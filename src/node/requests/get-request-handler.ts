@@ -10,15 +10,14 @@ import type { DownloadedFiles } from '../listings/downloaded-files.ts'
 import type { LocalCopySearch } from '../listings/local-copy-search.ts'
 import type { PeerFolders } from '../listings/peer-folders.ts'
 import type { LocalContentRegistry } from '../local-content/local-content-registry.ts'
-import { isInside } from '../paths.ts'
+import type { DataFolderGuard } from '../placement/guard.ts'
 import type { Previews } from '../previews.ts'
 import { EncryptedFiles } from '../replicas/encrypted-files.ts'
 import { parseTargetOrThrow, type ResolveOptions, type Targets } from '../targets.ts'
 
 export interface GetRequestHandlerPorts {
   self: string
-  data: string
-  downloadsFolder: string
+  guard: DataFolderGuard
   targets: Targets
   holdings: LocalContentRegistry
   downloads: Downloads
@@ -39,7 +38,7 @@ export class GetRequestHandler {
 
   async *get(request: GetRequest, options: AskOptions & ResolveOptions): AsyncGenerator<GetEvent> {
     const { downloads } = this.#ports
-    this.validate(request)
+    await this.validate(request)
     const { kind, text } = parseTargetOrThrow(request.target)
     if (kind === 'encrypted')
       return yield* this.#encryptedFiles.get({ ...request, target: text }, options.signal)
@@ -82,7 +81,7 @@ export class GetRequestHandler {
   }
 
   /** Validates a request without contacting any peer. @throws NodeError `bad-input` */
-  validate({ target, output, names, only, update }: GetRequest): void {
+  async validate({ target, output, names, only, update }: GetRequest): Promise<void> {
     if (names !== undefined) {
       if (only !== undefined || update)
         throw badInputError('names', 'names cannot be combined with only or update')
@@ -90,12 +89,8 @@ export class GetRequestHandler {
         throw badInputError('names', 'names must be one or more file names, without slashes')
       if (['code', 'encrypted'].includes(parseTargetOrThrow(target).kind)) throw namesNeedFolderError()
     }
-    const { data, downloadsFolder } = this.#ports
-    // With `overwrite`, a download into the data folder could replace the node's key.
-    if (output !== undefined && isInside(data, output) && !isInside(downloadsFolder, output)) {
-      const message = `${output} is inside the data folder of this node`
-      throw badInputError('output', message, 'data-folder')
-    }
+
+    if (output !== undefined) await this.#ports.guard.check(output)
   }
 
   get #encryptedFiles(): EncryptedFiles {

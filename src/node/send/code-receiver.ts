@@ -13,6 +13,7 @@ import { contentOf } from '../download/content-reader.ts'
 import type { DownloadRecord, DownloadRequest } from '../download/download-record.ts'
 import type { Downloads } from '../download/downloads.ts'
 import { isInside } from '../paths.ts'
+import type { DataFolderGuard } from '../placement/guard.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { senderStoppedError } from './errors.ts'
 import { Receipts, receiptOf } from './receipts.ts'
@@ -37,6 +38,7 @@ export interface CodeReceiverPorts extends SenderLinksPorts {
   >
   /** Private folder that buffers files for readers. */
   spool: string
+  guard: Pick<DataFolderGuard, 'allowScratchFolder'>
   /** Creates a folder in `parent` that is deleted even if this process is killed. */
   scratchFolder(parent: string): Promise<{ path: string } & AsyncDisposable>
   /** Deletes a file or folder that may not exist. */
@@ -151,6 +153,7 @@ export class CodeReceiver {
     const cleanUp = new AsyncDisposableStack()
     const spool = async (): Promise<Content> => {
       const { path } = cleanUp.use(await this.#ports.scratchFolder(this.#ports.spool))
+      cleanUp.use(await this.#ports.guard.allowScratchFolder(path))
       cleanUp.defer(() => this.#discard(path))
       return await this.#spool(item, lease, { output: join(path, 'content'), timeoutMs }, reading)
     }

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict'
 import { rename } from 'node:fs/promises'
+import { resolve } from 'node:path'
 import { Readable } from 'node:stream'
 import { sortByPath } from '../../../src/node/announce/browse.ts'
 import { pickApiMethods } from '../../../src/node/api/methods.ts'
 import { NodeSummary, type SummaryPorts } from '../../../src/node/node-summary.ts'
+import { DataFolderGuard } from '../../../src/node/placement/guard.ts'
 import {
   GetRequestHandler,
   type GetRequestHandlerPorts
@@ -34,7 +36,7 @@ function nodeWith({ shares }: ShareFixture) {
   const parts = {
     self: 'me',
     data: '/data',
-    downloadsFolder: '/data/got',
+    guard: new DataFolderGuard({ data: ['/data'], downloads: '/data/got' }, async path => resolve(path)),
     clock: completeClock({ now: () => 0 }),
     host: {
       addresses: () => [],

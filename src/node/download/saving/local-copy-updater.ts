@@ -60,7 +60,7 @@ const MTIME_TOLERANCE_MS = 2
 export interface LocalCopyUpdaterPorts
   extends Pick<
     DownloadsOptions,
-    'files' | 'placed' | 'clock' | 'holdings' | 'isPrivate' | 'reshares' | 'onError'
+    'destinations' | 'files' | 'placed' | 'clock' | 'holdings' | 'isPrivate' | 'reshares' | 'onError'
   > {
   earlier: PreviouslyDownloadedFiles
 }

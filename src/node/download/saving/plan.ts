@@ -17,6 +17,7 @@ import {
   savedPathOf
 } from '../../downloaded-files/downloaded-file-index.ts'
 import { isMarkedUnreadable } from '../../downloaded-files/marks.ts'
+import { insideDataFolderError } from '../../placement/guard.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { DownloadsOptions, ReplacedFile } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
@@ -47,7 +48,8 @@ export interface PlanStep {
   error?: unknown
 }
 
-export interface PlanPorts extends Pick<DownloadsOptions, 'files' | 'placed' | 'clock' | 'onError'> {
+export interface PlanPorts
+  extends Pick<DownloadsOptions, 'destinations' | 'files' | 'placed' | 'clock' | 'onError'> {
   earlier: PreviouslyDownloadedFiles
   /** Allocates a path in the trash for a file of the local copy. */
   prepareTrash(path: string, found: InspectedFile): Promise<ReplacedFile>
@@ -61,6 +63,8 @@ export class UpdatePlanner {
   readonly #unavailableMarks: ReadonlySet<string>
   /** For each folder inside the root, whether its path is a symlink or a file, or is below one. */
   readonly #blocked = new Map<string, Promise<boolean>>()
+  /** For each folder inside the root, whether it leads into the data folder. */
+  readonly #forbidden = new Map<string, Promise<boolean>>()
   /** The `pathKey` of each path that this run will write. */
   readonly #reserved = new Set<string>()
   readonly #numbered: NumberedFiles
@@ -84,12 +88,29 @@ export class UpdatePlanner {
     await forEachLimit(steps, CONCURRENT_FILES, async step => {
       this.#signal.throwIfAborted()
       try {
-        step.action = this.#record.update ? await this.#updateAction(step) : await this.#downloadAction(step)
+        step.action = await this.#actionOf(step)
       } catch (error) {
         this.#signal.throwIfAborted()
         Object.assign(step, { action: 'failed', error })
       }
     })
+  }
+
+  async #actionOf(step: PlanStep): Promise<PathAction> {
+    const { path, wanted } = step.row
+    if (await this.#isForbidden(posix.dirname(path))) {
+      if (wanted === null) return 'forget'
+      throw insideDataFolderError(this.#absolute(path))
+    }
+
+    return this.#record.update ? await this.#updateAction(step) : await this.#downloadAction(step)
+  }
+
+  #isForbidden(folder: string): Promise<boolean> {
+    const { guard } = this.#ports.destinations
+    const known = this.#forbidden.get(folder) ?? guard.forbids(this.#absolute(folder), this.#record.owner)
+    this.#forbidden.set(folder, known)
+    return known
   }
 
   /** Assigns a numbered name to the author's file in each new conflict. */
@@ -171,7 +192,9 @@ export class UpdatePlanner {
   }
 
   async #renumber(row: DownloadedFileRow): Promise<string | undefined> {
-    if (await this.isBlockedByFile(posix.dirname(row.path))) return undefined
+    const folder = posix.dirname(row.path)
+    if ((await this.isBlockedByFile(folder)) || (await this.#isForbidden(folder))) return undefined
+
     const savedAs = await this.findFreeName(row.path)
     await this.#ports.files.move(this.#absolute(savedPathOf(row)), this.#absolute(savedAs))
     return savedAs
@@ -188,9 +211,11 @@ export class UpdatePlanner {
     }
   }
 
-  /** Whether updates must not modify this path, which is relative to the root. */
+  /** Whether this download must not modify this path, which is relative to the root. */
   async isProtected(path: string): Promise<boolean> {
+    if (await this.#isForbidden(posix.dirname(path))) return true
     if (this.#record.update === undefined) return false
+
     const names = path.toLowerCase().split('/')
     return names.some(name => PROTECTED_NAMES.has(name)) || (await this.isBlockedByFile(posix.dirname(path)))
   }
