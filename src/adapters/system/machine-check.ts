@@ -56,7 +56,8 @@ async function checkFolder(
     if (dirname(path) !== path) await mkdir(path, { recursive: true })
     await access(path, constants.W_OK)
     const free = freeBytes(await statfs(path))
-    const freeText = `${(free / 1e9).toFixed(1)} GB free`
+    const freeText =
+      free === Infinity ? 'the disk does not report its size' : `${(free / 1e9).toFixed(1)} GB free`
     if (free < LOW_SPACE_BYTES)
       return { name, ok: false, detail: `${path}: only ${freeText}`, reason: 'disk-low' }
     return { name, ok: true, detail: `${path}: ${freeText}` }

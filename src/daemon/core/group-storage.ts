@@ -72,8 +72,7 @@ export class GroupStorage {
   /** @throws NodeError `disk` when the disk is too full for a network switch */
   async checkSpace(log: Log): Promise<void> {
     const space = await statfs(this.#path).catch(err => void log.debug({ err }, 'free space'))
-    // Some network disks report no size.
-    if (space === undefined || space.blocks === 0 || freeBytes(space) >= SWITCH_MIB * 1024 * 1024) return
+    if (space === undefined || freeBytes(space) >= SWITCH_MIB * 1024 * 1024) return
     const message = `cannot switch networks: the disk is full; free at least ${SWITCH_MIB} MiB for ${this.#path}`
     throw new NodeError({ code: 'disk', reason: 'disk-full', message })
   }

@@ -21,6 +21,16 @@ describe('A disk', () => {
   let disks = 0
   afterEach(stopPretending)
 
+  it('is not full if it reports no size', async () => {
+    await using folder = await temporaryFolder()
+    const space = { blocks: 0, bavail: 0, bsize: 4_096 }
+    replaceBuiltin(fs.promises, 'statfs', async () => space)
+
+    assert.equal(faultIfDiskFull('/', 1e9, space), undefined)
+    assert.equal((await diskOf(folder.path)).freeBytes, Infinity)
+    assert.ok(faultIfDiskFull('/', 8, { ...space, blocks: 1 }))
+  })
+
   it('has its free space counted in units of the fragment size (frsize), if statfs reports that size', async () => {
     await using folder = await temporaryFolder()
     const space = { bavail: 100_000, bsize: 1_048_576, frsize: 4_096 }
