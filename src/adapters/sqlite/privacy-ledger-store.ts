@@ -138,6 +138,10 @@ export class SqlitePrivacyLedgerStore implements PrivacyLedgerStore {
     return this.#evidence.detectDataFolderCopy()
   }
 
+  async recordDataFolderCopy(copy: Required<DataFolderCopy>): Promise<void> {
+    this.#evidence.markDataFolderOriginal(copy)
+  }
+
   /** Records why the ledger may lack records. `restored` never replaces `damaged`. */
   setGap(doubt: PrivacyLedgerGap): void {
     if (this.gap !== 'damaged') this.#database.updateState({ doubt })

@@ -24,13 +24,13 @@ export function createPrivacyLedgerStore(
       if (!isInFormatFile) await writeFormatVersion(data, true)
       isInFormatFile = true
       // Rewrite the marker file that identifies the original data folder, because earlier backups now lack a privacy ledger commit.
-      // A copied data folder keeps its old marker until the user confirms the copy.
-      if (detectDataFolderCopy(data) === undefined) markDataFolderAsOriginal(data)
+      const copy = detectDataFolderCopy(data)
+      if (copy === undefined || copy.foundAt !== undefined) markDataFolderAsOriginal(data, copy)
     },
     detectDataFolderCopy: () => detectDataFolderCopy(data),
-    markDataFolderOriginal() {
+    markDataFolderOriginal(unconfirmed) {
       try {
-        markDataFolderAsOriginal(data)
+        markDataFolderAsOriginal(data, unconfirmed)
       } catch (error) {
         throw diskError(error, 'write', dataPath(data, 'witnesses'))
       }

@@ -269,12 +269,8 @@ export class ShareSync implements ActiveShare {
     const isBlocked = ['', ...foldersAbove(path), path].some(
       each => this.#unavailableReason(each) !== undefined
     )
-    // If this node was restored from a backup, followers may have newer files, and must not treat them as deleted.
-    const { ledger } = this.#ports
-    const isUnconfirmed = (ledger.isUnconfirmed || this.saved.doubt) && this.#files.awaitsConfirmation
     const hasVersion = this.#files.hashedCount > 0 || this.#isEmptied()
-    const isComplete =
-      !isUnconfirmed && this.#isSettled() && this.#isCompared() && folder.isCurrent && hasVersion
+    const isComplete = this.#isSettled() && this.#isCompared() && folder.isCurrent && hasVersion
     return {
       root: isComplete && !isBlocked ? this.entries.folderAt(path)?.cid : undefined,
       unreadable: this.unavailablePathsIn(path)

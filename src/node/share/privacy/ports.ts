@@ -86,6 +86,8 @@ export interface LegacyPrivacyLedger {
 export interface DataFolderCopy {
   /** The time of the ledger's last commit, or otherwise of the first start, in ms since the epoch. */
   markedAt: number
+  /** The time of the copy's first start, in ms since the epoch. Absent during that start. */
+  foundAt?: number
   /** Whether the copied data folder has overwritten a later state of the same folder. */
   isInPlace: boolean
 }
@@ -97,7 +99,7 @@ export interface PrivacyLedgerEvidence {
   /** Records the expected number of commits. Call it once those commits are durable. */
   setExpectedCommits(commits: number): Promise<void>
   detectDataFolderCopy(): DataFolderCopy | undefined
-  markDataFolderOriginal(): void
+  markDataFolderOriginal(unconfirmed?: DataFolderCopy): void
   legacyPrivacyLedgerIn(data: string): LegacyPrivacyLedger
 }
 
@@ -116,6 +118,8 @@ export interface PrivacyLedgerStore {
   flush(): Promise<void>
   close(): Promise<void>
   detectDataFolderCopy(): Promise<DataFolderCopy | undefined>
+  /** Records the first start of a copy, after which the ledger lacks no records. */
+  recordDataFolderCopy(copy: Required<DataFolderCopy>): Promise<void>
   setGap(doubt: PrivacyLedgerGap): void
   clearGap(): Promise<void>
   markPathsImported(): void

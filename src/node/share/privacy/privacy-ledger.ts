@@ -95,9 +95,11 @@ export class PrivacyLedger {
   readonly #listeners = new Set<(path: string | undefined) => void>()
   /**
    * In a copied data folder, the files that may be private without a record: all files that were in the downloads folder at
-   * startup, and files elsewhere that have appeared since the ledger's last commit.
+   * startup, and files elsewhere that appeared between the ledger's last commit and the copy's first start.
    */
-  #unrecorded: { folder: string; sinceMs: number; beforeMs: number } | undefined
+  #unrecorded: { folder: string; sinceMs: number; untilMs: number; beforeMs: number } | undefined
+  /** The identities of the published files that were edited after a copied data folder's first start. */
+  readonly #editedSinceCopy = new Set<string>()
   #adopting: Promise<void> = Promise.resolve()
 
   constructor(ports: PrivacyLedgerPorts) {
@@ -115,10 +117,13 @@ export class PrivacyLedger {
       this.#unrecorded = {
         folder: await realPathAllowingMissing(downloadsFolder, scanner),
         sinceMs: copy.markedAt,
+        untilMs: copy.foundAt ?? clock.now(),
         beforeMs: clock.now()
       }
     await store.open()
     if (copy?.isInPlace) store.setGap('restored')
+    else if (copy !== undefined && copy.foundAt === undefined)
+      await store.recordDataFolderCopy({ ...copy, foundAt: clock.now() }).catch(onError)
     this.#paths.load()
     await this.#importOutsideRecords()
     this.#locations.start()
@@ -214,13 +219,21 @@ export class PrivacyLedger {
     }
   }
 
-  #copyGapFor({ absolute, birthtimeNs, status = '' }: FileMetadata): PrivacyLedgerGap | undefined {
+  /** Reports a change at a published path. An edit keeps the file's creation time, which must not put it in doubt again. */
+  onPublishedFileChanged(before: FileMetadata, file: FileMetadata): void {
+    if (this.#unrecorded === undefined || identityOf(before) !== identityOf(file)) return
+
+    if (changeTimeOf(file) >= this.#unrecorded.untilMs) this.#editedSinceCopy.add(identityOf(file))
+  }
+
+  #copyGapFor(file: FileMetadata): PrivacyLedgerGap | undefined {
     const gap = this.#unrecorded
-    if (gap === undefined) return undefined
-    const [bornAt, changedAt] = [Number(birthtimeNs) / 1e6, Number.parseInt(status, 10) / 1e6]
-    const isInGap = containsRealPath(gap.folder, absolute)
+    if (gap === undefined || this.#editedSinceCopy.has(identityOf(file))) return undefined
+
+    const bornAt = Number(file.birthtimeNs) / 1e6
+    const isInGap = containsRealPath(gap.folder, file.absolute)
       ? bornAt < gap.beforeMs
-      : [bornAt, changedAt].some(at => gap.sinceMs <= at && at < gap.beforeMs)
+      : [bornAt, changeTimeOf(file)].some(at => gap.sinceMs <= at && at < gap.untilMs)
     return isInGap ? 'restored' : undefined
   }
 
@@ -336,6 +349,7 @@ export class PrivacyLedger {
   async clearGap(): Promise<void> {
     await this.#ports.store.clearGap()
     this.#unrecorded = undefined
+    this.#editedSinceCopy.clear()
     this.#notifyReclassifyNeeded(undefined)
   }
 
@@ -523,4 +537,14 @@ export class PrivacyLedger {
   #notifyReclassifyNeeded(path: string | undefined): void {
     for (const listener of this.#listeners) listener(path)
   }
+}
+
+/** Identifies a file across edits. On a disk that renumbers its inodes, only the path does. */
+function identityOf({ absolute, inode, birthtimeNs, isRenumbered }: FileMetadata): string {
+  return isRenumbered ? absolute : `${inode}:${birthtimeNs}`
+}
+
+/** Returns a file's ctime in ms, or NaN if it is unknown. */
+function changeTimeOf({ status = '' }: FileMetadata): number {
+  return Number.parseInt(status, 10) / 1e6
 }
