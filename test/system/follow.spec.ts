@@ -331,7 +331,7 @@ describe('A followed folder (a synced local copy of a folder that another node, 
     assert.equal((await stat(join(output, decomposed))).ino, ino)
     await writeTree(original, { 'café/é.txt': 'changed', 'café/new.txt': 'new' })
     await rm(join(original, 'b.txt'))
-    await becomes({ [decomposed]: 'changed', ['café/new.txt'.normalize('NFD')]: 'new' })
+    await becomes({ 'b.txt': 'b', [decomposed]: 'changed', ['café/new.txt'.normalize('NFD')]: 'new' })
   })
 
   it('keeps a file that the user added, even if the author adds and then deletes an identical file', async () => {

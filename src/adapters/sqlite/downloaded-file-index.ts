@@ -76,6 +76,8 @@ const MIGRATIONS = [SCHEMA, COUNT_ONLY_CONTENT]
 
 const COLUMNS = `path, key, is_folder, is_renamed, saved_as, wanted, wanted_size, cid, size, stamp, digests, placing, origin,
   is_users, state, note`
+/** The values of `is_users` for adopted files. Other files have 0 or 1. */
+const ADOPTED = { copy: 2, original: 3 } as const
 const PUT = `insert into files (copy, source, ${COLUMNS}) values (${'?, '.repeat(17)}?)
   on conflict (copy, source) do update set (${COLUMNS}) = (${COLUMNS.replace(/\w+/g, 'excluded.$&')})`
 
@@ -389,7 +391,7 @@ function valuesOf(row: DownloadedFileRow): SQLInputValue[] {
     written?.digests ?? null,
     row.placing,
     row.origin,
-    Number(row.isUsers),
+    row.isUsers || row.adoption === undefined ? Number(row.isUsers) : ADOPTED[row.adoption],
     row.state,
     row.note
   ]
@@ -415,6 +417,8 @@ function rowOf(stored: StoredRow): DownloadedFileRow {
     placing: stored.placing as string | null,
     origin: stored.origin as FileOrigin,
     isUsers: stored.is_users === 1,
+    ...(stored.is_users === ADOPTED.copy && { adoption: 'copy' }),
+    ...(stored.is_users === ADOPTED.original && { adoption: 'original' }),
     state: stored.state as RowState | null,
     note: stored.note as string | null
   }

@@ -13,6 +13,7 @@ import { peerName } from '../../typed/peer-name.ts'
 import type { ActionRunner, Context } from '../context.ts'
 import { parseOutputPath, parsePathInput } from '../input/paths.ts'
 import { collectRepeatedFlag } from '../input/values.ts'
+import { t } from '../language/language.ts'
 import { escapeForTerminal } from '../render/safe-text.ts'
 import { formatCount } from '../render/units.ts'
 
@@ -23,7 +24,7 @@ const OBSTACLES: Readonly<Record<NonNullable<Follow['obstacle']>, string>> = {
   'not-shared':
     'the author does not share this folder with you; it may have been unshared, or the link may be outdated. To keep updating this copy, unfollow the folder, then follow a new link or PEER/PATH with -o set to the path of this copy. If the author renamed the folder, rename this copy to match first',
   unavailable:
-    "the author's folder is being scanned, is empty, or was renamed or deleted, or the author's disk is full or not mounted",
+    "the author's folder is being scanned, awaits their confirmation, is empty, or was renamed or deleted, or the author's disk is full or not mounted",
   unreadable: 'some files are temporarily unavailable from the author; all other files are updated',
   blocked: 'you have blocked the author; to resume updates: p2pnode unblock',
   removed: 'the author was removed from the group; updates resume if they rejoin',
@@ -88,6 +89,10 @@ async function follow(
     () =>
       `following ${escapeForTerminal(added.name)} from ${escapeForTerminal(peerName(added.author))} in ${escapeForTerminal(added.path)}\n`
   )
+  if (added.adopted)
+    out.note(
+      t`using the existing folder ${escapeForTerminal(added.path)}: files that match the author's are updated from now on, but your own files stay if the author deletes them`
+    )
   out.note('updates are one-way: your changes are not sent to the author')
   out.note('the node updates the folder in the background; see: p2pnode follows')
 }

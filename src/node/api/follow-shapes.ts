@@ -18,6 +18,8 @@ export const followSchema = z
     groupFolder: z.string().optional(),
     /** Files that the author deletes are kept. */
     keepDeleted: z.boolean().optional(),
+    /** The directory already had files. Set only in the response that adds the follow. */
+    adopted: z.literal(true).optional(),
     state: z.enum(['waiting', 'updating', 'up-to-date', 'needs-confirmation', 'paused', 'failed']),
     /** The last time that the local folder version was known to be the author's newest, in ms since the epoch. */
     asOf: z.number().nullable(),

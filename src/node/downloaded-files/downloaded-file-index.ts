@@ -96,7 +96,17 @@ export interface FollowSettings {
   isDiverged?: boolean | undefined
   /** Whether the follow adopts existing files that are identical to the author's. */
   isAdopting: boolean
+  /** How to mark adopted files that no download wrote. Absent if none of them is the user's own. */
+  adoption?: Adoption | undefined
 }
+
+/**
+ * Marks a file of the user's that a follow has adopted. It moves with the author's renames, and stays if the author deletes it.
+ *
+ * - `copy`: the directory had only the author's files, so a new version replaces the file
+ * - `original`: the directory had other files too, so the file stays beside a new version
+ */
+export type Adoption = 'copy' | 'original'
 
 /**
  * The peers to which this node may reveal that it has a file's content.
@@ -156,6 +166,7 @@ export interface DownloadedFileRow {
   origin: FileOrigin
   /** Whether the file existed before the download, in which case it is never replaced or removed. */
   isUsers: boolean
+  adoption?: Adoption | undefined
   state: RowState | null
   note: string | null
 }

@@ -66,6 +66,8 @@ export async function claimCopy(
     let known = moved ? [...placed.rows(moved.id)] : await verifiedRows(saved, version, ports, signal)
     if (known.length === 0)
       known = other ? await equalRows(other, saved.path, ports, signal) : await ports.backup.rows(signal)
+    if (moved === undefined)
+      known = known.map(row => (isFolderRow(row) ? row : { ...row, adoption: saved.adoption }))
     for (const row of known) rows.push({ ...row, wanted: null, state: row.state === 'kept' ? 'kept' : null })
     if (saved.groupFolder !== undefined)
       for await (const row of unknownFileRows(saved.path, known, ports, signal)) rows.push(row)

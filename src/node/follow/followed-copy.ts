@@ -137,6 +137,7 @@ export class FollowedCopy implements CopyObserver {
     const { keepDeleted, groupFolder, applied, isDiverged } = this.#saved
     const settings = {
       cid: version.root,
+      adoption: this.#saved.adoption,
       marks: [...version.unreadable],
       // A member that rejoins a group folder has a new share, and files missing from that share do not count as deleted.
       keepsDeleted:

@@ -8,6 +8,7 @@ import { reasonOf, withReason } from '../../base/reasons.ts'
 import type { Download, Follow } from '../api/api.ts'
 import { isTemporaryDiskError, NodeError } from '../api/errors.ts'
 import type { Downloads } from '../download/downloads.ts'
+import { adoptionOf } from '../download/saving/adopted-files.ts'
 import { NeedsConfirmationError } from '../download/saving/deletion-guard.ts'
 import type { ProviderFinder } from '../download/sources/provider-finder.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
@@ -175,7 +176,7 @@ export class Follower {
     // A follow that is not running, e.g. in a temporary node, reports the stored folder version.
     const reached = this.#running === undefined ? this.saved.applied : this.#currentVersion?.root
     if (latest.root !== reached) return 'updating'
-    return this.#lacksFiles() ? 'waiting' : 'up-to-date'
+    return this.#lacksFiles() || this.watch.obstacle === 'unavailable' ? 'waiting' : 'up-to-date'
   }
 
   #isSuspended(): boolean {
@@ -382,6 +383,8 @@ export class Follower {
         if (event.type === 'done') this.#onApplied(event)
         else this.#emitIfChanged()
       }
+      if (saved.adoption !== undefined && saved.applied === undefined)
+        saved.adoption = adoptionOf(this.#ports.placed.rows(copy))
       return true
     } catch (error) {
       if (!outdated.signal.aborted) throw error

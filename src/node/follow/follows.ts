@@ -174,7 +174,12 @@ export class Follows implements FollowsApi {
     await this.#refuseLoop(await this.#newFollow(target, request), options.signal)
     return await this.#changes.run('all', async () => {
       options.signal?.throwIfAborted()
-      return await this.#add(await this.#newFollow(target, request))
+      const saved = await this.#newFollow(target, request)
+      const { files, onError } = this.#ports
+      const existing = (await files.list(saved.path).catch(onError)) ?? []
+
+      const follow = await this.#add({ ...saved, adoption: 'copy' })
+      return follow.id === saved.id && existing.length > 0 ? { ...follow, adopted: true } : follow
     })
   }
 

@@ -11,6 +11,7 @@ import type {
   VersionResponse
 } from '../../wire/follow-message.ts'
 import type { Follow } from '../api/api.ts'
+import type { Adoption } from '../downloaded-files/downloaded-file-index.ts'
 
 export interface SavedVersion {
   seq: number
@@ -62,6 +63,8 @@ export interface SavedFollow
    * adopted.
    */
   isNew?: true | undefined
+  /** Set if the directory may have files of the user's own. If the index is lost, every existing file is marked with it. */
+  adoption?: Adoption | undefined
   /** Set if the follow was restored from a backup, and was not publicly reshared at the time of the backup. */
   isUnshared?: true | undefined
   /** Set while the follow is paused as part of a loop; the value is how the loop was detected. */

@@ -20,6 +20,7 @@ export const FOLLOW_SCHEMA = z.object({
   only: z.array(z.string()).optional(),
   keepDeleted: z.boolean().optional(),
   groupFolder: z.string().optional(),
+  adoption: z.enum(['copy', 'original']).optional(),
   isNew: z.literal(true).optional(),
   isUnshared: z.literal(true).optional(),
   loop: z.enum(['traced', 'echo']).optional(),

@@ -126,6 +126,7 @@ export class LocalCopyUpdater {
       await this.#planner.renumberConflictCopies(rows)
       await this.#planner.renumberRetainedFiles(rows)
       await this.#planner.decideActions(steps)
+      await this.#planner.protectAdoptedFiles(steps)
       await this.#planner.preserveReplacedFiles(wanted)
     }
     for (const step of steps) if (step.row.placing !== null) await this.#recoverOrigin(step)
@@ -148,6 +149,7 @@ export class LocalCopyUpdater {
       const { cid } = row.wanted as NonNullable<DownloadedFileRow['wanted']>
       const donor = action === 'add' || action === 'replace' ? donors.get(cid)?.pop() : undefined
       if (donor !== undefined) moves.set(step, donor)
+      if (donor?.row.adoption !== undefined) row.adoption = donor.row.adoption
       // The existing file must stay recognisable until it is replaced.
       if (action === 'replace') row.written = (step.found as InspectedFile).content ?? null
       if (action === 'replace' || action === 'add') row.isUsers = false
@@ -220,6 +222,7 @@ export class LocalCopyUpdater {
     const step = this.#wanted.get(target) as StepOutcome
     this.#markForSync(path)
     if (outcome === 'skipped') return void Object.assign(step, { action: 'skipped' })
+    step.row.adoption = undefined
     if (path !== target) this.#onSavedBeside(step.row, path)
     if (step.action === 'replace' && path === target) this.#report.replaced.push(target)
     else if (step.row.savedAs === null) this.#report.added++
@@ -493,6 +496,7 @@ export class LocalCopyUpdater {
     if (from !== to) this.#moved.push({ from, to })
     donor.action = donor.row.savedAs === null ? 'forget' : 'orphan'
     step.origin = origin
+    step.row.adoption = donor.row.adoption
     step.file = {
       path: step.row.path,
       placed: moved.path,

@@ -21,6 +21,7 @@ import { insideDataFolderError } from '../../placement/guard.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { DownloadsOptions, ReplacedFile } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
+import { keepAdoptedFiles, markAdoptedFiles, survivesReplacement } from './adopted-files.ts'
 import { decidePathAction, type PathAction, type PathContent } from './decide.ts'
 import { existingCopy, NumberedFiles } from './existing-copy.ts'
 import {
@@ -113,6 +114,12 @@ export class UpdatePlanner {
     return known
   }
 
+  /** Marks the user's own files in an adopted directory, and cancels their removal. */
+  async protectAdoptedFiles(steps: readonly PlanStep[]): Promise<void> {
+    await markAdoptedFiles(this.#copy, steps, this.#ports)
+    await keepAdoptedFiles(this.#copy, steps, this.#ports, this.#signal)
+  }
+
   /** Assigns a numbered name to the author's file in each new conflict. */
   async nameConflictCopies(steps: readonly PlanStep[]): Promise<void> {
     for (const step of steps.filter(({ action }) => action === 'conflict')) {
@@ -147,6 +154,7 @@ export class UpdatePlanner {
     if (this.#record.update === undefined) return
     const isKept = (row: DownloadedFileRow): boolean =>
       row.state === 'kept' ||
+      row.adoption !== undefined ||
       (follow?.keepsDeleted === true && !isFolderRow(row) && row.written !== null && !row.isUsers)
     for (const folder of rows.filter(row => isFolderRow(row) && row.wanted !== null)) {
       const row = placed
@@ -163,21 +171,31 @@ export class UpdatePlanner {
     }
   }
 
-  /** Moves each file that would be replaced to a numbered name, if the author may have lost its content by restoring a backup. */
+  /**
+   * Moves each file that would be replaced to a numbered name, if it is the user's original, or if the author may have lost its
+   * content by restoring a backup.
+   */
   async preserveReplacedFiles(steps: readonly PlanStep[]): Promise<void> {
     const { files, placed } = this.#ports
     const { id, follow } = this.#copy
     const wanted = new Set(follow?.isDiverged ? steps.map(({ row }) => row.wanted?.cid) : [])
     for (const step of steps) {
       const { row, action, found } = step
-      if (action !== 'replace' || !(follow?.isDiverged || isLostByAuthor(row)) || wanted.has(cidOf(found)))
-        continue
+      if (action !== 'replace') continue
+
+      const isOwn = survivesReplacement(row)
+      const mayBeLost = (follow?.isDiverged || isLostByAuthor(row)) && !wanted.has(cidOf(found))
+      if (!isOwn && !mayBeLost) continue
+
       this.#signal.throwIfAborted()
       const path = await this.findFreeName(row.path)
       const { content: written = null } = found as InspectedFile
       const origin = written?.cid === row.written?.cid ? row.origin : 'local'
+      const rescued = rescuedRow(path, { written, origin })
+      const kept: DownloadedFileRow = isOwn ? { ...rescued, adoption: row.adoption, note: null } : rescued
+
       // Write the index row before moving the file. If the move never happens, a later check drops the row.
-      placed.write(id, { rows: [rescuedRow(path, { written, origin })] })
+      placed.write(id, { rows: [kept] })
       await files.move(this.#absolute(savedPathOf(row)), this.#absolute(path)).then(
         () => Object.assign(step, { action: 'add', found: undefined }),
         error => {
@@ -259,7 +277,10 @@ export class UpdatePlanner {
     }
     if (existing.path !== target) row.savedAs = this.#relative(row, existing.path)
     if (row.placing === cid || (row.written?.cid === cid && !row.isUsers)) return 'keep'
-    return earlier.findWrittenRow(existing.path, cid) ? 'adopt' : 'found'
+
+    const written = earlier.findWrittenRow(existing.path, cid)
+    row.adoption = written?.adoption
+    return written ? 'adopt' : 'found'
   }
 
   /** Finds the unedited file that this download saved before the remote folder changed, and assigns it to the step. */
