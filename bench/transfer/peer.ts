@@ -14,7 +14,7 @@ import { tls } from '@libp2p/tls'
 import { yamux } from '@libp2p/yamux'
 import { multiaddr } from '@multiformats/multiaddr'
 import { createLibp2p } from 'libp2p'
-import { diskPartFiles, Scanner } from '../../src/adapters/files/index.ts'
+import { diskPartFiles, mimeType, Scanner } from '../../src/adapters/files/index.ts'
 import { Protocols } from '../../src/adapters/libp2p/protocols.ts'
 import { FileClient } from '../../src/adapters/libp2p/transfer/file-client.ts'
 import { FileServer } from '../../src/adapters/libp2p/transfer/file-server.ts'
@@ -23,6 +23,7 @@ import { directTls } from '../../src/adapters/tls/index.ts'
 import { buildManifest, sha256 } from '../../src/content/index.ts'
 import { Destinations } from '../../src/node/destinations.ts'
 import { Downloads } from '../../src/node/download/downloads.ts'
+import { Placements } from '../../src/node/placement/placements.ts'
 import { systemClock } from '../../src/node/timing/system-clock.ts'
 import { Uploads } from '../../src/node/upload/uploads.ts'
 import type { ServedFile } from '../../src/swarm/index.ts'
@@ -116,10 +117,13 @@ async function seedBare(node: Libp2p, path: string): Promise<string> {
 }
 
 async function getOurs(node: Libp2p, job: Job, peer: string): Promise<string> {
+  const placed = new SqliteDownloadedFileIndex(`${job.folder}.placed.db`)
   const downloads = new Downloads({
     client: new FileClient({ host: node }),
     files: diskPartFiles(),
-    placed: new SqliteDownloadedFileIndex(`${job.folder}.placed.db`),
+    placed,
+    placements: new Placements(placed, console.error),
+    mimeOf: mimeType,
     store: {
       load: async () => [],
       save: async () => {},

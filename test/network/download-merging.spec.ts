@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict'
-import { rm } from 'node:fs/promises'
 import { basename } from 'node:path'
 import { eventually } from '../../src/testnet/index.ts'
 import { BackupNodes, WITHIN } from './backup-nodes.ts'
@@ -61,7 +60,7 @@ describe('A folder download that overlaps an earlier download', () => {
       const target = 'cleo/Music/Larks'
       await ben.get({ target: 'ana/Music/Larks', parents })
       for (const _ of [1, 2]) await ben.get({ target, parents })
-      for (const inside of ['Hits/1.txt', 'Hits'])
+      for (const inside of ['Hits/1.mp3', 'Hits'])
         await ben.get({ target: `${target}/${inside}`, parents: true })
       assert.deepEqual(await saved(), MERGED)
 
@@ -113,7 +112,7 @@ describe('A folder download that overlaps an earlier download', () => {
     const albums = ['Pop/Larks/Hits', 'Pop/Owls/Live/CD1', 'Pop/Owls/Live/CD2']
     const { ben, saved } = await startPeers(net, tracks('cd', ...albums), tracks('vinyl', ...albums))
     for (const owner of ['ana', 'cleo']) await ben.get({ target: `${owner}/Music/Pop` })
-    await ben.get({ target: 'cleo/Music/Pop/Owls/Live/CD2/1.txt', parents: true })
+    await ben.get({ target: 'cleo/Music/Pop/Owls/Live/CD2/1.mp3', parents: true })
     await ben.get({ target: 'cleo/Music/Pop/Owls', parents: true })
     assert.deepEqual(await saved(), {
       ...tracks('cd', ...albums),
@@ -131,7 +130,7 @@ describe('A folder download that overlaps an earlier download', () => {
   it('uses a separate directory if the two folders have only subfolder names or cover scans in common', async () => {
     await using net = await BackupNodes.create()
     const withScans = (rip: string) => ({ ...tracks(rip, 'Rare'), 'Rare/Scans/front.txt': 'scan' })
-    const { ben, cleo } = await startPeers(
+    const { ben } = await startPeers(
       net,
       { ...tracks('cd', 'Larks/Hits/CD1', 'Larks/Hits/CD2'), ...withScans('cd') },
       { ...tracks('vinyl', 'Owls/Hits/CD1', 'Owls/Hits/CD2'), ...withScans('vinyl') }
@@ -141,10 +140,7 @@ describe('A folder download that overlaps an earlier download', () => {
       [await get('ana/Music/Larks/Hits'), await get('cleo/Music/Owls/Hits')],
       ['Hits', 'Hits (Owls)']
     )
-    assert.deepEqual([await get('ana/Music/Rare'), await get('cleo/Music/Rare')], ['Rare', 'Rare (Music)'])
-    await rm(net.path('cleo/Music/Rare'), { recursive: true })
-    await change(net, cleo, {})
-    assert.deepEqual([await get('ana/Music'), await get('cleo/Music')], ['Music', 'Music (cleo)'])
+    assert.deepEqual([await get('ana/Music/Rare'), await get('cleo/Music/Rare')], ['Rare', 'Rare (cleo)'])
   })
 
   it('appends a number when the new name for a conflicting subfolder already belongs to another subfolder', async () => {

@@ -5,7 +5,7 @@ import { eventually } from '../../src/testnet/index.ts'
 import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
 
 const { signal } = new AbortController()
-const MUSIC = ['Queen/Hits/q1.txt', 'Queen/Hits/q2.txt', 'Queen/Jazz/j1.txt', 'ABBA/Hits/a1.txt']
+const MUSIC = ['Queen/Hits/q1.mp3', 'Queen/Hits/q2.mp3', 'Queen/Jazz/j1.mp3', 'ABBA/Hits/a1.mp3']
 
 async function share(net: BackupNodes, node: BackupNode, root: string, paths: string[], ...flags: string[]) {
   for (const path of paths) await net.write(`${root}/${path}`, basename(path))
@@ -33,13 +33,13 @@ describe('Downloads that recreate their parent folders (--parents)', () => {
   it('are reshared as one tree, without private or unrelated files, also after a restart', async () => {
     await using net = await BackupNodes.create()
     const { ana, ben, cleo, downloads, get, offered } = await startPeers(net)
-    await share(net, ana, 'Private', ['Queen/Demo/d1.txt'], '--to', 'ben')
+    await share(net, ana, 'Private', ['Queen/Demo/d1.mp3'], '--to', 'ben')
     assert.equal(await get('--parents', 'ana/Music/Queen/Hits'), 'Queen/Hits')
     assert.equal(await get('--parents', 'ana/Music/ABBA/Hits'), 'ABBA/Hits')
     assert.equal(await get('--parents', 'ana/Private/Queen/Demo'), 'Queen/Demo')
     await writeFile(join(downloads, 'Queen', 'diary.txt'), 'mine')
     await eventually(async () => (await ben.search('j1')).hits.length === 1, WITHIN)
-    assert.equal(await get('--parents', '1'), 'Queen/Jazz/j1.txt')
+    assert.equal(await get('--parents', '1'), 'Queen/Jazz/j1.mp3')
     const all = MUSIC.map(path => `/${path}`).sort()
     assert.deepEqual(await offered(), all)
     assert.equal(ben.api.shares().length, 1)
@@ -49,7 +49,7 @@ describe('Downloads that recreate their parent folders (--parents)', () => {
     await (await net.start('ben')).api.scan(undefined, { signal })
     await eventually(async () => assert.deepEqual(await offered(), all), WITHIN)
     const { out } = await cleo.cli('get', 'ben/Downloads/Queen')
-    assert.equal(await readFile(join(out.trim(), 'Jazz', 'j1.txt'), 'utf8'), 'j1.txt')
+    assert.equal(await readFile(join(out.trim(), 'Jazz', 'j1.mp3'), 'utf8'), 'j1.mp3')
   })
 
   it('are removed from the reshared tree when they are unshared, edited, deleted or shared with fewer peers', async () => {
@@ -58,13 +58,13 @@ describe('Downloads that recreate their parent folders (--parents)', () => {
     for (const path of ['Queen/Hits', 'Queen/Jazz', 'ABBA/Hits']) await get('--parents', `ana/Music/${path}`)
     assert.equal((await ben.cli('unshare', 'Downloads/Queen/Jazz')).code, 0)
     assert.equal((await ben.cli('share', join(downloads, 'ABBA'), '--to', 'ana')).code, 0)
-    await net.write('Music/Queen/Jazz/j2.txt', 'new')
+    await net.write('Music/Queen/Jazz/j2.mp3', 'new')
     await ana.api.scan(undefined, { signal })
     assert.equal(await get('--update', 'ana/Music/Queen/Jazz'), 'Queen/Jazz')
-    assert.deepEqual(await offered(), ['/Queen/Hits/q1.txt', '/Queen/Hits/q2.txt'])
+    assert.deepEqual(await offered(), ['/Queen/Hits/q1.mp3', '/Queen/Hits/q2.mp3'])
 
-    await writeFile(join(downloads, 'Queen/Hits/q1.txt'), 'my notes')
-    await eventually(async () => assert.deepEqual(await offered(), ['/Queen/Hits/q2.txt']), WITHIN)
+    await writeFile(join(downloads, 'Queen/Hits/q1.mp3'), 'my notes')
+    await eventually(async () => assert.deepEqual(await offered(), ['/Queen/Hits/q2.mp3']), WITHIN)
     await rename(join(downloads, 'Queen'), net.path('tidied'))
     await eventually(async () => assert.deepEqual(await offered(), []), WITHIN)
     await eventually(
@@ -82,10 +82,10 @@ describe('Downloads that recreate their parent folders (--parents)', () => {
   it("use a common artist folder for two peers' albums, but save different albums of the same name in separate directories", async () => {
     await using net = await BackupNodes.create()
     const { cleo, downloads, get } = await startPeers(net)
-    await share(net, cleo, 'Records', ['Queen/Hits/c1.txt', 'ABBA/Hits/c2.txt', 'ABBA/Live/c3.txt'])
+    await share(net, cleo, 'Records', ['Queen/Hits/c1.mp3', 'ABBA/Hits/c2.mp3', 'ABBA/Live/c3.mp3'])
     await get('--parents', 'ana/Music/Queen/Hits')
     assert.equal(await get('--parents', 'cleo/Records/Queen/Hits'), 'Queen/Hits (cleo)')
-    assert.equal(await get('--parents', 'cleo/Records/Queen/Hits/c1.txt'), 'Queen/Hits (cleo)/c1.txt')
+    assert.equal(await get('--parents', 'cleo/Records/Queen/Hits/c1.mp3'), 'Queen/Hits (cleo)/c1.mp3')
     assert.equal(await get('--parents', 'cleo/Records/Queen'), 'Queen')
     assert.deepEqual(await readdir(join(downloads, 'Queen')), ['Hits', 'Hits (cleo)'])
     assert.equal(await get('--parents', 'ana/Music/Queen'), 'Queen')
@@ -104,13 +104,13 @@ describe('Downloads that recreate their parent folders (--parents)', () => {
     await writeFile(join(downloads, 'ABBA'), 'a file')
     assert.equal(await get('--parents', 'ana/Music/ABBA/Hits'), 'ABBA (2)/Hits')
 
-    const { link: target } = await ana.api.link(net.path('Music/ABBA/Hits/a1.txt'))
+    const { link: target } = await ana.api.link(net.path('Music/ABBA/Hits/a1.mp3'))
     const saved = async (listedAt: string, output?: string) =>
       (await Array.fromAsync(ben.api.get({ target, parents: true, listedAt, output }, { signal }))).at(-1)
         ?.path
-    assert.equal(await saved('Music/../Why?/a1.txt'), join(downloads, 'unnamed', 'Why_', 'a1.txt'))
+    assert.equal(await saved('Music/../Why?/a1.mp3'), join(downloads, 'unnamed', 'Why_', 'a1.mp3'))
     const dataFolder = ben.data
-    await assert.rejects(saved(`Music/${basename(dataFolder)}/a1.txt`, dirname(dataFolder)), /data folder/)
+    await assert.rejects(saved(`Music/${basename(dataFolder)}/a1.mp3`, dirname(dataFolder)), /data folder/)
   })
 })
 
@@ -124,6 +124,6 @@ describe('A reshared download with the same name as a share', () => {
     assert.match(items.map(({ name }) => name).join(), /^Music,Music~\w{8}$/)
     const { out } = await cleo.cli('get', 'ben/Music')
     assert.equal(await readFile(join(out.trim(), 'mine.txt'), 'utf8'), 'mine.txt')
-    assert.equal((await cleo.cli('cat', 'ben/Music/ABBA/Hits/a1.txt')).out, 'a1.txt')
+    assert.equal((await cleo.cli('cat', 'ben/Music/ABBA/Hits/a1.mp3')).out, 'a1.mp3')
   })
 })

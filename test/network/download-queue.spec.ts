@@ -238,25 +238,25 @@ describe('The download queue', function () {
     await using net = await BackupNodes.create()
     const [ana, ben, cleo] = [await net.start('ana'), await net.start('ben'), await net.start('cleo')]
     await share(net, ana, 'Music', [
-      'Larks/Hits/1.txt',
-      'Larks/Hits/2.txt',
-      'Owls/Hits/3.txt',
-      'Old/Owls/Hits/4.txt'
+      'Larks/Hits/1.mp3',
+      'Larks/Hits/2.mp3',
+      'Owls/Hits/3.mp3',
+      'Old/Owls/Hits/4.mp3'
     ])
-    await share(net, cleo, 'Records', ['Hits/1.txt', 'Hits/2.txt', 'Hits/cover.txt'])
+    await share(net, cleo, 'Records', ['Hits/1.mp3', 'Hits/2.mp3', 'Hits/notes.txt'])
     const folders = ['ana/Music/Larks', 'ana/Music/Owls', 'ana/Music/Old/Owls', 'cleo/Records']
     const saved = []
     for (const folder of folders) saved.push(await get(ben, `${folder}/Hits`))
-    assert.deepEqual(saved, ['Hits', 'Hits (Owls)', 'Hits (Owls) (2)', 'Hits'])
+    assert.deepEqual(saved, ['Hits', 'Hits (Owls)', 'Hits (Old)', 'Hits'])
 
     const shares = (await ben.shares()).length
     assert.equal((await ben.cli('downloads', 'clear')).out, 'cleared 4 downloads\n')
     assert.deepEqual([ben.api.downloads(), (await ben.shares()).length], [[], shares])
-    assert.equal(await get(ben, 'ana/Music/Old/Owls/Hits'), 'Hits (Owls) (2)')
-    await rename(net.path('Music/Owls/Hits/3.txt'), net.path('Music/Owls/Hits/5.txt'))
+    assert.equal(await get(ben, 'ana/Music/Old/Owls/Hits'), 'Hits (Old)')
+    await rename(net.path('Music/Owls/Hits/3.mp3'), net.path('Music/Owls/Hits/5.mp3'))
     await scan(ana)
     assert.equal(await get(ben, '--update', 'ana/Music/Owls/Hits'), 'Hits (Owls)')
-    assert.deepEqual(await net.read('ben/downloads/Hits (Owls)'), { '5.txt': '3.txt' })
+    assert.deepEqual(await net.read('ben/downloads/Hits (Owls)'), { '5.mp3': '3.mp3' })
     assert.equal(ben.api.downloads().length, 2)
     assert.equal(await get(ben, 'ana/Music/Old/Owls/Hits', '-o', `${net.path('ben/downloads')}/`), 'Hits')
   })
@@ -385,15 +385,15 @@ describe('The download queue', function () {
   it("keeps a track of one rip apart from the album in another peer's artist folder", async () => {
     await using net = await BackupNodes.create()
     const [ana, ben, cleo] = [await net.start('ana'), await net.start('ben'), await net.start('cleo')]
-    await net.write('Records/Larks/Hits/1.txt', 'another rip')
+    await net.write('Records/Larks/Hits/1.mp3', 'another rip')
     await share(net, cleo, 'Records', [])
-    await share(net, ana, 'Music', ['Larks/Hits/1.txt', 'Larks/Live/2.txt'])
-    await get(ben, '--parents', 'cleo/Records/Larks/Hits/1.txt')
+    await share(net, ana, 'Music', ['Larks/Hits/1.mp3', 'Larks/Live/2.mp3'])
+    await get(ben, '--parents', 'cleo/Records/Larks/Hits/1.mp3')
     await get(ben, '--parents', 'ana/Music/Larks')
     assert.deepEqual(await net.read('ben/downloads/Larks'), {
-      'Hits/1.txt': 'another rip',
-      'Hits (ana)/1.txt': '1.txt',
-      'Live/2.txt': '2.txt'
+      'Hits/1.mp3': 'another rip',
+      'Hits (ana)/1.mp3': '1.mp3',
+      'Live/2.mp3': '2.mp3'
     })
   })
 

@@ -14,7 +14,7 @@ import {
   tracks
 } from './saving-nodes.ts'
 
-const NAMES = ['1.txt', '2.txt', '[1].txt', 'Caf\u00e9.txt', 'Live/1.txt', 'Live/Encore/2.txt']
+const NAMES = ['1.mp3', '2.mp3', '[1].txt', 'Caf\u00e9.mp3', 'Live/1.mp3', 'Live/Encore/2.mp3']
 const BARN: Files = Object.fromEntries(NAMES.map(name => [`Larks/Barn/${name}`, `barn ${name}`]))
 const target = 'ana/Music/Larks/Barn'
 
@@ -34,7 +34,7 @@ describe('A download of selected files from a folder', () => {
         'Larks/Barn/b.bin': randomBytes(2_000_000)
       })
       const [ben, cleo] = [await net.start('ben'), await net.start('cleo')]
-      const present = ['1.txt', 'Caf\u00e9.txt', '[1].txt', 'a.bin']
+      const present = ['1.mp3', 'Caf\u00e9.mp3', '[1].txt', 'a.bin']
       const unmatched = ['2.TXT', '?.txt', 'Live']
       const download = await ben.get(selection([...present, ...unmatched], { parents }))
       assert.partialDeepStrictEqual(download, { filtered: true, unmatched, error: null })
@@ -52,10 +52,10 @@ describe('A download of selected files from a folder', () => {
     await ben.get({ target: 'cleo/Music/Larks/Barn', parents: true })
     const ids: string[] = []
     for (const names of [
-      ['1.txt', '2.txt'],
-      ['2.txt', '1.txt'],
-      ['1.txt,2.txt', '[1].txt'],
-      ['2.txt', '[1].txt']
+      ['1.mp3', '2.mp3'],
+      ['2.mp3', '1.mp3'],
+      ['1.mp3,2.mp3', '[1].txt'],
+      ['2.mp3', '[1].txt']
     ])
       ids.push((await ben.get(selection(names, { parents: true }))).id)
     ids.push((await ben.get({ target, parents: true })).id)
@@ -74,11 +74,11 @@ describe('A download of selected files from a folder', () => {
     await using net = await BackupNodes.create()
     const owner = await startOwner(net, 'ana', BARN, SLOW)
     const node = await net.start('ben')
-    const { id } = await queuePaused(net, { owner, node }, selection(['2.txt']))
+    const { id } = await queuePaused(net, { owner, node }, selection(['2.mp3']))
     await node.kill()
     const ben = await net.start('ben')
     await finished(ben, (await ben.resume(id)).id)
-    assert.deepEqual(await net.read('ben/downloads'), { 'Barn/2.txt': 'barn 2.txt' })
+    assert.deepEqual(await net.read('ben/downloads'), { 'Barn/2.mp3': 'barn 2.mp3' })
   })
 
   it('also fetches the unselected files when the user later requests the folder with the `update` option', async () => {
@@ -89,7 +89,7 @@ describe('A download of selected files from a folder', () => {
       Object.entries(await net.read('ben/downloads/Barn'))
         .flatMap(([path, text]) => (path.startsWith('.') ? [] : text))
         .sort()
-    await ben.get(selection(['1.txt']))
+    await ben.get(selection(['1.mp3']))
     await ben.get({ target, update: true })
     assert.deepEqual(await saved(), ['old Barn 1', 'old Barn 2', 'old Live 1', 'old Live 2'])
 

@@ -19,7 +19,7 @@ export type Files = Record<string, string>
 export function tracks(rip: string, ...albums: string[]): Files {
   return Object.fromEntries(
     albums.flatMap(album =>
-      [1, 2].map(number => [`${album}/${number}.txt`, `${rip} ${basename(album).split(' (')[0]} ${number}`])
+      [1, 2].map(number => [`${album}/${number}.mp3`, `${rip} ${basename(album).split(' (')[0]} ${number}`])
     )
   )
 }

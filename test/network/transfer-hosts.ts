@@ -11,7 +11,7 @@ import { tcp } from '@libp2p/tcp'
 import { tls } from '@libp2p/tls'
 import { yamux } from '@libp2p/yamux'
 import { createLibp2p } from 'libp2p'
-import { DiskDownloadStore, diskPartFiles, Scanner } from '../../src/adapters/files/index.ts'
+import { DiskDownloadStore, diskPartFiles, mimeType, Scanner } from '../../src/adapters/files/index.ts'
 import { FrameStream } from '../../src/adapters/libp2p/streams.ts'
 import { FileClient } from '../../src/adapters/libp2p/transfer/file-client.ts'
 import {
@@ -26,6 +26,7 @@ import { blockLength, buildManifest, type Manifest, sha256 } from '../../src/con
 import { Destinations } from '../../src/node/destinations.ts'
 import type { DownloadsOptions, ResharedDownload } from '../../src/node/download/download-ports.ts'
 import { Downloads } from '../../src/node/download/downloads.ts'
+import { Placements } from '../../src/node/placement/placements.ts'
 import { systemClock } from '../../src/node/timing/system-clock.ts'
 import { Uploads } from '../../src/node/upload/uploads.ts'
 import type { ServedFile } from '../../src/swarm/index.ts'
@@ -209,6 +210,8 @@ export async function startGetter(
   const skipping = new SkippingClock()
   const time = options.clock ?? { now: () => skipping.now(), steadyNow: () => skipping.now() }
   const downloads = new Downloads({
+    placements: new Placements(placed, () => undefined),
+    mimeOf: mimeType,
     placed,
     client,
     files: diskPartFiles(),

@@ -3,6 +3,7 @@
  * It is created by the first write, and set aside when it is damaged.
  */
 
+import { basename } from 'node:path'
 import type { DatabaseSync, SQLInputValue, SQLOutputValue } from 'node:sqlite'
 import { cidText, sha256 } from '../../content/index.ts'
 import { conflictError, NodeError, stoppingError } from '../../node/api/errors.ts'
@@ -19,6 +20,8 @@ import {
   savedPathOf
 } from '../../node/downloaded-files/downloaded-file-index.ts'
 import type { FolderNodes } from '../../node/local-content/ports.ts'
+import { originFrom } from '../../node/placement/origin.ts'
+import type { Placement, PlacementStore } from '../../node/placement/placements.ts'
 import { batchPerTick } from '../os/batch-per-tick.ts'
 import { inTransaction, isCorruptionError, isDiskFull } from './database.ts'
 import { DatabaseFile } from './database-file.ts'
@@ -72,7 +75,7 @@ const COUNT_ONLY_CONTENT = `
     begin ${counting('old', '-')} ${counting('new', '+')} end;
 `
 
-const MIGRATIONS = [SCHEMA, COUNT_ONLY_CONTENT]
+const MIGRATIONS = [SCHEMA, COUNT_ONLY_CONTENT, addPlacements]
 
 const COLUMNS = `path, key, is_folder, is_renamed, saved_as, wanted, wanted_size, cid, size, stamp, digests, placing, origin,
   is_users, state, note`
@@ -80,6 +83,9 @@ const COLUMNS = `path, key, is_folder, is_renamed, saved_as, wanted, wanted_size
 const ADOPTED = { copy: 2, original: 3 } as const
 const PUT = `insert into files (copy, source, ${COLUMNS}) values (${'?, '.repeat(17)}?)
   on conflict (copy, source) do update set (${COLUMNS}) = (${COLUMNS.replace(/\w+/g, 'excluded.$&')})`
+
+const PUT_PLACEMENT =
+  'insert into placements (copy, json) values (?, ?) on conflict (copy) do update set json = excluded.json'
 
 type StoredRow = Record<string, SQLOutputValue>
 
@@ -90,7 +96,7 @@ interface OpenState {
   groups?: Map<string, LocalCopy[]> | undefined
 }
 
-export class SqliteDownloadedFileIndex implements DownloadedFileIndex {
+export class SqliteDownloadedFileIndex implements DownloadedFileIndex, PlacementStore {
   readonly #file: DatabaseFile
   #open: OpenState | undefined
   #isClosed = false
@@ -208,6 +214,28 @@ export class SqliteDownloadedFileIndex implements DownloadedFileIndex {
     open.copies.delete(id)
     open.blocks?.forget(number)
     open.groups = undefined
+  }
+
+  placements(): Placement[] {
+    if (this.#openIfExists() === undefined) return []
+    const rows = this.#withErrorHandling(() =>
+      this.#file.sql('select json(json) as json from placements order by number').all()
+    )
+    return rows.map(({ json }) => JSON.parse(json as string))
+  }
+
+  savePlacement(placement: Placement): void {
+    using _writing = this.#file.guardWrite()
+    this.#ensureOpen()
+    this.#withErrorHandling(() =>
+      this.#file.sql(PUT_PLACEMENT).run(placement.copy, JSON.stringify(placement))
+    )
+  }
+
+  deletePlacement(copy: string): void {
+    using _writing = this.#file.guardWrite()
+    if (this.#openIfExists() === undefined) return
+    this.#withErrorHandling(() => this.#file.sql('delete from placements where copy = ?').run(copy))
   }
 
   totals(id: string): { files: number; bytes: number; written: number } {
@@ -350,6 +378,32 @@ export class SqliteDownloadedFileIndex implements DownloadedFileIndex {
         : isDiskFull(cause) && { reason: 'disk-full' as const }
       throw new NodeError({ code: 'disk', message, ...why }, { cause })
     }
+  }
+}
+
+/** Migration: gives each downloaded folder a placement. Those in the download list are completed from their records. */
+function addPlacements(connection: DatabaseSync): void {
+  connection.exec(
+    'create table placements (number integer primary key, copy text not null unique, json text not null) strict'
+  )
+
+  const insert = connection.prepare(PUT_PLACEMENT)
+  for (const { copy } of readCopies(connection).values()) {
+    const { id, root, isFolder, isSelection, identity, requested, cid = requested?.cid } = copy
+    if (!isFolder || !(cid || identity)) continue
+
+    const place = requested?.place
+    const placement: Placement = {
+      copy: id,
+      path: root,
+      name: basename(place?.path ?? root),
+      origin: originFrom({ cid, identity, place }),
+      place,
+      isDownload: place?.pinned !== undefined && identity === undefined,
+      kind: isSelection ? 'selection' : 'folder',
+      chosenBy: place?.isDefault ? 'node' : 'user'
+    }
+    insert.run(id, JSON.stringify(placement))
   }
 }
 

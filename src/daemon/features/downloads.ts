@@ -49,6 +49,8 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
     client,
     files,
     store: downloadStore,
+    placements: sharing.placements,
+    mimeOf: mimeType,
     placed,
     finder,
     holdings,

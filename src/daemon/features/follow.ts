@@ -7,7 +7,7 @@ import {
   ShareRecoveryFile,
   VersionHistoryFile
 } from '../../adapters/files/common/follow-files.ts'
-import { SeqFile } from '../../adapters/files/index.ts'
+import { mimeType, SeqFile } from '../../adapters/files/index.ts'
 import { EnvelopeSigner, FOLDER_VERSION_ENVELOPE } from '../../adapters/libp2p/announce/envelope.ts'
 import { FollowStreams } from '../../adapters/libp2p/follow/follow-streams.ts'
 import type { Block, NodeEvent } from '../../node/api/api.ts'
@@ -94,6 +94,8 @@ export function createFollows(
     finder,
     files: base.files,
     placed: base.placed,
+    placements: base.placements,
+    mimeOf: mimeType,
     folders: base.folders,
     monitors: base.monitors,
     destinations: base.destinations,

@@ -21,6 +21,7 @@ import type { Share } from '../../node/api/api.ts'
 import { pickApiMethods } from '../../node/api/methods.ts'
 import { Destinations } from '../../node/destinations.ts'
 import { containsRealPath } from '../../node/paths.ts'
+import { Placements } from '../../node/placement/placements.ts'
 import { CopyMonitors } from '../../node/reshare/copy-monitor.ts'
 import { Reshares } from '../../node/reshare/reshares.ts'
 import { PrivacyLedger } from '../../node/share/privacy/privacy-ledger.ts'
@@ -43,6 +44,7 @@ export interface ShareFeature extends Feature {
   ledgerStore: SqlitePrivacyLedgerStore
   published: SqlitePublishedPathStore
   placed: SqliteDownloadedFileIndex
+  placements: Placements
   folders: JsonFolderStore
 }
 
@@ -150,6 +152,7 @@ export function createShares({
   return {
     shares,
     reshares,
+    placements: new Placements(placed, onError),
     monitors,
     destinations,
     disks,

@@ -4,9 +4,11 @@
 
 import { problemOf } from '../../base/reasons.ts'
 import { NodeError } from '../api/errors.ts'
+import { DirectoryFacts } from '../placement/directory-facts.ts'
 import { DownloadItem } from './download-item.ts'
+import { recordPlacement, releasePlacement } from './download-placements.ts'
 import type { DownloadsOptions } from './download-ports.ts'
-import { type DownloadRecord, isOutdatedBy } from './download-record.ts'
+import { type DownloadRecord, type DownloadRequest, isOutdatedBy, localCopyIdOf } from './download-record.ts'
 import { DownloadView } from './download-view.ts'
 import { dropUnusedCopies } from './saving/local-copies.ts'
 import { migrateRecord } from './saving/migration.ts'
@@ -32,6 +34,7 @@ export class DownloadList {
 
   async load(): Promise<void> {
     const stored = await this.#options.store.load()
+    this.#options.placements.load()
     for (const { record: saved, have } of stored.sort((a, b) => a.record.createdAt - b.record.createdAt)) {
       // A download made for streaming or for storing a replica resumes only when it is requested again.
       const isOrphan = saved.owner !== 'user' && saved.state === 'unfinished'
@@ -50,6 +53,7 @@ export class DownloadList {
       )
         item.queue()
       this.#items.set(record.id, item)
+      this.recordPlacement(item)
       this.#records = undefined
       this.#ordered = undefined
       this.#reported.set(item, this.viewOf(item).revision)
@@ -127,11 +131,29 @@ export class DownloadList {
     return [...this.items()].filter(item => item.record.target === target && item.isInUserList)
   }
 
-  add(item: DownloadItem): void {
+  /** @param request - for a new download */
+  recordPlacement(item: DownloadItem, request?: DownloadRequest): void {
+    if (item.isInUserList && this.has(item)) recordPlacement(item.record, this.#options.placements, request)
+  }
+
+  /** Deletes the placements that have no download, and whose paths are gone. */
+  async prunePlacements(signal: AbortSignal): Promise<void> {
+    const { placements } = this.#options
+    const facts = new DirectoryFacts(placements, this.#options)
+    const listed = new Set(this.records().map(localCopyIdOf))
+    for (const { copy, path } of placements.all().filter(each => !listed.has(each.copy))) {
+      if (signal.aborted) return
+      await facts.exists(path).catch(this.#options.onError)
+      if (placements.get(copy)?.isGone) placements.delete(copy)
+    }
+  }
+
+  add(item: DownloadItem, request: DownloadRequest): void {
     item.moveTo(++this.#lastPosition)
     this.#items.set(item.record.id, item)
     this.#ordered &&= [...this.#ordered, item]
     this.#records &&= [...this.#records, item.record]
+    this.recordPlacement(item, request)
     this.emitIfChanged(item)
   }
 
@@ -146,7 +168,11 @@ export class DownloadList {
       const { cleared: _, ...download } = this.viewOf(item).render()
       this.#options.emit?.({ type: 'download:updated', download, removed: true })
     }
-    await cleanUp?.()
+    try {
+      await cleanUp?.()
+    } finally {
+      if (item.isInUserList) releasePlacement(item.record, this.#options.placements)
+    }
     await this.#options.store.remove(item.record.id)
   }
 
@@ -154,6 +180,7 @@ export class DownloadList {
   async save(item: DownloadItem): Promise<void> {
     item.changes.notify()
     if (!this.has(item)) return
+    this.recordPlacement(item)
     this.emitIfChanged(item)
     await this.#options.store.save(item.record).catch(error => {
       if (item.record.error === null) item.setError(problemOf(error))

@@ -18,6 +18,7 @@ import type { Destinations } from '../destinations.ts'
 import type { DownloadedFileIndex, LocalCopy } from '../downloaded-files/downloaded-file-index.ts'
 import type { LocalContentRegistry } from '../local-content/local-content-registry.ts'
 import type { FolderNodes } from '../local-content/ports.ts'
+import type { Placements } from '../placement/placements.ts'
 import type { FolderTree } from '../share/entries/folder-tree.ts'
 import type { FinalizedFile } from '../share/hashing/cache-hashes.ts'
 import type { PrivacyLedger } from '../share/privacy/privacy-ledger.ts'
@@ -476,6 +477,8 @@ export interface DownloadsOptions extends TransferPorts {
       signal: AbortSignal
     ): AsyncIterable<{ path: string; cid: string; size: number }>
   }
+  placements: Placements
+  mimeOf(name: string): string
   /** Whether a file is a private download, or a copy of one. */
   isPrivate?(path: string, cid: string): Promise<boolean>
   ledger?: Pick<PrivacyLedger, 'beginDownload' | 'finishDownload'>

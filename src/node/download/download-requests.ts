@@ -2,21 +2,19 @@
  * Matches a request to a download: a finished one that it reuses, an unfinished one that it joins, or a new one.
  */
 
-import { resolve } from 'node:path'
-import { withoutShareIdSuffix } from '../../wire/list-message.ts'
 import { notAFileError } from '../api/errors.ts'
-import { isInside } from '../paths.ts'
 import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
+import { chooseDestination, continuingPlacement } from './choose-destination.ts'
 import { destinationOf, fileToSkip } from './destination.ts'
 import { DownloadItem } from './download-item.ts'
 import type { DownloadList } from './download-list.ts'
+import { claimPlacement, sourceOfTarget } from './download-placements.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import {
   type Destination,
   type DownloadRecord,
   type DownloadRequest,
   type DownloadTarget,
-  folderIdentityOf,
   isSameRemotePath,
   localCopyIdOf,
   newRecord,
@@ -25,7 +23,6 @@ import {
 } from './download-record.ts'
 import type { DownloadRunner } from './download-runner.ts'
 import { earlierVersions } from './earlier-versions.ts'
-import { chooseDestination } from './owners.ts'
 import type { RemotePathResolver } from './remote-path-resolver.ts'
 import { isUnchanged } from './saving/local-changes.ts'
 import { assertNotBlocked } from './sources/usable-content.ts'
@@ -58,9 +55,12 @@ export class DownloadRequests {
 
   /** Returns the download that a request starts, joins or reuses. */
   async findOrCreate(given: DownloadRequest): Promise<RequestOutcome> {
-    const request = given.update && !given.copy ? this.#withEarlierOptions(given) : given
+    const followed = await this.#findCurrentFollow(given)
+    if (followed !== undefined) return { item: followed, isReused: true }
+
+    const request = given.update && !given.copy ? continuingPlacement(given, this.#options) : given
     const find = async (): Promise<RequestOutcome> => {
-      const destination = await chooseDestination(request, this.#list.records(), this.#options)
+      const destination = await chooseDestination(request, this.#options)
       return await this.#requests.run(`${request.target.cid} ${destination.target}`, () =>
         this.#joinOrCreate(request, destination)
       )
@@ -95,37 +95,26 @@ export class DownloadRequests {
     }
   }
 
-  /**
-   * Gives an update the name and `parents` setting of earlier downloads of its target. `parents` is inferred only if all of them
-   * used it.
-   */
-  #withEarlierOptions(request: DownloadRequest): DownloadRequest {
-    const { target, output } = request
-    const { folder } = this.#options
-    const identity = folderIdentityOf(target)
-    const isEarlier = (record: DownloadRecord): boolean =>
-      (identity !== undefined && record.identity === identity) ||
-      isSameRemotePath(record.place, target.place) ||
-      record.places?.some(({ peer, path }) => peer === target.from && path === target.listedAt) === true
-    const earlier = this.#list
-      .records()
-      .filter(record => isEarlier(record) && isInside(folder, record.target))
-    const hadParents =
-      output === undefined && earlier.length > 0 && earlier.every(({ tree }) => tree === resolve(folder))
-    return { ...request, target: this.#withEarlierName(target), parents: request.parents ?? hadParents }
-  }
+  /** Returns the last update of a follow that has exactly the requested folder, if the request names no other outcome. */
+  async #findCurrentFollow(request: DownloadRequest): Promise<DownloadItem | undefined> {
+    const { placements, destinations } = this.#options
+    const { target, output, destination, update, onExists, only, names, account } = request
+    if (update || (output ?? destination ?? onExists ?? only ?? names ?? account) !== undefined)
+      return undefined
 
-  /**
-   * Reuses an earlier download's name, because a share's name gains or loses a suffix as other shares with that name are added or
-   * removed.
-   */
-  #withEarlierName(target: DownloadTarget): DownloadTarget {
-    const [identity, name = ''] = [folderIdentityOf(target), target.name]
-    const names = this.#list
-      .records()
-      .flatMap(record => (identity && record.identity === identity ? record.name : []))
-    const earlier = names.findLast(each => withoutShareIdSuffix(each) === withoutShareIdSuffix(name))
-    return earlier === undefined || names.includes(name) ? target : { ...target, name: earlier }
+    for (const { path, kind } of placements.of(sourceOfTarget(target).origin)) {
+      const item =
+        destinations.follows.has(path) && kind === 'folder'
+          ? this.#list.itemsByDestination(path).at(-1)
+          : undefined
+      if (
+        item?.record.state === 'done' &&
+        item.record.cid === target.cid &&
+        (await this.isIntact(item.record))
+      )
+        return item
+    }
+    return undefined
   }
 
   async #joinOrCreate(request: DownloadRequest, destination: Destination): Promise<RequestOutcome> {
@@ -149,6 +138,7 @@ export class DownloadRequests {
     for (const item of [...same].reverse()) {
       await item.waitForEndingRun()
       if (!isSame(item) || !satisfiesRequest(item.record, request)) continue
+      claimPlacement(item.record, request.target, this.#options.placements)
       if (item.record.state !== 'done') {
         const needsEarlier = request.update && item.record.replaces === undefined
         const earlier = needsEarlier ? await this.#earlierVersions(request, destination) : undefined
@@ -195,7 +185,7 @@ export class DownloadRequests {
       this.#options
     )
     this.#resolver.onResolved(item)
-    this.#list.add(item)
+    this.#list.add(item, request)
     try {
       await this.#persist(item)
     } catch (error) {
@@ -213,7 +203,8 @@ export class DownloadRequests {
   async #prepareUpdateRecord(record: DownloadRecord, request: DownloadRequest): Promise<DownloadRecord> {
     const { placed } = this.#options
     const earlier = await this.#earlierVersions(request, record)
-    const copy = request.copy ?? earlier?.[0]?.copy ?? record.id
+    const unlisted = earlier?.length === 0 ? this.#reclaimCopy(request, record) : undefined
+    const copy = request.copy ?? earlier?.[0]?.copy ?? unlisted ?? record.id
     // The user is updating a folder that is no longer followed, so its link to the subscription is removed.
     if (request.copy === undefined && placed.localCopy(copy)?.follow !== undefined)
       placed.write(copy, { copy: { follow: undefined } })
@@ -221,12 +212,23 @@ export class DownloadRequests {
     const update: DownloadRecord = {
       ...record,
       copy,
-      replaces: earlier?.map(localCopyIdOf),
+      replaces: unlisted ? [unlisted] : earlier?.map(localCopyIdOf),
       places: record.places ?? earlier?.[0]?.places,
       state: isPaused ? 'paused' : record.state
     }
     await this.#cancelSupersededDownloads(update)
     return update
+  }
+
+  /** Returns the local copy of an update's origin at its destination, whose download has left the list. */
+  #reclaimCopy(request: DownloadRequest, { target }: Destination): string | undefined {
+    const { placements, placed } = this.#options
+    const { copy } =
+      placements
+        .of(sourceOfTarget(request.target).origin)
+        .findLast(each => each.path === target && placed.localCopy(each.copy)?.hasFinished) ?? {}
+    if (copy !== undefined) placed.write(copy, { copy: { target } })
+    return copy
   }
 
   /**

@@ -11,7 +11,6 @@ import type { Download, GetEvent } from '../api/api.ts'
 import { hasErrorCode, NodeError, stoppingError } from '../api/errors.ts'
 import type { DownloadsQuery, ResumeOptions } from '../api/requests.ts'
 import type { LocalCopy } from '../downloaded-files/downloaded-file-index.ts'
-import { containsRealPath } from '../paths.ts'
 import { hasUnsharedPart } from '../share/unshared-parts.ts'
 import type { ReadOptions } from './content-reader.ts'
 import type { DownloadItem } from './download-item.ts'
@@ -76,6 +75,7 @@ export class Downloads implements BlockSource, PieceLogSource {
     await this.#runner.start(stopping.signal)
     this.#runner.track(this.#removeStrays(stopping.signal))
     this.#runner.track(this.#pruneTrash())
+    this.#runner.track(this.#list.prunePlacements(stopping.signal))
     this.#runner.runPeriodically(PRUNE_TRASH_MS, () => this.#pruneTrash())
   }
 
@@ -91,7 +91,7 @@ export class Downloads implements BlockSource, PieceLogSource {
     const { timeoutMs = DEFAULT_TIMEOUT_MS } = request
     try {
       for await (const event of this.#waitFor(item, options.signal, timeoutMs))
-        yield isReused ? { ...event, alreadySaved: true } : event
+        yield isReused ? { ...event, updated: undefined, alreadySaved: true } : event
     } catch (error) {
       // An update that never found a source is cancelled. Its share link may be outdated, so it could roll the folder back
       // whenever a source appeared.
@@ -163,11 +163,6 @@ export class Downloads implements BlockSource, PieceLogSource {
   /** Returns the records of the downloads in the user's list whose destination is `target`. */
   recordsByDestination(target: string): Array<Readonly<DownloadRecord>> {
     return this.#list.itemsByDestination(target).map(({ record }) => record)
-  }
-
-  /** Returns the records of the downloads whose destination is `folder` or a path inside it. */
-  recordsWithin(folder: string): Array<Readonly<DownloadRecord>> {
-    return this.#list.records().filter(({ target }) => containsRealPath(folder, target))
   }
 
   async cancelUnfinished(target: string, { exceptPaused = false } = {}): Promise<void> {

@@ -6,7 +6,9 @@ import type { Clock, PeerKey } from '../../base/ports.ts'
 import { isInternetCode } from '../../typed/code-text.ts'
 import { formatPathList, NodeError } from '../api/errors.ts'
 import { type DownloadedFileIndex, isFolderRow } from '../downloaded-files/downloaded-file-index.ts'
+import { compareLocations } from '../placement/origin.ts'
 import { sleep } from '../timing/timers.ts'
+import { sourceOfTarget } from './download-placements.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import {
   type DownloadRecord,
@@ -20,7 +22,7 @@ import { cameFrom, findDownloadToReplace } from './owners.ts'
 /** The delays before listing the author's files again, in ms, because a share link can be newer than the author's file list. */
 const RELIST_DELAYS_MS = [250, 750, 2_000]
 
-type Ports = Pick<DownloadsOptions, 'placed' | 'finder' | 'clock' | 'onError'>
+type Ports = Pick<DownloadsOptions, 'placed' | 'placements' | 'finder' | 'clock' | 'onError'>
 type Verdict = 'same' | 'other' | 'unknown'
 
 /** A file or folder in the author's file list that has the same name as the update's target. */
@@ -55,7 +57,10 @@ export async function earlierVersions(
   const peers = await authorsOf(request, ports)
   const copies = [...Map.groupBy(records, localCopyIdOf).values()]
   const verdicts = new Map(
-    copies.map(history => [history.at(-1) as DownloadRecord, classifyByRecords(history, request, peers)])
+    copies.map(history => [
+      history.at(-1) as DownloadRecord,
+      classifyByPlacement(history, request, ports) ?? classifyByRecords(history, request, peers)
+    ])
   )
   const withVerdict = (verdict: Verdict): DownloadRecord[] =>
     [...verdicts].flatMap(([record, each]) => (each === verdict ? record : []))
@@ -95,6 +100,21 @@ async function authorsOf(
 ): Promise<readonly PeerKey[]> {
   if (sources !== undefined && 'only' in sources) return [sources.only]
   return target.from === undefined ? await finder.knownProviders(target.cid) : [target.from]
+}
+
+/** Another author's folder is never an earlier version, even if it was equal. */
+function classifyByPlacement(
+  history: readonly DownloadRecord[],
+  { target }: DownloadRequest,
+  { placements }: Ports
+): Verdict | undefined {
+  const placement = placements.get(localCopyIdOf(history[0] as DownloadRecord))
+  if (placement?.origin.shareId === undefined || placement.isDownload || target.folder === undefined)
+    return undefined
+
+  const { origin } = sourceOfTarget(target)
+  if (origin.peer !== placement.origin.peer) return 'other'
+  return compareLocations(origin, placement.origin) === 'same' ? 'same' : undefined
 }
 
 /**

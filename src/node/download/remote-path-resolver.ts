@@ -6,12 +6,12 @@ import type { PeerKey } from '../../base/ports.ts'
 import { problemOf } from '../../base/reasons.ts'
 import { hasErrorCode } from '../api/errors.ts'
 import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
+import { chooseDestination } from './choose-destination.ts'
 import { parentFolderNamesOf } from './destination.ts'
 import type { DownloadItem } from './download-item.ts'
 import type { DownloadList } from './download-list.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import type { DownloadRequest, DownloadTarget, RemotePath } from './download-record.ts'
-import { chooseDestination } from './owners.ts'
 
 /** How long a resolved cid stays valid, and the interval at which a download without a source resolves it again, in ms. */
 const FRESH_MS = 3_000
@@ -142,8 +142,9 @@ export class RemotePathResolver {
     }
     await this.runExclusive(request, async () => {
       if (record.place?.isDefault && (item.isCidUnresolved || target.place?.isFolder))
-        item.adoptDestination(await chooseDestination(request, this.#list.records(), this.#options))
+        item.adoptDestination(await chooseDestination(request, this.#options))
       item.adoptVersion(target, known)
+      this.#list.recordPlacement(item)
     })
     await this.#list.save(item)
   }

@@ -43,7 +43,6 @@ export interface FollowerPorts extends WatchPorts, Pick<LoopGuardPorts, 'loops'>
     | 'isSafeToInterrupt'
     | 'stalledMs'
     | 'recordsByDestination'
-    | 'recordsWithin'
     | 'cancelUnfinished'
   >
   finder: Pick<ProviderFinder, 'addHints' | 'knownProviders'>

@@ -2,7 +2,7 @@
  * The folders that this node follows.
  */
 
-import { basename, dirname, isAbsolute, join, resolve } from 'node:path'
+import { basename, isAbsolute, join } from 'node:path'
 import type { PeerKey, Random } from '../../base/ports.ts'
 import type { Problem } from '../../base/reasons.ts'
 import { parseCid } from '../../content/index.ts'
@@ -10,15 +10,13 @@ import type { RetainedCidsPage, VersionRequest, VersionResponse } from '../../wi
 import type { AskOptions, Follow, FollowRequest, FollowsApi } from '../api/api.ts'
 import { badInputError, NodeError, stoppingError } from '../api/errors.ts'
 import type { ResolveConflictRequest } from '../api/follow-shapes.ts'
-import { destinationOf } from '../download/destination.ts'
-import { type DownloadRecord, type DownloadTarget, folderIdentityOf } from '../download/download-record.ts'
-import { areDifferentFolders, locationOf, sourceOf } from '../download/folder-source.ts'
-import { cameFrom, numberedPaths } from '../download/owners.ts'
+import type { DownloadTarget } from '../download/download-record.ts'
 import type { LocalContentRegistry } from '../local-content/local-content-registry.ts'
 import { isInside } from '../paths.ts'
+import type { Origin } from '../placement/origin.ts'
 import { parseTargetOrThrow, type Targets } from '../targets.ts'
 import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
-import { findMovedCopy } from './claim-copy.ts'
+import { chooseFollowDestination, type FollowDestinationPorts } from './follow-destination.ts'
 import { Follower, type FollowerPorts } from './follower.ts'
 import { identifyFolder } from './identify-folder.ts'
 import { type FollowSource, followLoopError } from './loop-detector.ts'
@@ -28,7 +26,9 @@ import { isSameFolder, type SignedVersion } from './version-rules.ts'
 /** The maximum number of follows. Each holds one stream to its author. */
 export const MAX_FOLLOWS = 256
 
-export interface FollowsPorts extends Omit<FollowerPorts, 'save' | 'onUpdated'> {
+export interface FollowsPorts
+  extends Omit<FollowerPorts, 'save' | 'onUpdated'>,
+    Pick<FollowDestinationPorts, 'placements' | 'mimeOf'> {
   self: PeerKey
   store: FollowStore
   targets: Pick<Targets, 'resolve' | 'entriesOf'>
@@ -308,7 +308,11 @@ export class Follows implements FollowsApi {
         'target',
         `the author of ${name} cannot be determined; use the author's link, PEER/PATH, or a row number from search or browse`
       )
-    const path = await this.#destinationFor({ ...target, from: author }, output)
+    const path = await chooseFollowDestination(
+      { target: { ...target, from: author }, output },
+      this.#originsByPath(),
+      this.#ports
+    )
     await destinations.guard.checkTree(path)
     if ((await files.stat(path))?.isFolder === false)
       throw badInputError('output', `${path} is a file; choose another folder with -o`, 'not-a-folder')
@@ -331,87 +335,12 @@ export class Follows implements FollowsApi {
     return { id, isNew: true, network, peers: [], asOf: null, conflicts: [], skipped: [], renamed: [] }
   }
 
-  /** Chooses the destination of a new follow. The name is numbered if an unrelated download or follow has it. */
-  async #destinationFor(target: DownloadTarget, output: string | undefined): Promise<string> {
-    const { files, downloadsFolder, downloads } = this.#ports
-    if (output !== undefined && this.#ports.destinations.follows.has(resolve(output))) return resolve(output)
-    const named = resolve(
-      (await destinationOf({ target, output }, { folder: downloadsFolder, files })).target
-    )
-    if (output !== undefined && (await this.#isCopyAt(resolve(output), named, target))) return resolve(output)
-    const isTaken = async (path: string): Promise<boolean> => {
-      if (
-        this.#ports.destinations.groupFolderName(await this.#ports.destinations.realPath(path)) !== undefined
-      )
-        return true
-      const follower = this.#followers.values().find(({ saved }) => saved.path === path)
-      if (follower !== undefined) return output === undefined && followsAnotherFolder(follower, target)
-      if ((await files.lstat(path)) === undefined) return false
-      // Checks the downloaded-file index too, because the folder may no longer be in the download list. A directory downloaded
-      // from another share is reused only if `-o` names it.
-      const folder = { identity: folderIdentityOf(target), name: target.name }
-      const former = await findMovedCopy(path, folder, this.#ports)
-      if (former !== undefined && former.identity !== folder.identity && former.cid !== target.cid)
-        return true
-      const records = downloads.recordsByDestination(path)
-      if (records.length > 0) return records.some(record => isUnrelated(record, target))
-      if (former === undefined && this.#hasOtherCopy(path, target, { includeNested: output === undefined }))
-        return true
-      // The directory may be the parent of other peers' downloads, such as another rip of one of the author's albums.
-      const inside = output === undefined ? downloads.recordsWithin(path) : []
-      const isUnknownSibling = path !== named && former?.root !== path
-      return isUnknownSibling || inside.some(record => !cameFrom(record, target.from ?? ''))
-    }
-    const names = numberedPaths(named, files)
-    let path = named
-    while (await isTaken(path)) path = names.next().value as string
-    const isEarlierCopy =
-      this.#ports.destinations.follows.has(path) || (await files.lstat(path)) !== undefined
-    if (path === named || isEarlierCopy) return path
-    const labelled = this.#findLabelledCopy(named, target)
-    return labelled === undefined || (await isTaken(labelled)) ? path : labelled
-  }
-
-  /** Finds a download of this folder that the node, not the user, placed beside `named` because that name was taken, e.g. `Hits (Queen)`. */
-  #findLabelledCopy(named: string, target: DownloadTarget): string | undefined {
-    const wanted = folderIdentityOf(target)
-    return this.#ports.placed
-      .copies()
-      .filter(
-        ({ identity, requested }) =>
-          identity !== undefined && identity === wanted && requested?.place?.isDefault
-      )
-      .findLast(({ root }) => dirname(root) === dirname(named) && root.startsWith(`${named} (`))?.root
-  }
-
-  /** Whether the downloaded-file index has a different folder at `path`, or another peer's folder inside it. */
-  #hasOtherCopy(
-    path: string,
-    target: DownloadTarget,
-    { includeNested }: { includeNested: boolean }
-  ): boolean {
-    const wanted = { cid: target.cid, identity: folderIdentityOf(target) }
-    return this.#ports.placed.copies().some(copy => {
-      if (!copy.isFolder || !isInside(path, copy.root)) return false
-      if (copy.root === path) return areDifferentFolders(sourceOf(copy), wanted)
-      const { owner = target.from } = locationOf(sourceOf(copy))
-      return includeNested && owner !== target.from
+  #originsByPath(): Map<string, Origin> {
+    const origins = this.#followers.values().map(({ saved, watch }): [string, Origin] => {
+      const folder = watch.latest ?? saved.folder
+      return [saved.path, folder ? { peer: saved.author, shareId: folder.share, path: folder.path } : {}]
     })
-  }
-
-  /** Whether `output` is an existing local copy, rather than the parent folder in which to create the path `inside`. */
-  async #isCopyAt(output: string, inside: string, target: DownloadTarget): Promise<boolean> {
-    const { files, downloads } = this.#ports
-    const folder = { identity: folderIdentityOf(target), name: target.name }
-    const hasDownloadAt = (path: string): boolean =>
-      downloads.recordsByDestination(path).some(({ identity }) => identity && identity === folder.identity)
-    // An artist's folder may contain an album of the same name.
-    if ((await files.lstat(inside)) !== undefined) return hasDownloadAt(output) && !hasDownloadAt(inside)
-    return (
-      basename(output) === basename(inside) ||
-      downloads.recordsByDestination(output).some(({ name, isFolder }) => isFolder && name === folder.name) ||
-      (await findMovedCopy(output, folder, this.#ports)) !== undefined
-    )
+    return new Map(origins)
   }
 
   /**
@@ -464,26 +393,4 @@ export class Follows implements FollowsApi {
           message: `several followed folders are named ${named}; use the id from: p2pnode follows`
         })
   }
-}
-
-/** Whether a follow is known to have another author or path than the target. A folder that was shared again has neither. */
-function followsAnotherFolder({ saved, watch }: Follower, { from, folder }: DownloadTarget): boolean {
-  const known = watch.latest ?? saved.folder
-  return known !== undefined && folder !== undefined && (saved.author !== from || known.path !== folder.path)
-}
-
-/**
- * Whether a download is unrelated to the target. A download with no known folder identity may be an earlier version, if it was
- * fetched publicly from the same author.
- */
-function isUnrelated(record: DownloadRecord, target: DownloadTarget): boolean {
-  const { cid, identity, finish, update } = record
-  const wanted = folderIdentityOf(target)
-  if (cid === target.cid || (identity !== undefined && identity === wanted)) return false
-  return (
-    areDifferentFolders(record, { cid: target.cid, identity: wanted }) ||
-    !cameFrom(record, target.from ?? '') ||
-    (identity !== undefined && wanted !== undefined) ||
-    (finish !== 'hold' && update === undefined)
-  )
 }

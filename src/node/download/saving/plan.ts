@@ -278,7 +278,7 @@ export class UpdatePlanner {
     if (existing.path !== target) row.savedAs = this.#relative(row, existing.path)
     if (row.placing === cid || (row.written?.cid === cid && !row.isUsers)) return 'keep'
 
-    const written = earlier.findWrittenRow(existing.path, cid)
+    const written = earlier.findAdoptableRow(existing.path, cid)
     row.adoption = written?.adoption
     return written ? 'adopt' : 'found'
   }

@@ -13,6 +13,7 @@ import {
 } from '../../downloaded-files/downloaded-file-index.ts'
 import { servedFolder } from '../../local-content/verified-folder.ts'
 import { realPathsOverlap } from '../../paths.ts'
+import { originFrom } from '../../placement/origin.ts'
 import type { DownloadsOptions } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import { serveFinalizedFile } from '../sources/fetched-file.ts'
@@ -57,6 +58,16 @@ export class PreviouslyDownloadedFiles {
   /** Returns the index row of another download that wrote this content at the absolute `path`. */
   findWrittenRow(path: string, cid: string | undefined): DownloadedFileRow | undefined {
     return this.#rowsIn([...this.#copies, ...this.#cancelled], path).find(
+      ({ written }) => written?.cid === cid
+    )
+  }
+
+  /** Like `findWrittenRow`, but ignores downloads from other authors, which still need their files. */
+  findAdoptableRow(path: string, cid: string | undefined): DownloadedFileRow | undefined {
+    const { peer } = originFrom(this.#record)
+    const isOwn = ({ identity }: LocalCopy): boolean =>
+      peer === undefined || (originFrom({ identity }).peer ?? peer) === peer
+    return this.#rowsIn([...this.#copies, ...this.#cancelled].filter(isOwn), path).find(
       ({ written }) => written?.cid === cid
     )
   }

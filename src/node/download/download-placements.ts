@@ -1,0 +1,119 @@
+/**
+ * Derives placements from download records, so that a queued download or a follow restores a placement that was lost.
+ */
+import { basename, resolve } from 'node:path'
+import { compareLocations, originFrom } from '../placement/origin.ts'
+import type { Placement, Placements } from '../placement/placements.ts'
+import {
+  type DownloadRecord,
+  type DownloadRequest,
+  type DownloadTarget,
+  folderIdentityOf,
+  localCopyIdOf
+} from './download-record.ts'
+
+type Source = Pick<Placement, 'origin' | 'place' | 'isDownload'>
+
+export function sourceOfTarget(target: DownloadTarget): Source {
+  const source = sourceOf({ cid: target.cid, place: target.place, identity: folderIdentityOf(target) })
+  return { ...source, origin: { ...source.origin, peer: source.origin.peer ?? target.from } }
+}
+
+/** A file that is requested by its cid has the origin under which it was shown. */
+export function sourceOfRequest({ target, listedAt = target.listedAt }: DownloadRequest): Source {
+  const { from, folder } = target
+  const shown = from && listedAt && folder === undefined ? { peer: from, path: listedAt } : undefined
+  return sourceOfTarget({ ...target, place: target.place ?? shown })
+}
+
+function sourceOf(stored: Pick<DownloadRecord, 'cid' | 'identity' | 'place' | 'places'>): Source {
+  const { cid, identity, places = [] } = stored
+  // A catalog may list a linked folder at another peer than its author.
+  const known = stored.place ?? (places.length === 1 && identity === undefined ? places[0] : undefined)
+  const place = known && { peer: known.peer, path: known.path, pinned: stored.place?.pinned }
+  // A peer's listing gives a folder an identity unless it is a download.
+  const isDownload = stored.place?.isFolder === true && place?.pinned !== undefined && identity === undefined
+  return { origin: originFrom({ cid, identity, place }), place, isDownload }
+}
+
+/** Creates or updates the placement of a download in the user's list. @param request - for a new download */
+export function recordPlacement(
+  record: DownloadRecord,
+  placements: Placements,
+  request?: DownloadRequest
+): void {
+  const { id, cid, name, state, tree, place } = record
+  if (cid === '') return
+
+  const copy = localCopyIdOf(record)
+  const earlier = placements.get(copy)
+  const { origin, ...rest } = bestSource(record, earlier, request)
+  const isDefault = request
+    ? request.output === undefined && request.destination === undefined
+    : place?.isDefault
+  const isPublic = record.finish === 'hold' || record.update !== undefined
+  const sources = [...(record.peers ?? []), ...record.sources.map(({ peerId }) => peerId)]
+
+  placements.setPending(copy, id, state !== 'done')
+  placements.save({
+    copy,
+    path: resolve(kindOf(record) === 'file' ? record.target : (record.path ?? record.target)),
+    name,
+    origin: { ...origin, cid },
+    place: rest.place,
+    isDownload: rest.isDownload,
+    sources: origin.peer === undefined && isPublic ? [...new Set(sources)] : undefined,
+    kind: kindOf(record),
+    chosenBy: earlier?.chosenBy ?? (isDefault ? 'node' : 'user'),
+    tree: tree ?? earlier?.tree,
+    renamed: record.apart ? { ...earlier?.renamed, ...record.apart } : earlier?.renamed,
+    madeFolder: earlier?.madeFolder || record.madeFolder,
+    isGone: state === 'done' ? earlier?.isGone : undefined
+  })
+}
+
+/** An update by cid or link knows less about its origin than the placement does, and a record less than its request. */
+function bestSource(
+  record: DownloadRecord,
+  earlier: Source | undefined,
+  request: DownloadRequest | undefined
+): Source {
+  const requested = request && sourceOfRequest(request)
+  const source = requested?.place ? requested : sourceOf(record)
+  if (earlier?.origin.peer === undefined) return source
+  if (record.identity === undefined) return earlier
+
+  const isKnown = source.place === undefined && compareLocations(source.origin, earlier.origin) === 'same'
+  return isKnown ? earlier : source
+}
+
+/** Gives a download's directory to the original, when a request for the original finds the same content there. */
+export function claimPlacement(record: DownloadRecord, target: DownloadTarget, placements: Placements): void {
+  const placement = placements.get(localCopyIdOf(record))
+  const hasOwner = placement?.origin.peer !== undefined && !placement.isDownload
+  if (placement && !hasOwner && target.place && target.folder)
+    placements.save({ ...placement, ...sourceOfTarget(target) })
+}
+
+/** Ends a download's claim on its placement, which remains if it has left a folder or recreated parent folders. */
+export function releasePlacement(record: DownloadRecord, placements: Placements): void {
+  const copy = localCopyIdOf(record)
+  const placement = placements.get(copy)
+  placements.setPending(copy, record.id, false)
+
+  // Any folder may reuse an empty directory of its plain name, but `Hits (Owls)` is reused only if its origin is known.
+  const isEmpty =
+    record.state !== 'done' &&
+    record.bytesDone === 0 &&
+    copy === record.id &&
+    basename(record.target) === record.name
+  const isLooseFile =
+    placement?.kind === 'file' && placement.tree === undefined && record.updated === undefined
+  if (isEmpty || isLooseFile) placements.delete(copy)
+}
+
+function kindOf({ isFolder, place, identity, names, filtered }: DownloadRecord): Placement['kind'] {
+  if (!isFolder && !place?.isFolder && identity === undefined) return 'file'
+  if (names !== undefined) return 'selection'
+  return filtered ? 'part' : 'folder'
+}
