@@ -81,6 +81,29 @@ describe('A follow', function () {
       await becomes({ a: 'still unknown', b: 'unknown too', d: 'new' })
     })
 
+    it('keeps the newer files that an outdated data folder withholds', async () => {
+      await follow()
+      await becomes(FILES)
+      await ana.stop()
+      await cp(at('ana/data'), at('backup'), { recursive: true, preserveTimestamps: true })
+
+      const newer = { ...FILES, a: 'newer', d: 'd' }
+      ana = await nodes.start('ana', [ben])
+      await writeTree(at(OWN), newer)
+      await becomes(newer)
+      await ana.stop()
+
+      await rm(at('ana/data'), { recursive: true })
+      await rename(at('backup'), at('ana/data'))
+      ana = await nodes.start('ana', [ben])
+      await writeTree(at(OWN), { e: 'e' })
+      await becomes({ ...newer, e: 'e' }, 'waiting')
+
+      await ana.node.confirmShares()
+      await becomes({ ...newer, e: 'e' })
+      assert.equal(ben.node.follows.list()[0]?.kept, undefined)
+    })
+
     it('is waiting if every file is withheld', async () => {
       await move({ a: 'one', b: 'two', c: 'three' })
       await becomes(FILES, 'waiting')

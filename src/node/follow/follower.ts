@@ -11,6 +11,8 @@ import type { Downloads } from '../download/downloads.ts'
 import { adoptionOf } from '../download/saving/adopted-files.ts'
 import { NeedsConfirmationError } from '../download/saving/deletion-guard.ts'
 import type { ProviderFinder } from '../download/sources/provider-finder.ts'
+import { isMarkedUnreadable } from '../downloaded-files/marks.ts'
+import { pathInside } from '../paths.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { disposableTimer, KEEP_ALIVE } from '../timing/timers.ts'
@@ -160,7 +162,18 @@ export class Follower {
   }
 
   #lacksFiles(): boolean {
-    return this.copy.differences.unavailable.length > 0
+    const { unavailable, kept } = this.copy.differences
+    if (unavailable.length > 0) return true
+    if (kept.length === 0) return false
+
+    // After the author's restore, a withheld file is listed with the files that the author may have lost.
+    const marks = new Set(this.watch.latest?.unreadable)
+    return (
+      marks.size > 0 &&
+      kept.some(path =>
+        isMarkedUnreadable(marks, pathInside(this.saved.path, path).split('/'), this.#ports.files.safeName)
+      )
+    )
   }
 
   #computeState(): Follow['state'] {

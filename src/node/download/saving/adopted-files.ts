@@ -9,14 +9,21 @@ import {
   savedPathOf
 } from '../../downloaded-files/downloaded-file-index.ts'
 import { containsRealPath, pathInside, realPathsOverlap } from '../../paths.ts'
+import type { PathAction } from './decide.ts'
 import { entriesIn, type FileCheckPorts } from './local-changes.ts'
-import { cidOf, inspectPath, isIntact } from './on-disk.ts'
-import type { PlanStep } from './plan.ts'
+import { cidOf, type InspectedPath, inspectPath, isIntact } from './on-disk.ts'
+
+/** The part of an update's plan for one path that adoption depends on. */
+interface PlannedPath {
+  row: DownloadedFileRow
+  action: PathAction | 'failed' | 'held'
+  found: InspectedPath
+}
 
 /** Marks the adopted files that no download wrote. Call it with all steps of a follow's first update. */
 export async function markAdoptedFiles(
   copy: LocalCopy,
-  steps: readonly PlanStep[],
+  steps: readonly PlannedPath[],
   ports: FileCheckPorts
 ): Promise<void> {
   const { isAdopting, adoption } = copy.follow ?? {}
@@ -24,7 +31,7 @@ export async function markAdoptedFiles(
 
   const { placed } = ports
   const others = placed.copies().filter(({ id, root }) => id !== copy.id && realPathsOverlap(root, copy.root))
-  const wasDownloaded = ({ row, found }: PlanStep): boolean => {
+  const wasDownloaded = ({ row, found }: PlannedPath): boolean => {
     const path = join(copy.root, savedPathOf(row))
     return others
       .filter(({ root }) => containsRealPath(root, path))
@@ -43,7 +50,7 @@ export async function markAdoptedFiles(
 /** Whether the directory has a file that the author lacks. */
 async function hasOtherFiles(
   { root }: LocalCopy,
-  steps: readonly PlanStep[],
+  steps: readonly PlannedPath[],
   ports: FileCheckPorts
 ): Promise<boolean> {
   const known = new Set(
@@ -61,7 +68,7 @@ async function hasOtherFiles(
  */
 export async function keepAdoptedFiles(
   copy: LocalCopy,
-  steps: readonly PlanStep[],
+  steps: readonly PlannedPath[],
   ports: FileCheckPorts,
   signal: AbortSignal
 ): Promise<void> {
