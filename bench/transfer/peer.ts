@@ -139,6 +139,14 @@ async function getOurs(node: Libp2p, job: Job, peer: string): Promise<string> {
       }
     },
     holdings: { find: async () => undefined, findPublic: async () => undefined },
+    isPrivate: async () => false,
+    ledger: { beginDownload: async () => {}, finishDownload: async () => {} },
+    reshares: {
+      add: async () => {},
+      usesCopy: () => false,
+      isPublic: () => false,
+      mayServeRunning: () => true
+    },
     destinations: new Destinations(new Scanner(), { data: [], downloads: '' }),
     self: node.peerId.toString(),
     clock,

@@ -78,6 +78,7 @@ export const REASONS = [
   'private-list-damaged',
   'not-in-backup',
   'share-suspended',
+  'reshare-rules-damaged',
   'contains-downloads',
   'folder-replaced',
   'restricted-folder',

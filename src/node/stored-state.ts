@@ -48,6 +48,8 @@ export const STATE_FILES = {
 
   'shares.json': { scope: 'served', durable: true },
   'revoked-shares.json': { scope: 'own', durable: true },
+  'reshare-rules.json': { scope: 'own', durable: true, restricts: true },
+  'reshare-rules.damaged': { scope: 'own', durable: true },
   'configured-shares.json': { scope: 'own', durable: true },
   'published.db': { scope: 'own', durable: true },
   'private.db': { scope: 'own', durable: true, restricts: true },

@@ -43,7 +43,12 @@ describe('An update of a downloaded folder that runs after the previous update w
     }
     const earlier = new PreviouslyDownloadedFiles(record, { ...base, replaceable: new Set() }, signal)
     const row = { ...net.placed.row('copy', 'a')!, wanted: content('v3') }
-    return { record, copy: net.placed.localCopy('copy')!, ports: { ...base, earlier }, row }
+    return {
+      record,
+      copy: net.placed.localCopy('copy')!,
+      ports: { ...base, earlier, isPrivate: async () => false },
+      row
+    }
   }
 
   async function assertWritesTo(name: string): Promise<void> {

@@ -245,7 +245,7 @@ describe('A data folder of format 4', () => {
 
       const upgraded = await openDataFolder(folder.path)
       assert.ok(await upgraded.datastore.has(KEY).finally(upgraded.close))
-      assert.equal(await readFile(folder.join('format.json'), 'utf8'), '{"format":5}\n')
+      assert.equal(await readFile(folder.join('format.json'), 'utf8'), '{"format":6}\n')
       // Not a LevelDB error, which old versions would treat as damage and repair.
       for (const store of ['datastore', 'group-datastore'])
         await assert.rejects(new LevelDatastore(folder.join(store)).db.open(), ({ cause }: Error) =>

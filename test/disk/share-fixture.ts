@@ -27,6 +27,7 @@ import { MATCH_ALL_QUERY } from '../../src/catalog/index.ts'
 import type { Manifest } from '../../src/content/index.ts'
 import { cidText, sha256 } from '../../src/content/index.ts'
 import { createPrivacyLedgerStore } from '../../src/daemon/features/privacy-ledger-store.ts'
+import { createReshareRuleStore } from '../../src/daemon/features/reshare-rule-store.ts'
 import type { NodeEvent, Share } from '../../src/node/api/api.ts'
 import { Destinations } from '../../src/node/destinations.ts'
 import { writtenContentOf } from '../../src/node/download/saving/on-disk.ts'
@@ -37,6 +38,8 @@ import { LocalContentRegistry } from '../../src/node/local-content/local-content
 import type { Viewer } from '../../src/node/local-content/ports.ts'
 import { pathInside } from '../../src/node/paths.ts'
 import { allows } from '../../src/node/peers/access.ts'
+import { ResharePolicy } from '../../src/node/placement/reshare-policy.ts'
+import { ReshareRules } from '../../src/node/placement/reshare-rules.ts'
 import { CopyMonitors } from '../../src/node/reshare/copy-monitor.ts'
 import { Reshares } from '../../src/node/reshare/reshares.ts'
 import type { FinalizedFile } from '../../src/node/share/hashing/cache-hashes.ts'
@@ -104,7 +107,9 @@ export class ShareFixture implements AsyncDisposable {
       onChanged
     })
     this.placed = new SqliteDownloadedFileIndex(folder.join('data/placed.db'))
+    const reshareRules = new ReshareRules(createReshareRuleStore(folder.join('data'), () => {}))
     const ports: SharePorts = {
+      resharePolicy: new ResharePolicy(reshareRules, this),
       destinations: this.destinations,
       placed: this.placed,
       scanner: new Scanner(),

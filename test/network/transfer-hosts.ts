@@ -222,11 +222,13 @@ export async function startGetter(
     self: host.peerId.toString(),
     random: { next: Math.random, bytes: length => crypto.getRandomValues(new Uint8Array(length)) },
     folder: join(data, 'files'),
+    isPrivate: async () => false,
+    ledger: { beginDownload: async () => {}, finishDownload: async () => {} },
     reshares: {
       add: async download => void finished.push(download),
       usesCopy: () => false,
       isPublic: () => false,
-      isUnshared: () => false
+      mayServeRunning: () => true
     },
     ...options,
     // The transfer is real, so it ticks in real time. A supplied clock decides when backoffs and timeouts end.

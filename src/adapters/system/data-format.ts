@@ -9,7 +9,11 @@ import { writeAtomically } from '../os/atomic-write.ts'
 import { packageVersion } from './version.ts'
 
 /** The current format number. Increment it when an earlier release would misread the folder: docs/reference/data-folder.md. */
-export const DATA_FORMAT_VERSION = 5
+export const DATA_FORMAT_VERSION = 6
+
+/** The flags which record that `private.db` and `reshare-rules.json` were created. */
+const STORE_FLAGS = ['hasLedger', 'hasReshareRules'] as const
+type StoreFlag = (typeof STORE_FLAGS)[number]
 
 /**
  * @returns whether the current format number is stored. Releases up to 0.2.0 stored none.
@@ -28,20 +32,25 @@ export async function checkFormatVersion(folder: string): Promise<boolean> {
 /**
  * Writes `format.json`. The folder must be locked.
  *
- * @param hasLedger - records that `private.db` exists, so that its later absence is detected as data loss
+ * @param created - records that a store exists, so that its later absence is detected as data loss. Earlier flags are retained.
  */
-export function writeFormatVersion(folder: string, hasLedger?: true): Promise<void> {
-  const text = `${JSON.stringify({ format: DATA_FORMAT_VERSION, hasLedger })}\n`
-  return writeAtomically(dataPath(folder, 'format.json'), text, { durable: true })
+export async function writeFormatVersion(folder: string, created?: StoreFlag): Promise<void> {
+  const before = await readFormat(folder)
+  const flags = STORE_FLAGS.filter(flag => flag === created || before.includes(`"${flag}"`)).map(flag => [
+    flag,
+    true
+  ])
+  const text = `${JSON.stringify({ format: DATA_FORMAT_VERSION, ...Object.fromEntries(flags) })}\n`
+  await writeAtomically(dataPath(folder, 'format.json'), text, { durable: true })
 }
 
 /**
- * Whether `format.json` records a privacy ledger. Unlike a `DataLossMarker`, this flag survives a backup of only the JSON files.
+ * Whether `format.json` records a store. Unlike a `DataLossMarker`, this flag survives a backup of only the JSON files.
  *
  * @throws NodeError `disk`
  */
-export async function hadPrivacyLedger(folder: string): Promise<boolean> {
-  return (await readFormat(folder)).includes('"hasLedger"')
+export async function hadStore(folder: string, flag: StoreFlag): Promise<boolean> {
+  return (await readFormat(folder)).includes(`"${flag}"`)
 }
 
 function readFormat(folder: string): Promise<string> {

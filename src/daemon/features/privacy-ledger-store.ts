@@ -3,7 +3,7 @@ import { DataLossMarker } from '../../adapters/files/common/data-loss-marker.ts'
 import { diskError } from '../../adapters/files/common/disk-error.ts'
 import { JsonPrivacyLedger } from '../../adapters/files/index.ts'
 import { SqlitePrivacyLedgerStore } from '../../adapters/sqlite/index.ts'
-import { hadPrivacyLedger, writeFormatVersion } from '../../adapters/system/data-format.ts'
+import { hadStore, writeFormatVersion } from '../../adapters/system/data-format.ts'
 import type { PrivacyLedgerEvidence } from '../../node/share/privacy/ports.ts'
 import { dataPath } from '../../node/stored-state.ts'
 
@@ -16,12 +16,12 @@ export function createPrivacyLedgerStore(
   let isInFormatFile = false
   const evidence: PrivacyLedgerEvidence = {
     async expectedCommits() {
-      isInFormatFile = await hadPrivacyLedger(data)
+      isInFormatFile = await hadStore(data, 'hasLedger')
       return Math.max(lossMarker.expectedBytes(), Number(isInFormatFile))
     },
     async setExpectedCommits(commits) {
       await lossMarker.setExpectedBytes(commits)
-      if (!isInFormatFile) await writeFormatVersion(data, true)
+      if (!isInFormatFile) await writeFormatVersion(data, 'hasLedger')
       isInFormatFile = true
       // Rewrite the marker file that identifies the original data folder, because earlier backups now lack a privacy ledger commit.
       const copy = detectDataFolderCopy(data)

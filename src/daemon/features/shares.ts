@@ -22,6 +22,8 @@ import { pickApiMethods } from '../../node/api/methods.ts'
 import { Destinations } from '../../node/destinations.ts'
 import { containsRealPath } from '../../node/paths.ts'
 import { Placements } from '../../node/placement/placements.ts'
+import { ResharePolicy } from '../../node/placement/reshare-policy.ts'
+import { ReshareRules } from '../../node/placement/reshare-rules.ts'
 import { CopyMonitors } from '../../node/reshare/copy-monitor.ts'
 import { Reshares } from '../../node/reshare/reshares.ts'
 import { PrivacyLedger } from '../../node/share/privacy/privacy-ledger.ts'
@@ -32,6 +34,7 @@ import { Shares } from '../../node/share/shares.ts'
 import type { Core } from '../core/core.ts'
 import type { Feature } from '../core/feature.ts'
 import { createPrivacyLedgerStore } from './privacy-ledger-store.ts'
+import { createReshareRuleStore } from './reshare-rule-store.ts'
 
 export interface ShareFeature extends Feature {
   shares: Shares
@@ -96,7 +99,9 @@ export function createShares({
     reader: new TagThread((path, problem) => log.debug({ path, problem }, 'tags were not read')),
     onError: (err: unknown) => log.warn({ err }, 'tags')
   }
+  const reshareRules = new ReshareRules(createReshareRuleStore(dataFolder, onCorrupt))
   const ports: SharePorts = {
+    resharePolicy: new ResharePolicy(reshareRules, { placed, destinations }),
     tags: tagPorts,
     scanner,
     hasher: hashPool,

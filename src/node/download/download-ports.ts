@@ -480,8 +480,8 @@ export interface DownloadsOptions extends TransferPorts {
   placements: Placements
   mimeOf(name: string): string
   /** Whether a file is a private download, or a copy of one. */
-  isPrivate?(path: string, cid: string): Promise<boolean>
-  ledger?: Pick<PrivacyLedger, 'beginDownload' | 'finishDownload'>
+  isPrivate(path: string, cid: string): Promise<boolean>
+  ledger: Pick<PrivacyLedger, 'beginDownload' | 'finishDownload'>
   /** Whether to serve the user's downloads while they run. Default: true. */
   reshare?: boolean
   limit?: DownloadRateLimiter | undefined
@@ -489,12 +489,11 @@ export interface DownloadsOptions extends TransferPorts {
   folder: string
   /** The node's data folder. Downloads also pause while its disk is full. */
   dataFolder?: string
-  reshares?: {
+  reshares: {
     add(download: ResharedDownload, signal: AbortSignal): Promise<void>
     usesCopy(copy: LocalCopy): boolean
     isPublic(copy: LocalCopy): boolean
-    isUnshared(copy: string): boolean
-    restrictedDestinations?(): (realTarget: string) => boolean
+    mayServeRunning(record: DownloadRecord, realTarget: string): boolean
   }
   emit?(event: NodeEvent): void
 }

@@ -93,7 +93,7 @@ export class DownloadRunner {
       if (record.state === 'done') return
       item.cancel(new NodeError({ code: 'conflict', message: `download ${record.id} was cancelled` }))
       if (isReceivedPrivately(record))
-        await ledger?.finishDownload(record, filesSavedSoFar(record, placed)).catch(onError)
+        await ledger.finishDownload(record, filesSavedSoFar(record, placed)).catch(onError)
       await this.#removeParts(record).catch(error => {
         if (problemOf(error).reason !== 'disk-not-responding') throw error
         onError?.(error)
@@ -209,7 +209,7 @@ export class DownloadRunner {
   }
 
   async #recordIfPrivate({ record }: DownloadItem): Promise<void> {
-    if (isReceivedPrivately(record)) await this.#options.ledger?.beginDownload(record)
+    if (isReceivedPrivately(record)) await this.#options.ledger.beginDownload(record)
   }
 
   async #onFailure(item: DownloadItem, { haltSignal }: DownloadRun, error: unknown): Promise<void> {

@@ -11,7 +11,6 @@ import type { Download, GetEvent } from '../api/api.ts'
 import { hasErrorCode, NodeError, stoppingError } from '../api/errors.ts'
 import type { DownloadsQuery, ResumeOptions } from '../api/requests.ts'
 import type { LocalCopy } from '../downloaded-files/downloaded-file-index.ts'
-import { hasUnsharedPart } from '../share/unshared-parts.ts'
 import type { ReadOptions } from './content-reader.ts'
 import type { DownloadItem } from './download-item.ts'
 import { DownloadList } from './download-list.ts'
@@ -410,17 +409,16 @@ export class Downloads implements BlockSource, PieceLogSource {
 
   /** Returns the downloads that other peers may fetch from. */
   #listServableDownloads(): Iterable<DownloadItem> {
-    const { reshare, reshares, placed } = this.#options
-    const isRestricted = reshares?.restrictedDestinations?.()
+    const { reshare, reshares } = this.#options
     return this.#list
       .items()
       .filter(
         ({ run, record, isInUserList, isReplica }) =>
           run?.servingJob && record.finish === 'hold' && (isInUserList ? reshare !== false : isReplica)
       )
-      .filter(({ record }) => !reshares?.isUnshared(localCopyIdOf(record)))
-      .filter(({ run }) => run && !isRestricted?.(run.realTarget))
-      .filter(({ record }) => !hasUnsharedPart(placed.localCopy(localCopyIdOf(record)), placed))
+      .filter(
+        ({ record, run, isReplica }) => run && (isReplica || reshares.mayServeRunning(record, run.realTarget))
+      )
   }
 
   #render(item: DownloadItem): Download {

@@ -22,12 +22,12 @@ export async function finishDownload(
   if (!('files' in result) && result.outcome === 'written') await files.syncFolder(dirname(result.path))
   // The files are recorded as private before they enter the downloaded-file index, because a retry's result omits indexed files.
   if (isReceivedPrivately(record))
-    await ports.ledger?.finishDownload(record, await savedFilesOf(record, result, files, halted))
+    await ports.ledger.finishDownload(record, await savedFilesOf(record, result, files, halted))
   await placement.saveToIndex()
   // A file that already existed at the destination may be private.
   const isFetched = 'files' in result || result.outcome === 'written'
   if (item.isInUserList && record.finish === 'hold' && isFetched)
-    await ports.reshares?.add(resharedDownloadOf(record, result, placement), halted).catch(error => {
+    await ports.reshares.add(resharedDownloadOf(record, result, placement), halted).catch(error => {
       if (error === halted.reason) return
       const { message, reason } = problemOf(error)
       item.setError({ message: `finished, but not shared: ${message}`, reason })

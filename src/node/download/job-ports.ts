@@ -86,13 +86,13 @@ export async function createLocalJobPorts(
   const manifestOf: typeof options.files.manifestOf = (path, size, limit) =>
     options.files.manifestOf(path, size, limit, key)
   const ports = { ...options, files: { ...options.files, manifestOf }, earlier }
-  const open = (folder?: string, isNew?: boolean): LocalCopy => {
-    const opened = openCopy(record, ports, folder, isNew)
+  const open = (folder?: string): LocalCopy => {
+    const opened = openCopy(record, ports, folder)
     options.progress.updateRecord({ copy: opened.id })
     return opened
   }
   const planFolder = async ({ path, isNew, listing }: PlannedFolder): Promise<LocalCopyUpdater> => {
-    const opened = open(path, isNew)
+    const opened = open(path)
     if (opened.follow?.isAdopting && !isNew) {
       const spell = await createPathNormalizer(path, options)
       for (const entry of [...listing.files, ...listing.allFolders, ...listing.folders])
@@ -101,7 +101,7 @@ export async function createLocalJobPorts(
     const placement = new LocalCopyUpdater(record, opened, ports, signal)
     await placement.begin(versionChangesOf(record, opened, listing, placed), isNew)
     if (isReceivedPrivately(record))
-      await options.ledger?.beginDownload(
+      await options.ledger.beginDownload(
         record,
         placement.missingFiles().flatMap(({ row: { wanted } }) => (wanted?.size ? wanted.cid : []))
       )

@@ -29,7 +29,7 @@ export interface LocalCopy {
   /** Identifies the source by author, share and path, if they are known. */
   identity?: string | undefined
   /**
-   * The cid and remote path by which a folder was requested. They identify the folder after the download record is removed,
+   * The cid and remote path by which a download was requested. They identify it after the download record is removed,
    * for requests that have no `identity`: those by cid, and those resolved from an offline member's catalog.
    */
   requested?: RequestedFolder | undefined
@@ -37,8 +37,8 @@ export interface LocalCopy {
   follow?: FollowSettings | undefined
   shrinking?: DeletionSeries | undefined
   /**
-   * The share or reshare that serves these files, and the real path of `root`. It is retained after `unshare`, so that updates do
-   * not share the files again.
+   * The share or reshare that serves these files, and the real path of `root`. If that share is no longer listed, the files are
+   * not served.
    */
   share?: ShareLink | undefined
 }

@@ -8,11 +8,9 @@ import { setImmediate as yieldTurn } from 'node:timers/promises'
 import type { DownloadsOptions } from '../download/download-ports.ts'
 import { folderIdentityOf } from '../download/download-record.ts'
 import type { Downloads } from '../download/downloads.ts'
-import { hasSameSource } from '../download/folder-source.ts'
 import { findDownloadToReplace } from '../download/owners.ts'
 import { entriesIn } from '../download/saving/local-changes.ts'
 import { inspectPath, isIntact } from '../download/saving/on-disk.ts'
-import { inheritedUnsharedState } from '../download/saving/unshared.ts'
 import {
   type DownloadedFileRow,
   isFolderRow,
@@ -78,18 +76,15 @@ export async function claimCopy(
     for (const row of placed.rowsWithState(id, ['pending', 'waiting'])) rows.push({ ...row, state: null })
   if (!saved.isNew) for (const row of unlistedRows(saved, id, ports)) rows.push(row)
   if (!isReused) {
-    // Moving a group folder ends its reshares, which must not count as the user unsharing them.
-    const isEarlier = (copy: LocalCopy): boolean =>
+    // A moved folder may come from a new share of its author, which no reshare rule matches.
+    const wasUnshared =
+      moved?.share !== undefined &&
       !saved.groupFolder &&
-      copy.isFolder &&
-      (copy === moved || (copy.root === saved.path && (exists || isSame(copy))))
-    const isSameFolder = (copy: LocalCopy): boolean =>
-      !saved.groupFolder && (isSame(copy) || hasSameSource(copy, { cid: version.root, identity }))
-    const unknown = { id: UNKNOWN_SHARE, real: saved.path }
-    const inherited = saved.isUnshared
-      ? unknown
-      : inheritedUnsharedState(saved.path, { isEarlier, isSameFolder }, ports)
-    const share = saved.isNew ? inherited : earlier ? earlier.share : unknown
+      !ports.reshares.isPublic(moved) &&
+      !ports.reshares.usesCopy(moved)
+    const isUnknown = saved.isNew ? saved.isUnshared || wasUnshared : earlier === undefined
+    const inherited = saved.isNew ? undefined : earlier?.share
+    const share = isUnknown ? { id: UNKNOWN_SHARE, real: saved.path } : inherited
     placed.drop(id)
     placed.create({ id, target: saved.path, root: saved.path, isFolder: true, share })
   }

@@ -116,7 +116,7 @@ export class FollowedCopy implements CopyObserver {
     destinations.follows.delete(saved.path)
     destinations.follows.add(path)
     saved.path = path
-    const share = copy.share && !reshares?.isPublic(copy) ? { id: UNKNOWN_SHARE, real: path } : undefined
+    const share = copy.share && !reshares.isPublic(copy) ? { id: UNKNOWN_SHARE, real: path } : undefined
     placed.write(copy.id, { copy: { target: path, root: path, share, hasFinished: false }, isDurable: true })
     await save()
   }

@@ -49,7 +49,7 @@ export interface GroupFolderPorts {
   sign(payload: Uint8Array): Promise<Uint8Array>
   /** The storage of the group folders. `save` is durable. */
   store: { load(): Promise<SavedGroupFolder[]>; save(folders: readonly SavedGroupFolder[]): Promise<void> }
-  shares: Pick<Shares, 'share' | 'unshare' | 'setPath' | 'hasId' | 'list' | 'content'>
+  shares: Pick<Shares, 'share' | 'unshare' | 'retireReshare' | 'setPath' | 'hasId' | 'list' | 'content'>
   recoveries: Pick<ShareRecoveries, 'requestRecovery' | 'forgottenShares'>
   /**
    * Creates a directory. Unlike `files`, it also creates a missing root directory.

@@ -366,7 +366,7 @@ export class GroupFolders implements GroupFoldersApi {
       // After the folder has moved, the reshare of the old path would be listed as missing.
       if (saved?.isJoined && dirname(follow.path) !== saved.path)
         for (const { id, path, reshared } of shares.list())
-          if (reshared && path === follow.path) await shares.unshare(id).catch(onError)
+          if (reshared && path === follow.path) await shares.retireReshare(id).catch(onError)
     }
     for (const { id, isInbox, creator, shares: pointed } of known) {
       const saved = this.#listJoinedFolders().find(each => each.id === id)

@@ -15,6 +15,7 @@ import {
   savedPathOf
 } from '../downloaded-files/downloaded-file-index.ts'
 import { containsRealPath, pathInside } from '../paths.ts'
+import { type Withheld, withheldFileMatcher } from '../placement/reshare-policy.ts'
 import type { ActiveShare, FinishedDownload } from '../share/active-share.ts'
 import type { FolderEntry } from '../share/entries/fetched-folders.ts'
 import { RowReconciler } from '../share/entries/row-reconciler.ts'
@@ -22,8 +23,8 @@ import { type EntriesPorts, type OriginalFolders, ShareEntries } from '../share/
 import { missingRootError, type RootPorts, ShareRoot } from '../share/scan/share-root.ts'
 import { isUnderAny, ShareFiles } from '../share/share-files.ts'
 import type { SavedShare, SharePorts } from '../share/share-ports.ts'
+import { RULES_DAMAGED_MESSAGE } from '../share/share-summary.ts'
 import type { ShareUpdates } from '../share/share-updates.ts'
-import { hasUnsharedPart, unsharePart } from '../share/unshared-parts.ts'
 import type { CopyMonitor, CopyMonitors, CopyObserver, InspectResult } from './copy-monitor.ts'
 import { backfillRows, type MigrationPorts } from './migration.ts'
 import { downloadedFolders, editedFolders, storedFolders } from './stored-folders.ts'
@@ -37,7 +38,7 @@ const MAX_RECHECKED = 200
 
 export interface ResharePorts
   extends MigrationPorts,
-    Pick<SharePorts, 'destinations' | 'mimeOf' | 'emit' | 'index' | 'scanner'> {
+    Pick<SharePorts, 'destinations' | 'mimeOf' | 'emit' | 'index' | 'scanner' | 'resharePolicy' | 'onError'> {
   monitors: CopyMonitors
 }
 
@@ -62,6 +63,8 @@ export class Reshare implements ActiveShare, CopyObserver {
   readonly #closed = new AbortController()
   /** The finished downloads whose folders will be served under their original cids after the next check for edited files. */
   readonly #arrivals: FinishedDownload[] = []
+  /** The local copies with withheld files, and what `onRulesChanged` last withheld of each, as JSON. */
+  readonly #restricted = new Map<string, string | undefined>()
   #check: ReshareCheck | undefined
   #isChecked = false
   #isFailing = false
@@ -123,6 +126,7 @@ export class Reshare implements ActiveShare, CopyObserver {
     return this.entries.withRootCidFields({
       ...this.#files.view(state),
       ...this.#monitor.watching.notes,
+      ...(this.#ports.resharePolicy.rules.isDamaged && { warning: RULES_DAMAGED_MESSAGE }),
       reshared: true
     })
   }
@@ -170,23 +174,31 @@ export class Reshare implements ActiveShare, CopyObserver {
     if (!(isNew && arrival.isFollowed)) await this.#monitor.check([])
   }
 
-  async unshareBelow(real: string): Promise<boolean> {
-    const { placed } = this.#ports
-    const inside = pathInside(this.real, real)
-    // A running check for edits could restore the index rows of the files that are being unshared.
+  async onRulesChanged(): Promise<void> {
+    const changed = this.copies().filter(
+      ({ id }) => JSON.stringify(this.#withheld(id)) !== this.#restricted.get(id)
+    )
+    if (changed.length === 0) return
+
+    // A running check for edits could restore the index rows of the files that are being withdrawn.
     await this.#monitor.whenIdle()
-    const branches = this.#branchesBelow(new Set([inside]))
-    // Mark each download below the path as unshared, by giving it a share id that is not in the share list.
-    for (const { id, root } of branches) placed.write(id, { copy: { share: { id, real: root } } })
-    const outer = this.copies().filter(({ root }) => root !== real && containsRealPath(root, real))
-    const parts = outer.filter(({ id, root }) => unsharePart(id, pathInside(root, real), placed))
-    if (branches.length + parts.length === 0) return false
-    await placed.sync()
-    for (const rows of this.entries.rowsBelow(inside.normalize()))
-      for (const row of rows) this.entries.removeRow(row)
+    for (const { id, root } of changed) {
+      const withheld = this.#withheld(id)
+      this.#restricted.set(id, JSON.stringify(withheld))
+      for (const row of Iterator.from(this.#ports.placed.rows(id)).filter(
+        withheldFileMatcher(withheld, root)
+      )) {
+        const served = this.entries.row(pathInside(this.real, join(root, savedPathOf(row))).normalize())
+        if (served !== undefined) this.entries.removeRow(served)
+      }
+    }
+
     await this.entries.rows.whenFlushed()
-    if (this.#ports.isStarted()) await this.#monitor.check([inside])
-    return true
+    if (this.#ports.isStarted()) await this.#monitor.check(changed.map(({ share }) => share?.branch ?? ''))
+  }
+
+  #withheld(copy: string): Withheld | undefined {
+    return this.#ports.resharePolicy.withheld(copy, this.saved)
   }
 
   onFilesChanged(inside?: readonly string[]): void {
@@ -211,18 +223,6 @@ export class Reshare implements ActiveShare, CopyObserver {
     this.#storedFolders?.[Symbol.dispose]()
     await this.#ports.monitors.removeObserver(this.#monitor, this)
     await this.entries.close()
-  }
-
-  /**
-   * If this reshare was migrated from an older p2pnode version, marks the download at its path as unshared too. That download has
-   * a separate record in the index, and its later updates must not be reshared.
-   */
-  onRemoved(): void {
-    const { placed } = this.#ports
-    if (!this.copies().some(({ cid }) => cid === undefined)) return
-    for (const { id, root, share } of placed.copies())
-      if (share === undefined && root === this.real)
-        placed.write(id, { copy: { share: { id: this.saved.id, real: root } }, isDurable: true })
   }
 
   copies(): LocalCopy[] {
@@ -262,9 +262,15 @@ export class Reshare implements ActiveShare, CopyObserver {
     const { root, share } = copy
     const check = this.#check
     if (check === undefined) return
+
+    const withheld = this.#withheld(copy.id)
+    const isWithheld = withheldFileMatcher(withheld, root)
+    if (withheld !== undefined && this.#restricted.get(copy.id) === undefined)
+      this.#restricted.set(copy.id, '')
+
     const consider = async (seen: CheckedFile): Promise<void> => {
       const absolute = join(root, savedPathOf(seen.row))
-      if (!isPublicFile(seen.row) || !containsRealPath(this.real, absolute)) return
+      if (!isPublicFile(seen.row) || isWithheld(seen.row) || !containsRealPath(this.real, absolute)) return
       const path = (root === this.real ? savedPathOf(seen.row) : pathInside(this.real, absolute)).normalize()
       try {
         const isIgnored = path !== '' && (await check.isIgnored(path))
@@ -385,7 +391,7 @@ export class Reshare implements ActiveShare, CopyObserver {
 
   #isPublic(): boolean {
     const copies = this.copies()
-    return copies.length > 0 && !copies.some(isPrivateCopy)
+    return copies.length > 0 && !copies.some(copy => isPrivateCopy(copy) || this.#withheld(copy.id))
   }
 
   async #serveFolder(arrivals: readonly FinishedDownload[]): Promise<void> {
@@ -408,14 +414,9 @@ export class Reshare implements ActiveShare, CopyObserver {
   }
 
   #completeCopies(): LocalCopy[] {
-    const { placed } = this.#ports
     return this.copies().filter(
       ({ id, isFolder, origin, only, isSelection }) =>
-        isFolder &&
-        origin === 'public' &&
-        !only &&
-        !isSelection &&
-        !hasUnsharedPart(placed.localCopy(id), placed)
+        isFolder && origin === 'public' && !only && !isSelection && !this.#withheld(id)
     )
   }
 

@@ -7,7 +7,9 @@ import { isDeepStrictEqual } from 'node:util'
 import { abortable } from '../../base/abort.ts'
 import { ContentError } from '../../content/index.ts'
 import { safeName } from '../../content/safe-name.ts'
+import type { Audience } from '../api/api.ts'
 import type { ResharedDownload } from '../download/download-ports.ts'
+import { type DownloadRecord, localCopyIdOf } from '../download/download-record.ts'
 import {
   isPrivateCopy,
   isPublicFile,
@@ -16,12 +18,17 @@ import {
   UNKNOWN_SHARE
 } from '../downloaded-files/downloaded-file-index.ts'
 import { containsRealPath, pathInside } from '../paths.ts'
+import { admits } from '../placement/audiences.ts'
+import { originFrom } from '../placement/origin.ts'
+import { withheldFileMatcher } from '../placement/reshare-policy.ts'
 import type { ActiveShare, FinishedDownload } from '../share/active-share.ts'
+import { allowedAudience } from '../share/download-audiences.ts'
 import { cacheHashes } from '../share/hashing/cache-hashes.ts'
 import type { ShareList } from '../share/share-list.ts'
 import type { RootMetadata, SavedShare } from '../share/share-ports.ts'
 import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import { migrateReshare } from './migration.ts'
+import { recoverRules } from './recover-rules.ts'
 import { Reshare, type ResharePorts } from './reshare.ts'
 
 /** The name that peers see instead of the directory name when one reshare serves several downloads. */
@@ -40,18 +47,32 @@ export class Reshares {
   }
 
   /** @throws NodeError `disk` */
-  load(): void {
+  async load(): Promise<void> {
+    const { resharePolicy } = this.#ports
+    const onError = (error: unknown): void => this.#ports.onError?.(error)
     for (const saved of this.#list.inactiveShares('download')) migrateReshare(saved, this.#ports)
+    await resharePolicy.rules.load()
+    await recoverRules([...this.#list.savedShares()], this.#ports)
+
+    // An interrupted `unshare` has saved its rule, but not yet removed the reshare.
+    const ended = this.#list
+      .inactiveShares('download')
+      .filter(saved => allowedAudience(saved, this.#ports) === 'nobody')
+    if (ended.length > 0) await this.#list.remove(...ended).catch(onError)
     if (this.#isEnabled) this.#list.activate('download', this.#open)
   }
 
-  /** Whether a reshare needs the index rows of a local copy, now or after a restart. */
+  /** Whether a local copy is needed, now or after a restart: by a reshare, or to recover a rule that could not be saved. */
   usesCopy({ share }: LocalCopy): boolean {
-    return share !== undefined && this.#list.hasId(share.id, 'download')
+    return (
+      share !== undefined &&
+      (this.#list.hasId(share.id, 'download') || !this.#ports.resharePolicy.rules.isSaved)
+    )
   }
 
   /** Returns the root cids of public folder reshares. Single files are omitted, because there may be thousands. */
   publicRootCids(): string[] {
+    if (this.#ports.resharePolicy.rules.isDamaged) return []
     return this.#allReshares().flatMap(
       each => (each.isFolder && each.saved.to === 'all' && each.entries.root?.cid) || []
     )
@@ -69,7 +90,8 @@ export class Reshares {
     { path, copy, name, files, withdrawn, isUpdate, tree }: ResharedDownload,
     signal: AbortSignal
   ): Promise<void> {
-    const { scanner, placed, destinations } = this.#ports
+    const { scanner, placed, destinations, resharePolicy: policy } = this.#ports
+    policy.onCopyChanged(copy.id)
     const root = await scanner.inspect(path)
     if (typeof root === 'string') throw new ContentError({ code: 'vanished', name: path })
     const { real } = root
@@ -108,32 +130,74 @@ export class Reshares {
     }
     if (share !== undefined && copy.share === undefined) await link(share)
     if (share !== undefined) return await share.onDownloadFinished(arrival)
+
     const listed = this.#reshareAt(root, copy)
-    const isRecovered = listed !== undefined && copy.share?.id === UNKNOWN_SHARE
-    if (!this.#isEnabled || (this.isUnshared(copy.id) && !isRecovered)) return
-    if (listed === undefined && (overlapsShare || !Iterator.from(placed.rows(copy.id)).some(isPublicFile)))
-      return
-    // A symlink may lead out of the reshared directory.
-    const isBranch = typeof top !== 'string' && top.real !== real && containsRealPath(top.real, real)
-    const reshare = listed ?? (await (isBranch ? this.#treeAt(top) : this.#create(root, name, copy)))
+    if (listed === undefined && overlapsShare) return
+    const reshare = await this.#reshareFor(
+      { copy, name, root, top: typeof top === 'string' ? undefined : top },
+      listed
+    )
+    if (reshare === undefined) return
+
+    // The author's directory nodes would reveal the names of withheld files.
+    if (policy.withheld(copy.id, reshare.saved, real)) arrival.nodes = undefined
     const isNew = await link(reshare)
     // The reshare is saved, so a node that is stopping need not wait until the files are checked.
     await abortable(reshare.onDownloadFinished(arrival, isNew), signal)
     if (isNew && reshare.isFolder && !reshare.isTree) await this.#absorbInto(reshare)
   }
 
+  /** Returns the reshare that may serve a download, and creates it if necessary. @param top - the root of its tree of downloads */
+  async #reshareFor(
+    {
+      copy,
+      name,
+      root,
+      top
+    }: Pick<ResharedDownload, 'copy' | 'name'> & { root: RootMetadata; top: RootMetadata | undefined },
+    listed: Reshare | undefined
+  ): Promise<Reshare | undefined> {
+    const { placed, resharePolicy: policy } = this.#ports
+    const isUnknown = copy.share?.id === UNKNOWN_SHARE
+    if (!this.#isEnabled || (this.#hasLostShare(copy.id) && !isUnknown)) return undefined
+    if (listed !== undefined) return listed
+
+    const subject = policy.subjectOf(copy, root.real)
+    await policy.inherit(subject, isUnknown ? 'nobody' : policy.audienceOf(subject))
+    const to = policy.audienceOf(subject)
+    if (to === 'nobody') return undefined
+
+    const isWithheld = withheldFileMatcher(policy.withheld(copy.id, { to }, root.real), root.real)
+    if (!Iterator.from(placed.rows(copy.id)).some(row => isPublicFile(row) && !isWithheld(row)))
+      return undefined
+
+    // A symlink may lead out of the reshared directory.
+    const isBranch = top !== undefined && top.real !== root.real && containsRealPath(top.real, root.real)
+    if (isBranch && admits(to, policy.audienceOf({ path: top.real }))) return await this.#treeAt(top, to)
+    return await this.#create(root, name, copy, to)
+  }
+
   isPublic(copy: LocalCopy): boolean {
-    return !isPrivateCopy(copy) && this.#list.get(copy.share?.id ?? '')?.saved.to === 'all'
+    const { resharePolicy: policy } = this.#ports
+    const saved = this.#list.get(copy.share?.id ?? '')?.saved
+    if (isPrivateCopy(copy) || saved?.to !== 'all') return false
+    return saved.kind === 'share' || (!policy.rules.isDamaged && !policy.withheld(copy.id, saved)?.isWhole)
   }
 
-  /** Returns a test for whether a download is being saved into a share that has a restricted audience. */
-  restrictedDestinations(): (realTarget: string) => boolean {
-    const restricted = this.#list.all().filter(({ saved }) => saved.to !== 'all')
-    return realTarget => restricted.some(({ real }) => containsRealPath(real, realTarget))
+  /** Whether everyone may fetch all of a running download. @param real - the real path of its destination */
+  mayServeRunning(record: DownloadRecord, real: string): boolean {
+    const { resharePolicy: policy } = this.#ports
+    const copy = localCopyIdOf(record)
+    if (policy.rules.isDamaged || this.#hasLostShare(copy)) return false
+    if (this.#list.sharesContaining(real).some(({ saved }) => saved.to !== 'all')) return false
+    return (
+      policy.audienceOf({ path: real, origin: originFrom(record) }) === 'all' &&
+      !policy.withheld(copy, { to: 'all' }, real)
+    )
   }
 
-  /** Whether a local copy refers to a share that the user has removed, or that belongs to another network. */
-  isUnshared(copy: string): boolean {
+  /** Whether a local copy refers to a share that was removed or lost, or that belongs to another network. */
+  #hasLostShare(copy: string): boolean {
     const share = this.#ports.placed.localCopy(copy)?.share
     return share !== undefined && this.#list.get(share.id) === undefined
   }
@@ -147,20 +211,14 @@ export class Reshares {
     return this.#resharesContaining(real).find(fits)
   }
 
-  #treeAt(top: RootMetadata): Promise<Reshare> {
-    const terms = { kind: 'download', isTree: true, to: this.#audienceAt(top), called: TREE_NAME } as const
+  #treeAt(top: RootMetadata, to: Audience): Promise<Reshare> {
+    const terms = { kind: 'download', isTree: true, to, called: TREE_NAME } as const
     return this.#lanes.run(
       '',
       async () =>
         this.#resharesContaining(top.real).find(({ isTree, real }) => isTree && real === top.real) ??
         (await this.#list.add(top, { ...terms, only: [], cids: [] }, this.#open))
     )
-  }
-
-  /** Returns the audience for a new reshare: that of the innermost restricted reshare around it, or everyone. */
-  #audienceAt({ real }: RootMetadata): SavedShare['to'] {
-    const restricted = this.#resharesContaining(real).filter(({ saved }) => saved.to !== 'all')
-    return restricted.sort((a, b) => b.real.length - a.real.length)[0]?.saved.to ?? 'all'
   }
 
   #resharesContaining(real: string): Reshare[] {
@@ -173,17 +231,13 @@ export class Reshares {
     return containsRealPath(reshare.real, real) && reshare.copies().some(isIn)
   }
 
-  async #create(root: RootMetadata, name: string, copy: LocalCopy): Promise<Reshare> {
+  async #create(root: RootMetadata, name: string, copy: LocalCopy, to: Audience): Promise<Reshare> {
     const album = copy.follow && this.#ports.destinations.groupFolderName(dirname(root.real))
     const displayName = (album ? safeName(`${album} (${name})`) : name).normalize()
     // A numeric suffix only avoids a name clash on this disk, so peers see the name without it.
     const called = displayName === basename(root.real).normalize() ? undefined : displayName
     const only = copy.isFolder ? [] : undefined
-    return await this.#list.add(
-      root,
-      { kind: 'download', to: this.#audienceAt(root), called, only, cids: [] },
-      this.#open
-    )
+    return await this.#list.add(root, { kind: 'download', to, called, only, cids: [] }, this.#open)
   }
 
   /** Removes the reshares inside a folder whose own reshare covers all their files. */
@@ -192,20 +246,11 @@ export class Reshares {
       Iterator.from(this.#ports.placed.rows(id)).every(
         row => !isPublicFile(row) || this.#hasFile(folder, join(root, savedPathOf(row)))
       )
-    for (const other of this.#allReshares())
-      if (other !== folder && containsRealPath(folder.real, other.real) && other.copies().every(isCovered))
-        await this.#retire(other.saved)
-  }
-
-  /**
-   * Removes a reshare. Unlike after `unshare`, the files are reshared when their download is next updated, unless the user had
-   * restricted the audience.
-   */
-  async #retire(saved: SavedShare): Promise<void> {
-    const { placed } = this.#ports
-    for (const { id } of saved.to === 'all' ? placed.copies({ share: saved.id }) : [])
-      placed.write(id, { copy: { share: undefined } })
-    await this.#list.remove(saved)
+    for (const other of this.#allReshares()) {
+      const isInside = other !== folder && containsRealPath(folder.real, other.real)
+      if (isInside && admits(other.saved.to, folder.saved.to) && other.copies().every(isCovered))
+        await this.#list.retire(other.saved)
+    }
   }
 
   #allReshares(): Reshare[] {
@@ -214,6 +259,6 @@ export class Reshares {
 
   readonly #open = (saved: SavedShare): Reshare => {
     const ports = { ...this.#ports, ...this.#list.portsOf(saved) }
-    return new Reshare(saved, { ...ports, onEnded: () => void this.#retire(saved).catch(ports.onError) })
+    return new Reshare(saved, { ...ports, onEnded: () => void this.#list.retire(saved).catch(ports.onError) })
   }
 }

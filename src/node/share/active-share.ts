@@ -41,12 +41,12 @@ export interface ActiveShare {
   whenIdle(includeBusyFiles?: boolean): Promise<void>
   /** Whether a path inside the share is excluded because it was received privately. */
   isWithheld?(inside: string): boolean
-  /** Unshares the files at and below a real path. Only reshares implement it. @returns whether there were any such files */
-  unshareBelow?(real: string): Promise<boolean>
+  /** Resolves when the share serves only what the reshare rules allow. Only reshares implement it. */
+  onRulesChanged?(): Promise<void>
   /** Returns the unavailable paths of a folder inside the share. Only shares that can be followed implement it. */
   unavailablePathsIn?(path: string): string[]
   /** Stops the share's work. Its index rows are retained for the node's next start. */
   close(): Promise<void>
   /** Called when the share has been permanently removed from the list. */
-  onRemoved(): void
+  onRemoved?(): void
 }

@@ -145,8 +145,11 @@ export class ShareList {
   portsOf(
     saved: SavedShare
   ): SharePorts & EntriesPorts & RootPorts & { updates: ShareUpdates; isStarted(): boolean } {
-    const { clock, allows } = this.#ports
-    const audiences = (): Audience[] => [saved.to, this.#otherAudiences.get(saved) ?? saved.to]
+    const { clock, allows, resharePolicy } = this.#ports
+    const audiences = (): Audience[] => {
+      const awaitsConfirmation = saved.kind === 'download' && resharePolicy.rules.isDamaged
+      return [awaitsConfirmation ? [] : saved.to, this.#otherAudiences.get(saved) ?? saved.to]
+    }
     const isAllowed = (requester: PeerKey): boolean => audiences().every(to => allows(to, requester))
     const holdOptions: LocalContentOptions = {
       get audience() {
@@ -193,6 +196,20 @@ export class ShareList {
   async remove(...shares: SavedShare[]): Promise<void> {
     await this.save([], shares)
     for (const saved of shares) await this.#drop(saved)
+  }
+
+  /** Removes a reshare. Unlike after `unshare`, its downloads are reshared when they are next updated. @throws NodeError `disk` */
+  async retire(saved: SavedShare): Promise<void> {
+    const { placed } = this.#ports
+    for (const { id } of placed.copies({ share: saved.id })) placed.write(id, { copy: { share: undefined } })
+    await this.remove(saved)
+  }
+
+  /** Serves the reshares again after their rules were damaged. @throws NodeError `disk` */
+  async resumeResharing(): Promise<void> {
+    await this.#ports.resharePolicy.rules.confirm()
+    this.#ports.library.refresh()
+    for (const share of this.all('download')) this.#ports.emit({ type: 'share:updated', share: share.view() })
   }
 
   /** Records that an audience is revoked, so that an old copy of the share list or a damaged journal cannot restore it. */
@@ -312,7 +329,7 @@ export class ShareList {
     this.#active.delete(id)
     await withdrawn
     share?.entries.fetched.forgetAll()
-    share?.onRemoved()
+    share?.onRemoved?.()
     // Dropping the index rows is queued ahead of any later write, so there is no need to wait for it.
     for (const section of [id, entriesSection(id)]) this.#ports.index.drop(section).catch(this.#onError)
     if (share !== undefined) this.#ports.emit({ type: 'share:removed', id, path })

@@ -63,3 +63,6 @@ export function problemsOf(shares: readonly Share[]): Problem[] {
     return { message: `${all[0]?.path}${others}: ${message}${advice}`, ...withReason(all[0]?.reason) }
   })
 }
+
+export const RULES_DAMAGED_MESSAGE =
+  'resharing is paused, because the list of unshared downloads was damaged or lost; unshare any download that must stay private, then run: p2pnode shares --confirm'

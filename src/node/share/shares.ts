@@ -2,18 +2,17 @@
  * The user's operations on shares. Operations that name an item of the share list also apply to reshares.
  */
 
-import { basename, dirname, isAbsolute, join, resolve, sep } from 'node:path'
+import { dirname, isAbsolute, join, resolve, sep } from 'node:path'
 import { abortable } from '../../base/abort.ts'
 import type { Problem } from '../../base/reasons.ts'
-import { reasonOf } from '../../base/reasons.ts'
 import { shellSafeName } from '../../base/shell-safe-name.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { Audience, Share, SharePreview } from '../api/api.ts'
 import { conflictError, NodeError } from '../api/errors.ts'
-import type { LocalCopy } from '../downloaded-files/downloaded-file-index.ts'
 import { containsRealPath, pathInside, realPathsOverlap } from '../paths.ts'
 import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import type { ActiveShare } from './active-share.ts'
+import { DownloadAudiences } from './download-audiences.ts'
 import { HashQueue } from './hashing/hash-queue.ts'
 import type { PrivacyLedgerGap } from './privacy/ports.ts'
 import type { PrivacyLedger } from './privacy/privacy-ledger.ts'
@@ -33,11 +32,14 @@ import {
 import type { FoundFile, SavedShare, SharePorts } from './share-ports.ts'
 import { previewOf } from './share-preview.ts'
 import { cannotShareError, inspectShareable, refuseOverlap } from './share-refusals.ts'
-import { DOWNLOADS_UNSHARED_REMARK, MOVED_INTO_SHARE_MESSAGE } from './share-summary.ts'
+import {
+  DOWNLOADS_UNSHARED_REMARK,
+  MOVED_INTO_SHARE_MESSAGE,
+  RULES_DAMAGED_MESSAGE
+} from './share-summary.ts'
 import { ShareSync } from './share-sync.ts'
 import { SharedContent } from './shared-content.ts'
 import { SharedFolders } from './shared-folders.ts'
-import { unsharePart } from './unshared-parts.ts'
 
 export interface SharesOptions {
   /** The node's data folder. Nothing inside it may be shared. */
@@ -78,6 +80,7 @@ export class Shares {
   readonly #queue: HashQueue
   readonly #changes = new KeyedTaskQueue(1)
   readonly #ledger: PrivacyLedger
+  readonly #downloads: DownloadAudiences
 
   constructor(list: ShareList, ports: SharePorts & { ledger: PrivacyLedger }, options: SharesOptions) {
     this.#list = list
@@ -86,6 +89,7 @@ export class Shares {
     this.#queue = new HashQueue(ports)
     this.content = new SharedContent(list, ports.holdings)
     this.folders = new SharedFolders(() => this.#userShares(), ports)
+    this.#downloads = new DownloadAudiences(list, ports)
     this.#ledger = ports.ledger
     this.#ledger.onReclassifyNeeded(path => {
       for (const sync of path === undefined ? this.#userShares() : this.#sharesOverlapping(dirname(path)))
@@ -103,6 +107,7 @@ export class Shares {
     this.#queue.stop()
     await this.#list.stop()
     await this.#list.compact()
+    await this.#ports.resharePolicy.rules.flush().catch(error => this.#ports.onError?.(error))
     this.#ports.published.close()
   }
 
@@ -172,7 +177,15 @@ export class Shares {
         message: `${path} was ${network === this.#list.network ? 'unshared or given another audience after this list of shares was saved' : 'shared in another network'}, so it is suspended. To share it again: p2pnode share PATH; to remove it: p2pnode unshare PATH`
       })
     )
-    return [...unconfirmed, ...suspended]
+    const rules: Problem[] = this.#ports.resharePolicy.rules.isDamaged
+      ? [{ reason: 'reshare-rules-damaged', message: RULES_DAMAGED_MESSAGE }]
+      : []
+    return [...unconfirmed, ...suspended, ...rules]
+  }
+
+  /** Returns the real paths of the downloads, and parts of downloads, that the user has unshared. */
+  unsharedPaths(): string[] {
+    return this.#downloads.unsharedPaths()
   }
 
   /**
@@ -283,6 +296,7 @@ export class Shares {
    * Publishes the files that were withheld only because the node's data was restored, copied or damaged. If no share is
    * unconfirmed, publishes as deleted the files that are missing because a top folder was replaced. Waits for a scan, so that the
    * result lists every such file. A share that is missing, or has an unmounted disk, stays unconfirmed.
+   * Without a share, it also resumes resharing after the reshare rules were damaged.
    *
    * @param replaced - a share for which only the deletions are published, and no withheld files
    * @param scope - the share to confirm; all shares by default
@@ -300,12 +314,20 @@ export class Shares {
     await abortable(Promise.all(syncs.map(sync => sync.whenIdle())), signal)
     const isUnconfirmed =
       (named === undefined && this.#ledger.isUnconfirmed) || syncs.some(sync => this.#ledgerGapIn(sync))
-    const confirmed =
-      isUnconfirmed && replaced === undefined
-        ? await this.#confirmWithheld(syncs, signal)
-        : new Map(
-            syncs.map(sync => [sync.saved.id, { published: [], deleted: sync.confirmMissingAsDeleted() }])
-          )
+    const resumesResharing = named === undefined && this.#ports.resharePolicy.rules.isDamaged
+
+    let confirmed = new Map<string, Share['confirmed']>()
+    if (isUnconfirmed && replaced === undefined) confirmed = await this.#confirmWithheld(syncs, signal)
+    else if (!resumesResharing)
+      for (const sync of syncs)
+        confirmed.set(sync.saved.id, { published: [], deleted: sync.confirmMissingAsDeleted() })
+
+    if (resumesResharing) {
+      await this.#list.resumeResharing()
+      for (const { saved } of this.#list.all('download'))
+        confirmed.set(saved.id, { published: [''], deleted: [] })
+    }
+
     return this.list().map(share =>
       confirmed.has(share.id) ? { ...share, confirmed: confirmed.get(share.id) } : share
     )
@@ -417,8 +439,7 @@ export class Shares {
     const sync = await this.#list.add(root, settings, this.#open, replaced)
     if (options.includeReceived) await this.#updateIncludeReceived()
     sync.onFilesChanged()
-    await this.#unshareDownloads(root.real)
-    if (settings.to !== 'all') await this.#unshareUnfinished(root.real, containsRealPath)
+    await this.#downloads.onShared(sync)
     return { ...sync.view(), ...(isPrivate && { remarks: [RECEIVED_PRIVATELY_MESSAGE] }) }
   }
 
@@ -484,35 +505,28 @@ export class Shares {
       await this.#list.remove(suspended)
       return new ShareFiles(suspended).view('paused')
     }
-    const real =
-      this.#list.get(target)?.real ??
-      (isAbsolute(target) ? await realPathAllowingMissing(target, this.#ports.scanner) : '')
-    const branch = await this.#unshareDownloads(real)
+
+    const { scanner } = this.#ports
+    const byId = this.#list.get(target)
+    const active = byId ?? (await shareAt(target, this.#list.all(), scanner))
+    if (active === undefined && !isAbsolute(target))
+      throw await notAShareError(target, this.#list.all(), scanner)
+
+    const real = active?.real ?? (await realPathAllowingMissing(target, scanner))
+    const view = active?.view()
     // The id of a reshare with `isTree` stands only for that reshare's downloads, not for everything in its directory.
-    const isWholePath = real !== '' && !this.#list.get(target)?.saved.isTree
-    const covers = isWholePath ? containsRealPath : (a: string, b: string) => a === b
-    const queued = isWholePath ? await this.#unshareQueued(real) : undefined
-    const unfinished = (await this.#unshareUnfinished(real, covers)) ?? queued
-    const inner = isWholePath ? await this.#removeResharesInside(real) : undefined
-    let sync: ActiveShare
-    try {
-      sync = await this.#find(target)
-    } catch (error) {
-      const ended = reasonOf(error) === 'not-shared' ? (unfinished ?? branch ?? inner) : undefined
-      if (ended === undefined) throw error
-      return {
-        ...new ShareFiles(ended).view('paused'),
-        ...(inner && { remarks: [DOWNLOADS_UNSHARED_REMARK] })
-      }
-    }
-    const share = sync.view()
-    await this.#list.remove(sync.saved)
-    await this.#list.revoke(sync.saved)
-    const isEnded = ({ share: link }: LocalCopy): boolean =>
-      link !== undefined && containsRealPath(sync.real, link.real) && !this.hasId(link.id)
-    if (inner !== undefined || (!share.reshared && this.#ports.placed.copies().some(isEnded)))
+    const { ended, hadInnerReshares } = await this.#downloads.unshare(real, active, !byId?.saved.isTree)
+    const share = view ?? (ended && new ShareFiles(ended).view('paused'))
+    if (share === undefined) throw await notAShareError(target, this.#list.all(), scanner)
+
+    if (hadInnerReshares || (active?.saved.kind === 'share' && ended !== undefined))
       share.remarks = [...share.remarks, DOWNLOADS_UNSHARED_REMARK]
-    return this.configured.has(share.path) ? { ...share, configured: true } : share
+    return active && this.configured.has(share.path) ? { ...share, configured: true } : share
+  }
+
+  /** Removes the reshare of a folder that has moved. Unlike `unshare`, it does not restrict the folder. @throws NodeError `disk` */
+  async retireReshare(id: string): Promise<void> {
+    await this.#list.retire((await this.#find(id)).saved)
   }
 
   /**
@@ -525,15 +539,14 @@ export class Shares {
     return await this.#changes.run(saved.id, async () => {
       if (to === 'lan') await this.#ports.markLanInUse()
       const share = await this.#find(saved.id)
-      if (to !== 'all') {
-        await this.#unshareDownloads(share.real)
-        await this.#unshareUnfinished(share.real, containsRealPath)
-        // A nested reshare follows a change to named peers, but is never opened to the whole LAN.
-        const replaced = Array.isArray(to) ? ['all', 'lan', String(share.saved.to)] : ['all']
-        for (const inner of this.#resharesInside(share.real))
-          if (replaced.includes(String(inner.saved.to))) await this.#list.setAudience(inner, to)
-      }
-      await this.#list.setAudience(share, to)
+
+      // A nested reshare follows a change to named peers, but is never opened to the whole LAN.
+      const replaced = Array.isArray(to) ? ['all', 'lan', String(share.saved.to)] : ['all']
+      const inner = to === 'all' ? [] : this.#downloads.resharesInside(share.real)
+      const changed = [...inner.filter(each => replaced.includes(String(each.saved.to))), share]
+      for (const each of changed) await this.#list.setAudience(each, to)
+      await this.#downloads.onShared(...changed)
+
       for (const sync of this.#userShares()) if (sync.saved.keptOut !== undefined) sync.onFilesChanged()
       return (await this.#find(saved.id)).view()
     })
@@ -593,10 +606,11 @@ export class Shares {
       await this.#ledger.copyPaths(sync.real, root.real)
       for (const { real, saved } of this.#list.all('download'))
         if (containsRealPath(root.real, real)) await this.#list.remove(saved)
-      await this.#unshareDownloads(root.real)
       await this.#list.move(sync, root, resolve(path) === root.real ? undefined : resolve(path))
       await this.#updateIncludeReceived()
-      return (await this.#find(id)).view()
+      const moved = await this.#find(id)
+      await this.#downloads.onShared(moved)
+      return moved.view()
     })
   }
 
@@ -644,82 +658,6 @@ export class Shares {
   /** Whether a share has this id, even if it is not currently served. */
   hasId(id: string): boolean {
     return this.#list.hasId(id)
-  }
-
-  /**
-   * Withdraws the files at and below a path from the reshares that contain it.
-   * @returns a placeholder share that represents the withdrawn files, if there were any
-   */
-  async #unshareDownloads(real: string): Promise<SavedShare | undefined> {
-    let ended: SavedShare | undefined
-    for (const share of this.#list.sharesContaining(real))
-      if (share.real !== real && (await share.unshareBelow?.(real)))
-        ended = { id: '', path: real, name: basename(real), kind: 'download', to: share.saved.to }
-    return ended
-  }
-
-  #resharesInside(real: string): ActiveShare[] {
-    return this.#list
-      .all('download')
-      .filter(share => share.real !== real && containsRealPath(real, share.real))
-  }
-
-  /** @returns a placeholder share that represents the removed reshares, if there were any */
-  async #removeResharesInside(real: string): Promise<SavedShare | undefined> {
-    const inside = this.#resharesInside(real).map(({ saved }) => saved)
-    if (inside[0] === undefined) return undefined
-    await this.#list.remove(...inside)
-    await this.#list.revoke(...inside)
-    return { id: '', path: real, name: basename(real), kind: 'download', to: inside[0].to }
-  }
-
-  /**
-   * Marks the downloads at or below a path that have no local copy yet as unshared, with a placeholder that `openCopy` replaces.
-   * The placeholder is recorded as a folder even for a file, so that it is retained if the download is cancelled.
-   */
-  async #unshareQueued(real: string): Promise<SavedShare | undefined> {
-    const { placed, destinations } = this.#ports
-    let ended: SavedShare | undefined
-    for (const { id, copy = id, target, identity, cid, place } of destinations.unfinishedDownloads()) {
-      const path = await destinations.realPath(target)
-      if (!containsRealPath(real, path) || placed.localCopy(copy) || placed.localCopy(id)) continue
-      const share = { id, real: path }
-      placed.create({
-        id,
-        target: '',
-        root: target,
-        isFolder: true,
-        identity,
-        requested: { cid, place },
-        share
-      })
-      ended = { id, path: real, name: basename(real), kind: 'download', to: 'all' }
-    }
-    if (ended !== undefined) await placed.sync()
-    return ended
-  }
-
-  /**
-   * Stops serving a path from unfinished downloads, which serve their files before they have a reshare. A download that the path
-   * `covers` entirely is marked as unshared, by giving it a share id that is not in the share list.
-   */
-  async #unshareUnfinished(
-    real: string,
-    covers: (real: string, download: string) => boolean
-  ): Promise<SavedShare | undefined> {
-    const { placed, destinations, scanner } = this.#ports
-    let ended: SavedShare | undefined
-    for (const copy of placed.copies()) {
-      const { id, root, target, isFolder, hasFinished } = copy
-      if (target === '' || (hasFinished && !destinations.isWriting(id))) continue
-      const path = await realPathAllowingMissing(isFolder ? root : target, scanner)
-      if (placed.localCopy(id) === undefined || placed.localCopy(id)?.share !== undefined) continue
-      if (covers(real, path)) placed.write(id, { copy: { share: { id, real: root } } })
-      else if (!containsRealPath(path, real) || !unsharePart(id, pathInside(path, real), placed)) continue
-      ended = { id, path: real, name: basename(real), kind: 'download', to: 'all' }
-    }
-    if (ended !== undefined) await placed.sync()
-    return ended
   }
 
   async #find(target: string): Promise<ActiveShare> {

@@ -82,6 +82,8 @@ const CAUSES: Readonly<Record<Reason, string>> = {
     'Los archivos que no se compartían al hacer la copia de seguridad se retienen hasta que lo confirmes',
   'share-suspended':
     'Una carpeta se compartió en otra red, o procede de una lista antigua, y no se ofrece; compártela de nuevo para ofrecerla',
+  'reshare-rules-damaged':
+    'La lista de descargas no compartidas se dañó o se perdió; las descargas no se ofrecen hasta que lo confirmes',
   'data-folder-lost': 'La carpeta de datos se borró, se movió o se reemplazó, y el nodo se detuvo',
   'contains-downloads': 'Una carpeta que contiene la de descargas no puede incluir los archivos recibidos',
   'folder-replaced':

@@ -92,6 +92,11 @@ export class JournaledList<Item extends object> {
     })
   }
 
+  /** Like `compact`, but also writes a list that is unchanged or empty. @throws NodeError `disk` */
+  rewrite(): Promise<void> {
+    return this.#enqueue(() => this.#rewrite(this.#items))
+  }
+
   #enqueue(work: () => Promise<void>): Promise<void> {
     this.#last = this.#last.then(work, work)
     return this.#last

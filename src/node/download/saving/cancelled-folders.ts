@@ -10,11 +10,10 @@ import {
   newRow,
   savedPathOf
 } from '../../downloaded-files/downloaded-file-index.ts'
-import { hasUnsharedPart } from '../../share/unshared-parts.ts'
 
 /** Returns index rows for the public files that an unfinished download has saved. */
 export function publicFilesSavedBy(copy: LocalCopy, placed: DownloadedFileIndex): DownloadedFileRow[] {
-  if (copy.origin !== 'public' || hasUnsharedPart(copy, placed)) return []
+  if (copy.origin !== 'public') return []
   return [...placed.rows(copy.id)].flatMap(row => {
     if (row.wanted === null || row.placing !== row.wanted.cid) return []
     const written = { ...row.wanted, stamp: null, digests: null }

@@ -50,7 +50,6 @@ import { mayReuseContent, originOf } from './origins.ts'
 import { type PlanStep, UpdatePlanner } from './plan.ts'
 import type { PreviouslyDownloadedFiles } from './previously-downloaded-files.ts'
 import { TRASH_FOLDER } from './trash-rules.ts'
-import { unsharedPathMatcher } from './unshared.ts'
 
 const CONCURRENT_FILES = 32
 const STAT_BATCH_SIZE = 250
@@ -60,7 +59,7 @@ const MTIME_TOLERANCE_MS = 2
 export interface LocalCopyUpdaterPorts
   extends Pick<
     DownloadsOptions,
-    'destinations' | 'files' | 'placed' | 'clock' | 'holdings' | 'isPrivate' | 'reshares' | 'onError'
+    'destinations' | 'files' | 'placed' | 'clock' | 'holdings' | 'isPrivate' | 'onError'
   > {
   earlier: PreviouslyDownloadedFiles
 }
@@ -304,8 +303,6 @@ export class LocalCopyUpdater {
         state: null,
         written: row.wanted && { ...row.wanted, stamp: null, digests: null }
       })
-    const isUnshared = unsharedPathMatcher(this.copy, this.#ports)
-    for (const step of steps) if (isUnshared(step.row.path)) step.origin = 'local'
     const outcome = {
       copy: { hasFinished: true, origin: originOf(this.#record) },
       dropped: [...this.#deleted.filter(isDropped).map(({ row }) => row), ...deleted].map(
@@ -439,7 +436,7 @@ export class LocalCopyUpdater {
     const cid = cidOf(found)
     if (cid === undefined || cid === row.written?.cid || (action !== 'replace' && row.wanted !== null)) return
     const isPlaced =
-      cid === row.placing && !(await this.#ports.isPrivate?.(this.#absolute(savedPathOf(row)), cid))
+      cid === row.placing && !(await this.#ports.isPrivate(this.#absolute(savedPathOf(row)), cid))
     row.origin = (isPlaced && this.copy.origin) || 'local'
   }
 
@@ -456,7 +453,7 @@ export class LocalCopyUpdater {
     const isTrusted =
       row.placing === content.cid || row.origin === 'changed' || mayReuseContent(before, this.#record)
     if (isOld) step.origin = row.origin
-    else if (!isTrusted || (await isPrivate?.(placed, content.cid))) step.origin = 'local'
+    else if (!isTrusted || (await isPrivate(placed, content.cid))) step.origin = 'local'
     if (step.origin === 'local' && this.#record.finish === 'hold' && holdings.isPublic?.(content.cid))
       step.origin = 'public'
     if (!isOld) row.isUsers = action === 'found'
