@@ -3,11 +3,12 @@
  * itself shared.
  */
 import assert from 'node:assert/strict'
-import { cp, readdir, readFile } from 'node:fs/promises'
+import { cp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { eventually, type TestApi } from '../../src/testnet/index.ts'
 import { remoteApi } from '../../src/testnet/process-node.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
+import { offeredBy } from '../support/offered.ts'
 import { RELEASES, upgradeFixture, WITHIN } from '../support/old-upgrade.ts'
 import { requires } from '../support/platform.ts'
 
@@ -55,6 +56,57 @@ for (const [release, fixture, names] of RELEASES)
           assert.equal(await readFile(pathOf('ben-downloads/album/north.txt'), 'utf8'), 'the north\n')
         }, WITHIN)
       })
+
+    if (fixture === 'data-7') {
+      /** Starts Ana, waits for Ben's queued folders, and returns a function that gets one of her folders. */
+      async function finishQueue(
+        ben: TestApi
+      ): Promise<(folder: string, output?: string) => Promise<string>> {
+        const ana = await startApi('ana')
+        await ana.connect((await ben.status()).addresses[0] as string)
+        await eventually(async () => (await ben.downloads()).every(({ state }) => state === 'done'), WITHIN)
+        const { peerId } = await ana.status()
+        return async (folder, output) =>
+          (await ben.get({ target: `${peerId}/${folder}`, ...(output && { output }) })).path
+      }
+      const publicPaths = async (): Promise<string[]> =>
+        Object.keys((await eventually(() => offeredBy(pathOf('ben')), WITHIN)).files).sort()
+
+      it('reuses its folders, and keeps their audiences when they are fetched again', async () => {
+        const get = await finishQueue(await startApi('ben'))
+        const folders = {
+          'Owls/Hits': 'Hits (Owls)',
+          'Larks/Hits': 'Hits',
+          'Owls/Night': 'Night',
+          'Herons/Estuary': 'Estuary',
+          'Herons/Tides': 'Tides',
+          'Wrens/Hedge': 'Hedge'
+        }
+        for (const [remote, local] of Object.entries(folders))
+          assert.equal(await get(`music/${remote}`), pathOf(`ben-downloads/${local}`))
+
+        assert.deepEqual(
+          await publicPaths(),
+          [...Object.keys(expected.ben?.files ?? {}), 'Meadow/01.txt', 'Meadow/02.txt'].sort()
+        )
+      })
+
+      for (const fate of ['lost', 'damaged'])
+        it(`publishes nothing that was unshared or restricted after placed.db is ${fate}`, async () => {
+          await (await startAndVerify('ben')).end('SIGTERM')
+          await (fate === 'lost'
+            ? rm(pathOf('ben/placed.db'))
+            : writeFile(pathOf('ben/placed.db'), 'garbage'.repeat(1_000)))
+          const run = start('ben')
+          await run.line(({ type }) => type === 'ready', WITHIN.within)
+          const get = await finishQueue(await remoteApi(run, pathOf('ben')))
+          await get('music', pathOf('usb/'))
+
+          const paths = await publicPaths()
+          assert.ok(paths.includes('music/Herons/Estuary/01.txt'))
+          assert.doesNotMatch(paths.join(), /Night|Tides|Hedge|Estuary\/02/)
+        })
+    }
 
     if (fixture === 'data-6')
       it('finishes its downloads when their provider returns, without refetching verified blocks', async () => {

@@ -20,7 +20,7 @@ export async function unpackOldData(folder: string): Promise<string> {
 
 /** Unpacks a fixture as if it had just been written in `folder`. */
 export async function unpackFixture(
-  fixture: `data-${1 | 2 | 3 | 4 | 5 | 6}` | 'restricted-list' | 'stored-tags',
+  fixture: `data-${1 | 2 | 3 | 4 | 5 | 6 | 7}` | 'restricted-list' | 'stored-tags',
   folder: string
 ): Promise<void> {
   const archive = fileURLToPath(new URL(`../fixtures/${fixture}/data.tar.gz`, import.meta.url))

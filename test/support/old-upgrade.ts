@@ -19,7 +19,8 @@ export const RELEASES = [
   ['0.2.0', 'data-3', ['follower', 'author', 'founder', 'member']],
   ['0.3.0', 'data-4', ['ben', 'ana']],
   ['0.4.0', 'data-5', ['ben', 'ana']],
-  ['0.5.0', 'data-6', ['ben', 'ana']]
+  ['0.5.0', 'data-6', ['ben', 'ana']],
+  ['0.6.0', 'data-7', ['ben', 'ana']]
 ] as const
 
 /** Unpacks a fixture before each test of the enclosing suite, and stops its nodes afterwards. */
