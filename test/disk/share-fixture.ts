@@ -172,7 +172,13 @@ export class ShareFixture implements AsyncDisposable {
     const isFolder = Array.isArray(content)
     const files = isFolder ? content : [{ placed: path, manifest: content }]
     const earlier = this.placed.localCopy(id)
-    const copy = earlier ?? { id, target, root: isFolder ? path : dirname(path), isFolder, cid: 'version' }
+    const copy = earlier ?? {
+      id,
+      target,
+      root: isFolder ? path : dirname(path),
+      isFolder,
+      cid: `version of ${id}`
+    }
     if (earlier === undefined) this.placed.create(copy)
     for (const { placed, manifest, wasThere } of files) {
       const inside = pathInside(copy.root, placed)

@@ -321,7 +321,8 @@ describe('The Shares class', () => {
     await assert.rejects(net.shares.share(net.folder.join('s')), /the disk is full/)
     await assert.rejects(net.shares.unshare(file), /the disk is full/)
     await net.scan()
-    assert.deepEqual([onlyShare(net).path, net.paths], [file, ['a']])
+    // The reshare stays listed, but its rule was saved.
+    assert.deepEqual([onlyShare(net).path, net.paths], [file, []])
     isFull = false
     await net.shares.share(net.folder.join('s'))
     await net.scan()

@@ -17,7 +17,8 @@ describe('The store for the catalogs of offline group members', () => {
 
   async function share(node: BackupNode, root: string, files: Record<string, string>, ...flags: string[]) {
     for (const [path, text] of Object.entries(files)) await net.write(`${root}/${path}`, text)
-    assert.equal((await node.cli('share', '--wait', net.path(root), ...flags)).code, 0)
+    const { code, err } = await node.cli('share', '--wait', net.path(root), ...flags)
+    assert.equal(code, 0, err)
   }
   const inside = (folder: string, files: Record<string, string>) =>
     Object.fromEntries(Object.entries(files).map(([path, text]) => [`${folder}/${path}`, text]))
@@ -118,6 +119,15 @@ describe('The store for the catalogs of offline group members', () => {
     await restart('ana', [cleo])
     await waiting
     assert.deepEqual(await net.read('cleo/downloads'), inside('Meadow', album))
+  })
+
+  it('lets `share --to` name an offline member', async () => {
+    await share(ana, 'Music', MEADOW)
+    await expectKeptEntries(ben, 3)
+    await stop(ana)
+    await eventually(() => ben.api.status().neighbours === 0, WITHIN)
+    await share(ben, 'Letters', { 'dear.txt': 'dear' }, '--to', 'ana')
+    assert.partialDeepStrictEqual(await ben.shares(), [{ to: [ana.peerId] }])
   })
 
   it("reuses an unshared album's folder, and keeps it unshared, after `cancel` and a new request while its owner is offline", async () => {

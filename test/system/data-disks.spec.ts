@@ -88,6 +88,30 @@ describe(`With a full data disk${whyNot === undefined ? '' : ` [skipped: ${whyNo
       assert.match(await readFile(join(ana.data, 'group-datastore'), 'utf8'), /^This data folder needs/)
     })
 
+  it('a download can be unshared, and its rule survives a restart', async () => {
+    await using folder = await temporaryFolder()
+    const home = folder.join('ana')
+    await using _disk = await SmallDisk.mount(home, 0)
+    await using ben = await startDaemon(folder.join('ben'))
+    for (const album of ['Hits', 'Live']) await folder.write(`Music/${album}/${album}.txt`, album)
+    await succeeds(ben, 'share', '--wait', folder.join('Music'))
+    {
+      await using ana = await startDaemon(home)
+      await assertServes(ben, ana, 'Music/Hits', folder.join('Hits'))
+      await fill(home)
+      await succeeds(ana, 'unshare', folder.join('Hits'))
+      await fill(home)
+    }
+
+    await rm(join(home, 'ballast'))
+    await using ana = await startDaemon(home)
+    await assertServes(ben, ana, 'Music', folder.join('all'))
+    assert.deepEqual(
+      ana.node.shares().map(({ files }) => files),
+      [1]
+    )
+  })
+
   it('the peer store buffers changes in memory, and clearing it also deletes the records on disk', async () => {
     await using folder = await temporaryFolder()
     await using _disk = await SmallDisk.mount(folder.path, 0)

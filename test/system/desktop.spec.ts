@@ -38,7 +38,10 @@ describe('on a desktop', function () {
     const [url] = /http:[^"]+/.exec(await readFile(await desktop.nextTab(), 'utf8'))!
     assert.match(await (await fetch(url)).text(), /<title>p2pnode/)
     assert.equal((await p2pnode('stop')).code, 0)
-    assert.equal(await readFile(join(desktop.data, 'format.json'), 'utf8'), '{"format":6,"hasReshareRules":true}\n')
+    assert.equal(
+      await readFile(join(desktop.data, 'format.json'), 'utf8'),
+      '{"format":6,"hasReshareRules":true}\n'
+    )
   })
 
   it('the launcher and an upgrade start the node with the proxy settings of its systemd service', async () => {

@@ -54,7 +54,7 @@ const POLL_MS = 500
 /** The number of peers named in the FOR column; the rest are only counted. */
 const NAMED_PEERS = 3
 
-/** The nicknames of the connected peers, by PeerId. */
+/** The nicknames of peers, by PeerId. */
 type Nicknames = ReadonlyMap<string, string | null>
 
 interface ShareFlags {
@@ -129,17 +129,30 @@ export function addShareCommands(program: Command, run: ActionRunner): void {
 }
 
 /**
- * Parses the `--to` values into an audience.
+ * Parses the `--to` values into an audience. A name means an absent member only if no connected peer has it.
  *
  * @throws CliError if `all` or `lan` is combined with another value, or a peer name is unknown or ambiguous
  */
-function audience(to: readonly string[], known: Nicknames): Audience {
+function audience(to: readonly string[], connected: Nicknames, known: Nicknames): Audience {
   const names = to.flatMap(value => value.split(','))
   if (names.length === 1 && (names[0] === 'all' || names[0] === 'lan')) return names[0]
   const group = names.find(name => name === 'all' || name === 'lan')
   if (group !== undefined)
     throw new CliError('bad-input', `--to ${group} cannot be combined with another --to`, { field: 'to' })
-  return names.map(name => (PEER_ID.test(name) ? name : resolvePeer(name, known)))
+
+  return names.map(name => {
+    if (PEER_ID.test(name)) return name
+    return resolvePeer(name, findPeers(name, connected).length > 0 ? connected : known)
+  })
+}
+
+/** Adds the group's devices that are not connected. */
+async function withAbsentMembers(node: ApiClient, connected: Nicknames): Promise<Nicknames> {
+  const { members = [] } = (await undefinedIfUnavailable(node.request('GET /group/members'))) ?? {}
+  const absent = members
+    .flatMap(({ isRemoved, devices }) => (isRemoved ? [] : devices))
+    .filter(({ isHidden, isConnected }) => !isHidden && !isConnected)
+  return new Map([...absent.map(({ peerId, nickname }) => [peerId, nickname] as const), ...connected])
 }
 
 /** Returns the PeerIds that match `nick~7f3k`, `~7f3k` or `nick`. */
@@ -194,9 +207,10 @@ async function share(context: Context, paths: string[], flags: ShareFlags) {
   if (flags.moved !== undefined) return await move(context, flags.moved, paths, flags)
   const { client, out, proc } = context
   const node = await client()
-  const known = await fetchNicknames(node)
+  const connected = await fetchNicknames(node)
+  const known = await withAbsentMembers(node, connected)
   refuseForgottenTo(paths, known, proc)
-  const to = flags.to === undefined ? undefined : audience(flags.to, known)
+  const to = flags.to === undefined ? undefined : audience(flags.to, connected, known)
   const included = {
     ...(flags.withSecrets && { secrets: true }),
     ...(flags.withPrivate && { withPrivate: true })
@@ -488,16 +502,20 @@ async function shares(context: Context, flags: SharesFlags) {
     await node.request('POST /shares/scan', { body: { id } })
   }
   const list = await node.request('GET /shares')
-  const served = await alsoServed(node)
-  const known = await fetchNicknames(node)
+  const { unshared, ...served } = await alsoServed(node)
+  const connected = await fetchNicknames(node)
+  const known = proc.stdout.isTTY ? await withAbsentMembers(node, connected) : connected
   const tables = (): string[] => [
     confirmed ? confirmedText(confirmed) : '',
     shareTable(list.shares, proc.stdout, known),
     servedTable(served, proc.stdout)
   ]
-  out.result({ ...list, ...served, ...(confirmed && { confirmed }) }, () =>
+  out.result({ ...list, ...served, ...(unshared && { unshared }), ...(confirmed && { confirmed }) }, () =>
     tables().filter(Boolean).join('\n')
   )
+
+  for (const { path } of unshared ?? []) out.note(t`unshared download: ${escapeForTerminal(path)}`)
+  if (unshared) out.note(t`to share an unshared download again: p2pnode share PATH`)
   if ((await readApiFile(dataFolder))?.temporary) out.note(`note: ${TEMPORARY_NODE_NOTICE}`)
   else if (list.shares.length + Object.keys(served).length === 0)
     out.note('nothing is shared; share a folder with: p2pnode share PATH')
@@ -529,8 +547,8 @@ function confirmedText({ published, deleted }: Confirmed): string {
 }
 
 /**
- * Returns the non-empty lists of content that is served outside shares: sends, replicas and running downloads. Empty for an older
- * node, or an account without permission.
+ * Returns the non-empty lists of content that is served outside shares: sends, replicas and running downloads, and the list of
+ * unshared downloads. Empty for an older node, or an account without permission.
  */
 async function alsoServed(node: ApiClient): Promise<Partial<Served>> {
   const served = (await undefinedIfUnavailable(node.request('GET /served'))) ?? {}

@@ -200,6 +200,9 @@ export const SPANISH: Readonly<Record<string, string>> = {
     '{} sigue compartido; para dejar de compartirlo: unshare {}',
   'the files may still be shared ({}); see: p2pnode shares':
     'puede que los archivos sigan compartidos ({}); míralo con: shares',
+  'unshared download: {}': 'descarga no compartida: {}',
+  'to share an unshared download again: p2pnode share PATH':
+    'para volver a compartir una descarga: p2pnode share RUTA',
   'ALSO SERVED': 'TAMBIÉN SE OFRECE',
   send: 'envío',
   'whoever has the code': 'quien tenga el código',

@@ -1,7 +1,7 @@
 import { localDoctorChecks } from '../../adapters/system/machine-check.ts'
 import { packageVersion } from '../../adapters/system/version.ts'
 import type { ActiveSends } from '../../node/active-sends.ts'
-import type { GuestApi, NodeApi, ReplicasApi } from '../../node/api/api.ts'
+import type { GuestApi, NodeApi, ReplicasApi, Served } from '../../node/api/api.ts'
 import { pickApiMethods } from '../../node/api/methods.ts'
 import type { SettingsApi, SettingView } from '../../node/api/setting-shapes.ts'
 import { GuestNode } from '../../node/guests/guest-node.ts'
@@ -89,16 +89,21 @@ export function createGuestAccessFeature(
 
 /** Creates the API that lists the sends, replicas and downloads that the node serves in addition to its shares. */
 export function createServedContentFeature(
-  { downloads }: FeatureBase,
+  { downloads, shares }: FeatureBase,
   sends: ActiveSends,
   replicas?: ReplicasApi
 ): Feature {
+  const unshared = (): Pick<Served, 'unshared'> => {
+    const paths = shares.unsharedPaths()
+    return paths.length === 0 ? {} : { unshared: paths.map(path => ({ path })) }
+  }
   const served: NodeApi['served'] = async () => ({
     sends: sends.list(),
     copies: ((await replicas?.list())?.replicas ?? []).flatMap(({ isOwn, cid, name, size, author }) =>
       isOwn ? [] : { cid, name, size, author }
     ),
-    downloads: downloads.served().map(({ id, cid, name, size }) => ({ id, cid, name, size }))
+    downloads: downloads.served().map(({ id, cid, name, size }) => ({ id, cid, name, size })),
+    ...unshared()
   })
   return { api: { served }, services: {} }
 }

@@ -453,7 +453,9 @@ export const servedContentSchema = z
     /** Replicas stored for other nodes. */
     copies: z.array(z.object({ cid: z.string(), name: z.string(), size: z.number(), author: peerId })),
     /** Running downloads whose verified blocks anyone can fetch. */
-    downloads: z.array(downloadSchema.pick({ id: true, cid: true, name: true, size: true }))
+    downloads: z.array(downloadSchema.pick({ id: true, cid: true, name: true, size: true })),
+    /** The downloads, and parts of downloads, that the user has unshared. Absent if there are none. */
+    unshared: z.array(z.object({ path: z.string() })).optional()
   })
   .meta({ id: 'Served' })
 export type Served = z.infer<typeof servedContentSchema>

@@ -371,9 +371,9 @@ export class Downloads implements BlockSource, PieceLogSource {
   /** Finds the verified part of a file in a running download, if that download may be served publicly. */
   async find(root: string, _requester: PeerKey): Promise<ServedFile | undefined> {
     const { files, onError } = this.#options
-    for (const item of this.#listServableDownloads()) {
+    for (const item of this.#runningPublicDownloads()) {
       const content = servedContentOf(item, root, files)
-      if (content === undefined) continue
+      if (content === undefined || !this.#mayServe(item)) continue
       if (content.path === undefined || content.served.modified !== undefined) return content.served
       const stats = await files.stat(content.path).catch(onError)
       return { ...content.served, ...stats?.traits }
@@ -382,7 +382,8 @@ export class Downloads implements BlockSource, PieceLogSource {
   }
 
   pieceLogFor(root: string, follower: PeerKey): PieceLog | undefined {
-    for (const item of this.#listServableDownloads()) {
+    for (const item of this.#runningPublicDownloads()) {
+      if (!this.#mayServe(item)) continue
       const { job, record } = item
       const log =
         job instanceof FolderJob
@@ -402,23 +403,21 @@ export class Downloads implements BlockSource, PieceLogSource {
 
   /** Returns the downloads in the user's list whose verified blocks other peers can fetch. */
   served(): Download[] {
-    return [...this.#listServableDownloads()]
-      .flatMap(item => (item.isInUserList ? this.#render(item) : []))
+    return [...this.#runningPublicDownloads()]
+      .flatMap(item => (item.isInUserList && this.#mayServe(item) ? this.#render(item) : []))
       .filter(({ state, bytesDone }) => state !== 'done' && bytesDone > 0)
   }
 
-  /** Returns the downloads that other peers may fetch from. */
-  #listServableDownloads(): Iterable<DownloadItem> {
+  /** Returns the running downloads of public content. Check `#mayServe` before serving one. */
+  #runningPublicDownloads(): Iterable<DownloadItem> {
+    return this.#list.items().filter(item => item.run?.servingJob && item.record.finish === 'hold')
+  }
+
+  /** Whether everyone may fetch from a running download. */
+  #mayServe({ run, record, isInUserList, isReplica }: DownloadItem): boolean {
     const { reshare, reshares } = this.#options
-    return this.#list
-      .items()
-      .filter(
-        ({ run, record, isInUserList, isReplica }) =>
-          run?.servingJob && record.finish === 'hold' && (isInUserList ? reshare !== false : isReplica)
-      )
-      .filter(
-        ({ record, run, isReplica }) => run && (isReplica || reshares.mayServeRunning(record, run.realTarget))
-      )
+    if (!isInUserList) return isReplica
+    return run !== undefined && reshare !== false && reshares.mayServeRunning(record, run.realTarget)
   }
 
   #render(item: DownloadItem): Download {

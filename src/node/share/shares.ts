@@ -497,7 +497,7 @@ export class Shares {
    * Removes a share and the reshares inside it, and withdraws their entries.
    *
    * @param target - the share's id or path
-   * @throws NodeError `not-found`; `disk` if the removal could not be saved, in which case the share remains
+   * @throws NodeError `not-found`; `disk` if the removal could not be saved, in which case the share remains listed
    */
   async unshare(target: string): Promise<Share> {
     const suspended = this.suspendedShares().find(({ id, path, given }) => [id, path, given].includes(target))
