@@ -156,6 +156,7 @@ describe('A reshare rule', function () {
       await restart()
       await assertPublic()
       assert.match(String(ben.api.status().warnings), /resharing is paused.*shares --confirm/)
+      assert.partialDeepStrictEqual(ben.api.status().warningDetails, [{ reason: 'reshare-rules-damaged' }])
 
       assert.match(await run(ben, 'shares', '--confirm'), /published: .*d\.txt/)
       await assertPublic('c', 'd')
