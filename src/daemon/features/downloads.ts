@@ -5,6 +5,7 @@
 import { join } from 'node:path'
 import { DiskDownloadStore, diskIncomingFolders, mimeType } from '../../adapters/files/index.ts'
 import type { PeerKey } from '../../base/ports.ts'
+import type { NodeEvent } from '../../node/api/api.ts'
 import { pickApiMethods } from '../../node/api/methods.ts'
 import type { OfflineMember } from '../../node/api/search-shapes.ts'
 import { Downloads } from '../../node/download/downloads.ts'
@@ -184,6 +185,9 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
       )
   })
   contentSources.add({ partial: downloads })
+  const onEvent = ({ type }: NodeEvent): void => {
+    if (type.startsWith('peer:') || type === 'catalogue:changed') downloads.onNetworkChanged()
+  }
   const migration = { start: () => downloadStore.adoptReplicas(join(dataPath('replicas'), 'downloads')) }
   return {
     downloads,
@@ -208,7 +212,10 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
       ...thumbnails.api
     },
     on: {
-      ...listed.on,
+      onMemberCatalogChanged: peer => {
+        listed.on?.onMemberCatalogChanged?.(peer)
+        downloads.onNetworkChanged()
+      },
       onAccessChanged: block =>
         block?.kind === 'cid' && isBlocked(block.target) && downloads.onBlocked(block.target)
     },
@@ -218,6 +225,7 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
         migration,
         previews,
         downloads,
+        { start: signal => events.listen(onEvent, signal) },
         ...[listed, thumbnails].flatMap(({ services }) => services.work ?? [])
       ]
     },

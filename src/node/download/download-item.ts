@@ -16,6 +16,7 @@ import { parseCid } from '../../content/index.ts'
 import type { ReaderId } from '../../swarm/index.ts'
 import { BLOCK_BYTES } from '../../wire/limits.ts'
 import type { DownloadSource } from '../api/api.ts'
+import type { FolderTree } from '../share/entries/folder-tree.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
 import type { DiskPause } from './disk-pause.ts'
 import type { DownloadResult, DownloadsOptions } from './download-ports.ts'
@@ -100,7 +101,7 @@ interface DecisionContext {
   isBehindReader: boolean
 }
 
-type Ports = Pick<DownloadsOptions, 'self' | 'destinations' | 'finder' | 'holdings'>
+type Ports = Pick<DownloadsOptions, 'self' | 'destinations' | 'finder' | 'holdings' | 'remotePaths'>
 
 export class DownloadItem {
   readonly changes = new ChangeSignal()
@@ -125,6 +126,7 @@ export class DownloadItem {
   #disk: DiskClaim | undefined
   #startedAt = -Infinity
   /** The number of callers that are waiting for this download with a timeout. */
+  #cataloguedCid: string | undefined
   #callers = 0
   #diskFaults = 0
   /** Whether this download was paused or failed in the user's list, and was resumed only for a reader. */
@@ -642,6 +644,7 @@ export class DownloadItem {
             .toLowerCase(),
       disk: this.#disk,
       group: this.#candidates.key,
+      isCatalogued: this.isCatalogued,
       isAwaited: this.#callers > 0 || this.runsOnlyForReaders || this.hasReaders,
       startedAt: Math.max(this.#startedAt, job?.lastProgressAt ?? -Infinity)
     }
@@ -756,6 +759,28 @@ export class DownloadItem {
     this.#listedBytes = bytes
     this.#updateSizeEstimate()
     if (files !== undefined) this.addCandidatesForFiles(files)
+  }
+
+  /**
+   * Learns a folder's size and files from its offline owner's catalog, so that any member who has the files can serve it.
+   *
+   * @returns the folder's directory nodes, if that catalog has this version
+   */
+  async readMemberCatalog(): Promise<Pick<FolderTree, 'find'> | undefined> {
+    const { place } = this.#record
+    const kept = place?.isFolder ? await this.#ports.remotePaths?.keptFolder?.(place) : undefined
+    const { cid, size, names, only } = this.#record
+    if (kept?.tree.cid !== cid) return undefined
+
+    this.#cataloguedCid = cid
+    this.addCandidatesForFiles(kept.files)
+    if (size === null && !names && !only) this.updateRecord({ isFolder: true, size: kept.size })
+    return kept.tree
+  }
+
+  /** Whether the members' catalogs show who has the files, so that a search would find nobody else. */
+  get isCatalogued(): boolean {
+    return this.#cataloguedCid === this.#record.cid
   }
 
   /** Makes every peer that has some of these cids a source candidate. */

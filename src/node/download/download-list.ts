@@ -2,6 +2,7 @@
  * The list of downloads. Emits an event for every change.
  */
 
+import { MultiMap } from '../../base/multi-map.ts'
 import { problemOf } from '../../base/reasons.ts'
 import { NodeError } from '../api/errors.ts'
 import { DirectoryFacts } from '../placement/directory-facts.ts'
@@ -19,12 +20,18 @@ const MAX_FINISHED = 1_000
 /** The offset that positions a download just ahead of another. Far smaller than the gap of 1 between consecutive requests. */
 const POSITION_EPSILON = 2 ** -20
 
+type Source = Pick<DownloadRecord, 'cid' | 'place'>
+
 export class DownloadList {
   readonly #options: DownloadsOptions
   readonly #items = new Map<string, DownloadItem>()
   readonly #views = new WeakMap<DownloadItem, DownloadView>()
   readonly #reported = new WeakMap<DownloadItem, string>()
-  #ordered: readonly DownloadItem[] | undefined
+  readonly #reportedWhileWaiting = new WeakMap<DownloadItem, number>()
+  /** The downloads by cid and by remote path, and the keys under which each is filed. */
+  readonly #bySource = new MultiMap<string, DownloadItem>()
+  readonly #keys = new WeakMap<DownloadItem, string[]>()
+  #ordered: DownloadItem[] | undefined
   #records: readonly DownloadRecord[] | undefined
   #lastPosition = 0
 
@@ -53,7 +60,7 @@ export class DownloadList {
       )
         item.queue()
       this.#items.set(record.id, item)
-      this.recordPlacement(item)
+      this.reindex(item)
       this.#records = undefined
       this.#ordered = undefined
       this.#reported.set(item, this.viewOf(item).revision)
@@ -131,9 +138,21 @@ export class DownloadList {
     return [...this.items()].filter(item => item.record.target === target && item.isInUserList)
   }
 
-  /** @param request - for a new download */
-  recordPlacement(item: DownloadItem, request?: DownloadRequest): void {
-    if (item.isInUserList && this.has(item)) recordPlacement(item.record, this.#options.placements, request)
+  /** Returns the downloads of a cid or a remote path, oldest first. */
+  itemsOf(source: Source): DownloadItem[] {
+    const items = new Set(keysOf(source).flatMap(key => this.#bySource.get(key)))
+    return [...items].sort((a, b) => a.record.createdAt - b.record.createdAt)
+  }
+
+  /** Updates the index and the placement of a download whose record has changed. @param request - for a new download */
+  reindex(item: DownloadItem, request?: DownloadRequest): void {
+    for (const key of this.#keys.get(item) ?? []) this.#bySource.delete(key, item)
+    if (!this.has(item)) return
+
+    const keys = keysOf(item.record)
+    this.#keys.set(item, keys)
+    for (const key of keys) this.#bySource.add(key, item)
+    if (item.isInUserList) recordPlacement(item.record, this.#options.placements, request)
   }
 
   /** Deletes the placements that have no download, and whose paths are gone. */
@@ -151,9 +170,9 @@ export class DownloadList {
   add(item: DownloadItem, request: DownloadRequest): void {
     item.moveTo(++this.#lastPosition)
     this.#items.set(item.record.id, item)
-    this.#ordered &&= [...this.#ordered, item]
-    this.#records &&= [...this.#records, item.record]
-    this.recordPlacement(item, request)
+    this.#ordered?.push(item)
+    this.#records = undefined
+    this.reindex(item, request)
     this.emitIfChanged(item)
   }
 
@@ -161,6 +180,7 @@ export class DownloadList {
   async remove(item: DownloadItem, cleanUp?: () => Promise<void>): Promise<void> {
     if (!this.has(item)) return
     this.#items.delete(item.record.id)
+    this.reindex(item)
     this.#records = undefined
     this.#ordered &&= this.#ordered.filter(other => other !== item)
     if (item.isInUserList) {
@@ -180,7 +200,7 @@ export class DownloadList {
   async save(item: DownloadItem): Promise<void> {
     item.changes.notify()
     if (!this.has(item)) return
-    this.recordPlacement(item)
+    this.reindex(item)
     this.emitIfChanged(item)
     await this.#options.store.save(item.record).catch(error => {
       if (item.record.error === null) item.setError(problemOf(error))
@@ -188,9 +208,16 @@ export class DownloadList {
     })
   }
 
+  /** A cheap test for a long queue: a download that waits without a run notifies of every change. */
+  mayHaveChanged(item: DownloadItem): boolean {
+    const isWaiting = item.run === undefined && item.waitStatus !== undefined
+    return !isWaiting || this.#reportedWhileWaiting.get(item) !== item.changes.count
+  }
+
   /** Emits `download:updated` if the download has changed since its last event. A cleared download is reported as `removed`. */
   emitIfChanged(item: DownloadItem): void {
     const [{ revision }, { isInUserList }] = [this.viewOf(item), item]
+    if (item.run === undefined) this.#reportedWhileWaiting.set(item, item.changes.count)
     if (!isInUserList || this.#reported.get(item) === revision || !this.has(item)) return
     this.#reported.set(item, revision)
     const download = this.viewOf(item).render()
@@ -224,4 +251,9 @@ export class DownloadList {
       onError?.(error)
     }
   }
+}
+
+/** The share is omitted from a path, because its name may gain or lose a suffix. */
+function keysOf({ cid, place }: Source): string[] {
+  return [cid, place ? place.peer + place.path.replace(/^[^/]*/, '') : ''].filter(Boolean)
 }

@@ -119,7 +119,10 @@ export class DownloadRequests {
 
   async #joinOrCreate(request: DownloadRequest, destination: Destination): Promise<RequestOutcome> {
     if (request.copy !== undefined)
-      for (const item of this.#list.itemsByDestination(destination.target)) await item.switchVersion(request)
+      for (const item of this.#list.itemsByDestination(destination.target)) {
+        await item.switchVersion(request)
+        this.#list.reindex(item)
+      }
     const { cid, place } = request.target
     const isEarlierVersion = ({ record, hasReaders }: DownloadItem): boolean =>
       isSameRemotePath(record.place, place) && !hasReaders && record.state !== 'done' && !record.update
@@ -134,8 +137,8 @@ export class DownloadRequests {
       ((cid !== '' && item.record.cid === cid) ||
         (place !== undefined && !request.update && isEarlierVersion(item))) &&
       hasSameDestination(item)
-    const same = this.#list.items().filter(isSame)
-    for (const item of [...same].reverse()) {
+    const same = this.#list.itemsOf(request.target).filter(isSame)
+    for (const item of same.reverse()) {
       await item.waitForEndingRun()
       if (!isSame(item) || !satisfiesRequest(item.record, request)) continue
       claimPlacement(item.record, request.target, this.#options.placements)
@@ -260,6 +263,8 @@ export class DownloadRequests {
       ? [(record.place as RemotePath).peer]
       : await this.#options.finder.knownProviders(record.cid)
     item.addPeers(known)
+    await item.readMemberCatalog()
+    this.#list.reindex(item)
     await this.#options.store.save(record)
   }
 }

@@ -60,7 +60,7 @@ export class DownloadRunner {
     this.runPeriodically(DISK_CHECK_MS, () => this.#retryDisks())
     // Reports throttled progress, and state changes that depend on the queue.
     this.runPeriodically(POLL_MS, async () => {
-      for (const item of this.#list.items()) this.#reportProgress(item)
+      for (const item of this.#list.items()) if (this.#list.mayHaveChanged(item)) this.#reportProgress(item)
     })
   }
 
@@ -168,17 +168,11 @@ export class DownloadRunner {
       { ...this.#options, replaceable, progress: item },
       run.haltSignal
     )
-    // If the directory nodes of an offline owner's folder are cached, any peer that has the files can serve the download.
-    const { place, cid, size, names, only } = item.record
-    const found = place?.isFolder ? await this.#options.remotePaths?.keptFolder?.(place) : undefined
-    const kept = found?.tree.cid === cid ? found : undefined
-    if (kept !== undefined) item.addCandidatesForFiles(kept.files)
-    if (kept !== undefined && size === null && !names && !only)
-      item.updateRecord({ isFolder: true, size: kept.size })
+    const kept = await item.readMemberCatalog()
     return {
       ...this.#options,
       ...ports,
-      findLocal: async root => kept?.tree.find(root) ?? (await ports.findLocal(root)),
+      findLocal: async root => kept?.find(root) ?? (await ports.findLocal(root)),
       ...this.scheduling.portsFor(item, run),
       ...(item.isReplica && { client: publicOnlyClient(client), limit: limit?.backgroundBudget() }),
       progress: item,
@@ -259,9 +253,10 @@ export class DownloadRunner {
       const { state, record } = item
       if (state.status !== 'disk-fault' || !state.isAway) continue
       const isMounted = (await this.#mountProblem(record.target)) === undefined
-      if (isMounted && item.state === state) item.requeue()
+      if (!isMounted || item.state !== state) continue
+      item.requeue()
+      void this.scheduling.scheduleSoon()
     }
-    void this.scheduling.scheduleSoon()
   }
 
   #mountProblem(path: string): Promise<string | undefined> {

@@ -25,6 +25,12 @@ const LOOKUPS_PER_POLL = 500
  */
 const RUNNING_LOOKUP_MS = 10_000
 
+/**
+ * While connections and catalogs are unchanged, the downloads without a source are checked at this interval per download, in ms, so
+ * that a long queue costs no more than a short one.
+ */
+const RECHECK_MS_PER_DOWNLOAD = 100
+
 type SchedulerPorts = Pick<JobPorts, 'onFilesListed' | 'reserve' | 'requester' | 'hasSlot' | 'expectedPeers'>
 
 export class DownloadScheduling {
@@ -42,6 +48,9 @@ export class DownloadScheduling {
   /** The downloads whose sources have not yet been looked up in the current pass over the queue. */
   #toLookUp: DownloadItem[] = []
   #runningLookedUpAt = 0
+  /** When the last pass that included the downloads without a source began. */
+  #recheckedAt = -Infinity
+  #hasNetworkChanged = false
   #stopped = AbortSignal.abort()
 
   /** @param perform - executes a newly started run */
@@ -86,11 +95,24 @@ export class DownloadScheduling {
     return this.#next
   }
 
-  /** Polls for changes that no event reports: connections, new providers and lost sources. */
+  /** Checks for new providers and lost sources. */
   async poll(): Promise<void> {
     this.#gate.prune()
-    await this.#lookUpSources()
-    this.#scheduleDownloads(this.#list.inQueueOrder())
+    const lookedUp = await this.#lookUpSources()
+
+    const queue = this.#list.inQueueOrder()
+    const due = new Set([...lookedUp, ...frontOf(queue)])
+    const isAllDue = this.#hasNetworkChanged
+    this.#hasNetworkChanged = false
+    this.#scheduleDownloads(
+      queue.filter(item => isAllDue || !(isParked(item) && item.isCatalogued) || due.has(item))
+    )
+  }
+
+  /** Called when a peer connects or disconnects, or its catalog changes. */
+  onNetworkChanged(): void {
+    this.#hasNetworkChanged = true
+    this.#recheckedAt = -Infinity
   }
 
   /** Measures the disks on which downloads have claimed space. */
@@ -153,16 +175,7 @@ export class DownloadScheduling {
   }
 
   #scheduleQueueFront(items: readonly DownloadItem[]): void {
-    const counts = new Map<string, number>()
-    this.#scheduleDownloads(
-      items.filter(item => {
-        const { waitStatus } = item
-        if (waitStatus === undefined || item.run !== undefined) return true
-        const ahead = counts.get(waitStatus.line) ?? 0
-        if (ahead < MAX_PREFETCHED_LISTINGS) counts.set(waitStatus.line, ahead + 1)
-        return ahead < MAX_PREFETCHED_LISTINGS || item.hasReaders
-      })
-    )
+    this.#scheduleDownloads(frontOf(items))
   }
 
   #scheduleDownloads(items: readonly DownloadItem[]): void {
@@ -220,22 +233,36 @@ export class DownloadScheduling {
     return this.#disks.measure(directoryOf(item), { mayReuse })
   }
 
-  async #lookUpSources(): Promise<void> {
-    if (this.#toLookUp.length === 0) {
-      const now = this.#options.clock.steadyNow()
-      const withRunning = now - this.#runningLookedUpAt >= RUNNING_LOOKUP_MS
-      if (withRunning) this.#runningLookedUpAt = now
-      this.#toLookUp = this.#list
-        .inQueueOrder()
-        .filter(item => item.isScheduled && (item.waitStatus !== undefined || item.candidates.files.size > 0))
-        .filter(item => item.state.status !== 'running' || (withRunning && lacksSources(item)))
-        .reverse()
-    }
+  /** Continues the pass over the queue, and returns the downloads that it has looked up. */
+  async #lookUpSources(): Promise<DownloadItem[]> {
+    if (this.#toLookUp.length === 0) this.#toLookUp = this.#beginPass()
+
+    const lookedUp: DownloadItem[] = []
     for (let left = LOOKUPS_PER_POLL; left > 0 && this.#toLookUp.length > 0; ) {
       const item = this.#toLookUp.pop() as DownloadItem
+      if (isParked(item) && item.candidates.files.size === 0) await item.readMemberCatalog()
       left -= 1 + item.candidates.files.size
       if (item.isScheduled) item.updateCandidates(await this.#options.finder.knownProviders(item.record.cid))
+      lookedUp.push(item)
     }
+    return lookedUp
+  }
+
+  /** Returns the downloads whose sources are due for a lookup, last first. */
+  #beginPass(): DownloadItem[] {
+    const now = this.#options.clock.steadyNow()
+    const withRunning = now - this.#runningLookedUpAt >= RUNNING_LOOKUP_MS
+    if (withRunning) this.#runningLookedUpAt = now
+
+    const queue = this.#list.inQueueOrder()
+    const active = queue.filter(item => !isParked(item))
+    const withParked = now - this.#recheckedAt >= RECHECK_MS_PER_DOWNLOAD * (queue.length - active.length)
+    if (withParked) this.#recheckedAt = now
+
+    return (withParked ? queue : active)
+      .filter(item => item.isScheduled && (item.waitStatus !== undefined || item.candidates.files.size > 0))
+      .filter(item => item.state.status !== 'running' || (withRunning && lacksSources(item)))
+      .reverse()
   }
 
   /** Returns a memoised lookup of the current connections. */
@@ -246,6 +273,23 @@ export class DownloadScheduling {
       return known.get(peer)
     }
   }
+}
+
+/** Returns the downloads that run, and the first ones of those that wait for the same reason and peers. */
+function frontOf(items: readonly DownloadItem[]): DownloadItem[] {
+  const counts = new Map<string, number>()
+  return items.filter(item => {
+    const { waitStatus } = item
+    if (waitStatus === undefined || item.run !== undefined) return true
+    const ahead = counts.get(waitStatus.line) ?? 0
+    if (ahead < MAX_PREFETCHED_LISTINGS) counts.set(waitStatus.line, ahead + 1)
+    return ahead < MAX_PREFETCHED_LISTINGS || item.hasReaders
+  })
+}
+
+/** Whether a download has no source, and is not searching for one. */
+function isParked(item: DownloadItem): boolean {
+  return item.run === undefined && item.waitStatus?.reason === 'no-source'
 }
 
 function lacksSources({ run }: DownloadItem): boolean {

@@ -230,6 +230,10 @@ export class Downloads implements BlockSource, PieceLogSource {
         this.#runner.track(item.interrupt('blocked'))
   }
 
+  onNetworkChanged(): void {
+    this.#runner.scheduling.onNetworkChanged()
+  }
+
   warnings(): Warning[] {
     if (this.#runner.folderProblem === undefined) return []
     return [{ reason: 'downloads-on-hold', message: `downloads are on hold: ${this.#runner.folderProblem}` }]

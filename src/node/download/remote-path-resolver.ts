@@ -144,7 +144,7 @@ export class RemotePathResolver {
       if (record.place?.isDefault && (item.isCidUnresolved || target.place?.isFolder))
         item.adoptDestination(await chooseDestination(request, this.#options))
       item.adoptVersion(target, known)
-      this.#list.recordPlacement(item)
+      this.#list.reindex(item)
     })
     await this.#list.save(item)
   }

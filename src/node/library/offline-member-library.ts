@@ -73,6 +73,12 @@ export class OfflineMemberLibrary {
     return this.count(peer) && this.count(peer) - this.#ports.store.foldersBetween(peer, '', END).length
   }
 
+  countSharesNamed(peer: PeerKey, name: string): number {
+    const { store } = this.#ports
+    const folders = store.foldersBetween(peer, name, pathAfter(name))
+    return folders.length + store.filesBetween(peer, name, pathAfter(name), BATCH_FILES).length
+  }
+
   /** Lists a folder as the peer would, except that folders have no cid and only depth `all` is paginated. */
   list(peer: PeerKey, { path, depth, after, also = [] }: FolderRequest): FolderPage {
     const listing = this.catalogStateOf(peer) === 'whole' ? 'whole' : 'partial'

@@ -23,9 +23,8 @@ export async function memberCatalogContentAt(
   { peer, path }: { peer: PeerKey; path: string }
 ): Promise<MemberCatalogContent | undefined> {
   if (library?.catalogStateOf(peer) !== 'whole') return undefined
-  const [top, namesake] = library.list(peer, { path: path.split('/')[0] as string, depth: 'item' }).items
   // A stored member catalog has no share ids, so it cannot distinguish the files of shares with the same name.
-  if (top === undefined || namesake !== undefined || top.entries.length > 1) return undefined
+  if (library.countSharesNamed(peer, path.split('/')[0] as string) > 1) return undefined
   const [item, conflicting] = library.list(peer, { path, depth: 'item' }).items
   if (item === undefined || conflicting !== undefined) return undefined
   if (!isFolder(item)) return { cid: item.cid as string }

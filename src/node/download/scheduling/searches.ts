@@ -55,7 +55,9 @@ export function chooseSourceSearches(
   for (const each of ranked)
     if (isWithin(each.download, each.download.hasSource ? SEARCH_SLICE_MS : MIN_SEARCH_MS))
       each.rank = RANK.begun
+  // An offline member's folders wait for a connection or a catalog change. The group itself redials its members.
   return ranked
+    .filter(({ download, rank }) => !download.isCatalogued || rank <= RANK.awaited)
     .sort(byPriority)
     .slice(0, MAX_SEARCHING_DOWNLOADS)
     .map(({ download }) => download)
