@@ -14,7 +14,8 @@ import { printTable } from './lines/lab.ts'
 import { describeMachine } from './machine.ts'
 
 const BATCH = 100
-const SETTLE_MS = 5_000
+/** Long enough for the garbage collection that follows a busy period. */
+const SETTLE_MS = 20_000
 const WITHIN = { within: 300_000 }
 
 export async function main(args: string[]): Promise<void> {
@@ -25,16 +26,25 @@ export async function main(args: string[]): Promise<void> {
   console.log(`${describeMachine()}\nCPU time includes both online members.\n`)
 
   const row = printTable(['folders', 'CPU to add', 'idle, of a core', 'waiting, of a core'])
-  for (const count of values.folders.split(',')) row(count, ...(await measure(Number(count), Number(values.wait) * 1_000)))
+  for (const count of values.folders.split(','))
+    row(count, ...(await measure(Number(count), Number(values.wait) * 1_000)))
 }
 
 async function measure(count: number, waitMs: number): Promise<string[]> {
   await using cleanUp = new AsyncDisposableStack()
-  const root = cleanUp.adopt(mkdtempSync(join(tmpdir(), 'p2pnode-queue-')), path => rmSync(path, { recursive: true }))
+  const root = cleanUp.adopt(mkdtempSync(join(tmpdir(), 'p2pnode-queue-')), path =>
+    rmSync(path, { recursive: true })
+  )
   const { signal } = new AbortController()
   const start = async (name: string) => {
     const folders = { data: join(root, name, 'data'), downloads: join(root, name, 'downloads') }
-    const running = await createNode({ name, ...folders, listen: ['/ip4/127.0.0.1/tcp/0'], lan: false, portMapping: false })
+    const running = await createNode({
+      name,
+      ...folders,
+      listen: ['/ip4/127.0.0.1/tcp/0'],
+      lan: false,
+      portMapping: false
+    })
     return cleanUp.adopt(running, () => running.stop())
   }
 
@@ -52,7 +62,7 @@ async function measure(count: number, waitMs: number): Promise<string[]> {
   }
   await owner.node.share(join(root, 'Music'))
   await eventually(() => me.node.stats().catalogue?.['kept-entries'] === 2 * count + 1, WITHIN)
-  await wait(SETTLE_MS)
+  await owner.node.leave({ keep: true })
   await owner.stop()
 
   const load = async (): Promise<string> => {

@@ -62,3 +62,16 @@ describe('nodes under random restores, device replacements and moves', () => {
       })
     })
 })
+
+describe('nodes that save nearly equal folders, and follow folders into directories that the user made', () => {
+  it("never mix two people's work, and keep the user's own files", async () => {
+    const end = performance.now() + (IS_SOAK ? 10 * 60_000 : 0)
+    let seed = fc.readConfigureGlobal().seed!
+    do
+      await runSequence(seed, 20, {
+        isGroup: seed++ % 2 === 0,
+        only: ['collectProjects', 'adoptDirectory', 'restart']
+      })
+    while (performance.now() < end)
+  })
+})

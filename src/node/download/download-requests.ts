@@ -2,10 +2,11 @@
  * Matches a request to a download: a finished one that it reuses, an unfinished one that it joins, or a new one.
  */
 
+import { dirname, resolve } from 'node:path'
 import { notAFileError } from '../api/errors.ts'
 import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import { chooseDestination, continuingPlacement } from './choose-destination.ts'
-import { destinationOf, fileToSkip } from './destination.ts'
+import { destinationOf, fileToSkip, parentFolderNamesOf } from './destination.ts'
 import { DownloadItem } from './download-item.ts'
 import type { DownloadList } from './download-list.ts'
 import { claimPlacement, sourceOfTarget } from './download-placements.ts'
@@ -102,7 +103,11 @@ export class DownloadRequests {
     if (update || (output ?? destination ?? onExists ?? only ?? names ?? account) !== undefined)
       return undefined
 
+    const parent = request.parents
+      ? resolve(this.#options.folder, ...parentFolderNamesOf(request))
+      : undefined
     for (const { path, kind } of placements.of(sourceOfTarget(target).origin)) {
+      if (parent !== undefined && dirname(path) !== parent) continue
       const item =
         destinations.follows.has(path) && kind === 'folder'
           ? this.#list.itemsByDestination(path).at(-1)

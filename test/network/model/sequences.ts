@@ -14,13 +14,22 @@ import { FaultSteps, fileModeSkipReason, REBUILDABLE, RECORDS } from './fault-st
 import { FEED_FOLDERS, FEED_PATHS, FEEDS, FollowSteps } from './follow-steps.ts'
 import { CONTRIBUTORS, GroupFolderSteps, KINDS } from './group-folder-steps.ts'
 import { GROUP_MISHAPS, LaptopSteps, MISHAPS } from './laptop-steps.ts'
+import { AUTHOR_CHANGES, COLLECTING, PlacementSteps } from './placement-steps.ts'
 import { MOMENTS, SaveSteps, UPDATES } from './save-steps.ts'
 import { FILE, FOLDERS, Model, Steps } from './steps.ts'
 import { contents, paths, trees } from './trees.ts'
 import { AUTHOR, HOLDERS, RECEIVER, World } from './world.ts'
 
 type AllSteps = Omit<
-  Steps & AccessSteps & ExposureSteps & FollowSteps & FaultSteps & GroupFolderSteps & SaveSteps & LaptopSteps,
+  Steps &
+    AccessSteps &
+    ExposureSteps &
+    FollowSteps &
+    FaultSteps &
+    GroupFolderSteps &
+    SaveSteps &
+    LaptopSteps &
+    PlacementSteps,
   'assertNothingLost' | 'assertNothingExposed' | 'restore'
 >
 type Name = keyof AllSteps
@@ -34,6 +43,7 @@ interface Run {
   folders: GroupFolderSteps
   saves: SaveSteps
   laptop: LaptopSteps
+  placements: PlacementSteps
   counts: Map<string, number>
 }
 
@@ -42,6 +52,7 @@ const item = fc.constantFrom(FILE, ...FOLDERS)
 const audience = fc.constantFrom(...AUDIENCES)
 const holder = fc.constantFrom(...HOLDERS)
 const node = fc.constantFrom(AUTHOR, ...HOLDERS, RECEIVER)
+const party = fc.constantFrom(AUTHOR, ...HOLDERS)
 const feed = fc.constantFrom(...FEEDS)
 const fetchMethod = fc.constantFrom('get', 'follow')
 const use = fc.constantFrom(...USES)
@@ -59,9 +70,12 @@ function command<N extends Name>(name: N, ...values: Arbitraries<Parameters<AllS
   const arbitrary = fc.tuple(...(values as fc.Arbitrary<unknown>[])).map(
     (args): fc.AsyncCommand<Model, Run> => ({
       check: ({ puts }) => puts.size > 0 || (name !== 'drop' && name !== 'corrupt'),
-      async run(_model, { steps, access, exposure, follows, faults, folders, saves, laptop, counts }) {
+      async run(
+        _model,
+        { steps, access, exposure, follows, faults, folders, saves, laptop, placements, counts }
+      ) {
         debug('%s %j', name, args)
-        const owner = [steps, access, exposure, follows, faults, folders, saves, laptop].find(
+        const owner = [steps, access, exposure, follows, faults, folders, saves, laptop, placements].find(
           each => name in each
         )!
         await Reflect.apply(Reflect.get(owner, name) as () => Promise<void>, owner, args)
@@ -87,6 +101,19 @@ const COMMANDS = [
   command('interrupt', fc.constantFrom('get', 'send', 'put'), item, node, fc.nat(400)),
   command('restart', node, fc.constantFrom('kill', 'stop')),
   command('leave'),
+  command(
+    'collectProjects',
+    fc.array(fc.record({ student: party, edits: fc.boolean(), verb: fc.constantFrom(...COLLECTING) }), {
+      minLength: 4,
+      maxLength: 8
+    })
+  ),
+  command(
+    'adoptDirectory',
+    party,
+    fc.boolean(),
+    fc.array(fc.constantFrom(...AUTHOR_CHANGES), { minLength: 1, maxLength: 4 })
+  ),
   command('restrict', audience),
   command('regrant', fc.nat(99), audience),
   command('block', fc.option(fc.nat(99), { freq: 2 }))
@@ -119,7 +146,6 @@ const GROUP_COMMANDS = [
   ),
   command('leaveFolder', kind, contributor)
 ]
-const party = fc.constantFrom(AUTHOR, ...HOLDERS)
 const locked = fc.constantFrom('file', 'folder')
 const twice = fc.tuple(changes, changes)
 const DAY_MS = 86_400_000
@@ -237,13 +263,17 @@ export async function runSequence(
     const folders = new GroupFolderSteps(model, world)
     const saves = new SaveSteps(follows)
     const laptop = new LaptopSteps(world)
+    const placements = new PlacementSteps(world)
     const addToBoth = async (member: number): Promise<void> => {
       for (const kind of isGroup ? KINDS : []) await folders.contribute(kind, member, 1_000, null, false)
     }
     await addToBoth(RECEIVER)
     await follows.editCopy('public', 0, 'write')
     await fc.asyncModelRun(
-      () => ({ model, real: { steps, access, exposure, follows, faults, folders, saves, laptop, counts } }),
+      () => ({
+        model,
+        real: { steps, access, exposure, follows, faults, folders, saves, laptop, placements, counts }
+      }),
       commands
     )
     await addToBoth(HOLDERS[0]!)

@@ -51,19 +51,27 @@ export async function planSingleFile(
   return placement
 }
 
-/** Drops from the index each of `copies` that no download, follow or share refers to. */
+/** Drops from the index each of `copies` that no download, follow, share or placed folder refers to. */
 export function dropUnusedCopies(
   copies: readonly LocalCopy[],
   records: Iterable<DownloadRecord>,
-  { placed, destinations, reshares }: Pick<DownloadsOptions, 'placed' | 'destinations' | 'reshares'>
+  {
+    placed,
+    placements,
+    destinations,
+    reshares
+  }: Pick<DownloadsOptions, 'placed' | 'placements' | 'destinations' | 'reshares'>
 ): void {
   const used = new Set([...records].map(({ copy, id }) => copy ?? id))
   for (const copy of copies) {
     const { id, target, follow } = copy
     if (used.has(id) || isOrigin(copy) || (follow !== undefined && destinations.follows.has(target))) continue
 
-    if (!reshares.usesCopy(copy)) placed.drop(id)
-    // The files are still reshared, but no download or follow owns their folder.
+    const placement = placements.get(id)
+    const mayBeUpdated =
+      copy.isFolder && copy.hasFinished && copy.origin === 'public' && placement && !placement.isGone
+    if (!mayBeUpdated && !reshares.usesCopy(copy)) placed.drop(id)
+    // No download or follow owns their folder.
     else if (target !== '') placed.write(id, { copy: { target: '' } })
   }
 }
