@@ -234,8 +234,8 @@ export async function openClient(
   return new ApiClient(access, advice, signal, terminal)
 }
 
-function remoteError({ code, message, field, reason }: ErrorReport): CliError {
-  return new CliError(code, message, { field, reason: asReason(reason) })
+function remoteError({ code, message, field, reason, search }: ErrorReport): CliError {
+  return new CliError(code, message, { field, reason: asReason(reason), search })
 }
 
 function errorOf(text: string, status: number | undefined): CliError {

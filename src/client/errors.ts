@@ -2,7 +2,7 @@
  * Command errors, and the single format in which they are printed.
  */
 import { isDiskFailure, type Reason, reasonOf, unwrapSuppressedError, withReason } from '../base/reasons.ts'
-import { NodeError } from '../node/api/errors.ts'
+import { type NameSearch, NodeError } from '../node/api/errors.ts'
 
 export interface ErrorReport {
   type: 'error'
@@ -10,6 +10,7 @@ export interface ErrorReport {
   message: string
   field?: string
   reason?: Reason
+  search?: NameSearch
 }
 
 /** An error with a code from `exit-codes.ts`. */
@@ -18,16 +19,22 @@ export class CliError extends Error {
   readonly code: string
   readonly field: string | undefined
   readonly reason: Reason | undefined
+  readonly search: NameSearch | undefined
 
   /** `options.reason` defaults to the reason of `options.cause`. */
   constructor(
     code: string,
     message: string,
-    options: ErrorOptions & { field?: string | undefined; reason?: Reason | undefined } = {}
+    options: ErrorOptions & {
+      field?: string | undefined
+      reason?: Reason | undefined
+      search?: NameSearch | undefined
+    } = {}
   ) {
     super(message, options)
     this.code = code
     this.field = options.field
+    this.search = options.search
     this.reason = options.reason ?? reasonOf(options.cause)
   }
 }
@@ -40,8 +47,15 @@ export function errorReport(thrown: unknown): ErrorReport {
   const message = error instanceof Error ? error.message : String(error)
   const reason = withReason(reasonOf(error))
   if (error instanceof CliError) {
-    const { code, field } = error
-    return { type: 'error', code, message, ...(field !== undefined && { field }), ...reason }
+    const { code, field, search } = error
+    return {
+      type: 'error',
+      code,
+      message,
+      ...(field !== undefined && { field }),
+      ...reason,
+      ...(search && { search })
+    }
   }
   const system = (error as NodeJS.ErrnoException | undefined)?.code ?? ''
   return {

@@ -8,7 +8,7 @@ import { parseQueryOrTarget, parseTarget } from '../typed/parse-target.ts'
 import { peerName } from '../typed/peer-name.ts'
 import type { Entry } from '../wire/entry.ts'
 import type { AskOptions, Gap, GuestApi, Hit, ResultRow, SearchQuery } from './api/api.ts'
-import { badInputError, INCOMPLETE_SEARCH_SUFFIX } from './api/errors.ts'
+import { badInputError, matchingFolderLines, type NameSearch, NodeError } from './api/errors.ts'
 import { MAX_SEARCH_LIMIT } from './api/limits.ts'
 import type { NamedFile } from './api/search-shapes.ts'
 import { sortConfirmedFirst } from './search/hit-order.ts'
@@ -139,15 +139,25 @@ export function requireSingleFile(
       'ambiguous-name'
     )
   if (first === undefined) {
-    const where = gaps.length === 0 ? '' : INCOMPLETE_SEARCH_SUFFIX
-    const candidates = folders.slice(0, MAX_LISTED).map(({ holders: [holder], path, size }) => {
-      const remotePath = `${holder && peerName(holder)}/${path}`
-      return `\n  ${remotePath}${size === undefined ? '' : `  (${formatBytes(size)})`}`
+    const search: NameSearch = {
+      isComplete: gaps.length === 0,
+      folders: folders.slice(0, MAX_LISTED).map(({ holders: [holder], path, size }) => ({
+        target: `${holder && peerName(holder)}/${path}`,
+        size
+      })),
+      moreFolders: Math.max(0, folders.length - MAX_LISTED)
+    }
+
+    const where = search.isComplete ? '' : ', but not every node could be searched'
+    const lines = [`no ${what} named ${name} was found${where}; try: p2pnode search WORDS`]
+    if (folders.length > 0) lines.push('these folders match:', ...matchingFolderLines(search))
+    throw new NodeError({
+      code: 'bad-input',
+      field: 'target',
+      message: lines.join('\n'),
+      reason: 'unknown-name',
+      search
     })
-    if (folders.length > MAX_LISTED) candidates.push(`\n  (+${folders.length - MAX_LISTED})`)
-    const advice = folders.length === 0 ? '' : `\nthese folders match:${candidates.join('')}`
-    const message = `no ${what} named ${name} was found${where}; try: p2pnode search WORDS${advice}`
-    throw badInputError('target', message, 'unknown-name')
   }
   if (files.length === 1) return first
   const choices = files.slice(0, MAX_LISTED).map(({ cid, path, size, providers }) => {

@@ -22,6 +22,7 @@ import { SearchField, SearchLink } from './find/search-field.tsx'
 import { DhtConsentPrompt } from './group/consent.tsx'
 import { IncomingOfferPrompts } from './group/offers.tsx'
 import { DownloadConfirmation } from './list/actions.tsx'
+import { UpdateConfirmation } from './list/updates.tsx'
 import { playlistState } from './player/playback.ts'
 import { clear as clearSearch, areResultsShown as showsResults } from './search/search.ts'
 import { Settings } from './settings.tsx'
@@ -72,6 +73,7 @@ export function App() {
       </main>
       {playlistState.value !== 'none' && <Player />}
       <DownloadConfirmation />
+      <UpdateConfirmation />
       <DropZone />
       {pickerMode.value !== undefined && <FolderPicker key={pickerMode.value} />}
     </>

@@ -124,6 +124,7 @@ export class ModelPeers {
     this.#shares = shares
     this.#catalogs = catalogs
     this.#events = new RowEvents({
+      savedFolders: { lookupFor: () => async () => ({}) },
       places,
       isShared: cid => own.has(cid),
       sharedPathOf: cid => own.get(cid),

@@ -12,7 +12,7 @@ import {
   unwrapSuppressedError,
   withReason
 } from '../../base/reasons.ts'
-import { NodeError, type NodeFault } from '../../node/api/errors.ts'
+import { type NameSearch, NodeError, type NodeFault } from '../../node/api/errors.ts'
 import { reasonSchema } from '../../node/api/reason-shapes.ts'
 import { withoutSecrets } from '../../node/secrets.ts'
 import { MAX_QUOTED_VALUE_CHARS } from './constants.ts'
@@ -64,6 +64,14 @@ export const errorSchema = z
     message: z.string(),
     field: z.string().optional(),
     reason: reasonSchema.optional(),
+    search: z
+      .object({
+        isComplete: z.boolean(),
+        folders: z.array(z.object({ target: z.string(), size: z.number().optional() })),
+        moreFolders: z.number()
+      })
+      .optional()
+      .meta({ description: 'the outcome of the search for a name that was not found' }),
     ...problemSchema.partial().shape
   })
   .meta({ id: 'Error' })
@@ -74,6 +82,7 @@ export interface ErrorBody {
   message: string
   field?: string
   reason?: Reason
+  search?: NameSearch
 }
 
 /** An error for a request that the HTTP layer itself rejects. */
@@ -96,7 +105,15 @@ export function errorBody(thrown: unknown, request?: FastifyRequest): ErrorBody 
   if (error instanceof NodeError) {
     const { fault } = error
     const field = 'field' in fault ? { field: fault.field } : {}
-    return { type: 'error', code: fault.code, message: fault.message, ...field, ...withReason(fault.reason) }
+    const search = 'search' in fault ? { search: fault.search } : {}
+    return {
+      type: 'error',
+      code: fault.code,
+      message: fault.message,
+      ...field,
+      ...withReason(fault.reason),
+      ...search
+    }
   }
   if (error instanceof HttpError)
     return {

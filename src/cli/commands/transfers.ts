@@ -2,40 +2,29 @@
  * The transfer commands: `get`, `cat`, `downloads`, `pause`, `resume`, `cancel` and `uploads`.
  */
 
-import { basename } from 'node:path'
 import { debuglog } from 'node:util'
 import type { Command } from 'commander'
 import { formatBytes } from '../../base/format-bytes.ts'
 import { type ApiClient, fetchNicknames } from '../../client/client.ts'
 import { CliError } from '../../client/errors.ts'
 import { EXIT_CODES } from '../../client/exit-codes.ts'
-import type { BatchItem, Download, GetEvent, GetRequest, TransferRates, Upload } from '../../node/api/api.ts'
-import { INCOMPLETE_SEARCH_SUFFIX } from '../../node/api/errors.ts'
+import type { BatchItem, Download, GetRequest, TransferRates, Upload } from '../../node/api/api.ts'
 import { MAX_SOURCE_WAIT_MS } from '../../node/api/limits.ts'
 import { parseChoice } from '../../node/api/typed-values.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import type { ActionRunner, Context } from '../context.ts'
-import { enclosingShare } from '../enclosing-share.ts'
 import { type PathContext, parseOutputPath } from '../input/paths.ts'
 import { parseRowRanges, type SelectedRow } from '../input/row-ranges.ts'
 import { collectRepeatedFlag, foldCaseAndAccents, parseDurationMs } from '../input/values.ts'
 import { t } from '../language/language.ts'
 import type { Output } from '../output.ts'
-import {
-  addCommandNodeOptions,
-  type CommandNode,
-  type CommandNodeFlags,
-  rendezvousOptionsOf,
-  withNode
-} from '../own-node.ts'
-import { noteRelayedDownload } from '../reach-notes.ts'
-import { coverageGapText } from '../render/coverage.ts'
+import { addCommandNodeOptions, type CommandNodeFlags, rendezvousOptionsOf, withNode } from '../own-node.ts'
 import { downloadTable, SHORT_ID_LENGTH, savedName } from '../render/download-table.ts'
-import { finishedDownloadNotes } from '../render/finished-download-notes.ts'
-import { commandProgress, pipedStateText, progressText } from '../render/progress.ts'
+import { pipedStateText, progressText } from '../render/progress.ts'
 import { escapeForTerminal } from '../render/safe-text.ts'
 import { formatCount, formatDuration, formatRate, ratesText } from '../render/units.ts'
-import { cat, SENDER_IDLE_NOTICE_MS } from './cat.ts'
+import { type DownloadEvents, download } from '../watch-download.ts'
+import { cat } from './cat.ts'
 
 const debug = debuglog('p2pnode')
 
@@ -249,7 +238,7 @@ async function downloadRows(
     const queued = unseen.get(results[i]?.id ?? '')
     if (queued === undefined) continue
     unseen.delete(queued.id)
-    const events: Events =
+    const events: DownloadEvents =
       queued.state === 'done'
         ? [{ type: 'done', ...queued }]
         : client.events('GET /downloads/:id/events', { params: { id: queued.id }, query: { timeoutMs } })
@@ -263,122 +252,6 @@ async function downloadRows(
   const wanted = items.length - skipped.length
   const message = t`${failures.length} of ${wanted} rows were not downloaded`
   throw new CliError(failures.length < wanted ? 'incomplete' : first.code, message, { cause: first })
-}
-
-type Events = AsyncIterable<GetEvent> | GetEvent[]
-
-/** @param events - the event stream of an already queued download; by default a new download is started */
-async function download(
-  { out, signal, proc }: Context,
-  { client: node, owner }: Pick<CommandNode, 'client' | 'owner'>,
-  body: GetRequest,
-  code: 'lan' | 'internet' | false,
-  events: Events = node.events('POST /downloads', { body })
-): Promise<number> {
-  const share = body.output === undefined ? undefined : await enclosingShare(node, body.output)
-  if (share?.includeReceived)
-    out.warn(t`downloaded files will be shared with everyone who can read ${escapeForTerminal(share.path)}`)
-  const noResponseNote = code
-    ? t`no answer yet: the sender may be offline, or still reading its files`
-    : t`still searching: the owner may be offline, or still scanning its files`
-  using silence = setTimeout(() => out.note(noResponseNote), SENDER_IDLE_NOTICE_MS)
-  if (code) out.note(code === 'lan' ? t`looking for the sender` : t`looking for the sender through the DHT`)
-  using progress = await commandProgress({ out, proc }, progressText)
-  let running: Extract<GetEvent, { type: 'progress' }> | undefined
-  let reportedError: string | null = null
-  let isRelayChecked = out.json || out.quiet
-  try {
-    for await (const event of events) {
-      clearTimeout(silence)
-      out.event(event)
-      if (event.gaps !== undefined && running === undefined)
-        out.warn(
-          t`the search was incomplete, so other files may have this name: ${event.gaps.map(coverageGapText).join('; ')}`
-        )
-      if (event.hasNamesakes && running === undefined)
-        out.warn(
-          t`other folders are also named ${escapeForTerminal(event.name)}; to choose one, run: p2pnode search WORDS`
-        )
-      if (event.type === 'progress') {
-        if (event.waiting !== undefined && running?.waiting === undefined) {
-          progress.stop()
-          out.note(escapeForTerminal(t(event.waiting)))
-        }
-        running = event
-        progress.show(event)
-        if (!isRelayChecked) isRelayChecked = await noteRelayedDownload(node, out, event)
-        if (event.state !== 'paused' || event.error === null || event.error === reportedError) continue
-        reportedError = event.error
-        progress.stop()
-        out.note(t`paused: ${escapeForTerminal(reportedError)}; the download resumes once this is fixed`)
-      } else {
-        progress.stop()
-        noteResult({ out, proc }, body, event)
-        if (!out.json) proc.stdout.write(`${escapeForTerminal(event.path)}\n`)
-        return EXIT_CODES.done
-      }
-    }
-  } catch (error) {
-    progress.stop()
-    if (error instanceof CliError && error.code === 'incomplete') throw error
-    if (error instanceof CliError && error.reason === 'unknown-name') {
-      const [cause = '', ...folders] = error.message.split('\n')
-      error.message = cause.includes(INCOMPLETE_SEARCH_SUFFIX)
-        ? t`no file named ${body.target} was found, but not every node could be searched; try: p2pnode search WORDS`
-        : t`no file named ${body.target} was found; try: p2pnode search WORDS`
-      if (folders.length > 0)
-        error.message += `\n${t`these folders match; download one with: p2pnode get "PEER/PATH"`}\n${folders.slice(1).join('\n')}`
-    }
-    if (owner !== 'user') {
-      if (running !== undefined && running.bytesDone > 0 && (owner === 'this-command' || signal.aborted))
-        out.note(t`partial download kept; run the same command to resume`)
-    } else if (running !== undefined && (signal.aborted || (await isStillActive(node, running.id)))) {
-      out.note(t`the download continues in the background; see: p2pnode downloads`)
-      out.note(t`cancel it with: p2pnode cancel ${running.id}`)
-    } else if (running !== undefined && error instanceof CliError && error.code === 'not-running')
-      out.note(t`the download resumes when the node is restarted`)
-    throw error
-  }
-  throw new CliError(
-    'not-running',
-    'the node stopped during the download, which resumes when the node is restarted'
-  )
-}
-
-/** Prints notes on a finished download, such as files that were renamed, skipped or already saved. */
-function noteResult({ out, proc }: Pick<Context, 'out' | 'proc'>, body: GetRequest, result: Download): void {
-  const { name, path, isFolder, renamed, skipped, unmatched, updated } = result
-  // `get --update` reports its own outcome.
-  const isRepeated = result.alreadySaved === true && updated === undefined
-  const notes = finishedDownloadNotes(isRepeated ? { skipped, unmatched } : result)
-  if (!out.json) for (const line of notes) proc.stderr.write(out.rewriteCommandHints(`${line}\n`))
-  if (isRepeated)
-    out.note(
-      isFolder
-        ? t`${escapeForTerminal(name)}: the files were already there, so nothing was downloaded`
-        : t`${escapeForTerminal(name)}: the file was already there, so nothing was downloaded`
-    )
-  else if (body.output === undefined && isFolder && !renamed && basename(path) !== name)
-    out.note(
-      t`saved under a different name, to keep it separate from other folders named ${escapeForTerminal(name)}`
-    )
-  if (body.only !== undefined && isFolder !== true)
-    out.warn(
-      t`--only applies only to folders; ${escapeForTerminal(name)} is a single file, so it was not filtered`
-    )
-  if (body.update && updated === undefined)
-    out.note(t`there was nothing to update, so this is a new download`)
-}
-
-/** Whether a download is still active after its `get` command has given up. */
-async function isStillActive(node: ApiClient, id: string): Promise<boolean> {
-  try {
-    const { downloads } = await node.request('GET /downloads')
-    return downloads.some(download => download.id === id && !['done', 'failed'].includes(download.state))
-  } catch {
-    // The node no longer responds; the caller still reports the original error.
-    return false
-  }
 }
 
 async function downloads({ client, out, proc }: Context) {

@@ -41,8 +41,12 @@ export const SPANISH: Readonly<Record<string, string>> = {
   '{} downloads': '{} descargas',
   'cleared {}': 'quitado de la lista: {}',
   'queued at {}': 'en cola en {}',
-  'saved under a different name, to keep it separate from other folders named {}':
-    'guardada con otro nombre, para separarla de otras carpetas llamadas {}',
+  'saved into the existing folder {}': 'guardada en la carpeta existente {}',
+  'to replace the files of an earlier download of this folder, get it with --update':
+    'para reemplazar los archivos de una descarga anterior de esta carpeta, descárgala con --update',
+  'changed since you saved it; to update: {}': 'cambió desde que la guardaste; para actualizarla: {}',
+  'saved as {}, to keep it separate from other folders named {}':
+    'guardada como {}, para separarla de otras carpetas llamadas {}',
   'waiting for {}': 'esperando a {}',
   'waiting for {}, who is busy': 'esperando turno con {}',
   'waiting for {}, who is offline': 'esperando a {}, que está sin conexión',

@@ -1,9 +1,11 @@
 /**
  * Renders search results as terminal-safe lines: the node's result rows for a terminal, or one hit per line for a pipe.
  */
+
 import { formatBytes } from '../../base/format-bytes.ts'
 import { formatDurationAndBitrate, formatTags } from '../../base/format-tags.ts'
 import { folderOf } from '../../base/hit-folders.ts'
+import { shellSafeName } from '../../base/shell-safe-name.ts'
 import type { FileResult, FolderResult, Hit, ResultRow } from '../../node/api/api.ts'
 import { isDeniedByAllProviders, sortDeniedLast } from '../../node/search/hit-order.ts'
 import { t } from '../language/language.ts'
@@ -132,6 +134,7 @@ export function terminalLines(rows: readonly ResultRow[], view: TerminalView): s
 
     add(result, linesOf(result), result.isRepeated && result.kind !== 'file' ? undefined : result.row)
     addNote(result, offlineFilesText(result))
+    addNote(result, updateText(result))
 
     const listed = listedMatches(result)
     for (const match of listed) add(match, linesOf(match), match.row)
@@ -153,6 +156,17 @@ export function rowCountText(rows: readonly ResultRow[]): string {
   if (folders === 0) return files === 0 ? t`no new rows` : formatCount(files, 'file')
   if (files === 0) return formatCount(folders, 'folder')
   return t`${formatCount(folders, 'folder')} and ${formatCount(files, 'file')}`
+}
+
+/** Returns the command that updates a row's saved folder, if it has changed. */
+function updateText({ update, target, row, isRepeated }: ResultRow): string {
+  if (update === undefined || isRepeated) return ''
+
+  const quoted = (text: string): string => `"${escapeForTerminal(shellSafeName(text, 'PATH'))}"`
+  const words = ['p2pnode get', update.target === target ? row : quoted(update.target), '--update']
+  if (update.parents) words.push('--parents')
+  if (update.output !== undefined) words.push('-o', quoted(update.output))
+  return t`changed since you saved it; to update: ${words.join(' ')}`
 }
 
 function listedMatches({ matches = [] }: ResultRow): FileResult[] {

@@ -170,6 +170,7 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
     clock,
     isConnected: peer => search.library.isConnected(peer),
     onCidsFound: cids => downloads.checkForMissingFiles(cids),
+    savedFolders: listed.savedFolders,
     findCopies: downloaded.matchingEntries,
     findDownloaded: downloaded.findIntact,
     isShared: (cid, { publicOnly }) =>

@@ -15,6 +15,7 @@ import { Listings } from '../../node/listings/listings.ts'
 import { LocalCopySearch } from '../../node/listings/local-copy-search.ts'
 import { NewFolders } from '../../node/listings/new-folders.ts'
 import { PeerFolders } from '../../node/listings/peer-folders.ts'
+import { SavedFolders } from '../../node/listings/saved-folders.ts'
 import type { SourceError } from '../../swarm/index.ts'
 import type { Feature } from '../core/feature.ts'
 import type { FeatureBase } from './downloads.ts'
@@ -30,6 +31,7 @@ interface ListingsFeature extends Feature {
   downloaded: Pick<DownloadedFiles, 'open'> & Pick<LocalCopySearch, 'matchingEntries' | 'findIntact'>
   peerFolders: PeerFolders
   contents: FolderContents
+  savedFolders: SavedFolders
 }
 
 export function createListings(
@@ -100,7 +102,13 @@ export function createListings(
     const others = cids.filter(cid => !shared.has(cid))
     return isGuest || others.length === 0 ? shared : shared.union(await copies.findIntact(others))
   }
+  const savedFolders = new SavedFolders({
+    ...local,
+    follows: () => node().follows.list(),
+    downloadsFolder: base.context.options.downloads
+  })
   const newFolders = new NewFolders({
+    savedFolders,
     connectedPeers: () =>
       node()
         .peers()
@@ -113,6 +121,7 @@ export function createListings(
     onError: err => log.debug({ err }, 'a peer has not listed its new folders')
   })
   const listings = new Listings({
+    savedFolders,
     localCids,
     self,
     peerNamed: text => targets.resolvePeer(text),
@@ -136,6 +145,7 @@ export function createListings(
       open: (file, isGuest) => (file.isGroupFolder ? grouped : downloaded).open(file, isGuest)
     },
     peerFolders,
+    savedFolders,
     contents,
     api: {
       ...pickApiMethods(listings),

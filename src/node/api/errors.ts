@@ -1,13 +1,24 @@
 /**
  * The errors of node requests. The HTTP API and the CLI map `code` to HTTP statuses and exit codes.
  */
+import { formatBytes } from '../../base/format-bytes.ts'
 import { type Reason, reasonOf, withReason } from '../../base/reasons.ts'
 
 /** `code` is the category of the error, and `reason` its cause. */
 export type NodeFault = Category & { reason?: Reason }
 
+/** The outcome of the search for a name that was not found. */
+export interface NameSearch {
+  /** Whether every node could be searched. */
+  isComplete: boolean
+  /** The folders that match instead. Each `target` is `PEER/PATH`. */
+  folders: Array<{ target: string; size?: number | undefined }>
+  /** The number of matches that `folders` omits. */
+  moreFolders: number
+}
+
 type Category =
-  | { code: 'bad-input'; field: string; message: string }
+  | { code: 'bad-input'; field: string; message: string; search?: NameSearch }
   | { code: 'not-found'; message: string }
   | { code: 'forbidden'; message: string }
   /** `missing`: for a folder download, the paths that have not been received. */
@@ -175,5 +186,10 @@ export function formatPathList(paths: readonly string[], total = paths.length): 
   return shown.join(', ') + (total > shown.length ? ` and ${total - shown.length} more` : '')
 }
 
-/** Part of the message for a name that was not found, when the search was incomplete. */
-export const INCOMPLETE_SEARCH_SUFFIX = ', but not every node could be searched'
+/** Returns the indented lines that list the matching folders in an error message. */
+export function matchingFolderLines({ folders, moreFolders }: NameSearch): string[] {
+  const lines = folders.map(({ target, size }) =>
+    size === undefined ? `  ${target}` : `  ${target}  (${formatBytes(size)})`
+  )
+  return moreFolders > 0 ? [...lines, `  (+${moreFolders})`] : lines
+}

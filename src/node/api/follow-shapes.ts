@@ -13,6 +13,8 @@ export const followSchema = z
     /** The folder on this machine. */
     path: z.string(),
     author: z.object({ peerId: z.string(), nickname: z.string().nullable() }),
+    /** The author's folder, once it is known. `path` is inside the share, and empty for its root. */
+    place: z.object({ peerId: z.string(), shareId: z.string(), path: z.string() }).optional(),
     only: z.array(z.string()).optional(),
     /** The id of the group folder that contains this followed folder. */
     groupFolder: z.string().optional(),

@@ -6,7 +6,7 @@ import * as z from 'zod'
 import { SORT_KEYS } from '../../base/item-comparator.ts'
 import type { Thumbnail } from '../../wire/thumbnail-message.ts'
 import { MAX_PARAM_LENGTH } from './limits.ts'
-import { audioFields, hitSchema, offlineMemberSchema } from './search-shapes.ts'
+import { audioFields, hitSchema, offlineMemberSchema, savedStateFields } from './search-shapes.ts'
 
 /** The maximum number of items in one response. */
 const MAX_LISTING_LIMIT = 200
@@ -173,6 +173,7 @@ export const recentFoldersSchema = z
             .meta({ description: 'indexes into `folders`; the first has the files of all' }),
           since: z.number(),
           have: z.enum(['all', 'some']).optional(),
+          ...savedStateFields,
           hasAudio: z.boolean(),
           kind: z
             .enum(['album', 'photos', 'other'])
@@ -207,6 +208,7 @@ const listingItemSchema = z
     target: z.string().nullable(),
     restricted: z.literal(true).optional(),
     ...contentFields,
+    ...savedStateFields,
     hasAudio,
     tags: hitSchema.shape.tags,
     ...audioFields,
@@ -231,6 +233,7 @@ export const listingSchema = z
     files: z.number().optional(),
     size: z.number(),
     target: z.string().nullable(),
+    ...savedStateFields,
     hasAudio,
     incomplete,
     offlineOwner,

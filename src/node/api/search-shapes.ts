@@ -7,6 +7,26 @@ import { COVERAGE_GAP_REASONS } from '../../search/gap-reasons.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
 import type { FolderResult, Gap, Hit, Provider, ResultRow, SearchEvent, StageReport } from './api.ts'
 
+export const savedStateFields = {
+  update: z
+    .object({
+      path: z.string(),
+      target: z.string(),
+      parents: z.boolean(),
+      output: z.string().optional(),
+      separate: z.boolean().optional()
+    })
+    .optional()
+    .meta({
+      description:
+        'the folder has changed since it was saved at `path`; to update it, download with the other fields and `update: true`; only for administrators'
+    }),
+  followed: z
+    .string()
+    .optional()
+    .meta({ description: "the id of the folder's follow; only for administrators" })
+}
+
 export const audioFields = {
   duration: z
     .number()
@@ -199,6 +219,7 @@ const resultRowSchema = fileResultSchema
     parent: z.number().optional().meta({ description: 'row number of the heading above this row' }),
     isRepeated: z.literal(true).optional().meta({ description: 'this row also appeared on an earlier page' }),
     files: folderFields.files,
+    ...savedStateFields,
     offlineFiles: z
       .number()
       .optional()

@@ -305,6 +305,10 @@ export const downloadSchema = z
     waitReason: z.enum(['source-busy', 'no-source', 'limit', 'same-path', 'disk', 'playback']).optional(),
     /** The download is done, and all its files were already at their destination before this request. */
     alreadySaved: z.boolean().optional(),
+    /** The folder was saved into a directory that already existed. Set only in the `done` event. */
+    merged: z.boolean().optional(),
+    /** What a failed update would do if it were repeated with `yes`. */
+    confirmation: z.string().optional(),
     /** The folder that holds the files that a newer version of the remote folder replaced during the download. */
     trash: z.string().optional(),
     /** Names of the selected files, if only part of the folder is downloaded. */

@@ -1,6 +1,7 @@
 /**
  * Renders a download for the API.
  */
+
 import { withReason } from '../../base/reasons.ts'
 import { blockCount } from '../../content/index.ts'
 import type { Download, DownloadSource } from '../api/api.ts'
@@ -8,6 +9,7 @@ import type { DownloadItem } from './download-item.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import { progressMapOf } from './pieces.ts'
 import { RecentRate } from './recent-rate.ts'
+import { NeedsConfirmationError } from './saving/deletion-guard.ts'
 import { isBanned, isRefusal, stateOf } from './sources/source-state.ts'
 
 /** The maximum number of peers listed in `waitingFor`. */
@@ -60,6 +62,8 @@ export class DownloadView {
     this.#shownSources = sources.length
     const average = (job && this.#recentRate.value) ?? 0
     const problem = item.problem ?? (state === 'finding' ? item.remoteProblem : undefined)
+    const failure = item.state.status === 'failed' ? item.state.error : undefined
+
     return {
       id: record.id,
       cid: record.cid,
@@ -74,6 +78,7 @@ export class DownloadView {
       path: record.path ?? record.target,
       error: problem?.message ?? null,
       ...withReason(problem?.reason),
+      ...(failure instanceof NeedsConfirmationError && { confirmation: failure.summary }),
       ...this.#renderWaitReason(state, sources),
       ...(record.state !== 'done' && { position: record.position }),
       ...(record.place && {
@@ -98,6 +103,12 @@ export class DownloadView {
       ...(record.skipped && { skipped: record.skipped }),
       ...(record.finish === 'keep-private' ? { restricted: true } : {})
     }
+  }
+
+  /** Renders a finished download for the request that has waited for it. */
+  renderOutcome(): Download {
+    const { isFolder, madeFolder, update } = this.#item.record
+    return { ...this.render(), ...(isFolder && !madeFolder && !update && { merged: true }) }
   }
 
   #renderState(): Download['state'] {

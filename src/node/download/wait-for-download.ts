@@ -27,7 +27,7 @@ export async function* waitForDownload(
     const { state } = item
     if (state.status === 'failed') throw failureOf(item)
     if (state.status === 'done')
-      return yield { type: 'done', ...view.render(), ...(state.wasThere && { alreadySaved: true }) }
+      return yield { type: 'done', ...view.renderOutcome(), ...(state.wasThere && { alreadySaved: true }) }
     if (item.changes.count !== seen) {
       seen = item.changes.count
       const isWaiting =

@@ -133,6 +133,7 @@ export class Follower {
     const { id, name, path, author, only, keepDeleted, groupFolder, asOf, conflicts, skipped, renamed } =
       this.saved
     const download = this.#download
+    const folder = this.watch.latest ?? this.saved.folder
     const bytesLeft = download?.size == null ? null : Math.max(0, download.size - download.bytesDone)
     this.saved.nickname = this.#ports.nicknameOf(author) ?? this.saved.nickname
     return {
@@ -140,6 +141,7 @@ export class Follower {
       name,
       path,
       author: { peerId: author, nickname: this.saved.nickname ?? null },
+      ...(folder && { place: { peerId: author, shareId: folder.share, path: folder.path } }),
       ...(only && { only }),
       ...(keepDeleted && { keepDeleted }),
       ...(groupFolder && { groupFolder }),

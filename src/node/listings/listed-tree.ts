@@ -28,6 +28,8 @@ export class TreeFolder {
   readonly entries: ListedEntry[] = []
   /** The folder's cid. Empty unless the provider has listed it. */
   cid = ''
+  /** The id of the folder's share, if the provider has listed it. */
+  share: string | undefined
   /** The total size, count and latest modification time of all files below the folder. */
   size = 0
   files = 0
@@ -70,10 +72,11 @@ export class TreeFolder {
    *
    * @param totals - the totals of the folder's files, if they are not added individually
    */
-  addFolder(entry: TreeEntry, totals?: Totals): void {
+  addFolder(entry: TreeEntry & { share?: string }, totals?: Totals): void {
     const ancestors = this.#ensureFolders(entry.path.split('/'), entry)
     const own = ancestors.at(-1) as TreeFolder
     own.cid = entry.cid
+    own.share = entry.share
     if (totals !== undefined) for (const folder of ancestors) folder.#addToTotals(totals)
   }
 

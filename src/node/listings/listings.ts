@@ -8,6 +8,7 @@ import { remoteFolderPath } from '../../base/hit-folders.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
 import { formatLink } from '../../content/index.ts'
+import type { SavedState } from '../../search/index.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
 import { isFolder, type ListDepth, uniquePath } from '../../wire/list-message.ts'
 import { audioPropertiesOf } from '../../wire/tags.ts'
@@ -30,6 +31,7 @@ import {
   readFolder
 } from './loaded-folder.ts'
 import { ListUnsupportedError, type PeerFolders } from './peer-folders.ts'
+import type { SavedFolders } from './saved-folders.ts'
 
 const OWN_SOURCE = 'shares'
 const DEFAULT_LIMIT = 100
@@ -53,6 +55,7 @@ export interface ListingPorts {
   peerServesCid(peer: PeerKey, cid: string, signal: AbortSignal): Promise<boolean | null>
   /** Returns the subset of `cids` whose content this node has. */
   localCids(cids: readonly string[], isGuest: boolean): Promise<ReadonlySet<string>>
+  savedFolders: Pick<SavedFolders, 'lookupFor'>
   clock: Clock
   /** @throws NodeError `not-found` */
   downloadEntries(id: string, uneditedOnly: boolean): Promise<ListedEntry[]>
@@ -95,13 +98,25 @@ export class Listings {
     const reading = await this.#read(source, path, request.album ? 'all' : 'children', options)
     const folder = folderIn(reading, path)
     const items = folder.items(request)
-    const page = items.slice(offset, offset + limit).map(item => itemOf(source, item))
+    const offlineOwner = this.#ports.folders.offlineOwner?.(source, options)
+
+    const savedStateOf = this.#ports.savedFolders.lookupFor(options)
+    const stateOf = async (item: TreeItem): Promise<SavedState> => {
+      if (!(item instanceof TreeFolder) || targetOf(source, item) === null) return {}
+      const live = offlineOwner === undefined && { share: item.share, cid: item.cid }
+      return await savedStateOf([{ peerId: source, path: item.path, ...live }])
+    }
+    const page = await Promise.all(
+      items
+        .slice(offset, offset + limit)
+        .map(async item => ({ ...itemOf(source, item), ...(await stateOf(item)) }))
+    )
+
     const own = await this.#ports.localCids(
       page.flatMap(({ cid }) => cid ?? []),
       options.publicOnly === true
     )
     const folders = request.filter && { folders: items.filter(item => item instanceof TreeFolder).length }
-    const offlineOwner = this.#ports.folders.offlineOwner?.(source, options)
     return {
       ...(offlineOwner && { offlineOwner }),
       path: folder.path,
@@ -111,6 +126,7 @@ export class Listings {
       size: folder.size,
       hasAudio: folder.hasAudio,
       target: targetOf(source, folder),
+      ...(await stateOf(folder)),
       ...(reading.listing !== 'whole' && { incomplete: reading.listing }),
       counts: { ...folder.counts(request.album), ...folders },
       items: page.map(item => (own.has(item.cid ?? '') ? { ...item, have: true } : item))

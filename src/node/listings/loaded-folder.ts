@@ -45,7 +45,11 @@ export async function readFolder(
       reading.isUnfinished ||= listing === 'scanning' && item.cid === undefined
       const entry = { ...entryOf(item), path, name: posix.basename(path), tags: item.tags }
       if (!isFolder(item)) root.add(entry)
-      else root.addFolder(entry, depth === 'children' && path !== requested ? item : undefined)
+      else
+        root.addFolder(
+          { ...entry, share: item.share },
+          depth === 'children' && path !== requested ? item : undefined
+        )
     }
     if (heads.slice(1).some(({ cid }) => cid === undefined || cid !== heads[0]?.cid))
       throw ambiguousNameError(heads)

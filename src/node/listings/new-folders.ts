@@ -1,6 +1,7 @@
 /**
  * Collects the newest folders of the connected peers. A slow peer does not block a call: its response is cached for the next one.
  */
+
 import { abortable } from '../../base/abort.ts'
 import { albumOfExtrasFolder, isAudio } from '../../base/hit-folders.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
@@ -27,6 +28,7 @@ import { timeLimit } from '../timing/time-limit.ts'
 import type { FolderContents } from './folder-contents.ts'
 import type { ListingPorts } from './listings.ts'
 import type { PeerFolders } from './peer-folders.ts'
+import type { SavedStateOf } from './saved-folders.ts'
 
 const WAIT_MS = 1_000
 /** How long a response is cached. It must expire, because the catalog does not report changes to restricted shares. */
@@ -37,7 +39,7 @@ const MAX_FUTURE_DATES = 2_000
 /** A folder with more files is compared by its cid, and classified by the first page of its listing. */
 const MAX_FILES = 200
 
-export interface NewFoldersPorts extends Pick<ListingPorts, 'localCids'> {
+export interface NewFoldersPorts extends Pick<ListingPorts, 'localCids' | 'savedFolders'> {
   connectedPeers(): PeerKey[]
   folders: Pick<PeerFolders, 'newestFolders' | 'pages'>
   contents: Pick<FolderContents, 'list'>
@@ -117,7 +119,7 @@ export class NewFolders {
         ...{ peerId, path, cid, files, size, since, restricted },
         have: own.has(cid ?? '') || undefined
       })),
-      rows: rowsOf(found, own),
+      rows: await rowsOf(found, own, this.#ports.savedFolders.lookupFor({ publicOnly })),
       cut: [...responses].flatMap(([peer, { items, isCut }]) => (items && isCut ? peer : [])),
       unanswered: [...responses].flatMap(([peer, { items, loading }]) => (items && !loading ? [] : peer))
     }
@@ -232,7 +234,11 @@ export class NewFolders {
   }
 }
 
-function rowsOf(found: readonly NewFolder[], own: ReadonlySet<string>): NewsRow[] {
+async function rowsOf(
+  found: readonly NewFolder[],
+  own: ReadonlySet<string>,
+  savedStateOf: SavedStateOf
+): Promise<NewsRow[]> {
   // Providers never list downloads as new.
   const originals = found.map((folder, index) => ({
     ...folder,
@@ -242,7 +248,7 @@ function rowsOf(found: readonly NewFolder[], own: ReadonlySet<string>): NewsRow[
     isReachable: true
   }))
 
-  const rows = groupFolders(originals).map((group): NewsRow => {
+  const rows = groupFolders(originals).map(async (group): Promise<NewsRow> => {
     const [target] = group.whole
     const members = membersOf(group)
     return {
@@ -250,10 +256,11 @@ function rowsOf(found: readonly NewFolder[], own: ReadonlySet<string>): NewsRow[
       since: Math.min(...members.map(({ since }) => since)),
       have: localShareOf(target, cid => own.has(cid), target.fileCids),
       hasAudio: target.hasAudio,
-      kind: target.kind
+      kind: target.kind,
+      ...(await savedStateOf(group.whole))
     }
   })
-  return rows.sort(newestFirst)
+  return (await Promise.all(rows)).sort(newestFirst)
 }
 
 function listedFolder(peerId: PeerKey, item: FolderPageItem, since: number): ListedFolder {

@@ -34,6 +34,8 @@ export interface HitFolder {
 
 /** A folder whose `path` identifies exactly one share. Its totals are unknown if the provider did not respond. */
 export interface RemoteFolder extends HitFolder, KnownFolder {
+  /** The id of its share, if the provider has responded. */
+  share?: string | undefined
   restricted?: true | undefined
 }
 

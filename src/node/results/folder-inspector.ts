@@ -322,6 +322,13 @@ function foldersPerShare(folder: RemoteFolder, items: ItemsByPath, isLive: boole
     // A peer does not list the files in its local copy of a group folder.
     const totals = files > 0 && { files, size, modified }
     const path = needsUniquePath(item) ? uniquePath(item) : folder.path
-    return { ...folder, path, hits, restricted, ...totals, ...(isLive && { cid, isCopy, isReachable: true }) }
+    return {
+      ...folder,
+      path,
+      hits,
+      restricted,
+      ...totals,
+      ...(isLive && { cid, share: item.share, isCopy, isReachable: true })
+    }
   })
 }

@@ -1,15 +1,18 @@
 /**
  * The results of a search for people: provisional rows while peers are awaited, and the final rows at the end of the page.
  */
+
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
 import type { ParsedQuery } from '../../catalog/index.ts'
-import type { SearchDoneEvent } from '../../search/index.ts'
+import type { ResultRow, SearchDoneEvent } from '../../search/index.ts'
 import type { SearchEvent, SearchOptions } from '../api/api.ts'
 import { MAX_LISTED_ROWS } from '../api/limits.ts'
 import type { LocalCopySearch } from '../listings/local-copy-search.ts'
+import type { SavedFolders, SavedStateOf } from '../listings/saved-folders.ts'
+import { targetOf } from '../search/folder-groups.ts'
 import { withFlushMarks } from '../timing/with-flush-marks.ts'
-import { describedByHits } from './candidate-folders.ts'
+import { describedByHits, type RemoteFolder } from './candidate-folders.ts'
 import type { CollectedPage, HitEvent } from './collected-page.ts'
 import type { FolderInspector } from './folder-inspector.ts'
 import { foldersForRows, resultRows } from './result-rows.ts'
@@ -29,6 +32,7 @@ export interface RowEventsPorts {
   sharedPathOf(cid: string, options: SearchOptions): string | undefined
   findDownloaded: LocalCopySearch['findIntact']
   isConnected(peer: PeerKey): boolean
+  savedFolders: Pick<SavedFolders, 'lookupFor'>
   clock: Clock
 }
 
@@ -125,11 +129,33 @@ export class RowEvents {
     if (done) await local.findDownloads(listed.map(({ cid }) => cid))
 
     const numbersAllMatches = page.request.all === true
-    return resultRows(
+    const { rows, numbering } = resultRows(
       { hits, located, folders, copies },
       { query, earlier, numbersAllMatches, isConnected, isLocal, localPathOf }
     )
+    const savedStateOf = this.#ports.savedFolders.lookupFor(page.options)
+    return { rows: await withSavedStates(rows, folders, savedStateOf), numbering }
   }
+}
+
+function withSavedStates(
+  rows: readonly ResultRow[],
+  folders: readonly RemoteFolder[],
+  savedStateOf: SavedStateOf
+): Promise<ResultRow[]> {
+  const byTarget = new Map(folders.map(folder => [targetOf(folder), folder]))
+  return Promise.all(
+    rows.map(async row => {
+      if (row.kind === 'file') return row
+
+      // The folders of a heading need not be equal.
+      const holders = row.kind === 'heading' ? row.holders.slice(0, 1) : row.holders
+      const whole = holders
+        .filter(({ isPartial }) => !isPartial)
+        .flatMap(holder => byTarget.get(targetOf(holder)) ?? [])
+      return { ...row, ...(await savedStateOf(whole)) }
+    })
+  )
 }
 
 /** Whether a search has too many hits for rows. Each hit is then printed on arrival, with its own number. */

@@ -30,8 +30,7 @@ import {
   visibleRowsOf
 } from '../files/rows.ts'
 import { albumStrings } from '../files/words.ts'
-import { FollowButton } from '../follow/follow-button.tsx'
-import { isTargetFullyFollowed } from '../follow/targets.ts'
+import { FollowButton, followOf } from '../follow/follow-button.tsx'
 import { queueDownloads, saveZip } from '../list/actions.tsx'
 import { FileList } from '../list/file-list.tsx'
 import { isPending } from '../list/row-downloads.ts'
@@ -177,7 +176,13 @@ function Folder({ at, place, path }: FolderLocation & { at: string }) {
       {folder !== undefined && (
         <div class="tools">
           {selection.selected.size > 0 ? (
-            <SelectionActions place={place} path={path} selection={selection} trash={trash} />
+            <SelectionActions
+              followed={pager.listing.value?.followed}
+              place={place}
+              path={path}
+              selection={selection}
+              trash={trash}
+            />
           ) : (
             <FolderActions
               place={place}
@@ -393,8 +398,9 @@ function SelectionActions({
   place,
   path,
   selection,
-  trash
-}: FolderLocation & { selection: RowSelection; trash: TrashActions }) {
+  trash,
+  followed
+}: FolderLocation & { followed: string | undefined; selection: RowSelection; trash: TrashActions }) {
   const rows = outermostRows([...selection.selected.values()])
   return (
     <SelectionBar selection={selection}>
@@ -402,6 +408,7 @@ function SelectionActions({
         <FollowButton
           target={remoteFolderPath(place, path)}
           name={path.replace(/^.*\//s, '')}
+          followed={followed}
           only={rows.map(row => row.path.slice(path.length))}
         />
       )}
@@ -421,6 +428,10 @@ function FolderActions({
   const w = uiStrings.value
   const { counts, size, offlineOwner } = folder
   const row = folderRow(place, path, 0, folder)
+  const follow = followOf(row.target ?? '', row.followed)
+  const isFullyFollowed = follow !== undefined && follow.only === undefined
+  const getLabel = offlineOwner ? w.getLater : w.getFolder
+
   return (
     <div class="doing">
       <p role="status">
@@ -432,12 +443,12 @@ function FolderActions({
         <div class="acts">
           {row.target !== null && (
             <>
-              {!isTargetFullyFollowed(row.target) && (
+              {!isFullyFollowed && (
                 <button type="button" class="main" onClick={() => void queueDownloads([row])}>
-                  {offlineOwner ? w.getLater : w.getFolder}
+                  {row.update ? w.update.action : getLabel}
                 </button>
               )}
-              <FollowButton target={row.target} name={row.name} />
+              <FollowButton target={row.target} name={row.name} followed={row.followed} />
             </>
           )}
           {!offlineOwner && (

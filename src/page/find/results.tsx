@@ -63,7 +63,7 @@ export function Results({ order, onOrder }: { order: SortOrder; onOrder(next: So
       )}
       <SelectionBar selection={selection}>
         {only?.isFolder && only.target !== null && !another && (
-          <FollowButton target={only.target} name={only.name} />
+          <FollowButton target={only.target} name={only.name} followed={only.followed} />
         )}
       </SelectionBar>
     </section>

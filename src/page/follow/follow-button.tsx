@@ -1,26 +1,36 @@
+import { signal } from '@preact/signals'
 import { useState } from 'preact/hooks'
 import { remoteFolderPath } from '../../base/hit-folders.ts'
+import type { Follow } from '../../node/api/api.ts'
 import { isAdmin } from '../api/client.ts'
-import { allDownloads, followFolder } from '../api/live.ts'
+import { allDownloads, followFolder, follows } from '../api/live.ts'
 import { pathTo } from '../ui/routes.ts'
 import { showErrorToast, showToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
-import { isTargetFollowed, rememberFollowedTarget } from './targets.ts'
+
+/** The ids of the follows that this browser tab has added, by target. Rows that were listed earlier lack them. */
+const added = signal<ReadonlyMap<string, string>>(new Map())
+
+/** Returns a target's follow, if it still exists. @param followed - the id that the node has reported */
+export function followOf(target: string, followed: string | undefined): Follow | undefined {
+  return follows.value.find(({ id }) => id === followed || id === added.value.get(target))
+}
 
 interface FollowButtonProps {
   /** A link, or `PEERID/PATH`. */
   target: string
   name: string
+  followed?: string | undefined
   only?: string[] | undefined
   disabled?: boolean
   class?: string
 }
 
-export function FollowButton({ target, name, only, ...rest }: FollowButtonProps) {
+export function FollowButton({ target, name, followed, only, ...rest }: FollowButtonProps) {
   const w = uiStrings.value.follow
   const [isBusy, setBusy] = useState(false)
   if (!isAdmin.value) return null
-  if (isTargetFollowed(target))
+  if (followOf(target, followed) !== undefined)
     return (
       <a class="mine following" href={pathTo('find')} aria-label={`${w.following}: ${name}`}>
         {w.following}
@@ -37,7 +47,7 @@ export function FollowButton({ target, name, only, ...rest }: FollowButtonProps)
     setBusy(true)
     followFolder(target, only, earlier?.path)
       .then(follow => {
-        rememberFollowedTarget(target, follow)
+        added.value = new Map(added.value).set(target, follow.id)
         showToast(w.started(follow.name))
       }, showErrorToast)
       .finally(() => setBusy(false))

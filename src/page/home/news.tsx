@@ -62,20 +62,22 @@ export function useNewFolders(): NewFolderRow[] {
   }, [peers.value])
   return useMemo(() => {
     const { folders, rows, askedAt } = news.value
-    return rows.flatMap(({ copies: indexes, since, have, hasAudio, kind }): NewFolderRow[] => {
-      const copies = indexes.flatMap(index => folders[index] ?? [])
-      const [first] = copies
-      if (first === undefined || groupFolderAt(first.peerId, first.path) !== undefined) return []
-      const holders = [...new Set(copies.map(copy => copy.peerId))].map(peerId => ({
-        peerId,
-        state: 'here' as const
-      }))
-      const mine = { have: have === 'all' || undefined, hasPart: have === 'some' }
-      const row = folderRow(first.peerId, first.path, askedAt, first)
-      return [
-        { ...row, ...mine, cid: first.cid, holders, hasAudio, modified: since, isTile: kind !== 'other' }
-      ]
-    })
+    return rows.flatMap(
+      ({ copies: indexes, since, have, hasAudio, kind, update, followed }): NewFolderRow[] => {
+        const copies = indexes.flatMap(index => folders[index] ?? [])
+        const [first] = copies
+        if (first === undefined || groupFolderAt(first.peerId, first.path) !== undefined) return []
+        const holders = [...new Set(copies.map(copy => copy.peerId))].map(peerId => ({
+          peerId,
+          state: 'here' as const
+        }))
+        const mine = { have: have === 'all' || undefined, hasPart: have === 'some' }
+        const row = folderRow(first.peerId, first.path, askedAt, { ...first, update, followed })
+        return [
+          { ...row, ...mine, cid: first.cid, holders, hasAudio, modified: since, isTile: kind !== 'other' }
+        ]
+      }
+    )
   }, [news.value, groupFolders.value])
 }
 

@@ -13,6 +13,7 @@ import { explainError, prefixErrorText, TranslatedError } from '../ui/attempt.ts
 import { Confirm } from '../ui/confirm.tsx'
 import { showToast, showWarningToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
+import { startUpdate } from './updates.tsx'
 
 /** The timeout for fetching a folder's file count and size if the search result lacks them, in ms. */
 const COUNT_TIMEOUT_MS = 3_000
@@ -22,21 +23,27 @@ const confirmation = signal<{ rows: readonly FileListRow[]; answer(isYes: boolea
 )
 
 /**
- * Queues downloads of the rows' files and folders, and reports the outcome. One failure does not stop the others.
+ * Queues downloads or updates of the rows' files and folders, and reports the outcome. One failure does not stop the others.
  * @returns whether all were queued
  */
 export async function queueDownloads(wanted: readonly FileListRow[]): Promise<boolean> {
   const w = uiStrings.value
   const rows = await Promise.all(wanted.filter(({ target }) => target !== null).map(withTotals))
-  if (needsDownloadConfirmation(rows)) {
+  const unsaved = rows.filter(({ update }) => update === undefined)
+  if (needsDownloadConfirmation(unsaved)) {
     const { promise, resolve: answer } = Promise.withResolvers<boolean>()
-    confirmation.value = { rows, answer }
+    confirmation.value = { rows: unsaved, answer }
     const isYes = await promise
     confirmation.value = undefined
     if (!isYes) return false
   }
+
   if (rows.length > 1) showToast(w.list.queuing(namesOf(rows)))
-  const failed = await queue(rows)
+  const failed = unsaved.length > 0 ? await queue(unsaved) : []
+  for (const { name, update } of rows) {
+    if (update !== undefined) await startUpdate(update).catch(error => failed.push({ name, error }))
+  }
+
   if (failed[0] === undefined) showToast(w.browse.queued(namesOf(rows)))
   else showWarningToast(prefixErrorText(w.list.notQueued(namesOf(failed)), explainError(failed[0].error)))
   return failed.length === 0

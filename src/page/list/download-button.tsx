@@ -21,7 +21,8 @@ export function DownloadButton({ row, label }: { row: FileListRow; label?: strin
   if (hasLocally(row, download)) return <LocalCopyLink row={row} download={download} />
   if (target === null || !isPeerLocation(row.place)) return null
   const pending = download?.state === 'failed' ? download : pendingDownloadOf(row)
-  if (pending !== undefined && pending.state !== 'done') {
+  const mayConfirm = row.update !== undefined && pending?.confirmation !== undefined
+  if (pending !== undefined && pending.state !== 'done' && !mayConfirm) {
     const { state } = pending
     return (
       <a
@@ -35,6 +36,20 @@ export function DownloadButton({ row, label }: { row: FileListRow; label?: strin
       </a>
     )
   }
+
+  if (row.update !== undefined) {
+    return (
+      <button
+        type="button"
+        title={w.update.help(row.update.path)}
+        aria-label={`${w.update.action}: ${name}`}
+        onClick={() => void queueDownloads([row])}
+      >
+        {w.update.action}
+      </button>
+    )
+  }
+
   const isLater = !row.holders.some(({ state }) => state === 'here')
   const accessibleName = isLater
     ? `${w.getLater}: ${name}`
@@ -58,6 +73,9 @@ export function DownloadButton({ row, label }: { row: FileListRow; label?: strin
 
 /** Whether this node has the row's file or folder. */
 function hasLocally(row: FileListRow, download: Download | undefined): boolean {
+  // A saved folder that has all of the row's files may also have some that the owner has deleted.
+  if (row.update !== undefined) return downloadHistory.hasDelivered(row)
+
   const isIntact = download?.state === 'done' && !download.missing && !download.incomplete
   return row.have || (isIntact && download.cid === row.cid) || downloadHistory.hasDelivered(row)
 }

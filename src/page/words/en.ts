@@ -560,6 +560,12 @@ export const en = {
   youHaveIt: 'You have it',
   get: 'Get',
   getLater: 'Get later',
+  update: {
+    action: 'Update',
+    help: (path: string) => `This folder has changed. Update your copy in ${path}`,
+    sure: (name: string) => `Update ${name}?`,
+    large: 'This update moves much of your copy to its trash. Nothing has been changed yet.'
+  },
   getNamed: (name: string) => `Get ${name}`,
   getThis: {
     folder: 'Get the whole folder',

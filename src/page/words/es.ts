@@ -564,6 +564,13 @@ export const es: UiStrings = {
   youHaveIt: 'Ya lo tienes',
   get: 'Obtener',
   getLater: 'Más tarde',
+  update: {
+    action: 'Actualizar',
+    help: path => `Esta carpeta ha cambiado. Actualiza tu copia en ${path}`,
+    sure: name => `¿Actualizar ${name}?`,
+    large:
+      'Esta actualización mueve gran parte de tu copia a su papelera. Si la papelera se llena, se borran sus archivos más antiguos. Aún no se ha cambiado nada.'
+  },
   getNamed: name => `Obtener ${name}`,
   getThis: {
     folder: 'Obtener toda la carpeta',

@@ -28,6 +28,7 @@ describe("The list of peers' newest folders", () => {
     })
     const listed: string[] = []
     const folders = new NewFolders({
+      savedFolders: { lookupFor: () => async () => ({}) },
       connectedPeers: () => ['ana'],
       folders: {
         newestFolders: async () => page(['W/Live', 'W/tcp/src', 'W/tcp/tests'].map(folderAt)),
@@ -65,6 +66,7 @@ describe("The list of peers' newest folders", () => {
       const { signal } = new AbortController()
       const dates = new Map([['ahead', clock.now() + 24 * HOUR]])
       const folders = new NewFolders({
+        savedFolders: { lookupFor: () => async () => ({}) },
         connectedPeers: () => [...dates.keys()],
         folders: {
           newestFolders: async peer => ({
