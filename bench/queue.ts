@@ -48,7 +48,7 @@ async function measure(count: number, waitMs: number): Promise<string[]> {
     return cleanUp.adopt(running, () => running.stop())
   }
 
-  const albums = Array.from({ length: count }, (_, i) => `Music/Artist ${i >> 3}/Album ${i}`)
+  const albums = Array.from({ length: count }, (_, i) => `Music/Artist ${i >> 3}/Album ${i % 100}`)
   for (const album of albums) {
     mkdirSync(join(root, album), { recursive: true })
     for (const track of ['1.mp3', '2.mp3']) writeFileSync(join(root, album, track), album + track)
@@ -70,7 +70,7 @@ async function measure(count: number, waitMs: number): Promise<string[]> {
     return `${((100 * (await cpuMsOf(() => wait(waitMs)))) / waitMs).toFixed(1)} %`
   }
   const idle = await load()
-  const items = albums.map(album => ({ target: `${owner.peerId}/${album}`, parents: true }))
+  const items = albums.map((album, i) => ({ target: `${owner.peerId}/${album}`, parents: i % 2 === 0 }))
   const addMs = await cpuMsOf(async () => {
     for (let i = 0; i < count; i += BATCH) await me.node.getBatch(items.slice(i, i + BATCH), { signal })
   })

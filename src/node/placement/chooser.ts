@@ -44,10 +44,16 @@ export interface Directory {
   below(): IteratorObject<Placement>
 }
 
+export interface Variant {
+  path: string
+  /** The origin of the placement there, if its download has not finished. */
+  queued?: Origin | undefined
+}
+
 export interface ChooserFacts {
   directory(path: string): Promise<Directory>
   /** Returns the directories with placements that are named like `plain`, plus a label or number. */
-  variantsOf(plain: string): string[]
+  variantsOf(plain: string): Variant[]
   /** Whether a path is a followed folder or a group folder. */
   isFollowed(path: string): Promise<boolean>
   /** Whether files saved at a path could become part of one of the user's shares. */
@@ -76,10 +82,13 @@ export async function chooseDirectory(choice: Choice, facts: ChooserFacts): Prom
   const { wanted, plain } = choice
   const first = await facts.directory(plain)
   const known = [first]
-  for (const path of facts.variantsOf(plain)) known.push(await facts.directory(path))
+  // A queued download of another origin is compared only at the plain name, because each one would need a remote listing.
+  const { inspected = [], skipped = [] } = Object.groupBy(facts.variantsOf(plain), ({ queued }) =>
+    queued && compareLocations(queued, wanted.origin) === 'different' ? 'skipped' : 'inspected'
+  )
+  for (const path of new Set(inspected.map(each => each.path))) known.push(await facts.directory(path))
 
   const earlier = known.filter(({ occupants }) => occupants.some(each => isSameSource(wanted, each)))
-  // A queued download is compared only at the plain name, because each one would need a remote listing.
   const finished = known.filter(({ occupants }) => occupants.some(({ isPending }) => !isPending))
   const ownParents = known.slice(1).filter(each => each.occupants.length === 0 && hasPartsOf(wanted, each))
   for (const directory of new Set([...earlier.reverse(), ...ownParents, first, ...finished]))
@@ -90,7 +99,7 @@ export async function chooseDirectory(choice: Choice, facts: ChooserFacts): Prom
   )
   const label = labelOf(
     choice,
-    others.map(({ origin }) => origin),
+    [...others.map(({ origin }) => origin), ...skipped.flatMap(({ queued }) => queued ?? [])],
     facts
   )
   for (let number = 1; ; number++) {

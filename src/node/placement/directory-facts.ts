@@ -2,7 +2,7 @@
  * Gathers what the chooser needs to know about directories, from the placements, the disk and peers' listings. An instance serves
  * one request, and lists each remote folder at most once.
  */
-import { basename, dirname, join, posix } from 'node:path'
+import { basename, dirname, join, posix, sep } from 'node:path'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { FolderFile } from '../../content/index.ts'
 import { safeName } from '../../content/safe-name.ts'
@@ -12,7 +12,7 @@ import type { Destinations } from '../destinations.ts'
 import { type DownloadedFileIndex, isFolderRow, pathKey } from '../downloaded-files/downloaded-file-index.ts'
 import { pathInside } from '../paths.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import type { ChooserFacts, Directory, Occupant, RemoteFolder } from './chooser.ts'
+import type { ChooserFacts, Directory, Occupant, RemoteFolder, Variant } from './chooser.ts'
 import { originInside } from './origin.ts'
 import type { Placement, Placements } from './placements.ts'
 import { FolderFiles } from './shared-directory.ts'
@@ -80,13 +80,21 @@ export class DirectoryFacts implements ChooserFacts {
     return false
   }
 
-  variantsOf(plain: string): string[] {
+  variantsOf(plain: string): Variant[] {
     const prefix = `${pathKey(plain)} (`
     const inOuter = this.#placements.enclosing(dirname(plain)).flatMap(outer => this.#renamedIn(outer))
     const siblings = inOuter.filter(
       path => dirname(path) === dirname(plain) && pathKey(path).startsWith(prefix)
     )
-    return [...new Set([...this.#placements.variantsOf(plain), ...siblings])]
+    const placed = this.#placements.inVariantsOf(plain).map((placement): Variant => {
+      const { path, origin } = placement
+      const end = path.indexOf(sep, plain.length)
+      return {
+        path: end < 0 ? path : path.slice(0, end),
+        queued: this.#placements.isPending(placement) ? origin : undefined
+      }
+    })
+    return [...placed, ...siblings.map(path => ({ path }))]
   }
 
   list(place: RemoteFolder): Promise<FolderFiles | undefined> {

@@ -87,13 +87,9 @@ export class Placements {
     return this.#find(`below ${pathKey(path)}`)
   }
 
-  /** Returns the directories with placements whose name is that of `plain` plus a label or number. */
-  variantsOf(plain: string): string[] {
-    const depth = ancestorsOf(plain).length
-    const paths = this.#find(`variant ${pathKey(plain)}`).flatMap(({ path }) =>
-      [path, ...ancestorsOf(path)].slice(-depth - 1, -depth)
-    )
-    return [...new Set(paths)]
+  /** Returns the placements at or below the directories that are named like `plain`, plus a label or number. */
+  inVariantsOf(plain: string): IteratorObject<Placement> {
+    return this.#find(`variant ${pathKey(plain)}`)
   }
 
   /** Returns the placements of one peer's file or folder, in any version, oldest first. */
