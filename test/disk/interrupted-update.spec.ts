@@ -100,7 +100,7 @@ describe('An update of a downloaded folder that runs after the previous update w
     const killedAfterPlanning = new UpdatePlanner(
       record,
       copy,
-      { ...ports, prepareTrash: () => assert.fail() },
+      { ...ports, prepareTrash: () => assert.fail(), onTrashed: () => assert.fail() },
       signal
     )
     await killedAfterPlanning.decideActions([{ row, action: 'add', found: undefined }])

@@ -66,6 +66,16 @@ describe('updating a download', () => {
     })
   })
 
+  it('reports the files that it replaces with the numbered files of a plain get', async () => {
+    await ben.get({ target: await publish('album', { track: 'old' }) })
+    const target = await publish('album', { track: 'retagged' })
+    await ben.get({ target })
+
+    const { updated } = await ben.get({ target, update: true })
+    assert.deepEqual(await saved(), { files: { track: 'retagged' }, trash: ['old'] })
+    assert.deepEqual(updated?.replaced, [net.path('ben/downloads/album/track')])
+  })
+
   it("applies and reports the author's changes, and moves replaced and deleted files to the trash", async () => {
     await ben.get({ target: await publish('album', { same: 'same', changed: 'old', 'sub/gone': 'gone' }) })
     await net.write('ben/downloads/album/mine', 'mine')

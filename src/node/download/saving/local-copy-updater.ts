@@ -104,7 +104,10 @@ export class LocalCopyUpdater {
     this.#signal = signal
     this.#startedAt = ports.clock.now()
     const prepareTrash = this.#prepareReplacedFile.bind(this)
-    this.#planner = new UpdatePlanner(record, copy, { ...ports, prepareTrash }, signal)
+    const onTrashed = (path: string, how: 'replaced' | 'removed'): void => {
+      this.#report[how].push(path)
+    }
+    this.#planner = new UpdatePlanner(record, copy, { ...ports, prepareTrash, onTrashed }, signal)
   }
 
   /**
@@ -341,6 +344,8 @@ export class LocalCopyUpdater {
     const edited = wanted.filter(({ action }) => action === 'edited').map(pathOf)
     return {
       ...this.#report,
+      // A file is replaced twice if its conflict ends and the author has changed it again.
+      replaced: [...new Set(this.#report.replaced)],
       conflicts: [
         ...beside.map(step => ({ path: pathOf(step), savedAs: this.#absolute(savedPathOf(step.row)) })),
         ...this.#deleted

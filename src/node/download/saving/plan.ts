@@ -54,6 +54,8 @@ export interface PlanPorts
   earlier: PreviouslyDownloadedFiles
   /** Allocates a path in the trash for a file of the local copy. */
   prepareTrash(path: string, found: InspectedFile): Promise<ReplacedFile>
+  /** Called when the end of a conflict has moved a file to the trash. */
+  onTrashed(path: string, how: 'replaced' | 'removed'): void
 }
 
 export class UpdatePlanner {
@@ -343,7 +345,7 @@ export class UpdatePlanner {
 
   /** Ends a conflict if one of its two files has been deleted, or the files no longer differ. */
   async #resolveConflict(row: DownloadedFileRow): Promise<void> {
-    const { files, prepareTrash } = this.#ports
+    const { files, prepareTrash, onTrashed } = this.#ports
     const [path, beside] = [this.#absolute(row.path), this.#absolute(savedPathOf(row))]
     const [local, conflictCopy] = [
       await this.#inspect(row, row.path),
@@ -353,18 +355,16 @@ export class UpdatePlanner {
     const { whose } = this.#classify(row, row.path, local)
     const isResolved = whose !== 'foreign' && (whose !== 'ours' || row.written !== null)
     if (hasCopy && !isResolved) return
-    if (hasCopy && whose === 'ours')
-      await files.trash.add(
-        this.#copy.root,
-        beside,
-        await prepareTrash(beside, conflictCopy as InspectedFile)
-      )
-    else if (hasCopy) {
+    if (hasCopy && whose === 'ours') {
+      const duplicate = await prepareTrash(beside, conflictCopy as InspectedFile)
+      if (await files.trash.add(this.#copy.root, beside, duplicate)) onTrashed(beside, 'removed')
+    } else if (hasCopy) {
       const replaces = whose === 'earlier' ? await prepareTrash(path, local as InspectedFile) : undefined
       if (!isIntact(conflictCopy, row.written)) this.#recordWritten(row, conflictCopy as InspectedFile)
       const now = (await files.move(beside, path, { replaces }))?.path ?? beside
       row.savedAs = this.#relative(row, now)
       if (now !== path) return
+      if (replaces !== undefined) onTrashed(path, 'replaced')
     }
     // `placing` is the cid intended for the conflict copy. Without such a copy, it must not be attributed to the user's file.
     if (!hasCopy) row.placing = null
