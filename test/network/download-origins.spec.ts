@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
-import { rm } from 'node:fs/promises'
+import { rename, rm, utimes } from 'node:fs/promises'
 import { relative, sep } from 'node:path'
 import type { GetRequest } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { perTest } from '../support/per-test.ts'
 import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
-import { change, type Files, startOwner, tracks } from './saving-nodes.ts'
+import { change, type Files, sharedPaths, startOwner, tracks } from './saving-nodes.ts'
 
 const project = (folder: string, main: string): Files => ({
   [`${folder}/README`]: 'readme',
@@ -116,6 +116,57 @@ describe('A directory of downloads', function () {
 
     assert.equal((await ben.get({ target })).alreadySaved, true)
     assert.deepEqual(await saved(), project('Work/lab', 'a'))
+  })
+
+  it("is not taken over by a follow of another student's equal folder", async () => {
+    for (const name of ['ana', 'cleo']) await startOwner(net, name, project('lab', 'template'))
+    await get('ana/Music/lab')
+    assert.equal((await ben.follow({ target: 'cleo/Music/lab' })).path, net.path('ben/downloads/lab (2)'))
+  })
+
+  it('is labelled with both peer and parent if neither is unique', async () => {
+    for (const name of ['ana', 'cleo'])
+      await startOwner(net, name, { ...project('2026/lab', `${name}6`), ...project('2027/lab', `${name}7`) })
+    const paths = []
+    for (const name of ['ana', 'cleo'])
+      for (const year of [2027, 2026]) paths.push(await get(`${name}/Music/${year}/lab`))
+    assert.deepEqual(paths, ['lab', 'lab (2026)', 'lab (cleo)', 'lab (cleo, 2026)'])
+  })
+
+  it('keeps its origin when the user removes its label', async () => {
+    for (const name of ['ana', 'cleo']) {
+      await startOwner(net, name, project('lab', name))
+      await get(`${name}/Music/lab`)
+    }
+    await rm(net.path('ben/downloads/lab'), { recursive: true })
+    await rename(net.path('ben/downloads/lab (cleo)'), net.path('ben/downloads/lab'))
+
+    for (const name of ['ana', 'cleo']) await get(`${name}/Music/lab`, { update: true })
+    assert.deepEqual(await saved(), { ...project('lab', 'cleo'), ...project('lab (ana)', 'ana') })
+  })
+
+  it('stays unshared for later downloads if it was created as a parent folder', async () => {
+    const ana = await startOwner(net, 'ana', project('lab', 'a'))
+    await get('ana/Music/lab/src', { parents: true })
+    await ben.cli('unshare', net.path('ben/downloads/lab'))
+    await get('ana/Music/lab/README', { parents: true })
+    assert.deepEqual(await sharedPaths(ben, ana), [])
+  })
+
+  it("keeps the user's file in a follow, if the user has deleted and recreated it", async () => {
+    const ana = await startOwner(net, 'ana', project('lab', 'a'))
+    await get('ana/Music/lab')
+    await rm(net.path('ben/downloads/lab'), { recursive: true })
+    await utimes(await net.write('ben/downloads/lab/README', 'readme'), 1e9, 1e9)
+    await ben.follow({ target: 'ana/Music/lab' })
+    const isCurrent = async (main: string) =>
+      (await saved())['lab/src/main.py'] === main && ben.api.follows.list()[0]?.state === 'up-to-date'
+    await eventually(() => isCurrent('a'), WITHIN)
+
+    await rm(net.path('ana/Music/lab/README'))
+    await change(net, ana, { 'lab/src/main.py': 'b' })
+    await eventually(() => isCurrent('b'), WITHIN)
+    assert.deepEqual(await saved(), project('lab', 'b'))
   })
 
   it('keeps its origin when the index of downloaded files is lost', async () => {

@@ -65,6 +65,21 @@ describe('The store for the catalogs of offline group members', () => {
   })
   afterEach(() => net[Symbol.asyncDispose]())
 
+  it('lets a queue wait for its offline owner, and fetch the version that the owner has on returning', async () => {
+    await share(ana, 'Music', { ...inside('Meadow', MEADOW), 'Barn/1.mp3': 'old' })
+    await stopAnaWithKeptEntries(4)
+    await ben.api.getBatch(
+      ['Meadow', 'Barn'].map(name => ({ target: `${ana.peerId}/Music/${name}` })),
+      { signal }
+    )
+    await eventually(() => ben.api.downloads().every(({ waitReason }) => waitReason === 'no-source'), WITHIN)
+
+    await net.write('Music/Barn/1.mp3', 'corrected')
+    await restart('ana', [ben])
+    await eventually(() => ben.api.downloads().every(({ state }) => state === 'done'), WITHIN)
+    assert.deepEqual(await net.read('ben/downloads/Barn'), { '1.mp3': 'corrected' })
+  })
+
   it('lets a new member search, browse and queue the files of a member that it has never connected to', async () => {
     const link = await invite('cleo')
     await share(ben, 'Ben', inside('Larks - Meadow', { ...MEADOW, 'rip.log': 'log' }))

@@ -72,6 +72,7 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
     nicknameOf: peer => targets.nickname(peer),
     remotePaths: {
       resolve: (remotePath, signal) => targets.resolveRemotePath(remotePath, signal),
+      isOfflineMember: peer => catalog.kept?.library.catalogStateOf(peer) !== undefined,
       keptFolder: async remotePath =>
         (await memberCatalogContentAt(catalog.kept?.library, remotePath))?.folder,
       async *filesAt({ peer, path, pinned = path }, signal) {

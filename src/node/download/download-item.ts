@@ -644,7 +644,7 @@ export class DownloadItem {
             .toLowerCase(),
       disk: this.#disk,
       group: this.#candidates.key,
-      isCatalogued: this.isCatalogued,
+      awaitsMembers: this.#awaitsMembers(connectionOf),
       isAwaited: this.#callers > 0 || this.runsOnlyForReaders || this.hasReaders,
       startedAt: Math.max(this.#startedAt, job?.lastProgressAt ?? -Infinity)
     }
@@ -781,6 +781,16 @@ export class DownloadItem {
   /** Whether the members' catalogs show who has the files, so that a search would find nobody else. */
   get isCatalogued(): boolean {
     return this.#cataloguedCid === this.#record.cid
+  }
+
+  /** Whether a search could neither dial a holder nor learn of a newer version from the owner. */
+  #awaitsMembers(connectionOf: ConnectionIdLookup): boolean {
+    const isOffline = (peer: PeerKey): boolean => this.#ports.remotePaths?.isOfflineMember?.(peer) === true
+    return (
+      this.isCatalogued &&
+      isOffline(this.#record.place?.peer ?? '') &&
+      this.#candidates.peers.every(peer => connectionOf(peer) !== undefined || isOffline(peer))
+    )
   }
 
   /** Makes every peer that has some of these cids a source candidate. */

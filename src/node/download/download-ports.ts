@@ -471,6 +471,8 @@ export interface DownloadsOptions extends TransferPorts {
     keptFolder?(
       remotePath: RemotePath
     ): Promise<{ tree: Pick<FolderTree, 'cid' | 'find'>; files: string[]; size: number } | undefined>
+    /** Whether a peer is an offline member whose catalog this node stores. */
+    isOfflineMember?(peer: PeerKey): boolean
     /** Lists the files below a remote folder, with paths relative to that folder. */
     filesAt(
       remotePath: RemotePath,

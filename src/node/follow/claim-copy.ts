@@ -27,6 +27,8 @@ import type { TreeBackup } from './tree-backup.ts'
 import type { SignedVersion } from './version-rules.ts'
 
 const SAMPLED_FILES = 100
+/** A copy to another disk may round a file's date by this much. */
+const DATE_TOLERANCE_MS = 2_000
 const CONCURRENT_FILES = 32
 
 export interface ClaimPorts
@@ -70,6 +72,9 @@ export async function claimCopy(
     if (saved.groupFolder !== undefined)
       for await (const row of unknownFileRows(saved.path, known, ports, signal)) rows.push(row)
   }
+  if (isReused && exists && saved.isNew && saved.adoption !== undefined)
+    for (const row of await recreatedRows(earlier, ports, signal))
+      rows.push({ ...row, adoption: row.adoption ?? saved.adoption })
   // Clears the `pending` and `waiting` states in the index: the first update checks every selected file anyway, and a file that
   // `only` excludes would stay pending forever.
   if (isReused)
@@ -110,6 +115,23 @@ async function* unknownFileRows(
     if (!isFolder && !explained.has(path) && !/(^|\/)\./.test(path))
       yield { ...newRow(path.normalize(), path), state: 'kept', note: LOST_IN_RESTORE_NOTE }
   }
+}
+
+/** Returns the rows whose file has another date than the one that the download wrote, because the user has put it there. */
+async function recreatedRows(
+  { id, root }: LocalCopy,
+  { placed, files, onError }: ClaimPorts,
+  signal: AbortSignal
+): Promise<DownloadedFileRow[]> {
+  const recreated: DownloadedFileRow[] = []
+  await forEachLimit([...placed.rows(id)], CONCURRENT_FILES, async row => {
+    signal.throwIfAborted()
+    const stamp = row.written?.stamp
+    const stats = stamp ? await files.lstat(join(root, savedPathOf(row))).catch(onError) : undefined
+    const writtenMs = Number(stamp?.split(' ')[2])
+    if (stats && Math.abs(stats.mtimeMs - writtenMs) > DATE_TOLERANCE_MS) recreated.push(row)
+  })
+  return recreated
 }
 
 /** Finds the local copy of this folder whose files are now at `path`, because it was moved or renamed on the same disk. */

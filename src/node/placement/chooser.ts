@@ -159,6 +159,8 @@ export function mayFollowInto(directory: Directory, origin: Origin, isChosenByUs
   const mayBeSame = (each: Occupant): boolean => {
     if (each.origin.peer === undefined)
       return compareOrigins(origin, each.origin) === 'same' || cameFrom(each.placement, origin)
+    if (each.origin.peer !== origin.peer && !each.isDownload) return false
+
     const relation = compareOrigins(origin, each.origin)
     // A link names a share by its id, and an offline member's catalog by its name.
     return (
@@ -272,13 +274,16 @@ function labelOf(
   const differsFrom =
     (some: readonly Origin[]) =>
     (name: string, i: number): boolean =>
-      name !== '' && some.every(other => ancestorsOf(other)[i] !== name)
+      name !== '' && some.every(other => ![name, ''].includes(ancestorsOf(other)[i] ?? '/'))
 
   const rivals = others.filter(other => compareLocations(origin, other) !== 'same')
   const [parent = ''] = ancestorsOf(origin)
   if (role === 'alone' && differsFrom(rivals)(parent, 0)) return parent
 
   const ofSamePeer = rivals.filter(({ peer }) => peer === origin.peer)
-  const ancestor = ofSamePeer.length > 0 ? ancestorsOf(origin).find(differsFrom(ofSamePeer)) : undefined
-  return ancestor ?? facts.nameOf(origin.peer ?? '')
+  const peer = facts.nameOf(origin.peer ?? '')
+  const level = ofSamePeer.length > 0 ? ancestorsOf(origin).findIndex(differsFrom(ofSamePeer)) : -1
+  const ancestor = ancestorsOf(origin)[level]
+  if (ancestor === undefined) return peer
+  return differsFrom(rivals)(ancestor, level) ? ancestor : `${peer}, ${ancestor}`
 }

@@ -19,10 +19,12 @@ import { FolderFiles } from './shared-directory.ts'
 
 /** The timeout for listing a remote folder, in ms. After it, the folder's content is unknown. */
 const LIST_TIMEOUT_MS = 10_000
+/** The number of files that are checked to recognise a renamed directory. */
+const SAMPLED_FILES = 20
 
 export interface DirectoryPorts {
   files: {
-    lstat(path: string): Promise<unknown>
+    lstat(path: string): Promise<{ stamp?: string | null | undefined } | undefined>
     stat(path: string): Promise<{ isFolder: boolean } | undefined>
     checkMounted(path: string): Promise<unknown>
   }
@@ -52,6 +54,7 @@ export class DirectoryFacts implements ChooserFacts {
   async directory(path: string): Promise<Directory> {
     const placements = this.#placements
     const exists = await this.exists(path)
+    if (exists) await this.#noticeRename(path)
     const isCurrent = (each: Placement): boolean => exists || placements.isPending(each)
 
     const occupants: Occupant[] = []
@@ -118,6 +121,28 @@ export class DirectoryFacts implements ChooserFacts {
 
   nameOf(peer: PeerKey): string {
     return this.#ports.nicknameOf?.(peer) || peer.slice(-4)
+  }
+
+  /** Gives a directory to the origin of a labelled one that the user has renamed to it. */
+  async #noticeRename(path: string): Promise<void> {
+    const { files, placed } = this.#ports
+    const placements = this.#placements
+    const labelled = placements
+      .inVariantsOf(path)
+      .filter(each => !placements.isPending(each) && dirname(each.path) === dirname(path))
+
+    for (const former of [...labelled]) {
+      if ((await files.lstat(former.path)) !== undefined) continue
+
+      const rows = Iterator.from(placed.rowsBelow(former.copy, '')).filter(({ written }) => written?.stamp)
+      for (const { path: inside, written } of [...rows.take(SAMPLED_FILES)]) {
+        if ((await files.lstat(join(path, inside)).catch(this.#ports.onError))?.stamp !== written?.stamp)
+          continue
+        placements.markGone([former, ...placements.finishedWithin(path)])
+        placements.save({ ...former, copy: `${former.copy} renamed`, path })
+        return
+      }
+    }
   }
 
   /** Describes a placement's folder at the local path `inside`. Undefined if it has none there. */

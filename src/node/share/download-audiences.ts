@@ -58,6 +58,12 @@ export class DownloadAudiences {
     // The audience of a directory of downloads ends with its reshare, so that later downloads are not affected.
     const trees = new Set(removed.filter(({ isTree }) => isTree).map(({ path }) => path))
     for (const path of trees) policy.rules.delete({ path })
+    // A parent folder that downloads have recreated is not a download itself, but later ones are saved into it.
+    const isParentFolder =
+      shared.length > 0 &&
+      isWholePath &&
+      this.#list.sharesContaining(real).some(outer => outer.saved.isTree && outer.real !== real)
+    if (isParentFolder && !paths.has(real)) subjects.push({ path: real })
     policy.decide(
       [...subjects.filter(({ path, origin }) => origin || !trees.has(path)), ...unindexed],
       'nobody'

@@ -52,8 +52,8 @@ export interface DownloadSnapshot {
   group: string
   /** Whether a caller with a timeout is waiting for the download. */
   isAwaited: boolean
-  /** Whether the catalogs of the group's members show who has its files. */
-  isCatalogued?: boolean
+  /** Whether the members' catalogs show that only offline members can complete it. */
+  awaitsMembers?: boolean
   /** The time at which the download's latest search or run began, or its job last had a source, whichever is later. */
   startedAt: number
 }

@@ -57,7 +57,7 @@ export function chooseSourceSearches(
       each.rank = RANK.begun
   // An offline member's folders wait for a connection or a catalog change. The group itself redials its members.
   return ranked
-    .filter(({ download, rank }) => !download.isCatalogued || rank <= RANK.awaited)
+    .filter(({ download, rank }) => !download.awaitsMembers || rank <= RANK.awaited)
     .sort(byPriority)
     .slice(0, MAX_SEARCHING_DOWNLOADS)
     .map(({ download }) => download)
