@@ -157,6 +157,7 @@ describe('A directory of downloads', function () {
     const ana = await startOwner(net, 'ana', project('lab', 'a'))
     await get('ana/Music/lab')
     await rm(net.path('ben/downloads/lab'), { recursive: true })
+    await eventually(() => ben.api.shares().length === 0, WITHIN)
     await utimes(await net.write('ben/downloads/lab/README', 'readme'), 1e9, 1e9)
     await ben.follow({ target: 'ana/Music/lab' })
     const isCurrent = async (main: string) =>
