@@ -1,6 +1,6 @@
 /**
- * Records the origin of the files that a cancelled folder download leaves behind. Another folder with the same name is then not
- * merged with them, and a later download reshares them instead of treating them as the user's own.
+ * Records the origin of the files that a cancelled folder download leaves behind. A later download then reshares
+ * them instead of treating them as the user's own.
  */
 
 import {
