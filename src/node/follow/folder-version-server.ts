@@ -140,6 +140,8 @@ export class FolderVersionServer {
       const isDelayed =
         own === undefined ? this.#ports.awaitsGroupFolderRejoin : this.#ports.withholdsVersions
       if (author === self && typeof id !== 'string' && isDelayed?.(id.share)) return 'unavailable'
+      // A follower that sends no `maxUnreadable` cannot detect a restore, and would treat its newer files as deleted.
+      if (own?.isUnconfirmed && request.maxUnreadable === undefined) return 'unavailable'
       if (own !== undefined)
         return (
           (await this.#versionOf(own, shares.folderFor(requester, { ...own, path: '' }), request.held)) ??

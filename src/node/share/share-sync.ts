@@ -262,18 +262,20 @@ export class ShareSync implements ActiveShare {
 
   /**
    * Returns a folder of the share as its followers receive it. `root` is undefined while the folder's cid could omit files that
-   * exist and are not marked as unavailable.
+   * exist and are not marked as unavailable. `isUnconfirmed` is true while the share withholds files because of a restore.
    */
-  folderAt(path: string): { root: string | undefined; unreadable: string[] } {
+  folderAt(path: string): { root: string | undefined; unreadable: string[]; isUnconfirmed: boolean } {
     const { folder } = this.entries
     const isBlocked = ['', ...foldersAbove(path), path].some(
       each => this.#unavailableReason(each) !== undefined
     )
+    const mayBeRestored = this.#ports.ledger.isUnconfirmed || this.saved.doubt !== undefined
     const hasVersion = this.#files.hashedCount > 0 || this.#isEmptied()
     const isComplete = this.#isSettled() && this.#isCompared() && folder.isCurrent && hasVersion
     return {
       root: isComplete && !isBlocked ? this.entries.folderAt(path)?.cid : undefined,
-      unreadable: this.unavailablePathsIn(path)
+      unreadable: this.unavailablePathsIn(path),
+      isUnconfirmed: mayBeRestored && this.#files.awaitsConfirmation
     }
   }
 

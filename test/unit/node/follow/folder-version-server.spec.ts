@@ -23,7 +23,9 @@ describe('a restricted share whose folder versions are withheld during a recover
     shares: {
       findFolder: () => 'unknown',
       folderFor: peer =>
-        peer === 'ben' ? { ...folder, root: CID, restricted: true, unreadable: [] } : undefined
+        peer === 'ben'
+          ? { ...folder, root: CID, restricted: true, unreadable: [], isUnconfirmed: false }
+          : undefined
     },
     seal,
     seqStore: { load: async () => 0, save: async () => {} },
@@ -42,6 +44,32 @@ describe('a restricted share whose folder versions are withheld during a recover
   })
 })
 
+describe('a restored share that awaits confirmation', () => {
+  it('is unavailable only to followers that send no `maxUnreadable`, until it is confirmed', async () => {
+    const folder = { share: 's', path: '' }
+    const shared = { ...folder, root: CID, restricted: false, unreadable: [], isUnconfirmed: true }
+    const versions = new FolderVersionServer({
+      self: 'ana',
+      shares: { findFolder: () => folder, folderFor: () => shared },
+      seal,
+      seqStore: { load: async () => 0, save: async () => {} },
+      history: { record: async () => [{ run: 'ab'.repeat(8), seq: 1 }] } as never,
+      forwardableVersion: () => undefined,
+      safeName: name => name,
+      clock: completeClock({ now: () => 1 })
+    })
+    const request = { author: 'ana', folder, after: 0, wait: false }
+    const respond = (maxUnreadable?: number) =>
+      versions.respond({ ...request, maxUnreadable }, 'ben', new AbortController().signal)
+
+    assert.equal((await respond(MAX_UNREADABLE_PATHS)).type, 'newer')
+    assert.deepEqual(await respond(), { type: 'no-newer', reason: 'unavailable' })
+
+    shared.isUnconfirmed = false
+    assert.equal((await respond()).type, 'newer')
+  })
+})
+
 describe('the list of unreadable paths in a version of a shared folder', () => {
   const folder = { share: 's', path: 'p'.repeat(MAX_FOLLOWED_PATH_BYTES) }
   let unreadable: string[] = []
@@ -49,7 +77,7 @@ describe('the list of unreadable paths in a version of a shared folder', () => {
     self: 'ana',
     shares: {
       findFolder: () => folder,
-      folderFor: () => ({ ...folder, root: CID, restricted: false, unreadable })
+      folderFor: () => ({ ...folder, root: CID, restricted: false, unreadable, isUnconfirmed: false })
     },
     seal,
     seqStore: { load: async () => 0, save: async () => {} },
