@@ -56,6 +56,12 @@ describe('A reshare rule', function () {
     assert.match((await ben.cli('shares')).err, /unshared download: .*d\.txt/)
   })
 
+  it('is set by `share --to`, which warns that additions to the download are shared too', async () => {
+    const { err } = await ben.cli('share', await get('Larks/Hits'), '--to', 'ana')
+    assert.match(err, /includes the files that you edit or add/)
+    await assertPublic()
+  })
+
   for (const command of ['get', 'follow'])
     it(`keeps a changed album unshared after a ${command} of its artist`, async () => {
       await run(ben, 'unshare', await get('Larks/Hits'))

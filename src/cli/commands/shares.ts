@@ -22,7 +22,8 @@ import { comparePaths } from '../../node/search/folder-rows.ts'
 import {
   ALSO_PUBLIC_REMARK,
   DOWNLOADS_UNSHARED_REMARK,
-  MOVED_INTO_SHARE_MESSAGE
+  MOVED_INTO_SHARE_MESSAGE,
+  RESHARE_REPLACED_REMARK
 } from '../../node/share/share-summary.ts'
 import { peerName, peersNamed } from '../../typed/peer-name.ts'
 import { changeAudience } from '../audience-change.ts'
@@ -238,6 +239,8 @@ async function share(context: Context, paths: string[], flags: ShareFlags) {
         if (to === undefined || reasonOf(error) !== 'already-shared') throw error
         return (await changeAudience(context, node, { path, to, known, flags })) ?? Promise.reject(error)
       })
+      if (share.remarks?.includes(RESHARE_REPLACED_REMARK))
+        out.warn(t`this download is now your own share, so it includes the files that you edit or add`)
       shared.push(flags.wait === true ? await waitUntilHashed(context, node, share) : share)
       warnIfWithdrawalPending(context, share)
       if (flags.withSecrets !== true) await warnIfSecret(context, path)

@@ -194,6 +194,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'solo se muestra el primer nivel; para abrir una carpeta: p2pnode browse FILA',
   'if resharing is on, new public downloads will still be shared with everyone; to turn it off: p2pnode config set reshare off':
     'si reshare está activado, las nuevas descargas públicas se seguirán ofreciendo a todos; para desactivarlo: p2pnode config set reshare off',
+  'this download is now your own share, so it includes the files that you edit or add':
+    'esta descarga es ahora una carpeta compartida tuya, así que incluye los archivos que edites o añadas',
   'the downloads inside that folder are no longer shared either; to share one: p2pnode share PATH':
     'las descargas de esa carpeta también dejan de ofrecerse; para ofrecer una: p2pnode share RUTA',
   'the config file still lists {}, so that path will be public again at the next start':

@@ -5,6 +5,7 @@ import { type Problem, type Reason, withReason } from '../../base/reasons.ts'
 import type { Share } from '../api/api.ts'
 
 export const DOWNLOADS_UNSHARED_REMARK = 'the downloads inside it are no longer shared either'
+export const RESHARE_REPLACED_REMARK = 'the share includes your edits and additions to this download'
 export const MOVED_INTO_SHARE_MESSAGE =
   'this folder is now inside another share, which withholds it. Shares cannot be nested, so move the folder back to share it again'
 /** The remark on a restricted share whose cid is public. */

@@ -35,6 +35,7 @@ import { cannotShareError, inspectShareable, refuseOverlap } from './share-refus
 import {
   DOWNLOADS_UNSHARED_REMARK,
   MOVED_INTO_SHARE_MESSAGE,
+  RESHARE_REPLACED_REMARK,
   RULES_DAMAGED_MESSAGE
 } from './share-summary.ts'
 import { ShareSync } from './share-sync.ts'
@@ -420,6 +421,8 @@ export class Shares {
       ...this.#list.all().flatMap(({ real, saved }) => (containsRealPath(root.real, real) ? saved : [])),
       ...this.suspendedShares().filter(each => realPathsOverlap(each.path, root.real))
     ]
+    const isDownload =
+      root.kind === 'folder' && this.#list.all('download').some(({ real }) => real === root.real)
     const secrets = options.secrets === true ? undefined : 'left-out'
     const settings = {
       ...this.#inheritedLedgerGap(),
@@ -440,7 +443,10 @@ export class Shares {
     if (options.includeReceived) await this.#updateIncludeReceived()
     sync.onFilesChanged()
     await this.#downloads.onShared(sync)
-    return { ...sync.view(), ...(isPrivate && { remarks: [RECEIVED_PRIVATELY_MESSAGE] }) }
+
+    const view = sync.view()
+    if (isPrivate) return { ...view, remarks: [RECEIVED_PRIVATELY_MESSAGE] }
+    return isDownload ? { ...view, remarks: [...view.remarks, RESHARE_REPLACED_REMARK] } : view
   }
 
   /**
