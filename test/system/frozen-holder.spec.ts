@@ -26,8 +26,10 @@ describe('A folder in search results', function () {
     await eventually(async () => assert.deepEqual(await holders(), ['7 true, 6 true']), { within: 30_000 })
     await eventually(async () => assert.equal((await ben.status()).catalogue.entries, 15), { within: 30_000 })
     // A catalog that was announced during a scan does not prove a folder's totals.
-    await eventually(async () => assert.deepEqual((await ben.search('size:>1GB')).done.gaps, []), {
-      within: 30_000
+    // Only a complete catalog covers its provider without a message.
+    await eventually(async () => {
+      const { done } = await ben.search({ text: 'size:>1GB', strategy: 'index' })
+      assert.deepEqual([done.gaps, done.stages.filter(({ messages }) => messages > 0)], [[], []])
     })
     process.kill(cleo.pid, 'SIGSTOP')
     try {
