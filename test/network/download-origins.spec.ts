@@ -153,22 +153,27 @@ describe('A directory of downloads', function () {
     assert.deepEqual(await sharedPaths(ben, ana), [])
   })
 
-  it("keeps the user's file in a follow, if the user has deleted and recreated it", async () => {
-    const ana = await startOwner(net, 'ana', project('lab', 'a'))
-    await get('ana/Music/lab')
-    await rm(net.path('ben/downloads/lab'), { recursive: true })
-    await eventually(() => ben.api.shares().length === 0, WITHIN)
-    await utimes(await net.write('ben/downloads/lab/README', 'readme'), 1e9, 1e9)
-    await ben.follow({ target: 'ana/Music/lab' })
-    const isCurrent = async (main: string) =>
-      (await saved())['lab/src/main.py'] === main && ben.api.follows.list()[0]?.state === 'up-to-date'
-    await eventually(() => isCurrent('a'), WITHIN)
+  for (const isRehashed of [false, true])
+    it(`keeps the user's file in a follow, if the user has deleted and recreated it${isRehashed ? ', and it is reshared again' : ''}`, async () => {
+      const ana = await startOwner(net, 'ana', project('lab', 'a'))
+      await get('ana/Music/lab')
+      const isReshared = () => ben.api.entries().some(({ name }) => name === 'README')
+      await eventually(isReshared, WITHIN)
+      await rm(net.path(isRehashed ? 'ben/downloads/lab/README' : 'ben/downloads/lab'), { recursive: true })
+      await eventually(() => (isRehashed ? !isReshared() : ben.api.shares().length === 0), WITHIN)
+      await utimes(await net.write('ben/downloads/lab/README', 'readme'), 1e9, 1e9)
+      if (isRehashed) await eventually(isReshared, WITHIN)
 
-    await rm(net.path('ana/Music/lab/README'))
-    await change(net, ana, { 'lab/src/main.py': 'b' })
-    await eventually(() => isCurrent('b'), WITHIN)
-    assert.deepEqual(await saved(), project('lab', 'b'))
-  })
+      await ben.follow({ target: 'ana/Music/lab' })
+      const isCurrent = async (main: string) =>
+        (await saved())['lab/src/main.py'] === main && ben.api.follows.list()[0]?.state === 'up-to-date'
+      await eventually(() => isCurrent('a'), WITHIN)
+
+      await rm(net.path('ana/Music/lab/README'))
+      await change(net, ana, { 'lab/src/main.py': 'b' })
+      await eventually(() => isCurrent('b'), WITHIN)
+      assert.deepEqual(await saved(), project('lab', 'b'))
+    })
 
   it('keeps its origin when the index of downloaded files is lost', async () => {
     for (const name of ['ana', 'cleo']) await startOwner(net, name, project('lab', name))

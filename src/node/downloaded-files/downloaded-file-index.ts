@@ -251,6 +251,8 @@ export function newRow(source: string, path: string): DownloadedFileRow {
 /** The note of a `waiting` row whose change needs the user's confirmation. */
 export const AWAITING_CONFIRMATION = 'held'
 export const LOST_IN_RESTORE_NOTE = 'restored'
+/** The note of a row whose stamp describes an equal file that the user has put in place of the downloaded one. */
+export const RECREATED_NOTE = 'recreated'
 
 /** Whether the author lost the file when restoring a backup, so that it may exist only on this node. */
 export function isLostByAuthor({ note }: DownloadedFileRow): boolean {

@@ -10,13 +10,14 @@ import { folderIdentityOf } from '../download/download-record.ts'
 import type { Downloads } from '../download/downloads.ts'
 import { findDownloadToReplace } from '../download/owners.ts'
 import { entriesIn } from '../download/saving/local-changes.ts'
-import { inspectPath, isIntact } from '../download/saving/on-disk.ts'
+import { hasOtherDate, inspectPath, isIntact } from '../download/saving/on-disk.ts'
 import {
   type DownloadedFileRow,
   isFolderRow,
   LOST_IN_RESTORE_NOTE,
   type LocalCopy,
   newRow,
+  RECREATED_NOTE,
   savedPathOf,
   UNKNOWN_SHARE
 } from '../downloaded-files/downloaded-file-index.ts'
@@ -27,8 +28,6 @@ import type { TreeBackup } from './tree-backup.ts'
 import type { SignedVersion } from './version-rules.ts'
 
 const SAMPLED_FILES = 100
-/** A copy to another disk may round a file's date by this much. */
-const DATE_TOLERANCE_MS = 2_000
 const CONCURRENT_FILES = 32
 
 export interface ClaimPorts
@@ -128,8 +127,7 @@ async function recreatedRows(
     signal.throwIfAborted()
     const stamp = row.written?.stamp
     const stats = stamp ? await files.lstat(join(root, savedPathOf(row))).catch(onError) : undefined
-    const writtenMs = Number(stamp?.split(' ')[2])
-    if (stats && Math.abs(stats.mtimeMs - writtenMs) > DATE_TOLERANCE_MS) recreated.push(row)
+    if (row.note === RECREATED_NOTE || (stats && hasOtherDate(stats, row.written))) recreated.push(row)
   })
   return recreated
 }

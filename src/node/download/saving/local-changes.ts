@@ -11,13 +11,14 @@ import {
   isFolderRow,
   type LocalCopy,
   pathKey,
+  RECREATED_NOTE,
   savedPathOf,
   type WrittenContent
 } from '../../downloaded-files/downloaded-file-index.ts'
 import type { FileMetadata } from '../../local-content/ports.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { DownloadsOptions } from '../download-ports.ts'
-import { type InspectedPath, inspectPath, isIntact } from './on-disk.ts'
+import { hasOtherDate, type InspectedPath, inspectPath, isIntact } from './on-disk.ts'
 import { pathFilterFor } from './only-patterns.ts'
 import { TRASH_FOLDER } from './trash-rules.ts'
 
@@ -237,6 +238,7 @@ async function updatedRow(
   return {
     ...row,
     written: found.content,
+    note: hasOtherDate(found.stats, written) ? RECREATED_NOTE : row.note,
     state: isSettled ? 'pending' : savedAs === null ? null : 'conflict'
   }
 }

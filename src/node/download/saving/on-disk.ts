@@ -13,6 +13,8 @@ import type { ExpectedFileState, PartFiles, TargetStats } from '../download-port
  * seconds (FAT), `fine` to all others.
  */
 const RACY_MS = { coarse: 2_000, fine: 20 }
+/** A copy to another disk may round a file's date by this much. */
+const DATE_TOLERANCE_MS = 2_000
 
 export interface DiskPorts {
   files: Pick<PartFiles, 'lstat' | 'manifestOf'>
@@ -73,6 +75,11 @@ export function isIntact(
   written: WrittenContent | null
 ): found is InspectedFile & { content: WrittenContent } {
   return written !== null && cidOf(found) === written.cid
+}
+
+/** Whether a file's date differs from the recorded one. False if no stamp is recorded. */
+export function hasOtherDate({ mtimeMs }: TargetStats, written: WrittenContent | null): boolean {
+  return Math.abs(mtimeMs - Number(written?.stamp?.split(' ')[2])) > DATE_TOLERANCE_MS
 }
 
 export function cidOf(found: InspectedPath): string | undefined {
