@@ -15,6 +15,7 @@ import {
   writeApiFile
 } from './adapters/http/index.ts'
 import { listenAddresses } from './adapters/libp2p/host/host.ts'
+import { loadIdentity } from './adapters/libp2p/host/identity.ts'
 import { removeAbandonedScratchFolders } from './adapters/os/scratch-folder.ts'
 import { DatabaseFile } from './adapters/sqlite/database-file.ts'
 import { openDataFolder } from './adapters/system/data-folder.ts'
@@ -56,6 +57,7 @@ import type { NodeApi } from './node/api/api.ts'
 import type { NodeError } from './node/api/errors.ts'
 import { EventLog } from './node/api/event-log.ts'
 import { withoutSecrets } from './node/secrets.ts'
+import { dataPath } from './node/stored-state.ts'
 import { nodeClock } from './node/timing/system-clock.ts'
 import { sleep } from './node/timing/timers.ts'
 
@@ -244,6 +246,7 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
   await using starting = new AsyncDisposableStack()
   const folder = await openDataFolder(given.data, err => given.log?.debug({ err }, 'format.json'))
   starting.defer(async () => await folder.close())
+  if (given.identitySeed !== undefined) await loadIdentity(dataPath(folder.path, 'key'), given.identitySeed)
   await joinGroupAtStartup(folder, given, given.log ?? pino({ level: 'silent' }))
   const settings = await SavedSettings.open(given)
   const clock = nodeClock(given.clock)

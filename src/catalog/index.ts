@@ -55,6 +55,7 @@ export {
 } from './remote-catalogs.ts'
 export { type IdRange, stepSearch } from './search-cursor.ts'
 export { HeadVerifier } from './signed-head.ts'
+export { editDistance } from './spelling.ts'
 export { canSuggest, similarEntries, suggestionsFrom } from './suggestions.ts'
 export { foldText, protocolTokensOf } from './wire-words.ts'
 export { ENTRIES_PER_FILTER, type WordFilter, wordFilterOf, wordFilterPredicate } from './word-filter.ts'

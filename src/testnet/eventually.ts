@@ -4,6 +4,9 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { inspect } from 'node:util'
 import { abortable } from '../base/abort.ts'
+import { warnOfUnknownOptions } from '../daemon/core/unknown-options.ts'
+import { faultSuffix } from './open-networks.ts'
+import { VirtualTime } from './time/virtual-time.ts'
 
 export interface WaitOptions {
   /** Timeout, ms; 30,000 by default. */
@@ -34,10 +37,13 @@ export async function eventually<T>(
   check: () => T | Promise<T>,
   options: EventuallyOptions = {}
 ): Promise<T> {
+  warnOfUnknownOptions('the wait', options, ['within', 'signal', 'what'])
   const { within = DEFAULT_WITHIN_MS, signal } = options
+  const virtualTime = VirtualTime.current
   const start = performance.now()
   for (;;) {
     signal?.throwIfAborted()
+    virtualTime?.ended.throwIfAborted()
     let failure: unknown
     try {
       const result = await runWithTimeout(check, Math.max(within, MIN_CHECK_MS), signal)
@@ -51,7 +57,9 @@ export async function eventually<T>(
     if (waited >= within) {
       const what = options.what ?? String(check).replace(/\s+/g, ' ')
       const seen = failure instanceof Error ? failure.message : inspect(failure)
-      throw new Error(`expected ${what} within ${within} ms; last result: ${seen}`, { cause: failure })
+      throw new Error(`expected ${what} within ${within} ms; last result: ${seen}${faultSuffix()}`, {
+        cause: failure
+      })
     }
     const intervalMs = Math.min(Math.max(POLL_MS.least, waited * POLL_MS.partOfWaited), POLL_MS.most)
     await abortable(delay(intervalMs), signal)

@@ -3,7 +3,9 @@
  */
 import { randomUUID } from 'node:crypto'
 import { join } from 'node:path'
-import { createNode, type NodeOptions } from '../daemon.ts'
+import { parseOptions } from '../daemon/core/library-options.ts'
+import type { ParsedOptions } from '../daemon/core/options.ts'
+import { type NodeOptions, startNode } from '../daemon.ts'
 import { type TestNode, testApi } from './test-node.ts'
 
 export interface StartOptions {
@@ -13,14 +15,20 @@ export interface StartOptions {
   node: Partial<Omit<NodeOptions, 'data' | 'downloads'>>
 }
 
-export async function startMemoryNode({ index, folder, node }: StartOptions): Promise<TestNode> {
-  const running = await createNode({
+/** @param defaults - may include options that `createNode` does not accept */
+export async function startMemoryNode(
+  { index, folder, node }: StartOptions,
+  defaults: Partial<ParsedOptions> = {}
+): Promise<TestNode> {
+  const options = parseOptions({
     data: join(folder, 'data'),
     downloads: join(folder, 'downloads'),
     listen: [`/memory/${randomUUID()}`],
     name: `node${index}`,
     ...node
   })
+  const { running } = await startNode({ ...defaults, ...options })
+
   return {
     ...testApi(running.node),
     index,

@@ -14,6 +14,11 @@ export class Partition {
     return this.#groups.size > 0
   }
 
+  /** The groups that were listed. */
+  get groups(): number[][] {
+    return [...Map.groupBy(this.#groups.keys(), index => this.#groups.get(index)).values()]
+  }
+
   /** @throws RangeError for a node that is listed twice */
   set(groups: readonly (readonly number[])[]): void {
     const next = new Map<number, number>()

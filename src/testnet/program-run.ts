@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { type ChildProcess, HEAP_FLAG, MALLOC_ENV, spawn } from '../adapters/os/programs.ts'
 import { scratchFolderPipes } from '../adapters/os/scratch-folder.ts'
+import { refuseInVirtualTime } from './time/virtual-time.ts'
 
 export const BIN = fileURLToPath(new URL('../../bin/p2pnode', import.meta.url))
 
@@ -43,6 +44,7 @@ export class ProgramRun implements AsyncDisposable {
   #changed = Promise.withResolvers<void>()
 
   constructor(args: readonly string[], { prefix = [], env = {}, cwd, program = BIN }: RunOptions = {}) {
+    refuseInVirtualTime('a node in its own process')
     this.program = program
     // With an IPC channel open, the program cannot restart itself with `HEAP_FLAG`, as it normally does.
     const flags = args[0] === 'start' && readFileSync(program, 'utf8').includes(HEAP_FLAG) ? [HEAP_FLAG] : []

@@ -1,20 +1,39 @@
 /**
  * A network of real nodes with a given topology, for tests, lessons and demonstrations.
  */
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
+
+import { setMaxListeners } from 'node:events'
+import { mkdtempSync } from 'node:fs'
+import { mkdir, rm, utimes, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { debuglog, inspect } from 'node:util'
 import { seededRandom } from '../base/random.ts'
+import { warnOfUnknownOptions } from '../daemon/core/unknown-options.ts'
+import { KeyedTaskQueue } from '../node/timing/keyed-task-queue.ts'
+import { systemClock } from '../node/timing/system-clock.ts'
+import { sleep } from '../node/timing/timers.ts'
 import { checkOptions } from './check-options.ts'
 import { eventually, type WaitOptions } from './eventually.ts'
 import { type LinkOptions, Links } from './links/links.ts'
 import type { TracedMessage } from './links/trace.ts'
 import { type StartOptions, startMemoryNode } from './memory-node.ts'
+import {
+  isInMemory,
+  listensInMemory,
+  neighbourLimitFor,
+  sameListen,
+  seededRun,
+  socketOptionOf,
+  type TestNodeOptions
+} from './node-options.ts'
+import { faultSuffix, type OpenNetwork, openNetworks } from './open-networks.ts'
 import { Partition } from './partition.ts'
 import { startProcessNode } from './process-node.ts'
 import type { TestNode } from './test-node.ts'
-import { complete, type Edge, type Topology } from './topology.ts'
+import { MAX_DELAY_MS } from './time/virtual-clock.ts'
+import { refuseInVirtualTime, VirtualTime } from './time/virtual-time.ts'
+import { complete, type Edge, orderedEdges, type Topology } from './topology.ts'
 
 export type Isolation = 'memory' | 'process'
 
@@ -22,13 +41,15 @@ export interface TestnetOptions {
   nodes: number
   /** Default: a full mesh. Ignored with `node.dial: true`, where nodes find one another. */
   topology?: Topology
-  /** The random seed for the topology. Printed if the start fails. */
+  /** The random seed for the topology and, in virtual time, for PeerIds and the nodes' random choices. Printed if the start fails. */
   seed?: number
   isolation?: Isolation
+  /** With `virtual`, all timers and clocks of the process skip idle time until the network is disposed. Default: `real`. */
+  time?: 'real' | 'virtual'
   /** Conditions of every link between in-memory nodes. Default: no delay, and no limit on the rate. */
   link?: LinkOptions
-  /** Options for every node. Default: no LAN discovery, no DHT, and dialling only along the topology. */
-  node?: StartOptions['node']
+  /** Options for every node, or for each index. Default: no LAN discovery, no DHT, and dialling only along the topology. */
+  node?: TestNodeOptions | ((index: number) => TestNodeOptions | undefined)
   /** Folder for the nodes, which is kept afterwards. By default a temporary one, which is deleted. */
   folder?: string
   /** Aborts the startup, and stops the nodes that are already running. */
@@ -43,12 +64,29 @@ export interface SharedFile {
   size: number
 }
 
+/** The index of a node, or those of a group of nodes. */
+type Indexes = number | readonly number[]
+
+const OPTION_NAMES: ReadonlyArray<keyof TestnetOptions> = [
+  'nodes',
+  'topology',
+  'seed',
+  'isolation',
+  'time',
+  'link',
+  'node',
+  'folder',
+  'signal'
+]
+
 const debug = debuglog('p2pnode')
 
 /** The timeout for establishing a link of the topology, in ms: a base value, plus an allowance per link for a busy machine. */
 const LINK_TIMEOUT_MS = 30_000
 const TIMEOUT_PER_LINK_MS = 300
 const CONCURRENT_STARTS = 8
+/** The maximum number of cut links, and of stopped nodes, that an error names. */
+const MAX_NAMED_FAULTS = 20
 
 export class Testnet implements AsyncDisposable {
   readonly nodes: TestNode[] = []
@@ -60,14 +98,29 @@ export class Testnet implements AsyncDisposable {
   /** Nodes that the test has stopped or killed. */
   readonly #stopped = new Set<number>()
   #partitioning: Promise<void> = Promise.resolve()
-  #isDisposed = false
+  /** Starts added nodes in the order of their indexes, and the runs of one node in turn. */
+  readonly #launches = new KeyedTaskQueue<'new' | number>(1)
+  readonly #runCounts = new Map<number, number>()
+  readonly #nodeOptions = new Map<number, TestNodeOptions>()
+  readonly #registration: OpenNetwork = {
+    faults: () => this.#faults(),
+    [Symbol.asyncDispose]: () => this[Symbol.asyncDispose]()
+  }
+  readonly #stopping = new AbortController()
+  /** A file time that lies in the past in both real and virtual time. */
+  readonly #pastDate = new Date(Date.now() - 60_000)
+  #time: VirtualTime | undefined
+  #disposal: Promise<void> | undefined
 
-  private constructor(options: TestnetOptions, folder: string, links: Links) {
+  private constructor(options: TestnetOptions) {
     const { nodes, topology = complete, seed = 1 } = options
     this.#options = options
-    this.folder = folder
-    this.#links = links
-    this.#edges = [...topology(nodes, seededRandom(seed))]
+    if (options.link !== undefined && this.#usesSockets) throw needsMemoryError('link')
+
+    this.#links = new Links(options.link)
+    this.#edges = orderedEdges(topology(nodes, seededRandom(seed)), nodes)
+    this.folder = resolve(options.folder ?? mkdtempSync(join(tmpdir(), 'p2pnode-net-')))
+    setMaxListeners(0, this.#stopping.signal)
   }
 
   /** The links of the topology and of added nodes. */
@@ -84,12 +137,14 @@ export class Testnet implements AsyncDisposable {
     options: TestnetOptions,
     prepare: (net: Testnet) => Promise<void> = async () => {}
   ): Promise<Testnet> {
-    if (options.link !== undefined && usesSockets(options)) throw needsMemoryError('link')
-    const links = new Links(options.link)
-    const folder = options.folder ?? (await mkdtemp(join(tmpdir(), 'p2pnode-net-')))
-    const net = new Testnet(options, resolve(folder), links)
+    warnOfUnknownOptions('Testnet.start', options, OPTION_NAMES)
+    checkTime(options)
+
+    const net = new Testnet(options)
+    openNetworks.add(net.#registration)
     try {
-      while (net.nodes.length < options.nodes) await net.#launchBatch()
+      if (options.time === 'virtual') net.#time = VirtualTime.start()
+      while (net.nodes.length < options.nodes) await net.#launches.run('new', () => net.#launchBatch())
       await net.linked({ signal: options.signal })
       await prepare(net)
       return net
@@ -99,6 +154,21 @@ export class Testnet implements AsyncDisposable {
         cause
       })
     }
+  }
+
+  /** Disposes of every open network. Call it in `afterEach`, because a test that times out does not reach the end of its block. */
+  static async stopAll(): Promise<void> {
+    await Promise.all([...openNetworks].map(network => network[Symbol.asyncDispose]()))
+  }
+
+  /** Waits for `ms` of the network's time. Rejects if the network is disposed of first. */
+  async sleep(ms: number): Promise<void> {
+    if (typeof ms !== 'number' || !(ms >= 0))
+      throw new RangeError(`sleep needs a number of milliseconds; got ${inspect(ms)}`)
+
+    this.#checkRunning()
+    for (let leftMs = ms; leftMs > 0; leftMs -= MAX_DELAY_MS)
+      await sleep(systemClock, Math.min(leftMs, MAX_DELAY_MS), { signal: this.#stopping.signal })
   }
 
   node(index: number): TestNode {
@@ -113,29 +183,38 @@ export class Testnet implements AsyncDisposable {
    *
    * @param node - options for the restarted node, in addition to the network's node options
    */
-  async restart(index: number, node: StartOptions['node'] = {}): Promise<TestNode> {
-    const before = this.node(index)
-    await before.kill()
-    const listen = sameListen(before.address, this.#options.node?.listen)
-    const restarted = await this.#launch(index, { listen, ...node }).catch((error: Error) => {
-      if (node.listen !== undefined || !/EADDRINUSE|in use/.test(error.message)) throw error
-      debug('node %d gets a new port, because another program took its own: %s', index, error.message)
-      return this.#launch(index, node)
+  async restart(index: number, node: TestNodeOptions = {}): Promise<TestNode> {
+    return await this.#launches.run(index, async () => {
+      const before = this.node(index)
+      await before.kill()
+      const listen = sameListen(before.address, this.#optionsOf(index).listen)
+      const restarted = await this.#launch(index, { listen, ...node }).catch((error: Error) => {
+        if (node.listen !== undefined || !/EADDRINUSE|in use/.test(error.message)) throw error
+        debug('node %d gets a new port, because another program took its own: %s', index, error.message)
+        return this.#launch(index, node)
+      })
+      this.nodes[index] = restarted
+      await this.#applyPartition([restarted])
+      return restarted
     })
-    this.nodes[index] = restarted
-    await this.#applyPartition([restarted])
-    return restarted
   }
 
   /** Adds a node that dials `neighbours`, including those that are stopped. Does not wait for the links. */
-  async add(neighbours: readonly number[], node: StartOptions['node'] = {}): Promise<TestNode> {
+  async add(neighbours: readonly number[], node: TestNodeOptions = {}): Promise<TestNode> {
     if (this.#partition.isActive) throw new Error('cannot add a node during a partition; call heal() first')
-    const bootstrap = neighbours.map(index => this.node(index).address)
-    const added = await this.#launch(this.nodes.length, { bootstrap, ...node })
-    this.nodes.push(added)
-    if (node.bootstrap === undefined && node.maxNeighbours !== 0)
-      this.#edges.push(...neighbours.map((index): Edge => [index, added.index]))
-    return added
+
+    return await this.#launches.run('new', async () => {
+      const index = this.nodes.length
+      const bootstrap = neighbours.map(each => this.node(each).address)
+      const isLinked = node.bootstrap === undefined && node.maxNeighbours !== 0
+      const edges = isLinked ? neighbours.map((each): Edge => [each, index]) : []
+
+      const options = { ...neighbourLimitFor(index, edges), ...this.#optionsOf(index), bootstrap, ...node }
+      const added = await this.#launch(index, options)
+      this.nodes.push(added)
+      this.#edges.push(...edges)
+      return added
+    })
   }
 
   /** Writes a file into a node's folder and shares it. Resolves when it is hashed. */
@@ -149,6 +228,8 @@ export class Testnet implements AsyncDisposable {
     const path = join(node.folder, 'files', name)
     await mkdir(dirname(path), { recursive: true })
     await writeFile(path, content, { flag: 'wx' })
+    // A node waits before it hashes a recent file. That wait would depend on the distance between virtual and real time.
+    if (this.#time !== undefined) await utimes(path, this.#pastDate, this.#pastDate)
     const { id } = await node.share(path)
     const hashed = async (): Promise<SharedFile> => {
       const share = (await node.shares()).find(each => each.id === id)
@@ -193,16 +274,14 @@ export class Testnet implements AsyncDisposable {
     this.#links.set(a, b, conditions)
   }
 
-  /** Stops all traffic between two nodes, until `restore` or `heal`. Neither node is notified. */
-  cut(a: number, b: number): void {
-    this.#checkLink('cut', a, b)
-    this.#links.cut(a, b)
+  /** Stops all traffic between two nodes or groups of nodes, until `restore` or `heal`. No node is notified. */
+  cut(a: Indexes, b: Indexes): void {
+    for (const pair of this.#pairsBetween('cut', a, b)) this.#links.cut(...pair)
   }
 
-  /** Restores the traffic between two nodes after `cut`. Does not wait for them to reconnect. */
-  restore(a: number, b: number): void {
-    this.#checkLink('restore', a, b)
-    this.#links.restore(a, b)
+  /** Restores the traffic between two nodes or groups after `cut`. Does not wait for them to reconnect. */
+  restore(a: Indexes, b: Indexes): void {
+    for (const pair of this.#pairsBetween('restore', a, b)) this.#links.restore(...pair)
   }
 
   /**
@@ -217,7 +296,7 @@ export class Testnet implements AsyncDisposable {
       throw new RangeError(
         `the option "since" must be an earlier value of performance.now(); got ${inspect(since)}`
       )
-    if (usesSockets(this.#options)) throw needsMemoryError('trace')
+    if (this.#usesSockets) throw needsMemoryError('trace')
     return this.#links.trace.since(since)
   }
 
@@ -233,7 +312,7 @@ export class Testnet implements AsyncDisposable {
 
   /** Waits until both ends of every link are neighbours. Skips the links of stopped nodes, and those that are cut or partitioned. */
   async linked(options: WaitOptions = {}): Promise<void> {
-    const { within = LINK_TIMEOUT_MS + TIMEOUT_PER_LINK_MS * this.edges.length, signal } = options
+    const { within = LINK_TIMEOUT_MS + TIMEOUT_PER_LINK_MS * this.edges.length } = options
     const isLinked = async (from: number, to: number): Promise<void> => {
       const neighbours = (await this.node(from).peers()).filter(({ neighbour }) => neighbour)
       if (neighbours.some(({ peerId }) => peerId === this.node(to).peerId)) return
@@ -244,7 +323,7 @@ export class Testnet implements AsyncDisposable {
       if (this.#stopped.has(a) || this.#stopped.has(b)) continue
       if (this.#partition.separates(a, b) || this.#links.isCut(a, b)) continue
       const what = `a link between nodes ${a} and ${b}`
-      await eventually(() => Promise.all([isLinked(b, a), isLinked(a, b)]), { within, signal, what })
+      await eventually(() => Promise.all([isLinked(b, a), isLinked(a, b)]), { ...options, within, what })
     }
   }
 
@@ -263,8 +342,11 @@ export class Testnet implements AsyncDisposable {
   }
 
   /** Waits until a cid is in the catalog of `nodes`; by default, of every running node. */
-  async known(cid: string, options: WaitOptions & { nodes?: readonly number[] } = {}): Promise<void> {
-    const nodes = options.nodes?.map(index => this.node(index)) ?? this.#runningNodes
+  async known(
+    cid: string,
+    { nodes: indexes, ...options }: WaitOptions & { nodes?: readonly number[] } = {}
+  ): Promise<void> {
+    const nodes = indexes?.map(index => this.node(index)) ?? this.#runningNodes
     await this.#waitForEachNode(nodes, `to have ${cid} in its catalog`, options, async node => {
       // The `index` strategy sends no query to the neighbours.
       const { hits } = await node.search({ text: `cid:${cid}`, strategy: 'index', limit: 1, timeoutMs: 1 })
@@ -277,7 +359,15 @@ export class Testnet implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#isDisposed = true
+    this.#disposal ??= this.#dispose().finally(() => openNetworks.delete(this.#registration))
+    await this.#disposal
+  }
+
+  async #dispose(): Promise<void> {
+    using _time = this.#time
+    this.#stopping.abort(new Error('the network has been stopped'))
+    await this.#launches.whenIdle()
+
     for (const result of await Promise.allSettled(this.nodes.map(node => node[Symbol.asyncDispose]())))
       if (result.status === 'rejected') debug('a node did not stop cleanly: %O', result.reason)
     this.#links[Symbol.dispose]()
@@ -289,8 +379,46 @@ export class Testnet implements AsyncDisposable {
     return this.nodes.filter(({ index }) => !this.#stopped.has(index))
   }
 
+  get #usesSockets(): boolean {
+    const { isolation, nodes } = this.#options
+    const options = Array.from({ length: Math.max(1, nodes) }, (_, index) => this.#optionsOf(index))
+    return isolation === 'process' || !options.every(listensInMemory)
+  }
+
+  /** Calls the `node` function only once per index, so that a restarted node has the same options. */
+  #optionsOf(index: number): TestNodeOptions {
+    const { node } = this.#options
+    const options = this.#nodeOptions.get(index) ?? (typeof node === 'function' ? node(index) : node) ?? {}
+    this.#nodeOptions.set(index, options)
+    return options
+  }
+
+  #faults(): string[] {
+    // A cut between groups also covers pairs without a link. They come last.
+    const linked = this.edges.filter(([a, b]) => this.#links.isCut(a, b))
+    const cut = new Set([...linked, ...this.#links.cutPairs()].map(pair => pair.join('-')))
+    return [
+      ...describeList('cut links', [...cut]),
+      ...describeList(
+        'stopped nodes',
+        [...this.#stopped].sort((a, b) => a - b)
+      ),
+      ...describeList(
+        'partitioned nodes',
+        this.#partition.groups.map(group => `[${group.join(', ')}]`)
+      )
+    ]
+  }
+
+  /** Returns every pair with one node from each side. */
+  #pairsBetween(method: string, a: Indexes, b: Indexes): Edge[] {
+    const pairs = [a].flat().flatMap(one => [b].flat().map((other): Edge => [one, other]))
+    for (const pair of pairs) this.#checkLink(method, ...pair)
+    return pairs
+  }
+
   #checkRunning(): void {
-    if (this.#isDisposed) throw new Error('the network has been stopped')
+    this.#stopping.signal.throwIfAborted()
   }
 
   #checkLink(method: string, a: number, b: number): void {
@@ -323,45 +451,89 @@ export class Testnet implements AsyncDisposable {
     signal?.throwIfAborted()
     const first = this.nodes.length
     let end = Math.min(first + CONCURRENT_STARTS, nodes)
-    for (const [listener, dialler] of this.edges)
-      if (listener >= first && dialler > listener) end = Math.min(end, dialler)
+    for (const [listener, dialler] of this.edges) if (listener >= first) end = Math.min(end, dialler)
     const starts = Array.from({ length: end - first }, (_, i) => this.#launch(first + i, {}, signal))
     for (const result of await Promise.allSettled(starts))
       if (result.status === 'fulfilled') this.nodes.push(result.value)
     await Promise.all(starts)
   }
 
-  async #launch(index: number, more: StartOptions['node'] = {}, signal?: AbortSignal): Promise<TestNode> {
+  async #launch(index: number, more: TestNodeOptions = {}, signal?: AbortSignal): Promise<TestNode> {
+    this.#checkRunning()
     const folder = join(this.folder, `node${index}`)
     await mkdir(folder, { recursive: true })
+
     const dialled = this.edges.filter(([, dialler]) => dialler === index)
     const bootstrap = dialled.flatMap(([listener]) => this.nodes[listener]?.address ?? [])
-    const node = { lan: false, dht: false, dial: false, bootstrap, ...this.#options.node, ...more }
+    const defaults = {
+      lan: false,
+      dht: false,
+      dial: false,
+      bootstrap,
+      ...neighbourLimitFor(index, this.edges)
+    }
+    const options = { index, folder, node: { ...defaults, ...this.#optionsOf(index), ...more } }
     const started =
       this.#options.isolation === 'process'
-        ? await startProcessNode({ index, folder, node, signal })
-        : await startMemoryNode({
-            index,
-            folder,
-            node: { memoryTransport: this.#links.transport(index), ...node }
-          })
+        ? await startProcessNode({ ...options, signal })
+        : await this.#startInMemory(options)
+
     this.#stopped.delete(index)
     // A node that crashes is not marked as stopped, so a later wait for all running nodes fails.
     const marking = (end: () => Promise<void>) => async (): Promise<void> => {
       if (this.nodes[index] === marked) this.#stopped.add(index)
       await end()
     }
-    const marked: TestNode = { ...started, stop: marking(started.stop), kill: marking(started.kill) }
+    const marked: TestNode = {
+      ...started,
+      stop: marking(started.stop),
+      kill: marking(started.kill),
+      get: (...args) => started.get(...args).catch(rethrowWithFaults)
+    }
     return marked
+  }
+
+  async #startInMemory({ index, folder, node }: StartOptions): Promise<TestNode> {
+    const socketOption = socketOptionOf(node)
+    if (socketOption !== undefined) refuseInVirtualTime(`the node option "${socketOption}"`)
+
+    const run = this.#runCounts.get(index) ?? 0
+    this.#runCounts.set(index, run + 1)
+
+    const killed = new AbortController()
+    const started = await startMemoryNode(
+      { index, folder, node: { memoryTransport: this.#links.transport(index, killed.signal), ...node } },
+      this.#time && seededRun(this.#options.seed ?? 1, index, run)
+    )
+    const kill = async (): Promise<void> => {
+      killed.abort(new Error('the node was killed'))
+      await started.kill()
+    }
+    return { ...started, kill }
   }
 }
 
-function isInMemory(address: string): boolean {
-  return address.startsWith('/memory/')
+function checkTime({ time = 'real' }: TestnetOptions): void {
+  if (time !== 'real' && time !== 'virtual')
+    throw new RangeError(`the option "time" must be 'real' or 'virtual'; got ${inspect(time)}`)
+
+  if (VirtualTime.current !== undefined || (time === 'virtual' && openNetworks.size > 0))
+    throw new Error(
+      'another network is still open, and virtual time allows only one; dispose of it first, or call Testnet.stopAll() after each test'
+    )
 }
 
-function usesSockets({ isolation, node }: TestnetOptions): boolean {
-  return isolation === 'process' || ![node?.listen ?? []].flat().every(isInMemory)
+function describeList(label: string, items: ReadonlyArray<string | number>): string[] {
+  if (items.length === 0) return []
+
+  const more = items.length > MAX_NAMED_FAULTS ? ` and ${items.length - MAX_NAMED_FAULTS} more` : ''
+  return [`${label}: ${items.slice(0, MAX_NAMED_FAULTS).join(', ')}${more}`]
+}
+
+/** Adds the network's faults to the error of a download that has waited for a source in vain. */
+function rethrowWithFaults(error: unknown): never {
+  if (error instanceof Error && 'code' in error && error.code === 'no-source') error.message += faultSuffix()
+  throw error
 }
 
 function needsMemoryError(feature: string): Error {
@@ -370,16 +542,4 @@ function needsMemoryError(feature: string): Error {
 
 function nameOf({ index }: TestNode): string {
   return `node ${index}`
-}
-
-/**
- * Returns the `listen` option that gives a node its earlier address again. If several addresses are configured, they are returned
- * unchanged.
- */
-function sameListen(address: string, configured: string | readonly string[] | undefined): string[] {
-  if (configured === undefined) return [address.replace(/\/p2p\/\w+$/, '')]
-  const listen = [configured].flat()
-  const port = /\/tcp\/(\d+)/.exec(address)?.[1]
-  if (listen.length > 1 || port === undefined) return listen
-  return listen.map(each => each.replace(/(?<=\/tcp\/|:)0$/, port))
 }

@@ -41,3 +41,21 @@ export function random(degree: number): Topology {
     return edges
   }
 }
+
+/**
+ * Returns each edge once, with its lower index first.
+ *
+ * @throws RangeError for an edge that does not link two nodes of the network
+ */
+export function orderedEdges(edges: Iterable<Edge>, nodes: number): Edge[] {
+  const isNode = (index: number): boolean => Number.isInteger(index) && index >= 0 && index < nodes
+  const ordered = new Map<string, Edge>()
+
+  for (const [a, b] of edges) {
+    if (!isNode(a) || !isNode(b) || a === b)
+      throw new RangeError(`the edge [${a}, ${b}] must link two different nodes from 0 to ${nodes - 1}`)
+    const edge: Edge = a < b ? [a, b] : [b, a]
+    ordered.set(String(edge), edge)
+  }
+  return [...ordered.values()]
+}

@@ -84,10 +84,7 @@ describe('p2pnode testnet', () => {
   })
 
   it('refuses too many nodes, and names the limit', async () => {
-    for (const [count, limit] of [
-      ['33', /32/],
-      ['14', /at most 13 nodes.*--topology/]
-    ] as const) {
+    for (const [count, limit] of [['33', /32/]] as const) {
       const { code, stderr } = await runCli([], ['testnet', count])
       assert.equal(code, 2)
       assert.match(stderr, limit)

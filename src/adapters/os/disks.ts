@@ -138,7 +138,8 @@ async function followLink(path: string, links: { left: number }): Promise<string
  * in proc(5).
  */
 function networkMounts(): typeof mounts {
-  if (performance.now() - tableReadAt < TABLE_TTL_MS) return mounts
+  // The clock goes back when a test network's virtual time ends.
+  if (Math.abs(performance.now() - tableReadAt) < TABLE_TTL_MS) return mounts
   tableReadAt = performance.now()
   const topmost = new Map<string, string | undefined>()
   const listed = new Map<number, StableFileAttributes>()

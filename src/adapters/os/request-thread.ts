@@ -3,6 +3,7 @@
  * such thread.
  */
 import { parentPort, type Worker } from 'node:worker_threads'
+import { setRealTimeout, trackBackgroundWork } from './background-work.ts'
 import type { DiskGate } from './disk-gate.ts'
 import { startWorker } from './workers.ts'
 
@@ -77,7 +78,7 @@ export class RequestThread<Request, Result, Notice = never> {
     this.#pending.set(id, { resolve, reject, gate })
     this.#worker?.ref()
     this.#worker?.postMessage([id, request], transfer)
-    return await promise
+    return await trackBackgroundWork(promise)
   }
 
   /** Stops the thread. Later requests fail, and so do pending ones unless one of them uses a network disk. */
@@ -92,7 +93,7 @@ export class RequestThread<Request, Result, Notice = never> {
     const worker = this.#worker
     if (worker === undefined) return
     this.#end(worker, STOPPING_ERROR)
-    await worker.terminate()
+    await trackBackgroundWork(worker.terminate())
   }
 
   #onResponse(id: number, reply: Result): void {
@@ -105,7 +106,7 @@ export class RequestThread<Request, Result, Notice = never> {
     worker.unref()
     if (this.#isStopped) void this.#terminate()
     else if (this.#idleMs < Infinity)
-      this.#idleTimer = setTimeout(() => void this.#terminate(), this.#idleMs).unref()
+      this.#idleTimer = setRealTimeout(() => void this.#terminate(), this.#idleMs).unref()
   }
 
   #end(worker: Worker, reason: Error): void {

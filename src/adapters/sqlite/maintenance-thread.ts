@@ -3,6 +3,7 @@
  * takes 10 MB and 100 ms to start. It starts on demand and ends after an idle period, so an idle node has no such thread.
  */
 import type { Worker } from 'node:worker_threads'
+import { setRealTimeout, trackBackgroundWork } from '../os/background-work.ts'
 import { startWorker, workerScript } from '../os/workers.ts'
 import type { OpenOptions } from './entry-database.ts'
 import type { MaintenanceEvent, MaintenanceRequest } from './maintenance-worker.ts'
@@ -45,7 +46,7 @@ class MaintenanceThread {
     this.#closing.set(path, { worker: this.#worker, resolve })
     this.#worker.ref()
     this.#send({ kind: 'close', path })
-    await promise
+    await trackBackgroundWork(promise)
   }
 
   #send(message: MaintenanceRequest): void {
@@ -57,7 +58,7 @@ class MaintenanceThread {
     else if (message.kind === 'closed') this.#onClosed(message.path)
     else {
       clearTimeout(this.#idleTimer)
-      this.#idleTimer = setTimeout(() => this.#endWorker(), IDLE_MS).unref()
+      this.#idleTimer = setRealTimeout(() => this.#endWorker(), IDLE_MS).unref()
     }
   }
 

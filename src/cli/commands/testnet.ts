@@ -4,9 +4,7 @@
 import type { Command } from 'commander'
 import { readApiFile } from '../../adapters/http/api-file.ts'
 import { untilAborted } from '../../base/abort.ts'
-import { CliError } from '../../client/errors.ts'
 import { parseChoice } from '../../node/api/typed-values.ts'
-import { TARGET_NEIGHBOURS } from '../../node/peers/supervisor.ts'
 import type { ProcessNode } from '../../testnet/process-node.ts'
 import { complete, line, ring, star } from '../../testnet/topology.ts'
 import type { ActionRunner, Context } from '../context.ts'
@@ -16,10 +14,8 @@ import { table } from '../render/table.ts'
 
 const TOPOLOGIES = { ring, line, star, complete }
 const SHAPES = Object.keys(TOPOLOGIES) as (keyof typeof TOPOLOGIES)[]
-/** Each node uses about 130 MB of memory, and the centre of a star accepts 32 neighbours. */
+/** Each node uses about 130 MB of memory. */
 const MAX_NODES = 32
-/** In a fully connected network, the last node must choose every other node as a neighbour. */
-const MAX_COMPLETE = TARGET_NEIGHBOURS + 1
 
 interface ListedNode {
   name: string
@@ -41,10 +37,6 @@ async function testnet(context: Context, given: string, flags: { topology?: stri
   const { out, proc, signal } = context
   const count = parseInteger('nodes', given, { min: 1, max: MAX_NODES })
   const shape = parseChoice('--topology', flags.topology ?? 'complete', SHAPES)
-  if (shape === 'complete' && count > MAX_COMPLETE) {
-    const message = `the "complete" topology supports at most ${MAX_COMPLETE} nodes; for ${count} nodes, add --topology ring, line or star`
-    throw new CliError('usage', message, { field: 'nodes' })
-  }
   const { scratchFolder } = await import('../../adapters/os/scratch-folder.ts')
   const { Testnet } = await import('../../testnet/testnet.ts')
   // A script may close the pipe after the first line.

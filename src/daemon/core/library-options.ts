@@ -13,7 +13,8 @@ import {
   type ProgrammaticOptions,
   settingsOf
 } from './options.ts'
-import { type NamedSetting, type Settings, settingsFrom } from './settings.ts'
+import { type NamedSetting, SETTING_ROWS, type Settings, settingsFrom } from './settings.ts'
+import { warnOfUnknownOptions } from './unknown-options.ts'
 
 /** The settings that `createNode` accepts unchanged. An embedded node has no HTTP API, and logs to `log`. */
 type LibraryKey = Exclude<keyof Settings, `api${string}` | 'logLevel' | 'pledge' | 'downloads' | 'name'>
@@ -31,8 +32,28 @@ export type NodeOptions = ProgrammaticOptions & {
   pledge?: GroupedOptions['pledge'] | number | string
 }
 
+const OTHER_OPTIONS: Record<Exclude<keyof NodeOptions, keyof Settings>, true> = {
+  data: true,
+  mainData: true,
+  sharesFromFile: true,
+  protectedHome: true,
+  temporary: true,
+  fixedBy: true,
+  memoryTransport: true,
+  clock: true,
+  random: true,
+  log: true,
+  shares: true,
+  rates: true
+}
+
 /** @throws NodeError `bad-input` that names the option */
 export function parseOptions(options: NodeOptions): ParsedOptions {
+  warnOfUnknownOptions('p2pnode', options, [
+    ...SETTING_ROWS.map(({ key }) => key),
+    ...Object.keys(OTHER_OPTIONS)
+  ])
+
   const { shares = [], share = [], rates, pledge, name, ...rest } = options
   const grouped = settingsOf({ rates, pledge: typeof pledge === 'object' ? pledge : undefined })
   const given: Record<string, unknown> = {

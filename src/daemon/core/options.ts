@@ -64,6 +64,8 @@ export interface ParsedOptions
   downloads: string
   /** Whether this is a temporary node that exists only to send one transfer over the Internet. */
   isInternetSender?: boolean
+  /** The 32 bytes from which a test network derives a new node's identity. */
+  identitySeed?: Uint8Array
 }
 
 /** A running node. It runs until `stop` or `node.leave` is called. */

@@ -9,6 +9,8 @@ import type { MessageReader } from './message-reader.ts'
 import type { Packet } from './pipe.ts'
 
 const END = new Uint8Array(0)
+/** The parts of a write up to this size are joined, because copying them costs less than delivering each one. */
+const MAX_JOINED_BYTES = 4_096
 
 export class LinkedConnection extends AbstractMultiaddrConnection {
   readonly #inner: MultiaddrConnection
@@ -25,7 +27,8 @@ export class LinkedConnection extends AbstractMultiaddrConnection {
     this.#inner = inner
     this.#reader = reader
     inner.addEventListener('message', ({ data }) => {
-      for (const bytes of data instanceof Uint8Array ? [data] : data)
+      const isOnePacket = data instanceof Uint8Array || data.byteLength <= MAX_JOINED_BYTES
+      for (const bytes of isOnePacket ? [data.subarray()] : data)
         if (bytes.length > 0) carry({ target: this, bytes })
     })
     inner.addEventListener('close', ({ error }) => {

@@ -6,6 +6,7 @@ import type { MultiaddrConnection, Upgrader } from '@libp2p/interface'
 import { memory } from '@libp2p/memory'
 import { withOverrides } from '../../base/with-overrides.ts'
 import { checkOptions } from '../check-options.ts'
+import type { Edge } from '../topology.ts'
 import { LinkedConnection } from './linked-connection.ts'
 import { MessageReader } from './message-reader.ts'
 import { type LinkConditions, type Packet, Pipe } from './pipe.ts'
@@ -29,14 +30,30 @@ export class Links implements Disposable {
     this.#default = conditionsOf(options, IDEAL)
   }
 
-  /** The transport of a node. Connections with peers outside the network pass through unchanged. */
-  transport(index: number): ReturnType<typeof memory> {
+  /**
+   * The transport of one run of a node. Connections with peers outside the network have no delay or limit.
+   *
+   * @param killed - resets the node's connections, and discards what it has not sent yet
+   */
+  transport(index: number, killed: AbortSignal): ReturnType<typeof memory> {
+    const open = new Set<MultiaddrConnection>()
+    killed.addEventListener('abort', () => {
+      for (const to of this.#indexes.values())
+        this.#directions.get(`${index}>${to}`)?.updatePipe((pipe, now) => pipe.discardUnsent(now))
+      for (const connection of open) connection.abort(killed.reason)
+    })
+
+    const wrap = (inner: MultiaddrConnection): MultiaddrConnection => {
+      killed.throwIfAborted()
+      const connection = this.#wrapConnection(inner, index)
+      open.add(connection)
+      connection.addEventListener('close', () => open.delete(connection))
+      return connection
+    }
     const linked = (upgrader: Upgrader): Upgrader =>
       withOverrides(upgrader, {
-        upgradeOutbound: (inner, options) =>
-          upgrader.upgradeOutbound(this.#wrapConnection(inner, index), options as never),
-        upgradeInbound: (inner, options) =>
-          upgrader.upgradeInbound(this.#wrapConnection(inner, index), options as never)
+        upgradeOutbound: async (inner, options) => upgrader.upgradeOutbound(wrap(inner), options as never),
+        upgradeInbound: async (inner, options) => upgrader.upgradeInbound(wrap(inner), options as never)
       })
     return components => {
       this.#indexes.set(components.peerId.toString(), index)
@@ -63,6 +80,12 @@ export class Links implements Disposable {
 
   isCut(a: number, b: number): boolean {
     return this.#directions.get(`${a}>${b}`)?.pipe.isCut ?? false
+  }
+
+  /** Returns the cut links, each with its lower index first. */
+  cutPairs(): Edge[] {
+    const pairs = this.#directions.keys().map(key => key.split('>').map(Number) as [number, number])
+    return pairs.filter(([a, b]) => a < b && this.isCut(a, b)).toArray()
   }
 
   restore(a: number, b: number): void {
@@ -101,7 +124,7 @@ export class Links implements Disposable {
   }
 }
 
-/** Runs one direction of an emulated link in real time. All connections between two nodes share it. */
+/** Runs one direction of an emulated link with timers. All connections between two nodes share it. */
 class Direction {
   readonly pipe: Pipe<LinkedConnection>
   #timer: NodeJS.Timeout | undefined

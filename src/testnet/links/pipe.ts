@@ -27,7 +27,7 @@ export class Pipe<Target> {
   #conditions: LinkConditions
   #isCut = false
   /** Packets waiting to be sent. `at` is the time of the write. */
-  readonly #queued: Timed<Target>[] = []
+  #queued: Timed<Target>[] = []
   /** Packets in flight. `at` is the arrival time. */
   readonly #inFlight: Timed<Target>[] = []
   /** The time at which the link finishes sending its last packet. */
@@ -68,6 +68,12 @@ export class Pipe<Target> {
   /** Interrupts the link. Data is buffered, not lost, because TCP would retransmit it after the outage. */
   cut(): void {
     this.#isCut = true
+  }
+
+  /** Discards the data that is not yet in flight, as the reset of a connection does. */
+  discardUnsent(now: number): void {
+    if (!this.#isCut) this.#transmit(now)
+    this.#queued = this.#queued.filter(({ bytes }) => bytes.length === 0)
   }
 
   restore(now: number): void {

@@ -9,6 +9,7 @@ import { isAudio } from '../../../base/hit-folders.ts'
 import type { PictureFile, ThumbnailDecoder } from '../../../node/thumbnails/ports.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import type { ThumbnailSize } from '../../../wire/thumbnail-message.ts'
+import { trackBackgroundWork } from '../../os/background-work.ts'
 import { type ChildProcess, spawn } from '../../os/programs.ts'
 import { workerEnvironment, workerScript } from '../../os/workers.ts'
 
@@ -72,18 +73,18 @@ export class ThumbnailProcess implements ThumbnailDecoder {
     size: ThumbnailSize,
     signal: AbortSignal
   ): Promise<Uint8Array> {
-    const messages = on(child, 'message', { signal, close: ['exit'] }) as AsyncIterable<[DecoderMessage]>
+    const messages = on(child, 'message', { signal, close: ['exit'] }) as AsyncIterator<[DecoderMessage]>
     const request: DecodeRequest = {
       fileBytes: file.size,
       trackMime: isAudio(file) ? file.mime : undefined,
       size
     }
     child.send(request)
-    for await (const [message] of messages) {
+    for await (const [message] of asBackgroundWork(messages)) {
       if (message.kind === 'made') return message.jpeg
       if (message.kind === 'needs') {
         const bytes = await file.read(message.block, buffer)
-        await new Promise(resolve => child.stdin?.write(bytes, resolve))
+        await trackBackgroundWork(new Promise(resolve => child.stdin?.write(bytes, resolve)))
       } else if (message.kind === 'none') {
         this.#onProblem(message.problem)
         return new Uint8Array()
@@ -109,5 +110,18 @@ export class ThumbnailProcess implements ThumbnailDecoder {
     child.on('exit', () => this.#running === running && this.stop())
     this.#running = running
     return running
+  }
+}
+
+/** Tracks only the waits for the child's messages. Between them, a block may have to cross the network. */
+async function* asBackgroundWork<T>(messages: AsyncIterator<T>): AsyncGenerator<T> {
+  try {
+    for (;;) {
+      const next = await trackBackgroundWork(messages.next())
+      if (next.done) return
+      yield next.value
+    }
+  } finally {
+    await messages.return?.()
   }
 }

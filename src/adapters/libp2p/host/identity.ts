@@ -2,7 +2,12 @@
  * The node's key pair. It is generated on first start, and never regenerated if its file is damaged.
  */
 import { readFile } from 'node:fs/promises'
-import { generateKeyPair, privateKeyFromProtobuf, privateKeyToProtobuf } from '@libp2p/crypto/keys'
+import {
+  generateKeyPair,
+  generateKeyPairFromSeed,
+  privateKeyFromProtobuf,
+  privateKeyToProtobuf
+} from '@libp2p/crypto/keys'
 import type { PrivateKey } from '@libp2p/interface'
 import { NodeError } from '../../../node/api/errors.ts'
 import { writeAtomically } from '../../os/atomic-write.ts'
@@ -16,14 +21,15 @@ const GROUP_MARK = Buffer.from('\x07p2pnode data folder format 4: this node is i
 /**
  * Reads the Ed25519 key from `path`, or generates it (mode 0600) if the file does not exist.
  *
+ * @param seed - makes a new key predictable, for test networks
  * @throws NodeError `disk` if the file is unreadable or damaged, because a new key would change the node's identity
  */
-export async function loadIdentity(path: string): Promise<PrivateKey> {
+export async function loadIdentity(path: string, seed?: Uint8Array): Promise<PrivateKey> {
   let bytes: Uint8Array
   try {
     bytes = await readFile(path)
   } catch (cause) {
-    if ((cause as NodeJS.ErrnoException).code === 'ENOENT') return await makeIdentity(path)
+    if ((cause as NodeJS.ErrnoException).code === 'ENOENT') return await makeIdentity(path, seed)
     const message = `the identity key ${path} cannot be read: ${(cause as Error).message}`
     throw new NodeError({ code: 'disk', message }, { cause })
   }
@@ -66,8 +72,8 @@ async function verifyKeyPair(key: PrivateKey): Promise<PrivateKey> {
   throw new Error('its public and private keys do not match')
 }
 
-async function makeIdentity(path: string): Promise<PrivateKey> {
-  const key = await generateKeyPair('Ed25519')
+async function makeIdentity(path: string, seed: Uint8Array | undefined): Promise<PrivateKey> {
+  const key = await (seed ? generateKeyPairFromSeed('Ed25519', seed) : generateKeyPair('Ed25519'))
   await writeIdentity(path, privateKeyToProtobuf(key))
   return key
 }

@@ -5,6 +5,7 @@ import { promisify } from 'node:util'
 import zlib from 'node:zlib'
 import { encodeFileMessage } from '../../../wire/file-message.ts'
 import { MAX_UNPACKED_BYTES } from '../../../wire/limits.ts'
+import { trackBackgroundWork } from '../../os/background-work.ts'
 import { encodeFrame } from '../streams.ts'
 
 /** Smaller responses are not compressed, because they fit into one packet anyway. */
@@ -29,11 +30,12 @@ export async function compressResponses(
   if (unpacked < MIN_BYTES || unpacked > MAX_UNPACKED_BYTES) return undefined
   if (!mayShrink(parts, unpacked)) return undefined
   const responses = parts.length === 1 ? (parts[0] as Uint8Array) : Buffer.concat(parts)
-  const packed = await promisify(zlib.zstdCompress)(responses, {
+  const packing = promisify(zlib.zstdCompress)(responses, {
     pledgedSrcSize: unpacked,
     chunkSize: unpacked,
     params: { [zlib.constants.ZSTD_c_compressionLevel]: LEVEL }
   })
+  const packed = await trackBackgroundWork(packing)
   if (packed.length > MAX_RATIO * unpacked) return undefined
   return [encodeFrame(encodeFileMessage({ type: 'packed', id, length: packed.length, unpacked })), packed]
 }
@@ -44,11 +46,12 @@ export async function compressResponses(
  * @throws unless the result has exactly `unpacked` bytes
  */
 export async function decompressResponses(packed: Uint8Array, unpacked: number): Promise<Uint8Array> {
-  const responses = await promisify(zlib.zstdDecompress)(packed, {
+  const unpacking = promisify(zlib.zstdDecompress)(packed, {
     maxOutputLength: unpacked,
     chunkSize: Math.max(zlib.constants.Z_MIN_CHUNK, unpacked + 1),
     params: { [zlib.constants.ZSTD_d_windowLogMax]: MAX_WINDOW_LOG }
   })
+  const responses = await trackBackgroundWork(unpacking)
   if (responses.length !== unpacked) throw new RangeError(`${responses.length} bytes instead of ${unpacked}`)
   return responses
 }

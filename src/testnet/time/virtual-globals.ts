@@ -1,0 +1,97 @@
+/**
+ * Replaces the timers and clocks of this thread with those of a `VirtualClock`. Functions that were captured earlier, such as a
+ * test runner's, stay real. Replacements that are captured meanwhile become real when the clock is released.
+ */
+import { syncBuiltinESMExports } from 'node:module'
+import timers, { type TimerOptions } from 'node:timers'
+import timerPromises from 'node:timers/promises'
+import { promisify } from 'node:util'
+import { systemClock } from '../../node/timing/system-clock.ts'
+import { sleep } from '../../node/timing/timers.ts'
+import { replaceProperty } from './replace-property.ts'
+import { type VirtualClock, VirtualTimer } from './virtual-clock.ts'
+
+type SetTimer = (task: (...args: unknown[]) => void, ms?: number, ...args: unknown[]) => Disposable
+
+export function installVirtualGlobals(clock: VirtualClock): Disposable {
+  const timerFunctions = timerFunctionsOf(clock)
+  const replacements: Array<[target: object, members: object]> = [
+    [globalThis, { ...timerFunctions, Date: dateClassOf(virtualNow(clock, Date.now)) }],
+    [timers, timerFunctions],
+    [timerPromises, { setTimeout: delay, setInterval: ticks }],
+    [
+      timerPromises.scheduler,
+      { wait: (ms: number, options?: TimerOptions) => delay(ms, undefined, options) }
+    ],
+    [performance, { now: virtualNow(clock, performance.now.bind(performance)) }],
+    [AbortSignal, { timeout: timeoutSignal }]
+  ]
+
+  const installed = new DisposableStack()
+  installed.defer(syncBuiltinESMExports)
+  for (const [target, members] of replacements)
+    for (const [name, value] of Object.entries(members)) installed.use(replaceProperty(target, name, value))
+  syncBuiltinESMExports()
+  return installed
+}
+
+function virtualNow(clock: VirtualClock, realNow: () => number): () => number {
+  const start = Math.ceil(realNow())
+  return () => (clock.isReleased ? realNow() : start + clock.elapsedMs)
+}
+
+function timerFunctionsOf(clock: VirtualClock): object {
+  const setter =
+    (setReal: SetTimer, repeats: boolean): SetTimer =>
+    (task, ms, ...args) => {
+      if (clock.isReleased || typeof task !== 'function') return setReal(task, ms, ...args)
+      const timer: VirtualTimer = new VirtualTimer(clock, () => task.apply(timer, args), Number(ms), repeats)
+      return timer
+    }
+
+  const clearReal = clearTimeout
+  const clear = (given?: VirtualTimer | NodeJS.Timeout | number | string): void => {
+    const timer = typeof given === 'object' ? given : (clock.byId.get(Number(given)) ?? given)
+    if (timer instanceof VirtualTimer) timer.close()
+    else clearReal(timer)
+  }
+
+  return {
+    setTimeout: Object.assign(setter(setTimeout, false), { [promisify.custom]: delay }),
+    setInterval: setter(setInterval, true),
+    clearTimeout: clear,
+    clearInterval: clear
+  }
+}
+
+/** Returns a `Date` whose instances are ordinary dates. */
+function dateClassOf(now: () => number): DateConstructor {
+  const RealDate = Date
+  function VirtualDate(...args: unknown[]): Date | string {
+    if (new.target === undefined) return new RealDate(now()).toString()
+    return Reflect.construct(RealDate, args.length === 0 ? [now()] : args, new.target)
+  }
+  return Object.setPrototypeOf(Object.assign(VirtualDate, { now, prototype: RealDate.prototype }), RealDate)
+}
+
+async function delay<T>(
+  ms = 1,
+  value?: T,
+  { signal, ref = true }: TimerOptions = {}
+): Promise<T | undefined> {
+  await sleep(systemClock, ms, { signal, keepAlive: ref })
+  return value
+}
+
+async function* ticks<T>(ms = 1, value?: T, options?: TimerOptions): AsyncGenerator<T | undefined> {
+  for (let dueAt = performance.now() + ms; ; dueAt += ms)
+    yield await delay(Math.max(1, dueAt - performance.now()), value, options)
+}
+
+function timeoutSignal(ms: number): AbortSignal {
+  const timeout = new AbortController()
+  const abort = (): void =>
+    timeout.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError'))
+  setTimeout(abort, ms).unref()
+  return timeout.signal
+}
