@@ -417,6 +417,11 @@ export class Testnet implements AsyncDisposable {
     return pairs
   }
 
+  #hasEdge(index: number, peerId: string): boolean {
+    const other = this.nodes.findIndex(node => node.peerId === peerId)
+    return this.edges.some(edge => edge.includes(index) && edge.includes(other))
+  }
+
   #checkRunning(): void {
     this.#stopping.signal.throwIfAborted()
   }
@@ -502,7 +507,15 @@ export class Testnet implements AsyncDisposable {
 
     const killed = new AbortController()
     const started = await startMemoryNode(
-      { index, folder, node: { memoryTransport: this.#links.transport(index, killed.signal), ...node } },
+      {
+        index,
+        folder,
+        node: {
+          memoryTransport: this.#links.transport(index, killed.signal),
+          isLinkedTo: peerId => this.#hasEdge(index, peerId),
+          ...node
+        }
+      },
       this.#time && seededRun(this.#options.seed ?? 1, index, run)
     )
     const kill = async (): Promise<void> => {

@@ -51,6 +51,8 @@ export interface ProgrammaticOptions {
   fixedBy?: Partial<Record<SettingKey, string>> | undefined
   /** Replaces the transport for `/memory/` addresses. Test networks use it to emulate network connections. */
   memoryTransport?: ReturnType<typeof memory>
+  /** Whether a test network's topology links this node to the peer. A download waits for such a peer even if it may not dial it. */
+  isLinkedTo?: (peerId: string) => boolean
   clock?: PartialClock
   random?: Random
   log?: Log

@@ -45,13 +45,13 @@ export function createSearch(
 ): SearchFeature {
   const { self, nickname, options, events, clock, random, log } = context
   const { host, dialer, policy, links, guard, strike } = network
-  const { dial = true } = options
+  const { dial = true, isLinkedTo } = options
   const dialProtocol: typeof dialer.dialProtocol = (peer, ...rest) =>
     ([...network.routes].findLast(([, sender]) => sender === String(peer))?.[0] ?? dialer).dialProtocol(
       peer,
       ...rest
     )
-  const client = new FileClient({ host: { dialProtocol }, dial, onStrike: strike })
+  const client = new FileClient({ host: { dialProtocol }, dial, isLinkedTo, onStrike: strike })
   const probeClient = new FileClient({
     host: { dialProtocol: dialer.dialWithoutUpgrade },
     dial,

@@ -51,6 +51,8 @@ export interface FileClientOptions {
   host: Pick<Libp2p, 'dialProtocol'>
   /** If false, this node dials only addresses that its user specified. */
   dial?: boolean
+  /** Whether a link to the peer is re-established after an outage, so that being unable to dial it is temporary. */
+  isLinkedTo?: ((peer: PeerKey) => boolean) | undefined
   /** A stream with open requests is aborted after this time without data, in ms. */
   responseTimeoutMs?: number
   /** Called when a peer sends a malformed message. */
@@ -260,13 +262,8 @@ class ChannelPool {
       }
       this.#channels.push(new FileChannel(frames, events, this.#options.responseTimeoutMs))
     } catch (cause) {
-      const { name, message } = cause as Error
-      // With dialling disabled, no addresses are looked up either.
-      const isNotDialled =
-        name === 'DialDeniedError' || (this.#options.dial === false && name === 'NoValidAddressesError')
-      const other = isNotDialled ? 'not-dialled' : name === 'TimeoutError' ? 'dial-timeout' : 'closed'
-      const code = cause instanceof NoRouteError ? cause.code : other
-      throw new SourceError({ code, reason: message }, { cause })
+      const error = cause as Error
+      throw new SourceError({ code: this.#openFailureCode(error), reason: error.message }, { cause })
     } finally {
       if (this.#dialing === dialing) {
         this.#dialing = undefined
@@ -274,6 +271,18 @@ class ChannelPool {
       }
       this.#wake()
     }
+  }
+
+  #openFailureCode(error: Error): NoRouteError['code'] | 'dial-timeout' | 'not-dialled' | 'closed' {
+    if (error instanceof NoRouteError) return error.code
+    if (error.name === 'TimeoutError') return 'dial-timeout'
+
+    // With dialling disabled, no addresses are looked up either.
+    const { dial, isLinkedTo } = this.#options
+    const isDenied =
+      error.name === 'DialDeniedError' || (dial === false && error.name === 'NoValidAddressesError')
+
+    return isDenied && isLinkedTo?.(this.peer) !== true ? 'not-dialled' : 'closed'
   }
 
   async #dial(protocol: string, signal: AbortSignal): Promise<FrameStream> {
