@@ -144,6 +144,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     },
     onLeave: (peerId, nickname) => {
       events.emit({ type: 'neighbour:left', peerId, nickname })
+      supervisor.onNeighbourLeft()
       if (links.neighbours().length === 0) discovery.rediscover()
     },
     strikes: access.strikes,

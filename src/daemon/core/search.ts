@@ -182,7 +182,10 @@ export function createSearch(
     finder,
     records,
     api: {},
-    on: { onOwnEntriesChanged: () => index.onEntriesChanged() },
+    on: {
+      onOwnEntriesChanged: () => index.onEntriesChanged(),
+      onEntriesReceived: () => index.onNetworkChanged()
+    },
     services: {
       protocols: [library],
       work: [{ stop: () => rows.flush() }, indexExchange, index, records, searches, client, probeClient]

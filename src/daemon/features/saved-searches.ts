@@ -112,6 +112,7 @@ export function createSavedSearchFeature({
             return
           await fetchMatchedFile(account === undefined ? gated : gated.asGuest(account), cid, signal)
         },
+    onActivated: () => coverage.onActivated(),
     onAdded: want => {
       matchAll()
       return coverage.onAdded(want)

@@ -6,6 +6,7 @@ import { MultiMap } from '../../base/multi-map.ts'
 import { problemOf } from '../../base/reasons.ts'
 import { NodeError } from '../api/errors.ts'
 import { DirectoryFacts } from '../placement/directory-facts.ts'
+import { ChangeSignal } from '../timing/change-signal.ts'
 import { DownloadItem } from './download-item.ts'
 import { recordPlacement, releasePlacement } from './download-placements.ts'
 import type { DownloadsOptions } from './download-ports.ts'
@@ -23,6 +24,8 @@ const POSITION_EPSILON = 2 ** -20
 type Source = Pick<DownloadRecord, 'cid' | 'place'>
 
 export class DownloadList {
+  /** Notified when a download is added or changes. */
+  readonly changes = new ChangeSignal()
   readonly #options: DownloadsOptions
   readonly #items = new Map<string, DownloadItem>()
   readonly #views = new WeakMap<DownloadItem, DownloadView>()
@@ -59,7 +62,7 @@ export class DownloadList {
         this.#options.resumesAtStartup?.(record) !== false
       )
         item.queue()
-      this.#items.set(record.id, item)
+      this.#insert(item)
       this.reindex(item)
       this.#records = undefined
       this.#ordered = undefined
@@ -169,11 +172,17 @@ export class DownloadList {
 
   add(item: DownloadItem, request: DownloadRequest): void {
     item.moveTo(++this.#lastPosition)
-    this.#items.set(item.record.id, item)
+    this.#insert(item)
     this.#ordered?.push(item)
     this.#records = undefined
     this.reindex(item, request)
     this.emitIfChanged(item)
+  }
+
+  #insert(item: DownloadItem): void {
+    this.#items.set(item.record.id, item)
+    item.changes.onChange(() => this.changes.notify())
+    this.changes.notify()
   }
 
   /** @param cleanUp - runs before the stored record is deleted, so that a crash leaves no unknown files */
@@ -214,12 +223,15 @@ export class DownloadList {
     return !isWaiting || this.#reportedWhileWaiting.get(item) !== item.changes.count
   }
 
+  hasUnreportedChange(item: DownloadItem): boolean {
+    return item.isInUserList && this.#reported.get(item) !== this.viewOf(item).revision
+  }
+
   /** Emits `download:updated` if the download has changed since its last event. A cleared download is reported as `removed`. */
   emitIfChanged(item: DownloadItem): void {
-    const [{ revision }, { isInUserList }] = [this.viewOf(item), item]
     if (item.run === undefined) this.#reportedWhileWaiting.set(item, item.changes.count)
-    if (!isInUserList || this.#reported.get(item) === revision || !this.has(item)) return
-    this.#reported.set(item, revision)
+    if (!this.hasUnreportedChange(item) || !this.has(item)) return
+    this.#reported.set(item, this.viewOf(item).revision)
     const download = this.viewOf(item).render()
     this.#options.emit?.({ type: 'download:updated', download, ...(download.cleared && { removed: true }) })
   }

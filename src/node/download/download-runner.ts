@@ -6,6 +6,7 @@ import { dirname, join } from 'node:path'
 import { type Problem, problemOf } from '../../base/reasons.ts'
 import { isTemporaryDiskError, NodeError, stoppingError } from '../api/errors.ts'
 import { BatchBarrier } from '../timing/batch-barrier.ts'
+import { OnDemandInterval } from '../timing/on-demand-interval.ts'
 import { DISK_CHECK_MS, DiskPause, diskAt } from './disk-pause.ts'
 import type { DownloadItem } from './download-item.ts'
 import type { DownloadList } from './download-list.ts'
@@ -51,17 +52,8 @@ export class DownloadRunner {
     this.stopped = stopped
     this.folderProblem = await this.#mountProblem(this.#options.folder)
     this.scheduling.start(stopped)
-    this.runPeriodically(POLL_MS, () => this.scheduling.poll())
-    this.runPeriodically(POLL_MS, () => this.scheduling.measureDisks())
-    this.runPeriodically(POLL_MS, () => this.#retryMounts())
-    this.runPeriodically(POLL_MS, async () => {
-      if (await this.#resolver.poll(stopped)) await this.scheduling.scheduleSoon()
-    })
-    this.runPeriodically(DISK_CHECK_MS, () => this.#retryDisks())
-    // Reports throttled progress, and state changes that depend on the queue.
-    this.runPeriodically(POLL_MS, async () => {
-      for (const item of this.#list.items()) if (this.#list.mayHaveChanged(item)) this.#reportProgress(item)
-    })
+    this.#runWhileBusy(POLL_MS, () => this.#poll())
+    this.#runWhileBusy(DISK_CHECK_MS, () => this.track(this.#retryDisks()))
   }
 
   async stop(): Promise<void> {
@@ -82,6 +74,43 @@ export class DownloadRunner {
     if (this.stopped.aborted) return
     const cancelTimer = this.#options.clock.timers.every(ms, () => this.track(work()))
     this.stopped.addEventListener('abort', cancelTimer)
+  }
+
+  #runWhileBusy(intervalMs: number, task: () => void): void {
+    if (this.stopped.aborted) return
+
+    const interval = new OnDemandInterval(this.#options.clock, {
+      intervalMs,
+      task,
+      hasWork: () => this.#isBusy()
+    })
+    this.#list.changes.onChange(() => interval.wake())
+    this.stopped.addEventListener('abort', () => interval.stop())
+    interval.start()
+  }
+
+  #isBusy(): boolean {
+    if (this.folderProblem !== undefined) return true
+
+    return this.#list.items().some(item => isInProgress(item) || this.#list.hasUnreportedChange(item))
+  }
+
+  /** Runs the checks concurrently, so that a slow disk or peer delays only one of them. */
+  #poll(): void {
+    this.track(this.scheduling.poll())
+    this.track(this.scheduling.measureDisks())
+    this.track(this.#retryMounts())
+    this.track(this.#pollRemotePaths())
+    this.track(this.#reportChanges())
+  }
+
+  async #pollRemotePaths(): Promise<void> {
+    if (await this.#resolver.poll(this.stopped)) await this.scheduling.scheduleSoon()
+  }
+
+  /** Reports throttled progress, and state changes that depend on the queue. */
+  async #reportChanges(): Promise<void> {
+    for (const item of this.#list.items()) if (this.#list.mayHaveChanged(item)) this.#reportProgress(item)
   }
 
   /** Removes a download and its part files. Files that it has already finalized are kept. */
@@ -265,4 +294,9 @@ export class DownloadRunner {
       (error: Error) => error.message
     )
   }
+}
+
+/** Whether a download is running, or will run without another request. */
+function isInProgress({ run, record, state }: DownloadItem): boolean {
+  return run !== undefined || (record.state === 'unfinished' && state.status !== 'dormant')
 }

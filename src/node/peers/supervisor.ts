@@ -4,6 +4,7 @@
 
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import type { Warning } from '../../base/reasons.ts'
+import { OnDemandInterval } from '../timing/on-demand-interval.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { AccessPolicy } from './access.ts'
 import { DialBook, type DialCandidate } from './dial-book.ts'
@@ -77,13 +78,18 @@ export class ConnectionSupervisor {
   #signal: AbortSignal | undefined
   #wasRefused = false
   #startedAt = 0
-  #cancelTimer: (() => void) | undefined
+  readonly #ticks: OnDemandInterval
   readonly #work = new Set<Promise<void>>()
 
   constructor(options: SupervisorOptions) {
     this.#options = options
     this.#disconnected = options.access?.disconnected ?? new Set()
     this.#book = new DialBook(options.random)
+    this.#ticks = new OnDemandInterval(options.clock, {
+      intervalMs: TICK_MS,
+      task: () => this.tick(),
+      hasWork: () => this.#hasWork()
+    })
   }
 
   async start(signal: AbortSignal): Promise<void> {
@@ -101,12 +107,12 @@ export class ConnectionSupervisor {
       for (const peer of await this.#options.contacts.storedPeers())
         this.#book.add({ peer, source: 'memory' }, now)
     }
-    this.#cancelTimer = this.#options.clock.timers.every(TICK_MS, () => this.tick())
+    this.#ticks.start()
     this.tick()
   }
 
   async stop(): Promise<void> {
-    this.#cancelTimer?.()
+    this.#ticks.stop()
     this.#signal = undefined
     await Promise.allSettled(this.#work)
   }
@@ -176,6 +182,7 @@ export class ConnectionSupervisor {
     this.#linkAt.delete(peer)
     this.#full.delete(peer)
     this.#book.onDisconnected(peer, this.#options.clock.steadyNow())
+    this.#ticks.wake()
   }
 
   /** Resets all dial backoffs, e.g. after a network change, because unreachable peers may now be reachable. */
@@ -190,12 +197,35 @@ export class ConnectionSupervisor {
     }
   }
 
-  /** Dials the due candidates and opens missing search links. Cheap; called on every change and once per second. */
+  onNeighbourLeft(): void {
+    this.#ticks.wake()
+  }
+
+  /** Dials the due candidates and opens missing search links. Cheap; called on every change and once per second while any remain. */
   tick(): void {
     if (this.#signal === undefined || this.#signal.aborted) return
     const contacts = new Map(this.#options.contacts.list().map(contact => [contact.peer, contact]))
     this.#dialDue(contacts)
     this.#openLinks(contacts)
+    this.#ticks.wake()
+  }
+
+  /** Whether a dial or a search link may become due merely because time passes. */
+  #hasWork(): boolean {
+    const connected = new Set(this.#options.contacts.list().map(({ peer }) => peer))
+    const neighbours = new Set(this.#options.links.neighbours())
+    if (neighbours.size < this.#maxChosen && !connected.isSubsetOf(neighbours)) return true
+
+    return this.#book
+      .dueCandidates(
+        Infinity,
+        ({ peer }) => peer !== undefined && (connected.has(peer) || peer === this.#options.self)
+      )
+      .some(candidate => this.#isWanted(candidate, neighbours.size))
+  }
+
+  #isWanted({ source }: DialCandidate, neighbourCount: number): boolean {
+    return source === 'user' || neighbourCount < (source === 'lan' ? this.#maxChosen : MIN_NEIGHBOURS)
   }
 
   get #maxChosen(): number {
@@ -217,8 +247,7 @@ export class ConnectionSupervisor {
     let chosen = this.#options.links.neighbours().length + this.#dialling.size
     for (const candidate of this.#book.dueCandidates(now, skip)) {
       if (this.#dialling.size >= MAX_DIALS) return
-      const target = candidate.source === 'lan' ? this.#maxChosen : MIN_NEIGHBOURS
-      if (candidate.source !== 'user' && chosen >= target) continue
+      if (!this.#isWanted(candidate, chosen)) continue
       chosen++
       this.#run(this.#dial(candidate))
     }

@@ -45,6 +45,8 @@ import { type Tombstone, Tombstones } from './tombstones.ts'
 /** The intervals of the replica maintenance loop while idle and while busy, in ms. */
 const IDLE_TICK_MS = 1_000
 const BUSY_TICK_MS = 50
+/** The interval without any replicated file, in ms. The loop then only retries revocations and reads the holders' lists. */
+const EMPTY_TICK_MS = 60_000
 /** With many replicated files, the delay after a maintenance tick, which visits them all, is this multiple of its duration. */
 const TICK_DELAY_FACTOR = 50
 /** The request rate limit per peer. Each `put` sends a separate replica offer. */
@@ -195,7 +197,7 @@ export class ReplicaService implements ReplicaServer {
 
   /** Discovers replica holders from catalog entries, including holders that this node neither knows nor is connected to. */
   onEntries(provider: PeerKey, entries: readonly Entry[]): void {
-    if (this.lists.recordAnnouncedReplicas(provider, entries)) this.#newCandidates.add(provider)
+    if (this.lists.recordAnnouncedReplicas(provider, entries)) this.#onCandidate(provider)
   }
 
   /** Called when access rules change, since peers may have become eligible to store replicas or been excluded. */
@@ -262,15 +264,15 @@ export class ReplicaService implements ReplicaServer {
 
   async #run(): Promise<void> {
     const { links, files, options, uptime, signal, onError } = this.#context
-    using _watching = links.onCandidate(peer => {
-      this.#newCandidates.add(peer)
-      files.changes.notify()
-    })
+    using _watching = links.onCandidate(peer => this.#onCandidate(peer))
     await this.#loadStoredReplicas().catch(onError)
     this.#ready.resolve()
     const idleMs = Math.min(IDLE_TICK_MS, options.pollMs)
+    const emptyMs = Math.min(EMPTY_TICK_MS, options.pollMs, options.checkMs)
+    let wasEmpty = false
     const tasks = [
-      every(idleMs, uptime, elapsedMs => this.#held.tick(Math.min(elapsedMs, options.pollMs))),
+      // The wait before the first replica arrived does not count towards its expiry.
+      every(idleMs, uptime, elapsedMs => this.#held.tick(wasEmpty ? 0 : Math.min(elapsedMs, options.pollMs))),
       every(options.pollMs, uptime, () => this.#runMaintenance()),
       every(options.checkMs, uptime, async () => {
         for (const { peer } of await links.holderCandidates()) this.lists.readInBackground(peer)
@@ -282,7 +284,9 @@ export class ReplicaService implements ReplicaServer {
       for (const task of tasks) await task().catch(onError)
       const startedAt = uptime()
       const isBusy = this.maintainer.tick()
-      using idle = timeLimit(this.#ports.clock, idleMs, signal)
+      wasEmpty = files.activeFiles().length === 0
+
+      using idle = timeLimit(this.#ports.clock, wasEmpty ? emptyMs : idleMs, signal)
       const delayMs = Math.max(BUSY_TICK_MS, (uptime() - startedAt) * TICK_DELAY_FACTOR)
       await sleep(this.#ports.clock, Math.min(delayMs, idleMs), { signal })
       if (!isBusy) await files.changes.waitForChange(seen, idle.signal)
@@ -295,6 +299,11 @@ export class ReplicaService implements ReplicaServer {
     for (const file of this.files.activeFiles())
       if (this.#tombstones.isRevoked(file.order)) await this.#held.remove(file)
     await this.#serveIfHolder()
+  }
+
+  #onCandidate(peer: PeerKey): void {
+    this.#newCandidates.add(peer)
+    this.files.changes.notify()
   }
 
   #handleNewCandidates(): void {

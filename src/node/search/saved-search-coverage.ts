@@ -5,6 +5,7 @@
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { KnownProvider } from '../../catalog/index.ts'
 import { coverageGapsOf, type Gap, type GapReason, type ProvidersToSearch } from '../../search/index.ts'
+import { OnDemandInterval } from '../timing/on-demand-interval.ts'
 import type { SavedSearchRecord } from './ports.ts'
 import type { SavedSearchPageReader } from './saved-search-page-reader.ts'
 import type { SavedSearchRunner } from './saved-search-runner.ts'
@@ -29,19 +30,28 @@ export class SavedSearchCoverage {
    * probably being pulled.
    */
   #uncached = new Set<PeerKey>()
-  #cancelTimer: (() => void) | undefined
+  readonly #checks: OnDemandInterval
 
   constructor(ports: SavedSearchCoveragePorts) {
     this.#ports = ports
+    this.#checks = new OnDemandInterval(ports.clock, {
+      intervalMs: CHECK_MS,
+      task: () => this.#check(),
+      hasWork: () => ports.savedSearches().length > 0
+    })
   }
 
   start(): void {
-    this.#cancelTimer = this.#ports.clock.timers.every(CHECK_MS, () => this.#check())
+    this.#checks.start()
   }
 
   async stop(): Promise<void> {
-    this.#cancelTimer?.()
+    this.#checks.stop()
     await Promise.all([this.#ports.pages.stop(), this.#ports.searches.stop()])
+  }
+
+  onActivated(): void {
+    this.#checks.wake()
   }
 
   async onAdded(want: SavedSearchRecord): Promise<void> {

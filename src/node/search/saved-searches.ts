@@ -43,6 +43,8 @@ export interface SavedSearchPorts {
    * should be retried.
    */
   fetch(cid: string, account?: string): Promise<void>
+  /** Called whenever a saved search enters the list, also when a failed removal is undone. */
+  onActivated?(): void
   onAdded?(want: SavedSearchRecord): Promise<void> | void
   /** Called for a match from a restricted share, before it is fetched. */
   onRestrictedMatch?(match: WantMatch): void
@@ -258,6 +260,7 @@ export class SavedSearches {
     const known = new Set(saved.matches.map(({ peerId, cid }) => pair(peerId, cid)))
     const item = { saved, query, known }
     this.#items.set(saved.id, item)
+    this.#ports.onActivated?.()
     const word = requiredWord(query) ?? ''
     const others = this.#byWord.get(word) ?? new Set()
     this.#byWord.set(word, others.add(item))

@@ -20,6 +20,10 @@ export class SearchContinuations<Search extends { progress: SearchProgress }> {
     this.#random = random
   }
 
+  get size(): number {
+    return this.#stored.size
+  }
+
   /** Stores a search, evicting older ones if necessary. Returns its token, or undefined if it is too large to store. */
   add(search: Search, now: number): string | undefined {
     const bytes = BASE_BYTES + search.progress.bytes

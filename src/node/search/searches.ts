@@ -38,6 +38,7 @@ import { ResponseCpuBudget } from '../peers/response-cpu-budget.ts'
 import type { RestrictedListings } from '../restricted/restricted-listings.ts'
 import { REDACTED_TEXT } from '../secrets.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
+import { OnDemandInterval } from '../timing/on-demand-interval.ts'
 import { realTimeMs } from '../timing/real-time.ts'
 import { StallAwareClock } from '../timing/stall-aware-clock.ts'
 import { timeLimit } from '../timing/time-limit.ts'
@@ -155,7 +156,7 @@ export class Searches {
   readonly #backgroundFloods: TokenBucket
   readonly #joins = new ChangeSignal()
   #stopTicking: (() => void) | undefined
-  #cancelUpkeep: (() => void) | undefined
+  readonly #upkeep: OnDemandInterval
   #ended = new AbortController()
 
   constructor(options: SearchesOptions) {
@@ -167,6 +168,11 @@ export class Searches {
     this.#backgroundFloods = new TokenBucket(BACKGROUND_FLOODS, now)
     this.#continuations = new SearchContinuations(random)
     this.finds = new ProviderQueries(options)
+    this.#upkeep = new OnDemandInterval(clock, {
+      intervalMs: UPKEEP_MS,
+      task: () => this.#runUpkeep(),
+      hasWork: () => this.#running.size > 0 || this.#continuations.size > 0 || this.finds.absences.size > 0
+    })
     this.found = new RecentHitEntries(store)
     this.relayed = new RecentHitEntries(store)
     this.#store = this.#searchOf(store)
@@ -231,19 +237,14 @@ export class Searches {
       this.#perform(this.#engine.onMessage(peer, message, this.#now()))
     })
     library.serve((...request) => this.#responder.respondToRequest(...request))
-    this.#cancelUpkeep = this.#options.clock.timers.every(UPKEEP_MS, () => {
-      this.#continuations.expire(this.#options.clock.now())
-      this.finds
-        .retryMissingProvider(this.#now(), this.#ended.signal)
-        .catch(error => this.#options.onError?.(error))
-    })
+    this.#upkeep.start()
   }
 
   /** Aborts the running searches, whose callers receive an error. */
   async stop(): Promise<void> {
     this.#ended.abort(new Error('the node is stopping'))
     this.#options.library.serve(undefined)
-    this.#cancelUpkeep?.()
+    this.#upkeep.stop()
     this.#stopTicking?.()
     this.#stopTicking = undefined
   }
@@ -376,6 +377,7 @@ export class Searches {
         total.elapsedMs += done.elapsedMs
         if (!isAll || !hasMore || progress.isStuck) {
           const next = hasMore ? this.#continuations.add(search, clock.now()) : undefined
+          this.#upkeep.wake()
           const isEmpty = search.suggests && progress.shown.size === 0
           const suggestions = isEmpty
             ? await suggestionsFor(
@@ -452,6 +454,7 @@ export class Searches {
       ports: { ...this.#portsOf(search), onEvent }
     })
     this.#running.add(run)
+    this.#upkeep.wake()
     try {
       run.start()
       this.#keepTicking()
@@ -583,6 +586,8 @@ export class Searches {
       this.#options.onRequestFailed?.(error)
     })
     this.#runAndReportErrors(() => onResponse(response ?? null))
+    // A request can outlast its search, and then record a missing provider.
+    this.#upkeep.wake()
   }
 
   /** Executes the actions that the search engine returned. */
@@ -621,6 +626,13 @@ export class Searches {
   #tick(): void {
     this.#runAndReportErrors(() => this.#perform(this.#engine.tick(this.#now())))
     for (const search of [...this.#running]) this.#runAndReportErrors(() => search.tick())
+  }
+
+  #runUpkeep(): void {
+    this.#continuations.expire(this.#options.clock.now())
+    this.finds
+      .retryMissingProvider(this.#now(), this.#ended.signal)
+      .catch(error => this.#options.onError?.(error))
   }
 
   /** Catches and reports errors, because a timer has no caller, and one search's failure must not end the others. */

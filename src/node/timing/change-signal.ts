@@ -15,6 +15,11 @@ export class ChangeSignal {
     for (const wake of this.#waiting) wake()
   }
 
+  /** Calls `listener` synchronously after every change, for the lifetime of this object. */
+  onChange(listener: () => void): void {
+    this.#waiting.add(listener)
+  }
+
   /** Resolves once there have been more than `seen` changes, or when `signal` aborts. Never rejects. */
   async waitForChange(seen: number, signal: AbortSignal): Promise<void> {
     if (this.#count > seen || signal.aborted) return

@@ -70,6 +70,10 @@ export class IndexPublishing {
     return this.#walks.size > 0
   }
 
+  get hasQueuedRequests(): boolean {
+    return this.#waiting.length > 0
+  }
+
   /**
    * Sends queued requests, then publishes the records that are due, unless too many requests or walks are pending. Call it once a
    * second.

@@ -26,6 +26,7 @@ import {
 import type { Entry } from '../../wire/entry.ts'
 import { encodedPartSizes } from '../../wire/index-message.ts'
 import { ResponseCpuBudget } from '../peers/response-cpu-budget.ts'
+import { OnDemandInterval } from '../timing/on-demand-interval.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { IndexPublishing } from './index-publishing.ts'
 import type { IndexQueryRunnerOptions } from './index-query-runner.ts'
@@ -36,12 +37,14 @@ import type { IndexLinks } from './ports.ts'
 /** The intervals of the main tick and of the tick that advances DHT walks, in ms. */
 const TICK_MS = 1_000
 const WALK_TICK_MS = 50
+/** The interval of a tick that also runs while the index is unused, in ms. It expires records and detects a grown network. */
+const UPKEEP_MS = 15_000
 /** The interval between scans for expired records, in ms. */
 const EXPIRE_MS = 60_000
 /** The interval between DHT walks towards this node's own key, and the delay before the first one, in ms. */
 const SELF_WALK_MS = 10 * 60_000
 const FIRST_SELF_WALK_MS = 2_000
-/** The interval between DHT walks towards this node's own key while very few index servers are known, in ms. */
+/** The interval between DHT walks towards this node's own key while the index is needed and very few servers are known, in ms. */
 const SPARSE_SELF_WALK_MS = 10_000
 /** How long catalog pages may be in flight before the catalog counts as incomplete, in ms. */
 const PULL_GRACE_MS = 30_000
@@ -90,9 +93,11 @@ export class WordIndex {
   #entries = new Map<string, Entry>()
   #areEntriesStale = true
   #stopping = new AbortController()
-  #stopTicking: (() => void) | undefined
+  readonly #ticks: OnDemandInterval
+  #stopUpkeep: (() => void) | undefined
   #stopWalking: (() => void) | undefined
-  #selfWalkAt = 0
+  #startedAt = 0
+  #lastSelfWalk: { at: number; wasSparse: boolean } | undefined
   #expireAt = 0
 
   constructor(options: WordIndexOptions) {
@@ -100,6 +105,11 @@ export class WordIndex {
     const space = new XorSpace(self)
     this.#options = options
     this.#space = space
+    this.#ticks = new OnDemandInterval(clock, {
+      intervalMs: TICK_MS,
+      task: () => this.#tick(),
+      hasWork: () => this.#hasWork()
+    })
     this.#table = new ServerTable({ self, space, commonPrefixBits: peer => space.commonPrefixBits(peer) })
     this.#responder = new IndexResponder({
       self,
@@ -157,12 +167,14 @@ export class WordIndex {
     neighbours.onJoin(peer => this.#joinedAt.set(peer, clock.now()))
     neighbours.onLeave(peer => this.#onLeft(peer))
     for (const peer of await links.rememberedServers()) this.#table.add(peer, { isProven: false })
-    this.#selfWalkAt = clock.now() + FIRST_SELF_WALK_MS
-    this.#stopTicking = this.#options.clock.timers.every(TICK_MS, () => this.#tick())
+    this.#startedAt = clock.now()
+    this.#ticks.start()
+    this.#stopUpkeep = clock.timers.every(UPKEEP_MS, () => this.#ticks.wake())
   }
 
   async stop(): Promise<void> {
-    this.#stopTicking?.()
+    this.#ticks.stop()
+    this.#stopUpkeep?.()
     this.#stopWalking?.()
     this.#stopWalking = undefined
     this.#stopping.abort(new Error('the node is stopping'))
@@ -171,7 +183,8 @@ export class WordIndex {
 
   /** Withdraws the published records. Nothing is published afterwards. */
   async leave(): Promise<void> {
-    this.#stopTicking?.()
+    this.#ticks.stop()
+    this.#stopUpkeep?.()
     using limit = timeLimit(this.#options.clock, WITHDRAW_TIMEOUT_MS)
     await this.#publishing.withdrawAll(limit.signal)
   }
@@ -191,6 +204,12 @@ export class WordIndex {
   /** Call it when this node's own entries were added or removed. */
   onEntriesChanged(): void {
     this.#areEntriesStale = true
+    this.#ticks.wake()
+  }
+
+  /** Call it when the number of known peers may have grown. */
+  onNetworkChanged(): void {
+    this.#ticks.wake()
   }
 
   stats(): Record<string, number> {
@@ -207,6 +226,24 @@ export class WordIndex {
     }
   }
 
+  #hasWork(): boolean {
+    const awaitsFirstWalk = this.#lastSelfWalk === undefined && this.#table.size > 0
+    // A network that has shrunk may still hold records that must be withdrawn.
+    return (
+      this.isNeeded ||
+      awaitsFirstWalk ||
+      this.#publisher.sizes.words > 0 ||
+      this.#publishing.hasQueuedRequests
+    )
+  }
+
+  #nextSelfWalkAt(): number {
+    if (this.#lastSelfWalk === undefined) return this.#startedAt + FIRST_SELF_WALK_MS
+
+    const { at, wasSparse } = this.#lastSelfWalk
+    return at + (wasSparse && this.isNeeded ? SPARSE_SELF_WALK_MS : SELF_WALK_MS)
+  }
+
   #tick(): void {
     const now = this.#now()
     const { self, store } = this.#options
@@ -220,8 +257,8 @@ export class WordIndex {
       this.#expireAt = now + EXPIRE_MS
       this.#responder.expire()
     }
-    if (now >= this.#selfWalkAt && this.#table.size > 0) {
-      this.#selfWalkAt = now + (this.#table.size < HOLDERS_PER_KEY ? SPARSE_SELF_WALK_MS : SELF_WALK_MS)
+    if (now >= this.#nextSelfWalkAt() && this.#table.size > 0) {
+      this.#lastSelfWalk = { at: now, wasSparse: this.#table.size < HOLDERS_PER_KEY }
       this.#publishing.findNearestServers(this.#space.selfKey, () => {})
     }
     this.#updateWalkTimer()
@@ -314,6 +351,7 @@ export class WordIndex {
   #onServer(peer: PeerKey, isServer: boolean): void {
     if (isServer) this.#table.add(peer, { isProven: true })
     else this.#table.remove(peer)
+    this.onNetworkChanged()
   }
 
   #onLeft(peer: PeerKey): void {

@@ -21,6 +21,10 @@ export class MissingProviders {
   readonly #absent = new Map<PeerKey, MissingProvider & { since: number; retries: number; retryAt: number }>()
   readonly #failedDials = new Map<PeerKey, number>()
 
+  get size(): number {
+    return this.#absent.size
+  }
+
   get(peer: PeerKey, seq: number): MissingProvider | undefined {
     const absence = this.#absent.get(peer)
     return absence?.seq === seq ? absence : undefined

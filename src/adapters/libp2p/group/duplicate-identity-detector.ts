@@ -10,6 +10,7 @@ import { randomBytes } from 'node:crypto'
 import type { Connection, Libp2p, PrivateKey } from '@libp2p/interface'
 import { PeerTokenBuckets } from '../../../base/peer-token-buckets.ts'
 import type { PeerKey } from '../../../base/ports.ts'
+import { OnDemandInterval } from '../../../node/timing/on-demand-interval.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import {
@@ -58,6 +59,13 @@ export class DuplicateIdentityDetector extends HostService<DuplicateIdentityDete
   readonly #checks = new Map<Connection, Buffer>()
   /** Connections on which the last check found a duplicate identity. */
   readonly #witnesses = new Set<Connection>()
+  readonly #rechecks = new OnDemandInterval(systemClock, {
+    intervalMs: RECHECK_MS,
+    task: () => {
+      for (const connection of this.#witnesses) void this.#check(connection)
+    },
+    hasWork: () => this.hasDuplicate
+  })
 
   constructor(options: DuplicateIdentityDetectorOptions) {
     super(options)
@@ -75,9 +83,8 @@ export class DuplicateIdentityDetector extends HostService<DuplicateIdentityDete
       return { type: 'answer' as const, proof }
     })
     this.listen(host, 'connection:open', this.#onOpen)
-    this.runEvery(RECHECK_MS, () => {
-      for (const connection of this.#witnesses) void this.#check(connection)
-    })
+    this.#rechecks.start()
+    this.stopped.addEventListener('abort', () => this.#rechecks.stop())
   }
 
   readonly #onOpen = ({ detail: connection }: CustomEvent<Connection>): void => {
@@ -120,6 +127,7 @@ export class DuplicateIdentityDetector extends HostService<DuplicateIdentityDete
     }
     if (!this.hasDuplicate) this.options.onDuplicateDetected()
     this.#witnesses.add(connection)
+    this.#rechecks.wake()
   }
 
   /** Sends a duplicate identity message, and returns the unverified signature in the response, if any. Never rejects. */

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
-import type { PeerKey } from '../../../../src/base/ports.ts'
+import type { Clock, PeerKey } from '../../../../src/base/ports.ts'
 import { seededRandom } from '../../../../src/base/random.ts'
 import type { ConnectedPeer, LinkOutcome } from '../../../../src/node/peers/ports.ts'
 import { ConnectionSupervisor } from '../../../../src/node/peers/supervisor.ts'
 import { completeClock } from '../../../../src/node/timing/system-clock.ts'
+import { ManualClock } from '../../../support/manual-clock.ts'
 
 /** A fake network around a Supervisor: a dial succeeds if the peer is in `alive`, and a link opens if the peer accepts it. */
 class FakeNetwork {
@@ -21,12 +22,12 @@ class FakeNetwork {
   readonly supervisor: ConnectionSupervisor
   readonly #stop = new AbortController()
 
-  constructor(options: { bootstrap?: string[]; dial?: boolean } = {}) {
+  constructor(options: { bootstrap?: string[]; dial?: boolean; clock?: Clock } = {}) {
     this.supervisor = new ConnectionSupervisor({
       self: 'me',
       bootstrap: options.bootstrap ?? [],
       dial: options.dial ?? true,
-      clock: completeClock({ now: () => this.now }),
+      clock: options.clock ?? completeClock({ now: () => this.now }),
       random: seededRandom(5),
       peerOf: address => address.split('/p2p/')[1],
       log: () => undefined,
@@ -100,6 +101,26 @@ describe('ConnectionSupervisor', () => {
     assert.ok(network.dialled.length > 30 && network.dialled.length < 160, `${network.dialled.length} tries`)
     network.alive.add('seed')
     await network.advance(20_000)
+    assert.ok(network.linked.has('seed'))
+  })
+
+  it('wakes from idling to reopen a search link, and to redial until the peer is back', async () => {
+    const clock = new ManualClock(0)
+    await using network = new FakeNetwork({ bootstrap: ['/dns4/seed/tcp/1/p2p/seed'], clock })
+    network.alive.add('seed')
+    await network.start()
+    await clock.advance(60_000)
+
+    network.linked.clear()
+    network.supervisor.onNeighbourLeft()
+    await clock.advance(5_000)
+    assert.ok(network.linked.has('seed'))
+
+    network.alive.clear()
+    network.lose('seed')
+    await clock.advance(60_000)
+    network.alive.add('seed')
+    await clock.advance(6_000)
     assert.ok(network.linked.has('seed'))
   })
 

@@ -34,6 +34,21 @@ describe('WordIndex', () => {
     assert.equal(node.search.canLookUp(query, false), true)
   })
 
+  it('polls for more index servers only once the network needs the index', async () => {
+    const cluster = await IndexCluster.of(3)
+    cluster.catalogState.providers = 3
+    await cluster.advance(5_000)
+    const afterJoining = cluster.requests.length
+
+    await cluster.advance(5 * 60_000)
+    assert.equal(cluster.requests.length, afterJoining)
+
+    cluster.catalogState.providers = 512
+    await cluster.advance(15_000)
+    assert.equal(cluster.requests.length, 3 * afterJoining)
+    assert.ok(afterJoining > 0)
+  })
+
   it('sets needsProviderRecords, yet publishes no words, when the network has 200 providers or the catalog cache stays incomplete', async () => {
     const cluster = await IndexCluster.of(4)
     const [node] = cluster.nodes as [WordIndex]
