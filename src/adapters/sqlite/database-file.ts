@@ -5,7 +5,7 @@
  */
 import { randomUUID } from 'node:crypto'
 import { rmSync, statSync } from 'node:fs'
-import { dirname, relative } from 'node:path'
+import { dirname, resolve } from 'node:path'
 import type { DatabaseSync, StatementSync } from 'node:sqlite'
 import { debuglog } from 'node:util'
 import { syncFolderSync } from '../os/atomic-write.ts'
@@ -38,8 +38,8 @@ const ROLLBACK_JOURNAL =
   'pragma locking_mode = exclusive; pragma journal_mode = truncate; pragma locking_mode = normal'
 
 const debug = debuglog('p2pnode')
-/** The databases that this thread has open. */
-const opened = new Set<DatabaseFile>()
+/** The databases that this thread has open, by absolute folder. */
+const opened = new Map<string, Set<DatabaseFile>>()
 
 export interface DatabaseOptions {
   /** The element at index N upgrades `user_version` N. Each runs in its own transaction. */
@@ -66,6 +66,7 @@ export interface DatabaseOptions {
 
 export class DatabaseFile implements Disposable {
   readonly path: string
+  readonly #folder: string
   readonly #options: DatabaseOptions
   readonly #statements = {
     objects: new Map<string, StatementSync>(),
@@ -89,6 +90,7 @@ export class DatabaseFile implements Disposable {
   /** @param path - undefined for a database that exists only in memory */
   constructor(path: string | undefined, options: DatabaseOptions) {
     this.path = path ?? memoryAddress()
+    this.#folder = resolve(dirname(this.path))
     this.#options = options
   }
 
@@ -97,9 +99,9 @@ export class DatabaseFile implements Disposable {
    * from the in-memory fallback back to their files.
    */
   static checkAll(folder: string, onError: (error: unknown) => void): void {
-    for (const database of [...opened])
+    for (const database of [...(opened.get(resolve(folder)) ?? [])])
       try {
-        if (relative(folder, dirname(database.path)) === '') database.#check()
+        database.#check()
       } catch (error) {
         onError(error)
       }
@@ -263,7 +265,10 @@ export class DatabaseFile implements Disposable {
     this.#problem = undefined
     this.#isShared = false
     this.#stamp = undefined
-    opened.delete(this)
+
+    const siblings = opened.get(this.#folder)
+    siblings?.delete(this)
+    if (siblings?.size === 0) opened.delete(this.#folder)
   }
 
   [Symbol.dispose](): void {
@@ -377,7 +382,7 @@ export class DatabaseFile implements Disposable {
     this.close()
     this.#connection = connection
     this.#isShared = isShared && !isInMemoryPath(path)
-    if (!isInMemoryPath(this.path)) opened.add(this)
+    if (!isInMemoryPath(this.path)) opened.set(this.#folder, new Set(opened.get(this.#folder)).add(this))
     if (isInMemoryPath(path)) return connection
     this.#stamp = new ExternalChangeDetector(path, this.#options.isWrittenUnannounced === true)
     this.#version = this.#readVersion()
