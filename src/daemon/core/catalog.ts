@@ -6,7 +6,7 @@ import { MemberHeadsFile } from '../../adapters/files/common/roster-file.ts'
 import { isOnNetworkDisk, SeqFile } from '../../adapters/files/index.ts'
 import { GossipAnnounceTopic } from '../../adapters/libp2p/announce/announce-topic.ts'
 import { CatalogExchange } from '../../adapters/libp2p/announce/catalog-exchange.ts'
-import { EnvelopeSigner } from '../../adapters/libp2p/announce/envelope.ts'
+import { EnvelopeSigner, SharedHeadSigner } from '../../adapters/libp2p/announce/envelope.ts'
 import { ipOf } from '../../adapters/libp2p/host/addresses.ts'
 import { limitHeapGrowth } from '../../adapters/os/heap.ts'
 import { SqliteEntryStore, SqliteFileIndex } from '../../adapters/sqlite/index.ts'
@@ -50,7 +50,7 @@ export async function openCatalog(
   const onSaveError = (err: unknown): void => log.warn({ err }, UNSAVED)
   const onError = (err: unknown): void => log.warn({ err }, 'file index')
   const onNetwork = isOnNetworkDisk(context.dataFolder)
-  const { temporary = false, cachedEntries } = context.options
+  const { temporary = false, cachedEntries, memoryTransport } = context.options
   const index = new SqliteFileIndex(dataPath('files.db'), {
     onNetwork,
     now: () => clock.now(),
@@ -100,7 +100,7 @@ export async function openCatalog(
     own,
     others,
     store,
-    seal: new EnvelopeSigner(privateKey),
+    seal: memoryTransport === undefined ? new EnvelopeSigner(privateKey) : new SharedHeadSigner(privateKey),
     isBlocked: id => isBlocked(id) || context.group?.isRemoved(id) === true,
     links: exchange,
     topic: new GossipAnnounceTopic(host.services.pubsub),

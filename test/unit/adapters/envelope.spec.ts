@@ -5,7 +5,8 @@ import { RecordEnvelope } from '@libp2p/peer-record'
 import {
   EnvelopeSigner,
   HEAD_DOMAIN,
-  HEAD_PAYLOAD_TYPE
+  HEAD_PAYLOAD_TYPE,
+  SharedHeadSigner
 } from '../../../src/adapters/libp2p/announce/envelope.ts'
 
 describe('EnvelopeSigner', () => {
@@ -27,6 +28,17 @@ describe('EnvelopeSigner', () => {
       changed[i] = (changed[i] as number) ^ 1
       assert.equal(await seal.open(changed), undefined, `byte ${i}`)
     }
+  })
+
+  it('shares a verification between test nodes, only for an identical envelope', async () => {
+    const ana = new SharedHeadSigner(await generateKeyPair('Ed25519'))
+    const bob = new SharedHeadSigner(await generateKeyPair('Ed25519'))
+    const envelope = await ana.sign(payload)
+    const opened = await ana.open(envelope)
+
+    assert.deepEqual(opened?.payload, payload)
+    assert.equal(await bob.open(envelope), opened)
+    assert.equal(await bob.open(envelope.with(-1, (envelope.at(-1) as number) ^ 1)), undefined)
   })
 
   it('rejects a non-canonical encoding of a valid envelope', async () => {

@@ -1,10 +1,12 @@
 /**
  * Signs and verifies catalog heads and other records as libp2p signed envelopes (RFC 0002), with project-specific domains.
  */
+import { hash } from 'node:crypto'
 import type { PrivateKey } from '@libp2p/interface'
 import { peerIdFromPublicKey } from '@libp2p/peer-id'
 import { RecordEnvelope } from '@libp2p/peer-record'
 import type { PeerKey } from '../../../base/ports.ts'
+import { setMostRecent } from '../../../base/set-most-recent.ts'
 import type { HeadSigner } from '../../../catalog/index.ts'
 import { MAX_ENVELOPE_BYTES, MAX_VERSION_ENVELOPE_BYTES } from '../../../wire/limits.ts'
 
@@ -34,6 +36,12 @@ export const FOLDER_VERSION_ENVELOPE: EnvelopeKind = {
   maxBytes: MAX_VERSION_ENVELOPE_BYTES
 }
 
+/** Covers two catalog heads from each node of a large test network. */
+const MAX_SHARED_HEADS = 2_048
+
+/** The results of `SharedHeadSigner.open`, by the hash of the envelope. */
+const sharedHeads = new Map<string, ReturnType<HeadSigner['open']>>()
+
 export class EnvelopeSigner implements HeadSigner {
   readonly #privateKey: PrivateKey
   readonly #purpose: EnvelopeKind
@@ -55,6 +63,17 @@ export class EnvelopeSigner implements HeadSigner {
 
   open(envelope: Uint8Array): Promise<{ signer: PeerKey; payload: Uint8Array } | undefined> {
     return openEnvelope(envelope, this.#purpose)
+  }
+}
+
+/** Verifies each catalog head once for all test nodes of the process. The result depends only on the envelope. */
+export class SharedHeadSigner extends EnvelopeSigner {
+  override open(envelope: Uint8Array): ReturnType<HeadSigner['open']> {
+    const id = hash('sha256', envelope)
+    // The payload is a view of the envelope, so without a copy the cache would retain the whole network buffer.
+    const opened = sharedHeads.get(id) ?? openEnvelope(new Uint8Array(envelope), HEAD)
+    setMostRecent(sharedHeads, id, opened, MAX_SHARED_HEADS)
+    return opened
   }
 }
 
