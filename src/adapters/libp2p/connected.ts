@@ -3,10 +3,10 @@
  */
 
 import type { Connection, Libp2p } from '@libp2p/interface'
-import { peerIdFromString } from '@libp2p/peer-id'
 import type { PeerKey } from '../../base/ports.ts'
 import { systemClock } from '../../node/timing/system-clock.ts'
 import { timeLimit } from '../../node/timing/time-limit.ts'
+import { toPeerId } from './peer-ids.ts'
 import type { Protocol } from './protocols.ts'
 import { FrameStream, StreamError } from './streams.ts'
 
@@ -16,7 +16,7 @@ type Connected = Pick<Libp2p, 'getConnections'>
 
 /** Returns an open connection to `peer`, preferring a direct one to a relayed one. */
 export function directConnection(host: Connected, peer: PeerKey): Connection | undefined {
-  const open = host.getConnections(peerIdFromString(peer)).filter(({ status }) => status === 'open')
+  const open = host.getConnections(toPeerId(peer)).filter(({ status }) => status === 'open')
   return open.find(({ limits }) => limits == null) ?? open[0]
 }
 

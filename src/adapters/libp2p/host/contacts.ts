@@ -3,7 +3,6 @@
  */
 
 import type { Connection, IdentifyResult, PeerId } from '@libp2p/interface'
-import { peerIdFromString } from '@libp2p/peer-id'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import type { PeerKey } from '../../../base/ports.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
@@ -12,6 +11,7 @@ import type { AddressScope } from '../../../node/peers/address-scope.ts'
 import type { Contacts } from '../../../node/peers/ports.ts'
 import { MAX_SOURCE_ADDRESSES } from '../../../wire/limits.ts'
 import { HostService } from '../host-service.ts'
+import { toPeerId } from '../peer-ids.ts'
 import {
   hasIpv6Zone,
   ipOf,
@@ -88,7 +88,7 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
   }
 
   connectedAt(peer: PeerKey): number | undefined {
-    const id = this.#parsed.get(peer) ?? peerIdFromString(peer)
+    const id = this.#parsed.get(peer) ?? toPeerId(peer)
     setMostRecent(this.#parsed, peer, id, MAX_PARSED)
     return this.options.host.getConnections(id).findLast(({ status }) => status === 'open')?.timeline.open
   }
@@ -104,7 +104,7 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
     if (hasAddress) this.options.policy.allowUserSpecified(address)
     const peer = target.peer ?? (address && trailingPeerId(address))
     try {
-      const dialTarget = hasAddress ? address : peerIdFromString(peer as PeerKey)
+      const dialTarget = hasAddress ? address : toPeerId(peer as PeerKey)
       let hasJoined = false
       const onProgress = ({ type }: { type: string }): void => {
         hasJoined ||= type === 'dial-queue:already-in-dial-queue'
@@ -122,12 +122,12 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
   }
 
   async hangUp(peer: PeerKey): Promise<void> {
-    await this.options.host.hangUp(peerIdFromString(peer), { signal: AbortSignal.timeout(5_000) })
+    await this.options.host.hangUp(toPeerId(peer), { signal: AbortSignal.timeout(5_000) })
   }
 
   /** Aborts all connections to a peer immediately, without a graceful close. */
   abortConnections(peer: PeerKey, reason: string): void {
-    for (const connection of this.options.host.getConnections(peerIdFromString(peer)))
+    for (const connection of this.options.host.getConnections(toPeerId(peer)))
       connection.abort(new Error(reason))
   }
 
@@ -138,7 +138,7 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
   async remember(peer: PeerKey, addresses: string[]): Promise<void> {
     const multiaddrs = addresses.map(text => multiaddr(text))
     for (const address of multiaddrs) this.options.policy.allowUserSpecified(address)
-    await this.options.host.peerStore.merge(peerIdFromString(peer), { multiaddrs })
+    await this.options.host.peerStore.merge(toPeerId(peer), { multiaddrs })
   }
 
   async addDiscoveredAddresses(peer: PeerKey, addresses: string[], from: PeerKey | 'lan'): Promise<boolean> {
@@ -146,7 +146,7 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
   }
 
   async forget(peer: PeerKey): Promise<void> {
-    await forgetIfNeverConnected(this.options.host, peerIdFromString(peer))
+    await forgetIfNeverConnected(this.options.host, toPeerId(peer))
   }
 
   /**
@@ -174,7 +174,7 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
   async addressesFor(requester: PeerKey, peer: PeerKey): Promise<string[]> {
     const scopes = scopesVisibleTo(this.options.host, requester)
     try {
-      const { addresses } = await this.options.host.peerStore.get(peerIdFromString(peer))
+      const { addresses } = await this.options.host.peerStore.get(toPeerId(peer))
       return addresses
         .map(({ multiaddr: address }) => address)
         .filter(address => mayDisclose(address, scopes))

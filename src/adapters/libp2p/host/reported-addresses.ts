@@ -6,11 +6,11 @@
  */
 
 import type { AbortOptions, Libp2p } from '@libp2p/interface'
-import { peerIdFromString } from '@libp2p/peer-id'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import type { PeerKey } from '../../../base/ports.ts'
 import { type AddressScope, VISIBLE_SCOPES } from '../../../node/peers/address-scope.ts'
 import { MAX_ADDRESS_BYTES } from '../../../wire/limits.ts'
+import { toPeerId } from '../peer-ids.ts'
 import {
   dialledIp,
   hasIpv6Zone,
@@ -62,7 +62,7 @@ export async function storeReportedAddresses(
       ? addressesInScopes(reported, VISIBLE_SCOPES.memory)
       : acceptedAddresses(host, reported, from)
   if (multiaddrs.length === 0) return false
-  const peer = peerIdFromString(reported.peer)
+  const peer = toPeerId(reported.peer)
   const isKnown = await host.peerStore.has(peer, options)
   const stored = isKnown
     ? (await host.peerStore.get(peer, options)).addresses.map(({ multiaddr: it }) => it)
@@ -77,7 +77,7 @@ export async function storeReportedAddresses(
  * loopback address, and loopback addresses only to peers on this machine.
  */
 export function scopesVisibleTo(host: Connected, peer: PeerKey): readonly AddressScope[] {
-  const connection = host.getConnections(peerIdFromString(peer)).find(({ status }) => status === 'open')
+  const connection = host.getConnections(toPeerId(peer)).find(({ status }) => status === 'open')
   const isLocationUnknown =
     connection === undefined || isCircuit(connection.remoteAddr) || hidesPeerLocation(connection.remoteAddr)
   return VISIBLE_SCOPES[isLocationUnknown ? 'public' : scopeOf(connection.remoteAddr)]

@@ -3,7 +3,6 @@
  */
 
 import type { Connection, Libp2p } from '@libp2p/interface'
-import { peerIdFromString } from '@libp2p/peer-id'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import type { PeerKey } from '../../../base/ports.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
@@ -17,6 +16,7 @@ import {
   scopesVisibleTo,
   withoutPeerId
 } from '../host/reported-addresses.ts'
+import { toPeerId } from '../peer-ids.ts'
 
 /** The maximum number of peers with stored addresses. The least recently reported peer is evicted. */
 const MAX_PEERS = 8_192
@@ -110,6 +110,6 @@ export class IndexContacts {
   }
 
   #findOpenConnection(peer: PeerKey): Connection | undefined {
-    return this.#host.getConnections(peerIdFromString(peer)).find(({ status }) => status === 'open')
+    return this.#host.getConnections(toPeerId(peer)).find(({ status }) => status === 'open')
   }
 }

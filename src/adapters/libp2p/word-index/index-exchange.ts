@@ -3,7 +3,6 @@
  */
 
 import type { Connection, IdentifyResult, Libp2p, Peer, PeerUpdate } from '@libp2p/interface'
-import { peerIdFromString } from '@libp2p/peer-id'
 import { Counters } from '../../../base/counters.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import type { IndexLinks, IndexReply, IndexServer } from '../../../node/word-index/ports.ts'
@@ -17,6 +16,7 @@ import { MAX_CONTROL_FRAME_BYTES } from '../../../wire/limits.ts'
 import { directConnection } from '../connected.ts'
 import { storeReportedAddresses } from '../host/reported-addresses.ts'
 import { HostService } from '../host-service.ts'
+import { toPeerId } from '../peer-ids.ts'
 import type { Protocol, Protocols } from '../protocols.ts'
 import { encodeFrame, FrameStream, isMalformed, StreamError } from '../streams.ts'
 import { IndexContacts } from './index-contacts.ts'
@@ -161,7 +161,7 @@ export class IndexExchange extends HostService<IndexExchangeInit> implements Ind
 
   /** Loads a peer's addresses from the peer store, which downloads also use. Returns whether the peer can now be reached. */
   async loadAddresses(peer: PeerKey): Promise<boolean> {
-    const id = peerIdFromString(peer)
+    const id = toPeerId(peer)
     if (!(await this.options.host.peerStore.has(id))) return false
     this.#addAddressesOf(await this.options.host.peerStore.get(id))
     return this.canReach(peer)
