@@ -3,7 +3,7 @@
  * change or before the head expires, and `publishGoodbye` before leaving.
  */
 import type { PeerKey } from '../base/ports.ts'
-import { encodeAnnouncement } from '../wire/announcement.ts'
+import { EMPTY_BASE_SEQ, encodeAnnouncement } from '../wire/announcement.ts'
 import type { Entry, EntryKey } from '../wire/entry.ts'
 import { WireError } from '../wire/errors.ts'
 import type { Head, SignedHead } from '../wire/head.ts'
@@ -66,6 +66,12 @@ interface Delta {
 }
 
 type Content = Pick<Head, 'listing' | 'hasTags' | 'isKept' | 'keepsSeq'>
+
+/**
+ * The largest catalog that a first announcement carries, which saves every receiver a pull. That is about 2 KB, so that dozens of
+ * nodes that start together fit into the topic's forwarding budget.
+ */
+const MAX_FIRST_ENTRIES = 16
 
 export class OwnCatalog {
   readonly #init: OwnCatalogInit
@@ -244,8 +250,9 @@ export class OwnCatalog {
   async #announce(pages: PageSet, content: Content, now: number): Promise<PublishedHead> {
     const { self, nickname, seal, ttlS } = this.#init
     const hashes = pages.map(({ hash }) => hash)
-    const delta = this.#hasBase ? this.#deltaTo(hashes) : undefined
-    const baseSeq = delta === undefined ? 0 : this.#seq
+    const base = this.#baseSeqFor(pages)
+    const delta = base === 0 ? undefined : this.#deltaTo(hashes)
+    const baseSeq = delta === undefined ? 0 : base
     this.#seq = Math.max(this.#seq + 1, Math.floor(now))
     this.#dirty = false
     this.#hasBase = true
@@ -270,6 +277,16 @@ export class OwnCatalog {
       this.invalidate()
       throw error
     }
+  }
+
+  /** Returns the base for a delta that leads to `pages`, or 0 if peers must pull them. */
+  #baseSeqFor(pages: PageSet): number {
+    if (this.#hasBase) return this.#seq
+
+    const entries = sumOf(pages, 'files')
+    const isSmallFirst = this.#published === undefined && entries > 0 && entries <= MAX_FIRST_ENTRIES
+
+    return isSmallFirst ? EMPTY_BASE_SEQ : 0
   }
 
   #onPublished(signed: SignedHead, hashes: string[], now: number): void {

@@ -9,6 +9,7 @@
  * The old pages stay until the new set is complete, so entries do not disappear during an update.
  */
 import type { PeerKey } from '../base/ports.ts'
+import { EMPTY_BASE_SEQ } from '../wire/announcement.ts'
 import type { Entry } from '../wire/entry.ts'
 import { WireError } from '../wire/errors.ts'
 import type { Head } from '../wire/head.ts'
@@ -142,11 +143,13 @@ export class RemotePageCache {
     return content?.list == null ? undefined : [...content.missing]
   }
 
-  /** Applies a delta to the last complete set of pages, if the result matches the newest catalog head. */
+  /** Applies a delta to the pages of its base, if the result matches the newest catalog head. */
   onDelta(provider: PeerKey, delta: Delta, charge: ChargeWorkBudget): DeltaVerdict {
     const content = this.#contents.get(provider)
-    if (content?.base == null || delta.baseSeq === 0 || content.base.seq !== delta.baseSeq) return 'no-base'
-    const changed = applyDeltaToPages(this.#store, content.head, content.base.hashes, delta, charge)
+    const base = content && basePagesOf(content, delta.baseSeq)
+    if (content === undefined || base === undefined) return 'no-base'
+
+    const changed = applyDeltaToPages(this.#store, content.head, base, delta, charge)
     if (changed.kind !== 'fits') return changed.kind
     const fresh = new Map(changed.put.map(({ hash, entries }) => [hash, entries]))
     if (this.#checkPages(content, changed.hashes, fresh) !== undefined) return 'no-room'
@@ -350,4 +353,10 @@ function tryDecodePage(bytes: Uint8Array): Entry[] | undefined {
 
 function equal(a: Uint8Array, b: Uint8Array): boolean {
   return Buffer.compare(a, b) === 0
+}
+
+/** Returns the hashes of the pages that a delta starts from, if the cache is in that state. */
+function basePagesOf({ base, pages }: ProviderCache, baseSeq: number): readonly string[] | undefined {
+  if (baseSeq === EMPTY_BASE_SEQ && pages.size === 0) return []
+  return baseSeq !== 0 && base?.seq === baseSeq ? base.hashes : undefined
 }

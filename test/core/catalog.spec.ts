@@ -26,7 +26,7 @@ describe('catalog synchronisation between real nodes', () => {
     assert.deepEqual(bob.find('pear'), [`${ana.id}/docs/pear.txt`])
     await ana.sync.leave()
     await eventually(() => assert.deepEqual(bob.find('pear'), []))
-    assert.equal(bob.sync.stats()['delta-applied'], 1)
+    assert.equal(bob.sync.stats()['delta-applied'], 2)
   })
 
   it('sends a late joiner all entries, including those of a provider two hops away', async () => {

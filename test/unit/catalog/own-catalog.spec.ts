@@ -49,7 +49,7 @@ describe('OwnCatalog, which publishes catalog pages and their signed summary (he
     const { catalogue } = own()
     catalogue.change(entries(3), [])
     const first = await publishAll(catalogue, NOW)
-    assert.equal(decodeAnnouncement(first.announcement).baseSeq, 0)
+    assert.equal(decodeAnnouncement(first.announcement).baseSeq, 1)
 
     catalogue.change([entry('new'), entry('short-lived')], entries(1))
     catalogue.change([], [entry('short-lived')])

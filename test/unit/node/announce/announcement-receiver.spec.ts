@@ -41,10 +41,29 @@ describe('AnnouncementReceiver (handles gossiped catalog changes)', () => {
     assert.deepEqual(verdicts, ['learned'])
   })
 
+  it('stores a small catalog from its first announcement', async () => {
+    const { known, heads } = receiver()
+    const ana = ownCatalog('ana')
+    ana.change(entries(16), [])
+
+    assert.equal(await heads.onAnnouncement((await publishAll(ana, NOW)).announcement, BOB), 'accept')
+    assert.deepEqual([known.stats().entries, known.hasAllPagesOf(ANA)], [16, true])
+  })
+
+  it('stores no entries of a first announcement that do not match its signed head', async () => {
+    const { known, heads } = receiver()
+    const ana = ownCatalog('ana')
+    ana.change(entries(2), [])
+    const genuine = decodeAnnouncement((await publishAll(ana, NOW)).announcement)
+
+    await heads.onAnnouncement(encodeAnnouncement({ ...genuine, added: entries(2, 'forged') }), BOB)
+    assert.deepEqual([known.stats().entries, known.hasAllPagesOf(ANA)], [0, false])
+  })
+
   it('forwards a change to a catalog that this node has not cached, and reports the added entries without storing them', async () => {
     const { known, heads, hints } = receiver()
     const [ana, cleo] = [ownCatalog('ana'), ownCatalog('cleo')]
-    ana.change(entries(3), [])
+    ana.change(entries(17), [])
     for (const own of [ana, cleo]) {
       await heads.onAnnouncement((await publishAll(own, NOW)).announcement, BOB)
       own.change(entries(1, own === ana ? 'uncached' : 'cached'), [])
