@@ -409,3 +409,14 @@ entryStoreContract(
     folder = undefined
   }
 )
+entryStoreContract(
+  'SqliteEntryStore in memory',
+  () => {
+    const store = new SqliteEntryStore(undefined)
+    opened.push(store)
+    return store
+  },
+  async () => {
+    for (const store of opened.splice(0)) await store.close()
+  }
+)

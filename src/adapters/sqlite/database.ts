@@ -52,6 +52,7 @@ export function quarantineDatabase(path: string): string {
 
 /** Deletes a database with its log and shared-memory files, if they exist. */
 export function deleteDatabase(path: string): void {
+  if (isInMemoryPath(path)) return
   for (const suffix of DATABASE_FILE_SUFFIXES) rmSync(path + suffix, { force: true })
 }
 

@@ -76,7 +76,7 @@ export interface OpenOptions {
 }
 
 export function entryDatabase(
-  path: string,
+  path: string | undefined,
   { onNetwork, busyMs, isKept }: OpenOptions,
   { onOpen, ...listeners }: Pick<DatabaseOptions, 'onOpen' | 'onCorrupt' | 'onProblem'> = {}
 ): DatabaseFile {

@@ -30,7 +30,7 @@ import { DISK_RESERVE_BYTES } from '../../node/download/disk-full.ts'
 import type { Entry } from '../../wire/entry.ts'
 import { freeBytes } from '../os/free-space.ts'
 import { rowsByCid, searchCandidates } from './candidates.ts'
-import { deleteDatabase, isBusy, isTransientDiskError } from './database.ts'
+import { deleteDatabase, isBusy, isInMemoryPath, isTransientDiskError } from './database.ts'
 import type { DatabaseFile } from './database-file.ts'
 import { entryDatabase } from './entry-database.ts'
 import { DatabaseMaintenance, decodeRowIds } from './maintenance.ts'
@@ -79,8 +79,12 @@ export class SqliteEntryStore implements MemberCatalogStore {
   /** The prefix of search cursors. It changes whenever row ids may be reused. */
   #run = ''
 
-  /** Unless `isKept` is set, creates an empty database and deletes it at `close`. */
-  constructor(path: string, options: SqliteEntryStoreOptions = {}) {
+  /**
+   * Unless `isKept` is set, creates an empty database and deletes it at `close`.
+   *
+   * @param path - undefined for a database in memory
+   */
+  constructor(path: string | undefined, options: SqliteEntryStoreOptions = {}) {
     const { onNetwork, busyMs, isKept = false } = options
     const opening = { onNetwork, busyMs, isKept }
     this.#isKept = isKept
@@ -96,15 +100,15 @@ export class SqliteEntryStore implements MemberCatalogStore {
         options.onProblem?.(error)
       }
     })
-    if (options.tidy !== false)
+    if (path !== undefined && options.tidy !== false)
       this.#schedule = new MaintenanceSchedule({
         path,
         opening,
         onPagePurged: page => this.#droppedCounts.delete(page)
       })
     // Deletes the temporary file left by a node that exited while writing its in-memory database back to the disk.
-    rmSync(`${path}-draft`, { force: true })
-    if (!isKept) deleteDatabase(path)
+    if (path !== undefined) rmSync(`${path}-draft`, { force: true })
+    if (!isKept) deleteDatabase(this.#file.path)
     this.#file.open()
     // The node's previous run may have left entries of dropped catalog pages to delete.
     if (this.count() > 0 || this.#sql.goneEntries.get()?.n) this.#maintain()
@@ -271,10 +275,13 @@ export class SqliteEntryStore implements MemberCatalogStore {
   }
 
   #maintain(): void {
-    if (this.#file.fallbackError === undefined) this.#schedule?.recordWrite(this.#droppedEntries)
-    else
-      this.#maintenance ??= new DatabaseMaintenance(this.#database, page => this.#droppedCounts.delete(page))
-    while (this.#maintenance?.purgeDroppedPages() || this.#maintenance?.mergeFtsIndex());
+    if (this.problem === undefined && !isInMemoryPath(this.#file.path)) {
+      this.#schedule?.recordWrite(this.#droppedEntries)
+      return
+    }
+
+    this.#maintenance ??= new DatabaseMaintenance(this.#database, page => this.#droppedCounts.delete(page))
+    while (this.#maintenance.purgeDroppedPages() || this.#maintenance.mergeFtsIndex());
   }
 
   #applyChange(change: Change): void {

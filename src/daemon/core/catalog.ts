@@ -50,7 +50,8 @@ export async function openCatalog(
   const onSaveError = (err: unknown): void => log.warn({ err }, UNSAVED)
   const onError = (err: unknown): void => log.warn({ err }, 'file index')
   const onNetwork = isOnNetworkDisk(context.dataFolder)
-  const { temporary = false, cachedEntries, memoryTransport } = context.options
+  const { temporary = false, cachedEntries } = context.options
+  const isTestNode = context.options.memoryTransport !== undefined
   const index = new SqliteFileIndex(dataPath('files.db'), {
     onNetwork,
     now: () => clock.now(),
@@ -70,7 +71,8 @@ export async function openCatalog(
       context.notify(on => on.onOwnEntriesChanged?.())
     }
   })
-  const others = new SqliteEntryStore(dataPath('others.db'), {
+  // This cache is deleted at every start, so a test node can keep it in memory, where writes cost less.
+  const others = new SqliteEntryStore(isTestNode ? undefined : dataPath('others.db'), {
     onNetwork,
     onCorrupt(path, err) {
       context.onCorrupt(path, err)
@@ -100,7 +102,7 @@ export async function openCatalog(
     own,
     others,
     store,
-    seal: memoryTransport === undefined ? new EnvelopeSigner(privateKey) : new SharedHeadSigner(privateKey),
+    seal: isTestNode ? new SharedHeadSigner(privateKey) : new EnvelopeSigner(privateKey),
     isBlocked: id => isBlocked(id) || context.group?.isRemoved(id) === true,
     links: exchange,
     topic: new GossipAnnounceTopic(host.services.pubsub),
