@@ -8,7 +8,6 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { cidText, sha256 } from '../../src/content/index.ts'
 import { HEAD_TTL_S } from '../../src/node/announce/catalog-sync.ts'
 import { eventually, random, type TestNode, Testnet, type Topology } from '../../src/testnet/index.ts'
-import { SkippingClock } from '../support/manual-clock.ts'
 import { IS_SOAK } from './soak.ts'
 
 /** The forwarding budget: 1 KiB/s after a burst of 256 KiB, to each of up to 12 mesh neighbours. */
@@ -58,13 +57,7 @@ describe(`${NODES} nodes`, () => {
   })
 
   it('drop the entries of a killed node when its signed catalog summary expires, and keep all other entries', async () => {
-    const clock = new SkippingClock()
-    // Advances in steps small enough not to be detected as a clock change. Nodes check the clock every 30 s.
-    const advance = async (seconds: number): Promise<void> => {
-      for (let left = seconds; left > 0; left -= 1_500)
-        await clock.skip(30_000, (Math.min(left, 1_500) - 30) * 1_000)
-    }
-    await using net = await Testnet.start({ nodes: NODES, topology: random(3), seed: 15, node: { clock } })
+    await using net = await Testnet.start({ nodes: NODES, topology: random(3), seed: 15, time: 'virtual' })
     for (const node of net.nodes) await folderOf(node, 1, 'poppy')
     await everywhere(net.nodes, async node => (await entriesOf(node)) === 2 * NODES)
     await net.node(12).kill()
@@ -74,11 +67,11 @@ describe(`${NODES} nodes`, () => {
     assert.equal(await found(net.node(0)), NODES)
 
     // After most of a head's TTL, the surviving nodes have renewed their heads.
-    await advance(HEAD_TTL_S - 600)
+    await net.sleep((HEAD_TTL_S - 600) * 1_000)
     for (const node of live)
       await writeFile(join(node.folder, 'poppy', `poppy ${node.index} more.txt`), `more ${node.index}`)
     await everywhere(live, async node => (await entriesOf(node)) === 3 * live.length + 2)
-    await advance(700)
+    await net.sleep(700_000)
     const tookMs = await everywhere(live, async node => (await entriesOf(node)) === 3 * live.length)
     console.log(`      gone everywhere ${Math.round(tookMs)} ms after the expiry`)
     for (const node of [net.node(0), net.node(NODES - 1)]) assert.equal(await found(node), 2 * live.length)

@@ -4,6 +4,7 @@
 
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
+import { randomUUID } from 'node:crypto'
 import { closeSync, openSync, readdirSync, writeSync } from 'node:fs'
 import { mkdir, mkdtemp, readdir, readFile, realpath, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -15,6 +16,7 @@ import { createNode, type NodeOptions } from '../../src/daemon.ts'
 import type { NodeApi, PutEvent, PutRequest, Replica } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { lastOf, type TestApi, testApi } from '../../src/testnet/test-node.ts'
+import { VirtualTime } from '../../src/testnet/time/virtual-time.ts'
 import { aProcessContext } from '../support/cli-context.ts'
 
 export const WITHIN = { within: 30_000 }
@@ -40,9 +42,17 @@ export interface BackupNode extends TestApi {
 export class BackupNodes implements AsyncDisposable {
   readonly #folder: string
   readonly #running = new Set<BackupNode>()
+  #time: VirtualTime | undefined
 
   private constructor(folder: string) {
     this.#folder = folder
+  }
+
+  /** For a test that mostly waits, and uses neither the command line nor any other socket. */
+  static async inVirtualTime(): Promise<BackupNodes> {
+    const nodes = await BackupNodes.create()
+    nodes.#time = VirtualTime.start()
+    return nodes
   }
 
   static async create(): Promise<BackupNodes> {
@@ -77,7 +87,8 @@ export class BackupNodes implements AsyncDisposable {
     peers: BackupNode[] = [...this.#running]
   ): Promise<BackupNode> {
     const data = this.path(`${name}/data`)
-    const isolated = { listen: ['/ip4/127.0.0.1/tcp/0'], lan: false, dht: false, dial: false }
+    const listen = [this.#time ? `/memory/${randomUUID()}` : '/ip4/127.0.0.1/tcp/0']
+    const isolated = { listen, lan: false, dht: false, dial: false }
     const running = await createNode({
       name,
       data,
@@ -156,6 +167,7 @@ export class BackupNodes implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    using _time = this.#time
     await Promise.all([...this.#running].map(node => node.kill()))
     await rm(this.#folder, { recursive: true, force: true, maxRetries: 5 })
   }

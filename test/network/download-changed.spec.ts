@@ -32,7 +32,7 @@ async function savedAndTrashed(net: BackupNodes): Promise<[Files, string[]]> {
 
 describe('A download whose source folder changes midway', () => {
   it('moves outdated files that it has saved to the trash, and keeps all other files', async () => {
-    await using net = await BackupNodes.create()
+    await using net = await BackupNodes.inVirtualTime()
     await net.write(`${BARN}/mine.txt`, 'old mine.txt')
     await net.write(`${BARN}/taken.txt`, 'my own')
     const replaced = ['edited.txt', 'mine.txt', 'retagged.txt', 'taken.txt']
@@ -63,7 +63,7 @@ describe('A download whose source folder changes midway', () => {
   })
 
   it('moves an outdated file to the trash each time the source changes, and still reports the trash folder after a restart', async () => {
-    await using net = await BackupNodes.create()
+    await using net = await BackupNodes.inVirtualTime()
     const { ana, ben, id } = await beginBarn(net, ['1.txt'])
     for (const label of ['second', 'third']) {
       await change(net, ana, { ...version(label, ['1.txt']), 'Barn/long.bin': randomBytes(30_000_000) })
@@ -83,7 +83,7 @@ describe('A download whose source folder changes midway', () => {
   })
 
   it('reports no trash folder if it replaced no file', async () => {
-    await using net = await BackupNodes.create()
+    await using net = await BackupNodes.inVirtualTime()
     const { ana, ben, id } = await beginBarn(net, ['1.txt'])
     await change(net, ana, { 'Barn/long.bin': 'short' })
     const { changed, trash } = await finished(ben, id)

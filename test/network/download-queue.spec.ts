@@ -81,7 +81,7 @@ describe('The download queue', function () {
   })
 
   it('batches the database syncs of 40 concurrent small downloads, and still lists and reshares each download separately', async () => {
-    await using net = await BackupNodes.create()
+    await using net = await BackupNodes.inVirtualTime()
     const [ana, ben] = [await net.start('ana'), await net.start('ben')]
     await share(net, ana, 'Clips', films(40))
     await eventually(async () => (await ben.search('ext:mkv')).hits.length === 40, WITHIN)
@@ -94,7 +94,7 @@ describe('The download queue', function () {
   })
 
   it('completes 200 downloads across a restart, from five peers that are slow, go offline, return and edit their files', async () => {
-    await using net = await BackupNodes.create()
+    await using net = await BackupNodes.inVirtualTime()
     const random = seededRandom(7)
     const names = ['ana', 'bo', 'cleo', 'dan', 'eve']
     const start = (name: string) => net.start(name, name === 'ana' ? SLOW : {})
@@ -160,7 +160,7 @@ describe('The download queue', function () {
   }).timeout(180_000)
 
   it('fetches the current version of a folder or file that changed while it was queued', async () => {
-    await using net = await BackupNodes.create()
+    await using net = await BackupNodes.inVirtualTime()
     const [ana, ben] = [await net.start('ana', SLOW), await net.start('ben')]
     await share(net, ana, 'Films', films(4), 4_000_000)
     await share(net, ana, 'Music', ['Barn/1.txt', 'Barn/2.txt', 'Gone/3.txt', 'list.txt'])
@@ -190,7 +190,7 @@ describe('The download queue', function () {
   })
 
   it('continues with the new version of a folder that changes during its download', async () => {
-    await using net = await BackupNodes.create()
+    await using net = await BackupNodes.inVirtualTime()
     const [ana, ben] = [
       await net.start('ana', { rates: { ...SLOW.rates, upload: 1_500_000 } }),
       await net.start('ben')
@@ -558,7 +558,7 @@ describe('The download queue', function () {
     })
 
   it('follows a folder in its earlier download, which was saved with a label because its name was taken', async () => {
-    await using net = await BackupNodes.create()
+    await using net = await BackupNodes.inVirtualTime()
     const [ana, ben] = [await net.start('ana'), await net.start('ben')]
     await share(net, ana, 'Music', ['Larks/Hits/1.txt', 'Owls/Hits/2.txt', 'Wrens/Hits/3.txt'])
     const { path } = await ben.get({ target: 'ana/Music/Larks/Hits' })
@@ -573,7 +573,7 @@ describe('The download queue', function () {
   })
 
   it("does not follow a folder into a copy that the user named, or into the user's folder with one of its files", async () => {
-    await using net = await BackupNodes.create()
+    await using net = await BackupNodes.inVirtualTime()
     const [ana, ben] = [await net.start('ana'), await net.start('ben')]
     await share(net, ana, 'Music', ['Larks/Hits/1.txt', 'Owls/Hits/2.txt', 'Owls/Hits/3.txt'])
     const { path } = await ben.get({ target: 'ana/Music/Larks/Hits' })
@@ -585,7 +585,7 @@ describe('The download queue', function () {
   })
 
   it("does not follow an artist into the parent folder of another peer's album that was removed from the list", async () => {
-    await using net = await BackupNodes.create()
+    await using net = await BackupNodes.inVirtualTime()
     const [ana, ben, cleo] = [await net.start('ana'), await net.start('ben'), await net.start('cleo')]
     await share(net, ana, 'Music', ['Larks/Hits/1.txt'])
     await share(net, cleo, 'Tunes', ['Larks/Hits/2.txt'])
@@ -607,7 +607,7 @@ describe('The download queue', function () {
   })
 
   it('follows a downloaded folder in place although it has a subfolder of its own name', async () => {
-    await using net = await BackupNodes.create()
+    await using net = await BackupNodes.inVirtualTime()
     const [ana, ben] = [await net.start('ana'), await net.start('ben')]
     await share(net, ana, 'Music', ['Larks/Larks/1.txt'])
     const { path } = await ben.get({ target: 'ana/Music/Larks' })
@@ -656,7 +656,7 @@ describe('The download queue', function () {
   })
 
   it('does not fetch a match of a saved search if the file is already in a local share', async () => {
-    await using net = await BackupNodes.create()
+    await using net = await BackupNodes.inVirtualTime()
     const [ana, ben] = [await net.start('ana'), await net.start('ben')]
     await share(net, ben, 'Mine', ['lark 1.txt'])
     await share(net, ana, 'Music', ['lark 1.txt', 'lark 2.txt'])

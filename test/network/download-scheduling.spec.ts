@@ -2,10 +2,10 @@ import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { cp, readdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { Download, GetRequest } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
-import { SkippingClock } from '../support/manual-clock.ts'
 import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
 import { SmallDisk, smallDiskSkipReason } from './torture-disk.ts'
 
@@ -46,7 +46,7 @@ describe('The download scheduler, with real nodes', function () {
   this.timeout(90_000)
 
   it('finishes the album downloads from a slow peer one after the other', async () => {
-    await using net = await BackupNodes.create()
+    await using net = await BackupNodes.inVirtualTime()
     const [ana, ben] = [await net.start('ana', uploading(2_000_000)), await net.start('ben')]
     await share(net, ana, 'Music', {
       ...album('A', 4, TRACK),
@@ -66,7 +66,7 @@ describe('The download scheduler, with real nodes', function () {
   })
 
   it('lets a small file, a small folder, a followed folder and a folder moved to the front overtake a running folder download', async () => {
-    await using net = await BackupNodes.create()
+    await using net = await BackupNodes.inVirtualTime()
     const [ana, ben] = [await net.start('ana', uploading(600_000)), await net.start('ben')]
     await share(net, ana, 'Music', {
       'Long/1.mp3': ENDLESS,
@@ -93,7 +93,7 @@ describe('The download scheduler, with real nodes', function () {
   })
 
   it('fetches at most four small files from a peer concurrently', async () => {
-    await using net = await BackupNodes.create()
+    await using net = await BackupNodes.inVirtualTime()
     const [ana, ben] = [await net.start('ana', uploading(20_000)), await net.start('ben')]
     await share(net, ana, 'Photos', album('.', 5, 900_000))
     for (const n of [1, 2, 3, 4])
@@ -102,7 +102,7 @@ describe('The download scheduler, with real nodes', function () {
   })
 
   it('fetches the album files that an idle peer also has from that peer, and fetches the remaining files once the busy owner is free', async () => {
-    await using net = await BackupNodes.create()
+    await using net = await BackupNodes.inVirtualTime()
     const [ana, ben, cleo] = [
       await net.start('ana', uploading(600_000)),
       await net.start('ben'),
@@ -131,7 +131,7 @@ describe('The download scheduler, with real nodes', function () {
   })
 
   it('finishes a queued album download from a peer that comes online after the original source has left', async () => {
-    await using net = await BackupNodes.create()
+    await using net = await BackupNodes.inVirtualTime()
     const [ana, ben] = [await net.start('ana', uploading(200_000)), await net.start('ben')]
     await share(net, ana, 'Music', {
       'Long/1.mp3': ENDLESS,
@@ -149,7 +149,7 @@ describe('The download scheduler, with real nodes', function () {
   })
 
   it('adds a source to a running album download when a peer with some of the files comes online', async () => {
-    await using net = await BackupNodes.create()
+    await using net = await BackupNodes.inVirtualTime()
     const [ana, ben] = [await net.start('ana', uploading(20_000)), await net.start('ben')]
     await share(net, ana, 'Music', album('Meadow', 8, 500_000))
     const meadow = await queue(ben, 'ana/Music/Meadow')
@@ -177,7 +177,7 @@ describe('The download scheduler, with real nodes', function () {
   })
 
   it('saves each track once when an artist folder, one of its albums and a track are queued together', async () => {
-    await using net = await BackupNodes.create()
+    await using net = await BackupNodes.inVirtualTime()
     const [ana, ben] = [await net.start('ana', uploading(1_000_000)), await net.start('ben')]
     await share(net, ana, 'Music', { ...album('Larks/Meadow', 6, 300_000), 'Larks/Harbour/1.mp3': TRACK })
     const paths = ['Larks/Meadow', 'Larks', 'Larks/Meadow/1.mp3', 'Larks/Harbour/1.mp3']
@@ -224,7 +224,7 @@ describe('The download scheduler, with real nodes', function () {
   })
 
   it("reports an error when the user moves a partly downloaded album's folder, and fetches the whole album again on resume", async () => {
-    await using net = await BackupNodes.create()
+    await using net = await BackupNodes.inVirtualTime()
     const [ana, ben] = [await net.start('ana', uploading(3_000_000)), await net.start('ben')]
     await share(net, ana, 'Music', album('Cave', 8, TRACK))
     const cave = await queue(ben, 'ana/Music/Cave')
@@ -244,7 +244,7 @@ describe('The download scheduler, with real nodes', function () {
   })
 
   it('delays other downloads while a streaming reader lacks its next blocks', async () => {
-    await using net = await BackupNodes.create()
+    await using net = await BackupNodes.inVirtualTime()
     const [ana, ben] = [await net.start('ana', uploading(2_000_000)), await net.start('ben')]
     await share(net, ana, 'Media', { ...album('Films', 4, ENDLESS / 4), 'track.flac': 8 * BLOCK_BYTES })
     const films: Array<() => Download> = []
@@ -266,7 +266,7 @@ describe('The download scheduler, with real nodes', function () {
   })
 
   it('does not delay a running download for a track that the player is only prefetching', async () => {
-    await using net = await BackupNodes.create()
+    await using net = await BackupNodes.inVirtualTime()
     const [ana, ben] = [await net.start('ana', uploading(4_000_000)), await net.start('ben')]
     await share(net, ana, 'Media', { 'next.flac': 6 * BLOCK_BYTES, 'film.mkv': 20 * BLOCK_BYTES })
     const film = await queue(ben, 'ana/Media/film.mkv')
@@ -280,9 +280,8 @@ describe('The download scheduler, with real nodes', function () {
   })
 
   it('keeps the buffered blocks of the last three tracks through a long pause', async () => {
-    await using net = await BackupNodes.create()
-    const clock = new SkippingClock()
-    const [ana, ben] = [await net.start('ana', uploading(4_000_000)), await net.start('ben', { clock })]
+    await using net = await BackupNodes.inVirtualTime()
+    const [ana, ben] = [await net.start('ana', uploading(4_000_000)), await net.start('ben')]
     await share(net, ana, 'Media', { 'long.flac': 8 * BLOCK_BYTES, '1.mp3': 1, '2.mp3': 2, '3.mp3': 3 })
     const play = async (name: string, end?: number) => {
       const content = await ben.api.openContent({ target: `ana/Media/${name}`, preview: true }, { signal })
@@ -290,12 +289,12 @@ describe('The download scheduler, with real nodes', function () {
       content.close()
     }
     await play('long.flac', 4 * BLOCK_BYTES)
-    await clock.skip(20_000)
+    await sleep(20_000)
     await play('long.flac')
     const [{ bytes = 0 } = {}] = await ana.uploads()
     assert.ok(bytes < 12 * BLOCK_BYTES, `${bytes} bytes`)
     for (const name of ['1.mp3', '2.mp3', '3.mp3']) await play(name)
-    await clock.skip(20_000)
+    await sleep(20_000)
     await eventually(
       async () =>
         assert.deepEqual((await readdir(join(ben.data, 'previews'))).sort(), ['1.mp3', '2.mp3', '3.mp3']),
@@ -304,7 +303,7 @@ describe('The download scheduler, with real nodes', function () {
   })
 
   it('stops fetching a track when its reader closes, and resumes from the buffer for the next reader', async () => {
-    await using net = await BackupNodes.create()
+    await using net = await BackupNodes.inVirtualTime()
     const [ana, ben] = [await net.start('ana', uploading(2_000_000)), await net.start('ben')]
     await share(net, ana, 'Media', { 'skipped.flac': 10 * BLOCK_BYTES, 'film.mkv': 8 * BLOCK_BYTES })
     const play = async (end?: number) => {

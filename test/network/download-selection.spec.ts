@@ -27,7 +27,7 @@ const selection = (names: string[], more: { parents?: boolean; update?: boolean 
 describe('A download of selected files from a folder', () => {
   for (const parents of [true, false])
     it(`fetches and reshares exactly the selected files, ${parents ? 'with' : 'without'} parent folders`, async () => {
-      await using net = await BackupNodes.create()
+      await using net = await BackupNodes.inVirtualTime()
       const ana = await startOwner(net, 'ana', BARN)
       await change(net, ana, {
         'Larks/Barn/a.bin': randomBytes(2_000_000),
@@ -45,7 +45,7 @@ describe('A download of selected files from a folder', () => {
     })
 
   it('saves into the same directory as other downloads of that folder, and stays out of a same-named directory with different content', async () => {
-    await using net = await BackupNodes.create()
+    await using net = await BackupNodes.inVirtualTime()
     await startOwner(net, 'ana', BARN)
     await startOwner(net, 'cleo', tracks('vinyl', 'Larks/Barn'))
     const ben = await net.start('ben')
@@ -71,7 +71,7 @@ describe('A download of selected files from a folder', () => {
   })
 
   it('remembers which files were selected across a restart', async () => {
-    await using net = await BackupNodes.create()
+    await using net = await BackupNodes.inVirtualTime()
     const owner = await startOwner(net, 'ana', BARN, SLOW)
     const node = await net.start('ben')
     const { id } = await queuePaused(net, { owner, node }, selection(['2.mp3']))
@@ -82,7 +82,7 @@ describe('A download of selected files from a folder', () => {
   })
 
   it('also fetches the unselected files when the user later requests the folder with the `update` option', async () => {
-    await using net = await BackupNodes.create()
+    await using net = await BackupNodes.inVirtualTime()
     const ana = await startOwner(net, 'ana', tracks('old', 'Larks/Barn', 'Larks/Barn/Live'))
     const ben = await net.start('ben')
     const saved = async () =>

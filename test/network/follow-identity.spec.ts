@@ -38,7 +38,7 @@ describe('A request to follow a remote folder', function () {
   }
 
   beforeEach(async () => {
-    nodes = await SendNodes.create()
+    nodes = await SendNodes.inVirtualTime()
     ana = await nodes.start('ana')
     ben = await nodes.start('ben', [ana])
     await writeTree(at(''), { 'Work/Photos/site': 'site', 'Work/plan': 'plan', 'Photos/beach': 'beach' })

@@ -38,7 +38,7 @@ describe('Loop detection for folder subscriptions (follows)', function () {
   }
 
   beforeEach(async () => {
-    nodes = await SendNodes.create()
+    nodes = await SendNodes.inVirtualTime()
     all = new Map()
     await start('ana', 'ben')
   })

@@ -32,7 +32,7 @@ describe('A folder subscription (follow) that is fetching a large file', () => {
   }
 
   beforeEach(async () => {
-    nodes = await SendNodes.create()
+    nodes = await SendNodes.inVirtualTime()
     ana = await nodes.start('ana')
     ben = await nodes.start('ben', [ana], SLOW)
     folder = join(nodes.folder, 'Docs')

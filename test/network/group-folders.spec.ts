@@ -50,7 +50,7 @@ describe('a group folder', function () {
   this.timeout(90_000)
 
   it("delivers all members' files to every member, including a member who joins while an author is offline", async () => {
-    await using net = await SendNodes.create()
+    await using net = await SendNodes.inVirtualTime()
     const { ana, member } = await family(net)
     const ben = await member('ben')
     const atAna = await ana.node.groupFolders.create('Holiday')
@@ -119,7 +119,7 @@ describe('a group folder', function () {
   })
 
   it("gives duplicate and hostile member names distinct subfolders, and moves stray files into this member's subfolder", async () => {
-    await using net = await SendNodes.create()
+    await using net = await SendNodes.inVirtualTime()
     const { ana, member } = await family(net)
     const { path, own } = await ana.node.groupFolders.create('../Holiday')
     assert.equal(basename(dirname(path!)), basename(ana.node.status().downloads))
@@ -145,7 +145,7 @@ describe('a group folder', function () {
   })
 
   it('keeps the files of a member who leaves, returns with an empty subfolder, or is removed', async () => {
-    await using net = await SendNodes.create()
+    await using net = await SendNodes.inVirtualTime()
     const { ana, member } = await family(net)
     const ben = await member('ben')
     const { path } = await ana.node.groupFolders.create('Holiday')
@@ -189,7 +189,7 @@ describe('a group folder', function () {
   })
 
   it('keeps downloads and other group folders out of its directory, and must be joined by id if its name is ambiguous', async () => {
-    await using net = await SendNodes.create()
+    await using net = await SendNodes.inVirtualTime()
     const { ana, member } = await family(net)
     const ben = await member('ben')
     await ben.stop()
@@ -214,7 +214,7 @@ describe('a group folder', function () {
   })
 
   it('in inbox mode, delivers files only to its creator', async () => {
-    await using net = await SendNodes.create()
+    await using net = await SendNodes.inVirtualTime()
     const { ana, member } = await family(net)
     const [ben, carla] = [await member('ben'), await member('carla')]
     const inbox = await ana.node.groupFolders.create('Homework', { inbox: true })
@@ -234,7 +234,7 @@ describe('a group folder', function () {
   })
 
   it("reports that a member's local directory is missing, and does not delete that member's files on other nodes when the member rejoins", async () => {
-    await using net = await SendNodes.create()
+    await using net = await SendNodes.inVirtualTime()
     const { ana, member } = await family(net)
     const ben = await member('ben')
     await mkdir(ana.node.status().downloads, { recursive: true })
@@ -281,7 +281,7 @@ describe('a group folder', function () {
   })
 
   it("propagates the deletion of a member's only file to the folder's creator, in both inbox mode and album mode", async () => {
-    await using net = await SendNodes.create()
+    await using net = await SendNodes.inVirtualTime()
     const { ana, member } = await family(net)
     for (const [name, inbox] of [
       ['ben', true],
@@ -325,7 +325,7 @@ describe('a group folder', function () {
   })
 
   it('can have a maximum-length name, and cannot be created once 32 group folders exist', async () => {
-    await using net = await SendNodes.create()
+    await using net = await SendNodes.inVirtualTime()
     const { ana, member } = await family(net)
     const create = (i: number) => ana.node.groupFolders.create(`${'夏'.repeat(62)}${i}`, { inbox: true })
     for (let i = 0; i < MAX_GROUP_FOLDERS; i++) await create(i)
@@ -341,7 +341,7 @@ describe('a group folder', function () {
     ['Pictures/Summer', 'ana', true]
   ] as const)
     it(`resumes syncing on a member's replacement device named ${name} that, of the old device's files, has ${copy ?? 'no copy'}${isMarked ? '' : ', without its hidden files'}`, async () => {
-      await using net = await SendNodes.create()
+      await using net = await SendNodes.inVirtualTime()
       const { ana } = await family(net)
       const invited = { dial: true, join: (await ana.node.group.invite('ben')).link }
       const old = await net.start('ben', [], invited)
@@ -395,7 +395,7 @@ describe('a group folder', function () {
     })
 
   it('in inbox mode shows a member which submitted files the creator has received, even on a new device or while the creator is offline', async () => {
-    await using net = await SendNodes.create()
+    await using net = await SendNodes.inVirtualTime()
     const { ana } = await family(net)
     const invited = { dial: true, join: (await ana.node.group.invite('ben')).link }
     let ben = await net.start('ben', [], invited)
@@ -464,7 +464,7 @@ describe('a group folder', function () {
     })
 
   it('requires the node to be in a group', async () => {
-    await using net = await SendNodes.create()
+    await using net = await SendNodes.inVirtualTime()
     const { node } = await net.start('ana')
     assert.deepEqual(await node.groupFolders.list(), [])
     await assert.rejects(node.groupFolders.create('Holiday'), { reason: 'not-in-group' })

@@ -24,15 +24,14 @@ async function shareFilm(nodes: SendNodes) {
   database.close()
   ana = await nodes.start('ana')
   await ana.node.scan(undefined, { signal })
-  const clock = { skippedMs: 0, now: (): number => Date.now() + clock.skippedMs }
-  const ben = await nodes.start('ben', [ana], { clock })
+  const ben = await nodes.start('ben', [ana])
   const linkOf = async (path: string) => (await ana.node.link(path)).plainLink
-  return { ana, ben, clock, bytes, film: await linkOf(film), folder: await linkOf(dirname(film)) }
+  return { ana, ben, bytes, film: await linkOf(film), folder: await linkOf(dirname(film)) }
 }
 
 describe('A shared file whose block digests were lost', () => {
   it('is delivered to a peer that follows its folder', async () => {
-    await using nodes = await SendNodes.create()
+    await using nodes = await SendNodes.inVirtualTime()
     const { ben, bytes, folder } = await shareFilm(nodes)
     const { path } = await ben.node.follows.add({ target: folder })
     await eventually(() => assert.equal(ben.node.follows.list()[0]!.state, 'up-to-date'), SOON)
@@ -40,21 +39,20 @@ describe('A shared file whose block digests were lost', () => {
   })
 
   it('makes a peer that follows its folder report a stalled update until the file is rehashed and served', async () => {
-    await using nodes = await SendNodes.create()
-    const { ana, ben, clock, folder } = await shareFilm(nodes)
+    await using nodes = await SendNodes.inVirtualTime()
+    const { ana, ben, folder } = await shareFilm(nodes)
     ana.node.pauseHashing()
     await ben.node.follows.add({ target: folder })
     const shows = (expected: RegExp) => () => {
-      clock.skippedMs += 1_000
       assert.match(followDetails(ben.node.follows.list()[0]!).join('\n'), expected)
     }
-    await eventually(shows(/^updating\nno peer is sending/), SOON)
+    await eventually(shows(/^updating\nno peer is sending/), { within: 120_000 })
     ana.node.resumeHashing()
-    await eventually(shows(/^up to date.*$/), SOON)
+    await eventually(shows(/^up to date.*$/), { within: 120_000 })
   })
 
   it('is refused during a slow rehash, which runs only once, and is served afterwards', async () => {
-    await using nodes = await SendNodes.create()
+    await using nodes = await SendNodes.inVirtualTime()
     const { ana, ben, bytes, film } = await shareFilm(nodes)
     const hashed = async () => (await ana.node.stats()).hashing!.bytes!
     const before = await hashed()

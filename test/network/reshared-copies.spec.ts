@@ -40,7 +40,7 @@ describe("A downloaded copy of a peer's folder", () => {
   }
 
   beforeEach(async () => {
-    nodes = await SendNodes.create()
+    nodes = await SendNodes.inVirtualTime()
     ana = await nodes.start('ana')
     ben = await nodes.start('ben', [ana])
     folder = join(nodes.folder, 'Docs')

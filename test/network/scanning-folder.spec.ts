@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { eventually } from '../../src/testnet/index.ts'
-import { SkippingClock } from '../support/manual-clock.ts'
 import { type BackupNode, BackupNodes } from './backup-nodes.ts'
 
 /** Starts an owner that lists two files of Trip, whose hashes are cached, and is paused before hashing the third. */
@@ -22,7 +22,7 @@ const names = async (node: BackupNode) => (await node.browse('ana')).map(({ name
 
 describe('A peer that is still scanning a share', () => {
   it('is reported as scanning in listings and errors, and serves no partial ZIP', async () => {
-    await using nodes = await BackupNodes.create()
+    await using nodes = await BackupNodes.inVirtualTime()
     await startScan(nodes)
     const other = await nodes.start('ben', { dial: true })
     await eventually(async () => assert.deepEqual(await names(other), ['a.txt', 'b.txt']))
@@ -39,7 +39,7 @@ describe('A peer that is still scanning a share', () => {
 describe('A download of a folder that its owner is still scanning', () => {
   for (const target of ['ana/Trip', 'ana/Trip/day'])
     it(`waits for all files of ${target}`, async () => {
-      await using nodes = await BackupNodes.create()
+      await using nodes = await BackupNodes.inVirtualTime()
       const owner = await startScan(nodes)
       const other = await nodes.start('ben', { dial: true })
       await eventually(async () => assert.deepEqual(await names(other), ['a.txt', 'b.txt']))
@@ -53,7 +53,7 @@ describe('A download of a folder that its owner is still scanning', () => {
     })
 
   it('waits for a path that the scan has not reached', async () => {
-    await using nodes = await BackupNodes.create()
+    await using nodes = await BackupNodes.inVirtualTime()
     const owner = await startScan(nodes)
     const other = await nodes.start('ben', { dial: true })
     const done = other.get({ target: `${owner.peerId}/Trip/day/c.txt` })
@@ -64,50 +64,29 @@ describe('A download of a folder that its owner is still scanning', () => {
   })
 
   it('stays queued if it was requested while the owner was offline, however long the scan takes', async () => {
-    await using nodes = await BackupNodes.create()
+    await using nodes = await BackupNodes.inVirtualTime()
     const owner = await startScan(nodes)
-    const clock = new SkippingClock()
-    const skippedMs = () => clock.now() - Date.now()
-    clock.timers.uptime = () => performance.now() + skippedMs()
-    const other = await nodes.start('ben', { clock }, [])
+    const other = await nodes.start('ben', {}, [])
     await assert.rejects(
       other.get({ target: `${owner.peerId}/Trip/day/c.txt`, timeoutMs: 1 }),
       /cannot be reached/
     )
     await other.connect(owner.address)
     const state = () => other.api.downloads()[0]?.state
-    await eventually(async () => {
-      await clock.skip(5_000)
-      return (
-        state() === 'failed' ||
-        (skippedMs() > 70_000 && ((await owner.stats()).search?.['list-answered'] ?? 0) > 8)
-      )
-    })
+    await sleep(70_000)
+    await eventually(async () => ((await owner.stats()).search?.['list-answered'] ?? 0) > 8)
     owner.api.resumeHashing()
-    await eventually(async () => {
-      await clock.skip(1_000)
-      return state() !== 'finding'
-    })
+    await eventually(() => state() !== 'finding', { within: 120_000 })
     assert.notEqual(state(), 'failed')
     await eventually(() => state() === 'done')
   })
 
   it('reports the cause when the scan takes too long, and leaves no download behind', async () => {
-    await using nodes = await BackupNodes.create()
+    await using nodes = await BackupNodes.inVirtualTime()
     await startScan(nodes)
-    let skippedMs = 0
-    const clock = { now: () => Date.now() + skippedMs }
-    const other = await nodes.start('ben', { dial: true, clock })
+    const other = await nodes.start('ben', { dial: true })
     await eventually(async () => assert.deepEqual(await names(other), ['a.txt', 'b.txt']))
-    let failure: unknown
-    other.get({ target: 'ana/Trip' }).catch(error => {
-      failure = error
-    })
-    await eventually(async () => {
-      skippedMs += 5_000
-      return failure !== undefined
-    })
-    assert.match(String(failure), /Trip is still being scanned/)
+    await assert.rejects(other.get({ target: 'ana/Trip' }), /Trip is still being scanned/)
     assert.deepEqual(await other.downloads(), [])
   })
 })

@@ -9,6 +9,7 @@ import { join } from 'node:path'
 import { createNode, type NodeOptions, type RunningNode } from '../../src/daemon.ts'
 import type { GetEvent, SendEvent, SendProgress, SendRequest } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
+import { VirtualTime } from '../../src/testnet/time/virtual-time.ts'
 
 const neverAborted = new AbortController().signal
 
@@ -16,9 +17,17 @@ const neverAborted = new AbortController().signal
 export class SendNodes implements AsyncDisposable {
   readonly folder: string
   readonly #running: RunningNode[] = []
+  #time: VirtualTime | undefined
 
   private constructor(folder: string) {
     this.folder = folder
+  }
+
+  /** For a test that mostly waits, and uses neither the command line nor any other socket. */
+  static async inVirtualTime(): Promise<SendNodes> {
+    const nodes = await SendNodes.create()
+    nodes.#time = VirtualTime.start()
+    return nodes
   }
 
   static async create(): Promise<SendNodes> {
@@ -56,6 +65,7 @@ export class SendNodes implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    using _time = this.#time
     await Promise.all(this.#running.map(running => running.stop()))
     await rm(this.folder, { recursive: true, force: true, maxRetries: 5 })
   }

@@ -31,7 +31,7 @@ describe('A node that receives files with a transfer code', function () {
   }
 
   beforeEach(async () => {
-    nodes = await SendNodes.create()
+    nodes = await SendNodes.inVirtualTime()
     ana = await nodes.start('ana', [], { rates: { upload: 500_000 } })
     ben = await nodes.start('ben', [ana])
   })

@@ -37,7 +37,7 @@ function waitForOfferState(sent: Sent, state: string): Promise<void> {
 
 describe('a file transfer addressed to a device of the group', () => {
   it('writes nothing before it is accepted, and ends when the files are saved in a new folder', async () => {
-    await using net = await SendNodes.create()
+    await using net = await SendNodes.inVirtualTime()
     const { ana, ben, offer, downloads } = await family(net)
     const film = randomBytes(5e6)
     await net.write('trip/film.mp4', film)
@@ -54,7 +54,7 @@ describe('a file transfer addressed to a device of the group', () => {
   })
 
   it('ends if the receiver declines or cannot save the files, or if the sender cancels or restarts', async () => {
-    await using net = await SendNodes.create()
+    await using net = await SendNodes.inVirtualTime()
     const { ana, ben, offer, downloads } = await family(net)
     const declined = await offer()
     await ben.node.offers.decline((await waitForOffers(ben)).id)
@@ -80,7 +80,7 @@ describe('a file transfer addressed to a device of the group', () => {
   })
 
   it('waits for an offline receiver and, once accepted, resumes without a second prompt after the receiver restarts', async () => {
-    await using net = await SendNodes.create()
+    await using net = await SendNodes.inVirtualTime()
     const { ana, ben, offer } = await family(net)
     await ben.stop()
     const sent = await offer(await net.write('film.mp4', randomBytes(5e6)))
@@ -93,7 +93,7 @@ describe('a file transfer addressed to a device of the group', () => {
   })
 
   it('is accepted automatically, without overwriting files, until the receiver revokes its `always` choice or blocks the sender', async () => {
-    await using net = await SendNodes.create()
+    await using net = await SendNodes.inVirtualTime()
     const { ana, ben, offer, downloads } = await family(net)
     const acceptAlways = async ({ node }: RunningNode): Promise<void> => {
       const sent = await offer()

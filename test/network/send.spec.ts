@@ -4,7 +4,6 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Random } from '../../src/base/ports.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { SkippingClock } from '../support/manual-clock.ts'
 import { getSent, SendNodes, send } from './send-nodes.ts'
 import { TWO_BLOCKS } from './transfer-outcomes.ts'
 
@@ -195,16 +194,12 @@ describe('a transfer code', function () {
 
   it('is found in the DHT by a receiver without neighbours', async () => {
     const dhtOptions = { dht: true, dial: true, smallNetwork: 0 }
-    await using nodes = await SendNodes.create()
-    const clock = new SkippingClock()
-    const ann = await nodes.start('ann', [], { ...dhtOptions, clock })
+    await using nodes = await SendNodes.inVirtualTime()
+    const ann = await nodes.start('ann', [], dhtOptions)
     const eve = await nodes.start('eve', [ann], dhtOptions)
     const sent = await send(ann, [await nodes.write('letter.txt', 'dear bob')])
-    const isProvided = async (): Promise<boolean> => {
-      await clock.skip(1_000)
-      return (ann.node.stats()['provider-records']?.provided ?? 0) > 0
-    }
-    await eventually(isProvided, { what: 'a record of the address' })
+    const isProvided = () => (ann.node.stats()['provider-records']?.provided ?? 0) > 0
+    await eventually(isProvided, { within: 120_000, what: 'a record of the address' })
     const bob = await nodes.start('bob', [], {
       ...dhtOptions,
       maxNeighbours: 0,

@@ -11,7 +11,7 @@ describe('Downloads from an offline peer', function () {
   this.timeout(90_000)
 
   it('do not block other downloads, even after a restart, and resume when the peer returns', async () => {
-    await using nodes = await SendNodes.create()
+    await using nodes = await SendNodes.inVirtualTime()
     const at = (path: string): string => join(nodes.folder, 'own', path)
     const songs = Array.from({ length: 60 }, (_, i) => `Songs/${i}`)
     await writeTree(at(''), Object.fromEntries([...songs, 'Notes/a', 'Notes/b'].map(path => [path, path])))
