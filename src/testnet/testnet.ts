@@ -507,17 +507,14 @@ export class Testnet implements AsyncDisposable {
 
     const killed = new AbortController()
     const started = await startMemoryNode(
+      { index, folder, node },
       {
-        index,
-        folder,
-        node: {
-          memoryTransport: this.#links.transport(index, killed.signal),
-          isLinkedTo: peerId => this.#hasEdge(index, peerId),
-          ...node
-        }
-      },
-      this.#time && seededRun(this.#options.seed ?? 1, index, run)
+        memoryTransport: this.#links.transport(index, killed.signal),
+        isLinkedTo: peerId => this.#hasEdge(index, peerId),
+        ...(this.#time && seededRun(this.#options.seed ?? 1, index, run))
+      }
     )
+
     const kill = async (): Promise<void> => {
       killed.abort(new Error('the node was killed'))
       await started.kill()

@@ -40,7 +40,6 @@ const OTHER_OPTIONS: Record<Exclude<keyof NodeOptions, keyof Settings>, true> = 
   temporary: true,
   fixedBy: true,
   memoryTransport: true,
-  isLinkedTo: true,
   clock: true,
   random: true,
   log: true,

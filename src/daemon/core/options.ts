@@ -51,8 +51,6 @@ export interface ProgrammaticOptions {
   fixedBy?: Partial<Record<SettingKey, string>> | undefined
   /** Replaces the transport for `/memory/` addresses. Test networks use it to emulate network connections. */
   memoryTransport?: ReturnType<typeof memory>
-  /** Whether a test network's topology links this node to the peer. A download waits for such a peer even if it may not dial it. */
-  isLinkedTo?: (peerId: string) => boolean
   clock?: PartialClock
   random?: Random
   log?: Log
@@ -68,6 +66,8 @@ export interface ParsedOptions
   isInternetSender?: boolean
   /** The 32 bytes from which a test network derives a new node's identity. */
   identitySeed?: Uint8Array
+  /** Whether a test network's topology links this node to the peer. A download waits for such a peer even if it may not dial it. */
+  isLinkedTo?: (peerId: string) => boolean
 }
 
 /** A running node. It runs until `stop` or `node.leave` is called. */
