@@ -17,6 +17,21 @@ const OUTAGES: Record<string, Outage> = {
 }
 
 describe('A download in a test network', () => {
+  it('is joined by its cid after a restart, before any catalog has its name', async () => {
+    await using net = await Testnet.start({ nodes: 2, link: { delayMs: 20, rate: 5e5 }, time: 'virtual' })
+    const { cid } = await net.shareFile(0, 'film.bin', randomBytes(3 << 20))
+    await net.known(cid)
+    const killed = assert.rejects(net.node(1).get({ target: cid }))
+    await net.sleep(3_000)
+
+    const restarted = await net.restart(1)
+    await Promise.all([killed, restarted.get({ target: cid })])
+    assert.deepEqual(
+      (await restarted.downloads()).map(({ name }) => name),
+      ['film.bin']
+    )
+  })
+
   for (const [name, outage] of Object.entries(OUTAGES))
     for (const start of ['before it', 'during it', "after the downloader's own restart"])
       for (const provider of [0, 1])

@@ -59,7 +59,8 @@ export class DownloadRequests {
     const followed = await this.#findCurrentFollow(given)
     if (followed !== undefined) return { item: followed, isReused: true }
 
-    const request = given.update && !given.copy ? continuingPlacement(given, this.#options) : given
+    const request =
+      given.update && !given.copy ? continuingPlacement(given, this.#options) : this.#withKnownName(given)
     const find = async (): Promise<RequestOutcome> => {
       const destination = await chooseDestination(request, this.#options)
       return await this.#requests.run(`${request.target.cid} ${destination.target}`, () =>
@@ -94,6 +95,16 @@ export class DownloadRequests {
       this.#options.onError?.(error)
       return false
     }
+  }
+
+  /** Names a bare cid after the requester's unfinished download of it, so that the request joins that download. */
+  #withKnownName(request: DownloadRequest): DownloadRequest {
+    const { target, account } = request
+    if (target.name !== undefined || account !== undefined) return request
+
+    const { record } =
+      this.#list.itemsOf(target).find(item => item.isInUserList && item.record.state !== 'done') ?? {}
+    return record?.cid === target.cid ? { ...request, target: { ...target, name: record.name } } : request
   }
 
   /** Returns the last update of a follow that has exactly the requested folder, if the request names no other outcome. */
