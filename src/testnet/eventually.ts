@@ -37,8 +37,11 @@ export async function eventually<T>(
   check: () => T | Promise<T>,
   options: EventuallyOptions = {}
 ): Promise<T> {
-  warnOfUnknownOptions('the wait', options, ['within', 'signal', 'what'])
+  warnOfUnknownOptions('eventually()', options, ['within', 'signal', 'what'])
   const { within = DEFAULT_WITHIN_MS, signal } = options
+  if (Number.isNaN(Number(within)))
+    throw new RangeError(`the option "within" must be a number of milliseconds; got ${inspect(within)}`)
+
   const virtualTime = VirtualTime.current
   const start = performance.now()
   for (;;) {

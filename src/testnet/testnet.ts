@@ -115,6 +115,8 @@ export class Testnet implements AsyncDisposable {
   private constructor(options: TestnetOptions) {
     const { nodes, topology = complete, seed = 1 } = options
     this.#options = options
+    if (typeof topology !== 'function')
+      throw new TypeError('the option "topology" must be a function, such as the exported `ring`')
     if (options.link !== undefined && this.#usesSockets) throw needsMemoryError('link')
 
     this.#links = new Links(options.link)
@@ -245,6 +247,8 @@ export class Testnet implements AsyncDisposable {
    */
   async partition(...groups: readonly (readonly number[])[]): Promise<void> {
     this.#checkRunning()
+    if (!groups.every(Array.isArray))
+      throw new TypeError('partition needs arrays of indexes, such as [0, 1] and [2]')
     for (const index of groups.flat()) this.node(index)
     this.#partition.set(groups)
     // Calls are serialised, because an earlier call that was not awaited may still be blocking peers.
@@ -346,6 +350,8 @@ export class Testnet implements AsyncDisposable {
     cid: string,
     { nodes: indexes, ...options }: WaitOptions & { nodes?: readonly number[] } = {}
   ): Promise<void> {
+    if (cid === undefined) throw new TypeError('known needs a cid; was shareFile() awaited?')
+
     const nodes = indexes?.map(index => this.node(index)) ?? this.#runningNodes
     await this.#waitForEachNode(nodes, `to have ${cid} in its catalog`, options, async node => {
       // The `index` strategy sends no query to the neighbours.

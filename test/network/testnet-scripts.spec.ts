@@ -21,6 +21,13 @@ describe('A scripted test network', () => {
     assert.deepEqual(net.edges.map(String), ['0,1', '1,2', '0,2'])
   })
 
+  it('refuses a timeout that is not a number, instead of waiting forever', async () => {
+    await assert.rejects(
+      eventually(() => false, { within: '1s' as never }),
+      /number of milliseconds/
+    )
+  })
+
   it('links a complete network of 15 nodes, also after a restart', async () => {
     await using net = await Testnet.start({ nodes: 15, time })
     await net.restart(0)

@@ -66,5 +66,5 @@ export class VirtualTime implements Disposable {
 /** @throws Error in virtual time, which sockets and other processes cannot follow */
 export function refuseInVirtualTime(subject: string): void {
   if (VirtualTime.current !== undefined)
-    throw new Error(`${subject} needs real time, because sockets and processes cannot follow virtual time`)
+    throw new Error(`${subject} needs real time, because sockets and processes do not support virtual time`)
 }
