@@ -2,6 +2,8 @@
  * The composition root: connects adapters to ports and defines the start order. Services stop in reverse order.
  */
 
+import type { ServiceMap } from '@libp2p/interface'
+import type { ServiceFactoryMap } from 'libp2p'
 import pino from 'pino'
 import { JsonAccountStore } from './adapters/files/index.ts'
 import {
@@ -228,8 +230,10 @@ export async function runDaemon(options: DaemonOptions): Promise<RunningDaemon> 
  * Starts a node without a local API. Resolves once it listens; scanning and peer discovery continue in the background. @throws
  * NodeError
  */
-export async function createNode(options: NodeOptions): Promise<RunningNode> {
-  return (await startNode(parseOptions(options))).running
+export async function createNode<Services extends ServiceMap = ServiceMap>(
+  options: NodeOptions & { libp2p?: { services?: ServiceFactoryMap<Services> | undefined } | undefined }
+): Promise<RunningNode<Services>> {
+  return (await startNode(parseOptions(options))).running as RunningNode<Services>
 }
 
 interface StartedNode {
@@ -326,6 +330,9 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
     /** The current peer id, which `group.restore` can change. */
     get peerId() {
       return runs.components.context.self
+    },
+    get libp2p() {
+      return runs.components.network.host
     },
     closed,
     failure,

@@ -7,7 +7,7 @@ import { Membership } from '../../node/group/membership.ts'
 import { GroupStatements } from '../../node/group/statements.ts'
 import { dataPath } from '../../node/stored-state.ts'
 import { GroupStorage } from './group-storage.ts'
-import { peerOf } from './network.ts'
+import { peerOf } from './neighbourhood.ts'
 import type { Log } from './options.ts'
 
 export const groupStatements = new GroupStatements(GROUP_SIGNER)

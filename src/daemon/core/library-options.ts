@@ -40,6 +40,7 @@ const OTHER_OPTIONS: Record<Exclude<keyof NodeOptions, keyof Settings>, true> = 
   temporary: true,
   fixedBy: true,
   memoryTransport: true,
+  libp2p: true,
   clock: true,
   random: true,
   log: true,
@@ -53,6 +54,7 @@ export function parseOptions(options: NodeOptions): ParsedOptions {
     ...SETTING_ROWS.map(({ key }) => key),
     ...Object.keys(OTHER_OPTIONS)
   ])
+  warnOfUnknownOptions('the option "libp2p"', options.libp2p ?? {}, ['services'])
 
   const { shares = [], share = [], rates, pledge, name, ...rest } = options
   const grouped = settingsOf({ rates, pledge: typeof pledge === 'object' ? pledge : undefined })

@@ -31,13 +31,14 @@ import {
   MAX_MEMBERS_FRAME_BYTES,
   type MembersMessage
 } from '../../wire/members-message.ts'
+import { PROTOCOL_IDS } from '../../wire/protocol-ids.ts'
 import type { Feature } from './feature.ts'
 import type { Network } from './network.ts'
 import type { NodeContext } from './node-context.ts'
 import type { ParsedOptions } from './options.ts'
 
 const MEMBERS: RequestProtocol<MembersMessage> = {
-  id: '/p2pnode/members/1.0.0',
+  id: PROTOCOL_IDS.members,
   maxStreams: 4,
   maxFrameBytes: MAX_MEMBERS_FRAME_BYTES,
   timeoutMs: 20_000,

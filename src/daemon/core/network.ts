@@ -2,44 +2,35 @@
  * The network layer that other components use: the libp2p host, its contacts and neighbours, and dialling.
  */
 
-import { peerIdFromString } from '@libp2p/peer-id'
 import type { Datastore } from 'interface-datastore'
 import { CATALOG_PROTOCOL } from '../../adapters/libp2p/announce/catalog-exchange.ts'
 import { FOLLOW_PROTOCOL } from '../../adapters/libp2p/follow/follow-streams.ts'
-import { GroupAdmission } from '../../adapters/libp2p/group/admission.ts'
 import { MemberRemovalExchange } from '../../adapters/libp2p/group/member-removal-exchange.ts'
-import { parseAddress } from '../../adapters/libp2p/host/addresses.ts'
 import { ConnectionGuard } from '../../adapters/libp2p/host/connection-guard.ts'
 import { ConnectionMonitor } from '../../adapters/libp2p/host/connection-monitor.ts'
-import { HostContacts } from '../../adapters/libp2p/host/contacts.ts'
-import { DialPolicy, trailingPeerId } from '../../adapters/libp2p/host/dial-policy.ts'
-import { createHost, type Host, listenAddresses } from '../../adapters/libp2p/host/host.ts'
+import type { HostContacts } from '../../adapters/libp2p/host/contacts.ts'
+import type { DialPolicy } from '../../adapters/libp2p/host/dial-policy.ts'
+import type { Host } from '../../adapters/libp2p/host/host.ts'
 import { Libp2pHostView } from '../../adapters/libp2p/host/host-view.ts'
-import { LanDiscovery, mdnsServiceName } from '../../adapters/libp2p/host/lan-discovery.ts'
 import { OwnAddressMonitor } from '../../adapters/libp2p/host/own-address-monitor.ts'
 import { StaleConnectionPruner } from '../../adapters/libp2p/host/stale-connection-pruner.ts'
-import { TrafficMeter } from '../../adapters/libp2p/host/traffic-meter.ts'
 import { Protocols } from '../../adapters/libp2p/protocols.ts'
-import { HOP_PROTOCOL, networkOf } from '../../adapters/libp2p/reach/circuits.ts'
-import { NatTraversal } from '../../adapters/libp2p/reach/nat-traversal.ts'
 import type { PeerDialer } from '../../adapters/libp2p/reach/peer-dialer.ts'
-import { Libp2pSearchLinks, SEARCH_PROTOCOL } from '../../adapters/libp2p/search/search-links.ts'
+import type { Libp2pSearchLinks } from '../../adapters/libp2p/search/search-links.ts'
 import { SEND_PROTOCOL } from '../../adapters/libp2p/send/send-streams.ts'
 import { FILE_PROTOCOL } from '../../adapters/libp2p/transfer/file-server.ts'
 import { DhtView } from '../../adapters/libp2p/word-index/dht-view.ts'
-import { packageVersion } from '../../adapters/system/version.ts'
-import { directTls } from '../../adapters/tls/index.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import type { AccessPolicy } from '../../node/peers/access.ts'
-import { MAX_NEIGHBOURS } from '../../node/peers/link-rules.ts'
-import { ConnectionSupervisor } from '../../node/peers/supervisor.ts'
+import type { ConnectionSupervisor } from '../../node/peers/supervisor.ts'
 import type { ReachabilityStatus } from '../../node/reach/reachability-view.ts'
-import { DEFAULT_RELAY_BYTES, MAX_PUBLIC_NEIGHBOURS } from '../../reach/limits.ts'
 import type { SearchStrikeReason } from '../../search/index.ts'
-import { createAccessControl } from './access.ts'
+import { isOwnProtocol } from '../../wire/protocol-ids.ts'
 import type { Feature } from './feature.ts'
-import { defaultListenAddresses, listenWarnings, startHost } from './listening.ts'
+import { createGuardedHost, type GuardedHostPorts } from './guarded-host.ts'
+import { listenWarnings, startHost } from './listening.ts'
 import type { MembersFeature } from './members.ts'
+import { createNeighbourhood } from './neighbourhood.ts'
 import type { HostContext } from './node-context.ts'
 
 export interface Network extends Feature {
@@ -74,100 +65,31 @@ export interface Network extends Feature {
 
 /** Creates the network components without starting them. */
 export async function createNetwork(context: HostContext, datastore: Datastore): Promise<Network> {
-  const { options, privateKey, nickname, events, clock, random, log, group } = context
-  const { dht = true, dial = true, maxNeighbours } = options
-  const discovers = dial && options.lan !== false
-  const traffic = new TrafficMeter()
-  // An injected clock also replaces the monotonic clock.
-  const now = (): number => options.clock?.now() ?? performance.now()
-  const accessParts = createAccessControl(context, {
-    host: () => host,
+  const { options, clock, log, group } = context
+  const ports: GuardedHostPorts = {
+    // An injected clock also replaces the monotonic clock.
+    now: () => options.clock?.now() ?? performance.now(),
     runsP2pnode: peer => contacts.runsP2pnode(peer),
-    now,
-    warn: message => view.warn(message)
-  })
-  const access: AccessPolicy = accessParts.access
-  const policy = new DialPolicy({ dial, access })
-  const admission = group && new GroupAdmission(group)
-  const reach = new NatTraversal({
-    clock,
-    dial,
-    bulk: FILE_PROTOCOL,
-    mapPorts: options.lan !== false && dial && options.portMapping !== false,
-    relayBytes: options.relay ?? DEFAULT_RELAY_BYTES,
-    isGroup: group !== undefined,
-    dialViaDht: peer => network.members?.rendezvous()?.dial(peer),
-    mayRelay: peer => access.mayRelay(peer),
     isNeighbour: peer => links.isNeighbour(peer),
-    onDebug: (err, label) => log.debug({ err }, label),
-    onError: err => log.warn({ err }, 'reachability')
-  })
-  const host: Host = await createHost({
-    reach: reach.relayModules(),
-    admission,
-    privateKey,
-    traffic,
-    tls: directTls({ onSocketDetached: socket => traffic.trackSocket(socket) }),
-    datastore,
-    listen: options.listen ?? defaultListenAddresses(),
-    announce: options.announce ?? [],
-    trustedProxies: options.trustProxy,
-    strictListen: options.listen !== undefined,
-    listenedOn: context.listenedOn,
-    memoryTransport: options.memoryTransport,
-    onListenError: (address, { message }) =>
-      view.warn(`other nodes cannot reach this one on ${address}: ${message}`),
-    dht,
-    policy,
-    gater: accessParts.watch.gater(),
-    userAgent: `p2pnode/${packageVersion()}`
-  })
+    rendezvous: () => network.members?.rendezvous(),
+    warn: message => view.warn(message)
+  }
+  const guarded = await createGuardedHost(context, datastore, ports)
+  const { host, accessControl, admission, policy, reach, traffic } = guarded
+  const { access } = accessControl
+  const { links, contacts, supervisor, discovery, discovers } = createNeighbourhood(context, guarded, ports)
+
   const strike: Network['strike'] = (peer, reason) => links.strike(peer, reason)
   let lastNeighbours: PeerKey[] | undefined
   const neighbours = (): PeerKey[] => lastNeighbours ?? links.neighbours().map(({ peer }) => peer)
   const protocols = new Protocols({
     host,
-    admits: connection => lastNeighbours === undefined && accessParts.watch.admits(connection),
+    admits: connection => lastNeighbours === undefined && accessControl.watch.admits(connection),
     onStrike: strike,
     onFailure: ({ protocol, peer, err }) => log.debug({ err }, `${protocol} with ${peer}`)
   })
   const dialer = reach.attach(host, policy, protocols)
-  const links = new Libp2pSearchLinks({
-    nickname,
-    referrals: requester => contacts.referrals(3, requester),
-    maxNeighbours: () => maxNeighbours ?? (reach.isPublic() ? MAX_PUBLIC_NEIGHBOURS : MAX_NEIGHBOURS),
-    networkOf: peer => networkOf(host, peer),
-    onStruckOut: peer => contacts.abortConnections(peer, 'it violated the protocol three times'),
-    onJoin: peerId => {
-      events.emit({ type: 'neighbour:joined', peerId, nickname: links.nickname(peerId) ?? '' })
-      supervisor.onNeighbour(peerId)
-    },
-    onLeave: (peerId, nickname) => {
-      events.emit({ type: 'neighbour:left', peerId, nickname })
-      supervisor.onNeighbourLeft()
-      if (links.neighbours().length === 0) discovery.rediscover()
-    },
-    strikes: access.strikes,
-    now,
-    log: message => log.debug(message)
-  })
-  const contacts = new HostContacts({
-    host,
-    policy,
-    protocol: SEARCH_PROTOCOL,
-    relayProtocol: HOP_PROTOCOL,
-    events: {
-      onConnected: (peerId, address) => {
-        events.emit({ type: 'peer:connected', peerId, address })
-        supervisor.tick()
-      },
-      onDisconnected: peerId => {
-        events.emit({ type: 'peer:disconnected', peerId })
-        supervisor.onDisconnected(peerId)
-      },
-      onIdentified: () => supervisor.tick()
-    }
-  })
+
   const view = new Libp2pHostView({
     host,
     contacts,
@@ -190,39 +112,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     isNeighbour: peer => links.isNeighbour(peer),
     protocols: [CATALOG_PROTOCOL, FILE_PROTOCOL, SEND_PROTOCOL, FOLLOW_PROTOCOL.id]
   })
-  const self = host.peerId.toString()
-  const supervisor = new ConnectionSupervisor({
-    self,
-    bootstrap: options.bootstrap ?? [],
-    members: group?.state.addresses,
-    dial,
-    discovers,
-    maxChosen: maxNeighbours,
-    access,
-    contacts,
-    links: {
-      neighbours: () => links.neighbours().map(({ peer }) => peer),
-      open: (peer, signal) => links.open(peer, signal)
-    },
-    clock,
-    random,
-    peerOf,
-    log: message => log.debug(message),
-    warn: message => log.warn(message)
-  })
-  const discovery = new LanDiscovery({
-    self,
-    service: mdnsServiceName(group?.view().id),
-    random,
-    addresses: () => listenAddresses(host),
-    onPeer: (peer, addresses) => {
-      supervisor
-        .onDiscovered(peer, addresses.map(String), 'lan')
-        .catch(err => log.debug({ err }, 'discovery'))
-      void network.members?.rendezvous()?.onLanPeer(peer, addresses)
-    },
-    onDebug: (err, label) => log.debug({ err }, label)
-  })
+
   const network: Network = {
     routes: new Map(),
     host,
@@ -244,7 +134,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
       supervisor.stop().catch(err => log.debug({ err }, 'supervisor'))
       const unlinked = links.stop()
       for (const stream of host.getConnections().flatMap(({ streams }) => streams))
-        if (stream.protocol.startsWith('/p2pnode/')) stream.abort(new Error('the node is switching networks'))
+        if (isOwnProtocol(stream.protocol)) stream.abort(new Error('the node is switching networks'))
       return unlinked
     },
     reach: {
@@ -260,7 +150,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
       protocols: [
         group,
         group && admission && new MemberRemovalExchange({ host, protocols, membership: group, admission }),
-        ...accessParts.services,
+        ...accessControl.services,
         contacts,
         guard,
         movedPeers,
@@ -287,12 +177,4 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     ]
   }
   return network
-}
-
-/** Returns the PeerId at the end of a multiaddr. */
-export function peerOf(address: string): string | undefined {
-  const peer = trailingPeerId(parseAddress(address))
-  // Validates the PeerId, because a multiaddr may end in a truncated one.
-  if (peer !== undefined) peerIdFromString(peer)
-  return peer
 }

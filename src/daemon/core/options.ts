@@ -3,7 +3,9 @@
  */
 
 import { hostname } from 'node:os'
+import type { Libp2p, ServiceMap, StreamMiddleware } from '@libp2p/interface'
 import type { memory } from '@libp2p/memory'
+import type { ServiceFactoryMap } from 'libp2p'
 import type pino from 'pino'
 import type { PartialClock, Random } from '../../base/ports.ts'
 import { MAX_RENDEZVOUS_NODES } from '../../base/rendezvous-nodes.ts'
@@ -51,6 +53,8 @@ export interface ProgrammaticOptions {
   fixedBy?: Partial<Record<SettingKey, string>> | undefined
   /** Replaces the transport for `/memory/` addresses. Test networks use it to emulate network connections. */
   memoryTransport?: ReturnType<typeof memory>
+  /** Services to add to the node's libp2p host. Their factories are called again at each restart. */
+  libp2p?: { services?: ServiceFactoryMap | undefined } | undefined
   clock?: PartialClock
   random?: Random
   log?: Log
@@ -66,13 +70,17 @@ export interface ParsedOptions
   isInternetSender?: boolean
   /** The 32 bytes from which a test network derives a new node's identity. */
   identitySeed?: Uint8Array
+  /** Lets a test network see every new stream. */
+  streamMiddleware?: StreamMiddleware
   /** Whether a test network's topology links this node to the peer. A download waits for such a peer even if it may not dial it. */
   isLinkedTo?: (peerId: string) => boolean
 }
 
 /** A running node. It runs until `stop` or `node.leave` is called. */
-export interface RunningNode extends AsyncDisposable {
+export interface RunningNode<Services extends ServiceMap = ServiceMap> extends AsyncDisposable {
   node: NodeApi
+  /** The current libp2p host; a restart replaces it. Its type follows libp2p's own releases. */
+  readonly libp2p: Libp2p<Services>
   peerId: string
   /** Resolves when the node has stopped, for any reason. */
   closed: Promise<void>

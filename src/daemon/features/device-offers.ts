@@ -1,6 +1,7 @@
 /**
  * Wires both sides of sending to a device of the group.
  */
+
 import * as z from 'zod'
 import { JsonFile } from '../../adapters/files/common/state-files.ts'
 import type { RequestProtocol } from '../../adapters/libp2p/protocols.ts'
@@ -13,11 +14,12 @@ import type { RecipientDevice } from '../../node/send/recipient.ts'
 import type { SendsPorts } from '../../node/send/sends.ts'
 import { MAX_OFFER_FRAME_BYTES } from '../../wire/limits.ts'
 import { decodeOfferMessage, encodeOfferMessage, type OfferMessage } from '../../wire/offer-message.ts'
+import { PROTOCOL_IDS } from '../../wire/protocol-ids.ts'
 import type { Service } from '../core/feature.ts'
 import type { FeatureBase } from './downloads.ts'
 
 const OFFER: RequestProtocol<OfferMessage> = {
-  id: '/p2pnode/offer/1.0.0',
+  id: PROTOCOL_IDS.offer,
   maxStreams: 16,
   maxFrameBytes: MAX_OFFER_FRAME_BYTES,
   timeoutMs: 10_000,

@@ -97,6 +97,7 @@ export class TemporaryNodeSends {
         name: nickname,
         listen: secondNodeListenAddresses(options.listen, this.#network.view.addresses()),
         announce: [],
+        libp2p: undefined,
         // Saved settings must not override these options.
         fixedBy: { ...options.fixedBy, name: 'send', bootstrap: 'send', rendezvous: 'send' },
         ...(internet === true && INTERNET_ONLY)

@@ -11,6 +11,7 @@ import type {
 } from '@libp2p/interface'
 import type { AccessPolicy } from '../../../node/peers/access.ts'
 import { inSubnets } from '../../../node/peers/subnet.ts'
+import { isOwnProtocol } from '../../../wire/protocol-ids.ts'
 import { ipOf } from '../host/addresses.ts'
 import { HostService } from '../host-service.ts'
 import type { LocalNetworks } from './local-networks.ts'
@@ -42,6 +43,11 @@ export class AccessEnforcer extends HostService<AccessEnforcerOptions> {
     })
     this.listen(host(), 'connection:open', this.#onOpen)
     this.listen(host(), 'peer:identify', this.#onIdentify)
+    // A removed member stays connected until it has been notified. `Protocols` guards our own protocols meanwhile.
+    host().use((stream, connection, next) => {
+      if (!isOwnProtocol(stream.protocol) && !this.admits(connection)) throw new Error('the peer is blocked')
+      next(stream, connection)
+    })
     await access.lan.refresh()
   }
 

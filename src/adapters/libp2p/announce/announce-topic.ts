@@ -1,6 +1,7 @@
 /**
  * The announcement topic on gossipsub. The topic validator processes each message, then decides whether it is forwarded.
  */
+
 import { hash } from 'node:crypto'
 import {
   type GossipSub,
@@ -15,8 +16,9 @@ import type { PeerId } from '@libp2p/interface'
 import type { PeerKey } from '../../../base/ports.ts'
 import type { AnnounceTopic, TopicVerdict } from '../../../catalog/index.ts'
 import { MAX_ANNOUNCEMENT_BYTES } from '../../../wire/limits.ts'
+import { PROTOCOL_IDS } from '../../../wire/protocol-ids.ts'
 
-export const ANNOUNCE_TOPIC = '/p2pnode/announce/1'
+export const ANNOUNCE_TOPIC = PROTOCOL_IDS.announce
 
 /** The length of a message id, in bytes. */
 const MESSAGE_ID_BYTES = 20

@@ -13,12 +13,13 @@ import {
 } from '../../../wire/catalog-message.ts'
 import { WireError } from '../../../wire/errors.ts'
 import { MAX_CATALOG_FRAME_BYTES } from '../../../wire/limits.ts'
+import { PROTOCOL_IDS } from '../../../wire/protocol-ids.ts'
 import { openStream } from '../connected.ts'
 import { HostService } from '../host-service.ts'
 import type { InboundContext, Protocol, Protocols } from '../protocols.ts'
 import { type FrameStream, isMalformed, StreamError } from '../streams.ts'
 
-export const CATALOG_PROTOCOL = '/p2pnode/catalog/1.0.0'
+export const CATALOG_PROTOCOL = PROTOCOL_IDS.catalog
 
 /**
  * The maximum number of catalog streams per connection and direction. It is twice the number needed to run four catalog pulls,

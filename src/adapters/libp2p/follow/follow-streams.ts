@@ -17,11 +17,12 @@ import {
   type VersionResponse
 } from '../../../wire/follow-message.ts'
 import { MAX_FOLLOW_FRAME_BYTES } from '../../../wire/limits.ts'
+import { PROTOCOL_IDS } from '../../../wire/protocol-ids.ts'
 import { HostService } from '../host-service.ts'
 import type { Protocols, RequestProtocol } from '../protocols.ts'
 
 export const FOLLOW_PROTOCOL: RequestProtocol<FollowMessage> = {
-  id: '/p2pnode/follow/1.0.0',
+  id: PROTOCOL_IDS.follow,
   maxStreams: MAX_FOLLOWS,
   maxFrameBytes: MAX_FOLLOW_FRAME_BYTES,
   encode: encodeFollowMessage,

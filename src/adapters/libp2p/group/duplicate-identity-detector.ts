@@ -21,12 +21,13 @@ import {
   MAX_DUPLICATE_IDENTITY_FRAME_BYTES
 } from '../../../wire/duplicate-identity-message.ts'
 import { WireError } from '../../../wire/errors.ts'
+import { PROTOCOL_IDS } from '../../../wire/protocol-ids.ts'
 import { type EnvelopeKind, EnvelopeSigner } from '../announce/envelope.ts'
 import { HostService } from '../host-service.ts'
 import type { Protocols, RequestProtocol } from '../protocols.ts'
 
 export const DUPLICATE_IDENTITY_PROTOCOL: RequestProtocol<DuplicateIdentityMessage> = {
-  id: '/p2pnode/twin/1.0.0',
+  id: PROTOCOL_IDS.twin,
   maxStreams: 8,
   maxFrameBytes: MAX_DUPLICATE_IDENTITY_FRAME_BYTES,
   timeoutMs: 5_000,

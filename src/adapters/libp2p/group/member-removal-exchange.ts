@@ -13,12 +13,13 @@ import {
   type GroupMessage,
   MAX_GROUP_FRAME_BYTES
 } from '../../../wire/group-message.ts'
+import { isOwnProtocol, PROTOCOL_IDS } from '../../../wire/protocol-ids.ts'
 import { HostService } from '../host-service.ts'
 import type { Protocols, RequestProtocol } from '../protocols.ts'
 import type { GroupAdmission } from './admission.ts'
 
 const GROUP: RequestProtocol<GroupMessage> = {
-  id: '/p2pnode/group/1.0.0',
+  id: PROTOCOL_IDS.group,
   maxStreams: 8,
   maxFrameBytes: MAX_GROUP_FRAME_BYTES,
   timeoutMs: 10_000,
@@ -71,9 +72,12 @@ export class MemberRemovalExchange extends HostService<MemberRemovalExchangeOpti
     const { membership } = this.options
     if (connection.status !== 'open' || this.stopped.aborted) return
     const peer = connection.remotePeer.toString()
-    if (!membership.isMember(peer))
+    if (!membership.isMember(peer)) {
+      for (const stream of connection.streams)
+        if (stream.protocol && !isOwnProtocol(stream.protocol))
+          stream.abort(new Error('removed from the group'))
       void this.#push(connection, NOTICE_MS).then(() => connection.abort(new Error('removed from the group')))
-    else if (this.#digests.get(peer) !== membership.removalsDigest && !this.#pushing.has(peer)) {
+    } else if (this.#digests.get(peer) !== membership.removalsDigest && !this.#pushing.has(peer)) {
       this.#pushing.add(peer)
       void this.#push(connection, GROUP.timeoutMs).then(isDone => {
         this.#pushing.delete(peer)

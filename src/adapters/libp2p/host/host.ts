@@ -24,11 +24,13 @@ import { tls } from '@libp2p/tls'
 import { yamux } from '@libp2p/yamux'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import type { Datastore } from 'interface-datastore'
-import { createLibp2p, type Libp2pOptions } from 'libp2p'
+import { createLibp2p, type Libp2pOptions, type ServiceFactoryMap } from 'libp2p'
 import { MAX_ANNOUNCEMENT_BYTES } from '../../../wire/limits.ts'
+import { PROTOCOL_IDS } from '../../../wire/protocol-ids.ts'
 import { ANNOUNCE_GOSSIP } from '../announce/announce-topic.ts'
 import { type EncrypterFactory, type GroupAdmission, networkMismatchEncrypter } from '../group/admission.ts'
 import { withPacing } from '../pacing/paced-connection.ts'
+import { checkedServices } from './added-services.ts'
 import { addressFilteringDht } from './address-filtering-dht.ts'
 import { hasIpv6Zone, isWebSocket } from './addresses.ts'
 import type { DialPolicy } from './dial-policy.ts'
@@ -42,7 +44,7 @@ import { hostLogger } from './quiet-logger.ts'
 import { compareDialPriority, TcpFallbackTimeout } from './tcp-first.ts'
 import { webSocketTransport } from './websocket-transport.ts'
 
-export const DHT_PROTOCOL = '/p2pnode/kad/1.0.0'
+export const DHT_PROTOCOL = PROTOCOL_IDS.kad
 
 /**
  * The yamux window: two blocks and their headers. With a smaller window, the last bytes of the second block would wait for a
@@ -133,6 +135,8 @@ export interface HostOptions {
   /** Called for each address in `listen` that cannot be bound. */
   onListenError?: (address: Multiaddr, error: Error) => void
   dht: boolean
+  /** The embedding program's services. */
+  services?: ServiceFactoryMap | undefined
   policy: DialPolicy
   /** A gater that is consulted before `policy`. */
   gater?: ConnectionGater
@@ -251,7 +255,8 @@ export async function createHost(options: HostOptions): Promise<Host> {
               reprovide: REPROVIDE
             })
           }
-        : {})
+        : {}),
+      ...checkedServices(options.services)
     }
   })
   cacheReads(host.peerStore)

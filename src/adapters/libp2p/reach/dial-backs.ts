@@ -17,13 +17,14 @@ import {
   encodeDialBackMessage
 } from '../../../wire/dial-back-message.ts'
 import { MAX_DIAL_BACK_ADDRESSES, MAX_DIAL_BACK_FRAME_BYTES } from '../../../wire/limits.ts'
+import { PROTOCOL_IDS } from '../../../wire/protocol-ids.ts'
 import { ipOf, isWebSocket, scopeOf } from '../host/addresses.ts'
 import { parsePeerAddress } from '../host/reported-addresses.ts'
 import { HostService } from '../host-service.ts'
 import type { Protocols, RequestProtocol } from '../protocols.ts'
 import { directConnectionTo } from './circuits.ts'
 
-export const DIAL_BACK_PROTOCOL = '/p2pnode/call/1.0.0'
+export const DIAL_BACK_PROTOCOL = PROTOCOL_IDS.call
 
 /** The total timeout for dialling the requester's addresses, in ms. */
 const DIAL_TIMEOUT_MS = 5_000

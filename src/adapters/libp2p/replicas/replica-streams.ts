@@ -10,6 +10,7 @@ import type { Contacts } from '../../../node/peers/ports.ts'
 import type { ReplicaLinks, ReplicaServer } from '../../../node/replicas/ports.ts'
 import type { HolderCandidate } from '../../../replicas/index.ts'
 import { MAX_CONTACT_ADDRESSES, MAX_CONTROL_FRAME_BYTES } from '../../../wire/limits.ts'
+import { PROTOCOL_IDS } from '../../../wire/protocol-ids.ts'
 import {
   decodeReplicaMessage,
   encodeReplicaMessage,
@@ -20,7 +21,7 @@ import { directConnection } from '../connected.ts'
 import { ipOf, subnetPrefixOf } from '../host/addresses.ts'
 import type { Protocols, RequestProtocol } from '../protocols.ts'
 
-export const REPLICA_PROTOCOL = '/p2pnode/replicas/1.0.0'
+export const REPLICA_PROTOCOL = PROTOCOL_IDS.replicas
 const REPLICAS: RequestProtocol<ReplicaMessage> = {
   id: REPLICA_PROTOCOL,
   maxStreams: 8,
@@ -30,7 +31,7 @@ const REPLICAS: RequestProtocol<ReplicaMessage> = {
   decode: decodeReplicaMessage
 }
 /** Protocol version 1.1.0 adds the `list` request, which a node that serves only 1.0.0 would count as malformed. */
-const WITH_LIST: RequestProtocol<ReplicaMessage> = { ...REPLICAS, id: '/p2pnode/replicas/1.1.0' }
+const WITH_LIST: RequestProtocol<ReplicaMessage> = { ...REPLICAS, id: PROTOCOL_IDS.replicasWithList }
 
 export interface ReplicaStreamsOptions {
   host: Pick<Libp2p, 'getPeers' | 'getConnections' | 'peerStore' | 'addEventListener' | 'removeEventListener'>

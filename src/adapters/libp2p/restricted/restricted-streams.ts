@@ -11,6 +11,7 @@ import type { Entry } from '../../../wire/entry.ts'
 import { WireError } from '../../../wire/errors.ts'
 import { MAX_RESTRICTED_FRAME_BYTES, MAX_RESTRICTED_PAGE_ENTRIES } from '../../../wire/limits.ts'
 import type { ListingState } from '../../../wire/listing.ts'
+import { PROTOCOL_IDS } from '../../../wire/protocol-ids.ts'
 import {
   decodeRestrictedMessage,
   encodeRestrictedMessage,
@@ -23,7 +24,7 @@ import type { InboundContext, Protocol, Protocols } from '../protocols.ts'
 import { type FrameStream, StreamError } from '../streams.ts'
 
 export const RESTRICTED_PROTOCOL_SPEC: Protocol = {
-  id: '/p2pnode/restricted/1.0.0',
+  id: PROTOCOL_IDS.restricted,
   maxStreams: 64,
   maxFrameBytes: MAX_RESTRICTED_FRAME_BYTES
 }

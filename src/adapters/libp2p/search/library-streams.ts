@@ -16,6 +16,7 @@ import {
   type LibraryMessage
 } from '../../../wire/library-message.ts'
 import { MAX_LIBRARY_FRAME_BYTES } from '../../../wire/limits.ts'
+import { PROTOCOL_IDS } from '../../../wire/protocol-ids.ts'
 import type { ThumbnailRequest } from '../../../wire/thumbnail-message.ts'
 import { directConnection } from '../connected.ts'
 import { HostService } from '../host-service.ts'
@@ -24,7 +25,7 @@ import type { InboundContext, Protocols, RequestProtocol } from '../protocols.ts
 import { encodeFrame, type FrameStream } from '../streams.ts'
 
 export const LIBRARY_PROTOCOL_SPEC: RequestProtocol<LibraryMessage> = {
-  id: '/p2pnode/library/1.0.0',
+  id: PROTOCOL_IDS.library,
   // Enough streams for all of a node's concurrent searches. Only MAX_OPEN_RESPONSES of them are served at a time.
   maxStreams: 128,
   maxFrameBytes: MAX_LIBRARY_FRAME_BYTES,

@@ -9,12 +9,13 @@ import type { SendLinks, SendStream } from '../../../node/send/send-ports.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { MAX_SEND_FRAME_BYTES } from '../../../wire/limits.ts'
+import { PROTOCOL_IDS } from '../../../wire/protocol-ids.ts'
 import { decodeSendMessage, encodeSendMessage, type SendMessage } from '../../../wire/send-message.ts'
 import { HostService } from '../host-service.ts'
 import type { Protocol, Protocols } from '../protocols.ts'
 import { FrameStream } from '../streams.ts'
 
-export const SEND_PROTOCOL = '/p2pnode/send/1.0.0'
+export const SEND_PROTOCOL = PROTOCOL_IDS.send
 
 /** Limit on streams per connection. A peer that retries may have left an earlier stream open. */
 const MAX_STREAMS = 4

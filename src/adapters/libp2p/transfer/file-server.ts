@@ -9,6 +9,7 @@ import type { Uploads } from '../../../node/upload/uploads.ts'
 import type { BlockSource, ServedFile } from '../../../swarm/index.ts'
 import type { KnownSource } from '../../../wire/file-message.ts'
 import { MAX_CONTROL_FRAME_BYTES, MAX_SOURCES } from '../../../wire/limits.ts'
+import { PROTOCOL_IDS } from '../../../wire/protocol-ids.ts'
 import type { Protocol, Protocols } from '../protocols.ts'
 import type { FrameStream } from '../streams.ts'
 import { FileServerSession } from './file-server-session.ts'
@@ -16,7 +17,7 @@ import { HAVE_PROTOCOL_SPEC, reportPieces } from './have-streams.ts'
 import { InnerNodeCache } from './inner-node-cache.ts'
 import { RejectedBlockVerifier } from './rejected-block-verifier.ts'
 
-export const FILE_PROTOCOL = '/p2pnode/file/1.0.0'
+export const FILE_PROTOCOL = PROTOCOL_IDS.file
 /** Limit on streams per connection: two in use by a client, and two more while old ones are still closing. */
 const MAX_STREAMS_PER_CONNECTION = 4
 

@@ -2,17 +2,19 @@
  * `/p2pnode/have/1.0.0`: a downloader reports each piece that it obtains to other downloaders. The reports have a stream of their
  * own, because on a file stream they would wait behind blocks.
  */
+
 import { setTimeout as wait } from 'node:timers/promises'
 import type { WatchOptions, WatchResponse } from '../../../node/download/download-ports.ts'
 import type { PieceLog } from '../../../node/download/sources/piece-log.ts'
 import { WireError } from '../../../wire/errors.ts'
 import { decodeFileMessage, encodeFileMessage, type FileResponse } from '../../../wire/file-message.ts'
 import { MAX_CONTROL_FRAME_BYTES, MAX_PIECE_RUNS } from '../../../wire/limits.ts'
+import { PROTOCOL_IDS } from '../../../wire/protocol-ids.ts'
 import type { Protocol } from '../protocols.ts'
 import type { FrameStream } from '../streams.ts'
 import { protocolError } from './source-errors.ts'
 
-export const HAVE_PROTOCOL = '/p2pnode/have/1.0.0'
+export const HAVE_PROTOCOL = PROTOCOL_IDS.have
 /** `maxStreams` allows for four folder downloads, with one stream for each file in progress. */
 export const HAVE_PROTOCOL_SPEC: Protocol = {
   id: HAVE_PROTOCOL,

@@ -10,6 +10,7 @@ import { systemClock } from '../../../node/timing/system-clock.ts'
 import type { AggregateLinks as AggregateLinksPort } from '../../../node/values/ports.ts'
 import type { AggregateMessage } from '../../../wire/aggregate-message.ts'
 import { MAX_CONTROL_FRAME_BYTES } from '../../../wire/limits.ts'
+import { PROTOCOL_IDS } from '../../../wire/protocol-ids.ts'
 import { openStream } from '../connected.ts'
 import { HostService } from '../host-service.ts'
 import type { Protocol, Protocols } from '../protocols.ts'
@@ -17,7 +18,7 @@ import type { Libp2pSearchLinks } from '../search/search-links.ts'
 import type { FrameStream } from '../streams.ts'
 import { AggregateLink } from './aggregate-link.ts'
 
-export const AGGREGATE_PROTOCOL = '/p2pnode/aggregate/1.0.0'
+export const AGGREGATE_PROTOCOL = PROTOCOL_IDS.aggregate
 
 /** Limit on streams per connection and direction. One is needed, but a peer may open another after losing it. */
 const MAX_STREAMS = 4

@@ -13,6 +13,7 @@ import {
   type IndexMessage
 } from '../../../wire/index-message.ts'
 import { MAX_CONTROL_FRAME_BYTES } from '../../../wire/limits.ts'
+import { PROTOCOL_IDS } from '../../../wire/protocol-ids.ts'
 import { directConnection } from '../connected.ts'
 import { storeReportedAddresses } from '../host/reported-addresses.ts'
 import { HostService } from '../host-service.ts'
@@ -21,7 +22,7 @@ import type { Protocol, Protocols } from '../protocols.ts'
 import { encodeFrame, FrameStream, isMalformed, StreamError } from '../streams.ts'
 import { IndexContacts } from './index-contacts.ts'
 
-export const INDEX_PROTOCOL = '/p2pnode/index/1.0.0'
+export const INDEX_PROTOCOL = PROTOCOL_IDS.index
 
 /** Limit on streams per connection and direction. A lookup queries a peer once, but publishing sends several words concurrently. */
 const MAX_STREAMS = 16

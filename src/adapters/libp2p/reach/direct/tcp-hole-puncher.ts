@@ -19,6 +19,7 @@ import {
   type HolePunchMessage
 } from '../../../../wire/direct-message.ts'
 import { MAX_SIGNALLING_FRAME_BYTES } from '../../../../wire/limits.ts'
+import { PROTOCOL_IDS } from '../../../../wire/protocol-ids.ts'
 import { isCircuit } from '../../host/addresses.ts'
 import type { DialPolicy } from '../../host/dial-policy.ts'
 import { parsePeerAddress } from '../../host/reported-addresses.ts'
@@ -41,7 +42,7 @@ const STEP_TIMEOUT_MS = 8_000
 const MAX_OBSERVATIONS = 2
 
 export const TCP_HOLE_PUNCH_PROTOCOL: RequestProtocol<HolePunchMessage> = {
-  id: '/p2pnode/punch/1.0.0',
+  id: PROTOCOL_IDS.punch,
   maxStreams: 2,
   maxFrameBytes: MAX_SIGNALLING_FRAME_BYTES,
   timeoutMs: STEP_TIMEOUT_MS,

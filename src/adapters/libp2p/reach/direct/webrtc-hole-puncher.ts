@@ -20,6 +20,7 @@ import {
   type WebRtcSignalMessage
 } from '../../../../wire/direct-message.ts'
 import { MAX_SIGNALLING_FRAME_BYTES } from '../../../../wire/limits.ts'
+import { PROTOCOL_IDS } from '../../../../wire/protocol-ids.ts'
 import { isCircuit } from '../../host/addresses.ts'
 import { HostService } from '../../host-service.ts'
 import type { Protocols, RequestProtocol } from '../../protocols.ts'
@@ -29,7 +30,7 @@ import { DataChannelConnection } from './data-channel-connection.ts'
 import { LocalIceAgent } from './local-ice-agent.ts'
 import { publicEndpointsOf } from './session-description.ts'
 
-export const WEBRTC_SIGNALLING_PROTOCOL = '/p2pnode/direct/1.0.0'
+export const WEBRTC_SIGNALLING_PROTOCOL = PROTOCOL_IDS.direct
 
 /**
  * Timeout from the WebRTC offer to the open connection. With routers that allow hole punching, the connection opens within a

@@ -1,0 +1,94 @@
+import type { Datastore } from 'interface-datastore'
+import { GroupAdmission } from '../../adapters/libp2p/group/admission.ts'
+import { DialPolicy } from '../../adapters/libp2p/host/dial-policy.ts'
+import { createHost, type Host } from '../../adapters/libp2p/host/host.ts'
+import { TrafficMeter } from '../../adapters/libp2p/host/traffic-meter.ts'
+import { NatTraversal } from '../../adapters/libp2p/reach/nat-traversal.ts'
+import { FILE_PROTOCOL } from '../../adapters/libp2p/transfer/file-server.ts'
+import { packageVersion } from '../../adapters/system/version.ts'
+import { directTls } from '../../adapters/tls/index.ts'
+import type { PeerKey } from '../../base/ports.ts'
+import type { AccessPolicy } from '../../node/peers/access.ts'
+import { DEFAULT_RELAY_BYTES } from '../../reach/limits.ts'
+import { type AccessControl, createAccessControl } from './access.ts'
+import { defaultListenAddresses } from './listening.ts'
+import type { MembersFeature } from './members.ts'
+import type { HostContext } from './node-context.ts'
+
+/** What the host needs from components that are built after it. */
+export interface GuardedHostPorts {
+  now(): number
+  runsP2pnode(peer: PeerKey): boolean
+  isNeighbour(peer: PeerKey): boolean
+  rendezvous: MembersFeature['rendezvous']
+  warn(message: string): void
+}
+
+export interface GuardedHost {
+  host: Host
+  accessControl: AccessControl
+  admission: GroupAdmission | undefined
+  policy: DialPolicy
+  reach: NatTraversal
+  traffic: TrafficMeter
+}
+
+export async function createGuardedHost(
+  context: HostContext,
+  datastore: Datastore,
+  ports: GuardedHostPorts
+): Promise<GuardedHost> {
+  const { options, privateKey, clock, log, group } = context
+  const { dht = true, dial = true } = options
+
+  const traffic = new TrafficMeter()
+  const accessControl = createAccessControl(context, {
+    host: () => host,
+    runsP2pnode: ports.runsP2pnode,
+    now: ports.now,
+    warn: ports.warn
+  })
+
+  const access: AccessPolicy = accessControl.access
+  const policy = new DialPolicy({ dial, access })
+  const admission = group && new GroupAdmission(group)
+
+  const reach = new NatTraversal({
+    clock,
+    dial,
+    bulk: FILE_PROTOCOL,
+    mapPorts: options.lan !== false && dial && options.portMapping !== false,
+    relayBytes: options.relay ?? DEFAULT_RELAY_BYTES,
+    isGroup: group !== undefined,
+    dialViaDht: peer => ports.rendezvous()?.dial(peer),
+    mayRelay: peer => access.mayRelay(peer),
+    isNeighbour: ports.isNeighbour,
+    onDebug: (err, label) => log.debug({ err }, label),
+    onError: err => log.warn({ err }, 'reachability')
+  })
+
+  const host: Host = await createHost({
+    reach: reach.relayModules(),
+    admission,
+    privateKey,
+    traffic,
+    tls: directTls({ onSocketDetached: socket => traffic.trackSocket(socket) }),
+    datastore,
+    listen: options.listen ?? defaultListenAddresses(),
+    announce: options.announce ?? [],
+    trustedProxies: options.trustProxy,
+    strictListen: options.listen !== undefined,
+    listenedOn: context.listenedOn,
+    memoryTransport: options.memoryTransport,
+    onListenError: (address, { message }) =>
+      ports.warn(`other nodes cannot reach this one on ${address}: ${message}`),
+    dht,
+    services: options.libp2p?.services,
+    policy,
+    gater: accessControl.watch.gater(),
+    userAgent: `p2pnode/${packageVersion()}`
+  })
+  if (options.streamMiddleware !== undefined) host.use(options.streamMiddleware)
+
+  return { host, accessControl, admission, policy, reach, traffic }
+}

@@ -1,0 +1,117 @@
+/**
+ * Wires the components that discover peers, dial them and make them neighbours.
+ */
+import { peerIdFromString } from '@libp2p/peer-id'
+import { parseAddress } from '../../adapters/libp2p/host/addresses.ts'
+import { HostContacts } from '../../adapters/libp2p/host/contacts.ts'
+import { trailingPeerId } from '../../adapters/libp2p/host/dial-policy.ts'
+import { listenAddresses } from '../../adapters/libp2p/host/host.ts'
+import { LanDiscovery, mdnsServiceName } from '../../adapters/libp2p/host/lan-discovery.ts'
+import { HOP_PROTOCOL, networkOf } from '../../adapters/libp2p/reach/circuits.ts'
+import { Libp2pSearchLinks, SEARCH_PROTOCOL } from '../../adapters/libp2p/search/search-links.ts'
+import { MAX_NEIGHBOURS } from '../../node/peers/link-rules.ts'
+import { ConnectionSupervisor } from '../../node/peers/supervisor.ts'
+import { MAX_PUBLIC_NEIGHBOURS } from '../../reach/limits.ts'
+import type { GuardedHost, GuardedHostPorts } from './guarded-host.ts'
+import type { HostContext } from './node-context.ts'
+
+export interface Neighbourhood {
+  links: Libp2pSearchLinks
+  contacts: HostContacts
+  supervisor: ConnectionSupervisor
+  discovery: LanDiscovery
+  /** Whether LAN discovery is on. */
+  discovers: boolean
+}
+
+export function createNeighbourhood(
+  { options, nickname, events, clock, random, log, group }: HostContext,
+  { host, accessControl: { access }, policy, reach }: GuardedHost,
+  ports: Pick<GuardedHostPorts, 'now' | 'rendezvous'>
+): Neighbourhood {
+  const { dial = true, maxNeighbours } = options
+  const discovers = dial && options.lan !== false
+
+  const links = new Libp2pSearchLinks({
+    nickname,
+    referrals: requester => contacts.referrals(3, requester),
+    maxNeighbours: () => maxNeighbours ?? (reach.isPublic() ? MAX_PUBLIC_NEIGHBOURS : MAX_NEIGHBOURS),
+    networkOf: peer => networkOf(host, peer),
+    onStruckOut: peer => contacts.abortConnections(peer, 'it violated the protocol three times'),
+    onJoin: peerId => {
+      events.emit({ type: 'neighbour:joined', peerId, nickname: links.nickname(peerId) ?? '' })
+      supervisor.onNeighbour(peerId)
+    },
+    onLeave: (peerId, nickname) => {
+      events.emit({ type: 'neighbour:left', peerId, nickname })
+      supervisor.onNeighbourLeft()
+      if (links.neighbours().length === 0) discovery.rediscover()
+    },
+    strikes: access.strikes,
+    now: ports.now,
+    log: message => log.debug(message)
+  })
+
+  const contacts = new HostContacts({
+    host,
+    policy,
+    protocol: SEARCH_PROTOCOL,
+    relayProtocol: HOP_PROTOCOL,
+    events: {
+      onConnected: (peerId, address) => {
+        events.emit({ type: 'peer:connected', peerId, address })
+        supervisor.tick()
+      },
+      onDisconnected: peerId => {
+        events.emit({ type: 'peer:disconnected', peerId })
+        supervisor.onDisconnected(peerId)
+      },
+      onIdentified: () => supervisor.tick()
+    }
+  })
+
+  const self = host.peerId.toString()
+  const supervisor = new ConnectionSupervisor({
+    self,
+    bootstrap: options.bootstrap ?? [],
+    members: group?.state.addresses,
+    dial,
+    discovers,
+    maxChosen: maxNeighbours,
+    access,
+    contacts,
+    links: {
+      neighbours: () => links.neighbours().map(({ peer }) => peer),
+      open: (peer, signal) => links.open(peer, signal)
+    },
+    clock,
+    random,
+    peerOf,
+    log: message => log.debug(message),
+    warn: message => log.warn(message)
+  })
+
+  const discovery = new LanDiscovery({
+    self,
+    service: mdnsServiceName(group?.view().id),
+    random,
+    addresses: () => listenAddresses(host),
+    onPeer: (peer, addresses) => {
+      supervisor
+        .onDiscovered(peer, addresses.map(String), 'lan')
+        .catch(err => log.debug({ err }, 'discovery'))
+      void ports.rendezvous()?.onLanPeer(peer, addresses)
+    },
+    onDebug: (err, label) => log.debug({ err }, label)
+  })
+
+  return { links, contacts, supervisor, discovery, discovers }
+}
+
+/** Returns the PeerId at the end of a multiaddr. */
+export function peerOf(address: string): string | undefined {
+  const peer = trailingPeerId(parseAddress(address))
+  // Validates the PeerId, because a multiaddr may end in a truncated one.
+  if (peer !== undefined) peerIdFromString(peer)
+  return peer
+}
