@@ -32,6 +32,7 @@ import { type NodeOptions, parseOptions } from './daemon/core/library-options.ts
 import { checkAddresses } from './daemon/core/listening.ts'
 import type { LongLivedContext, NodeContext, RunContext } from './daemon/core/node-context.ts'
 import { NodeLifecycle } from './daemon/core/node-lifecycle.ts'
+import { nodeLog } from './daemon/core/node-log.ts'
 import type { DaemonOptions, ParsedOptions, RunningDaemon, RunningNode } from './daemon/core/options.ts'
 import { SavedSettings } from './daemon/core/saved-settings.ts'
 import { startArguments } from './daemon/core/start-arguments.ts'
@@ -181,7 +182,7 @@ export async function runDaemon(options: DaemonOptions): Promise<RunningDaemon> 
     tls,
     login: options.login,
     pendingRestart: () => gate.pendingRestart(),
-    onError: err => log.error(err)
+    onError: err => context.log.error({ err }, 'api')
   })
   starting.defer(async () => await api.close())
   await writeApiFile(options.data, {
@@ -248,14 +249,15 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
   checkAddresses('listen', given.listen ?? [])
   checkAddresses('announce', given.announce ?? [])
   await using starting = new AsyncDisposableStack()
-  const folder = await openDataFolder(given.data, err => given.log?.debug({ err }, 'format.json'))
+  const log = nodeLog(given.log)
+  const folder = await openDataFolder(given.data, err => log.debug({ err }, 'format.json'))
   starting.defer(async () => await folder.close())
   if (given.identitySeed !== undefined) await loadIdentity(dataPath(folder.path, 'key'), given.identitySeed)
-  await joinGroupAtStartup(folder, given, given.log ?? pino({ level: 'silent' }))
+  await joinGroupAtStartup(folder, given, log)
   const settings = await SavedSettings.open(given)
   const clock = nodeClock(given.clock)
   const events = new EventLog(clock)
-  const requestStop = (): void => void stop().catch(err => given.log?.error({ err }, 'stopping'))
+  const requestStop = (): void => void stop().catch(err => log.error({ err }, 'stopping'))
   const restart: LongLivedContext['restart'] = async between => {
     // Another restart may be in progress, and its libp2p host has no addresses yet.
     if (runs.pendingRestart() === undefined)
@@ -264,13 +266,13 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
       await runs.restart(between)
     } finally {
       if (runs.failure !== undefined) {
-        given.log?.error({ err: runs.failure }, 'the node could not restart')
+        log.error({ err: runs.failure }, 'the node could not restart')
         requestStop()
       } else if (stopped === undefined) events.emit({ type: 'node:restarted' })
     }
   }
   const checkDatabases = (): void =>
-    DatabaseFile.checkAll(folder.path, err => given.log?.warn({ err }, 'checking the databases'))
+    DatabaseFile.checkAll(folder.path, err => log.warn({ err }, 'checking the databases'))
   let node: NodeApi
   let listenedOn: string[] | undefined
   let stopped: Promise<void> | undefined
@@ -287,6 +289,7 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
   const runs: NodeLifecycle<Parts> = new NodeLifecycle<Parts>(async (closing, signal) => {
     const longLived: LongLivedContext = {
       clock,
+      log,
       folder,
       events,
       settings,
@@ -308,7 +311,7 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
   starting.defer(() =>
     runs.stop().catch(err => {
       if (folder.folderLostError() === undefined) throw err
-      given.log?.debug({ err }, 'stopping without a data folder')
+      log.debug({ err }, 'stopping without a data folder')
     })
   )
   const checkFolder = (): void => {

@@ -2,10 +2,12 @@
  * One `bin/p2pnode` process: streams its output and reports its exit status.
  */
 
+import { channel } from 'node:diagnostics_channel'
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { type ChildProcess, HEAP_FLAG, MALLOC_ENV, spawn } from '../adapters/os/programs.ts'
 import { scratchFolderPipes } from '../adapters/os/scratch-folder.ts'
+import { PROGRAMMING_ERROR_CHANNEL, PROGRAMMING_ERROR_PREFIX } from '../base/programming-error.ts'
 import { refuseInVirtualTime } from './time/virtual-time.ts'
 
 export const BIN = fileURLToPath(new URL('../../bin/p2pnode', import.meta.url))
@@ -134,6 +136,10 @@ export class ProgramRun implements AsyncDisposable {
     this.#hasExited = true
     if (this.#partialLine !== '') this.lines.push(this.#partialLine)
     this.#notify()
+
+    for (const record of this.stderr.split(/\n(?=[{\d])/)) {
+      if (record.includes(PROGRAMMING_ERROR_PREFIX)) channel(PROGRAMMING_ERROR_CHANNEL).publish(record)
+    }
   }
 
   #notify(): void {

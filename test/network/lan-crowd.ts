@@ -10,7 +10,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { generateKeyPair } from '@libp2p/crypto/keys'
 import makeMdns from 'multicast-dns'
-import pino from 'pino'
+import { nodeLog } from '../../src/daemon/core/node-log.ts'
 import { openDataFolder } from '../../src/adapters/system/data-folder.ts'
 import { startFeatures } from '../../src/daemon/core/feature.ts'
 import { createNetwork, type Network } from '../../src/daemon/core/network.ts'
@@ -73,7 +73,7 @@ async function startNode(i: number, folder: string, closing: AsyncDisposableStac
     events: new EventLog(clock),
     clock,
     random: { next: Math.random, bytes: (length: number) => new Uint8Array(length) },
-    log: pino({ level: 'silent' })
+    log: nodeLog(undefined)
   }
   const network = await createNetwork(context, datastore)
   const running = new AbortController()

@@ -4,7 +4,6 @@
  */
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
-import pino from 'pino'
 import type { Random } from '../../base/ports.ts'
 import type { Reason } from '../../base/reasons.ts'
 import { dataPath, type StateName } from '../../node/stored-state.ts'
@@ -15,7 +14,7 @@ import { openIdentity } from './identity.ts'
 import { createMembersFeature } from './members.ts'
 import { createNetwork, type Network } from './network.ts'
 import type { LongLivedContext, NodeContext, RunContext } from './node-context.ts'
-import { type Log, nicknameOf } from './options.ts'
+import { nicknameOf } from './options.ts'
 import { createRestrictedSharesFeature, type RestrictedSharesFeature } from './restricted.ts'
 import { createSearch, type SearchFeature } from './search.ts'
 import { createTransferFeature, type TransferFeature } from './transfer.ts'
@@ -58,10 +57,9 @@ async function openNetwork(
   longLived: LongLivedContext,
   run: RunContext
 ): Promise<Pick<Core, 'context' | 'network'>> {
-  const { folder, events, settings, clock } = longLived
+  const { folder, events, settings, clock, log } = longLived
   const options = settings.options()
   const { random = systemRandom } = options
-  const log: Log = options.log ?? pino({ level: 'silent' })
   const nickname = nicknameOf(options.name)
   const identity = await openIdentity(folder, options.shares ?? [], log)
   const hostContext = {

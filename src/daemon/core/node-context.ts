@@ -11,7 +11,8 @@ import type { EventLog } from '../../node/api/event-log.ts'
 import type { Membership } from '../../node/group/membership.ts'
 import type { StateName } from '../../node/stored-state.ts'
 import type { NotifyFeatures } from './feature.ts'
-import type { Log, ParsedOptions, RunningNode } from './options.ts'
+import type { NodeLog } from './node-log.ts'
+import type { ParsedOptions, RunningNode } from './options.ts'
 import type { SavedSettings } from './saved-settings.ts'
 
 /** The dependencies that are available before the network is created, and are used to create it. */
@@ -26,11 +27,12 @@ export interface HostContext {
   events: EventLog
   clock: Clock
   random: Random
-  log: Log
+  log: NodeLog
 }
 
 /** The dependencies that outlive a restart. */
 export interface LongLivedContext {
+  log: NodeLog
   clock: Clock
   folder: DataFolder
   settings: SavedSettings
