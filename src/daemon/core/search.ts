@@ -139,6 +139,7 @@ export function createSearch(
     clock,
     random,
     emit: event => events.emit(event),
+    debug: line => log.debug(`search: ${line}`),
     onRequestFailed: err => log.debug({ err }, 'search request'),
     onError: err => log.error({ err }, 'search')
   })

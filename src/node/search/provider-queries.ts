@@ -16,6 +16,7 @@ import type { CatalogSync } from '../announce/catalog-sync.ts'
 import { realTimeMs } from '../timing/real-time.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { LibraryLinks, SearchLinks } from './ports.ts'
+import type { QueryLog } from './query-log.ts'
 
 /** The timeout of a background request, in ms. */
 const BACKGROUND_TIMEOUT_MS = 30_000
@@ -30,6 +31,7 @@ export interface ProviderQueriesPorts {
   catalog: Pick<CatalogSync, 'census' | 'readPages'>
   clock: Clock
   random: Random
+  log?: QueryLog
   onError?: ((error: unknown) => void) | undefined
 }
 
@@ -51,11 +53,12 @@ export class ProviderQueries {
     options: Omit<FindHandlers, 'onResponse'>,
     readsOldList = false
   ): Promise<FindResponse> {
-    const { library, links } = this.#ports
+    const { library, links, log } = this.#ports
     const response = await library.find(peer, request, {
       ...options,
       dialMs: dialTimeoutMs(links.neighbours())
     })
+    log?.onDirectQueryEnded(peer, response, options.signal)
     return response.kind === 'old-version' && readsOldList
       ? await this.#readList(peer, request, options.signal)
       : response
@@ -64,11 +67,13 @@ export class ProviderQueries {
   /** Like `find`, but with a timeout long enough for a slow dial. */
   async findInBackground(peer: PeerKey, request: FindRequest, signal: AbortSignal): Promise<FindResponse> {
     using limit = timeLimit(this.#ports.clock, BACKGROUND_TIMEOUT_MS, signal)
-    return await this.#ports.library.find(peer, request, {
+    const response = await this.#ports.library.find(peer, request, {
       signal: limit.signal,
       onSent: () => {},
       dialMs: BACKGROUND_TIMEOUT_MS
     })
+    this.#ports.log?.onDirectQueryEnded(peer, response, signal)
+    return response
   }
 
   /**

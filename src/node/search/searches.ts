@@ -46,6 +46,7 @@ import { KEEP_ALIVE } from '../timing/timers.ts'
 import { type IndexSearch, wordFrequency } from '../word-index/index-search.ts'
 import type { LibraryLinks, ProviderCheck, ReceiptSigner, SearchLinks } from './ports.ts'
 import { ProviderQueries } from './provider-queries.ts'
+import { QueryLog, type QueryLogPorts } from './query-log.ts'
 import { RecentHitEntries } from './recent-hit-entries.ts'
 import { SearchContinuations } from './search-continuations.ts'
 import {
@@ -69,11 +70,10 @@ const UPKEEP_MS = 1_000
 /** The flood rate limit shared by all background searches. */
 const BACKGROUND_FLOODS = { perSecond: 1 / 5, burst: 1 }
 
-export interface SearchesOptions extends Pick<SearchResponderPorts, 'folderPage' | 'near'> {
+export interface SearchesOptions extends Pick<SearchResponderPorts, 'folderPage' | 'near'>, QueryLogPorts {
   self: PeerKey
   /** This node's nickname, at most MAX_NICKNAME_BYTES. */
   nickname: string
-  nicknameOf(peer: PeerKey): string | undefined
   store: Pick<EntryStore, 'search' | 'count' | 'byCid'>
   /** The stored catalogs of offline members, and a store that combines them with `store`. Only this node's own searches read them. */
   kept?:
@@ -149,6 +149,7 @@ export class Searches {
   readonly #store: StoreSearch
   readonly #responder: SearchResponder
   readonly #engine: SearchEngine<PeerKey>
+  readonly #log: QueryLog
   readonly #running = new Set<SearchRun>()
   readonly #continuations: SearchContinuations<Search>
   readonly #counts = new Counters()
@@ -167,7 +168,8 @@ export class Searches {
     this.#reputation = new Reputation(now)
     this.#backgroundFloods = new TokenBucket(BACKGROUND_FLOODS, now)
     this.#continuations = new SearchContinuations(random)
-    this.finds = new ProviderQueries(options)
+    this.#log = new QueryLog(options)
+    this.finds = new ProviderQueries({ ...options, log: this.#log })
     this.#upkeep = new OnDemandInterval(clock, {
       intervalMs: UPKEEP_MS,
       task: () => this.#runUpkeep(),
@@ -197,6 +199,7 @@ export class Searches {
         respond: (...query) => this.#responder.respondToQuery(...query),
         respondWithReceipt: (...query) => this.#responder.respondWithReceipt(...query),
         linkOf: peer => links.infoOf(peer),
+        onQuery: handling => this.#log.onFloodedQuery(handling),
         sizeOf,
         random
       },
@@ -236,7 +239,11 @@ export class Searches {
       if (this.#engine.isUnresponsive(peer)) this.finds.absences.forgetAll()
       this.#perform(this.#engine.onMessage(peer, message, this.#now()))
     })
-    library.serve((...request) => this.#responder.respondToRequest(...request))
+    library.serve((from, request) => {
+      const response = this.#responder.respondToRequest(from, request)
+      if (request.type === 'find') this.#log.onDirectQueryReceived(from, response)
+      return response
+    })
     this.#upkeep.start()
   }
 
