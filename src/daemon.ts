@@ -28,6 +28,7 @@ import { ApiGate, mergeFeatureApis } from './daemon/core/api-gate.ts'
 import { createCore } from './daemon/core/core.ts'
 import { type Feature, type NotifyFeatures, withLoadPhaseOnly } from './daemon/core/feature.ts'
 import { joinGroupAtStartup } from './daemon/core/joining.ts'
+import { libraryApi } from './daemon/core/library-api.ts'
 import { type NodeOptions, parseOptions } from './daemon/core/library-options.ts'
 import { checkAddresses } from './daemon/core/listening.ts'
 import type { LongLivedContext, NodeContext, RunContext } from './daemon/core/node-context.ts'
@@ -93,7 +94,7 @@ async function assemble(
   const base = { ...core, ...shares, ...downloads }
   const { list, ...controls } = featuresOf(base, shares, downloads)
   features.push(...core.jobs, ...list, createNodeSummaryFeature(base, [...core.jobs, ...list]))
-  return { ...core, ...controls, features, node: mergeFeatureApis(features) }
+  return { ...core, ...controls, shares: base.shares, features, node: mergeFeatureApis(features) }
 }
 
 /** Creates all features, listed in start order. */
@@ -329,7 +330,7 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
     return stopped
   }
   const running = {
-    node: gate.node,
+    node: libraryApi(gate.node, (path, options) => runs.components.shares.locateAfterScan(path, options)),
     /** The current peer id, which `group.restore` can change. */
     get peerId() {
       return runs.components.context.self

@@ -53,9 +53,16 @@ export class ApiGate {
     return this.#state.isChangingNetwork() ? undefined : this.#state.pendingRestart()
   }
 
-  #guard({ name, rule }: ApiMethod, current: () => object): MethodImplementation {
+  #guard({ name, rule, sources = [] }: ApiMethod, current: () => object): MethodImplementation {
     const call = (args: unknown[]): unknown => (methodOf(current(), name) as MethodImplementation)(...args)
-    return (...args) => this.#invoke(rule, () => call(args), signalIn(args))
+    const optionsAt = sources.indexOf('options')
+
+    return (...args) => {
+      const options = args[optionsAt] as { signal?: AbortSignal } | undefined
+      if (optionsAt !== -1 && options?.signal === undefined)
+        args[optionsAt] = { ...options, signal: new AbortController().signal }
+      return this.#invoke(rule, () => call(args), signalIn(args))
+    }
   }
 
   #invoke(rule: ApiGateRule, call: () => unknown, signal: AbortSignal | undefined): unknown {

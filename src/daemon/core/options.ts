@@ -15,6 +15,7 @@ import { badInputError } from '../../node/api/errors.ts'
 import type { LoginApi } from '../../node/api/setting-shapes.ts'
 import type { StorageQuota } from '../../replicas/index.ts'
 import { MAX_NICKNAME_BYTES } from '../../wire/limits.ts'
+import type { LibraryApi } from './library-api.ts'
 import type { SettingKey, Settings } from './settings.ts'
 
 export type Log = Pick<pino.Logger, 'debug' | 'info' | 'warn' | 'error'>
@@ -78,7 +79,7 @@ export interface ParsedOptions
 
 /** A running node. It runs until `stop` or `node.leave` is called. */
 export interface RunningNode<Services extends ServiceMap = ServiceMap> extends AsyncDisposable {
-  node: NodeApi
+  node: LibraryApi
   /** The current libp2p host; a restart replaces it. Its type follows libp2p's own releases. */
   readonly libp2p: Libp2p<Services>
   peerId: string

@@ -19,6 +19,8 @@ export interface ApiMethod {
   name: string
   rule: ApiGateRule
   route?: OperationName
+  /** The sources of the method's arguments. */
+  sources?: readonly string[]
 }
 
 type AnyFunction = (...args: never[]) => unknown
@@ -32,7 +34,9 @@ const WITHOUT_ROUTE = [
 /** All methods except `asGuest` and `leave`, which the gate (the entry point to a node) implements itself. */
 export const METHODS: readonly ApiMethod[] = [
   ...Object.entries<Operation>(OPERATIONS).flatMap(([route, { handled, call = handled }]) =>
-    call === undefined ? [] : { name: call[1], rule: call[0], route: route as OperationName }
+    call === undefined
+      ? []
+      : { name: call[1], rule: call[0], route: route as OperationName, sources: call.slice(2) }
   ),
   ...WITHOUT_ROUTE
 ]

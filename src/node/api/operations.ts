@@ -61,7 +61,7 @@ export interface Operation {
   summary: string
   /** The method of `NodeApi` whose result is the response. */
   call?: MethodCall
-  /** The method of `NodeApi` that the operation's custom handler calls. Only the test network uses the arguments listed here. */
+  /** The method of `NodeApi` that the operation's custom handler calls. Its arguments are listed for the gate and the test network. */
   handled?: MethodCall
   /** The key under which the response contains the array that the method returns. */
   list?: string
@@ -127,7 +127,7 @@ export const OPERATIONS = {
   },
   'GET /events': {
     summary: 'stream events',
-    handled: ['read', 'events'],
+    handled: ['read', 'events', 'options'],
     role: 'viewer',
     query: requests.eventsQuerySchema,
     events: z.intersection(shapes.nodeEventSchema, z.object({ at: z.number() }))
@@ -221,7 +221,7 @@ export const OPERATIONS = {
   },
   'POST /shares/preview': {
     summary: 'preview which files would be shared or excluded',
-    handled: ['stream', 'previewShare'],
+    handled: ['stream', 'previewShare', 'body.path', 'options'],
     body: requests.previewBodySchema,
     events: shapes.previewSchema
   },
@@ -275,7 +275,7 @@ export const OPERATIONS = {
   },
   'GET /browse/:peer': {
     summary: "list a peer's shared files",
-    handled: ['stream, reveals', 'browse'],
+    handled: ['stream, reveals', 'browse', 'params.peer', 'options'],
     role: 'user',
     params: peer,
     query: browseQuerySchema,
@@ -291,13 +291,13 @@ export const OPERATIONS = {
   },
   'GET /thumbnail': {
     summary: 'get a JPEG thumbnail of a picture, or the cover of a track or folder',
-    handled: ['wait, reveals', 'thumbnail'],
+    handled: ['wait, reveals', 'thumbnail', 'query', 'options'],
     role: 'user',
     query: thumbnailQuerySchema
   },
   'POST /archives': {
     summary: 'create a ZIP download URL that needs no API token',
-    handled: ['wait, reveals', 'selectFiles'],
+    handled: ['wait, reveals', 'selectFiles', 'body', 'options'],
     role: 'user',
     body: selectionSchema,
     maxBodyBytes: MAX_VALUES_BODY_BYTES,
@@ -446,7 +446,7 @@ export const OPERATIONS = {
   },
   'GET /content/:cid': {
     summary: 'read a file or byte range, downloading it on demand',
-    handled: ['wait, reveals', 'openContent'],
+    handled: ['wait, reveals', 'openContent', 'query', 'options'],
     role: 'user',
     params: requests.contentParamsSchema,
     query: requests.contentQuerySchema
@@ -579,7 +579,7 @@ export const OPERATIONS = {
   },
   'POST /drops/:id/share': {
     summary: 'share each file or folder in a drop',
-    handled: ['wait, reveals', 'drops.share'],
+    handled: ['wait, reveals', 'drops.share', 'params.id', 'options'],
     role: 'user',
     params: id,
     body: requests.audienceBodySchema,
@@ -587,7 +587,7 @@ export const OPERATIONS = {
   },
   'PUT /drops/:id/files': {
     summary: 'upload a file to a drop without sharing it',
-    handled: ['wait', 'drops.add'],
+    handled: ['wait', 'drops.add', 'params.id', 'query', 'options'],
     role: 'user',
     params: id,
     query: files.addFileQuerySchema.pick({ path: true }),
@@ -597,7 +597,7 @@ export const OPERATIONS = {
   },
   'PUT /files': {
     summary: 'upload a file to the downloads folder and share it',
-    handled: ['wait, reveals', 'addFile'],
+    handled: ['wait, reveals', 'addFile', 'query', 'options'],
     role: 'user',
     query: files.addFileQuerySchema,
     isUpload: true,

@@ -12,11 +12,12 @@ const RESERVED_NAMES = new Set(
     /\s+/
   )
 )
+const NUMBERED_COMPONENT = /^(connection-encryption|stream-muxers|transport)-\d+$/
 
 /** @throws NodeError `bad-input` */
 export function checkedServices(services: ServiceFactoryMap = {}): ServiceFactoryMap {
   for (const [name, factory] of Object.entries(services)) {
-    if (RESERVED_NAMES.has(name))
+    if (RESERVED_NAMES.has(name) || NUMBERED_COMPONENT.test(name))
       throw badInputError('libp2p', `the node uses the libp2p service name "${name}"; choose another name`)
     if (typeof factory !== 'function')
       throw badInputError(

@@ -1,0 +1,79 @@
+/**
+ * A node as an embedding program sees it: signals are optional, and content can be added and read in one call.
+ */
+import type { DropEvent, GuestApi, NodeApi, Share } from '../../node/api/api.ts'
+import { badInputError } from '../../node/api/errors.ts'
+import type { Shares } from '../../node/share/shares.ts'
+
+interface Abortable {
+  signal?: AbortSignal | undefined
+}
+
+type OptionsArgument<Options> = object extends Options ? [options?: Options] : [options: Options]
+
+/** Makes `signal` optional in a method's last argument, and that argument too if it has no other required field. */
+type WithOptionalSignals<Api> = Api extends (...args: infer Args) => infer Result
+  ? Args extends [...infer Others, infer Last extends { signal: AbortSignal }]
+    ? (...args: [...Others, ...OptionsArgument<Omit<Last, 'signal'> & Abortable>]) => Result
+    : Api
+  : { [Key in keyof Api]: WithOptionalSignals<Api[Key]> }
+
+/** The methods of a node. */
+export interface LibraryApi extends WithOptionalSignals<NodeApi> {
+  readonly drops: WithOptionalSignals<NodeApi['drops']> & {
+    open(options?: Abortable, resume?: string): AsyncIterable<DropEvent>
+  }
+  asGuest(account: string): WithOptionalSignals<GuestApi>
+  confirmShares(replaced?: string, scope?: string, options?: Abortable): Promise<Share[]>
+  /** Rescans one share or all, and resolves when they are hashed. */
+  scan(id?: string, options?: Abortable): Promise<Share[]>
+  /** Saves content in the downloads folder and shares it. Resolves once it is hashed. A taken name gets a number. */
+  add(
+    name: string,
+    content: string | Uint8Array | AsyncIterable<string | Uint8Array>,
+    options?: Abortable
+  ): Promise<{ cid: string; path: string }>
+  /** Yields a file's verified bytes from `start` up to, but excluding, `end`. The file is neither saved nor reshared. */
+  cat(
+    target: string,
+    options?: Abortable & { start?: number | undefined; end?: number | undefined }
+  ): AsyncIterable<Uint8Array>
+}
+
+/** @param gated - the API of an `ApiGate`, which supplies missing signals */
+export function libraryApi(gated: NodeApi, locate: Shares['locateAfterScan']): LibraryApi {
+  return {
+    ...(gated as LibraryApi),
+
+    async add(name, content, { signal = new AbortController().signal } = {}) {
+      if (typeof name !== 'string') throw badInputError('name', 'the file needs a name, such as notes.txt')
+
+      const { path } = await gated.addFile({ path: name, bytes: bytesOf(content) }, { signal })
+      const { cid } = await locate(path, { signal })
+      return { cid, path }
+    },
+
+    async *cat(target, { start = 0, end = Infinity, signal = new AbortController().signal } = {}) {
+      if (!Number.isSafeInteger(start) || start < 0)
+        throw badInputError('start', 'start must be a whole number of bytes, at least 0')
+      if (end !== Math.floor(end) || end < start)
+        throw badInputError('end', 'end must be a whole number of bytes, at least as large as start')
+
+      const content = await gated.openContent({ target, preview: true }, { signal })
+      try {
+        yield* content.read({ start: Math.min(start, content.size), end: Math.min(end, content.size) })
+      } finally {
+        content.close()
+      }
+    }
+  }
+}
+
+async function* bytesOf(content: unknown): AsyncGenerator<Uint8Array> {
+  const isStream = Symbol.asyncIterator in Object(content)
+  for await (const chunk of isStream ? (content as AsyncIterable<unknown>) : [content]) {
+    if (typeof chunk === 'string') yield Buffer.from(chunk)
+    else if (chunk instanceof Uint8Array) yield chunk
+    else throw badInputError('content', 'the content must be a string, a Uint8Array, or a stream of them')
+  }
+}
