@@ -101,16 +101,23 @@ export class ApiClient {
   /** @throws CliError the node's error, before or during the stream, or `not-running` if the connection is lost */
   async *events<Name extends OperationsWith<'events'>>(
     name: Name,
-    ...[call]: CallArguments<OperationInput<Name>>
+    ...call: CallArguments<OperationInput<Name>>
   ): AsyncGenerator<EventOf<Name>> {
+    for await (const { event } of this.eventsWithIds(name, ...call)) yield event
+  }
+
+  async *eventsWithIds<Name extends OperationsWith<'events'>>(
+    name: Name,
+    ...[call]: CallArguments<OperationInput<Name>>
+  ): AsyncGenerator<{ id: number | undefined; event: EventOf<Name> }> {
     const response = await this.#send(name, 'text/event-stream', call)
     try {
       const parser = new EventParser()
       for await (const text of response.setEncoding('utf8')) {
-        for (const { data } of parser.add(text)) {
+        for (const { id, data } of parser.add(text)) {
           const event = JSON.parse(data)
           if (event.type === 'error') throw remoteError(event)
-          yield event
+          yield { id, event }
         }
       }
     } catch (error) {

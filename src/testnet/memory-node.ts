@@ -35,8 +35,15 @@ export async function startMemoryNode(
     peerId: running.peerId,
     address: running.node.status().addresses[0] ?? '',
     folder,
+    get libp2p() {
+      return running.libp2p
+    },
     stop: () => running.node.leave({ keep: true }),
-    kill: running.stop,
+    kill: async () => {
+      for (const connection of running.libp2p.getConnections())
+        connection.abort(new Error('the node was killed'))
+      await running.stop()
+    },
     [Symbol.asyncDispose]: running.stop
   }
 }

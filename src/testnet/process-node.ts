@@ -56,6 +56,7 @@ export interface CliOutcome {
 
 export async function startProcessNode(options: ProcessOptions): Promise<ProcessNode> {
   const { index, folder, prefix = [], program } = options
+  if (options.node.libp2p !== undefined) refuseLibp2p()
   const data = join(folder, 'data')
   await using starting = new AsyncDisposableStack()
   const args = ['start', '--json', ...argumentsOf(options)]
@@ -73,7 +74,7 @@ export async function startProcessNode(options: ProcessOptions): Promise<Process
   const nodeFlags = ['--data', data, '--json']
   const api = await remoteApi(run, data, prefix)
   starting.move()
-  return {
+  const node: Omit<ProcessNode, 'libp2p'> = {
     ...api,
     index,
     peerId: ready.peerId,
@@ -92,6 +93,12 @@ export async function startProcessNode(options: ProcessOptions): Promise<Process
     kill: async () => void (await run.end('SIGKILL')),
     [Symbol.asyncDispose]: () => run[Symbol.asyncDispose]()
   }
+  // The property is not enumerable, so the node can still be copied and printed.
+  return Object.defineProperty(node, 'libp2p', { get: refuseLibp2p }) as ProcessNode
+}
+
+function refuseLibp2p(): never {
+  throw new Error('libp2p needs in-memory nodes: omit the option "isolation"')
 }
 
 /** Runs the CLI and waits for it to exit. */
@@ -139,8 +146,23 @@ export async function remoteApi(
 ): Promise<TestApi> {
   const own = await openClient(data, new AbortController().signal)
   const client = prefix.length === 0 ? own : own.withUrl(await relay(run, own.url, data, prefix))
+  const clientFor = async (signal: AbortSignal): Promise<typeof client> =>
+    (await openClient(data, signal)).withUrl(client.url)
+
   return {
-    ...testApi(remoteNode(client, async signal => (await openClient(data, signal)).withUrl(client.url))),
+    ...testApi(remoteNode(client, clientFor)),
+    async *events({ signal = new AbortController().signal, sinceId } = {}) {
+      try {
+        const events = (await clientFor(signal)).eventsWithIds('GET /events', { query: { since: sinceId } })
+        for await (const {
+          id = 0,
+          event: { at, ...event }
+        } of events)
+          yield { id, at, event }
+      } catch (error) {
+        if (!signal.aborted) throw error
+      }
+    },
     browse: async peer => (await client.request('GET /browse/:peer', { params: { peer } })).entries
   }
 }

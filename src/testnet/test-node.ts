@@ -1,6 +1,7 @@
 /**
  * One node of a test network, with the same interface whether it runs in this process or in its own.
  */
+import type { Libp2p } from '@libp2p/interface'
 import type {
   AggregateAnswer,
   AggregateRequest,
@@ -18,6 +19,7 @@ import type {
   LinkView,
   NamedValue,
   NodeApi,
+  NumberedEvent,
   Peer,
   PutEvent,
   PutRequest,
@@ -47,6 +49,8 @@ export interface TestApi {
   readonly groupFolders: GroupFoldersApi
   status(): Promise<Status>
   stats(): Promise<Stats>
+  /** Yields the buffered events after `sinceId`, if given, and then new ones, until `signal` aborts or the node stops. */
+  events(options?: { signal?: AbortSignal; sinceId?: number }): AsyncIterable<NumberedEvent>
   peers(): Promise<Peer[]>
   shares(): Promise<Share[]>
   share(path: string, options?: { to?: Audience; tags?: boolean }): Promise<Share>
@@ -92,6 +96,8 @@ export interface TestNode extends TestApi, AsyncDisposable {
   readonly address: string
   /** The node's own folder, containing `data`, `downloads` and any files that a test adds. */
   readonly folder: string
+  /** The current libp2p host. @throws Error for a node in its own process */
+  readonly libp2p: Libp2p
   /** Stops the node gracefully, as Ctrl-C does. */
   stop(): Promise<void>
   /** Stops the node abruptly: a process gets SIGKILL, and an in-memory node drops its connections. */
@@ -139,6 +145,7 @@ export function testApi(node: NodeApi): TestApi {
     groupFolders: node.groupFolders,
     status: async () => node.status(),
     stats: async () => node.stats(),
+    events: options => node.events({ signal: never, ...options }),
     peers: async () => node.peers(),
     shares: async () => node.shares(),
     share: (path, options) => node.share(path, options),

@@ -14,7 +14,14 @@ import { KeyedTaskQueue } from '../node/timing/keyed-task-queue.ts'
 import { systemClock } from '../node/timing/system-clock.ts'
 import { sleep } from '../node/timing/timers.ts'
 import { checkOptions } from './check-options.ts'
+import { sequenceDiagram } from './diagram.ts'
 import { eventually, type WaitOptions } from './eventually.ts'
+import {
+  type InterceptFilter,
+  type InterceptHandler,
+  Interceptors,
+  type MessageType
+} from './interceptors.ts'
 import { type LinkOptions, Links } from './links/links.ts'
 import type { TracedMessage } from './links/trace.ts'
 import { type StartOptions, startMemoryNode } from './memory-node.ts'
@@ -95,6 +102,7 @@ export class Testnet implements AsyncDisposable {
   readonly #edges: Edge[]
   readonly #partition = new Partition()
   readonly #links: Links
+  readonly #interceptors = new Interceptors()
   /** Nodes that the test has stopped or killed. */
   readonly #stopped = new Set<number>()
   #partitioning: Promise<void> = Promise.resolve()
@@ -304,6 +312,30 @@ export class Testnet implements AsyncDisposable {
     return this.#links.trace.since(since)
   }
 
+  /** Returns the traced messages as a Mermaid sequence diagram. */
+  diagram(options: { since?: number; types?: readonly string[] } = {}): string {
+    checkOptions('diagram', options, ['since', 'types'])
+    const { types, ...period } = options
+    return sequenceDiagram(this.trace(period), types && [types].flat())
+  }
+
+  /** Passes the matching messages of p2pnode's stream protocols to `handle` before they are sent, until the result is disposed. */
+  intercept<Type extends MessageType>(
+    filter: InterceptFilter<Type>,
+    handle: InterceptHandler<Type>
+  ): Disposable {
+    checkOptions('intercept', filter, ['from', 'to', 'type'])
+    if (this.#usesSockets) throw needsMemoryError('intercept')
+    if (![filter.from ?? 0, filter.to ?? 0].every(Number.isInteger) || typeof handle !== 'function')
+      throw new TypeError(
+        "intercept needs node indexes and a function, as in intercept({ from: 0, to: 1 }, () => 'drop')"
+      )
+    if (String(filter.type) === 'publish')
+      throw new RangeError('gossipsub messages cannot be intercepted; use cut() instead')
+
+    return this.#interceptors.add({ ...filter, handle: handle as InterceptHandler })
+  }
+
   /** Ends the partition and restores all cut links, and waits until the links are established again. */
   async heal(options: WaitOptions = {}): Promise<void> {
     this.#checkRunning()
@@ -495,12 +527,12 @@ export class Testnet implements AsyncDisposable {
       if (this.nodes[index] === marked) this.#stopped.add(index)
       await end()
     }
-    const marked: TestNode = {
-      ...started,
+    const { get } = started
+    const marked: TestNode = Object.assign(started, {
       stop: marking(started.stop),
       kill: marking(started.kill),
-      get: (...args) => started.get(...args).catch(rethrowWithFaults)
-    }
+      get: (...args) => get(...args).catch(rethrowWithFaults)
+    } satisfies Partial<TestNode>)
     return marked
   }
 
@@ -516,16 +548,18 @@ export class Testnet implements AsyncDisposable {
       { index, folder, node },
       {
         memoryTransport: this.#links.transport(index, killed.signal),
+        streamMiddleware: this.#interceptors.middleware(index, peerId => this.#links.indexOf(peerId)),
         isLinkedTo: peerId => this.#hasEdge(index, peerId),
         ...(this.#time && seededRun(this.#options.seed ?? 1, index, run))
       }
     )
 
-    const kill = async (): Promise<void> => {
+    const stop = started.kill
+    started.kill = async () => {
       killed.abort(new Error('the node was killed'))
-      await started.kill()
+      await stop()
     }
-    return { ...started, kill }
+    return started
   }
 }
 

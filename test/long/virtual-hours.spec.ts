@@ -22,7 +22,7 @@ const FOLDERS = [
   ['notes.pdf']
 ]
 /** The heap that a traced message takes, and the number of messages that a trace keeps. */
-const TRACE = { messageBytes: 120, maxMessages: 100_000 }
+const TRACE = { messageBytes: 180, maxMessages: 100_000 }
 
 setFlagsFromString('--expose-gc')
 const gc = runInNewContext('gc')

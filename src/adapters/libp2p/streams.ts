@@ -63,6 +63,16 @@ export interface RawReadOptions extends StreamWaitOptions {
   into?: Uint8Array | undefined
 }
 
+/** Receives whole messages (frames and their raw bytes), and returns what to send instead. */
+type Interceptor = (parts: Uint8Array[]) => Uint8Array[]
+
+const interceptors = new WeakMap<Stream, Interceptor>()
+
+/** Only a test network calls this. */
+export function setInterceptor(stream: Stream, interceptor: Interceptor): void {
+  interceptors.set(stream, interceptor)
+}
+
 /**
  * Reads and writes frames (an unsigned varint length, then that many bytes) and raw bytes between frames.
  *
@@ -142,7 +152,12 @@ export class FrameStream {
 
   /** Sends one frame. Resolves when the stream can accept more data. */
   async write(payload: Uint8Array, options: WriteOptions = {}): Promise<void> {
-    await this.writeRaw([encodeFrame(payload)], options)
+    await this.writeRaw(this.intercepted([encodeFrame(payload)]), options)
+  }
+
+  /** Callers of `writeRaw` pass whole messages through this method, before they compress or split them. */
+  intercepted(parts: Uint8Array[]): Uint8Array[] {
+    return interceptors.get(this.stream)?.(parts) ?? parts
   }
 
   /**
@@ -150,6 +165,7 @@ export class FrameStream {
    * reused. They are all queued together, so their total size should not be much more than one block.
    */
   async writeRaw(parts: readonly Uint8Array[], options: WriteOptions = {}): Promise<void> {
+    if (parts.length === 0) return
     await this.#waitForCapacity(options)
     const only = parts.length === 1 ? parts[0] : undefined
     this.stream.send(only ?? new Uint8ArrayList(...parts))

@@ -67,6 +67,10 @@ export class Links implements Disposable {
     }
   }
 
+  indexOf(peerId: string): number | undefined {
+    return this.#indexes.get(peerId)
+  }
+
   /** Sets the conditions of a link. Omitted options take the network's default. @throws RangeError for invalid conditions */
   set(a: number, b: number, options: LinkOptions): void {
     const conditions = conditionsOf(options, this.#default)

@@ -3,7 +3,7 @@
  * begin with multistream-select and continue with length-prefixed messages.
  */
 import { Uint8ArrayList } from 'uint8arraylist'
-import { describeMessage, PING_BYTES, PING_PROTOCOL } from './message-types.ts'
+import { describeMessage, isFramed, PING_BYTES, PING_PROTOCOL, streamCodecOf } from './message-types.ts'
 
 export interface Message {
   /** The protocol id, such as `/p2pnode/search/1.0.0`. */
@@ -12,8 +12,11 @@ export interface Message {
   type: string
   /** The message size, including the length prefix and any file data but not the muxer's headers. */
   bytes: number
+  /** The frame without its length prefix, if it can be decoded. Latin-1 text takes far less memory than a small buffer. */
+  payload?: string | undefined
 }
 
+const MULTISTREAM = '/multistream/1.0.0'
 const PLAINTEXT = '/plaintext/2.0.0'
 const YAMUX = { version: 0, headerBytes: 12, typeData: 0, flagsFinOrReset: 0b1100 }
 
@@ -100,21 +103,34 @@ class StreamReader {
       const protocol = this.#protocol
       if (protocol === PING_PROTOCOL)
         return { message: { protocol, type: 'ping', bytes: PING_BYTES }, missing: PING_BYTES }
+      if (!this.#isNegotiating && !isFramed(protocol)) return this.#readChunk()
+
       const frame = takeFrame(this.#buffer)
       if (frame === undefined) return undefined
       const line = this.#isNegotiating ? negotiationLine(frame.payload) : undefined
       if (line === undefined) {
         this.#isNegotiating = false
         const { type, rawBytes } = describeMessage(protocol, frame.payload)
-        return { message: { protocol, type, bytes: frame.bytes + rawBytes }, missing: rawBytes }
+        const isDecodable = type === 'publish' || streamCodecOf(protocol) !== undefined
+        const payload = isDecodable ? Buffer.from(frame.payload).toString('latin1') : undefined
+        return { message: { protocol, type, bytes: frame.bytes + rawBytes, payload }, missing: rawBytes }
       }
       this.#protocol = line
+      this.#isNegotiating = isFramed(line) || line === MULTISTREAM || line === 'na'
     }
+  }
+
+  /** Treats whatever has arrived as one message. */
+  #readChunk(): { message: Message; missing: number } | undefined {
+    const bytes = this.#buffer.byteLength
+    return bytes === 0
+      ? undefined
+      : { message: { protocol: this.#protocol, type: 'message', bytes }, missing: bytes }
   }
 }
 
 /** Removes a complete frame with a varint length from the start of `buffer`. */
-function takeFrame(buffer: Uint8ArrayList): { payload: Uint8Array; bytes: number } | undefined {
+export function takeFrame(buffer: Uint8ArrayList): { payload: Uint8Array; bytes: number } | undefined {
   let length = 0
   for (let i = 0; i < buffer.byteLength; i++) {
     const byte = buffer.get(i)

@@ -1,43 +1,68 @@
 /**
- * Names the messages of each protocol, for the trace of a test network.
+ * Decodes the messages of each protocol, for the traces and interceptors of a test network.
  */
 import { debuglog } from 'node:util'
-import { decodeAggregateMessage } from '../../wire/aggregate-message.ts'
-import { decodeCatalogMessage } from '../../wire/catalog-message.ts'
-import { decodeDialBackMessage } from '../../wire/dial-back-message.ts'
-import { decodeDuplicateIdentityMessage } from '../../wire/duplicate-identity-message.ts'
-import { decodeFileMessage, type FileMessage } from '../../wire/file-message.ts'
-import { decodeFollowMessage } from '../../wire/follow-message.ts'
-import { decodeIndexMessage } from '../../wire/index-message.ts'
-import { decodeLibraryMessage } from '../../wire/library-message.ts'
-import { decodeReplicaMessage } from '../../wire/replica-message.ts'
-import { decodeRestrictedMessage } from '../../wire/restricted-message.ts'
-import { decodeSearchMessage } from '../../wire/search-message.ts'
-import { decodeSendMessage } from '../../wire/send-message.ts'
+import { RPC } from '@chainsafe/libp2p-gossipsub/message'
+import { RecordEnvelope } from '@libp2p/peer-record'
+import * as wire from '../../wire/index.ts'
 
 /** Ping messages have a fixed size and no length prefix. */
 export const PING_PROTOCOL = '/ipfs/ping/1.0.0'
 export const PING_BYTES = 32
 
+const GOSSIPSUB_PREFIX = '/meshsub/'
+const IDS = wire.PROTOCOL_IDS
+
+const CODECS = {
+  [IDS.aggregate]: [wire.decodeAggregateMessage, wire.encodeAggregateMessage],
+  [IDS.catalog]: [wire.decodeCatalogMessage, wire.encodeCatalogMessage],
+  [IDS.call]: [wire.decodeDialBackMessage, wire.encodeDialBackMessage],
+  [IDS.direct]: [wire.decodeDirectMessage, wire.encodeDirectMessage],
+  [IDS.punch]: [wire.decodePunchMessage, wire.encodePunchMessage],
+  [IDS.twin]: [wire.decodeDuplicateIdentityMessage, wire.encodeDuplicateIdentityMessage],
+  [IDS.file]: [wire.decodeFileMessage, wire.encodeFileMessage],
+  [IDS.have]: [wire.decodeFileMessage, wire.encodeFileMessage],
+  [IDS.follow]: [wire.decodeFollowMessage, wire.encodeFollowMessage],
+  [IDS.group]: [wire.decodeGroupMessage, wire.encodeGroupMessage],
+  [IDS.index]: [wire.decodeIndexMessage, wire.encodeIndexMessage],
+  [IDS.library]: [wire.decodeLibraryMessage, wire.encodeLibraryMessage],
+  [IDS.members]: [wire.decodeMembersMessage, wire.encodeMembersMessage],
+  [IDS.offer]: [wire.decodeOfferMessage, wire.encodeOfferMessage],
+  [IDS.replicas]: [wire.decodeReplicaMessage, wire.encodeReplicaMessage],
+  [IDS.replicasWithList]: [wire.decodeReplicaMessage, wire.encodeReplicaMessage],
+  [IDS.restricted]: [wire.decodeRestrictedMessage, wire.encodeRestrictedMessage],
+  [IDS.search]: [wire.decodeSearchMessage, wire.encodeSearchMessage],
+  [IDS.send]: [wire.decodeSendMessage, wire.encodeSendMessage]
+} as const
+
+/** A protocol with only one kind of message gets the type `message`. */
+type Typed<Message> = Message extends { type: string } ? Message : Message & { type: 'message' }
+
+export type StreamMessage = Typed<ReturnType<(typeof CODECS)[keyof typeof CODECS][0]>>
+
+type OpenedAnnouncement = Omit<wire.Announcement, 'head'> & { head: wire.Head }
+
+/** `more` holds further announcements that gossipsub has sent in the same message. */
+export type DecodedMessage =
+  | StreamMessage
+  | (OpenedAnnouncement & { type: 'publish'; more?: OpenedAnnouncement[] })
+
+export interface StreamCodec {
+  decode(payload: Uint8Array): StreamMessage
+  encode(message: StreamMessage): Uint8Array
+}
+
 const debug = debuglog('p2pnode')
 
-/** Message decoders, keyed by protocol id without its version. */
-const DECODERS: Record<string, (payload: Uint8Array) => { type: string; rawBytes?: number }> = {
-  '/p2pnode/aggregate': decodeAggregateMessage,
-  '/p2pnode/call': decodeDialBackMessage,
-  '/p2pnode/catalog': decodeCatalogMessage,
-  '/p2pnode/file': payload => withRawBytes(decodeFileMessage(payload)),
-  '/p2pnode/follow': decodeFollowMessage,
-  '/p2pnode/have': decodeFileMessage,
-  '/p2pnode/index': decodeIndexMessage,
-  '/p2pnode/library': decodeLibraryMessage,
-  '/p2pnode/replicas': decodeReplicaMessage,
-  '/p2pnode/restricted': decodeRestrictedMessage,
-  '/p2pnode/search': decodeSearchMessage,
-  '/p2pnode/send': decodeSendMessage,
-  '/p2pnode/twin': decodeDuplicateIdentityMessage,
-  // A gossipsub RPC is named after its first protobuf field: 1 is subscriptions, 2 is messages.
-  '/meshsub': ([tag = 0]) => ({ type: { 1: 'subscribe', 2: 'publish' }[tag >> 3] ?? 'control' })
+/** Returns undefined for a protocol that is not one of our stream protocols. */
+export function streamCodecOf(protocol: string): StreamCodec | undefined {
+  if (!Object.hasOwn(CODECS, protocol)) return undefined
+
+  const [decode, encode] = CODECS[protocol as keyof typeof CODECS]
+  return {
+    decode: payload => ({ type: 'message', ...decode(payload) }) as StreamMessage,
+    encode: encode as StreamCodec['encode']
+  }
 }
 
 /**
@@ -45,18 +70,44 @@ const DECODERS: Record<string, (payload: Uint8Array) => { type: string; rawBytes
  * `message`.
  */
 export function describeMessage(protocol: string, payload: Uint8Array): { type: string; rawBytes: number } {
-  const decode = DECODERS[protocol.slice(0, protocol.lastIndexOf('/'))]
+  // A gossipsub RPC is named after its first protobuf field: 1 is subscriptions, 2 is messages.
+  if (protocol.startsWith(GOSSIPSUB_PREFIX))
+    return { type: { 1: 'subscribe', 2: 'publish' }[(payload[0] ?? 0) >> 3] ?? 'control', rawBytes: 0 }
+  if (streamCodecOf(protocol) === undefined) return { type: 'message', rawBytes: 0 }
+
+  const message = decodeMessage(protocol, payload)
+  return message
+    ? { type: message.type, rawBytes: rawBytesAfter(message) }
+    : { type: 'malformed', rawBytes: 0 }
+}
+
+/** Returns undefined unless the payload is an announcement or a valid message of our stream protocols. */
+export function decodeMessage(protocol: string, payload: Uint8Array): DecodedMessage | undefined {
   try {
-    const { type = 'message', rawBytes = 0 } = decode?.(payload) ?? {}
-    return { type, rawBytes }
+    return protocol.startsWith(GOSSIPSUB_PREFIX)
+      ? decodeGossip(payload)
+      : streamCodecOf(protocol)?.decode(payload)
   } catch (error) {
     debug('a message of %s cannot be decoded: %O', protocol, error)
-    return { type: 'malformed', rawBytes: 0 }
+    return undefined
   }
 }
 
-function withRawBytes(message: FileMessage): { type: string; rawBytes: number } {
-  const { type } = message
-  if (type === 'block') return { type, rawBytes: message.length - (message.skip ?? 0) }
-  return { type, rawBytes: type === 'node' || type === 'packed' ? message.length : 0 }
+/** Whether a protocol's messages are known to have length prefixes. An added protocol may send anything. */
+export function isFramed(protocol: string): boolean {
+  return /^\/(p2pnode|meshsub|ipfs|libp2p)\//.test(protocol)
+}
+
+export function rawBytesAfter(message: DecodedMessage): number {
+  if (message.type === 'block') return message.length - (message.skip ?? 0)
+  return message.type === 'node' || message.type === 'packed' ? message.length : 0
+}
+
+function decodeGossip(payload: Uint8Array): DecodedMessage | undefined {
+  const [first, ...more] = RPC.decode(payload).messages.map(({ data = new Uint8Array() }) => {
+    const announcement = wire.decodeAnnouncement(data)
+    const { payload: head } = RecordEnvelope.createFromProtobuf(announcement.head)
+    return { ...announcement, head: wire.decodeHead(head.subarray()) }
+  })
+  return first && { type: 'publish', ...first, ...(more.length > 0 && { more }) }
 }

@@ -2,19 +2,24 @@
  * The most recent messages of a test network.
  */
 import type { Message } from './message-reader.ts'
+import { type DecodedMessage, decodeMessage } from './message-types.ts'
 
-export interface TracedMessage extends Message {
+export interface TracedMessage extends Omit<Message, 'payload'> {
   /** Indexes of the sender and the receiver. */
   from: number
   to: number
   /** The arrival time of the message's last byte, on the clock of `performance.now()`. */
   at: number
+  /** The content of an announcement or of a message of p2pnode's own protocols, without file data. */
+  message?: DecodedMessage
 }
+
+type Recorded = TracedMessage & Message
 
 export class Trace {
   readonly #limit: number
   /** The most recent messages, in a ring buffer. */
-  readonly #messages: TracedMessage[] = []
+  readonly #messages: Recorded[] = []
   #count = 0
   #droppedAt = Number.NEGATIVE_INFINITY
 
@@ -22,7 +27,7 @@ export class Trace {
     this.#limit = limit
   }
 
-  add(message: TracedMessage): void {
+  add(message: Recorded): void {
     const slot = this.#count++ % this.#limit
     this.#droppedAt = this.#messages[slot]?.at ?? this.#droppedAt
     this.#messages[slot] = message
@@ -39,6 +44,12 @@ export class Trace {
       )
     const oldest = this.#count % this.#limit
     const ordered = [...this.#messages.slice(oldest), ...this.#messages.slice(0, oldest)]
-    return ordered.filter(({ at }) => at >= time).map(message => ({ ...message }))
+    return ordered.filter(({ at }) => at >= time).map(withDecodedMessage)
   }
+}
+
+function withDecodedMessage({ payload, ...traced }: Recorded): TracedMessage {
+  const message =
+    payload !== undefined && decodeMessage(traced.protocol, new Uint8Array(Buffer.from(payload, 'latin1')))
+  return message ? { ...traced, message } : traced
 }

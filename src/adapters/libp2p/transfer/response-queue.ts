@@ -198,7 +198,8 @@ export class ResponseQueue {
       return onSent === undefined || bytes > BLOCK_BYTES || i === MAX_BATCH_BLOCKS
     })
     const responses = this.#responses.splice(0, end === -1 ? this.#responses.length : Math.max(1, end))
-    const parts = (await Promise.all(responses.map(response => response.prepare()))).flat()
+    const prepared = await Promise.all(responses.map(response => response.prepare()))
+    const parts = this.#frames.intercepted(prepared.flat())
     const packed = this.#isSlow()
       ? await compressResponses((responses[0] as QueuedResponse).request.id, parts)
       : undefined

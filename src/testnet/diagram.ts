@@ -1,0 +1,37 @@
+/**
+ * Draws traced messages as a Mermaid sequence diagram. Labels contain no text of peers, so they need no escaping.
+ */
+import type { TracedMessage } from './links/trace.ts'
+
+/** As in the log. */
+const QUERY_ID_DIGITS = 4
+
+/** @param types - by default, all decoded messages except the periodic `ping` and `pong` */
+export function sequenceDiagram(trace: readonly TracedMessage[], types?: readonly string[]): string {
+  const shown = trace.filter(
+    ({ type, message }) =>
+      types?.includes(type) ?? (message !== undefined && type !== 'ping' && type !== 'pong')
+  )
+  const nodes = [...new Set(shown.flatMap(({ from, to }) => [from, to]))].sort((a, b) => a - b)
+
+  return [
+    'sequenceDiagram',
+    ...nodes.map(index => `  participant node${index}`),
+    ...shown.map(each => `  node${each.from}->>node${each.to}: ${labelOf(each)}`)
+  ].join('\n')
+}
+
+function labelOf({ type, message }: TracedMessage): string {
+  switch (message?.type) {
+    case 'query':
+      return `query ${message.id.slice(0, QUERY_ID_DIGITS)}, ttl ${message.ttl}`
+    case 'hits':
+      return `hits ${message.id.slice(0, QUERY_ID_DIGITS)} (${message.hits.length})`
+    case 'report':
+      return `report ${message.id.slice(0, QUERY_ID_DIGITS)}`
+    case 'block':
+      return `block ${message.block}`
+    default:
+      return type
+  }
+}
