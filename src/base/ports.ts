@@ -57,3 +57,6 @@ export interface StoredList<Item> {
   /** Replaces the entire list. Saves are applied in call order. */
   save(items: readonly Item[]): Promise<void>
 }
+
+/** Logs one debug line, `component: … peer, id, outcome`. The logger replaces PeerIds with names, and appends the error. */
+export type DebugLog = (message: string, error?: unknown) => void

@@ -4,7 +4,7 @@
 import { Command } from 'commander'
 
 const COMMON_COMMANDS: ReadonlyArray<[usage: string, summary: string]> = [
-  ['start', 'run a node (default); --bootstrap ADDR connects to a peer'],
+  ['start', 'run a node (default), with LAN discovery or --bootstrap ADDR'],
   ['open', 'open the web interface'],
   ['share PATH', 'share a folder or file; undo with "unshare PATH"'],
   ['search WORDS', 'search all nodes'],
@@ -13,9 +13,9 @@ const COMMON_COMMANDS: ReadonlyArray<[usage: string, summary: string]> = [
   ['follow TARGET', 'keep a copy of a folder up to date (one-way sync)'],
   ['group', 'create a private network, invite people, share an album'],
   ['peers', 'list the connected nodes'],
-  ['status', 'show a summary of this node'],
-  ['doctor', 'check this node for problems'],
-  ['stop', 'stop this node']
+  ['status', 'show a summary of this node; "doctor" checks for problems'],
+  ['stop', 'stop this node'],
+  ['demo', 'see how it works; "testnet" runs a local network of nodes']
 ]
 
 /** Tasks that are not commands, and what to run for each. */

@@ -132,9 +132,9 @@ function throwUsageErrors(command: Command, path: string): void {
 function usageError(error: CommanderError, command: Command, path: string): CliError {
   const message = usageMessage(error, command)
   const word = /^unknown (?:command|option) '(.*)'$/m.exec(message)?.[1]
-  const suggestion = Object.keys(SYNONYMS).find(name => SYNONYMS[name]?.split(' ').includes(word ?? ''))
-  const hasSuggestion = command.parent === null && suggestion !== undefined
-  const guess = hasSuggestion ? `${message.split('\n')[0]}\n(Did you mean ${suggestion}?)` : message
+  const suggestion = suggestionFor(word ?? '', command)
+  const guess =
+    suggestion === undefined ? message : `${message.split('\n')[0]}\n(Did you mean ${suggestion}?)`
   const topic = command.parent === null ? HELP_TOPICS.get(word ?? '') : undefined
   const fullMessage = topic === undefined ? guess : `${message.split('\n')[0]}\n${topic}`
   // Only the start of the quoted option is its name: the rest can be a value, or a pasted secret.
@@ -142,6 +142,12 @@ function usageError(error: CommanderError, command: Command, path: string): CliE
     /option '(?:-\w, )?--([\w-]+)/.exec(message)?.[1] ??
     /missing required argument '([\w-]+)'/.exec(message)?.[1]
   return new CliError('usage', `${fullMessage}\nhelp: ${path} --help`, { field, cause: error })
+}
+
+function suggestionFor(word: string, { parent, options }: Command): string | undefined {
+  if (/^--port(=|$)/.test(word) && options.some(({ long }) => long === '--listen')) return '--listen'
+  if (parent !== null) return undefined
+  return Object.keys(SYNONYMS).find(name => SYNONYMS[name]?.split(' ').includes(word))
 }
 
 function usageMessage({ code, message }: CommanderError, command: Command): string {

@@ -20,7 +20,7 @@ function text(event: NodeEvent): string {
     case 'peer:disconnected':
       return `disconnected ${peerName(event)}`
     case 'neighbour:joined':
-      return `new neighbour ${peerName(event)}`
+      return `new neighbour ${peerName(event)}${'via' in event ? ` (${event.via})` : ''}`
     case 'neighbour:left':
       return `lost neighbour ${peerName(event)}`
     case 'share:added':

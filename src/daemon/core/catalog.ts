@@ -132,6 +132,7 @@ export async function openCatalog(
     taggedShares: () => own.taggedShares(),
     isCheckingOldEntries: () => own.hasUndecidedShares(),
     browseRestricted,
+    log: log.step,
     onError: err => log.debug({ err }, 'catalog')
   })
   const kept =
@@ -147,6 +148,9 @@ export async function openCatalog(
           network.contacts.connectedAt(peer) === undefined),
       clock
     })
+  const nicknameOf = (peer: string): string | undefined =>
+    links.nickname(peer) ?? catalog.nickname(peer) ?? network.members?.nicknameOf(peer)
+  log.useNicknames(peer => (peer === self ? nickname : nicknameOf(peer)))
   const requests = new AccessRequests({
     self,
     access,
@@ -156,7 +160,7 @@ export async function openCatalog(
         .getConnections()
         .map(({ remotePeer, remoteAddr }) => ({ peer: String(remotePeer), ip: ipOf(remoteAddr) })),
     providers: () => catalog.providers(),
-    nicknameOf: peer => links.nickname(peer) ?? catalog.nickname(peer) ?? network.members?.nicknameOf(peer)
+    nicknameOf
   })
   return {
     index,

@@ -39,7 +39,9 @@ export function createNeighbourhood(
     networkOf: peer => networkOf(host, peer),
     onStruckOut: peer => contacts.abortConnections(peer, 'it violated the protocol three times'),
     onJoin: peerId => {
-      events.emit({ type: 'neighbour:joined', peerId, nickname: links.nickname(peerId) ?? '' })
+      const neighbour = { peerId, nickname: links.nickname(peerId) ?? '', via: supervisor.foundVia(peerId) }
+      log.debug(`neighbour: ${peerId}, joined (${neighbour.via})`)
+      events.emit({ type: 'neighbour:joined', ...neighbour })
       supervisor.onNeighbour(peerId)
     },
     onLeave: (peerId, nickname) => {
@@ -49,7 +51,7 @@ export function createNeighbourhood(
     },
     strikes: access.strikes,
     now: ports.now,
-    log: message => log.debug(message)
+    log: log.step
   })
 
   const contacts = new HostContacts({
@@ -59,10 +61,12 @@ export function createNeighbourhood(
     relayProtocol: HOP_PROTOCOL,
     events: {
       onConnected: (peerId, address) => {
+        log.debug(`connection: ${peerId}, opened at ${address}`)
         events.emit({ type: 'peer:connected', peerId, address })
         supervisor.tick()
       },
       onDisconnected: peerId => {
+        log.debug(`connection: ${peerId}, closed`)
         events.emit({ type: 'peer:disconnected', peerId })
         supervisor.onDisconnected(peerId)
       },
@@ -87,7 +91,7 @@ export function createNeighbourhood(
     clock,
     random,
     peerOf,
-    log: message => log.debug(message),
+    log: log.step,
     warn: message => log.warn(message)
   })
 

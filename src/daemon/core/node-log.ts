@@ -3,19 +3,22 @@
  * as errors, whichever level their component chose.
  */
 import { channel } from 'node:diagnostics_channel'
+import type { DebugLog, PeerKey } from '../../base/ports.ts'
 import {
   isProgrammingError,
   PROGRAMMING_ERROR_CHANNEL,
   PROGRAMMING_ERROR_PREFIX
 } from '../../base/programming-error.ts'
-import { withoutSecrets } from '../../node/secrets.ts'
+import { safeLine, withNames, withoutContent } from '../../node/log-text.ts'
 import type { Log } from './options.ts'
-
-const CONTROL_CHARACTERS = /[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu
 
 export interface NodeLog extends Log {
   /** Whether debug messages are wanted now. Check it before building one on a busy path. */
   isDebugEnabled(): boolean
+  /** `debug`, as a port for components. */
+  step: DebugLog
+  /** Sets the lookup with which debug messages name peers. */
+  useNicknames(nicknameOf: (peer: PeerKey) => string | undefined): void
 }
 
 /** @param target - receives every level, unless it has pino's `isLevelEnabled` */
@@ -23,6 +26,7 @@ export function nodeLog(target: (Log & { isLevelEnabled?(level: string): boolean
   const isEnabled = (level: keyof Log): boolean =>
     target !== undefined && target.isLevelEnabled?.(level) !== false
   const reportedSites = new Set<string | undefined>()
+  let nicknameOf = (_peer: PeerKey): string | undefined => undefined
 
   /** Returns true once per throwing statement, so that a peer that can provoke a bug cannot fill the log. */
   const isFirstReport = ({ stack = '', message }: Error): boolean => {
@@ -45,19 +49,25 @@ export function nodeLog(target: (Log & { isLevelEnabled?(level: string): boolean
       }
 
       if (!isEnabled(level)) return
-      if (typeof first === 'string') target?.[level](safeLine(first))
-      else target?.[level](first, safeLine(label))
+
+      const text = typeof first === 'string' ? first : label
+      const message = safeLine(level === 'debug' ? withNames(text, nicknameOf) : text)
+      if (typeof first === 'string') target?.[level](message)
+      else if (level === 'debug' && err instanceof Error)
+        target?.debug({ ...(first as object), err: withoutContent(err) }, message)
+      else target?.[level](first, message)
     }
 
+  const debug = writerFor('debug')
   return {
-    debug: writerFor('debug'),
+    debug,
     info: writerFor('info'),
     warn: writerFor('warn'),
     error: writerFor('error'),
-    isDebugEnabled: () => isEnabled('debug')
+    isDebugEnabled: () => isEnabled('debug'),
+    step: (message, err) => (err === undefined ? debug(message) : debug({ err }, message)),
+    useNicknames: lookup => {
+      nicknameOf = lookup
+    }
   }
-}
-
-function safeLine(text: string): string {
-  return withoutSecrets(text).replace(CONTROL_CHARACTERS, ' ')
 }

@@ -12,6 +12,7 @@ import { Uploads } from '../../node/upload/uploads.ts'
 import type { ContentSource } from './content-sources.ts'
 import type { Core } from './core.ts'
 import type { Feature } from './feature.ts'
+import { uploadLogger } from './transfer-log.ts'
 
 const NO_LIMITS: TransferRates = { upload: null, peerUpload: null, download: null }
 
@@ -60,6 +61,7 @@ export function createTransferFeature({
       const folder = folderOf((publicEntry ?? library.entriesWithCid({ peer }, root)[0])?.path ?? '')
       return folder === '' ? {} : { folder, ...(publicEntry === undefined && { restricted: true }) }
     },
+    log: uploadLogger(log, cid => library.entriesWithCid('public', cid)[0]?.path),
     onBegan: upload => events.emit({ type: 'upload:began', ...upload })
   })
   const partial = (): ContentSource['partial'] => contentSources.collect(source => source.partial)[0]

@@ -22,6 +22,7 @@ import { batchPorts } from '../core/batch-ports.ts'
 import type { Core } from '../core/core.ts'
 import type { Feature } from '../core/feature.ts'
 import { peerOf } from '../core/neighbourhood.ts'
+import { downloadLogger } from '../core/transfer-log.ts'
 import { createListings } from './listings.ts'
 import type { ShareFeature } from './shares.ts'
 import { createThumbnails } from './thumbnails.ts'
@@ -86,7 +87,7 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
     reshares,
     destinations,
     emit: event => events.emit(event),
-    onSourceState: (cid, peer, state) => log.debug({ cid, peer, state }, 'source of a download')
+    onSourceState: (id, peer, state) => log.debug(`download: ${id}, source ${peer} ${state}`)
   })
   const previews = new Previews({
     clock,
@@ -214,6 +215,7 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
       ...thumbnails.api
     },
     on: {
+      onEvent: downloadLogger(log, cid => catalog.store.byCid(cid)[0]?.entry.path),
       onMemberCatalogChanged: peer => {
         listed.on?.onMemberCatalogChanged?.(peer)
         downloads.onNetworkChanged()

@@ -96,7 +96,9 @@ export function createShares({
     onError: err => log.error({ err }, 'private downloads')
   })
   const tagPorts = {
-    reader: new TagThread((path, problem) => log.debug({ path, problem }, 'tags were not read')),
+    reader: new TagThread((path, problem) =>
+      log.debug({ problem: String(problem).replaceAll(path, 'the file') }, 'tags were not read')
+    ),
     onError: (err: unknown) => log.warn({ err }, 'tags')
   }
   const reshareRules = new ReshareRules(createReshareRuleStore(dataFolder, onCorrupt))

@@ -21,7 +21,7 @@ export function createValueAggregationFeature({ context, network, shares }: Feat
   const links =
     options.aggregate === false
       ? undefined
-      : new Libp2pAggregateLinks({ host, protocols, neighbours, log: message => log.debug(message) })
+      : new Libp2pAggregateLinks({ host, protocols, neighbours, log: log.step })
   const aggregates = new Aggregates({
     self,
     neighbours,

@@ -5,21 +5,23 @@
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import { Counters } from '../../base/counters.ts'
 import { PeerTokenBuckets } from '../../base/peer-token-buckets.ts'
-import type { Clock, PeerKey } from '../../base/ports.ts'
+import type { Clock, DebugLog, PeerKey } from '../../base/ports.ts'
 import { tryOrUndefined } from '../../base/try-or-undefined.ts'
 import {
   AnnounceBudget,
+  type AnnounceTopic,
   type HeadVerdict,
   type HeadVerifier,
   type RemoteCatalogs,
   type TopicVerdict
 } from '../../catalog/index.ts'
-import { decodeAnnouncement } from '../../wire/announcement.ts'
+import { type Announcement, decodeAnnouncement } from '../../wire/announcement.ts'
 import type { HeadNotice } from '../../wire/catalog-message.ts'
 import type { Entry } from '../../wire/entry.ts'
 import { WireError } from '../../wire/errors.ts'
 import type { SignedHead } from '../../wire/head.ts'
 import { MAX_ANNOUNCEMENT_BYTES } from '../../wire/limits.ts'
+import { headText } from './head-text.ts'
 
 /**
  * The rate limit for verifying one peer's heads. The burst covers a full table of catalog heads when the peer joins; the rate
@@ -42,6 +44,8 @@ export interface AnnouncementReceiverInit {
   known: RemoteCatalogs
   opener: HeadVerifier
   clock: Clock
+  topic?: Pick<AnnounceTopic, 'mesh'>
+  log?: DebugLog | undefined
   isBlocked?: ((provider: PeerKey) => boolean) | undefined
   /**
    * Called for every verified head, before the catalog receives it.
@@ -79,7 +83,7 @@ export class AnnouncementReceiver {
    * Handles the catalog heads that a peer has pushed. After a head that fails verification, the rest of the message is dropped.
    */
   async onHeads(from: PeerKey, heads: readonly HeadNotice[], areKept = false): Promise<void> {
-    const { known, opener, clock, onVerdict } = this.#init
+    const { known, opener, clock, onVerdict, log } = this.#init
     let checks = 0
     for (const { envelope, hops, noPages, ageS } of heads) {
       if (!opener.isCached(envelope)) {
@@ -92,40 +96,62 @@ export class AnnouncementReceiver {
       const opened = await opener.verify(envelope)
       if (opened.kind === 'bad') {
         this.counts.add(`head-${opened.reason}`)
+        log?.(`announce: push from ${from}, dropped: ${opened.reason}`)
         return
       }
       if (this.#init.isBlocked?.(opened.signed.head.provider)) continue
       if (!this.#isCurrent(opened.signed, from, areKept && !noPages) || areKept) continue
       const verdict = known.onHead(opened.signed, hops, from, clock.now(), noPages, ageS)
+      log?.(`announce: ${headText(opened.signed.head)} pushed by ${from}, ${verdictText(verdict)}`)
       if (verdict.kind !== 'refused') onVerdict(verdict, false)
     }
   }
 
   /** Handles an announcement from the pubsub topic. It is forwarded only while this node's forwarding budget allows. */
   async onAnnouncement(bytes: Uint8Array, from: PeerKey): Promise<TopicVerdict> {
-    const { known, opener, clock, onVerdict } = this.#init
-    if (!this.#announcementRates.forPeer(from, clock.now()).take(1, clock.now())) {
-      return this.#countVerdict('announcement-over-rate', 'unread')
+    const { opener, clock, log } = this.#init
+    const drop = (reason: string, verdict: TopicVerdict): TopicVerdict => {
+      log?.(`announce: gossip from ${from}, not forwarded: ${reason}`)
+      return this.#countVerdict(`announcement-${reason}`, verdict)
     }
-    if (bytes.length > MAX_ANNOUNCEMENT_BYTES) return this.#countVerdict('announcement-too-long', 'reject')
+
+    if (!this.#announcementRates.forPeer(from, clock.now()).take(1, clock.now()))
+      return drop('over-rate', 'unread')
+    if (bytes.length > MAX_ANNOUNCEMENT_BYTES) return drop('too-long', 'reject')
     const announcement = tryOrUndefined(WireError, () => decodeAnnouncement(bytes))
-    if (announcement == null) return this.#countVerdict('announcement-malformed', 'reject')
+    if (announcement == null) return drop('malformed', 'reject')
+
     const opened = await opener.verify(announcement.head)
-    if (opened.kind === 'bad') return this.#countVerdict(`announcement-${opened.reason}`, 'reject')
-    if (this.#init.isBlocked?.(opened.signed.head.provider))
-      return this.#countVerdict('announcement-blocked', 'ignore')
-    if (!this.#isCurrent(opened.signed, from, false)) return 'ignore'
+    if (opened.kind === 'bad') return drop(opened.reason, 'reject')
+    if (this.#init.isBlocked?.(opened.signed.head.provider)) return drop('blocked', 'ignore')
+
+    const [verdict, outcome] = this.#apply(opened.signed, announcement, from, bytes.length)
+    log?.(`announce: ${headText(opened.signed.head)} gossiped by ${from}, ${outcome}`)
+    return verdict
+  }
+
+  /** Passes a verified announcement to the catalog, and decides whether it is forwarded. */
+  #apply(
+    signed: SignedHead,
+    announcement: Announcement,
+    from: PeerKey,
+    sizeBytes: number
+  ): [verdict: TopicVerdict, outcome: string] {
+    const { known, clock, topic, onVerdict } = this.#init
+    if (!this.#isCurrent(signed, from, false)) return ['ignore', 'not forwarded: superseded']
 
     const now = clock.now()
-    const verdict = known.onAnnouncement(opened.signed, announcement, from, now, entries =>
+    const verdict = known.onAnnouncement(signed, announcement, from, now, entries =>
       this.#changeRates.forPeer(from, now).take(entries, now)
     )
     if (verdict.kind === 'refused') {
-      if (verdict.reason === 'bad-ttl') return 'reject'
+      if (verdict.reason === 'bad-ttl') return ['reject', 'not forwarded: bad-ttl']
       // Announcements can arrive out of order and clocks can be wrong, so the sender is not penalised.
-      if (['old-seq', 'too-old', 'future-seq', 'own'].includes(verdict.reason)) return 'ignore'
+      if (['old-seq', 'too-old', 'future-seq', 'own'].includes(verdict.reason))
+        return ['ignore', `not forwarded: ${verdict.reason}`]
     }
-    const forward = this.#budget.take(from, bytes.length, clock.now())
+
+    const forward = this.#budget.take(from, sizeBytes, clock.now())
     if (verdict.kind !== 'refused') {
       const isForwarded = forward === 'forward'
       if (isForwarded) known.onAnnouncementForwarded(verdict.provider)
@@ -133,9 +159,13 @@ export class AnnouncementReceiver {
       if (!verdict.complete && announcement.added.length > 0)
         this.#init.onHints?.(verdict.provider, announcement.added)
     }
-    if (forward !== 'forward') return this.#countVerdict(`announcement-${forward}`, 'ignore')
-    this.counts.add('forwarded-bytes', bytes.length)
-    return this.#countVerdict('forwarded', 'accept')
+    if (forward !== 'forward')
+      return [this.#countVerdict(`announcement-${forward}`, 'ignore'), `not forwarded: ${forward}`]
+
+    this.counts.add('forwarded-bytes', sizeBytes)
+    const next = topic?.mesh().filter(peer => peer !== from) ?? []
+    const route = next.length > 0 ? `forwarded to ${next.join(', ')}` : 'not forwarded: no other gossip peer'
+    return [this.#countVerdict('forwarded', 'accept'), `${verdictText(verdict)}, ${route}`]
   }
 
   #isCurrent(signed: SignedHead, from: PeerKey, hasKeptPages: boolean): boolean {
@@ -147,4 +177,9 @@ export class AnnouncementReceiver {
     this.counts.add(reason)
     return verdict
   }
+}
+
+function verdictText(verdict: HeadVerdict): string {
+  if (verdict.kind === 'refused') return `refused: ${verdict.reason}`
+  return verdict.kind === 'learned' ? 'new' : 'already known'
 }

@@ -4,7 +4,7 @@
 
 import { Counters } from '../../base/counters.ts'
 import { PeerTokenBuckets } from '../../base/peer-token-buckets.ts'
-import type { Clock, PeerKey } from '../../base/ports.ts'
+import type { Clock, DebugLog, PeerKey } from '../../base/ports.ts'
 import { TokenBucket } from '../../base/token-bucket.ts'
 import type { AnnounceTopic, CatalogLinks, OwnCatalog, RemoteCatalogs } from '../../catalog/index.ts'
 import type { HeadNotice } from '../../wire/catalog-message.ts'
@@ -48,6 +48,7 @@ export interface HeadPusherInit {
   links: CatalogLinks
   topic: AnnounceTopic
   clock: Clock
+  log?: DebugLog | undefined
   onError(error: unknown): void
 }
 
@@ -170,7 +171,8 @@ export class HeadPusher {
         state.version = version
         if (heads.length === 0 && !isLast) break
       }
-    } catch {
+    } catch (error) {
+      this.#init.log?.(`announce: push to ${peer}, failed`, error)
       // The neighbour is disconnecting or temporarily slow. The same catalog heads are retried while it remains a neighbour.
       this.counts.add('failed')
       this.schedulePush()
@@ -212,6 +214,8 @@ export class HeadPusher {
       await this.#init.links.push(peer, { type: 'heads', heads: part, ...(last && { last }) }, limit.signal)
       this.counts.add('frames')
       this.counts.add('heads', part.length)
+      if (part.length > 0)
+        this.#init.log?.(`announce: push to ${peer}, catalog versions sent: ${part.length}`)
     }
   }
 }

@@ -413,9 +413,10 @@ export interface TransferPorts {
   /**
    * Reports a source's state change, for a log that helps to diagnose stalled downloads.
    *
+   * @param subject - the cid in a job's ports; the download's id in the options of `Downloads`
    * @param state - `joined`, or a state as shown in the source list: `left: <why>` or `banned: <why>`
    */
-  onSourceState?(cid: string, peer: PeerKey, state: string): void
+  onSourceState?(subject: string, peer: PeerKey, state: string): void
 }
 
 /** The ports that one download attempt needs to fetch from its sources. */

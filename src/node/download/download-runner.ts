@@ -206,6 +206,7 @@ export class DownloadRunner {
       ...(item.isReplica && { client: publicOnlyClient(client), limit: limit?.backgroundBudget() }),
       progress: item,
       candidates: item.candidates,
+      onSourceState: (_cid, peer, state) => this.#options.onSourceState?.(item.record.id, peer, state),
       onRestricted: () => this.#onRestricted(item),
       restrictedSignal: item.restrictedSignal,
       onChange: () => {

@@ -86,6 +86,15 @@ export class DialBook {
     })
   }
 
+  has(key: string): boolean {
+    return this.#candidates.has(key)
+  }
+
+  /** Also finds a candidate that was added by its address. */
+  candidateFor(peer: PeerKey): DialCandidate | undefined {
+    return this.#candidates.values().find(candidate => candidate.peer === peer)
+  }
+
   remove(key: string): void {
     this.#candidates.delete(key)
   }

@@ -42,3 +42,10 @@ export interface SupervisedLinks {
   neighbours(): PeerKey[]
   open(peer: PeerKey, signal: AbortSignal): Promise<LinkOutcome>
 }
+
+/** `Contacts.dial` has no transport for the address, so a retry cannot succeed. */
+export class UnsupportedTransportError extends Error {
+  constructor(options?: ErrorOptions) {
+    super('its transport is not supported; use a TCP or WebSocket address', options)
+  }
+}

@@ -2,13 +2,18 @@
  * Keeps this node connected: dials discovered peers, maintains 6 to 12 neighbours, and reconnects after a disconnection.
  */
 
-import type { Clock, PeerKey, Random } from '../../base/ports.ts'
+import type { Clock, DebugLog, PeerKey, Random } from '../../base/ports.ts'
 import type { Warning } from '../../base/reasons.ts'
 import { OnDemandInterval } from '../timing/on-demand-interval.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { AccessPolicy } from './access.ts'
-import { DialBook, type DialCandidate } from './dial-book.ts'
-import type { ConnectedPeer, Contacts, SupervisedLinks } from './ports.ts'
+import { type CandidateSource, DialBook, type DialCandidate } from './dial-book.ts'
+import {
+  type ConnectedPeer,
+  type Contacts,
+  type SupervisedLinks,
+  UnsupportedTransportError
+} from './ports.ts'
 
 /** Below this number of neighbours the supervisor looks for more. */
 export const MIN_NEIGHBOURS = 6
@@ -38,6 +43,14 @@ const INBOUND_LINK_WAIT_MS = 3_000
 const LAN_JOIN_MS = 3_000
 const BOOTSTRAP_JOIN_MS = 30_000
 
+const SOURCE_TEXTS: Readonly<Record<CandidateSource, string>> = {
+  user: 'manual',
+  neighbour: 'former neighbour',
+  lan: 'LAN',
+  memory: 'remembered',
+  referral: 'referral'
+}
+
 export interface SupervisorOptions {
   self: PeerKey
   /** Addresses that are redialled indefinitely. */
@@ -58,7 +71,7 @@ export interface SupervisorOptions {
   random: Random
   /** Returns the PeerId at the end of a multiaddr, if there is one. */
   peerOf(address: string): PeerKey | undefined
-  log(message: string): void
+  log: DebugLog
   /** Reports a warning to the user. */
   warn(message: string): void
 }
@@ -150,6 +163,9 @@ export class ConnectionSupervisor {
     if (!this.#options.dial || peer === this.#options.self) return
     if (!(await this.#options.contacts.addDiscoveredAddresses(peer, addresses, from))) return
     const source = from === 'lan' ? 'lan' : 'referral'
+    const how = from === 'lan' ? 'found on the LAN' : `referred by ${from}`
+    if (!this.#book.has(peer)) this.#options.log(`discovery: ${peer}, ${how}`)
+
     this.#book.add({ peer, source, fresh: from === 'lan' }, this.#options.clock.steadyNow())
     this.tick()
   }
@@ -158,7 +174,7 @@ export class ConnectionSupervisor {
   async connect(address: string, signal: AbortSignal): Promise<PeerKey> {
     const known = this.#options.peerOf(address)
     if (known !== undefined) this.#disconnected.delete(known)
-    const peer = await this.#options.contacts.dial({ address }, signal)
+    const peer = await this.#dialAndLog({ address }, SOURCE_TEXTS.user, signal)
     this.#disconnected.delete(peer)
     this.#options.access?.named.add(peer)
     await this.#openLink(peer, signal)
@@ -189,6 +205,18 @@ export class ConnectionSupervisor {
   resetBackoffs(): void {
     this.#book.resetBackoffs(this.#options.clock.steadyNow())
     this.tick()
+  }
+
+  /** Says how this node found a connected peer. `outbound`: another component dialled it, such as the DHT or a download. */
+  foundVia(peer: PeerKey): string {
+    const { contacts, access } = this.#options
+    const candidate = this.#book.candidateFor(peer)
+    const isInbound = contacts.list().find(contact => contact.peer === peer)?.direction === 'inbound'
+
+    // Two nodes on a LAN discover each other, and either may dial first.
+    if (isInbound && candidate?.source !== 'lan') return 'inbound'
+    if (candidate !== undefined) return this.#sourceText(candidate)
+    return access?.named.has(peer) ? SOURCE_TEXTS.user : 'outbound'
   }
 
   onNeighbour(peer: PeerKey): void {
@@ -253,12 +281,35 @@ export class ConnectionSupervisor {
     }
   }
 
+  async #dialAndLog(
+    target: Parameters<Contacts['dial']>[0],
+    source: string,
+    signal: AbortSignal
+  ): Promise<PeerKey> {
+    const { contacts, log } = this.#options
+    const subject = `dial: ${target.address ?? target.peer} (${source})`
+    log(`${subject}, started`)
+
+    try {
+      return await contacts.dial(target, signal)
+    } catch (error) {
+      log(`${subject}, failed`, error)
+      throw error
+    }
+  }
+
+  #sourceText({ peer, address, source }: DialCandidate): string {
+    const { members = [], peerOf } = this.#options
+    if (address !== undefined) return 'bootstrap'
+    return members.some(member => peerOf(member) === peer) ? 'invitation' : SOURCE_TEXTS[source]
+  }
+
   async #dial(candidate: DialCandidate): Promise<void> {
     const { key } = candidate
     this.#dialling.add(key)
     try {
       using limit = timeLimit(this.#options.clock, DIAL_TIMEOUT_MS, this.#signal as AbortSignal)
-      const peer = await this.#options.contacts.dial(candidate, limit.signal)
+      const peer = await this.#dialAndLog(candidate, this.#sourceText(candidate), limit.signal)
       if (candidate.source === 'user') this.#options.access?.named.add(peer)
       this.failures.delete(candidate.address ?? key)
       this.#book.onConnected(key, peer, this.#options.clock.steadyNow())
@@ -267,13 +318,25 @@ export class ConnectionSupervisor {
     } catch (err) {
       const { message } = err as Error
       if (candidate.source === 'user') this.failures.set(candidate.address ?? key, err as Error)
+      if (err instanceof UnsupportedTransportError) return this.#dropAddress(candidate, message)
+
       this.#warnOfFirstFailure(candidate, message)
-      this.#options.log(`cannot connect to ${key}: ${message}`)
       const isGivenUp = this.#book.onFailed(key, this.#options.clock.steadyNow())
+      if (isGivenUp) this.#options.log(`dial: ${key}, given up`)
       if (isGivenUp && candidate.peer !== undefined) await this.#options.contacts.forget(candidate.peer)
     } finally {
       this.#dialling.delete(key)
     }
+  }
+
+  /** Gives up a bootstrap address, in favour of any untried one for the same peer. */
+  #dropAddress({ key, address }: DialCandidate, reason: string): void {
+    const { bootstrap, peerOf, clock, warn } = this.#options
+    warn(`cannot connect to ${address}: ${reason}`)
+    this.#book.remove(key)
+
+    const next = bootstrap.find(other => peerOf(other) === key && !this.failures.has(other))
+    if (next !== undefined) this.#addAddress(next, clock.steadyNow())
   }
 
   /**
@@ -331,13 +394,13 @@ export class ConnectionSupervisor {
       if (outcome !== 'neighbour') await this.#onRefused(peer, outcome.refused, outcome.addresses)
     } catch (err) {
       this.#linkAt.set(peer, this.#options.clock.steadyNow() + LINK_RETRY_MS)
-      this.#options.log(`no link to ${peer}: ${(err as Error).message}`)
+      this.#options.log(`neighbour: link to ${peer}, failed`, err)
     }
   }
 
   async #onRefused(peer: PeerKey, reason: string, addresses: string[]): Promise<void> {
     this.#wasRefused = true
-    this.#options.log(`${peer} refused to be a neighbour: ${reason}`)
+    this.#options.log(`neighbour: link to ${peer}, refused: ${reason}`)
     for (const address of addresses) {
       const other = this.#options.peerOf(address)
       if (other !== undefined) await this.onDiscovered(other, [address], peer)
@@ -349,7 +412,7 @@ export class ConnectionSupervisor {
       () => this.#work.delete(done),
       err => {
         this.#work.delete(done)
-        this.#options.log(`supervisor: ${(err as Error).message}`)
+        this.#options.log('supervisor', err)
       }
     ) as Promise<void>
     this.#work.add(done)

@@ -47,6 +47,8 @@ export interface UploadOptions {
   /** Whether the peer has announced that it provides the file itself. */
   isProvider?: ((peer: PeerKey, root: string) => boolean) | undefined
   folderOf?: ((peer: PeerKey, root: string) => Pick<Upload, 'folder' | 'restricted'>) | undefined
+  /** Logs a transition. `root` may be private. */
+  log?: ((peer: PeerKey, outcome: string, root?: string) => void) | undefined
   /** Called when sending starts after an idle period. */
   onBegan?: ((upload: Pick<Upload, 'peerId' | 'cid' | 'name'>) => void) | undefined
 }
@@ -132,12 +134,21 @@ export class Uploads {
       this.#waiting.delete(peer)
       this.#fetching.delete(peer)
       this.#firstCopies.endSession(peer)
+      this.#options.log?.(peer, 'last stream closed')
     }
+  }
+
+  /** Records a request for content that this node lacks, or that the peer may not read. */
+  onNotFound(peer: PeerKey, root: string): void {
+    this.#options.log?.(peer, 'refused: not-found', root)
   }
 
   /** Requests an upload slot for the peer. If none is free, records that the peer is waiting for the file. */
   requestSlot(peer: PeerKey, { root, name }: UploadedFile): SlotDecision {
     const decision = this.#slots.request(peer, this.#clock.steadyNow())
+    if (decision.kind === 'busy' && !this.#waiting.has(peer))
+      this.#options.log?.(peer, `queued at position ${decision.position}`, root)
+
     if (decision.kind === 'go') this.#waiting.delete(peer)
     else this.#waiting.set(peer, { root, name })
     return decision
@@ -224,6 +235,7 @@ export class Uploads {
       sentAt: 0,
       hasArrived: false
     }
+    this.#logTransitions(record, bytes)
     record.bytes += bytes
     record.movedAt = now
     record.sentAt = this.#clock.now()
@@ -232,6 +244,13 @@ export class Uploads {
     if (now - this.#sentAt > IDLE_GAP_MS)
       this.#options.onBegan?.({ peerId: peer, cid: file.root, name: file.name })
     this.#sentAt = now
+  }
+
+  #logTransitions({ peerId, cid, bytes, size = Infinity }: UploadRecord, addedBytes: number): void {
+    // A record accumulates repeated uploads of its file.
+    const before = bytes % size
+    if (before === 0) this.#options.log?.(peerId, 'started', cid)
+    if (before + addedBytes >= size) this.#options.log?.(peerId, `sent ${size} bytes`, cid)
   }
 
   /** Lists active and finished uploads, least recently active first, followed by the queued ones. */

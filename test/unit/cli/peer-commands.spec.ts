@@ -39,6 +39,11 @@ describe('commands for peers and the node', () => {
     })
   }
 
+  it('suggests --listen for --port', async () => {
+    for (const line of ['--port 4001', 'start --port=4001'])
+      assert.match((await cli.command(line)).err, /Did you mean --listen\?/)
+  })
+
   it('`help --all` shows commands in groups', async () => {
     const { out } = await cli.command('help --all')
     assert.match(out, /^Share files:\n {2}send .*[\s\S]*^Find and download files:\n {2}search /m)

@@ -130,12 +130,12 @@ describe('the `start` command', () => {
 
   it('reports a neighbour that joined before the node was ready', async () => {
     node.events = async function* ({ sinceId }) {
-      if (sinceId === 0)
-        yield { id: 1, at: 1_000, event: { type: 'neighbour:joined', peerId: PEER, nickname: 'bob' } }
+      const neighbour = { peerId: PEER, nickname: 'bob', via: 'LAN' }
+      if (sinceId === 0) yield { id: 1, at: 1_000, event: { type: 'neighbour:joined', ...neighbour } }
       closeDaemon()
     }
     assert.equal(await start(false), 0)
-    assert.match(proc.printed.out, /\nnew neighbour bob~zBHj\n/)
+    assert.match(proc.printed.out, /\nnew neighbour bob~zBHj \(LAN\)\n/)
   })
 
   it('reports a downloaded file that was modified and is no longer shared', async () => {

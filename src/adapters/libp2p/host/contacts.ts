@@ -9,6 +9,7 @@ import { setMostRecent } from '../../../base/set-most-recent.ts'
 import type { ContactView } from '../../../node/node-ports.ts'
 import type { AddressScope } from '../../../node/peers/address-scope.ts'
 import type { Contacts } from '../../../node/peers/ports.ts'
+import { UnsupportedTransportError } from '../../../node/peers/ports.ts'
 import { MAX_SOURCE_ADDRESSES } from '../../../wire/limits.ts'
 import { HostService } from '../host-service.ts'
 import { toPeerId } from '../peer-ids.ts'
@@ -21,7 +22,7 @@ import {
   isPublicDirectAddress,
   scopeOf
 } from './addresses.ts'
-import { userFacingDialError } from './dial-failure.ts'
+import { hasUnsupportedTransport, userFacingDialError } from './dial-failure.ts'
 import { type DialPolicy, trailingPeerId } from './dial-policy.ts'
 import type { Host } from './host.ts'
 import { forgetIfNeverConnected, recentPeers, recordConnection, trimPeerStore } from './recent-peers.ts'
@@ -117,6 +118,8 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
       })
       return remotePeer.toString()
     } catch (error) {
+      if (hasAddress && hasUnsupportedTransport(address))
+        throw new UnsupportedTransportError({ cause: error })
       throw userFacingDialError(error)
     }
   }

@@ -4,6 +4,7 @@
  * Errors are matched by message, because libp2p gives all handshake failures the same error name. An unmatched message is left
  * unchanged.
  */
+import type { Multiaddr } from '@multiformats/multiaddr'
 import { scopeOfIp } from './addresses.ts'
 
 /** The advice for macOS 15 and later, where LAN traffic fails with EHOSTUNREACH if the program lacks the Local Network permission. */
@@ -48,6 +49,13 @@ export function userFacingDialError(error: unknown, platform: NodeJS.Platform = 
   const reasons = texts.map(text => REASONS.find(([pattern]) => pattern.test(text))?.[1] ?? text)
   if (platform === 'darwin' && texts.some(isUnreachableOnLan)) reasons.push(LOCAL_NETWORK_HINT)
   return new Error([...new Set(reasons)].join('; '), { cause: error })
+}
+
+/** Whether the address needs a transport that no node has, such as QUIC, WebTransport or Tor. */
+export function hasUnsupportedTransport(address: Multiaddr): boolean {
+  return address
+    .getComponents()
+    .some(({ name }) => /^(udp|quic|sctp|dccp|webrtc|onion|garlic|https?$)/.test(name))
 }
 
 /** Whether the peer responded, but admission failed because the two nodes are not in the same network. */

@@ -168,8 +168,10 @@ export class FileServerSession {
       return
     }
     const file = await this.#ports.find(message.root)
-    if (file === undefined) this.#refuse(request, 'not-found')
-    else if (message.type === 'get-have') this.#acceptHave(request, file, message.first)
+    if (file === undefined) {
+      this.#ports.uploads.onNotFound(this.#peer, message.root)
+      this.#refuse(request, 'not-found')
+    } else if (message.type === 'get-have') this.#acceptHave(request, file, message.first)
     else if (message.type === 'get-manifest') this.#acceptManifest(request, file, message.slots)
     else this.#acceptBlocks(request, file, message)
   }

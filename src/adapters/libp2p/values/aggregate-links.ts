@@ -5,7 +5,7 @@
 
 import type { Libp2p } from '@libp2p/interface'
 import { Counters } from '../../../base/counters.ts'
-import type { PeerKey, Timers } from '../../../base/ports.ts'
+import type { DebugLog, PeerKey, Timers } from '../../../base/ports.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import type { AggregateLinks as AggregateLinksPort } from '../../../node/values/ports.ts'
 import type { AggregateMessage } from '../../../wire/aggregate-message.ts'
@@ -40,7 +40,7 @@ export interface AggregateLinksInit {
   host: Libp2p
   neighbours: Libp2pSearchLinks
   timers?: Timers
-  log?: (message: string) => void
+  log?: DebugLog
 }
 
 export class Libp2pAggregateLinks extends HostService<AggregateLinksInit> implements AggregateLinksPort {
@@ -127,7 +127,7 @@ export class Libp2pAggregateLinks extends HostService<AggregateLinksInit> implem
 
   #onLinkBroken(peer: PeerKey, reason: 'broken' | 'malformed', error: unknown): void {
     this.counts.add(reason)
-    this.options.log?.(`aggregate stream with ${peer}: ${(error as Error).message}`)
+    this.options.log?.(`aggregate stream with ${peer}`, error)
     if (reason === 'malformed') this.options.neighbours.strike(peer, reason)
     this.#runHandler(peer, () => {
       for (const handler of this.#onBroken) handler(peer)
@@ -140,7 +140,7 @@ export class Libp2pAggregateLinks extends HostService<AggregateLinksInit> implem
     } catch (error) {
       // A handler error is this node's fault, so it must neither end the stream nor count as the peer's protocol violation.
       this.counts.add('handler-failed')
-      this.options.log?.(`questions with ${peer}: ${(error as Error).message}`)
+      this.options.log?.(`questions with ${peer}`, error)
     }
   }
 

@@ -268,3 +268,25 @@ describe('ConnectionSupervisor', () => {
     assert.deepEqual([...network.linked], ['ana'])
   })
 })
+
+describe('ConnectionSupervisor.foundVia', () => {
+  it('says how each peer was found', async () => {
+    const net = new FakeNetwork({ bootstrap: ['/memory/a/p2p/a'] })
+    const { supervisor } = net
+    const { signal } = new AbortController()
+    net.remembered = ['b']
+    for (const peer of 'abcde') net.alive.add(peer)
+
+    await supervisor.start(signal)
+    await supervisor.onDiscovered('c', [], 'lan')
+    await supervisor.onDiscovered('d', [], 'a')
+    await supervisor.connect('/memory/e/p2p/e', signal)
+    net.addContact('f', 'inbound')
+    await supervisor.stop()
+
+    assert.deepEqual(
+      [...'abcdef'].map(peer => supervisor.foundVia(peer)),
+      ['bootstrap', 'remembered', 'LAN', 'referral', 'manual', 'inbound']
+    )
+  })
+})
