@@ -98,7 +98,7 @@ export function runConcurrentQueries(
   queries: readonly SimQuery[],
   strategy: Strategy
 ): QueryResult[] {
-  const nodes = new VirtualNodes(world, strategy.limits, queries[0]?.requester ?? 0)
+  const nodes = new VirtualNodes(world, strategy, queries[0]?.requester ?? 0)
   const runs = queries.map((query, i) => {
     const routes = world.nat && new Routes(world, world.nat, query.requester)
     const run = new QueryRun(world, query, strategy, routes, nodes)

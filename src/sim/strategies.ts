@@ -1,7 +1,7 @@
 /**
  * The search strategies that the simulator compares.
  */
-import type { FloodLimits, SearchSessionOptions } from '../search/index.ts'
+import type { FloodLimits, Forward, SearchSessionOptions } from '../search/index.ts'
 import { MAX_QUERY_HOPS } from '../wire/limits.ts'
 
 /** How a virtual node searches. */
@@ -14,6 +14,8 @@ export interface Strategy {
   smallNetwork?: number
   /** The limits of the flood engines. Default: the real node's limits. */
   limits?: FloodLimits
+  /** Chooses the recipients of flooded queries at every node. A result of `guardForward`. */
+  forward?: Forward | undefined
 }
 
 /** A query message budget that no flood exhausts, but that is small enough for exact integer arithmetic. */

@@ -114,6 +114,9 @@ export async function runCli(
 }
 
 function argumentsOf({ index, folder, node, prefix = [] }: ProcessOptions): string[] {
+  if (node.forward !== undefined)
+    throw new Error('forward needs in-memory nodes: omit the option "isolation"')
+
   const parsed = parseOptions({ ...node, data: join(folder, 'data'), downloads: join(folder, 'downloads') })
   const isDefault = parsed.listen === undefined && prefix.length > 0
   return startArguments({

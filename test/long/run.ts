@@ -29,6 +29,7 @@ const LONGEST = [
   'release',
   'large-share',
   'sim-parity',
+  'forward-parity',
   'fuzz',
   'large-follow',
   'send',

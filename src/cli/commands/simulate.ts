@@ -3,14 +3,17 @@
  * data.
  */
 
+import { existsSync } from 'node:fs'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setImmediate as rest } from 'node:timers/promises'
+import { pathToFileURL } from 'node:url'
 import type { Command } from 'commander'
+import { abortable } from '../../base/abort.ts'
 import { formatBytes } from '../../base/format-bytes.ts'
-import { badValueError } from '../../node/api/errors.ts'
+import { badInputError, badValueError } from '../../node/api/errors.ts'
 import { parseChoice } from '../../node/api/typed-values.ts'
-import type { QueryClassReport, SimReport, SimulationOptions } from '../../sim/index.ts'
+import type { Forward, QueryClassReport, SimReport, SimulationOptions } from '../../sim/index.ts'
 import { TOPOLOGIES, WORLD_DEFAULTS } from '../../sim/options.ts'
 import { ALL_STRATEGIES, type Strategy, strategyOf } from '../../sim/strategies.ts'
 import type { ActionRunner, Context } from '../context.ts'
@@ -27,6 +30,7 @@ interface SimulateFlags {
   churn?: string
   nat?: string
   strategies: string
+  forward?: string
   queries?: string
   floodQueries?: string
   files?: string
@@ -43,6 +47,8 @@ const MAX_QUERIES = 1_000_000
 const MAX_SESSION_MS = 365 * 86_400_000
 const MAX_TOGETHER = 100
 const STRATEGY_NAMES = 'auto, wide, exhaustive, index, flood-1 to flood-7, or all'
+/** The number that pino gives to the level `warn`. */
+const LOG_LEVEL_WARN = 40
 const DEFAULT_QUERIES = 100
 /** The interval between yields to the event loop, in ms, so that Ctrl-C is handled. A single query may take longer. */
 const YIELD_INTERVAL_MS = 50
@@ -60,6 +66,7 @@ export function addSimulateCommand(program: Command, run: ActionRunner): void {
       'percentage of nodes behind NAT; also reports downloads and the load on public nodes'
     )
     .option('--strategies <list>', STRATEGY_NAMES, 'auto')
+    .option('--forward <file>', 'module whose default export chooses the neighbours that get a flooded query')
     .option(
       '--queries <n>',
       `number of queries in each popularity class: singleton, rare, popular and none (default ${DEFAULT_QUERIES})`
@@ -87,12 +94,20 @@ export function addSimulateCommand(program: Command, run: ActionRunner): void {
 async function simulateCommand(context: Context, flags: SimulateFlags) {
   const nat = parseNatFraction(flags)
   if (flags.replicas !== undefined) {
+    if (flags.forward !== undefined)
+      throw badInputError(
+        'forward',
+        '--forward cannot be combined with --replicas, which does not model searches'
+      )
     const { simulateReplicas } = await import('./simulate-replicas.ts')
     return await simulateReplicas(context, { ...flags, replicas: flags.replicas })
   }
   const { out, proc, signal } = context
   const options = { ...optionsOf(flags), nat }
-  const report = await runSimulation(options, signal, text => out.note(text))
+  const forward = flags.forward === undefined ? undefined : await loadForward(flags.forward, context)
+  const strategies = options.strategies.map(strategy => ({ ...strategy, forward }))
+
+  const report = await runSimulation({ ...options, strategies }, signal, text => out.note(text))
   if (flags.out !== undefined) {
     const folder = parsePathInput('--out', flags.out, proc)
     await mkdir(folder, { recursive: true })
@@ -107,6 +122,25 @@ async function simulateCommand(context: Context, flags: SimulateFlags) {
       ? searches
       : `${searches}\n${renderNatReport(report, report.nat, proc.stdout)}`
   })
+}
+
+/** @throws NodeError `bad-input` if the file cannot be imported, or its default export is not a function */
+async function loadForward(file: string, { out, proc, signal }: Context): Promise<Forward> {
+  const path = parsePathInput('--forward', file, proc)
+  if (!existsSync(path)) throw badInputError('forward', `--forward: ${path} does not exist`)
+
+  const loading = import(pathToFileURL(path).href).catch((error: unknown) => {
+    throw badInputError('forward', `--forward: cannot load ${path}: ${error}`)
+  })
+  const { default: forward }: { default?: Forward } = await abortable(loading, signal)
+  if (typeof forward !== 'function')
+    throw badInputError('forward', `--forward: the default export of ${path} must be a function`)
+
+  const { guardForward } = await import('../../sim/index.ts')
+  // A log line, as on a real node: `out.warn` prints nothing with --json.
+  return guardForward(forward, msg =>
+    out.log(`${JSON.stringify({ level: LOG_LEVEL_WARN, time: Date.now(), msg })}\n`)
+  )
 }
 
 function optionsOf(flags: SimulateFlags): SimulationOptions {

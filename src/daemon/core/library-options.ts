@@ -43,6 +43,7 @@ const OTHER_OPTIONS: Record<Exclude<keyof NodeOptions, keyof Settings>, true> = 
   libp2p: true,
   clock: true,
   random: true,
+  forward: true,
   log: true,
   shares: true,
   rates: true
@@ -55,6 +56,9 @@ export function parseOptions(options: NodeOptions): ParsedOptions {
     ...Object.keys(OTHER_OPTIONS)
   ])
   warnOfUnknownOptions('the option "libp2p"', options.libp2p ?? {}, ['services'])
+
+  if (options.forward !== undefined && typeof options.forward !== 'function')
+    throw badInputError('forward', 'forward must be a function, such as ({ neighbours }) => neighbours')
 
   const { shares = [], share = [], rates, pledge, name, ...rest } = options
   const grouped = settingsOf({ rates, pledge: typeof pledge === 'object' ? pledge : undefined })

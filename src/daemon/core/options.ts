@@ -14,6 +14,7 @@ import type { NodeError } from '../../node/api/errors.ts'
 import { badInputError } from '../../node/api/errors.ts'
 import type { LoginApi } from '../../node/api/setting-shapes.ts'
 import type { StorageQuota } from '../../replicas/index.ts'
+import type { Forward } from '../../search/index.ts'
 import { MAX_NICKNAME_BYTES } from '../../wire/limits.ts'
 import type { LibraryApi } from './library-api.ts'
 import type { SettingKey, Settings } from './settings.ts'
@@ -58,6 +59,8 @@ export interface ProgrammaticOptions {
   libp2p?: { services?: ServiceFactoryMap | undefined } | undefined
   clock?: PartialClock
   random?: Random
+  /** Chooses which of the eligible neighbours get a flooded query, including this node's own. Default: all of them. */
+  forward?: Forward | undefined
   log?: Log
 }
 

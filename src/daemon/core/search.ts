@@ -15,6 +15,7 @@ import { ListedRows } from '../../node/search/listed-rows.ts'
 import { Searches } from '../../node/search/searches.ts'
 import { ProviderRecords } from '../../node/word-index/provider-records.ts'
 import { WordIndex } from '../../node/word-index/word-index.ts'
+import { guardForward } from '../../search/index.ts'
 import type { CatalogFeature } from './catalog.ts'
 import type { ContentSources } from './content-sources.ts'
 import type { Feature } from './feature.ts'
@@ -139,6 +140,7 @@ export function createSearch(
     clock,
     random,
     emit: event => events.emit(event),
+    forward: options.forward && guardForward(options.forward, message => log.warn(`search: ${message}`)),
     debug: line => log.debug(`search: ${line}`),
     onRequestFailed: err => log.debug({ err }, 'search request'),
     onError: err => log.error({ err }, 'search')

@@ -12,6 +12,7 @@ import type { EntryStore, ParsedQuery } from '../../catalog/index.ts'
 import { matches } from '../../catalog/index.ts'
 import {
   type FindResponse,
+  type Forward,
   HitLocations,
   LocalResponder,
   mergeStageReports,
@@ -103,6 +104,8 @@ export interface SearchesOptions extends Pick<SearchResponderPorts, 'folderPage'
   restricted?: RestrictedListings | undefined
   /** The CPU budget shared by all of this node's responses. If undefined, a separate budget is created. */
   responseBudget?: ResponseCpuBudget | undefined
+  /** Chooses the recipients of flooded queries. A result of `guardForward`. */
+  forward?: Forward | undefined
   clock: Clock
   random: Random
   emit?: (event: NodeEvent) => void
@@ -200,6 +203,7 @@ export class Searches {
         respondWithReceipt: (...query) => this.#responder.respondWithReceipt(...query),
         linkOf: peer => links.infoOf(peer),
         onQuery: handling => this.#log.onFloodedQuery(handling),
+        forward: options.forward,
         sizeOf,
         random
       },
@@ -570,8 +574,16 @@ export class Searches {
     const { wide, from } = checked.options
     const triesFrozenPeer = wide || from !== undefined || request.cursor !== undefined
     if (this.#engine.isUnresponsive(peer) && !triesFrozenPeer) return { kind: 'silent' }
-    if (isRestricted)
-      return await this.#options.restricted?.find(peer, request, handlers.signal, wide || from !== undefined)
+    if (isRestricted) {
+      const response = await this.#options.restricted?.find(
+        peer,
+        request,
+        handlers.signal,
+        wide || from !== undefined
+      )
+      if (response) this.#log.onDirectQueryEnded(peer, response, handlers.signal)
+      return response
+    }
     const response = await this.finds.find(peer, request, handlers, from !== undefined)
     if (response.kind === 'silent') this.#perform(this.#engine.markUnresponsive(peer, this.#now()))
     return response

@@ -6,6 +6,7 @@ import { sample } from '../../base/random.ts'
 import type { Query, SearchMessage } from '../../wire/search-message.ts'
 import { MAX_SWEEP_RECEIPTS, SWEEP_BROADCAST_HOPS } from '../constants.ts'
 import { budgetShare } from './budget.ts'
+import type { Forward } from './forward-choice.ts'
 import type { Neighbours } from './neighbours.ts'
 import type { FloodRound, QueryState } from './query-state.ts'
 import { forwardedWaitMs } from './rules.ts'
@@ -18,6 +19,7 @@ export interface QueryForwarderOptions<Peer> {
   onDropped: (query: QueryState<Peer>, reason: 'send-rate' | 'no-budget', count: number) => void
   neighbours: Neighbours<Peer>
   random: Random
+  forward: Forward<Peer> | undefined
   /** Sends a message and returns its size in bytes. */
   send: (to: Peer, message: SearchMessage) => number
 }
@@ -35,12 +37,47 @@ export class QueryForwarder<Peer> {
     this.#options = options
   }
 
+  /** Sends the query to the eligible candidates, or to those of them that the `forward` option chooses. */
+  forward(round: FloodRound<Peer>, fields: ForwardedFields, candidates: readonly Peer[], now: number): void {
+    const { neighbours } = this.#options
+    const isByRequest = isSweep(round.query) && fields.hops >= SWEEP_BROADCAST_HOPS
+    const eligible = isByRequest
+      ? candidates.filter(peer => neighbours.infoOf(peer).wantsSweeps !== false)
+      : candidates
+
+    const targets = this.#choose(round, fields, eligible)
+    if (targets.length < eligible.length) round.totals.truncated = true
+
+    if (isSweep(round.query)) this.#forwardSweep(round, fields, targets, now)
+    else this.#forwardWithinBudget(round, fields, targets, now)
+  }
+
+  #choose(
+    round: FloodRound<Peer>,
+    { ttl, hops }: ForwardedFields,
+    neighbours: readonly Peer[]
+  ): readonly Peer[] {
+    const { forward, random } = this.#options
+    if (forward === undefined || neighbours.length === 0) return neighbours
+
+    // A neighbour probe or a decoy is not a flood, and a skipped decoy would leave a spammer untested.
+    const { id, text, ours } = round.query
+    const isProbe = ours && ttl === 1 && !round.wantsReport
+    if (isProbe) return neighbours
+
+    return forward({ query: { id, text, ttl, hops }, from: round.parent, neighbours, random })
+  }
+
   /**
    * Sends the query to the targets. If the budget does not cover them all, a random subset is chosen and the round is marked as
    * truncated.
    */
-  forward(round: FloodRound<Peer>, fields: ForwardedFields, targets: readonly Peer[], now: number): void {
-    if (isSweep(round.query)) return void this.#forwardSweep(round, fields, targets, now)
+  #forwardWithinBudget(
+    round: FloodRound<Peer>,
+    fields: ForwardedFields,
+    targets: readonly Peer[],
+    now: number
+  ): void {
     const { onDropped, neighbours, random } = this.#options
     const { rates } = neighbours
     const open: Peer[] = []
@@ -78,7 +115,6 @@ export class QueryForwarder<Peer> {
     const { query } = round
     const cost = rateLimitCostOf({ ...fields, budget: 0, receipts: query.receipts })
     for (const peer of targets) {
-      if (fields.hops >= SWEEP_BROADCAST_HOPS && neighbours.infoOf(peer).wantsSweeps === false) continue
       if ((neighbours.get(peer)?.availableSendTokens(query.ours, now) ?? 0) < cost)
         onDropped(query, 'send-rate', 1)
       else this.#sendOne(round, peer, fields, 0, now)

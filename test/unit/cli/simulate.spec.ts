@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdtemp, readFile, rm } from 'node:fs/promises'
+import { mkdtemp, mkdtempDisposable, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { run } from '../../../src/cli/main.ts'
@@ -135,4 +135,44 @@ describe('p2pnode simulate', () => {
     assert.equal(JSON.parse(one?.out ?? '').spammers, 0.1)
     assert.equal(one?.out, other?.out)
   })
+})
+
+describe('p2pnode simulate --forward', () => {
+  async function simulateWith(source: string | undefined, flags = '--strategies flood-3 --queries 1') {
+    await using folder = await mkdtempDisposable(join(tmpdir(), 'p2pnode-forward-'))
+    const file = join(folder.path, 'forward.mjs')
+    if (source !== undefined) await writeFile(file, source)
+    return await command(`simulate --nodes 50 --forward ${file} ${flags}`)
+  }
+
+  it('runs the default export at every node', async () => {
+    const walk =
+      'export default ({ neighbours }) => neighbours.filter(peer => peer.startsWith("12D3")).slice(-1)'
+    const { out } = await simulateWith(walk, '--strategies flood-2 --queries 1 --json')
+    const { messages } = JSON.parse(out).strategies[0].classes.at(-1)
+    // Two queries and their reports, and up to three hops of receipts.
+    assert.ok(messages >= 4 && messages <= 7, `${messages} messages`)
+  })
+
+  it('warns once about a function that throws, even with --json', async () => {
+    const { code, err } = await simulateWith(
+      'export default () => { throw new Error("oops") }',
+      '--strategies flood-2 --queries 1 --json'
+    )
+    assert.equal(code, 0)
+    assert.equal(err.match(/oops/g)?.length, 1)
+  })
+
+  for (const [name, source, flags, expected] of [
+    ['a missing file', undefined, undefined, /does not exist/],
+    ['a syntax error', 'export default (', undefined, /cannot load .*SyntaxError/s],
+    ['a file without a default export', 'export const a = 1', undefined, /must be a function/],
+    ['--replicas', '', '--replicas 2', /cannot be combined/]
+  ] as const) {
+    it(`refuses ${name}`, async () => {
+      const { code, err } = await simulateWith(source, flags)
+      assert.equal(code, 2)
+      assert.match(err, expected)
+    })
+  }
 })
