@@ -2,9 +2,8 @@
  * Lets a test drop or replace the messages of our stream protocols before an in-memory node sends them.
  */
 import { inspect } from 'node:util'
-import type { StreamMiddleware } from '@libp2p/interface'
+import { varint } from 'multiformats'
 import { Uint8ArrayList } from 'uint8arraylist'
-import { encodeFrame, setInterceptor } from '../adapters/libp2p/streams.ts'
 import { takeFrame } from './links/message-reader.ts'
 import { rawBytesAfter, type StreamCodec, type StreamMessage, streamCodecOf } from './links/message-types.ts'
 
@@ -37,17 +36,15 @@ export class Interceptors {
     return { [Symbol.dispose]: () => void this.#rules.delete(rule) }
   }
 
-  /** Returns the libp2p middleware that applies present and future rules to a node's streams. */
-  middleware(sender: number, indexOf: (peerId: string) => number | undefined): StreamMiddleware {
-    return (stream, connection, next) => {
-      const codec = streamCodecOf(stream.protocol)
-      const receiver = indexOf(connection.remotePeer.toString())
-      const applies = ({ from = sender, to = receiver }: Rule): boolean => from === sender && to === receiver
-
-      if (codec !== undefined)
-        setInterceptor(stream, parts => intercept(parts, codec, [...this.#rules].filter(applies)))
-      next(stream, connection)
-    }
+  /** Returns the function that applies present and future rules to one stream. */
+  forStream(
+    protocol: string,
+    sender: number,
+    receiver: number | undefined
+  ): (parts: Uint8Array[]) => Uint8Array[] {
+    const codec = streamCodecOf(protocol)
+    const applies = ({ from = sender, to = receiver }: Rule): boolean => from === sender && to === receiver
+    return parts => (codec ? intercept(parts, codec, [...this.#rules].filter(applies)) : parts)
   }
 }
 
@@ -100,8 +97,12 @@ function applyRules(original: Outgoing, rules: readonly Rule[]): Outgoing | 'dro
 }
 
 function encodeMessage(message: Outgoing, codec: StreamCodec): Uint8Array[] {
-  if (message.type !== 'block' && message.type !== 'node') return [encodeFrame(codec.encode(message))]
+  if (message.type !== 'block' && message.type !== 'node') return framed(codec.encode(message))
 
   const skipped = message.type === 'block' ? (message.skip ?? 0) : 0
-  return [encodeFrame(codec.encode({ ...message, length: skipped + message.data.length })), message.data]
+  return [...framed(codec.encode({ ...message, length: skipped + message.data.length })), message.data]
+}
+
+function framed(payload: Uint8Array): Uint8Array[] {
+  return [varint.encodeTo(payload.length, new Uint8Array(varint.encodingLength(payload.length))), payload]
 }

@@ -548,7 +548,8 @@ export class Testnet implements AsyncDisposable {
       { index, folder, node },
       {
         memoryTransport: this.#links.transport(index, killed.signal),
-        streamMiddleware: this.#interceptors.middleware(index, peerId => this.#links.indexOf(peerId)),
+        interceptorFor: (protocol, peerId) =>
+          this.#interceptors.forStream(protocol, index, this.#links.indexOf(peerId)),
         isLinkedTo: peerId => this.#hasEdge(index, peerId),
         ...(this.#time && seededRun(this.#options.seed ?? 1, index, run))
       }

@@ -64,11 +64,11 @@ export interface RawReadOptions extends StreamWaitOptions {
 }
 
 /** Receives whole messages (frames and their raw bytes), and returns what to send instead. */
-type Interceptor = (parts: Uint8Array[]) => Uint8Array[]
+export type Interceptor = (parts: Uint8Array[]) => Uint8Array[]
 
 const interceptors = new WeakMap<Stream, Interceptor>()
 
-/** Only a test network calls this. */
+/** Only the nodes of a test network have interceptors. */
 export function setInterceptor(stream: Stream, interceptor: Interceptor): void {
   interceptors.set(stream, interceptor)
 }

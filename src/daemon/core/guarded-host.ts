@@ -4,6 +4,7 @@ import { DialPolicy } from '../../adapters/libp2p/host/dial-policy.ts'
 import { createHost, type Host } from '../../adapters/libp2p/host/host.ts'
 import { TrafficMeter } from '../../adapters/libp2p/host/traffic-meter.ts'
 import { NatTraversal } from '../../adapters/libp2p/reach/nat-traversal.ts'
+import { setInterceptor } from '../../adapters/libp2p/streams.ts'
 import { FILE_PROTOCOL } from '../../adapters/libp2p/transfer/file-server.ts'
 import { packageVersion } from '../../adapters/system/version.ts'
 import { directTls } from '../../adapters/tls/index.ts'
@@ -39,7 +40,7 @@ export async function createGuardedHost(
   ports: GuardedHostPorts
 ): Promise<GuardedHost> {
   const { options, privateKey, clock, log, group } = context
-  const { dht = true, dial = true } = options
+  const { dht = true, dial = true, interceptorFor } = options
 
   const traffic = new TrafficMeter()
   const accessControl = createAccessControl(context, {
@@ -88,7 +89,12 @@ export async function createGuardedHost(
     gater: accessControl.watch.gater(),
     userAgent: `p2pnode/${packageVersion()}`
   })
-  if (options.streamMiddleware !== undefined) host.use(options.streamMiddleware)
+
+  if (interceptorFor !== undefined)
+    host.use((stream, connection, next) => {
+      setInterceptor(stream, interceptorFor(stream.protocol, connection.remotePeer.toString()))
+      next(stream, connection)
+    })
 
   return { host, accessControl, admission, policy, reach, traffic }
 }

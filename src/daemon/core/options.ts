@@ -3,10 +3,11 @@
  */
 
 import { hostname } from 'node:os'
-import type { Libp2p, ServiceMap, StreamMiddleware } from '@libp2p/interface'
+import type { Libp2p, ServiceMap } from '@libp2p/interface'
 import type { memory } from '@libp2p/memory'
 import type { ServiceFactoryMap } from 'libp2p'
 import type pino from 'pino'
+import type { Interceptor } from '../../adapters/libp2p/streams.ts'
 import type { PartialClock, Random } from '../../base/ports.ts'
 import { MAX_RENDEZVOUS_NODES } from '../../base/rendezvous-nodes.ts'
 import type { NodeApi, TransferRates } from '../../node/api/api.ts'
@@ -74,8 +75,8 @@ export interface ParsedOptions
   isInternetSender?: boolean
   /** The 32 bytes from which a test network derives a new node's identity. */
   identitySeed?: Uint8Array
-  /** Lets a test network see every new stream. */
-  streamMiddleware?: StreamMiddleware
+  /** Lets a test network change what the node sends on a stream. */
+  interceptorFor?: (protocol: string, peerId: string) => Interceptor
   /** Whether a test network's topology links this node to the peer. A download waits for such a peer even if it may not dial it. */
   isLinkedTo?: (peerId: string) => boolean
 }
