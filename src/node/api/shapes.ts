@@ -608,7 +608,7 @@ export type Ring = z.infer<typeof ringSchema>
 export const nodeEventSchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('peer:connected'), peerId, address: z.string() }),
   z.object({ type: z.literal('peer:disconnected'), peerId }),
-  z.object({ type: z.literal('neighbour:joined'), peerId, nickname: z.string() }),
+  z.object({ type: z.literal('neighbour:joined'), peerId, nickname: z.string(), via: z.string().optional() }),
   z.object({ type: z.literal('neighbour:left'), peerId, nickname: z.string() }),
   z.object({ type: z.literal('share:added'), share: shareSchema }),
   z.object({ type: z.literal('share:updated'), share: shareSchema }),
