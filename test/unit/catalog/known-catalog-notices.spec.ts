@@ -53,7 +53,7 @@ describe('RemoteCatalogs', () => {
     it("sends a head to a neighbour on an older protocol only after caching that catalog's pages", async () => {
       const { catalogue } = known()
       const ana = provider('ana')
-      ana.change(entries(3, 'ana'), [])
+      ana.change(entries(17, 'ana'), [])
       const version = catalogue.headNotices(peer('bob'), 0, NOW).version
       const published = await publishAll(ana, NOW + 1)
       announce(catalogue, published)
@@ -207,7 +207,7 @@ describe('RemoteCatalogs', () => {
     it('still pulls pages from a neighbour that advertised them and then forwards a gossip announcement without a delta', async () => {
       const { catalogue } = known()
       const ana = provider('ana')
-      ana.change(entries(3), [])
+      ana.change(entries(17), [])
       const published = await publishAll(ana, NOW)
       catalogue.onHead(published.signed, 1, NEIGHBOUR, NOW)
       announce(catalogue, published)
