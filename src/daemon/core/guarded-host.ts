@@ -90,6 +90,7 @@ export async function createGuardedHost(
     userAgent: `p2pnode/${packageVersion()}`
   })
 
+  host.use(accessControl.watch.guardOtherProtocols)
   if (interceptorFor !== undefined)
     host.use((stream, connection, next) => {
       setInterceptor(stream, interceptorFor(stream.protocol, connection.remotePeer.toString()))

@@ -7,7 +7,8 @@ import type {
   ConnectionGater,
   IdentifyResult,
   Libp2p,
-  MultiaddrConnection
+  MultiaddrConnection,
+  StreamMiddleware
 } from '@libp2p/interface'
 import type { AccessPolicy } from '../../../node/peers/access.ts'
 import { inSubnets } from '../../../node/peers/subnet.ts'
@@ -43,11 +44,6 @@ export class AccessEnforcer extends HostService<AccessEnforcerOptions> {
     })
     this.listen(host(), 'connection:open', this.#onOpen)
     this.listen(host(), 'peer:identify', this.#onIdentify)
-    // A removed member stays connected until it has been notified. `Protocols` guards our own protocols meanwhile.
-    host().use((stream, connection, next) => {
-      if (!isOwnProtocol(stream.protocol) && !this.admits(connection)) throw new Error('the peer is blocked')
-      next(stream, connection)
-    })
     await access.lan.refresh()
   }
 
@@ -63,6 +59,12 @@ export class AccessEnforcer extends HostService<AccessEnforcerOptions> {
       return false
     }
     return { denyInboundEncryptedConnection: delay, denyOutboundEncryptedConnection: delay }
+  }
+
+  /** A removed member stays connected until it has been notified. `Protocols` guards our own protocols meanwhile. */
+  readonly guardOtherProtocols: StreamMiddleware = (stream, connection, next) => {
+    if (!isOwnProtocol(stream.protocol) && !this.admits(connection)) throw new Error('the peer is blocked')
+    next(stream, connection)
   }
 
   admits({ remotePeer, remoteAddr }: Connection): boolean {
