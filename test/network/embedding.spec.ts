@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
+import { createReadStream } from 'node:fs'
 import { basename } from 'node:path'
 import { Readable } from 'node:stream'
 import { buffer, text } from 'node:stream/consumers'
@@ -60,7 +61,8 @@ describe('An embedded node', () => {
     const { node } = await nodes.start('ana')
     await assert.rejects(node.add('a.json', {} as never), { code: 'bad-input' })
     await assert.rejects(text(node.cat('a.json', { start: -1 })), { code: 'bad-input' })
-    await assert.rejects(node.add('id_rsa', 'secret'), /id_rsa/)
+    await assert.rejects(node.add('a.txt', createReadStream(`${nodes.folder}/missing`)), { code: 'ENOENT' })
+    for (const _ of [1, 2]) await assert.rejects(node.add('id_rsa', 'secret'), /id_rsa was not added/)
   })
 
   it('needs no signals', async () => {

@@ -1,6 +1,10 @@
 /**
  * A node as an embedding program sees it: signals are optional, and content can be added and read in one call.
  */
+
+import { rm } from 'node:fs/promises'
+import { abortable } from '../../base/abort.ts'
+import { reasonOf } from '../../base/reasons.ts'
 import type { DropEvent, GuestApi, NodeApi, Share } from '../../node/api/api.ts'
 import { badInputError } from '../../node/api/errors.ts'
 import type { Shares } from '../../node/share/shares.ts'
@@ -27,7 +31,7 @@ export interface LibraryApi extends WithOptionalSignals<NodeApi> {
   confirmShares(replaced?: string, scope?: string, options?: Abortable): Promise<Share[]>
   /** Rescans one share or all, and resolves when they are hashed. */
   scan(id?: string, options?: Abortable): Promise<Share[]>
-  /** Saves content in the downloads folder and shares it. Resolves once it is hashed. A taken name gets a number. */
+  /** Saves content in the downloads folder and shares it. Resolves once it is hashed. Duplicate names get a numeric suffix. */
   add(
     name: string,
     content: string | Uint8Array | AsyncIterable<string | Uint8Array>,
@@ -48,9 +52,22 @@ export function libraryApi(gated: NodeApi, locate: Shares['locateAfterScan']): L
     async add(name, content, { signal = new AbortController().signal } = {}) {
       if (typeof name !== 'string') throw badInputError('name', 'the file needs a name, such as notes.txt')
 
-      const { path } = await gated.addFile({ path: name, bytes: bytesOf(content) }, { signal })
-      const { cid } = await locate(path, { signal })
-      return { cid, path }
+      // Reading starts at once, because an unread stream that fails would raise an uncaught exception.
+      const chunks = bytesOf(content)
+      const first = await abortable(chunks.next(), signal)
+      const { path } = await gated.addFile({ path: name, bytes: resumed(first, chunks) }, { signal })
+
+      try {
+        return { cid: (await locate(path, { signal })).cid, path }
+      } catch (cause) {
+        if (reasonOf(cause) !== 'left-out') throw cause
+        await rm(path, { force: true })
+        throw badInputError(
+          'name',
+          `${name} was not added, because shares exclude hidden, secret and ignored files`,
+          cause
+        )
+      }
     },
 
     async *cat(target, { start = 0, end = Infinity, signal = new AbortController().signal } = {}) {
@@ -76,4 +93,12 @@ async function* bytesOf(content: unknown): AsyncGenerator<Uint8Array> {
     else if (chunk instanceof Uint8Array) yield chunk
     else throw badInputError('content', 'the content must be a string, a Uint8Array, or a stream of them')
   }
+}
+
+async function* resumed<T>(first: IteratorResult<T>, rest: AsyncGenerator<T>): AsyncGenerator<T> {
+  await using _closed = rest
+  if (first.done) return
+
+  yield first.value
+  yield* rest
 }

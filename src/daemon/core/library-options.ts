@@ -59,6 +59,8 @@ export function parseOptions(options: NodeOptions): ParsedOptions {
 
   if (options.forward !== undefined && typeof options.forward !== 'function')
     throw badInputError('forward', 'forward must be a function, such as ({ neighbours }) => neighbours')
+  if (typeof options.log === 'function' && !('debug' in options.log))
+    throw badInputError('log', 'log must have the methods debug, info, warn and error, as console does')
 
   const { shares = [], share = [], rates, pledge, name, ...rest } = options
   const grouped = settingsOf({ rates, pledge: typeof pledge === 'object' ? pledge : undefined })
