@@ -1,5 +1,5 @@
 /**
- * Draws traced messages as a Mermaid sequence diagram. Labels contain no text of peers, so they need no escaping.
+ * Draws traced messages as a Mermaid sequence diagram.
  */
 import type { TracedMessage } from './links/trace.ts'
 
@@ -21,7 +21,9 @@ export function sequenceDiagram(trace: readonly TracedMessage[], types?: readonl
   ].join('\n')
 }
 
-function labelOf({ type, message }: TracedMessage): string {
+function labelOf({ protocol, type, message }: TracedMessage): string {
+  if (type === 'message') return protocol.replace(/[^\w/.-]/g, '_')
+
   switch (message?.type) {
     case 'query':
       return `query ${message.id.slice(0, QUERY_ID_DIGITS)}, ttl ${message.ttl}`

@@ -123,11 +123,12 @@ export class Testnet implements AsyncDisposable {
   private constructor(options: TestnetOptions) {
     const { nodes, topology = complete, seed = 1 } = options
     this.#options = options
+    if (!(nodes >= 0)) throw new TypeError('Testnet.start needs the number of nodes, as in { nodes: 3 }')
     if (typeof topology !== 'function')
       throw new TypeError('the option "topology" must be a function, such as the exported `ring`')
     if (options.link !== undefined && this.#usesSockets) throw needsMemoryError('link')
 
-    this.#links = new Links(options.link)
+    this.#links = new Links(options.link, options.time === 'virtual' ? 1 : 0)
     this.#edges = orderedEdges(topology(nodes, seededRandom(seed)), nodes)
     this.folder = resolve(options.folder ?? mkdtempSync(join(tmpdir(), 'p2pnode-net-')))
     setMaxListeners(0, this.#stopping.signal)
@@ -304,12 +305,15 @@ export class Testnet implements AsyncDisposable {
   trace(options: { since?: number } = {}): TracedMessage[] {
     checkOptions('trace', options, ['since'])
     const { since = 0 } = options
-    if (typeof since !== 'number' || !(since <= performance.now()))
+    const now = this.#time?.ended.aborted ? Infinity : performance.now()
+    if (typeof since !== 'number' || !(since <= now))
       throw new RangeError(
         `the option "since" must be an earlier value of performance.now(); got ${inspect(since)}`
       )
     if (this.#usesSockets) throw needsMemoryError('trace')
-    return this.#links.trace.since(since)
+
+    // Virtual links take at least 1 ms, so a message that arrived exactly at `since` belongs to earlier work.
+    return this.#links.trace.since(this.#time ? Math.floor(since) + 1 : since)
   }
 
   /** Returns the traced messages as a Mermaid sequence diagram. */

@@ -26,6 +26,18 @@ describe('The messages of a test network', () => {
     assert.deepEqual([block.length, 'data' in block], [9, false])
   })
 
+  it('belong to one operation if `since` precedes it, also on ideal links', async () => {
+    await using net = await Testnet.start({ nodes: 2, time: 'virtual' })
+    for (const text of ['first', 'second']) {
+      const since = performance.now()
+      await flood(net, text)
+      assert.deepEqual(
+        net.trace({ since }).flatMap(({ type }) => /query|report/.exec(type) ?? []),
+        ['query', 'report']
+      )
+    }
+  })
+
   it('are drawn as a sequence diagram', async () => {
     await using net = await start(3)
     await flood(net, 'earlier')

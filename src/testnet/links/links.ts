@@ -21,13 +21,15 @@ const MAX_TRACED_MESSAGES = 100_000
 export class Links implements Disposable {
   readonly trace = new Trace(MAX_TRACED_MESSAGES)
   readonly #default: LinkConditions
+  readonly #minDelayMs: number
   readonly #indexes = new Map<string, number>()
   /** The two directions of each link, keyed by `FROM>TO`. */
   readonly #directions = new Map<string, Direction>()
 
   /** @throws RangeError for invalid conditions */
-  constructor(options: LinkOptions = {}) {
-    this.#default = conditionsOf(options, IDEAL)
+  constructor(options: LinkOptions = {}, minDelayMs = 0) {
+    this.#minDelayMs = minDelayMs
+    this.#default = conditionsOf(options, IDEAL, minDelayMs)
   }
 
   /**
@@ -73,7 +75,7 @@ export class Links implements Disposable {
 
   /** Sets the conditions of a link. Omitted options take the network's default. @throws RangeError for invalid conditions */
   set(a: number, b: number, options: LinkOptions): void {
-    const conditions = conditionsOf(options, this.#default)
+    const conditions = conditionsOf(options, this.#default, this.#minDelayMs)
     for (const direction of this.#bothDirections(a, b))
       direction.updatePipe((pipe, now) => pipe.set(conditions, now))
   }
@@ -162,7 +164,7 @@ class Direction {
   }
 }
 
-function conditionsOf(options: LinkOptions, defaults: LinkConditions): LinkConditions {
+function conditionsOf(options: LinkOptions, defaults: LinkConditions, minDelayMs: number): LinkConditions {
   checkOptions('a link', options, ['delayMs', 'rate'])
   const { delayMs = defaults.delayMs, rate = defaults.rate } = options
   if (typeof delayMs !== 'number' || !(delayMs >= 0 && delayMs <= MAX_DELAY_MS))
@@ -171,5 +173,5 @@ function conditionsOf(options: LinkOptions, defaults: LinkConditions): LinkCondi
     throw new RangeError(
       `rate must be a number of bytes per second, at least 1, such as 125_000 for 1 Mbit/s; got ${inspect(rate)}`
     )
-  return { delayMs, rate }
+  return { delayMs: Math.max(delayMs, minDelayMs), rate }
 }
