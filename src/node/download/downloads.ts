@@ -458,7 +458,7 @@ export class Downloads implements BlockSource, PieceLogSource {
   async #pruneTrash(): Promise<void> {
     const { files, clock, onError } = this.#options
     const trashes = new Set(
-      this.#list.items().flatMap(({ record }) => record.updated?.trash ?? record.trash ?? [])
+      [...this.#list.items()].flatMap(({ record }) => record.updated?.trash ?? record.trash ?? [])
     )
     for (const trash of trashes)
       await files.trash.prune(dirname(trash), clock.now(), clock.now() - PRUNE_TRASH_MS).catch(onError)
