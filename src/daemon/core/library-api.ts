@@ -65,7 +65,7 @@ export function libraryApi(gated: NodeApi, locate: Shares['locateAfterScan']): L
         throw badInputError(
           'name',
           `${name} was not added, because shares exclude hidden, secret and ignored files`,
-          cause
+          cause as Error
         )
       }
     },
