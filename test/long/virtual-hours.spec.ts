@@ -174,11 +174,17 @@ class Hour {
 /** Returns the pending timers, and the heap without compiled code and the trace. */
 async function resourcesOf(net: Testnet) {
   const traced = tryOrUndefined(RangeError, () => net.trace().length) ?? TRACE.maxMessages
-  for (let i = 0; i < 3; i++) await net.sleep(1).then(collectGarbage)
+
+  // A periodic DHT query briefly holds many timers.
+  let timers = Infinity
+  for (let i = 0; i < 3; i++) {
+    await net.sleep(40_000).then(collectGarbage)
+    timers = Math.min(timers, VirtualTime.current!.pendingTimers)
+  }
 
   const spaces = getHeapSpaceStatistics().filter(({ space_name }) => !/code|trusted/.test(space_name))
   const bytes = spaces.reduce((sum, space) => sum + space.space_used_size, 0) - traced * TRACE.messageBytes
-  return { timers: VirtualTime.current!.pendingTimers, heapMiB: bytes / 2 ** 20 }
+  return { timers, heapMiB: bytes / 2 ** 20 }
 }
 
 describe(`Eight nodes during ${HOURS} virtual hours of faults (seed ${SEED})`, () => {
@@ -208,8 +214,8 @@ describe(`Eight nodes during ${HOURS} virtual hours of faults (seed ${SEED})`, (
         samples.push(await resourcesOf(net))
       }
 
-      // The first hours fill caches. The number of timers varies with the number of connections.
-      const [early, last] = [samples[1]!, samples.at(-1)!]
+      // The first half fills caches and the trace. The number of timers varies with the number of connections.
+      const [early, last] = [samples[HOURS / 2]!, samples.at(-1)!]
       assert.ok(last.timers <= early.timers * 1.1, JSON.stringify(samples))
       assert.ok(last.heapMiB <= early.heapMiB * 1.05, JSON.stringify(samples))
     }).timeout(HOURS * 3 * MINUTE_MS)

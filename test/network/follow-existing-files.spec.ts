@@ -36,7 +36,7 @@ describe('A follow', function () {
   }
 
   beforeEach(async () => {
-    nodes = await SendNodes.inVirtualTime()
+    nodes = await SendNodes.create()
     ana = await nodes.start('ana')
     ben = await nodes.start('ben', [ana])
     await writeTree(at(OWN), FILES)
