@@ -162,6 +162,8 @@ async function outsideSetup(
   const { group, downloads, nickname, addresses } = await main.client.request('GET /status')
   if (!group) return undefined
   if (saves !== undefined) await refuseShared(main.client, saves.output ?? downloads)
+  const { settings } = await main.client.request('GET /settings')
+  const isReshareOff = settings.some(({ name, value }) => name === 'reshare' && value === 'off')
   const data = dataPath(dataFolder, 'outside')
   const { listen } = daemonOptions(flags, dataFolder, proc)
   return {
@@ -169,6 +171,7 @@ async function outsideSetup(
     overrides: {
       ...TEMPORARY_NODE_OPTIONS,
       ...secondNodeOptions(listen, main.owner === 'this-command' ? [] : addresses),
+      ...(isReshareOff && { reshare: false }),
       mainData: dataFolder,
       downloads,
       name: nickname

@@ -121,6 +121,8 @@ export const SMALL_FILE_PIECE_BYTES = 256 * 1024
 export const MAX_SOURCES = 20
 /** The maximum number of addresses per source. 20 sources fit into a frame even with the longest addresses. */
 export const MAX_SOURCE_ADDRESSES = 6
+/** The other receivers of a code that one receiver knows at a time. A download has no more sessions than this. */
+export const MAX_INTRODUCED_PEERS = 32
 
 /** How far ahead of this node's clock the `seq` of a catalog head may be, in ms. */
 export const MAX_CLOCK_AHEAD_MS = 10 * 60_000

@@ -3,7 +3,14 @@ import { decodeEnum, encodeEnum, textFromBytes, textToBytes } from './fields.ts'
 import * as form from './form.ts'
 import { codecOf } from './frame.ts'
 import * as pb from './generated/send.js'
-import { CPACE_SESSION_ID_BYTES, CPACE_SHARE_BYTES, CPACE_TAG_BYTES, MAX_SEND_FRAME_BYTES } from './limits.ts'
+import {
+  CPACE_SESSION_ID_BYTES,
+  CPACE_SHARE_BYTES,
+  CPACE_TAG_BYTES,
+  MAX_ADDRESS_BYTES,
+  MAX_SEND_FRAME_BYTES,
+  MAX_SOURCE_ADDRESSES
+} from './limits.ts'
 
 /** The file or folder being sent. */
 export interface SentItem {
@@ -30,7 +37,11 @@ export type SendMessage =
   | { type: 'share'; share: Uint8Array }
   | { type: 'tag'; tag: Uint8Array }
   /** Describes the content being sent. If `acknowledges` is set, the sender echoes each delivery receipt that has an outcome. */
-  | ({ type: 'offer'; acknowledges?: true } & SentItem)
+  | ({ type: 'offer'; acknowledges?: true; introduces?: true } & SentItem)
+  /** Asks a sender that `introduces` for the other receivers of the code. */
+  | { type: 'join' }
+  | { type: 'introduce'; peer: string; addresses: string[] }
+  | { type: 'withdraw'; peer: string }
   /** `changed`: the files whose modification ended the transfer, as many as fit in a frame. */
   | { type: 'refused'; reason: SendRefusal; changed?: { paths: string[]; total: number } }
   | ({ type: 'received' } & DeliveryReceipt)
@@ -45,12 +56,15 @@ const OUTCOMES = ['saved', 'partial', 'failed', 'corrupt'] as const
 /** The space for changed paths in a frame, and the encoding overhead per path, in bytes. */
 const MAX_CHANGED_BYTES = MAX_SEND_FRAME_BYTES - 32
 const PATH_OVERHEAD_BYTES = 3
+/** The space for addresses in a frame, beside a PeerId. */
+const MAX_ADDRESSES_BYTES = MAX_SEND_FRAME_BYTES - 64
 
 const share = form.fixedBytes(CPACE_SHARE_BYTES)
-const OFFER = form.record<Omit<SentItem, 'name'> & { acknowledges?: true }, pb.Offer>({
+const OFFER = form.record<Omit<SentItem, 'name'> & { acknowledges?: true; introduces?: true }, pb.Offer>({
   cid: form.cid,
   size: form.count,
-  acknowledges: form.optionalFlag
+  acknowledges: form.optionalFlag,
+  introduces: form.optionalFlag
 })
 
 const MESSAGE = form.oneOf<SendMessage, pb.SendMessage>({
@@ -79,6 +93,9 @@ const MESSAGE = form.oneOf<SendMessage, pb.SendMessage>({
       return { reason: decodeEnum(REFUSALS, wire.reason, 'reason'), ...changed }
     }
   },
+  join: form.record({}),
+  introduce: form.contact(MAX_SOURCE_ADDRESSES),
+  withdraw: form.record({ peer: form.peer }),
   received: form.record({ bytes: form.count, all: form.bool, outcome: form.optional(form.enumOf(OUTCOMES)) })
 })
 
@@ -88,11 +105,21 @@ export const [encodeSendMessage, decodeSendMessage] = codecOf(pb.SendMessage, ME
 export function stopMessage(changed: readonly string[]): SendMessage {
   const [first] = changed
   if (first === undefined) return { type: 'refused', reason: 'over' }
-  let freeBytes = MAX_CHANGED_BYTES
-  const fitting = changed.filter(path => {
-    freeBytes -= Buffer.byteLength(path) + PATH_OVERHEAD_BYTES
-    return freeBytes >= 0
-  })
+  const fitting = textsThatFit(changed, MAX_CHANGED_BYTES)
   const paths = fitting.length > 0 ? fitting : [first.slice(first.lastIndexOf('/') + 1)]
   return { type: 'refused', reason: 'over', changed: { paths, total: changed.length } }
+}
+
+/** Returns the message that introduces a peer, with as many addresses as fit in a frame. */
+export function introduction(peer: string, addresses: readonly string[]): SendMessage {
+  const valid = addresses.filter(address => Buffer.byteLength(address) <= MAX_ADDRESS_BYTES)
+  return { type: 'introduce', peer, addresses: textsThatFit(valid, MAX_ADDRESSES_BYTES) }
+}
+
+function textsThatFit(texts: readonly string[], maxBytes: number): string[] {
+  let freeBytes = maxBytes
+  return texts.filter(text => {
+    freeBytes -= Buffer.byteLength(text) + PATH_OVERHEAD_BYTES
+    return freeBytes >= 0
+  })
 }

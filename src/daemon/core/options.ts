@@ -133,7 +133,6 @@ export const TEMPORARY_NODE_OPTIONS = {
   temporary: true,
   shares: [],
   pledge: undefined,
-  reshare: false,
   aggregate: false
 } satisfies Partial<DaemonOptions>
 

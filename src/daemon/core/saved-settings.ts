@@ -92,7 +92,7 @@ export class SavedSettings {
       download: downloadRate ?? given.rates?.download ?? null
     }
     const pledged = pledge ? { pledge: { size: pledge, forAll: false, peers: [] } } : {}
-    const unpublished = given.temporary ? { pledge: undefined, reshare: false } : {}
+    const unpublished = given.temporary ? { pledge: undefined } : {}
     return { ...given, ...plain, downloads, rates, ...pledged, ...unpublished }
   }
 

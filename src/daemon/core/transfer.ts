@@ -23,6 +23,8 @@ export interface TransferFeature extends Feature {
   uploads: Uploads
   rates: TransferRates
   limit: DownloadRateLimiter
+  /** Ends the uploads of content that their peer may no longer read. */
+  recheckAccess(): void
   setRates(rates: Partial<TransferRates>): void
 }
 
@@ -95,6 +97,7 @@ export function createTransferFeature({
     uploads,
     rates,
     limit,
+    recheckAccess: () => server.recheckAccess(),
     setRates: next => {
       Object.assign(rates, NO_LIMITS, next)
       uploads.setRates(rates.upload ?? undefined, rates.peerUpload ?? undefined)

@@ -16,6 +16,7 @@ import { GetRequestHandler } from '../../node/requests/get-request-handler.ts'
 import { Lookups } from '../../node/requests/lookups.ts'
 import { PeerRequests } from '../../node/requests/peer-requests.ts'
 import { FolderInspector } from '../../node/results/folder-inspector.ts'
+import { Rooms } from '../../node/send/rooms.ts'
 import { Targets } from '../../node/targets.ts'
 import { isFolder } from '../../wire/list-message.ts'
 import { batchPorts } from '../core/batch-ports.ts'
@@ -31,6 +32,7 @@ export interface DownloadFeature extends Feature {
   downloads: Downloads
   fetching: GetRequestHandler
   targets: Targets
+  rooms: Rooms
 }
 
 /** The core, share and download components on which all other features build. */
@@ -47,7 +49,9 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
   const isBlocked = (cid: string): boolean => access.isBlocked(cid)
   const onError = (err: unknown): void => log.debug({ err }, 'downloads')
   const downloadStore = new DiskDownloadStore(dataPath('downloads'), onCorrupt)
+  const rooms = new Rooms(transfer.recheckAccess)
   const downloads: Downloads = new Downloads({
+    rooms,
     client,
     files,
     store: downloadStore,
@@ -59,7 +63,7 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
     ledger,
     isBlocked,
     isPrivate: (path, cid) => ledger.isPrivate(path, cid),
-    reshare,
+    reshare: reshare && !temporary,
     resumesAtStartup: ({ code }) => !temporary || code !== undefined,
     onError,
     self,
@@ -196,6 +200,7 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
     downloads,
     fetching,
     targets,
+    rooms,
     api: {
       ...pickApiMethods(downloads, 'list', 'get', 'served'),
       ...pickApiMethods(fetching),

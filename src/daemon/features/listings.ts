@@ -35,7 +35,7 @@ interface ListingsFeature extends Feature {
 }
 
 export function createListings(
-  base: Omit<FeatureBase, 'fetching'> & { offlineMember(peer: PeerKey): OfflineMember }
+  base: Omit<FeatureBase, 'fetching' | 'rooms'> & { offlineMember(peer: PeerKey): OfflineMember }
 ): ListingsFeature {
   const { self, nickname, events, clock, group, log, node } = base.context
   const { contacts, access } = base.network

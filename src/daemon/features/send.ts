@@ -30,7 +30,7 @@ export function createSendFeature(base: FeatureBase): Feature & { open: ActiveSe
   const { context, network, search, transfer, downloads, fetching, contentSources } = base
   const { finder } = search
   const { hashPool, holdings } = transfer
-  const { view, dialer, contacts, links, protocols } = network
+  const { view, dialer, contacts, links, protocols, access } = network
   const internet = new InternetSendCodes(context, network, () => context.settings.options().rendezvous ?? [])
   const outside = new TemporaryNodeSends(context, network)
   const { self, dataFolder, nickname, clock, random, log, options, dataPath } = context
@@ -45,6 +45,8 @@ export function createSendFeature(base: FeatureBase): Feature & { open: ActiveSe
     nickname,
     nicknameOf,
     links: streams,
+    mayIntroduce: peer => peer !== self && access.allowsIntroductions(peer),
+    addressesFor: (receiver, peer) => contacts.addressesFor(receiver, peer),
     web: webSendServer(() => lanAddress(view.addresses())),
     openAnnouncer: (nodes, signal) => internet.openAnnouncer(nodes, signal),
     isLocalOnly: () => isLocalOnly(network.reach.status()),
@@ -61,6 +63,8 @@ export function createSendFeature(base: FeatureBase): Feature & { open: ActiveSe
     self,
     links: streams,
     sends,
+    rooms: base.rooms,
+    mayJoinRoomOf: sender => options.reshare !== false && access.allowsIntroductions(sender),
     openRendezvous: (topic, nodes) => internet.openRendezvous(topic, nodes),
     downloads,
     find: (cid, signal) => finder.find(cid, signal),

@@ -63,7 +63,7 @@ export function createShares({
   const { holdings, hashPool } = transfer
   const { index, library } = catalog
   const { access } = network
-  const { reshare = true } = options
+  const reshare = options.reshare !== false && !options.temporary
   const onError = (err: unknown): void => log.debug({ err }, 'downloaded files')
   const scanner = new Scanner()
   const destinations = new Destinations(scanner, {

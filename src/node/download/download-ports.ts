@@ -419,6 +419,9 @@ export interface TransferPorts {
   onSourceState?(subject: string, peer: PeerKey, state: string): void
 }
 
+/** The other receivers of a send. */
+export type IntroducedPeers = ReadonlyMap<PeerKey, KnownSource>
+
 /** The ports that one download attempt needs to fetch from its sources. */
 export interface SourcePorts extends TransferPorts {
   /** Finds local content that this download may copy. */
@@ -430,6 +433,8 @@ export interface SourcePorts extends TransferPorts {
    * untrusted peers.
    */
   restrictedSignal: AbortSignal
+  /** Returns undefined unless the download is a send whose receivers currently fetch from each other. */
+  introducedPeers(): IntroducedPeers | undefined
   /** Registers with the request gate, which decides when each download may send requests to a source. */
   requester(wake: () => void): RequestGateHandle
   /** Called when the user-visible state of the download has changed. */
@@ -452,6 +457,8 @@ export interface ResharedDownload {
 }
 
 export interface DownloadsOptions extends TransferPorts {
+  /** Without rooms, a send is fetched from its sender alone, and served to nobody. */
+  rooms?: { peersOf(record: DownloadRecord): IntroducedPeers | undefined }
   /** Whether a stored download resumes at startup, instead of waiting until it is requested again. By default, all resume. */
   resumesAtStartup?(record: Readonly<DownloadRecord>): boolean
   /** Finds local content, which is copied instead of fetched. */

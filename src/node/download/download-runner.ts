@@ -209,6 +209,7 @@ export class DownloadRunner {
       onSourceState: (_cid, peer, state) => this.#options.onSourceState?.(item.record.id, peer, state),
       onRestricted: () => this.#onRestricted(item),
       restrictedSignal: item.restrictedSignal,
+      introducedPeers: () => this.#options.rooms?.peersOf(item.record),
       onChange: () => {
         if (!run.haltSignal.aborted && exceedsOffer(item.record, item.job?.bytesDone))
           this.track(this.cancel(item))

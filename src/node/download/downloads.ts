@@ -372,22 +372,27 @@ export class Downloads implements BlockSource, PieceLogSource {
     return this.#render(item)
   }
 
-  /** Finds the verified part of a file in a running download, if that download may be served publicly. */
-  async find(root: string, _requester: PeerKey): Promise<ServedFile | undefined> {
+  /** Finds the verified part of a file in a running download that the requester may fetch from. */
+  async find(root: string, requester: PeerKey): Promise<ServedFile | undefined> {
     const { files, onError } = this.#options
-    for (const item of this.#runningPublicDownloads()) {
-      const content = servedContentOf(item, root, files)
-      if (content === undefined || !this.#mayServe(item)) continue
-      if (content.path === undefined || content.served.modified !== undefined) return content.served
-      const stats = await files.stat(content.path).catch(onError)
-      return { ...content.served, ...stats?.traits }
+    for (const item of this.#list.items()) {
+      const content = item.run?.servingJob && servedContentOf(item, root, files)
+      if (content === undefined || !this.#mayServeTo(item, requester)) continue
+
+      const { served, path } = content
+      const stats =
+        path === undefined || served.modified !== undefined
+          ? undefined
+          : await files.stat(path).catch(onError)
+      const file = { ...served, ...stats?.traits }
+      return item.record.finish === 'hold' ? file : forOtherReceivers(file)
     }
     return undefined
   }
 
   pieceLogFor(root: string, follower: PeerKey): PieceLog | undefined {
-    for (const item of this.#runningPublicDownloads()) {
-      if (!this.#mayServe(item)) continue
+    for (const item of this.#list.items()) {
+      if (item.run?.servingJob === undefined || !this.#mayServeTo(item, follower)) continue
       const { job, record } = item
       const log =
         job instanceof FolderJob
@@ -398,9 +403,9 @@ export class Downloads implements BlockSource, PieceLogSource {
     return undefined
   }
 
-  /** Returns the peers from which a file is being fetched. */
+  /** Returns the peers from which a public file is being fetched. */
   sourcesOf(root: string): PeerKey[] {
-    return [...this.#list.items()]
+    return [...this.#runningPublicDownloads()]
       .flatMap(({ record, job }) => (record.cid === root ? (job?.sources ?? []) : []))
       .flatMap(({ peer, bytes }) => (bytes > 0 ? [peer] : []))
   }
@@ -415,6 +420,11 @@ export class Downloads implements BlockSource, PieceLogSource {
   /** Returns the running downloads of public content. Check `#mayServe` before serving one. */
   #runningPublicDownloads(): Iterable<DownloadItem> {
     return this.#list.items().filter(item => item.run?.servingJob && item.record.finish === 'hold')
+  }
+
+  #mayServeTo(item: DownloadItem, peer: PeerKey): boolean {
+    if (item.record.finish === 'hold') return this.#mayServe(item)
+    return this.#options.rooms?.peersOf(item.record)?.has(peer) === true
   }
 
   /** Whether everyone may fetch from a running download. */
@@ -463,6 +473,15 @@ export class Downloads implements BlockSource, PieceLogSource {
     for (const trash of trashes)
       await files.trash.prune(dirname(trash), clock.now(), clock.now() - PRUNE_TRASH_MS).catch(onError)
   }
+}
+
+/**
+ * Limits a sent file to what this node can pass on with the sender's flags. It does not know those of a folder, or of a resumed
+ * file before its next block.
+ */
+function forOtherReceivers(file: ServedFile): ServedFile | undefined {
+  if (file.blocks === 0) return undefined
+  return { ...file, restricted: true, has: block => file.modified !== undefined && file.has(block) }
 }
 
 /** Returns the content that other downloaders can fetch from a running download. `path` is set if the file is complete. */

@@ -110,6 +110,12 @@ export class AccessPolicy {
     return !isBlocked && (lan !== 'untrusted' || this.#ports.group !== undefined || this.named.has(peer))
   }
 
+  /** Whether a send to or from this peer may disclose its receivers to each other: in a group, or on any local network. */
+  allowsIntroductions(peer: PeerKey): boolean {
+    const { isBlocked, lan } = this.trustOf(peer)
+    return !isBlocked && (lan !== undefined || this.#ports.group !== undefined)
+  }
+
   mayRelay(peer: PeerKey): boolean {
     return this.mayConnect(peer) && this.isAdmitted(peer) && this.#ports.runsP2pnode(peer)
   }

@@ -1,5 +1,5 @@
 /**
- * Receives the files that a peer sends with a code, from that peer only, either as a download or as a stream of bytes.
+ * Receives the files that a peer sends with a code, either as a download or as a stream of bytes.
  */
 
 import { join } from 'node:path'
@@ -92,6 +92,7 @@ export class CodeReceiver {
     if (this.#ports.clock.now() > codeAt + CODE_LIFETIME_MS)
       return await this.#ports.downloads.onSendEnded(id, code, senderStoppedError())
     using lease = await this.#links.restore(code, sourcePolicy.only, record, isReserved)
+    if (record.state !== 'done') lease.link.joinRoom()
     this.#receipts.track(id, lease)
   }
 
@@ -199,6 +200,8 @@ export class CodeReceiver {
       ...fromSender(item ?? (await link.waitForOffer(timeoutMs, signal)), link),
       code
     }
+    link.joinRoom()
+
     let bytesDone = -1
     let progressedAt = clock.steadyNow()
     for (;;) {

@@ -19,6 +19,7 @@ import type { DeliveryReceipt, SentItem } from '../../wire/send-message.ts'
 import type { SendProgress } from '../api/api.ts'
 import { formatPathList, NodeError, unreachableError } from '../api/errors.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
+import type { Introducer } from './introducer.ts'
 import type { RecipientDevice } from './recipient.ts'
 import { emptyFolders } from './selection.ts'
 import type { SentFiles } from './sent-files.ts'
@@ -55,6 +56,8 @@ export interface SendSessionOptions {
   guard: ExchangeResponder
   files: SentFiles
   keep: boolean
+  /** Set if the receivers may fetch from each other. */
+  introducer?: Introducer | undefined
   /** The only device that may receive the send. */
   to?: RecipientDevice | undefined
   /** The time at which the code expires, in ms since the epoch. */
@@ -100,6 +103,10 @@ export class SendSession {
         return item
       })
     return this.#item
+  }
+
+  get introducer(): Introducer | undefined {
+    return this.#options.introducer
   }
 
   isOpenTo(peer: PeerKey): boolean {

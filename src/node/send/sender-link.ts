@@ -9,6 +9,7 @@ import { hasErrorCode, NodeError } from '../api/errors.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
 import { disposableTimer, KEEP_ALIVE, sleep } from '../timing/timers.ts'
 import { FilesChangedError, senderStoppedError } from './errors.ts'
+import type { Room } from './rooms.ts'
 import type { SendStream } from './send-ports.ts'
 import type { HandshakeResult } from './sender-search.ts'
 
@@ -22,6 +23,8 @@ export interface SenderLinkPorts {
   clock: Clock
   /** Reconnects to the same sender and repeats the code handshake. */
   connect(signal: AbortSignal): Promise<HandshakeResult>
+  /** Returns undefined unless this node may fetch from the sender's other receivers, and serve them. */
+  openRoom(cid: string): Room | undefined
   onError(error: unknown): void
 }
 
@@ -36,6 +39,10 @@ export class SenderLink {
   #stream: SendStream | undefined
   #offer: Offer | undefined
   #receipt: DeliveryReceipt | undefined
+  #wantsRoom = false
+  /** Whether the sender has offered introductions on the current stream. */
+  #isRoomOffered = false
+  #room: Room | undefined
   #isAcknowledged = false
   #outages = 0
 
@@ -115,6 +122,15 @@ export class SenderLink {
     await this.#waitForConnection(timeoutMs, signal)
   }
 
+  /** Asks to be introduced to the other receivers, now and after each reconnection, if both sides allow it. */
+  joinRoom(): void {
+    this.#wantsRoom = true
+    if (this.#offer === undefined || !this.#isRoomOffered || this.#room !== undefined) return
+
+    this.#room = this.#ports.openRoom(this.#offer.cid)
+    if (this.#room !== undefined) this.#stream?.write({ type: 'join' }).catch(this.#ports.onError)
+  }
+
   /** Sends a receipt now, and again after each reconnection. */
   report(receipt: DeliveryReceipt): void {
     if (this.isComplete) return
@@ -157,6 +173,9 @@ export class SenderLink {
       this.#outages++
       this.#ports.onError(error)
     } finally {
+      this.#room?.[Symbol.dispose]()
+      this.#room = undefined
+      this.#isRoomOffered = false
       this.#stream = undefined
       this.#changes.notify()
       await stream.close()
@@ -167,7 +186,15 @@ export class SenderLink {
     switch (message?.type) {
       case 'offer':
         this.#offer ??= message
+        this.#isRoomOffered = message.introduces === true
+        if (this.#wantsRoom) this.joinRoom()
         this.#sendReceipt()
+        return
+      case 'introduce':
+        this.#room?.introduce(message)
+        return
+      case 'withdraw':
+        this.#room?.withdraw(message.peer)
         return
       case 'received':
         this.#isAcknowledged ||= message.outcome === this.#receipt?.outcome

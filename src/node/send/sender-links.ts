@@ -6,6 +6,7 @@ import type { PeerKey } from '../../base/ports.ts'
 import { CodeError, dhtTopicOf, formatCode, parseSendCode, type SendCode } from '../../send/index.ts'
 import { badInputError, stoppingError } from '../api/errors.ts'
 import { timeLimit } from '../timing/time-limit.ts'
+import type { Rooms } from './rooms.ts'
 import type { CodeRendezvous, SendStream } from './send-ports.ts'
 import { SenderLink } from './sender-link.ts'
 import { SenderSearch, type SenderSearchPorts } from './sender-search.ts'
@@ -20,6 +21,8 @@ const DEFAULT_TIMEOUT_MS = 30_000
 const LINGER_MS = 1_000
 
 export interface SenderLinksPorts extends SenderSearchPorts {
+  rooms: Pick<Rooms, 'open'>
+  mayJoinRoomOf(sender: PeerKey): boolean
   /** Opens a DHT rendezvous for an Internet code. @throws NodeError `unreachable` if the DHT cannot be used */
   openRendezvous(topic: Uint8Array, rendezvous: readonly string[] | undefined): Promise<CodeRendezvous>
 }
@@ -143,11 +146,15 @@ export class SenderLinks {
     stream: SendStream | undefined,
     codeRendezvous: CodeRendezvous | undefined
   ): Entry {
-    const { onError } = this.#ports
+    const { rooms, mayJoinRoomOf, onError } = this.#ports
     const search = this.#createSearch(codeRendezvous)
     const link = new SenderLink(peer, {
       clock: this.#ports.clock,
       connect: signal => search.handshake(peer, code, signal),
+      openRoom: cid =>
+        codeRendezvous === undefined && mayJoinRoomOf(peer)
+          ? rooms.open(formatCode(code), peer, cid)
+          : undefined,
       onError
     })
     const entry: Entry = { code: formatCode(code), link, closing: new AbortController(), leases: new Set() }

@@ -22,6 +22,7 @@ import { badInputError, NodeError, stoppingError } from '../api/errors.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { sleep } from '../timing/timers.ts'
 import { FilesChangedError } from './errors.ts'
+import { Introducer, type IntroducerPorts } from './introducer.ts'
 import { checkRecipient, type OutgoingOfferPorts, repeatOffer, withdrawOffer } from './outgoing-offer.ts'
 import { type RecipientCandidate, type RecipientDevice, recipientNamed } from './recipient.ts'
 import { type SelectionPorts, selectSendItems } from './selection.ts'
@@ -41,7 +42,8 @@ const PROGRESS_MS = 100
 /** The interval at which a transfer's progress is refreshed, in ms, because its rates and deadlines change with time alone. */
 const REFRESH_MS = 1_000
 
-export interface SendsPorts extends SelectionPorts, SentFilesPorts, OutgoingOfferPorts {
+export interface SendsPorts extends SelectionPorts, SentFilesPorts, OutgoingOfferPorts, IntroducerPorts {
+  mayIntroduce(peer: PeerKey): boolean
   /** Returns the other devices of the group. @throws NodeError `bad-input` if this node is not in a group */
   devices(): RecipientCandidate[]
   nickname: string
@@ -165,6 +167,7 @@ export class Sends {
       guard,
       files,
       keep,
+      introducer: keep && !request.internet ? new Introducer(this.#ports) : undefined,
       to,
       endsAt,
       ended: ended.signal,
@@ -260,15 +263,27 @@ export class Sends {
   /** Sends a receiver the `offer` message, acknowledges each final delivery receipt, and notifies it when the transfer ends. */
   async #handleReceipts(sending: SendSession, peer: PeerKey, stream: SendStream): Promise<void> {
     const { ended } = sending
-    using _ = sending.onReceiverConnected(peer)
+    using connected = new DisposableStack()
+    connected.use(sending.onReceiverConnected(peer))
     try {
+      const item = await abortable(sending.prepareItem(), ended)
+      let introducer = this.#ports.mayIntroduce(peer) ? sending.introducer : undefined
       await stream.write({
         type: 'offer',
-        ...(await abortable(sending.prepareItem(), ended)),
-        acknowledges: true
+        ...item,
+        acknowledges: true,
+        ...(introducer && { introduces: true })
       })
+
       for (;;) {
-        const receipt = expectMessage('received', await stream.read({ signal: ended }))
+        const message = await stream.read({ signal: ended })
+        if (message?.type === 'join' && introducer !== undefined) {
+          connected.use(introducer.join(peer, stream))
+          introducer = undefined
+          continue
+        }
+
+        const receipt = expectMessage('received', message)
         if (receipt === undefined) return
         await sending.onReceipt(peer, receipt)
         if (receipt.outcome !== undefined) await stream.write(receipt)

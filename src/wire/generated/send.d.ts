@@ -7,6 +7,9 @@ export interface SendMessage {
     offer?: Offer;
     refused?: Refused;
     received?: Received;
+    join?: Join;
+    introduce?: Introduce;
+    withdraw?: WithdrawPeer;
 }
 export declare namespace SendMessage {
     const codec: () => Codec<SendMessage>;
@@ -46,6 +49,10 @@ export declare namespace SendMessage {
         field: '$.offer.acknowledges';
         value: boolean;
     }
+    interface SendMessageOfferIntroducesFieldEvent {
+        field: '$.offer.introduces';
+        value: boolean;
+    }
     interface SendMessageRefusedReasonFieldEvent {
         field: '$.refused.reason';
         value: number;
@@ -71,9 +78,22 @@ export declare namespace SendMessage {
         field: '$.received.outcome';
         value: number;
     }
+    interface SendMessageIntroducePeerFieldEvent {
+        field: '$.introduce.peer';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface SendMessageIntroduceAddressesFieldEvent {
+        field: '$.introduce.addresses[]';
+        index: number;
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface SendMessageWithdrawPeerFieldEvent {
+        field: '$.withdraw.peer';
+        value: Uint8Array<ArrayBuffer>;
+    }
     function encode(obj: Partial<SendMessage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<SendMessage>): SendMessage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<SendMessage>): Generator<SendMessageAskAddressFieldEvent | SendMessageAskSidFieldEvent | SendMessageAskShareFieldEvent | SendMessageShareShareFieldEvent | SendMessageTagTagFieldEvent | SendMessageOfferCidFieldEvent | SendMessageOfferPathFieldEvent | SendMessageOfferSizeFieldEvent | SendMessageOfferAcknowledgesFieldEvent | SendMessageRefusedReasonFieldEvent | SendMessageRefusedChangedFieldEvent | SendMessageRefusedChangedTotalFieldEvent | SendMessageReceivedBytesFieldEvent | SendMessageReceivedAllFieldEvent | SendMessageReceivedOutcomeFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<SendMessage>): Generator<SendMessageAskAddressFieldEvent | SendMessageAskSidFieldEvent | SendMessageAskShareFieldEvent | SendMessageShareShareFieldEvent | SendMessageTagTagFieldEvent | SendMessageOfferCidFieldEvent | SendMessageOfferPathFieldEvent | SendMessageOfferSizeFieldEvent | SendMessageOfferAcknowledgesFieldEvent | SendMessageOfferIntroducesFieldEvent | SendMessageRefusedReasonFieldEvent | SendMessageRefusedChangedFieldEvent | SendMessageRefusedChangedTotalFieldEvent | SendMessageReceivedBytesFieldEvent | SendMessageReceivedAllFieldEvent | SendMessageReceivedOutcomeFieldEvent | SendMessageIntroducePeerFieldEvent | SendMessageIntroduceAddressesFieldEvent | SendMessageWithdrawPeerFieldEvent>;
 }
 export interface Ask {
     address: Uint8Array<ArrayBuffer>;
@@ -129,6 +149,7 @@ export interface Offer {
     path: Uint8Array<ArrayBuffer>;
     size: number;
     acknowledges?: boolean;
+    introduces?: boolean;
 }
 export declare namespace Offer {
     const codec: () => Codec<Offer>;
@@ -148,9 +169,53 @@ export declare namespace Offer {
         field: '$.acknowledges';
         value: boolean;
     }
+    interface OfferIntroducesFieldEvent {
+        field: '$.introduces';
+        value: boolean;
+    }
     function encode(obj: Partial<Offer>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Offer>): Offer;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Offer>): Generator<OfferCidFieldEvent | OfferPathFieldEvent | OfferSizeFieldEvent | OfferAcknowledgesFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Offer>): Generator<OfferCidFieldEvent | OfferPathFieldEvent | OfferSizeFieldEvent | OfferAcknowledgesFieldEvent | OfferIntroducesFieldEvent>;
+}
+export interface Join {
+}
+export declare namespace Join {
+    const codec: () => Codec<Join>;
+    function encode(obj: Partial<Join>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Join>): Join;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Join>): Generator<{}>;
+}
+export interface Introduce {
+    peer: Uint8Array<ArrayBuffer>;
+    addresses: Uint8Array<ArrayBuffer>[];
+}
+export declare namespace Introduce {
+    const codec: () => Codec<Introduce>;
+    interface IntroducePeerFieldEvent {
+        field: '$.peer';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface IntroduceAddressesFieldEvent {
+        field: '$.addresses[]';
+        index: number;
+        value: Uint8Array<ArrayBuffer>;
+    }
+    function encode(obj: Partial<Introduce>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Introduce>): Introduce;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Introduce>): Generator<IntroducePeerFieldEvent | IntroduceAddressesFieldEvent>;
+}
+export interface WithdrawPeer {
+    peer: Uint8Array<ArrayBuffer>;
+}
+export declare namespace WithdrawPeer {
+    const codec: () => Codec<WithdrawPeer>;
+    interface WithdrawPeerPeerFieldEvent {
+        field: '$.peer';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    function encode(obj: Partial<WithdrawPeer>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<WithdrawPeer>): WithdrawPeer;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<WithdrawPeer>): Generator<WithdrawPeerPeerFieldEvent>;
 }
 export interface Refused {
     reason: number;

@@ -1,3 +1,4 @@
+/* eslint-disable require-yield */
 import { decodeMessage, encodeMessage, MaxLengthError, message, streamMessage } from 'protons-runtime';
 import { alloc as uint8ArrayAlloc } from 'uint8arrays/alloc';
 export var SendMessage;
@@ -10,7 +11,40 @@ export var SendMessage;
                     w.fork();
                 }
                 obj = { ...obj };
+                if (obj.withdraw != null) {
+                    obj.introduce = undefined;
+                    obj.join = undefined;
+                    obj.received = undefined;
+                    obj.refused = undefined;
+                    obj.offer = undefined;
+                    obj.tag = undefined;
+                    obj.share = undefined;
+                    obj.ask = undefined;
+                }
+                if (obj.introduce != null) {
+                    obj.withdraw = undefined;
+                    obj.join = undefined;
+                    obj.received = undefined;
+                    obj.refused = undefined;
+                    obj.offer = undefined;
+                    obj.tag = undefined;
+                    obj.share = undefined;
+                    obj.ask = undefined;
+                }
+                if (obj.join != null) {
+                    obj.withdraw = undefined;
+                    obj.introduce = undefined;
+                    obj.received = undefined;
+                    obj.refused = undefined;
+                    obj.offer = undefined;
+                    obj.tag = undefined;
+                    obj.share = undefined;
+                    obj.ask = undefined;
+                }
                 if (obj.received != null) {
+                    obj.withdraw = undefined;
+                    obj.introduce = undefined;
+                    obj.join = undefined;
                     obj.refused = undefined;
                     obj.offer = undefined;
                     obj.tag = undefined;
@@ -18,6 +52,9 @@ export var SendMessage;
                     obj.ask = undefined;
                 }
                 if (obj.refused != null) {
+                    obj.withdraw = undefined;
+                    obj.introduce = undefined;
+                    obj.join = undefined;
                     obj.received = undefined;
                     obj.offer = undefined;
                     obj.tag = undefined;
@@ -25,6 +62,9 @@ export var SendMessage;
                     obj.ask = undefined;
                 }
                 if (obj.offer != null) {
+                    obj.withdraw = undefined;
+                    obj.introduce = undefined;
+                    obj.join = undefined;
                     obj.received = undefined;
                     obj.refused = undefined;
                     obj.tag = undefined;
@@ -32,6 +72,9 @@ export var SendMessage;
                     obj.ask = undefined;
                 }
                 if (obj.tag != null) {
+                    obj.withdraw = undefined;
+                    obj.introduce = undefined;
+                    obj.join = undefined;
                     obj.received = undefined;
                     obj.refused = undefined;
                     obj.offer = undefined;
@@ -39,6 +82,9 @@ export var SendMessage;
                     obj.ask = undefined;
                 }
                 if (obj.share != null) {
+                    obj.withdraw = undefined;
+                    obj.introduce = undefined;
+                    obj.join = undefined;
                     obj.received = undefined;
                     obj.refused = undefined;
                     obj.offer = undefined;
@@ -46,6 +92,9 @@ export var SendMessage;
                     obj.ask = undefined;
                 }
                 if (obj.ask != null) {
+                    obj.withdraw = undefined;
+                    obj.introduce = undefined;
+                    obj.join = undefined;
                     obj.received = undefined;
                     obj.refused = undefined;
                     obj.offer = undefined;
@@ -75,6 +124,18 @@ export var SendMessage;
                 if (obj.received != null) {
                     w.uint32(50);
                     Received.codec().encode(obj.received, w);
+                }
+                if (obj.join != null) {
+                    w.uint32(58);
+                    Join.codec().encode(obj.join, w);
+                }
+                if (obj.introduce != null) {
+                    w.uint32(66);
+                    Introduce.codec().encode(obj.introduce, w);
+                }
+                if (obj.withdraw != null) {
+                    w.uint32(74);
+                    WithdrawPeer.codec().encode(obj.withdraw, w);
                 }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
@@ -121,13 +182,64 @@ export var SendMessage;
                             });
                             break;
                         }
+                        case 7: {
+                            obj.join = Join.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.join
+                            });
+                            break;
+                        }
+                        case 8: {
+                            obj.introduce = Introduce.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.introduce
+                            });
+                            break;
+                        }
+                        case 9: {
+                            obj.withdraw = WithdrawPeer.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.withdraw
+                            });
+                            break;
+                        }
                         default: {
                             reader.skipType(tag & 7);
                             break;
                         }
                     }
                 }
+                if (obj.withdraw != null) {
+                    delete obj.introduce;
+                    delete obj.join;
+                    delete obj.received;
+                    delete obj.refused;
+                    delete obj.offer;
+                    delete obj.tag;
+                    delete obj.share;
+                    delete obj.ask;
+                }
+                if (obj.introduce != null) {
+                    delete obj.withdraw;
+                    delete obj.join;
+                    delete obj.received;
+                    delete obj.refused;
+                    delete obj.offer;
+                    delete obj.tag;
+                    delete obj.share;
+                    delete obj.ask;
+                }
+                if (obj.join != null) {
+                    delete obj.withdraw;
+                    delete obj.introduce;
+                    delete obj.received;
+                    delete obj.refused;
+                    delete obj.offer;
+                    delete obj.tag;
+                    delete obj.share;
+                    delete obj.ask;
+                }
                 if (obj.received != null) {
+                    delete obj.withdraw;
+                    delete obj.introduce;
+                    delete obj.join;
                     delete obj.refused;
                     delete obj.offer;
                     delete obj.tag;
@@ -135,6 +247,9 @@ export var SendMessage;
                     delete obj.ask;
                 }
                 if (obj.refused != null) {
+                    delete obj.withdraw;
+                    delete obj.introduce;
+                    delete obj.join;
                     delete obj.received;
                     delete obj.offer;
                     delete obj.tag;
@@ -142,6 +257,9 @@ export var SendMessage;
                     delete obj.ask;
                 }
                 if (obj.offer != null) {
+                    delete obj.withdraw;
+                    delete obj.introduce;
+                    delete obj.join;
                     delete obj.received;
                     delete obj.refused;
                     delete obj.tag;
@@ -149,6 +267,9 @@ export var SendMessage;
                     delete obj.ask;
                 }
                 if (obj.tag != null) {
+                    delete obj.withdraw;
+                    delete obj.introduce;
+                    delete obj.join;
                     delete obj.received;
                     delete obj.refused;
                     delete obj.offer;
@@ -156,6 +277,9 @@ export var SendMessage;
                     delete obj.ask;
                 }
                 if (obj.share != null) {
+                    delete obj.withdraw;
+                    delete obj.introduce;
+                    delete obj.join;
                     delete obj.received;
                     delete obj.refused;
                     delete obj.offer;
@@ -163,6 +287,9 @@ export var SendMessage;
                     delete obj.ask;
                 }
                 if (obj.ask != null) {
+                    delete obj.withdraw;
+                    delete obj.introduce;
+                    delete obj.join;
                     delete obj.received;
                     delete obj.refused;
                     delete obj.offer;
@@ -208,6 +335,24 @@ export var SendMessage;
                         case 6: {
                             yield* Received.codec().stream(reader, reader.uint32(), `${prefix}.received`, {
                                 limits: opts.limits?.received
+                            });
+                            break;
+                        }
+                        case 7: {
+                            yield* Join.codec().stream(reader, reader.uint32(), `${prefix}.join`, {
+                                limits: opts.limits?.join
+                            });
+                            break;
+                        }
+                        case 8: {
+                            yield* Introduce.codec().stream(reader, reader.uint32(), `${prefix}.introduce`, {
+                                limits: opts.limits?.introduce
+                            });
+                            break;
+                        }
+                        case 9: {
+                            yield* WithdrawPeer.codec().stream(reader, reader.uint32(), `${prefix}.withdraw`, {
+                                limits: opts.limits?.withdraw
                             });
                             break;
                         }
@@ -501,6 +646,10 @@ export var Offer;
                     w.uint32(32);
                     w.bool(obj.acknowledges);
                 }
+                if (obj.introduces != null) {
+                    w.uint32(40);
+                    w.bool(obj.introduces);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -528,6 +677,10 @@ export var Offer;
                         }
                         case 4: {
                             obj.acknowledges = reader.bool();
+                            break;
+                        }
+                        case 5: {
+                            obj.introduces = reader.bool();
                             break;
                         }
                         default: {
@@ -570,6 +723,13 @@ export var Offer;
                             };
                             break;
                         }
+                        case 5: {
+                            yield {
+                                field: `${prefix}.introduces`,
+                                value: reader.bool()
+                            };
+                            break;
+                        }
                         default: {
                             reader.skipType(tag & 7);
                             break;
@@ -593,6 +753,228 @@ export var Offer;
     }
     Offer.stream = stream;
 })(Offer || (Offer = {}));
+export var Join;
+(function (Join) {
+    let _codec;
+    Join.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {};
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Join.codec());
+    }
+    Join.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Join.codec(), opts);
+    }
+    Join.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Join.codec(), opts);
+    }
+    Join.stream = stream;
+})(Join || (Join = {}));
+export var Introduce;
+(function (Introduce) {
+    let _codec;
+    Introduce.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.peer != null && obj.peer.byteLength > 0)) {
+                    w.uint32(10);
+                    w.bytes(obj.peer);
+                }
+                if (obj.addresses != null && obj.addresses.length > 0) {
+                    for (const value of obj.addresses) {
+                        w.uint32(18);
+                        w.bytes(value);
+                    }
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    peer: uint8ArrayAlloc(0),
+                    addresses: []
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.peer = reader.bytes();
+                            break;
+                        }
+                        case 2: {
+                            if (opts.limits?.addresses != null && obj.addresses.length === opts.limits.addresses) {
+                                throw new MaxLengthError('Decode error - repeated field "addresses" had too many elements');
+                            }
+                            obj.addresses.push(reader.bytes());
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const obj = {
+                    addresses: 0
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.peer`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            if (opts.limits?.addresses != null && obj.addresses === opts.limits.addresses) {
+                                throw new MaxLengthError('Streaming decode error - repeated field "addresses" had too many elements');
+                            }
+                            yield {
+                                field: `${prefix}.addresses[]`,
+                                index: obj.addresses,
+                                value: reader.bytes()
+                            };
+                            obj.addresses++;
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Introduce.codec());
+    }
+    Introduce.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Introduce.codec(), opts);
+    }
+    Introduce.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Introduce.codec(), opts);
+    }
+    Introduce.stream = stream;
+})(Introduce || (Introduce = {}));
+export var WithdrawPeer;
+(function (WithdrawPeer) {
+    let _codec;
+    WithdrawPeer.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.peer != null && obj.peer.byteLength > 0)) {
+                    w.uint32(10);
+                    w.bytes(obj.peer);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    peer: uint8ArrayAlloc(0)
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.peer = reader.bytes();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.peer`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, WithdrawPeer.codec());
+    }
+    WithdrawPeer.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, WithdrawPeer.codec(), opts);
+    }
+    WithdrawPeer.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, WithdrawPeer.codec(), opts);
+    }
+    WithdrawPeer.stream = stream;
+})(WithdrawPeer || (WithdrawPeer = {}));
 export var Refused;
 (function (Refused) {
     let _codec;

@@ -9,13 +9,17 @@ import { SEND } from './send-samples.ts'
 
 // Changing these bytes changes the wire format; see SPEC.md, "Versions".
 const CID_HEX = '01551220e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855'
+const PEER_HEX = `002408011220${'07'.repeat(32)}`
 const GOLDEN: Record<SendMessage['type'], string> = {
   ask: `0a5a0a24${CID_HEX}1210${'01'.repeat(16)}1a20${'02'.repeat(32)}`,
   share: `12220a20${'03'.repeat(32)}`,
   tag: `1a420a40${'04'.repeat(64)}`,
   offer: `22310a24${CID_HEX}1206c3b12e74787418ac02`,
   refused: '2a020802',
-  received: '320508ac021001'
+  received: '320508ac021001',
+  join: '3a00',
+  introduce: `422c0a26${PEER_HEX}12022f61`,
+  withdraw: `4a280a26${PEER_HEX}`
 }
 
 const zeros = (length: number) => new Uint8Array(length)

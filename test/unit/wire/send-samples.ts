@@ -2,9 +2,9 @@
  * One small sample of each send protocol message type, and a generator of arbitrary valid messages.
  */
 import fc from 'fast-check'
-import { type SendMessage, stopMessage } from '../../../src/wire/send-message.ts'
+import { introduction, type SendMessage, stopMessage } from '../../../src/wire/send-message.ts'
 import { anyEntry } from './arbitraries.ts'
-import { CID_TEXT } from './samples.ts'
+import { CID_TEXT, PEER } from './samples.ts'
 
 const filled = (length: number, value: number) => new Uint8Array(length).fill(value)
 
@@ -14,7 +14,10 @@ export const SEND: SendMessage[] = [
   { type: 'tag', tag: filled(64, 4) },
   { type: 'offer', cid: CID_TEXT, name: 'ñ.txt', size: 300 },
   { type: 'refused', reason: 'wrong' },
-  { type: 'received', bytes: 300, all: true }
+  { type: 'received', bytes: 300, all: true },
+  { type: 'join' },
+  { type: 'introduce', peer: PEER, addresses: ['/a'] },
+  { type: 'withdraw', peer: PEER }
 ]
 
 const bytes = (length: number) => fc.uint8Array({ minLength: length, maxLength: length })
@@ -39,6 +42,12 @@ export const anySendMessage: fc.Arbitrary<SendMessage> = fc.oneof(
   fc.record({ type: fc.constant('received' as const), bytes: counts, all: fc.boolean() }),
   anyEntry.map(
     ({ cid, name, size }): SendMessage => ({ type: 'offer', cid, name, size, acknowledges: true })
+  ),
+  fc.array(fc.nat(600), { maxLength: 6 }).map(lengths =>
+    introduction(
+      PEER,
+      lengths.map(length => `/${'a'.repeat(length)}`)
+    )
   ),
   fc.array(anyEntry, { maxLength: 40 }).map(entries => stopMessage(entries.map(({ path }) => path))),
   fc

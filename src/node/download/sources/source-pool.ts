@@ -69,6 +69,7 @@ export interface PoolPorts
       | 'self'
       | 'clock'
       | 'restrictedSignal'
+      | 'introducedPeers'
       | 'nicknameOf'
       | 'connectedAt'
       | 'neighbours'
@@ -283,7 +284,7 @@ export class SourcePool {
   /** Tries a peer as a source, unless it already is one or is not allowed. Returns whether it was added. */
   addSource(peer: PeerKey): boolean {
     const { client, self, onRestricted } = this.#ports
-    if (peer === self || this.#isSurplus(peer)) return false
+    if (peer === self || this.#isExcluded(peer) || this.#isSurplus(peer)) return false
     const onActivity = (): void => {
       this.#receivedAt = this.#now()
       this.#ports.swarm?.()?.onBytes(peer, 0, this.#receivedAt)
@@ -297,8 +298,9 @@ export class SourcePool {
    *   obsolete
    */
   addSwarmPeer(peer: PeerKey, isFollower = false): void {
+    const isPublic = this.allowsAnyPeer && !this.#ports.restrictedSignal.aborted
     const isAllowed =
-      this.allowsAnyPeer && !this.#ports.restrictedSignal.aborted && this.size < MAX_SESSIONS_FOR_SWARM_PEERS
+      (isPublic || this.#ports.introducedPeers()?.has(peer)) && this.size < MAX_SESSIONS_FOR_SWARM_PEERS
     if (!isAllowed || this.#sources.has(peer) || this.#sources.has(this.#ports.self)) return
     if (!this.#departed.has(peer)) setMostRecent(this.#swarmPeers, peer, true, MAX_REMEMBERED)
     if (isFollower) this.#retries.onBlockDelivered(peer)
@@ -358,8 +360,12 @@ export class SourcePool {
     return !this.#departed.has(self)
   }
 
-  /** Retries the useful sources whose backoff has expired. */
+  /** Retries the useful sources whose backoff has expired, and removes those that a sender has withdrawn. */
   retry(): void {
+    for (const source of this.#sources.values())
+      if (source.isSwarmPeer && this.#isExcluded(source.peer))
+        this.removeFailedSource(source, SOURCE_DROPPED_ERROR)
+
     this.#retries.resetBackoffIfReconnected(peer => this.#ports.connectedAt?.(peer))
     for (const peer of this.#retries.peersToRetry(this.#now())) this.addSource(peer)
   }
@@ -541,6 +547,13 @@ export class SourcePool {
       promising.length > (blockCount?.() ?? MAX_SESSIONS) && swarm?.()?.areAllMissingBlocksAvailable !== false
     const needsDial = peer !== self && connectedAt?.(peer) === undefined
     return hasEnough && needsDial && this.#now() - this.#progressAt < IDLE_SOURCES_MS
+  }
+
+  /** Whether the download is limited to another peer, and to the receivers that this other peer has introduced. */
+  #isExcluded(peer: PeerKey): boolean {
+    const policy = this.#policy
+    if (policy === undefined || !('only' in policy) || peer === policy.only) return false
+    return this.#ports.introducedPeers()?.has(peer) !== true
   }
 
   #isBanned(peer: PeerKey): boolean {

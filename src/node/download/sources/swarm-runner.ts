@@ -11,7 +11,7 @@ import {
   RateMeter,
   type Swarm
 } from '../../../swarm/index.ts'
-import type { PieceRun, RejectedBlock } from '../../../wire/file-message.ts'
+import type { KnownSource, PieceRun, RejectedBlock } from '../../../wire/file-message.ts'
 import { sleep } from '../../timing/timers.ts'
 import type { BlockSession, PieceOptions, RefusedResponse, SourcePorts } from '../download-ports.ts'
 import type { Permit, RequestGateHandle } from '../scheduling/request-gate.ts'
@@ -61,6 +61,7 @@ export type RunnerPorts = Pick<
   | 'random'
   | 'addPeerAddresses'
   | 'restrictedSignal'
+  | 'introducedPeers'
   | 'requester'
   | 'onChange'
   | 'onError'
@@ -202,6 +203,10 @@ export class SwarmRunner {
     return this.plan.isIsolated !== true && this.#pool.allowsAnyPeer && !this.#ports.restrictedSignal.aborted
   }
 
+  get #introducedPeers(): KnownSource[] {
+    return this.plan.isIsolated ? [] : [...(this.#ports.introducedPeers()?.values() ?? [])]
+  }
+
   /** The number of sources in whose upload queue this node waits. */
   get #busySources(): number {
     return this.plan.swarm.sources(this.#now()).filter(({ state }) => state.status === 'busy').length
@@ -259,15 +264,25 @@ export class SwarmRunner {
     }
   }
 
-  async #exchangePeers(
-    { peer: from, ended: { signal } }: PooledSource,
+  /** Any source may name the downloaders of public content, but only its sender names those of a send. */
+  async #otherDownloaders(
+    { isSwarmPeer, ended }: PooledSource,
     session: BlockSession
-  ): Promise<void> {
+  ): Promise<KnownSource[]> {
+    if (this.#isPublic) return await session.sources(this.plan.cid, { signal: ended.signal })
+    return isSwarmPeer ? [] : this.#introducedPeers
+  }
+
+  async #exchangePeers(source: PooledSource, session: BlockSession): Promise<void> {
+    const {
+      peer: from,
+      ended: { signal }
+    } = source
     const { addPeerAddresses, random, onError } = this.#ports
     if (addPeerAddresses === undefined) return
     for (let round = 0; ; round++) {
-      const isDue = this.#isPublic && this.#needsSources && (round > 0 || !this.plan.isInFolder)
-      const named = isDue ? await session.sources(this.plan.cid, { signal }) : []
+      const isDue = this.#needsSources && (round > 0 || !this.plan.isInFolder)
+      const named = isDue ? await this.#otherDownloaders(source, session) : []
       const others = named.filter(({ peer }) => this.#pool.get(peer) === undefined)
       for (const { peer, addresses } of sample(others, ENOUGH_SOURCES, random)) {
         if (!this.#needsSources) break
@@ -305,7 +320,8 @@ export class SwarmRunner {
       permit.onBytes(bytes)
     }
     try {
-      const crowd = this.#isPublic && swarm.maySourceRefuse(peer, this.#now())
+      const hasSwarm = this.#isPublic || this.#introducedPeers.length > 0
+      const crowd = hasSwarm && swarm.maySourceRefuse(peer, this.#now())
       const options = { signal: cancelled.signal, onBytes, crowd, isPrompt: permit.isPrompt }
       const response = await this.plan.fetch(session, piece, options).finally(permit.end)
       limit?.onRequested((response.kind === 'piece' ? response.bytes : 0) - expectedBytes)

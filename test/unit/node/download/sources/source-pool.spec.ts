@@ -18,6 +18,7 @@ async function poolWithAnn(ports: Partial<PoolPorts> = {}): Promise<SourcePool> 
       self: 'me',
       random: seededRandom(1),
       clock: completeClock({ now: () => 0 }),
+      introducedPeers: () => undefined,
       restrictedSignal: new AbortController().signal,
       onRestricted: () => assert.fail('nobody says so'),
       onChange: () => undefined,

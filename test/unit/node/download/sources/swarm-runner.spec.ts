@@ -18,6 +18,7 @@ async function sourcesWith(response: 'busy' | 'piece'): Promise<number> {
   const ports = {
     random: seededRandom(1),
     clock: completeClock({ now: () => 0 }),
+    introducedPeers: () => undefined,
     restrictedSignal: new AbortController().signal,
     requester: (wake: () => void) =>
       new RequestGate({ steadyNow: () => 0 }).requester(
