@@ -5,6 +5,7 @@ import { mkdir, readdir, readFile, rename, rm, symlink } from 'node:fs/promises'
 import { basename, join, relative } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { mock } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { sample, seededRandom } from '../../src/base/random.ts'
 import type { Download, GetRequest } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
@@ -232,6 +233,23 @@ describe('The download queue', function () {
       'Hits (Owls)/dusk.txt',
       'Hits/dawn.txt'
     ])
+  })
+
+  it('gives the plain name to the folder that was queued first, also just after a failed dial', async () => {
+    await using net = await BackupNodes.inVirtualTime()
+    const ana = await net.start('ana')
+    const before = await net.start('ben')
+    await share(net, ana, 'Music', ['Larks/Hits/dawn.txt', 'Owls/Hits/dusk.txt'])
+    await ana.kill()
+    for (const artist of ['Larks', 'Owls'])
+      await assert.rejects(before.get({ target: `${ana.peerId}/Music/${artist}/Hits`, timeoutMs: 100 }))
+    await before.kill()
+
+    const ben = await net.start('ben')
+    await sleep(1_100)
+    await net.start('ana')
+    await eventually(() => ben.api.downloads().every(({ state }) => state === 'done'))
+    assert.deepEqual(Object.keys(await net.read('ben/downloads/Hits')), ['dawn.txt'])
   })
 
   it('merges folders with matching content but not unrelated folders of the same name, and reuses each directory after `downloads clear`', async () => {

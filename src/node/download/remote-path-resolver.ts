@@ -26,6 +26,8 @@ export class RemotePathResolver {
   readonly #querying = new Set<PeerKey>()
   /** The time at which each download's owner was last queried, by `steadyNow`. */
   readonly #queriedAt = new WeakMap<DownloadItem, number>()
+  /** The downloads whose last query found the owner offline. They are due when it connects, so that later ones do not overtake them. */
+  readonly #foundOffline = new WeakSet<DownloadItem>()
 
   constructor(list: DownloadList, options: DownloadsOptions) {
     this.#list = list
@@ -104,12 +106,17 @@ export class RemotePathResolver {
    */
   async #query(item: DownloadItem, signal: AbortSignal): Promise<DownloadTarget | undefined> {
     const { remotePaths, onError } = this.#options
+    const place = item.record.place as RemotePath
+    const wasConnected = this.#isConnected(place.peer)
+    this.#foundOffline.delete(item)
+
     try {
-      const target = await remotePaths?.resolve(item.record.place as RemotePath, signal)
+      const target = await remotePaths?.resolve(place, signal)
       item.setRemoteProblem(undefined)
       return target
     } catch (error) {
       onError?.(error)
+      if (!wasConnected) this.#foundOffline.add(item)
       if (signal.aborted || hasErrorCode(error, 'unreachable') || hasErrorCode(error, 'no-source'))
         return undefined
       if (item.isCidUnresolved) item.fail(error)
@@ -154,7 +161,9 @@ export class RemotePathResolver {
     // An update was validated against its cid, and a reader has already read part of the content, so neither kind of download may
     // switch to a new cid.
     if (place === undefined || owner !== 'user' || update !== undefined || item.hasReaders) return false
-    return this.#isConnected(place.peer) && this.#msSinceLastQuery(item) >= FRESH_MS
+
+    const isOutdated = this.#foundOffline.has(item) || this.#msSinceLastQuery(item) >= FRESH_MS
+    return isOutdated && this.#isConnected(place.peer)
   }
 
   #msSinceLastQuery(item: DownloadItem): number {
