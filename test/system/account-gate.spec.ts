@@ -23,7 +23,7 @@ const signal = new AbortController().signal
  * deliberate.
  */
 const REFUSED =
-  `addFile addValues addWant aggregate browse connect get getBatch watchDownload list news openContent resume resumeHashing scan search
+  `add addFile addValues addWant aggregate browse cat connect get getBatch watchDownload list news openContent resume resumeHashing scan search
   confirmShares moveShare recoverShare selectFiles thumbnail send setAudience share access.trustLan access.unblock dht.closest dht.providers drops.share follows.add
   follows.confirm follows.decline follows.resolve groupFolders.create groupFolders.join groupFolders.move groupTrash.restore
   offers.accept replicas.drop replicas.handOver replicas.put replicas.restore`.split(/\s+/)
@@ -103,12 +103,13 @@ describe('a node that restarts or switches networks', () => {
     for (const api of [daemon.node, guest, daemon.node.asGuest('new account')])
       for (const [name, method] of methodsOf(api)) {
         if (name === 'asGuest' || name === 'leave') continue
-        const rule = ruleOf(name)
         if (REFUSED.includes(name)) {
-          const { code, field, reason } = (await errorOf(() => method('secret', options))) ?? {}
+          const { code, field, reason } =
+            (await errorOf(() => method('secret', name === 'add' ? 'text' : options))) ?? {}
           assert.deepEqual({ code, field, reason }, SWITCHING, name)
-        } else if (rule === 'read') method(name === 'events' ? options : undefined)
-        else if (rule === 'now') assert.equal((await errorOf(method))?.reason, 'switching-networks', name)
+        } else if (ruleOf(name) === 'read') method(name === 'events' ? options : undefined)
+        else if (ruleOf(name) === 'now')
+          assert.equal((await errorOf(method))?.reason, 'switching-networks', name)
         else waiting.push(errorOf(() => method('secret', options)).then(error => [name, error] as const))
       }
     controller.abort(new Error('given up'))

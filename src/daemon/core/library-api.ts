@@ -3,7 +3,6 @@
  */
 
 import { rm } from 'node:fs/promises'
-import { abortable } from '../../base/abort.ts'
 import { reasonOf } from '../../base/reasons.ts'
 import type { DropEvent, GuestApi, NodeApi, Share } from '../../node/api/api.ts'
 import { badInputError } from '../../node/api/errors.ts'
@@ -54,8 +53,9 @@ export function libraryApi(gated: NodeApi, locate: Shares['locateAfterScan']): L
 
       // Reading starts at once, because an unread stream that fails would raise an uncaught exception.
       const chunks = bytesOf(content)
-      const first = await abortable(chunks.next(), signal)
-      const { path } = await gated.addFile({ path: name, bytes: resumed(first, chunks) }, { signal })
+      const first = chunks.next()
+      const saving = gated.addFile({ path: name, bytes: resumed(first, chunks) }, { signal })
+      const [{ path }] = await Promise.all([saving, first])
 
       try {
         return { cid: (await locate(path, { signal })).cid, path }
@@ -95,8 +95,9 @@ async function* bytesOf(content: unknown): AsyncGenerator<Uint8Array> {
   }
 }
 
-async function* resumed<T>(first: IteratorResult<T>, rest: AsyncGenerator<T>): AsyncGenerator<T> {
+async function* resumed<T>(started: Promise<IteratorResult<T>>, rest: AsyncGenerator<T>): AsyncGenerator<T> {
   await using _closed = rest
+  const first = await started
   if (first.done) return
 
   yield first.value
