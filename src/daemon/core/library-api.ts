@@ -55,7 +55,10 @@ export function libraryApi(gated: NodeApi, locate: Shares['locateAfterScan']): L
       const chunks = bytesOf(content)
       const first = chunks.next()
       const saving = gated.addFile({ path: name, bytes: resumed(first, chunks) }, { signal })
-      const [{ path }] = await Promise.all([saving, first])
+      const [{ path }] = await Promise.all([saving, first]).finally(() => {
+        // Not awaited, because a stalled stream closes only after its pending read.
+        void Promise.allSettled([chunks.return(undefined)])
+      })
 
       try {
         return { cid: (await locate(path, { signal })).cid, path }
@@ -96,7 +99,6 @@ async function* bytesOf(content: unknown): AsyncGenerator<Uint8Array> {
 }
 
 async function* resumed<T>(started: Promise<IteratorResult<T>>, rest: AsyncGenerator<T>): AsyncGenerator<T> {
-  await using _closed = rest
   const first = await started
   if (first.done) return
 
