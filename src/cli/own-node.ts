@@ -162,8 +162,11 @@ async function outsideSetup(
   const { group, downloads, nickname, addresses } = await main.client.request('GET /status')
   if (!group) return undefined
   if (saves !== undefined) await refuseShared(main.client, saves.output ?? downloads)
-  const { settings } = await main.client.request('GET /settings')
-  const isReshareOff = settings.some(({ name, value }) => name === 'reshare' && value === 'off')
+  const saved = (await main.client.supports('GET /settings'))
+    ? await main.client.request('GET /settings')
+    : undefined
+  const isReshareOff =
+    saved?.settings.some(({ name, value }) => name === 'reshare' && value === 'off') ?? true
   const data = dataPath(dataFolder, 'outside')
   const { listen } = daemonOptions(flags, dataFolder, proc)
   return {

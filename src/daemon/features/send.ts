@@ -64,7 +64,8 @@ export function createSendFeature(base: FeatureBase): Feature & { open: ActiveSe
     links: streams,
     sends,
     rooms: base.rooms,
-    mayJoinRoomOf: sender => options.reshare !== false && access.allowsIntroductions(sender),
+    mayJoinRoomOf: sender =>
+      context.settings.options().reshare !== false && access.allowsIntroductions(sender),
     openRendezvous: (topic, nodes) => internet.openRendezvous(topic, nodes),
     downloads,
     find: (cid, signal) => finder.find(cid, signal),

@@ -380,12 +380,13 @@ export class Downloads implements BlockSource, PieceLogSource {
       if (content === undefined || !this.#mayServeTo(item, requester)) continue
 
       const { served, path } = content
+      if (item.record.finish !== 'hold') return forOtherReceivers(served)
+
       const stats =
         path === undefined || served.modified !== undefined
           ? undefined
           : await files.stat(path).catch(onError)
-      const file = { ...served, ...stats?.traits }
-      return item.record.finish === 'hold' ? file : forOtherReceivers(file)
+      return { ...served, ...stats?.traits }
     }
     return undefined
   }

@@ -226,6 +226,11 @@ export class DownloadJob implements Job {
     }
   }
 
+  /** The date and flags that the sources have reported. */
+  get traits(): FileAttributes {
+    return this.#traits
+  }
+
   /**
    * Runs until the file is finalized.
    *

@@ -366,7 +366,9 @@ export class FolderJob implements Job {
   #fetch(wanted: FileToFetch, files: FolderFiles): Promise<void> {
     return files.runOnce([wanted], async () => {
       try {
-        files.onFetched(wanted, await this.#jobs.fetch(wanted, files.plan, this.#signal))
+        const fetching = this.#jobs.fetch(wanted, files.plan, this.#signal)
+        const job = this.#jobs.running.get(wanted)
+        files.onFetched(wanted, await fetching, job?.traits)
       } catch (error) {
         files.onFailure(wanted, error)
       }
