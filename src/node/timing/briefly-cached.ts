@@ -4,7 +4,8 @@ export function brieflyCached<T>(clock: Clock, maxAgeMs: number, compute: () => 
   let last: { at: number; value: T } | undefined
   return () => {
     const now = clock.timers.uptime()
-    if (last === undefined || now - last.at >= maxAgeMs) last = { at: now, value: compute() }
+    // The clock goes back when a test network's virtual time ends.
+    if (last === undefined || now < last.at || now - last.at >= maxAgeMs) last = { at: now, value: compute() }
     return last.value
   }
 }

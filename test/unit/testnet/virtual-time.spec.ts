@@ -5,6 +5,7 @@ import { once } from 'node:events'
 import { readFile } from 'node:fs/promises'
 import { setTimeout as delay, setImmediate, setInterval as ticks } from 'node:timers/promises'
 import { promisify } from 'node:util'
+import { interfaceAddresses } from '../../../src/adapters/libp2p/host/addresses.ts'
 import { compressResponses } from '../../../src/adapters/libp2p/transfer/packing.ts'
 import { VirtualTime } from '../../../src/testnet/time/virtual-time.ts'
 
@@ -62,6 +63,14 @@ describe('Virtual time', () => {
       assert.equal(performance.now(), start)
       await later
     })
+
+  it('leaves no cached list of interfaces that looks fresh for a real hour', async () => {
+    const time = VirtualTime.start()
+    await delay(HOUR_MS)
+    const cached = interfaceAddresses()
+    time[Symbol.dispose]()
+    assert.notEqual(interfaceAddresses(), cached)
+  })
 
   it('restores the globals, and hands pending timers over to real time', async () => {
     const globals = () => [
