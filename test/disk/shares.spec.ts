@@ -213,7 +213,6 @@ describe('The Shares class', () => {
     // The remark must survive a second scan that finds no changes.
     for (let scan = 0; scan < 2; scan++) {
       await net.scan()
-      await net.until(() => remark().endsWith(' and 102 more'))
       assert.match(
         remark(),
         /^peers can browse and download these files, but searches may miss .* and 102 more$/

@@ -227,7 +227,6 @@ export class ShareEntries implements ListedContent {
     }
     files.onHashed(known, file, cid)
     this.#outdated.delete(path)
-    if (more.withheld === undefined) this.recordIfTooLong({ path: entryPath, mime }, path)
     const tags = earlier?.cid === cid ? earlier.tags : undefined
     this.rows.set(path, {
       row: { path, cid, mime, file, place, since, tags, isMusic: isMusic(name, mime), ...more },
@@ -236,7 +235,11 @@ export class ShareEntries implements ListedContent {
         if (id === undefined) return files.onFailed(known, error)
         files.delete(known)
         known.merge?.markRowSeen({ id })
-        if (more.withheld === undefined) published?.onAdded(path, cid)
+        if (more.withheld !== undefined) return
+
+        // A rescan clears this record, and restores it only for files that already have a row.
+        this.recordIfTooLong({ path: entryPath, mime }, path)
+        published?.onAdded(path, cid)
       }
     })
   }
