@@ -58,10 +58,11 @@ export class ApiGate {
     const optionsAt = sources.indexOf('options')
 
     return (...args) => {
+      const given = signalIn(args)
       const options = args[optionsAt] as { signal?: AbortSignal } | undefined
       if (optionsAt !== -1 && options?.signal === undefined)
         args[optionsAt] = { ...options, signal: new AbortController().signal }
-      return this.#invoke(rule, () => call(args), signalIn(args))
+      return this.#invoke(rule, () => call(args), given)
     }
   }
 
