@@ -214,8 +214,8 @@ describe(`Eight nodes during ${HOURS} virtual hours of faults (seed ${SEED})`, (
         samples.push(await resourcesOf(net))
       }
 
-      // The first half fills caches and the trace. The number of timers varies with the number of connections.
-      const [early, last] = [samples[HOURS / 2]!, samples.at(-1)!]
+      // The first hours fill caches. The number of timers varies with the number of connections.
+      const [early, last] = [samples[1]!, samples.at(-1)!]
       assert.ok(last.timers <= early.timers * 1.1, JSON.stringify(samples))
       assert.ok(last.heapMiB <= early.heapMiB * 1.05, JSON.stringify(samples))
     }).timeout(HOURS * 3 * MINUTE_MS)
