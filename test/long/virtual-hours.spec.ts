@@ -21,8 +21,8 @@ const FOLDERS = [
   ['README.md', 'src/main.py', 'data/raw.bin'],
   ['notes.pdf']
 ]
-/** The heap that a traced message takes, and the number of messages that a trace keeps. */
-const TRACE = { messageBytes: 180, maxMessages: 100_000 }
+/** The heap that a traced message takes according to heap snapshots, and the number of messages that a trace keeps. */
+const TRACE = { messageBytes: 260, maxMessages: 100_000 }
 
 setFlagsFromString('--expose-gc')
 const gc = runInNewContext('gc')
