@@ -11,14 +11,15 @@ const guards = new Set<DataFolderGuard>()
 export class DataFolderGuard implements Disposable {
   readonly #path: string
   readonly #essentials: readonly string[]
-  readonly #error: Error
+  /** A stored error would retain the objects of its stack trace. */
+  readonly #createError: () => Error
   readonly #inode: bigint
   #hadEssentials = false
   #isLost = false
 
   /** @param essentials - files in the folder; once all of them are missing, the folder counts as emptied */
-  constructor(path: string, essentials: readonly string[], error: Error) {
-    this.#error = error
+  constructor(path: string, essentials: readonly string[], createError: () => Error) {
+    this.#createError = createError
     this.#path = resolve(path)
     this.#essentials = essentials
     this.#inode = statSync(path, { bigint: true }).ino
@@ -30,7 +31,7 @@ export class DataFolderGuard implements Disposable {
   static checkWritable(path: string): void {
     const inside = resolve(path) + sep
     for (const folder of guards)
-      if (inside.startsWith(folder.#path + sep) && folder.isFolderLost()) throw folder.#error
+      if (inside.startsWith(folder.#path + sep) && folder.isFolderLost()) throw folder.#createError()
   }
 
   isFolderLost(): boolean {

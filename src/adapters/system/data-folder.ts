@@ -67,9 +67,7 @@ export async function openDataFolder(path: string, onError?: (error: unknown) =>
   })
   const store = await openOrRecreate(path, dataPath(path, 'peers'))
   if (!hasFormat) await writeFormatVersion(path).catch(error => onError?.(error))
-  const folderGuard = new DataFolderGuard(
-    path,
-    [dataPath(path, 'format.json'), dataPath(path, 'key')],
+  const folderGuard = new DataFolderGuard(path, [dataPath(path, 'format.json'), dataPath(path, 'key')], () =>
     folderLostError(path)
   )
   return {
