@@ -49,6 +49,9 @@ const SLOW_RESPONSE_MS = 500
 /** Limit on the bytes received for one cancelled request. It exceeds what can legitimately be in flight. */
 const MAX_UNWANTED_BYTES = 32 * BLOCK_BYTES
 
+/** The error of the requests that were queued behind an interrupted response. They can be repeated on another stream. */
+export const INTERRUPTED = new SourceError({ code: 'closed', reason: 'cancelled' })
+
 /** Returns how many bytes of a stream's capacity a block request takes: the block's length, or `BLOCK_BYTES` if that is unknown. */
 export function blockRequestCost(length: number | undefined): number {
   return Math.min(length ?? BLOCK_BYTES, BLOCK_BYTES)
@@ -120,8 +123,8 @@ export class FileChannel {
   readonly #clock = new StallAwareClock({ now: () => performance.now() })
   #receivedAt = this.#clock.now()
   #connectionBytes: number
-  /** The time at which the current read of raw bytes began; undefined between reads. */
-  #readingSince: number | undefined
+  /** The current read of raw bytes; undefined between reads. */
+  #reading: { request: PendingRequest; since: number } | undefined
   /** Whether responses from a `packed` message are still unread. */
   #isUnpacking: () => boolean = () => false
   #error: SourceError | undefined
@@ -149,11 +152,10 @@ export class FileChannel {
   }
 
   /**
-   * Whether a request for `bytes` of blocks may be sent now. False while only a cancelled response is being read, because a new
-   * request would prevent its interruption.
+   * Whether a request for `bytes` of blocks may be sent now. False while a cancelled response is being read.
    */
   hasCapacity(bytes: number): boolean {
-    if (this.#open === 0 && this.#readingSince !== undefined) return false
+    if (this.#reading?.request.cancelled) return false
     return (
       this.isOpen &&
       this.#open < MAX_REQUESTS_PER_STREAM &&
@@ -295,7 +297,7 @@ export class FileChannel {
     clearInterval(this.#timeoutTimer)
     const pendings = [...this.#pending.values()]
     this.#pending.clear()
-    if (error.fault.code === 'closed' && this.#open === 0 && this.#readingSince === undefined)
+    if (error.fault.code === 'closed' && this.#open === 0 && this.#reading === undefined)
       void this.#frames.close().catch(() => this.#frames.abort('closed'))
     else this.#frames.abort(error.message)
     for (const pending of pendings) pending.fail(error)
@@ -376,12 +378,12 @@ export class FileChannel {
   }
 
   /**
-   * Resets the stream if only a slow, cancelled response is arriving. The rest of a block can occupy a slow link for a minute,
+   * Resets the stream if a slow, cancelled response is arriving. The rest of a block can occupy a slow link for a minute,
    * and only a reset stops it.
    */
   #interruptUnwanted(): void {
-    const isSlow = performance.now() - (this.#readingSince ?? Number.POSITIVE_INFINITY) > SLOW_RESPONSE_MS
-    if (isSlow && this.#open === 0) this.end(new SourceError({ code: 'closed', reason: 'cancelled' }))
+    if (this.#reading?.request.cancelled && performance.now() - this.#reading.since > SLOW_RESPONSE_MS)
+      this.end(INTERRUPTED)
   }
 
   #release(pending: PendingRequest): void {
@@ -406,7 +408,7 @@ export class FileChannel {
   async #onResponse(response: FileResponse): Promise<void> {
     const pending = this.#pending.get(response.id)
     if (pending === undefined) throw protocolError('unasked')
-    if (response.type === 'packed') return await this.#unpack(response)
+    if (response.type === 'packed') return await this.#unpack(pending, response)
     const bytes = await this.#readBytes(pending, response)
     this.#onBytes(pending, 0)
     if (pending.cancelled) pending.unwanted = (pending.unwanted ?? 0) + Math.max(bytes.length, LIVENESS_BYTES)
@@ -430,7 +432,7 @@ export class FileChannel {
     let received = (response.type === 'block' && response.skip) || 0
     if (received > 0) bytes.set(pending.partial as Uint8Array)
     try {
-      await this.#readInto(bytes.subarray(received), count => {
+      await this.#readInto(pending, bytes.subarray(received), count => {
         received += count
         this.#onBytes(pending, count)
       })
@@ -441,21 +443,28 @@ export class FileChannel {
     }
   }
 
-  async #unpack({ length, unpacked }: Extract<FileResponse, { type: 'packed' }>): Promise<void> {
+  async #unpack(
+    pending: PendingRequest,
+    { length, unpacked }: Extract<FileResponse, { type: 'packed' }>
+  ): Promise<void> {
     if (this.#isUnpacking()) throw protocolError('bad-packing')
     const packed = Buffer.allocUnsafeSlow(length)
-    await this.#readInto(packed, count => this.#onReceived(count))
+    await this.#readInto(pending, packed, count => this.#onReceived(count))
     const responses = await decompressResponses(packed, unpacked).catch(cause => {
       throw new SourceError({ code: 'protocol', reason: 'bad-packing' }, { cause })
     })
     this.#isUnpacking = this.#frames.unread(responses)
   }
 
-  async #readInto(into: Uint8Array, onBytes: (bytes: number) => void): Promise<void> {
+  async #readInto(
+    request: PendingRequest,
+    into: Uint8Array,
+    onBytes: (bytes: number) => void
+  ): Promise<void> {
     if (into.length === 0) return
-    this.#readingSince = performance.now()
+    this.#reading = { request, since: performance.now() }
     await this.#frames.readRaw(into.length, { into, onBytes })
-    this.#readingSince = undefined
+    this.#reading = undefined
   }
 
   #deliverResponse(pending: PendingRequest, response: FileResponse, bytes: Uint8Array<ArrayBuffer>): boolean {
@@ -479,6 +488,7 @@ export class FileChannel {
   #onReceived(bytes: number): void {
     this.#receivedAt = this.#clock.now()
     this.#events.onActivity(bytes)
+    this.#interruptUnwanted()
   }
 
   /** Forgets the cancelled requests before `id`. Responses arrive in request order, so none can still arrive for those requests. */

@@ -30,7 +30,7 @@ import { encodeFileMessage, type KnownSource, type RejectedBlock } from '../../.
 import { MAX_CONTROL_FRAME_BYTES } from '../../../wire/limits.ts'
 import { NoRouteError } from '../reach/no-route.ts'
 import { FrameStream, isMalformed } from '../streams.ts'
-import { blockRequestCost, type ChannelOptions, FileChannel } from './file-channel.ts'
+import { blockRequestCost, type ChannelOptions, FileChannel, INTERRUPTED } from './file-channel.ts'
 import { FILE_PROTOCOL } from './file-server.ts'
 import { HAVE_PROTOCOL, watchPieces } from './have-streams.ts'
 import { protocolError, toSourceError } from './source-errors.ts'
@@ -148,8 +148,13 @@ class ChannelPool {
     for (;;) {
       signal.throwIfAborted()
       const channel = mayGoFirst ? this.#channels.find(each => each.hasCapacity(bytes)) : undefined
-      if (channel !== undefined) return await send(channel)
-      if (this.#channels.length === 0) {
+      if (channel !== undefined) {
+        try {
+          return await send(channel)
+        } catch (error) {
+          if (error !== INTERRUPTED) throw error
+        }
+      } else if (this.#channels.length === 0) {
         await this.ensureOpen(signal)
         // The new stream has already closed. The request fails, because reopening would loop forever with a peer that resets
         // every stream.
