@@ -14,6 +14,8 @@ export interface ServedFile extends FileAttributes {
   blocks: number
   /** Whether the file is shared only with specific peers, which must not reshare it. */
   restricted?: boolean
+  /** Whether the file is served for a send, which leaves no record on disk. */
+  isSend?: boolean
   has(block: number): boolean
   /** Returns the inner nodes of the file's hash tree from the root down, breadth first. Empty if the root is the only leaf. */
   innerNodes(): Promise<Uint8Array[]>

@@ -22,6 +22,7 @@ import {
   MAX_END_GAME_SOURCES,
   MAX_IN_FLIGHT_BLOCKS,
   MAX_REFUSALS,
+  MAX_REQUEST_WINDOW,
   MAX_SOURCES,
   MAX_UNVERIFIED_BLOCKS,
   MIN_SILENCE_TIMEOUT_MS,
@@ -69,6 +70,10 @@ export interface SwarmOptions {
   sequential?: boolean
   /** If set, the blocks are groups of a folder's small files, each of about this size. A source may lack any number of groups. */
   groupBytes?: number
+  /** The order in which to request the blocks outside a crowd, while there is a single source. */
+  order?: readonly number[]
+  /** Whether the file belongs to a folder, whose files take turns at a single source. */
+  isInFolder?: boolean
 }
 
 /**
@@ -81,6 +86,11 @@ export class Swarm {
   readonly #table: BlockTable
   readonly #sequential: boolean
   readonly #groupBytes: number | undefined
+  /** The rest of the `order` option, reversed. */
+  readonly #order: number[]
+  readonly #isInFolder: boolean
+  /** Whether a source has refused a request in favour of other downloaders. */
+  #isInCrowd = false
   readonly #random: Random
   readonly #sources = new Map<PeerKey, SwarmSource>()
   /** The current block of each reader that is reading the file during the download. */
@@ -101,6 +111,8 @@ export class Swarm {
     this.#table = new BlockTable(options.blocks, options.done)
     this.#sequential = options.sequential ?? false
     this.#groupBytes = options.groupBytes
+    this.#order = options.order?.toReversed() ?? []
+    this.#isInFolder = options.isInFolder ?? false
     this.#random = random
   }
 
@@ -138,6 +150,17 @@ export class Swarm {
   /** Whether the download has outstanding requests, unverified blocks or a streaming reader. */
   get isBusy(): boolean {
     return this.#table.inFlight.size + this.#readers.size > 0
+  }
+
+  /** The source at which this file takes its turn among the files of its folder, and then uses the whole request window. */
+  get orderedSource(): PeerKey | undefined {
+    const takesTurn = this.#isInFolder && this.#readers.size === 0 && !this.hasRequestedAllBlocks
+    return takesTurn ? this.#singleSource?.peer : undefined
+  }
+
+  get #singleSource(): SwarmSource | undefined {
+    const [source, another] = this.#sources.values()
+    return source?.have === 'all' && another === undefined && !this.#isInCrowd ? source : undefined
   }
 
   /** Returns the sources that have an unrequested block, plus the peers in `expected` that are not sources yet. */
@@ -295,6 +318,7 @@ export class Swarm {
     for (const block of blocks) {
       if (source.requested.delete(block)) this.#table.release(block, peer)
     }
+    this.#isInCrowd ||= reason === 'busy' || reason === 'taken'
     if (reason === 'busy') {
       const waitMs = position === undefined ? BUSY_RETRY_MS : BUSY_RETRY_PER_POSITION_MS * (1 + position)
       source.busyUntil = now + Math.min(waitMs, MAX_BUSY_RETRY_MS)
@@ -375,10 +399,9 @@ export class Swarm {
     while (candidates.size > 0 && left > 0) {
       for (const source of candidates) {
         const { peer, cursor } = source
+        const window = peer === this.orderedSource ? MAX_REQUEST_WINDOW : requestWindowOf(source, now)
         const block =
-          left > 0 && source.requested.size < requestWindowOf(source, now)
-            ? this.#pickBlock(source, capacity > 0, now)
-            : undefined
+          left > 0 && source.requested.size < window ? this.#pickBlock(source, capacity > 0, now) : undefined
         if (block === undefined || !admit(this.#planRequest(peer, block))) {
           if (block !== undefined) source.cursor = cursor
           candidates.delete(source)
@@ -425,13 +448,21 @@ export class Swarm {
     if (late !== undefined) return late
     if (this.#table.missingCount === 0) return this.#pickSlowestBlock(source, now, () => true)
     if (!mayBegin) return undefined
-    const next = this.#pickForReaders(source, false) ?? this.#pickForReaders(source, true)
+    const next =
+      this.#pickForReaders(source, false) ?? this.#pickForReaders(source, true) ?? this.#pickInOrder()
     if (next !== undefined) return next
     const found = this.#sequential
       ? this.#table.pickFirst(source.have, source.cursor)
       : this.#table.pickRarest(source.have, source.cursor)
     source.cursor = found.next >= this.#table.size ? 0 : found.next
     return found.block
+  }
+
+  #pickInOrder(): number | undefined {
+    if (this.#order.length === 0 || this.#singleSource === undefined) return undefined
+
+    this.#order.length = this.#order.findLastIndex(block => this.#table.isMissing(block)) + 1
+    return this.#order.at(-1)
   }
 
   /** Returns the missing block, among those that the source has, that a streaming reader will reach soonest. */

@@ -41,6 +41,7 @@ class SickDisk {
         if (this.freeBlocks-- <= 0) throw FULL
         return await part.write(block, bytes, digest)
       },
+      zeroFill: (...args) => part.zeroFill(...args),
       makePrivate: () => part.makePrivate(),
       read: block => {
         this.blocksRead++

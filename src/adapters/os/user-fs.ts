@@ -33,6 +33,7 @@ const FILE_CALLS = [
   'readFile',
   'stat',
   'sync',
+  'truncate',
   'write',
   'writeFile'
 ] as const

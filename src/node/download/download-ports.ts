@@ -186,6 +186,8 @@ export interface MoveOptions {
 export interface PartFile {
   /** Writes a block if its sha2-256 equals `digest`, and returns whether it does. Takes ownership of the buffer of `bytes`. */
   write(block: number, bytes: Uint8Array<ArrayBuffer>, digest: Uint8Array): Promise<boolean>
+  /** Extends the file to `size` bytes, and makes `blocks` read as zeros. Must not run during a write. */
+  zeroFill(blocks: readonly number[], size: number, signal: AbortSignal): Promise<void>
   /** Makes the part file inaccessible to the machine's other users. */
   makePrivate(): Promise<void>
   /** Reads the bytes at a block's offset. Returns fewer bytes, or none, if the file ends before the block does. */
@@ -436,7 +438,7 @@ export interface SourcePorts extends TransferPorts {
   /** Returns undefined unless the download is a send whose receivers currently fetch from each other. */
   introducedPeers(): IntroducedPeers | undefined
   /** Registers with the request gate, which decides when each download may send requests to a source. */
-  requester(wake: () => void): RequestGateHandle
+  requester(wake: () => void, rank?: number): RequestGateHandle
   /** Called when the user-visible state of the download has changed. */
   onChange(): void
 }

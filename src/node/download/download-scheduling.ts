@@ -159,7 +159,7 @@ export class DownloadScheduling {
     }
     return {
       hasSlot: permissions.hasSlot,
-      requester: wake => this.#gate.requester(permissions, wake),
+      requester: (wake, rank) => this.#gate.requester(permissions, wake, rank),
       expectedPeers: () => item.candidates.usablePeers(this.#createConnectionLookup()),
       onFilesListed: async (bytes, files) => {
         item.onFilesListed(bytes, files)

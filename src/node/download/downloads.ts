@@ -31,7 +31,7 @@ import { followConflictError } from './owners.ts'
 import { RemotePathResolver } from './remote-path-resolver.ts'
 import { publicFilesSavedBy, recordOrigin } from './saving/cancelled-folders.ts'
 import { serveFinalizedFile } from './sources/fetched-file.ts'
-import type { PieceLog, PieceLogSource } from './sources/piece-log.ts'
+import type { FollowedPieceLog, PieceLogSource } from './sources/piece-log.ts'
 import { assertNotBlocked } from './sources/usable-content.ts'
 import { waitForDownload } from './wait-for-download.ts'
 
@@ -391,7 +391,7 @@ export class Downloads implements BlockSource, PieceLogSource {
     return undefined
   }
 
-  pieceLogFor(root: string, follower: PeerKey): PieceLog | undefined {
+  pieceLogFor(root: string, follower: PeerKey): FollowedPieceLog | undefined {
     for (const item of this.#list.items()) {
       if (item.run?.servingJob === undefined || !this.#mayServeTo(item, follower)) continue
       const { job, record } = item
@@ -399,7 +399,7 @@ export class Downloads implements BlockSource, PieceLogSource {
         job instanceof FolderJob
           ? job.pieceLogFor(root, follower)
           : job instanceof DownloadJob && record.cid === root && job.pieceLogFor(follower)
-      if (log) return log
+      if (log) return { log, isAllowed: () => this.#mayServeTo(item, follower) }
     }
     return undefined
   }
@@ -482,7 +482,12 @@ export class Downloads implements BlockSource, PieceLogSource {
  */
 function forOtherReceivers(file: ServedFile): ServedFile | undefined {
   if (file.blocks === 0) return undefined
-  return { ...file, restricted: true, has: block => file.modified !== undefined && file.has(block) }
+  return {
+    ...file,
+    restricted: true,
+    isSend: true,
+    has: block => file.modified !== undefined && file.has(block)
+  }
 }
 
 /** Returns the content that other downloaders can fetch from a running download. `path` is set if the file is complete. */

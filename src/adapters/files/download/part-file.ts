@@ -5,6 +5,7 @@
 
 import { hash } from 'node:crypto'
 import { basename, dirname, join } from 'node:path'
+import { sha256 } from '../../../content/index.ts'
 import { safeName } from '../../../content/safe-name.ts'
 import { NodeError } from '../../../node/api/errors.ts'
 import type {
@@ -132,6 +133,30 @@ export class DiskPartFile {
       this.#syncing.catch(() => undefined)
     }
     return isValid
+  }
+
+  /** Leaves holes where the file system supports them. Writes only over data that an earlier run left there. */
+  async zeroFill(blocks: readonly number[], size: number, signal: AbortSignal): Promise<void> {
+    try {
+      const { size: before } = await this.#handle.stat()
+      const zeros = Buffer.alloc(BLOCK_BYTES)
+      for (const block of blocks.filter(each => each * BLOCK_BYTES < before)) {
+        signal.throwIfAborted()
+        const found = await this.read(block)
+        const expected = zeros.subarray(0, found.length)
+        if (!expected.equals(found)) await this.write(block, new Uint8Array(expected), sha256(expected))
+      }
+
+      // A disk without sparse files writes the zeros, so one long call would look like a hung disk.
+      for (let end = before; end !== size; ) {
+        signal.throwIfAborted()
+        end = Math.min(end + SYNC_BYTES, size)
+        await this.#handle.truncate(end)
+      }
+    } catch (error) {
+      signal.throwIfAborted()
+      throw diskError(error, 'write', this.path)
+    }
   }
 
   async makePrivate(): Promise<void> {

@@ -5,7 +5,7 @@
 
 import { setTimeout as wait } from 'node:timers/promises'
 import type { WatchOptions, WatchResponse } from '../../../node/download/download-ports.ts'
-import type { PieceLog } from '../../../node/download/sources/piece-log.ts'
+import type { FollowedPieceLog } from '../../../node/download/sources/piece-log.ts'
 import { WireError } from '../../../wire/errors.ts'
 import { decodeFileMessage, encodeFileMessage, type FileResponse } from '../../../wire/file-message.ts'
 import { MAX_CONTROL_FRAME_BYTES, MAX_PIECE_RUNS } from '../../../wire/limits.ts'
@@ -35,7 +35,7 @@ const REPORT_GAP_MS = 400
 const MAX_REPORTS_PER_S = 16
 
 export interface PieceReportPorts {
-  pieceLogOf(root: string): PieceLog | undefined
+  pieceLogOf(root: string): FollowedPieceLog | undefined
   has(root: string): Promise<boolean>
 }
 
@@ -57,11 +57,12 @@ export async function reportPieces(
   )
   const limit = { signal: left.signal, timeoutMs: TIMEOUT_MS }
   const send = (response: FileResponse): Promise<void> => frames.write(encodeFileMessage(response), limit)
-  const log = ports.pieceLogOf(root)
+  const { log, isAllowed } = ports.pieceLogOf(root) ?? {}
   if (log === undefined)
     await send((await ports.has(root)) ? { type: 'end', id } : { type: 'refused', id, reason: 'not-found' })
   else
     for await (const runs of log.subscribe(MAX_PIECE_RUNS, left.signal)) {
+      if (!isAllowed?.()) break
       await send({ type: 'pieces', id, total: log.total, runs })
       if (runs.length > 0 && runs.length < MAX_PIECE_RUNS)
         await wait(Math.max(REPORT_GAP_MS, (1_000 * log.subscriberCount) / MAX_REPORTS_PER_S), undefined, {

@@ -9,7 +9,7 @@
 import { abortable } from '../../../base/abort.ts'
 import { Bitset } from '../../../base/bitset.ts'
 import type { PeerKey } from '../../../base/ports.ts'
-import { buildManifest, type Manifest } from '../../../content/index.ts'
+import { blockLength, buildManifest, type Manifest, zeroBlocksOf } from '../../../content/index.ts'
 import type { ReaderId } from '../../../swarm/index.ts'
 import { type ServedFile, Swarm } from '../../../swarm/index.ts'
 import type { FileAttributes } from '../../../wire/file-message.ts'
@@ -327,15 +327,20 @@ export class DownloadJob implements Job {
       const part = await this.#openPartFileOnce(size)
       if (part === undefined) throw new Error('the file already exists')
       if (size !== null) this.#setSize(size)
-      const flags = await this.#verifyPart(part, manifest)
+      // The part file of an encrypted file holds other bytes than its blocks.
+      const zeros = this.#task.key === undefined ? zeroBlocksOf(manifest) : new Bitset(manifest.blocks)
+      const flags = await this.#verifyPart(part, manifest, zeros)
       const { sequential } = this.#task
       const { random } = this.#ports
       const { checkpoints } = this.#options
       if (size !== null) await checkpoints?.saveManifest(manifest)
       const save = async (bytes: Uint8Array): Promise<void> => await checkpoints?.saveBitmap(bytes)
       const blocks = new VerifiedBlocks(flags, save, this.#complete.reject)
+      await this.#fillZeroBlocks({ manifest, part, blocks }, zeros)
       await this.#reuseLocalBlocks({ manifest, part, blocks })
-      const swarm = new Swarm({ blocks: manifest.blocks, done: flags, sequential }, random)
+
+      const isInFolder = this.#options.folder !== undefined
+      const swarm = new Swarm({ blocks: manifest.blocks, done: flags, sequential, isInFolder }, random)
       for (const [reader, block] of this.#readers) swarm.setReaderPosition(reader, block)
       const fetch: Fetch = { manifest, part, blocks, swarm }
       this.#phase = { step: 'fetching', ...fetch }
@@ -352,6 +357,20 @@ export class DownloadJob implements Job {
     } catch (error) {
       this.#complete.reject(error)
       throw error
+    }
+  }
+
+  /** Completes the blocks of zeros, but leaves one block to fetch, because the file's date and flags arrive with it. */
+  async #fillZeroBlocks({ manifest, part, blocks }: Omit<Fetch, 'swarm'>, zeros: Bitset): Promise<void> {
+    if (zeros.count === 0) return
+
+    const filled = [...Array(zeros.size).keys()].filter(block => zeros.has(block))
+    if (blocks.flags.count + filled.length === manifest.blocks) filled.pop()
+    await this.#runInVerifyingPhase(part.zeroFill(filled, manifest.size, this.#ended.signal))
+
+    for (const block of filled) {
+      blocks.flags.add(block)
+      this.#bytesDone += blockLength(manifest.size, block)
     }
   }
 
@@ -419,7 +438,7 @@ export class DownloadJob implements Job {
   }
 
   /** Verifies the blocks that an earlier run left in the part file, and returns their bitmap. */
-  async #verifyPart(part: PartFile, manifest: Manifest): Promise<Bitset> {
+  async #verifyPart(part: PartFile, manifest: Manifest, zeros: Bitset): Promise<Bitset> {
     let verifiedBytes = 0
     const onBlock = (bytes: number): void => {
       if (manifest.blocks === 1) this.#setSize(bytes)
@@ -430,7 +449,9 @@ export class DownloadJob implements Job {
     const flags =
       saved === undefined
         ? new Bitset(manifest.blocks)
-        : await this.#runInVerifyingPhase(reverifyBlocks(part, manifest, saved, onBlock, this.#ended.signal))
+        : await this.#runInVerifyingPhase(
+            reverifyBlocks(part, manifest, { saved, zeros }, onBlock, this.#ended.signal)
+          )
     // Until verification ends, `bytesDone` reports the earlier run's progress.
     this.#bytesDone = verifiedBytes
     return flags

@@ -37,6 +37,7 @@ export class FileJobs {
   readonly #logs = new Map<FileToFetch, PieceLog>()
   readonly #readers = new Map<string, Map<ReaderId, number>>()
   readonly #contributions = new Map<PeerKey, SourceView>()
+  #startedJobs = 0
 
   constructor(record: DownloadRecord, pool: SourcePool, ports: JobPorts) {
     this.#record = record
@@ -90,7 +91,9 @@ export class FileJobs {
         placement
       }
     }
-    const ports = { ...this.#ports, onChange, folderPool: this.#pool }
+    const rank = this.#startedJobs++
+    const requester: JobPorts['requester'] = wake => this.#ports.requester(wake, rank)
+    const ports = { ...this.#ports, onChange, requester, folderPool: this.#pool }
     const job: DownloadJob = new DownloadJob(task, new SourcePool(task, ports), ports, options)
     this.running.set(wanted, job)
     for (const [reader, block] of this.#readers.get(wanted.cid) ?? []) job.setReadPosition(reader, block)

@@ -25,6 +25,8 @@ export class FolderFiles {
   /** The metadata of the small files, as sent by their source, so that serving them needs no `stat`. */
   readonly traits = new Map<FileToFetch, FileAttributes>()
   readonly failed = new Map<FileToFetch, unknown>()
+  /** For each cid, a file that this run has written. Equal files are copied from it. */
+  readonly written = new Map<string, FileToFetch>()
   bytesPlaced: number
   readonly #inProgress = new Map<FileToFetch, Promise<void>>()
   readonly #skipped = new Set<FileToFetch>()
@@ -72,6 +74,7 @@ export class FolderFiles {
     if (file === undefined) return void this.#skipped.add(wanted)
     this.bytesPlaced += file.manifest.size
     this.placed.set(wanted, file)
+    if (result.outcome === 'written') this.written.set(wanted.cid, wanted)
     if (traits !== undefined) this.traits.set(wanted, traits)
     this.failed.delete(wanted)
     this.small.markServable(wanted.path)

@@ -31,7 +31,7 @@ import { SmallFileFetcher } from './small-file-fetcher.ts'
 const TICK_MS = 250
 /** Time without a usable source after which the state is `finding` again, ms. It covers the gap between two files. */
 const STALL_MS = 2_000
-/** The number of file jobs that run concurrently. They share the bandwidth. */
+/** The number of file jobs that run concurrently. */
 const CONCURRENT_FILES = 8
 /** The delay before files without a source are retried, in ms. */
 const RETRY_DELAY_MS = 10_000
@@ -63,7 +63,10 @@ export class FolderJob implements Job {
     this.pool = pool
     this.#ports = { ...ports, plan: of => this.#awaitLocalWork(ports.plan(of)) }
     this.#lastSourceAt = ports.clock.steadyNow()
-    this.#jobs = new FileJobs(record, pool, ports)
+    this.#jobs = new FileJobs(record, pool, {
+      ...ports,
+      findLocal: async cid => this.#writtenFile(cid) ?? (await ports.findLocal(cid))
+    })
   }
 
   get state(): 'finding' | 'verifying' | 'downloading' {
@@ -208,13 +211,7 @@ export class FolderJob implements Job {
     return {
       cid,
       name: wanted.name,
-      servedFile: () => {
-        const file = files.placed.get(wanted)
-        if (file?.wasThere) return undefined
-        return file
-          ? { ...serveFinalizedFile(wanted.name, file, this.#ports.files), ...files.traits.get(wanted) }
-          : this.#jobs.running.get(wanted)?.servedFile()
-      },
+      servedFile: () => this.#servedFile(wanted, files),
       finalizedFile: () => {
         const file = files.placed.get(wanted)
         return file && { path: file.placed, manifest: file.manifest }
@@ -259,6 +256,19 @@ export class FolderJob implements Job {
       await this.pool.close()
       await this.#saving
     }
+  }
+
+  #servedFile(wanted: FileToFetch, files: FolderFiles): ServedFile | undefined {
+    const file = files.placed.get(wanted)
+    if (file === undefined) return this.#jobs.running.get(wanted)?.servedFile()
+    if (file.wasThere) return undefined
+    return { ...serveFinalizedFile(wanted.name, file, this.#ports.files), ...files.traits.get(wanted) }
+  }
+
+  #writtenFile(cid: string): ServedFile | undefined {
+    const files = this.#files
+    const written = files?.written.get(cid)
+    return files && written && this.#servedFile(written, files)
   }
 
   #tick(): void {
@@ -328,12 +338,13 @@ export class FolderJob implements Job {
     if (left.every(file => this.#filterPeersWithFile(file, expected).length === expected.length))
       await grouped
     for (;;) {
-      await forEachLimit(left, CONCURRENT_FILES, async file => {
-        this.#unstarted.delete(file)
+      await forEachLimit([...Map.groupBy(left, ({ cid }) => cid).values()], CONCURRENT_FILES, async equal => {
+        const [file] = equal as [FileToFetch]
+        for (const each of equal) this.#unstarted.delete(each)
         if (!file.isLarge) await grouped
         // The folder's source may have reconnected.
         if (!file.isLarge && files.isMissing(file)) await groups.waitForSwarm(() => 0)
-        if (files.isMissing(file)) await this.#fetch(file, files)
+        await this.#fetchEqualFiles(equal, files)
       })
       signal.throwIfAborted()
       left = [...failed].flatMap(([file, error]) => (hasErrorCode(error, 'no-source') ? file : []))
@@ -361,6 +372,16 @@ export class FolderJob implements Job {
 
   #filterPeersWithFile({ cid }: FileToFetch, peers: readonly PeerKey[]): PeerKey[] {
     return peers.filter(peer => this.#ports.candidates.mayHave(peer, cid))
+  }
+
+  /** Fetches the first of several files with one cid. The jobs of the others then find it locally. */
+  async #fetchEqualFiles(equal: readonly FileToFetch[], files: FolderFiles): Promise<void> {
+    let failure: unknown
+    for (const file of equal.values().filter(each => files.isMissing(each))) {
+      if (hasErrorCode(failure, 'no-source')) files.onFailure(file, failure)
+      else await this.#fetch(file, files)
+      failure = files.failed.get(file)
+    }
   }
 
   #fetch(wanted: FileToFetch, files: FolderFiles): Promise<void> {

@@ -4,6 +4,7 @@
  */
 
 import { join, posix, sep } from 'node:path'
+import { compareNames } from '../../../base/hit-folders.ts'
 import { parseCid } from '../../../content/index.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import type { DownloadedFileRow } from '../../downloaded-files/downloaded-file-index.ts'
@@ -35,7 +36,7 @@ export interface FolderPlan extends Pick<FetchListing, 'nodes' | 'unread' | 'fol
   /** Whether other downloaders form the same groups of small files, so that they can exchange those groups with this node. */
   isShared: boolean
   placement: LocalCopyUpdater
-  /** The files that have to be fetched. */
+  /** The files that have to be fetched. The large ones come last, in natural order. */
   files: FileToFetch[]
   /** The files that are already at their destination. */
   there: FolderFile[]
@@ -101,6 +102,8 @@ export async function planFolder(
   // An earlier run may have counted those entries exactly.
   if (unread.length === 0 || (record.size ?? 0) <= listedBytes)
     progress.updateRecord({ size: Math.min(listedBytes + unreadBytes, Number.MAX_SAFE_INTEGER) })
+
+  const { small = [], large = [] } = Object.groupBy(wanted, ({ isLarge }) => (isLarge ? 'large' : 'small'))
   return {
     ...folder,
     nodes,
@@ -108,7 +111,7 @@ export async function planFolder(
     folders,
     isShared,
     placement,
-    files: wanted,
+    files: [...small, ...large.sort((a, b) => compareNames(a.path, b.path))],
     there: existing,
     bytesThere,
     leaves

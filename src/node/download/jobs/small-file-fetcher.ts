@@ -14,7 +14,12 @@ import { mergeFileAttributes } from '../sources/source-requests.ts'
 import { SwarmRunner } from '../sources/swarm-runner.ts'
 import type { FolderFiles } from './folder-files.ts'
 import type { FileToFetch } from './folder-plan.ts'
-import { groupSmallFiles, type SmallFileContent, smallFileContentOf } from './small-files.ts'
+import {
+  groupSmallFiles,
+  type SingleBlockFile,
+  type SmallFileContent,
+  smallFileContentOf
+} from './small-files.ts'
 
 /** The number of small-file groups that are copied concurrently from content already on this node. */
 const CONCURRENT_GROUPS = 3
@@ -59,12 +64,19 @@ export class SmallFileFetcher {
     await forEachLimit(groupSmallFiles(small), CONCURRENT_GROUPS, group =>
       files.runOnce(group, remaining => this.#copyLocal(remaining))
     )
-    const byPath = new Map(small.map(file => [file.path, file]))
+
+    // Only the first file of each cid is requested.
+    const byCid = Map.groupBy(
+      small.filter(file => files.isMissing(file)),
+      ({ cid }) => cid
+    )
     const plan = files.small.plan(this.#record.cid, this.#record.sequential, {
       random,
-      isMissing: ({ path }) => byPath.has(path) && files.isMissing(byPath.get(path) as FileToFetch),
-      finalize: fetched =>
-        this.#write([...fetched].map(([{ path }, leaf]) => [byPath.get(path) as FileToFetch, leaf]))
+      isMissing: ({ path, cid }) => {
+        const first = byCid.get(cid)?.[0]
+        return first?.path === path && files.isMissing(first)
+      },
+      finalize: fetched => this.#writeWithEqualFiles(fetched, byCid)
     })
     const onPieceProcessed = (): void => this.#changes.notify()
     const runner = new SwarmRunner({ ...plan, isIsolated: !files.plan.isShared }, pool, {
@@ -111,6 +123,17 @@ export class SmallFileFetcher {
       await this.#changes.waitForChange(this.#changes.count, signal)
       signal.throwIfAborted()
     }
+  }
+
+  /** Writes one group at a time, because a file may have thousands of copies. */
+  async #writeWithEqualFiles(
+    fetched: ReadonlyMap<SingleBlockFile, SmallFileContent>,
+    byCid: ReadonlyMap<string, FileToFetch[]>
+  ): Promise<void> {
+    const all = [...fetched].flatMap(([{ cid }, leaf]) =>
+      (byCid.get(cid) ?? []).map(file => ({ file, leaf, size: Math.max(1, leaf.bytes.length) }))
+    )
+    for (const group of groupSmallFiles(all)) await this.#write(group.map(({ file, leaf }) => [file, leaf]))
   }
 
   /**

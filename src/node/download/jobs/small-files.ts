@@ -3,6 +3,7 @@
  * identically (SPEC.md, 5). A file that the swarm does not deliver is downloaded individually.
  */
 import { Bitset } from '../../../base/bitset.ts'
+import { compareNames } from '../../../base/hit-folders.ts'
 import { buildManifest, type Manifest, sha256 } from '../../../content/index.ts'
 import { Swarm } from '../../../swarm/index.ts'
 import type { RejectedBlock } from '../../../wire/file-message.ts'
@@ -70,9 +71,12 @@ export class SmallFiles {
     const done = new Bitset(groups.length)
     for (const piece of groups.keys()) if (missingOf(piece).length === 0) done.add(piece)
     const groupBytes = Math.max(MIN_GROUP_BYTES, bytesOf(groups.flat()) / groups.length || 0)
+    const pathOf = (piece: number): string => groups[piece]?.[0]?.path ?? ''
+    const order = [...groups.keys()].sort((a, b) => compareNames(pathOf(a), pathOf(b)))
+
     return {
       cid,
-      swarm: new Swarm({ blocks: groups.length, done, sequential, groupBytes }, ports.random),
+      swarm: new Swarm({ blocks: groups.length, done, sequential, groupBytes, order }, ports.random),
       pieces: groups.length,
       bytesOf: piece => bytesOf(missingOf(piece)),
       fetch: (session, piece, options) => fetchGroup(session, missingOf(piece), options, ports)

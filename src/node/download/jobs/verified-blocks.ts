@@ -69,12 +69,13 @@ export class VerifiedBlocks {
  * partially written and the file may have changed.
  *
  * @param saved - the flags saved by that run; ignored if their length does not match the file
+ * @param zeros - the blocks to skip, because a hole matches their hash even if nothing has arrived
  * @param onBlock - called for each valid block
  */
 export async function reverifyBlocks(
   part: PartFile,
   manifest: Manifest,
-  saved: Uint8Array,
+  { saved, zeros }: { saved: Uint8Array; zeros: Bitset },
   onBlock: (bytes: number) => void,
   signal: AbortSignal
 ): Promise<Bitset> {
@@ -84,7 +85,7 @@ export async function reverifyBlocks(
   let last = Number.NEGATIVE_INFINITY
   for (let block = 0; block < manifest.blocks; block++) {
     signal.throwIfAborted()
-    if (!flags.has(block) && block - last > UNFLAGGED_BLOCKS) continue
+    if (zeros.has(block) || (!flags.has(block) && block - last > UNFLAGGED_BLOCKS)) continue
     const bytes = await part.read(block)
     if (!verifyBlock(manifest, block, bytes)) continue
     verified.add(block)

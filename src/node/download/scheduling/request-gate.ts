@@ -41,8 +41,9 @@ export interface RequestGateHandle
    * the requester has finished.
    *
    * @param awaited - the sources from which a streaming client needs one of its next blocks
+   * @param orderedSource - the source at which this file waits for the earlier files of its folder
    */
-  reset(awaited?: readonly PeerKey[]): void
+  reset(awaited?: readonly PeerKey[], orderedSource?: PeerKey): void
   /**
    * Returns a permit, or undefined if the request has to wait. The requester's `wake` callback is then called when it should try
    * again.
@@ -55,6 +56,8 @@ interface Client {
   wake(): void
   /** The requester's sequence number, in order of creation. Within a download, the oldest requester is served first. */
   serial: number
+  /** The position of the requester's file in its folder's order. */
+  rank: number
 }
 
 class SourceQueue implements SourceLoad {
@@ -65,12 +68,16 @@ class SourceQueue implements SourceLoad {
   readonly open = new Map<Permit, Client>()
   readonly waiting = new Set<Client>()
   readonly readers = new Set<Client>()
+  /** The files that have no other source, and blocks left to request. */
+  readonly ordered = new Set<Client>()
   /** For each download, the sequence number of its last bulk request. */
   readonly served = new WeakMap<DownloadPermissions, number>()
   #decayedAt = -Infinity
 
   get isIdle(): boolean {
-    return this.open.size + this.waiting.size + this.readers.size === 0 && this.recentBytes < 1
+    return (
+      this.open.size + this.waiting.size + this.readers.size + this.ordered.size === 0 && this.recentBytes < 1
+    )
   }
 
   decayTo(now: number): this {
@@ -80,6 +87,10 @@ class SourceQueue implements SourceLoad {
   }
 
   allows(client: Client, isPrompt: boolean, now: number): boolean {
+    const isEarlier = ({ download, rank }: Client): boolean =>
+      download === client.download && rank < client.rank
+    if (this.ordered.has(client) && this.ordered.values().some(isEarlier)) return false
+
     const isBehindReader = this.readers.size > 0 && !this.readers.has(client)
     const isAlone = [...this.open.values(), ...this.waiting].every(other => other === client)
     return mayRequest({ isPrompt, isBehindReader, isAlone }, this.decayTo(now), now)
@@ -98,8 +109,8 @@ export class RequestGate {
   }
 
   /** @param wake - called when the requester should retry the block requests that had to wait */
-  requester(download: DownloadPermissions, wake: () => void): RequestGateHandle {
-    const client: Client = { download, wake, serial: this.#count++ }
+  requester(download: DownloadPermissions, wake: () => void, rank = 0): RequestGateHandle {
+    const client: Client = { download, wake, serial: this.#count++, rank }
     /**
      * The per-source queues in which this requester is registered, because it waits for a permit or needs a block for streaming.
      */
@@ -107,11 +118,16 @@ export class RequestGate {
     return {
       hasSlot: download.hasSlot,
       isAbandoned: download.isAbandoned,
-      onAllBlocksRequested: download.onAllBlocksRequested,
-      reset: (awaited = []) => {
+      onAllBlocksRequested: () => {
+        for (const queue of queues)
+          if (queue.ordered.delete(client)) queueMicrotask(() => this.#wakeWaitingClients(queue))
+        download.onAllBlocksRequested()
+      },
+      reset: (awaited = [], orderedSource) => {
         this.#unscheduled.delete(client)
         for (const queue of queues) {
           queue.waiting.delete(client)
+          queue.ordered.delete(client)
           if (queue.readers.delete(client)) queueMicrotask(() => this.#wakeWaitingClients(queue))
         }
         queues.clear()
@@ -119,6 +135,11 @@ export class RequestGate {
           queue.readers.add(client)
           queues.add(queue)
         }
+        if (orderedSource === undefined) return
+
+        const queue = this.#queueOf(orderedSource)
+        queue.ordered.add(client)
+        queues.add(queue)
       },
       permit: ({ peer, isRead, isRepeated }, bytes) => {
         // A repeated request only replaces a slow one at the end of a download, so it needs no source slot.

@@ -12,7 +12,13 @@ export interface PieceLogSource {
    * Returns the piece log of `root`, or undefined unless it is being downloaded and served. The download then also tries
    * `follower` as a source.
    */
-  pieceLogFor(root: string, follower: PeerKey): PieceLog | undefined
+  pieceLogFor(root: string, follower: PeerKey): FollowedPieceLog | undefined
+}
+
+export interface FollowedPieceLog {
+  log: PieceLog
+  /** Whether the follower may still read the download. */
+  isAllowed(): boolean
 }
 
 export class PieceLog {

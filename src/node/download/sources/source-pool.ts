@@ -211,6 +211,11 @@ export class SourcePool {
     return this.#sources.size
   }
 
+  /** Whether the content is being copied from this node's own disk. */
+  get isLocal(): boolean {
+    return this.#sources.size === 1 && this.#sources.has(this.#ports.self)
+  }
+
   get isClosed(): boolean {
     return this.#closing.signal.aborted
   }

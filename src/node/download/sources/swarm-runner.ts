@@ -106,7 +106,7 @@ export class SwarmRunner {
   get lastProgressAt(): number {
     const { swarm } = this.plan
     if (swarm.isDone || !swarm.canProgress) return 0
-    if (this.isWaitingForSlot || this.#busySources > 0 || this.#ports.limit?.allowedBlocks() === 0)
+    if (this.isWaitingForSlot || this.#busySources > 0 || this.#limit?.allowedBlocks() === 0)
       this.#waitedAt = this.#now()
     return Math.max(this.#pool.lastReceivedAt, this.#waitedAt)
   }
@@ -164,8 +164,8 @@ export class SwarmRunner {
       return permit !== undefined
     }
     if (this.#requester.isAbandoned()) swarm.cancelAll()
-    this.#requester.reset(swarm.peersBlockingReaders())
-    for (const action of swarm.tick(this.#now(), this.#ports.limit?.allowedBlocks(), admit)) {
+    this.#requester.reset(swarm.peersBlockingReaders(), swarm.orderedSource)
+    for (const action of swarm.tick(this.#now(), this.#limit?.allowedBlocks(), admit)) {
       const { peer } = action
       const source = this.#pool.get(peer)
       if (action.kind === 'cancel') {
@@ -197,6 +197,10 @@ export class SwarmRunner {
       this.#nextPump = undefined
       this.pump()
     })
+  }
+
+  get #limit(): RunnerPorts['limit'] {
+    return this.#pool.isLocal ? undefined : this.#ports.limit
   }
 
   get #isPublic(): boolean {
@@ -304,7 +308,8 @@ export class SwarmRunner {
   async #fetch(source: PooledSource, session: BlockSession, piece: number, permit: Permit): Promise<void> {
     const { swarm } = this.plan
     const expectedBytes = this.plan.bytesOf(piece)
-    const { limit, onChange } = this.#ports
+    const { onChange } = this.#ports
+    const limit = this.#limit
     const { peer } = source
     // This signal cancels only this piece. When the source is removed, closing its session ends the request.
     const cancelled = new AbortController()

@@ -12,9 +12,12 @@ const { signal } = new AbortController()
 describe('the `have` protocol', () => {
   afterEach(closePairs)
 
-  async function watch(log: PieceLog, onPieces: (runs: readonly PieceRun[]) => void) {
+  async function watch(log: PieceLog, onPieces: (runs: readonly PieceRun[]) => void, isAllowed = () => true) {
     const [far, near] = await pair()
-    const serving = reportPieces(near, signal, { pieceLogOf: () => log, has: async () => false })
+    const serving = reportPieces(near, signal, {
+      pieceLogOf: () => ({ log, isAllowed }),
+      has: async () => false
+    })
     const frames = new FrameStream(far, { maxFrameBytes: MAX_FRAME_BYTES })
     const outcome = await watchPieces(frames, ROOT, { total: log.total, onPieces, signal })
     await serving
@@ -36,6 +39,20 @@ describe('the `have` protocol', () => {
   it('ends when the download stops', async () => {
     const log = new PieceLog(4)
     assert.deepEqual(await watch(log, () => log.close()), { kind: 'ended' })
+  })
+
+  it('reports nothing more to a peer that has lost its access', async () => {
+    const log = new PieceLog(4)
+    let reports = 0
+    assert.deepEqual(
+      await watch(
+        log,
+        () => log.add(reports++),
+        () => reports === 0
+      ),
+      { kind: 'ended' }
+    )
+    assert.equal(reports, 1)
   })
 
   const pieces = (total: number, ...runs: PieceRun[]) =>
