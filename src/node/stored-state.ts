@@ -80,6 +80,7 @@ export const STATE_FILES = {
   'version-seq.json': { scope: 'own', durable: true },
   'receiving.json': { scope: 'own', durable: true },
   'arrivals.json': { scope: 'own', durable: false },
+  'uploads.json': { scope: 'learned', durable: false },
   'disks.json': { scope: 'own', durable: true },
   spool: { scope: 'own', durable: false },
   previews: { scope: 'own', durable: false },

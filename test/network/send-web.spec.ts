@@ -48,6 +48,9 @@ describe('a file transfer to a browser', () => {
       }, 50)
       assert.equal((await sent.ended).receivers[0]?.isBrowser, true)
       await assert.rejects(request(sent))
+      assert.partialDeepStrictEqual(ann.node.uploadHistory().history, [
+        { kind: 'browser', names: ['ticket6'], bytes: 18 }
+      ])
     })
   }
 

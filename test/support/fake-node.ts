@@ -434,6 +434,18 @@ export class FakeNode implements NodeApi {
     return this.#setState(id, 'failed')
   }
 
+  uploadHistory() {
+    const history = this.uploads().map(({ peerId, name, bytes, rate, state, sentAt = 0 }) => ({
+      ...{ peer: peerId, nickname: 'ana', kind: 'public' as const, folder: null, names: [name], files: 1 },
+      ...{ bytes, rate, sentAt, state: state === 'waiting' ? 'sending' : state }
+    }))
+    return { history, totals: [], droppedRows: 0 }
+  }
+
+  async clearUploadHistory() {
+    return this.uploadHistory()
+  }
+
   uploads(): Upload[] {
     const sent = { peerId: PEER, cid: CID, name: 'a.txt', bytes: 5, rate: 1 }
     return [{ ...sent, state: 'sending', position: null }]

@@ -92,7 +92,7 @@ describe('a node that restarts or switches networks', () => {
     const guest = daemon.node.asGuest('kim')
     assert.deepEqual(
       Object.keys(guest).sort(),
-      'addFile addWant browse cancel clearDownloads doctor downloads entriesOf events get getBatch link list news openContent pause removeWant resume search selectFiles shares status thumbnail uploads wants watchDownload'.split(
+      'addFile addWant browse cancel clearDownloads doctor downloads entriesOf events get getBatch link list news openContent pause removeWant resume search selectFiles shares status thumbnail uploadHistory uploads wants watchDownload'.split(
         ' '
       )
     )

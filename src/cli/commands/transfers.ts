@@ -4,14 +4,12 @@
 
 import { debuglog } from 'node:util'
 import type { Command } from 'commander'
-import { formatBytes } from '../../base/format-bytes.ts'
-import { type ApiClient, fetchNicknames } from '../../client/client.ts'
+import type { ApiClient } from '../../client/client.ts'
 import { CliError } from '../../client/errors.ts'
 import { EXIT_CODES } from '../../client/exit-codes.ts'
-import type { BatchItem, Download, GetRequest, TransferRates, Upload } from '../../node/api/api.ts'
+import type { BatchItem, Download, GetRequest, TransferRates } from '../../node/api/api.ts'
 import { MAX_SOURCE_WAIT_MS } from '../../node/api/limits.ts'
 import { parseChoice } from '../../node/api/typed-values.ts'
-import { peerName } from '../../typed/peer-name.ts'
 import type { ActionRunner, Context } from '../context.ts'
 import { type PathContext, parseOutputPath } from '../input/paths.ts'
 import { parseRowRanges, type SelectedRow } from '../input/row-ranges.ts'
@@ -22,14 +20,13 @@ import { addCommandNodeOptions, type CommandNodeFlags, rendezvousOptionsOf, with
 import { downloadTable, SHORT_ID_LENGTH, savedName } from '../render/download-table.ts'
 import { pipedStateText, progressText } from '../render/progress.ts'
 import { escapeForTerminal } from '../render/safe-text.ts'
-import { formatCount, formatDuration, formatRate, ratesText } from '../render/units.ts'
+import { formatCount, ratesText } from '../render/units.ts'
 import { type DownloadEvents, download } from '../watch-download.ts'
 import { cat } from './cat.ts'
+import { clearUploads, listUploads } from './uploads.ts'
 
 const debug = debuglog('p2pnode')
 
-/** The number of most recent finished uploads shown in the table. */
-const MAX_SHOWN_FINISHED = 20
 /** The default `--timeout` when `get` is given several search result rows. The node applies its own default only to a single target. */
 const ROW_TIMEOUT_MS = 30_000
 const RESTRICTED_LINK = /[+?&]restricted=1/
@@ -102,7 +99,13 @@ export function addTransferCommands(program: Command, run: ActionRunner): void {
     .command('cancel <id-or-name>')
     .description('cancel a download, or remove a finished one from the list')
     .action(run(change('DELETE /downloads/:id')))
-  program.command('uploads').description('list what others are downloading from you').action(run(uploads))
+  const uploadsCommand = program.command('uploads').description('list who has downloaded what from you')
+  uploadsCommand
+    .command('ls', { isDefault: true })
+    .alias('list')
+    .description('list uploads by peer and folder')
+    .action(run(uploads))
+  uploadsCommand.command('clear').description('delete the upload history').action(run(clearUploads))
 }
 
 /** @throws CliError naming the invalid flag */
@@ -346,37 +349,9 @@ function idBeginningWith(text: string, downloads: readonly Download[]): string {
   return ids[0] ?? text
 }
 
-async function uploads({ client, out }: Context) {
-  const node = await client()
-  const list = await node.request('GET /uploads')
-  const names = await fetchNicknames(node)
-  const isFinished = ({ state }: Upload) => state === 'sent' || state === 'arrived'
-  const finished = list.uploads.filter(isFinished)
-  const shown = [
-    ...finished.slice(-MAX_SHOWN_FINISHED),
-    ...list.uploads.filter(upload => !isFinished(upload))
-  ]
-  out.table(list, shown, [
-    { title: 'PEER', cellText: ({ peerId }) => peerName({ peerId, nickname: names.get(peerId) }) },
-    { title: 'SENT', cellText: upload => formatBytes(upload.bytes), right: true },
-    {
-      title: 'RATE',
-      cellText: upload => (upload.state === 'sending' ? formatRate(upload.rate) : ''),
-      right: true
-    },
-    { title: 'STATE', cellText: upload => uploadState(upload, Date.now()) },
-    { title: 'NAME', cellText: upload => upload.name, cut: 'end' }
-  ])
-  if (finished.length > MAX_SHOWN_FINISHED)
-    out.note(`and ${finished.length - MAX_SHOWN_FINISHED} more; to list all uploads: p2pnode uploads --json`)
-  if (list.uploads.length === 0) out.note('no uploads')
-  await noteLimits(node, out, ({ upload, peerUpload }) => ({ upload, peerUpload }))
-}
-
-function uploadState({ state, position, sentAt }: Upload, now: number): string {
-  if (position !== null) return `${state}, place ${position}`
-  if (state === 'sending' || sentAt === undefined) return state
-  return `${state} ${formatDuration(Math.max(0, now - sentAt))} ago`
+async function uploads(context: Context): Promise<void> {
+  await listUploads(context)
+  await noteLimits(await context.client(), context.out, ({ upload, peerUpload }) => ({ upload, peerUpload }))
 }
 
 async function noteLimits(

@@ -216,7 +216,7 @@ export const SETTINGS = {
     defaultText: 'on',
     format: (isOn: boolean) => (isOn ? 'on' : 'off')
   },
-  uploadRate: { ...RATE, help: 'total upload limit per second, such as 500KB or 2MiB' },
+  uploadRate: { ...RATE, help: 'total upload limit per second, such as 500KB or 2MiB; accounts are exempt' },
   peerUploadRate: { ...RATE, help: 'upload limit per second for each peer' },
   downloadRate: { ...RATE, help: 'total download limit per second' },
   logLevel: {

@@ -1,3 +1,4 @@
+import { JsonFile } from '../../adapters/files/common/state-files.ts'
 import { DiskReader, HashPool } from '../../adapters/files/index.ts'
 import { FileServer } from '../../adapters/libp2p/transfer/file-server.ts'
 import { hungDiskErrors } from '../../adapters/os/disks.ts'
@@ -8,6 +9,7 @@ import { DownloadRateLimiter } from '../../node/download/sources/download-rate-l
 import { BlockDigests } from '../../node/local-content/block-digests.ts'
 import { LocalContentRegistry } from '../../node/local-content/local-content-registry.ts'
 import { knownSources } from '../../node/upload/known-sources.ts'
+import { storedUploadsSchema, UploadLog } from '../../node/upload/upload-log.ts'
 import { Uploads } from '../../node/upload/uploads.ts'
 import type { ContentSource } from './content-sources.ts'
 import type { Core } from './core.ts'
@@ -21,6 +23,7 @@ export interface TransferFeature extends Feature {
   reader: DiskReader
   hashPool: HashPool
   uploads: Uploads
+  uploadLog: UploadLog
   rates: TransferRates
   limit: DownloadRateLimiter
   /** Ends the uploads of content that their peer may no longer read. */
@@ -53,11 +56,29 @@ export function createTransferFeature({
   const holdings = new LocalContentRegistry(self, reader, library, () => server.recheckAccess())
   const rates = { ...NO_LIMITS, ...options.rates }
   const limit = new DownloadRateLimiter(rates.download, clock)
+
+  const onError = (err: unknown): void => log.debug({ err }, 'upload history')
+  const isProvider = (peer: string, root: string): boolean =>
+    catalog.store.byCid(root).some(({ provider }) => provider === peer)
+  const uploadLog = new UploadLog({
+    store: new JsonFile(
+      context.dataPath('uploads.json'),
+      { schema: storedUploadsSchema, empty: { rows: [], dropped: [], droppedRows: 0 } },
+      { onCorrupt: (_, err) => onError(err) }
+    ),
+    clock,
+    pathsOf: (viewer, cid) => library.pathsWithCid(viewer, cid),
+    nicknameOf: peer =>
+      network.links.nickname(peer) ?? network.members?.nicknameOf(peer) ?? catalog.sync.nickname(peer),
+    isProvider,
+    onError
+  })
   const uploads = new Uploads({
     clock,
+    history: uploadLog,
     bytesPerSecond: rates.upload ?? undefined,
     peerBytesPerSecond: rates.peerUpload ?? undefined,
-    isProvider: (peer, root) => catalog.store.byCid(root).some(({ provider }) => provider === peer),
+    isProvider,
     folderOf: (peer, root) => {
       const [publicEntry] = library.entriesWithCid('public', root)
       const folder = folderOf((publicEntry ?? library.entriesWithCid({ peer }, root)[0])?.path ?? '')
@@ -95,6 +116,7 @@ export function createTransferFeature({
     reader,
     hashPool,
     uploads,
+    uploadLog,
     rates,
     limit,
     recheckAccess: () => server.recheckAccess(),
@@ -103,8 +125,18 @@ export function createTransferFeature({
       uploads.setRates(rates.upload ?? undefined, rates.peerUpload ?? undefined)
       limit.setRate(rates.download)
     },
-    api: { uploads: () => uploads.list() },
+    api: {
+      uploads: () => uploads.list(),
+      uploadHistory: () => uploadLog.list(),
+      clearUploadHistory: async () => {
+        const deleted = uploadLog.list()
+        uploads.clear()
+        await uploadLog.clear()
+        return deleted
+      }
+    },
     services: {
+      load: [uploadLog],
       protocols: [server],
       work: [hashPool, digests, reader]
     },

@@ -75,6 +75,7 @@ export function createGuestAccessFeature(
     ...more,
     self,
     holdings: base.transfer.holdings,
+    uploadLog: base.transfer.uploadLog,
     batch: batchPorts(base),
     downloadsFolder: options.downloads
   }

@@ -20,6 +20,7 @@ import { CodeReceiver } from '../../node/send/code-receiver.ts'
 import { Sends } from '../../node/send/sends.ts'
 import { parseTargetOrThrow } from '../../node/targets.ts'
 import { ChangeSignal } from '../../node/timing/change-signal.ts'
+import { browserUploadMeter } from '../../node/upload/browser-upload-meter.ts'
 import type { Feature } from '../core/feature.ts'
 import { createIncomingOffers, outgoingOfferPorts } from './device-offers.ts'
 import type { FeatureBase } from './downloads.ts'
@@ -47,7 +48,10 @@ export function createSendFeature(base: FeatureBase): Feature & { open: ActiveSe
     links: streams,
     mayIntroduce: peer => peer !== self && access.allowsIntroductions(peer),
     addressesFor: (receiver, peer) => contacts.addressesFor(receiver, peer),
-    web: webSendServer(() => lanAddress(view.addresses())),
+    web: webSendServer(
+      () => lanAddress(view.addresses()),
+      browserUploadMeter(transfer.uploads, transfer.uploadLog, clock)
+    ),
     openAnnouncer: (nodes, signal) => internet.openAnnouncer(nodes, signal),
     isLocalOnly: () => isLocalOnly(network.reach.status()),
     scanner: new Scanner(),

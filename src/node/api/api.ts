@@ -68,6 +68,7 @@ import type {
   Upload,
   Want
 } from './shapes.ts'
+import type { UploadHistory } from './upload-history-shapes.ts'
 
 export type {
   CoverageTotals as Coverage,
@@ -332,6 +333,7 @@ export type GuestApi = Pick<
   | 'resume'
   | 'cancel'
   | 'uploads'
+  | 'uploadHistory'
   | 'wants'
   | 'addWant'
   | 'removeWant'
@@ -463,6 +465,9 @@ export interface NodeApi {
   /** Cancels an unfinished download and deletes its part file. A finished download is removed from the list, but its file is kept. */
   cancel(id: string): Promise<Download>
   uploads(): Upload[]
+  uploadHistory(): UploadHistory
+  /** Deletes the upload history, and returns it. */
+  clearUploadHistory(): Promise<UploadHistory>
   /** Opens a local file, or starts fetching it. Throws NodeError if no source is found in time, or if the target is a folder. */
   openContent(request: ContentRequest, options: AskOptions): Promise<Content>
 

@@ -40,6 +40,7 @@ import {
 } from './search-shapes.ts'
 import { loginStateSchema, settingBodySchema, settingParamsSchema, settingSchema } from './setting-shapes.ts'
 import * as shapes from './shapes.ts'
+import { uploadHistorySchema } from './upload-history-shapes.ts'
 
 /**
  * How the gate, the single entry point to a node, treats calls to a method.
@@ -443,6 +444,17 @@ export const OPERATIONS = {
     call: ['read', 'uploads'],
     role: 'viewer',
     ...listOf('uploads', shapes.uploadSchema)
+  },
+  'GET /uploads/history': {
+    summary: 'list past and running uploads by peer and folder, with totals per peer',
+    call: ['read', 'uploadHistory'],
+    role: 'viewer',
+    output: uploadHistorySchema
+  },
+  'DELETE /uploads/history': {
+    summary: 'delete the upload history and return it',
+    call: ['wait', 'clearUploadHistory'],
+    output: uploadHistorySchema
   },
   'GET /content/:cid': {
     summary: 'read a file or byte range, downloading it on demand',

@@ -39,6 +39,7 @@ import type {
 } from '../api/api.ts'
 import { badInputError, forbiddenError, type NodeError, notFoundError } from '../api/errors.ts'
 import type { ReadRequest, ResumeOptions } from '../api/requests.ts'
+import type { UploadHistory } from '../api/upload-history-shapes.ts'
 import { parentFolderNamesOf } from '../download/destination.ts'
 import type { DownloadRequest } from '../download/download-record.ts'
 import { parseLocalTarget } from '../listings/downloaded-files.ts'
@@ -270,6 +271,11 @@ export class GuestNode implements GuestApi {
       .uploads()
       .filter(({ cid }) => this.#ports.holdings.isShared(cid))
       .map(upload => (upload.restricted ? { ...upload, folder: undefined } : upload))
+      .map(upload => this.#policy.withPublicName(upload))
+  }
+
+  uploadHistory(): UploadHistory {
+    return this.#ports.uploadLog.listPublic()
   }
 
   wants(): Want[] {

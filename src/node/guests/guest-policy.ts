@@ -81,12 +81,17 @@ export class GuestPolicy {
           ? { ...event, download: this.withReadOnlyFlag(event.download) }
           : undefined
       case 'upload:began':
-        return this.#ports.holdings.isShared(event.cid) ? event : undefined
+        return this.#ports.holdings.isShared(event.cid) ? this.withPublicName(event) : undefined
       case 'want:matched':
         return this.ownsSavedSearch(event.id) && !event.match.restricted ? event : undefined
       default:
         return undefined
     }
+  }
+
+  /** Replaces the name of a restricted file with its cid. */
+  withPublicName<File extends { cid: string; name: string }>(file: File): File {
+    return this.#ports.holdings.isPublic(file.cid) ? file : { ...file, name: file.cid }
   }
 
   #downloadsOf(cid: string): Download[] {

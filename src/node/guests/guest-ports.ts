@@ -5,12 +5,14 @@ import type { BatchPorts } from '../requests/download-batch.ts'
 import type { SavedSearches } from '../search/saved-searches.ts'
 import type { Shares } from '../share/shares.ts'
 import type { Targets } from '../targets.ts'
+import type { UploadLog } from '../upload/upload-log.ts'
 import type { GuestItems } from './guest-items.ts'
 
 export interface GuestPorts {
   self: string
   downloadsFolder: string
   targets: Targets
+  uploadLog: Pick<UploadLog, 'listPublic'>
   holdings: LocalContentRegistry
   shares: Shares
   downloads: Downloads

@@ -2,6 +2,7 @@
  * The query service for everything that this node shares: search, list and lookup by cid. Every read specifies a viewer: the user
  * or peer whose access rights apply.
  */
+import { posix } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
 import {
   bestMatches,
@@ -50,6 +51,11 @@ export interface LibraryRange {
   usesTags?: boolean | undefined
   /** Whether to return only entries that are not in the catalog. */
   isUnannounced?: boolean | undefined
+}
+
+export interface SharedPath {
+  path: string
+  isRestricted: boolean
 }
 
 type MatchOptions = Pick<LibraryRange, 'usesTags' | 'isUnannounced'>
@@ -255,6 +261,22 @@ export class Library {
     const filter = visibilityFilterFor(viewer, 'name')
     const rows = isBlocked(cid) ? [] : [...index.rowsWithCid(cid)]
     return rows.flatMap(row => (this.#visibilityOf(filter, row.section) ? row.entry : []))
+  }
+
+  /** Returns some paths at which the viewer can fetch a file or folder; more than one if a file has several. */
+  pathsWithCid(viewer: Viewer, cid: string): SharedPath[] {
+    const { index } = this.#ports
+    const filter = visibilityFilterFor(viewer, 'cid')
+    const files = Array.from(index.rowsWithCid(cid), ({ section, entry }) => ({ section, path: entry.path }))
+    const folders = Array.from(index.foldersWithCid(cid), ({ section, path }) => ({
+      section,
+      path: posix.join(index.section(section)?.name ?? '', path)
+    }))
+
+    return [...files, ...folders].flatMap(({ section, path }) => {
+      const visibility = this.#visibilityOf(filter, section)?.visibility
+      return visibility === undefined ? [] : { path, isRestricted: visibility === 'restricted' }
+    })
   }
 
   /** Builds an entry for a folder inside a share. Its size is the total size of its blocks, and its date is unknown. */

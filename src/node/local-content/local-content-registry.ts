@@ -18,6 +18,7 @@ export interface LocalContentOptions {
   audience: 'all' | ((requester: PeerKey) => boolean)
   /** Whether the content belongs to a share. Accounts of this node may read a share, regardless of its audience. */
   isShare?: boolean
+  isSend?: boolean
   /** Whether the content's registration has ended, so that it is no longer served. */
   isOver?: boolean
   /** Called when a registered file has changed or is missing. The file is not served in that state. */
@@ -81,7 +82,8 @@ export class LocalContentRegistry implements BlockSource {
       options.audience === 'all' ? 'open' : 'closed'
     )
     const served = await this.#openFirst([...closed, ...open])
-    return served && { ...served, restricted: open.length === 0 }
+    const isSend = closed.some(({ options }) => options.isSend)
+    return served && { ...served, restricted: open.length === 0, isSend }
   }
 
   /** Opens public content only. Use it whenever a peer chose the cid and the bytes will be copied. */

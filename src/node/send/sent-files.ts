@@ -99,7 +99,7 @@ export class SentFiles {
       .flatMap(each => tree.find(each) ?? [])
       .map(folder => ({ ...folder, private: traits.get(folder.root)?.private }))
     const onStale = (): void => void this.checkUnchanged().catch(this.#ports.onError)
-    const held = this.#ports.holdings.register({ files, folders }, { audience, onStale })
+    const held = this.#ports.holdings.register({ files, folders }, { audience, onStale, isSend: true })
     signal.addEventListener('abort', () => held[Symbol.dispose]())
     return { cid, name, size: this.size }
   }

@@ -15,6 +15,8 @@ import {
 } from '../../swarm/index.ts'
 import { BLOCK_BYTES } from '../../wire/limits.ts'
 import type { Upload } from '../api/api.ts'
+import type { UploadedContent } from './requested-folders.ts'
+import type { UploadLog } from './upload-log.ts'
 
 /** The idle time after which an unfinished upload is removed from the list, in ms. */
 const UPLOAD_IDLE_MS = 60_000
@@ -47,6 +49,7 @@ export interface UploadOptions {
   /** Whether the peer has announced that it provides the file itself. */
   isProvider?: ((peer: PeerKey, root: string) => boolean) | undefined
   folderOf?: ((peer: PeerKey, root: string) => Pick<Upload, 'folder' | 'restricted'>) | undefined
+  history?: Pick<UploadLog, 'onSent' | 'folders'> | undefined
   /** Logs a transition. `root` may be private. */
   log?: ((peer: PeerKey, outcome: string, root?: string) => void) | undefined
   /** Called when sending starts after an idle period. */
@@ -217,11 +220,22 @@ export class Uploads {
     this.#slots.touch(peer, this.#clock.steadyNow())
   }
 
+  onFolderRequested(peer: PeerKey, folder: UploadedContent): void {
+    this.#options.history?.folders.onFolderRequested(peer, folder)
+  }
+
+  /** Forgets the files that were sent. A running upload reappears with its next bytes. */
+  clear(): void {
+    this.#records.clear()
+  }
+
   /** Records that `bytes` of a block were sent to the peer. */
-  onSent(peer: PeerKey, file: UploadedFile, bytes: number): void {
+  onSent(peer: PeerKey, file: UploadedContent, bytes: number): void {
     const now = this.#clock.steadyNow()
     this.#slots.touch(peer, now)
     this.#backlog.onSent(peer, file.root, bytes, now)
+    this.#options.history?.onSent(peer, file, bytes)
+
     const key = `${peer} ${file.root}`
     const known = this.#records.get(key)
     const record = known ?? {

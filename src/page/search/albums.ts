@@ -9,7 +9,7 @@ import { shares, status } from '../api/live.ts'
 import { type FileListRow, folderRow } from '../files/rows.ts'
 
 /** The group folders, keyed by the cid of each of their local subfolders. */
-export const groupFoldersByCid = computed(() => {
+const groupFoldersByCid = computed(() => {
   const cids = new Map<string | null | undefined, string | null>(
     shares.value.map(({ path, cid, files }) => [path, files > 0 ? cid : null])
   )

@@ -1,7 +1,7 @@
 /**
  * Orders transfers by stage, and groups them by peer and folder. Pure.
  */
-import type { Download, Upload } from '../../node/api/api.ts'
+import type { Download } from '../../node/api/api.ts'
 
 const STAGES = ['running', 'waiting', 'finished'] as const
 export type TransferStage = (typeof STAGES)[number]
@@ -39,21 +39,6 @@ export function downloadGroups(downloads: readonly Download[], root: string): Ar
             : folder
       }
     })
-  )
-}
-
-export function uploadGroups(uploads: readonly Upload[]): Array<TransferGroup<Upload>> {
-  // The node lists uploads by their last activity, which would keep reordering the running ones.
-  const running = uploads
-    .filter(({ state }) => state === 'sending')
-    .sort((a, b) => a.name.localeCompare(b.name))
-  const waiting = uploads.filter(({ state }) => state === 'waiting')
-  const finished = uploads.filter(({ state }) => state === 'sent' || state === 'arrived').reverse()
-  const byStage = { running, waiting, finished }
-  return grouped(
-    STAGES.flatMap(stage =>
-      byStage[stage].map(item => ({ item, stage, peer: item.peerId, folder: item.folder ?? '' }))
-    )
   )
 }
 

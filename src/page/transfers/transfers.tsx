@@ -4,7 +4,7 @@
 
 import type { ComponentChild } from 'preact'
 import { useState } from 'preact/hooks'
-import type { Download, Upload } from '../../node/api/api.ts'
+import type { Download } from '../../node/api/api.ts'
 import { ApiError, checkTicket, isAdmin, isViewer, requestPreviewUrl } from '../api/client.ts'
 import { groupSubfolders } from '../api/folders.ts'
 import {
@@ -17,12 +17,10 @@ import {
   pauseOrResume,
   peerNameOf,
   prioritizeDownload,
-  status,
-  uploads
+  status
 } from '../api/live.ts'
 import { FolderCover } from '../files/cover.tsx'
 import { FollowButton } from '../follow/follow-button.tsx'
-import { groupFoldersByCid } from '../search/albums.ts'
 import { pastedLinks } from '../search/search.ts'
 import { explainWarning, TranslatedError } from '../ui/attempt.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
@@ -36,10 +34,11 @@ import { showErrorToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import { TransferRateGraph } from './graph.tsx'
 import { TransferGroupList } from './group-list.tsx'
-import { downloadGroups, parentOf, type TransferGroup, uploadGroups } from './groups.ts'
+import { downloadGroups, parentOf, type TransferGroup } from './groups.ts'
 import { PauseResumeAllButtons } from './pause-resume-all.tsx'
 import { awaitedOfflineSources, downloadProgressText, pieceStatesOf } from './progress.ts'
 
+const Uploads = lazy(async () => (await import('./uploads.tsx')).Uploads)
 const Followed = lazy(async () => (await import('../follow/followed-folders.tsx')).FollowedFolders)
 
 export function Transfers() {
@@ -49,10 +48,6 @@ export function Transfers() {
   const listed = downloads.value.filter(
     transfer => !(['done', 'failed'].includes(transfer.state) && isInFollowedFolder(transfer))
   )
-  const named = uploads.value.map(transfer => ({
-    ...transfer,
-    name: groupFoldersByCid.value.get(transfer.cid)?.name ?? transfer.name
-  }))
   const mayClear = !isViewer.value && listed.some(({ state, readOnly }) => state === 'done' && !readOnly)
   return (
     <div class="transfers">
@@ -89,15 +84,7 @@ export function Transfers() {
       </section>
       <section>
         <TransferRateGraph />
-        <h2>{w.goingOut}</h2>
-        {!named.some(({ state }) => state === 'sending' || state === 'waiting') && (
-          <p class="empty">{w.nothingOut}</p>
-        )}
-        <TransferGroupList label={w.goingOut} groups={uploadGroups(named)}>
-          {(upload, _, origin) => (
-            <UploadRow key={`${upload.peerId} ${upload.cid}`} upload={upload} origin={origin} />
-          )}
-        </TransferGroupList>
+        <Uploads />
       </section>
       {isAdmin.value && <Followed />}
     </div>
@@ -282,32 +269,6 @@ function Saved({
     ...notes
   ]
   return <MessageList lines={lines} />
-}
-
-function UploadRow({
-  upload: { name, state, bytes, rate, position, sentAt = 0 },
-  origin
-}: {
-  upload: Upload
-  origin: ComponentChild
-}) {
-  const w = uiStrings.value
-  return (
-    <li class="row">
-      <FileKindBadge kind="other" label={extensionLabelOf(name)} />
-      <div class="what">
-        <b title={name}>
-          <bdi>{name}</bdi>
-        </b>
-        {origin}
-        <p>
-          {position === null
-            ? `${w.sentNow(w.f.bytes(bytes))}, ${state === 'sending' ? `${w.f.bytes(rate)}/s` : w.f.time(sentAt)}.`
-            : w.waitsInQueue(position)}
-        </p>
-      </div>
-    </li>
-  )
 }
 
 function ActionButton({ label, name, onClick }: { label: string; name: string; onClick(): Promise<void> }) {

@@ -854,6 +854,14 @@ export const en = {
   savedPartly: (folder: string) => `Saved in ${folder}, except:`,
   savedAs: (name: string, path: string) => `${name} was saved as ${path}`,
   skippedFile: (path: string) => `${path} already exists and was not replaced`,
+  uploads: {
+    clear: 'Delete history',
+    clearHelp: 'The list and its totals are deleted. Your files stay shared.',
+    full: 'The history is full, so older uploads are not listed.',
+    browser: (address: string) => `Browser at ${address}`,
+    total: (size: string) => `${size} in total`,
+    partial: 'Partly sent.'
+  },
   sentNow: (size: string) => `${size} sent`,
   waitsInQueue: (place: number) => `Queued at position ${place}.`,
 

@@ -886,6 +886,14 @@ export const es: UiStrings = {
   savedPartly: folder => `Guardado en ${folder}, excepto:`,
   savedAs: (name, path) => `${name} se guardó como ${path}`,
   skippedFile: path => `${path} ya existe y no se reemplazó`,
+  uploads: {
+    clear: 'Borrar historial',
+    clearHelp: 'Se borran la lista y sus totales. Tus archivos siguen compartidos.',
+    full: 'El historial está lleno, así que no se muestran las subidas más antiguas.',
+    browser: address => `Navegador en ${address}`,
+    total: size => `${size} en total`,
+    partial: 'Enviado en parte.'
+  },
   sentNow: size => `${size} enviados`,
   waitsInQueue: place => `En espera, número ${place} de la cola.`,
 

@@ -206,7 +206,7 @@ describe('transfer commands', () => {
   it('`uploads` lists the most recent completed uploads above the active ones', async () => {
     await using cli = await startCliNode()
     const [upload] = cli.node.uploads() as [Upload]
-    const arrived = Array.from({ length: 22 }, (_, i) => ({
+    const arrived = Array.from({ length: 102 }, (_, i) => ({
       ...upload,
       name: `${i}.jpg`,
       state: 'arrived' as const,
@@ -217,7 +217,7 @@ describe('transfer commands', () => {
     const rows = out.trimEnd().split('\n').slice(1)
     assert.match(rows[0] ?? '', /arrived 3m 00s ago {2}2\.jpg$/)
     assert.match(rows.at(-1) ?? '', /sending +a\.txt$/)
-    assert.equal(rows.length, 21)
+    assert.equal(rows.length, 101)
     assert.match(err, /^and 2 more; to list all uploads: p2pnode uploads --json$/m)
   })
 })

@@ -3,6 +3,7 @@
  */
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { WebSend, WebSendContent, WebSendServer } from '../../../node/send/send-ports.ts'
+import type { BrowserUploadMeter } from '../../../node/upload/browser-upload-meter.ts'
 import { sendContent } from '../content.ts'
 import { LANDING_PAGE_CSP, landingPage } from './landing-page.ts'
 import { listenOnSecretPath } from './secret-listener.ts'
@@ -18,13 +19,13 @@ const MAX_BROWSERS = 64
 const STALLED_MS = 120_000
 
 /** @param address - returns this machine's LAN address */
-export function webSendServer(address: () => string): WebSendServer {
+export function webSendServer(address: () => string, meter: BrowserUploadMeter): WebSendServer {
   return {
-    open: async send => await listenOnSecretPath(address(), (app, path) => addRoutes(app, send, path))
+    open: async send => await listenOnSecretPath(address(), (app, path) => addRoutes(app, send, path, meter))
   }
 }
 
-function addRoutes(app: FastifyInstance, send: WebSend, path: string): void {
+function addRoutes(app: FastifyInstance, send: WebSend, path: string, meter: BrowserUploadMeter): void {
   /** The ranges sent to each browser, by IP address. */
   const browsers = new Map<string, SentRanges>()
   let contentPromise: Promise<WebSendContent> | undefined
@@ -49,7 +50,7 @@ function addRoutes(app: FastifyInstance, send: WebSend, path: string): void {
       await send.checkUnchanged()
       // Without a media type the browser saves the file instead of showing it.
       return await sendContent(request, reply, {
-        ...withProgress(fullContent, request, reply),
+        ...withProgress(metered(fullContent, request, reply), request, reply),
         mime: '',
         close: () => undefined
       })
@@ -65,6 +66,15 @@ function addRoutes(app: FastifyInstance, send: WebSend, path: string): void {
         : zipOf(items, send.name, Date.now())
     })
     return contentPromise
+  }
+
+  function metered(content: WebSendContent, { socket }: FastifyRequest, reply: FastifyReply): WebSendContent {
+    const closed = new AbortController()
+    reply.raw.once('close', () => closed.abort())
+
+    const file = { root: path, name: content.name, size: content.size }
+    const upload = { address: socket.remoteAddress ?? '0.0.0.0', file, signal: closed.signal }
+    return { ...content, read: range => meter(content.read(range), upload) }
   }
 
   /** Wraps `content` to report how much of it has been sent to this browser, across all its requests. */

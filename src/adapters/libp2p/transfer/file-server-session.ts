@@ -196,6 +196,8 @@ export class FileServerSession {
   #acceptManifest(request: Request, file: ServedFile, slots: readonly number[] | undefined): void {
     const { id } = request
     request.roots.push(file.root)
+    if (file.blocks === 0) this.#ports.uploads.onFolderRequested(this.#peer, file)
+
     const prepare = async (): Promise<Uint8Array[]> => {
       try {
         const nodes = await this.#nodesOf(file, slots)

@@ -3,7 +3,7 @@ import { completeClock } from '../../../../src/node/timing/system-clock.ts'
 import { Uploads } from '../../../../src/node/upload/uploads.ts'
 
 const MIB = 1024 * 1024
-const file = { root: 'bafy', name: 'a.txt' }
+const file = { root: 'bafy', name: 'a.txt', size: 100 }
 
 describe('Uploads', () => {
   let now = 0

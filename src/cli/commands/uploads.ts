@@ -1,0 +1,98 @@
+/**
+ * The `uploads` command: who has downloaded what from this node.
+ */
+import { formatBytes } from '../../base/format-bytes.ts'
+import { fetchNicknames } from '../../client/client.ts'
+import type { Upload } from '../../node/api/api.ts'
+import type { FolderUpload, UploadHistory } from '../../node/api/upload-history-shapes.ts'
+import { peerName } from '../../typed/peer-name.ts'
+import type { Context } from '../context.ts'
+import type { Output } from '../output.ts'
+import { escapeForTerminal } from '../render/safe-text.ts'
+import { formatCount, formatDuration, formatRate } from '../render/units.ts'
+
+/** The number of most recent finished rows shown in the table: a few for each member of a class. */
+const MAX_SHOWN_FINISHED = 100
+
+type Row = Omit<FolderUpload, 'state' | 'kind'> & {
+  state: FolderUpload['state'] | 'waiting'
+  kind?: FolderUpload['kind']
+  position?: number | null
+}
+
+export async function listUploads({ client, out }: Context): Promise<void> {
+  const node = await client()
+  const { uploads } = await node.request('GET /uploads')
+  const stored = (await node.supports('GET /uploads/history'))
+    ? await node.request('GET /uploads/history')
+    : undefined
+  const nicknames = await fetchNicknames(node)
+
+  // The history lacks the queued uploads, and an older node has no history.
+  const others = uploads.filter(({ state }) => state === 'waiting' || stored === undefined)
+  const rows: Row[] = [...(stored?.history ?? []), ...others.map(each => rowOf(each, nicknames))]
+  const { active = [], finished = [] } = Object.groupBy(rows, ({ state }) =>
+    state === 'sending' || state === 'waiting' ? 'active' : 'finished'
+  )
+
+  out.table(
+    { uploads, ...stored },
+    [...finished.slice(-MAX_SHOWN_FINISHED), ...active],
+    [
+      { title: 'PEER', cellText: receiverText },
+      { title: 'SENT', cellText: ({ bytes }) => formatBytes(bytes), right: true },
+      {
+        title: 'RATE',
+        cellText: ({ state, rate }) => (state === 'sending' ? formatRate(rate) : ''),
+        right: true
+      },
+      { title: 'STATE', cellText: stateText },
+      { title: 'NAME', cellText: contentText, cut: 'end' }
+    ]
+  )
+  if (finished.length > MAX_SHOWN_FINISHED)
+    out.note(`and ${finished.length - MAX_SHOWN_FINISHED} more; to list all uploads: p2pnode uploads --json`)
+  if (rows.length === 0) out.note('no uploads')
+  if (stored !== undefined) noteTotals(out, stored)
+}
+
+export async function clearUploads({ client, out }: Context): Promise<void> {
+  const deleted = await (await client()).request('DELETE /uploads/history')
+  out.result(deleted, () => 'deleted the upload history\n')
+}
+
+function noteTotals(out: Output, { totals, droppedRows }: UploadHistory): void {
+  for (const total of totals)
+    out.note(`total sent to ${escapeForTerminal(receiverText(total))}: ${formatBytes(total.bytes)}`)
+  if (droppedRows > 0)
+    out.note(`the history is full; the totals include ${formatCount(droppedRows, 'older row')}`)
+}
+
+function rowOf({ peerId, name, sentAt = 0, ...rest }: Upload, nicknames: Map<string, string | null>): Row {
+  return {
+    ...rest,
+    peer: peerId,
+    nickname: nicknames.get(peerId) ?? null,
+    folder: null,
+    names: [name],
+    files: 1,
+    sentAt
+  }
+}
+
+function receiverText({ peer, nickname }: Pick<Row, 'peer' | 'nickname'>): string {
+  const isAddress = /[.:]/.test(peer)
+  return isAddress ? peer : peerName({ peerId: peer, nickname })
+}
+
+function stateText({ state, position, sentAt }: Row): string {
+  if (state === 'waiting') return `waiting, place ${position}`
+  if (state === 'sending' || sentAt === 0) return state
+  return `${state === 'partial' ? 'partly sent' : state} ${formatDuration(Math.max(0, Date.now() - sentAt))} ago`
+}
+
+function contentText({ kind, folder, names, files }: Row): string {
+  const place = kind === 'send' || kind === 'browser' ? '(send) ' : ''
+  const count = files > names.length ? `${formatCount(files, 'file')}, including ` : ''
+  return `${folder === null ? place : `${folder}: `}${count}${names.join(', ')}`
+}
