@@ -4,9 +4,9 @@
  * vde-wirefilter.
  *
  *   npm run bench -- lines [--scenario slow,outage,queue,crowd,changes] [--kbit 128,1000,50000] [--rtt 40,300] [--seconds 90]
- *                          [--paths curl,tcp,punched,dht,webrtc,relay] [--content file,photos,send] [--downloaders 10,20] [--runs
+ *                          [--paths curl,tcp,punched,dht,webrtc,relay] [--content file,photos] [--downloaders 10,20] [--runs
  * 3]
- *                          [--against CHECKOUT] [--only p2pnode,libtorrent]
+ *                          [--against CHECKOUT] [--only p2pnode,libtorrent,send,send-temporary]
  */
 import { parseArgs } from 'node:util'
 import { whyNoDelay } from '../src/testnet/index.ts'
@@ -26,7 +26,7 @@ export async function main(args: string[]): Promise<void> {
       rtt: { type: 'string', default: '40,300' },
       seconds: { type: 'string', default: '90' },
       paths: { type: 'string', default: 'curl,tcp,punched,dht,webrtc,relay' },
-      content: { type: 'string', default: 'file,photos,send' },
+      content: { type: 'string', default: 'file,photos' },
       downloaders: { type: 'string', default: '10' },
       runs: { type: 'string', default: '3' },
       against: { type: 'string' },

@@ -25,8 +25,8 @@ import {
 } from './lab.ts'
 
 const BYTES = 48e6
-/** The number of files for each kind of content. `send` is one file, served with `send --keep`. */
-const CONTENTS: Record<string, number> = { file: 1, photos: 200, 'large-photos': 12, send: 1 }
+/** The number of files for each kind of content. */
+const CONTENTS: Record<string, number> = { file: 1, photos: 200, 'large-photos': 12 }
 const SCRIPT = join(import.meta.dirname, 'crowd.py')
 
 /** A download that has not finished after this long counts as failed. */
@@ -81,17 +81,19 @@ export async function crowd({ contents, sizes, kbit, runs, against, only }: Crow
   ])
   const sharers = new Map([...programs(against)].map(([name, program]) => [name, setUpShare(program)]))
   sharers.set('libtorrent', libtorrent)
+  sharers.set('send', setUpSend)
+  sharers.set('send-temporary', setUpTemporarySend)
   for (const size of sizes)
     for (const content of contents) {
-      const setups = content === 'send' ? new Map([['p2pnode', setUpSend]]) : sharers
-      const names = [...setups.keys()].filter(name => only?.includes(name) ?? true)
-      // Every receiver of a `send` downloads the whole file from the sender, so one run is enough.
-      const results = await interleaved(names, content === 'send' ? 1 : runs, name =>
-        measure(setups.get(name) as CrowdSetup, CONTENTS[content] ?? 1, size, kbit)
+      const names = [...sharers.keys()].filter(name => only?.includes(name) ?? true)
+      const results = await interleaved(names, runs, name =>
+        measure(sharers.get(name) as CrowdSetup, CONTENTS[content] ?? 1, size, kbit)
       )
       for (const [name, all] of results) {
         const medianOf = (key: keyof Result, digits: number): string =>
-          median(all.map(each => each[key])).toFixed(digits)
+          all.some(each => Number.isFinite(each[key]))
+            ? median(all.map(each => each[key])).toFixed(digits)
+            : ''
         row(
           kbit,
           size,
@@ -184,12 +186,25 @@ const setUpShare =
 
 const setUpSend: CrowdSetup = async (lan, path, folder, stack) => {
   const [source, ...others] = (await startNodes(lan, folder, stack)) as [ProcessNode, ...ProcessNode[]]
-  const args = ['send', '--keep', path, '--json', '--data', join(source.folder, 'data')]
-  const send = stack.use(
-    new ProgramRun(args, { prefix: ['ip', 'netns', 'exec', (lan.hosts[0] as LanHost).namespace] })
-  )
-  const { code } = await send.line<{ code: string }>(({ type }) => type === 'code', 30_000)
-  return prepareDownloads(others, code)
+  return prepareDownloads(others, await startSend(lan, path, join(source.folder, 'data'), stack))
+}
+
+/** No node runs beforehand, so the time includes starting each `get`. Its CPU time and memory are not measured. */
+const setUpTemporarySend: CrowdSetup = async (lan, path, folder, stack) => {
+  const code = await startSend(lan, path, join(folder, 'sender'), stack)
+  const receive = async ({ namespace }: LanHost): Promise<string> => {
+    const own = join(folder, namespace)
+    const args = ['get', code, '-o', join(own, 'got/'), '--json', '--data', join(own, 'data')]
+    const get = stack.use(new ProgramRun(args, { prefix: ['ip', 'netns', 'exec', namespace] }))
+    return (await get.line<{ path: string }>(({ type }) => type === 'done', TIMEOUT_MS)).path
+  }
+  return { pids: [], start: () => lan.hosts.slice(1).map(receive) }
+}
+
+async function startSend(lan: Lan, path: string, data: string, stack: AsyncDisposableStack): Promise<string> {
+  const prefix = ['ip', 'netns', 'exec', (lan.hosts[0] as LanHost).namespace]
+  const send = stack.use(new ProgramRun(['send', '--keep', path, '--json', '--data', data], { prefix }))
+  return (await send.line<{ code: string }>(({ type }) => type === 'code', 30_000)).code
 }
 
 const libtorrent: CrowdSetup = async ({ hosts }, path, folder, stack) => {
