@@ -68,6 +68,19 @@ describe('The upload history', () => {
     assert.deepEqual(rows(guest), [])
   })
 
+  it('keeps equally named shares apart, and counts an edited file once', async () => {
+    const other = join(await nodes.write('2025/Course/exam.md', 'old'), '..')
+    await ana.node.share(other)
+    for (const version of ['first', 'second']) {
+      await nodes.write('2025/Course/exam.md', version)
+      await sleep(10_000)
+      await getSent(ben, 'exam.md')
+    }
+    await getSent(ben, 'lecture.mkv')
+
+    assert.match(rows().join(), /^ben public Course(~\w+) 1 sent,ben public Course(?!\1)~\w+ 1 sent$/)
+  })
+
   it('is deleted on request, and with a change of group', async () => {
     await getSent(ben, 'ana/Course/Labs')
     await sleep(10_000)

@@ -16,7 +16,7 @@ export const folderUploadSchema = z
     kind: z.enum(['public', 'restricted', 'send', 'browser']),
     /** Null if the files are in no folder, or if it is unknown which of their folders the peer meant. */
     folder: z.string().nullable(),
-    /** The most recent file names, newest first. */
+    /** The paths of the most recent files, relative to `folder`. */
     names: z.array(z.string()),
     files: z.number(),
     bytes: z.number(),

@@ -19,6 +19,7 @@ import { ContentError } from '../../content/index.ts'
 import type { ServedFile } from '../../swarm/index.ts'
 import type { Entry, ListedEntry } from '../../wire/entry.ts'
 import type { FolderPage, FolderRequest } from '../../wire/list-message.ts'
+import { uniqueName } from '../../wire/list-message.ts'
 import type { ListingState } from '../../wire/listing.ts'
 import { type TaggedEntry, withTags } from '../../wire/tags.ts'
 import type { LocalContentItem } from '../local-content/local-content-registry.ts'
@@ -80,6 +81,7 @@ class IndexedFile implements LocalFile {
 export class Library {
   readonly #ports: LibraryPorts
   readonly #collections = new Map<string, Collection>()
+  readonly #uniqueNames = new Map<string, string>()
   readonly #listeners: Array<() => void> = []
   /** Directory nodes that are being read, by cid. */
   readonly #reading = new Map<string, Promise<Uint8Array[]>>()
@@ -110,6 +112,7 @@ export class Library {
    * reflect such a change even without this call.
    */
   refresh(): void {
+    this.#uniqueNames.clear()
     for (const listener of this.#listeners) listener()
   }
 
@@ -267,16 +270,31 @@ export class Library {
   pathsWithCid(viewer: Viewer, cid: string): SharedPath[] {
     const { index } = this.#ports
     const filter = visibilityFilterFor(viewer, 'cid')
-    const files = Array.from(index.rowsWithCid(cid), ({ section, entry }) => ({ section, path: entry.path }))
-    const folders = Array.from(index.foldersWithCid(cid), ({ section, path }) => ({
-      section,
-      path: posix.join(index.section(section)?.name ?? '', path)
-    }))
+    const files = Array.from(index.rowsWithCid(cid)).filter(({ section }) => collectionOf(section)[1])
 
-    return [...files, ...folders].flatMap(({ section, path }) => {
-      const visibility = this.#visibilityOf(filter, section)?.visibility
-      return visibility === undefined ? [] : { path, isRestricted: visibility === 'restricted' }
+    return [...files, ...index.foldersWithCid(cid)].flatMap(({ section, path }) => {
+      const { collection, visibility } = this.#visibilityOf(filter, section) ?? {}
+      if (collection === undefined) return []
+      return {
+        path: posix.join(this.#uniqueNameOf(collection), path),
+        isRestricted: visibility === 'restricted'
+      }
     })
+  }
+
+  /** Tells equally named shares apart, without revealing a restricted one in the name of a public one. */
+  #uniqueNameOf({ id, holdOptions }: Collection): string {
+    const known = this.#uniqueNames.get(id)
+    if (known !== undefined) return known
+
+    const { index } = this.#ports
+    const name = index.section(id)?.name ?? ''
+    const hasNamesake = this.collections(holdOptions.audience === 'all' ? 'public' : 'owner').some(
+      other => other.id !== id && index.section(other.id)?.name === name
+    )
+    const unique = hasNamesake ? uniqueName(name, id, index.row(id, '') !== undefined) : name
+    this.#uniqueNames.set(id, unique)
+    return unique
   }
 
   /** Builds an entry for a folder inside a share. Its size is the total size of its blocks, and its date is unknown. */

@@ -56,6 +56,6 @@ export class RequestedFolders {
 }
 
 function placeAt({ path, isRestricted }: SharedPath, folder: string): UploadPlace {
-  const name = path.slice(path.lastIndexOf('/') + 1)
+  const name = path.slice((folder.length || path.lastIndexOf('/')) + 1)
   return { kind: isRestricted ? 'restricted' : 'public', folder: folder || null, name }
 }

@@ -2,6 +2,7 @@
  * The upload history: what this node has sent to whom, with one row per peer and folder.
  */
 import * as z from 'zod'
+import { compareNames } from '../../base/hit-folders.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
 import { RateMeter } from '../../swarm/index.ts'
@@ -177,13 +178,14 @@ export class UploadLog {
     const names = recent
       .slice(-SHOWN_NAMES)
       .map(({ name }) => name)
-      .reverse()
+      .sort(compareNames)
 
     return { ...shown, names, state, rate: state === 'sending' ? Math.round(meter?.rate(now) ?? 0) : 0 }
   }
 
-  #stateOf({ peer, files, recent }: Row, idleMs: number): FolderUpload['state'] {
-    const isProvided = ({ cid }: { cid: string }): boolean => this.#ports.isProvider(peer, cid)
+  #stateOf({ peer, kind, files, recent }: Row, idleMs: number): FolderUpload['state'] {
+    const isProvided = ({ cid }: { cid: string }): boolean =>
+      kind !== 'browser' && this.#ports.isProvider(peer, cid)
     if (files === 1 && recent.every(isProvided)) return 'arrived'
 
     // The peer may have got the rest of a file elsewhere.
@@ -205,12 +207,16 @@ export class UploadLog {
   }
 }
 
-/** Forgets a finished file before an unfinished one. */
+/** Replaces an earlier version of the file, or else forgets a finished file before an unfinished one. */
 function addFile(row: Row, file: Row['recent'][number]): Row['recent'][number] {
-  const finished = row.recent.findIndex(({ unsentBytes }) => unsentBytes === 0)
-  if (row.recent.length >= MAX_RECENT_FILES) row.recent.splice(Math.max(0, finished), 1)
-  row.recent.push(file)
-  row.files++
+  const { recent } = row
+  const earlier = row.folder === null ? -1 : recent.findIndex(({ name }) => name === file.name)
+  if (earlier === -1) row.files++
+  else recent.splice(earlier, 1)
+
+  const finished = recent.findIndex(({ unsentBytes }) => unsentBytes === 0)
+  if (recent.length >= MAX_RECENT_FILES) recent.splice(Math.max(0, finished), 1)
+  recent.push(file)
   return file
 }
 

@@ -91,7 +91,7 @@ export const isTransferring = ({ state }: Pick<Download, 'state'>): boolean => A
 export const activeTransferCount = computed(
   () =>
     downloads.value.filter(isTransferring).length +
-    uploads.value.filter(({ state }) => state === 'sending').length
+    uploads.value.filter(({ state, rate }) => state === 'sending' && rate > 0).length
 )
 
 /** Ids of removed downloads, whose last updates may arrive after the removal. */

@@ -78,12 +78,12 @@ describe('the CLI', () => {
 
   const lists = ['shares', 'downloads', 'uploads', 'peers']
   for (const name of lists) {
-    it(`${name} --json prints one object with a single key, named after the command`, async () => {
+    it(`${name} --json prints one object whose first key is named after the command`, async () => {
       const { code, objects } = await command(`${name} --json`)
       assert.equal(code, 0)
       assert.deepEqual(
         objects().map(object => Object.keys(object)),
-        [[name]]
+        [name === 'uploads' ? [name, 'history', 'totals', 'droppedRows'] : [name]]
       )
     })
   }

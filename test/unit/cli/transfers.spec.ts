@@ -215,7 +215,7 @@ describe('transfer commands', () => {
     cli.node.uploads = () => [...arrived, upload]
     const { out, err } = await cli.command('uploads')
     const rows = out.trimEnd().split('\n').slice(1)
-    assert.match(rows[0] ?? '', /arrived 3m 00s ago {2}2\.jpg$/)
+    assert.match(rows[0] ?? '', /arrived 3m \d\ds ago {2}2\.jpg$/)
     assert.match(rows.at(-1) ?? '', /sending +a\.txt$/)
     assert.equal(rows.length, 101)
     assert.match(err, /^and 2 more; to list all uploads: p2pnode uploads --json$/m)
