@@ -28,6 +28,11 @@ const { metafile } = await build({
   chunkNames: 'parts/[name]-[hash]'
 })
 await build({ ...common, entryPoints: { reference: 'src/page/reference/main.tsx' } })
+const reader = await build({
+  ...common,
+  entryPoints: { reader: 'src/page/reader/format-worker.ts' },
+  format: 'iife'
+})
 // The upload page also has to work on a guest's old phone.
 await build({
   ...common,
@@ -37,4 +42,7 @@ await build({
 })
 cpSync('src/page/reference/reference.html', 'dist/page/reference.html')
 for (const file of ['index.html', 'icon.svg']) cpSync(`src/page/${file}`, `dist/page/${file}`)
-writeFileSync('dist/page/LICENSES.txt', licences(Object.keys(metafile.inputs)))
+writeFileSync(
+  'dist/page/LICENSES.txt',
+  licences(Object.keys({ ...metafile.inputs, ...reader.metafile.inputs }))
+)

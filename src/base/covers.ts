@@ -30,7 +30,12 @@ type ListChildren = (path: string) => Promise<readonly FolderChild[]>
 
 /** Whether the node can generate a thumbnail for this format. */
 export function hasThumbnail({ mime }: Pick<FolderChild, 'mime'>): boolean {
-  return /^image\/(jpeg|png|webp|gif)$/.test(mime)
+  return /^image\/(p?jpeg|png|webp|gif)$/.test(mime)
+}
+
+/** Also accepts HEIC, because photo services export JPEGs under their original names. */
+export function mayHaveThumbnail(file: Pick<FolderChild, 'mime'>): boolean {
+  return hasThumbnail(file) || /^image\/hei[cf]$/.test(file.mime)
 }
 
 /** Returns the dominant kind of a folder's contents. Undefined if it is not an album and no kind makes up half of its items. */

@@ -2,14 +2,15 @@
  * Decides which new folders are listed individually, and which folder stands for the others. This affects only how folders are
  * presented, never whether they are equal. Pure.
  */
+import { typeByName } from '../base/file-types.ts'
 import { albumOf, folderOf, isAudio } from '../base/hit-folders.ts'
 import { type FolderFile, isAlbumFile } from './folder-content.ts'
 
 /** Folders in which projects keep their pictures and sounds. Lower case only, because `Static` may be an album's title. */
 const PROJECT_FOLDER =
   /\/(?:assets|static|res|resources|src|dist|build|node_modules|tests?|img|icons|sprites|textures|sounds|sfx|figures|plots)(?:\/|$)/
-/** Raw photos and sidecar files, which have no image type. */
-const CAMERA_FILE = /\.(?:cr[23]|nef|arw|orf|raf|rw2|xmp|aae|thm|(?:jpe?g|heic)\..*json)$/i
+/** Sidecar files, which have no image type. */
+const CAMERA_FILE = /\.(?:xmp|aae|thm|(?:jpe?g|heic)\..*json)$/i
 const MIN_PHOTO_FRACTION = 3 / 4
 
 export type MediaKind = 'album' | 'photos'
@@ -46,10 +47,9 @@ export function isCollectionFile(file: TypedFile): boolean {
 }
 
 function isPhoto({ path, mime }: TypedFile): boolean {
-  return mime.startsWith('image/') || CAMERA_FILE.test(path)
+  return typeByName({ name: path, mime }).startsWith('image/') || CAMERA_FILE.test(path)
 }
 
-/** TypeScript has the same extension as an MPEG transport stream. */
 function isVideo({ path, mime }: TypedFile): boolean {
-  return mime.startsWith('video/') && !path.endsWith('.ts')
+  return typeByName({ name: path, mime }).startsWith('video/')
 }

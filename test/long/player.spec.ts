@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { eventually, type ProcessNode, Testnet } from '../../src/testnet/index.ts'
 import { cameraJpeg, landscape } from '../support/camera-jpeg.ts'
-import { findChromium, launchChromium, openPage, searchFor } from '../support/chromium.ts'
+import { findChromium, launchChromium, openPage, post, searchFor } from '../support/chromium.ts'
 import { button, inspect, SOON } from '../support/group-pages.ts'
 import { picture, writeFiles } from '../support/page-samples.ts'
 import { taggedMp3 } from '../support/tagged-mp3.ts'
@@ -111,18 +111,20 @@ describe(`the web UI with media files${chromium === undefined ? ' [skipped: no c
   })
 
   it('serves a real PDF as application/pdf, and serves other content named .pdf as application/octet-stream', async () => {
-    const headers = async (name: string) => {
-      await searchFor(page, name)
-      await button(page, `${name}.pdf`).click()
-      const link = page.getByRole('link', { name: 'Open PDF in a new tab' })
-      return (await page.request.get((await link.getAttribute('href'))!)).headers()
-    }
-    assert.partialDeepStrictEqual(await headers('notes'), {
+    const headers = async (url: string) => (await page.request.get(url)).headers()
+    await searchFor(page, 'notes')
+    await button(page, 'notes.pdf').click()
+    const link = page.getByRole('link', { name: 'Open PDF in a new tab' })
+    assert.partialDeepStrictEqual(await headers((await link.getAttribute('href'))!), {
       'content-type': 'application/pdf',
       'x-content-type-options': 'nosniff',
-      'content-security-policy': "sandbox; default-src 'none'"
+      'content-security-policy': "default-src 'none'; style-src 'unsafe-inline'"
     })
-    assert.equal((await headers('page'))['content-type'], 'application/octet-stream')
+
+    const { path } = await post<{ path: string }>(ana, '/tickets', {
+      target: (await ana.search('page ext:pdf')).hits[0]!.cid
+    })
+    assert.equal((await headers(`${ana.api}${path}&pdf=true`))['content-type'], 'application/octet-stream')
   })
 
   it('plays an album in disc and track order, and shows its embedded cover art', async () => {

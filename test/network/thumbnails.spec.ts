@@ -80,6 +80,14 @@ describe('thumbnails', () => {
     )
   })
 
+  it('are generated for JPEGs with other picture extensions', async () => {
+    const files = await share('Export', {
+      'a.HEIC': jpeg(800, 600, landscape(8)),
+      'b.jfif': jpeg(800, 600, landscape(9))
+    })
+    for (const target of Object.values(files)) assert.equal(await sizeOf(ben.api, { target }), '320x240')
+  })
+
   it('are not generated for damaged, mislabelled or oversized pictures', async () => {
     const intact = jpeg(800, 600, landscape(2))
     const files = await share('Odd', {

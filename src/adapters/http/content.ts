@@ -17,6 +17,8 @@ const INLINE_TYPES = /^(video\/|audio\/|image\/(?!svg)|text\/plain$)/
 const PLAYER_TYPES = /^(video|audio)\//
 const CSP_DENY_ALL = "sandbox; default-src 'none'"
 const CSP_OWN_MEDIA = "sandbox allow-same-origin; default-src 'none'; media-src 'self'"
+/** WebKit's viewer does not run in a sandbox, and needs inline styles. */
+const CSP_PDF = "default-src 'none'; style-src 'unsafe-inline'"
 const PDF = 'application/pdf'
 /** The offset up to which PDF viewers search for the `%PDF` header, which other bytes may precede. */
 const PDF_HEADER_BYTES = 1_024
@@ -83,11 +85,16 @@ function setHeaders(reply: FastifyReply, name: string, mime: string | undefined,
   reply
     .header('content-type', type ?? 'application/octet-stream')
     .header('content-disposition', `${mime ? 'inline' : 'attachment'}; ${fileName(name)}`)
-    .header('content-security-policy', PLAYER_TYPES.test(mime ?? '') ? CSP_OWN_MEDIA : CSP_DENY_ALL)
+    .header('content-security-policy', policyFor(mime))
     .header('cross-origin-resource-policy', 'same-origin')
     .header('accept-ranges', 'bytes')
     .header('cache-control', 'private, no-cache')
     .header('etag', etag)
+}
+
+function policyFor(mime = ''): string {
+  if (mime === PDF) return CSP_PDF
+  return PLAYER_TYPES.test(mime) ? CSP_OWN_MEDIA : CSP_DENY_ALL
 }
 
 /** Waits for the first chunk, then returns all bytes of the range. */

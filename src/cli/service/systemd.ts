@@ -138,6 +138,8 @@ EnvironmentFile=-${variables}
 ExecStart=/usr/bin/env ${command.join(' ')}
 Restart=on-failure
 RestartSec=10
+# Keep the node running if the kernel kills its picture decoder.
+OOMPolicy=continue
 # Do not retry after an invalid flag, or when another node uses the data folder.
 RestartPreventExitStatus=${EXIT_CODES.usage}
 

@@ -348,8 +348,10 @@ export class Reshare implements ActiveShare, CopyObserver {
       errors.push({ path, message: CHANGED })
       const isNewlyEdited = served ? served.cid === row.written?.cid : !wasEdited && row.state === null
       if (isNewlyEdited) this.#ports.emit({ type: 'share:withheld', id: this.saved.id, path: absolute })
-    } else if (file !== undefined && served?.matchesFile(file)) merge.markRowSeen(served)
-    else if (file !== undefined) {
+    } else if (file !== undefined && served?.matchesFile(file)) {
+      merge.markRowSeen(served)
+      this.entries.correctType(served, file, merge)
+    } else if (file !== undefined) {
       const known = { path, file, merge, since: this.entries.newRowTimestamp }
       if (served !== undefined) this.entries.markRowOutdated(served)
       this.#files.add(known)

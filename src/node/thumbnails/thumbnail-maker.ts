@@ -1,7 +1,7 @@
 /**
  * Makes thumbnails of this node's files. The caller's `RequesterView` decides which files exist, so the cache needs no access rules.
  */
-import { coverArtCandidates, type FolderChild, folderKind, hasThumbnail } from '../../base/covers.ts'
+import { coverArtCandidates, type FolderChild, folderKind } from '../../base/covers.ts'
 import { isAudio } from '../../base/hit-folders.ts'
 import type { Thumbnail, ThumbnailSize } from '../../wire/thumbnail-message.ts'
 import type { PictureFile, ThumbnailCache, ThumbnailDecoder } from './ports.ts'
@@ -80,7 +80,7 @@ export class ThumbnailMaker {
   ): Promise<Uint8Array | undefined> {
     const { decoder, cache, queue, onError } = this.#ports
     const file = await view.open(id)
-    if (file === undefined || !(hasThumbnail(file) || isAudio(file))) return undefined
+    if (file === undefined || !(file.mime.startsWith('image/') || isAudio(file))) return undefined
     const { cid, isPublic } = file
     const cached = async (): Promise<Uint8Array | undefined> =>
       isPublic ? await cache.get(cid, size) : undefined

@@ -3,7 +3,7 @@
  */
 
 import { useRef } from 'preact/hooks'
-import { hasThumbnail } from '../../base/covers.ts'
+import { mayHaveThumbnail } from '../../base/covers.ts'
 import { FolderCover } from '../files/cover.tsx'
 import { canDecodeHeic, isHeic } from '../files/heic.ts'
 import { type FileListRow, isPeerLocation } from '../files/rows.ts'
@@ -34,7 +34,7 @@ export function Tile({ item, href, isSelected, onSelect, onOpen }: Props) {
   const w = uiStrings.value
   const { name, isFolder, mime, files, modified, author } = item
   const button = useRef<HTMLButtonElement>(null)
-  const isShown = previewKindOf(mime) === 'picture' && (!isHeic(mime) || canDecodeHeic() === true)
+  const isShown = previewKindOf(mime) === 'picture' && (!isHeic(mime) || canDecodeHeic() !== undefined)
   const { url } = useThumbnail(isShown ? versionKey(item) : undefined, button, signal =>
     thumbnailOf(item, signal)
   )
@@ -99,9 +99,10 @@ async function thumbnailOf(
   signal: AbortSignal
 ): Promise<LoadedThumbnail> {
   if (target === null) return {}
-  if (hasThumbnail({ mime })) {
+  if (mayHaveThumbnail({ mime })) {
     const made = await runQueued(place, signal, () => fetchThumbnail({ place, target }, signal))
-    if (!made.isUnsupported) return made
+    const needsBrowser = isHeic(mime) ? made.blob === undefined && canDecodeHeic() : made.isUnsupported
+    if (!needsBrowser) return made
   }
   const make = (): Promise<Blob | undefined> =>
     makeThumbnail({ target, mime, size }, isPeerLocation(place), signal)

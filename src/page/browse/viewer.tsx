@@ -34,8 +34,7 @@ export function Viewer({ query, revision, listing, start, trash, isRemote, onClo
   const [problem, attempt] = useErrorCapture()
   useEffect(() => {
     const onKey = ({ key, target, altKey, metaKey }: KeyboardEvent): void => {
-      if (altKey || metaKey || target instanceof HTMLMediaElement || target instanceof HTMLTextAreaElement)
-        return
+      if (altKey || metaKey || (target instanceof Element && target.closest('.film, .reader section'))) return
       if (key === 'ArrowLeft') moveBy(-1)
       if (key === 'ArrowRight') moveBy(1)
     }
@@ -48,7 +47,7 @@ export function Viewer({ query, revision, listing, start, trash, isRemote, onClo
   return (
     <Dialog
       title={w.preview}
-      class={item?.mime.startsWith('video/') ? 'viewer wide' : 'viewer'}
+      class={item?.mime.startsWith('image/') ? 'viewer' : 'viewer wide'}
       onClose={onClose}
     >
       <header>
@@ -65,7 +64,7 @@ export function Viewer({ query, revision, listing, start, trash, isRemote, onClo
         ) : (
           <FileView
             key={versionKey({ ...item, target })}
-            hit={{ ...item, place: query.place, cid: target }}
+            file={{ ...item, place: query.place, target }}
             onPlay={() => play(rows)}
           />
         )}

@@ -61,7 +61,7 @@ export function FolderIcon() {
 export function FileIcon({ mime }: { mime: string }) {
   return (
     <span class="cover of-file">
-      <KindIcon kind={mime === 'application/pdf' ? 'text' : kindOf(mime)} />
+      <KindIcon kind={kindOf(mime)} />
     </span>
   )
 }

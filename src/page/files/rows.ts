@@ -1,6 +1,7 @@
 /**
  * The rows of the list that shows search results and folders. Pure.
  */
+import { typeByName } from '../../base/file-types.ts'
 import { folderOf, isAudio, remoteFolderPath } from '../../base/hit-folders.ts'
 import type { Listing, ListingItem } from '../../node/api/listing-shapes.ts'
 import type { DatePrecision } from '../words/format.ts'
@@ -84,7 +85,15 @@ export function rowOf(
   const holders: RowHolder[] = isPeerLocation(place) ? [{ peerId: place, state }] : []
   // An older peer does not report which subfolders have the listed folder's audio.
   const hasAudio = item.isFolder && (item.hasAudio ?? listing?.hasAudio)
-  return { ...item, hasAudio, key: remoteFolderPath(place, item.path), place, holders, listedAt }
+  return {
+    ...item,
+    mime: typeByName(item),
+    hasAudio,
+    key: remoteFolderPath(place, item.path),
+    place,
+    holders,
+    listedAt
+  }
 }
 
 export function folderRow(

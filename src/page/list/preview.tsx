@@ -1,8 +1,9 @@
 /**
  * Previews the chosen file: its content, its providers and the download actions. Shown beside the list, or in a dialog on a phone
- * and for videos.
+ * and for videos and text.
  */
 import type { ComponentChildren } from 'preact'
+import { useState } from 'preact/hooks'
 import { formatDurationAndBitrate, formatTags } from '../../base/format-tags.ts'
 import { folderOf } from '../../base/hit-folders.ts'
 import { peerNameOf } from '../api/live.ts'
@@ -13,7 +14,7 @@ import { ErrorMessage } from '../ui/async-value.tsx'
 import { useErrorCapture } from '../ui/attempt.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { useCloseOnBack } from '../ui/close-on-back.ts'
-import { kindOf } from '../ui/kinds.ts'
+import { kindOf, previewKindOf } from '../ui/kinds.ts'
 import { Dialog, PeerAvatar } from '../ui/parts.tsx'
 import { isWideViewport } from '../ui/wide.ts'
 import { uiStrings } from '../words/ui-strings.ts'
@@ -26,10 +27,13 @@ interface Props {
 }
 
 export function Preview({ row, onClose }: Props) {
-  const isVideo = kindOf(row.mime) === 'video'
-  if (isWideViewport.value && !isVideo) return <Details row={row} onClose={onClose} />
+  const [textKey, setTextKey] = useState<string>()
+  const isWide = kindOf(row.mime) === 'video' || previewKindOf(row.mime) === 'text' || textKey === row.key
+  if (isWideViewport.value && !isWide)
+    return <Details row={row} onClose={onClose} onText={() => setTextKey(row.key)} />
+
   return (
-    <InDialog isWide={isVideo} onClose={onClose}>
+    <InDialog isWide={isWide} onClose={onClose}>
       {close => <Details row={row} onClose={close} />}
     </InDialog>
   )
@@ -52,7 +56,7 @@ function InDialog({
   )
 }
 
-function Details({ row, onClose }: Props) {
+function Details({ row, onClose, onText }: Props & { onText?(): void }) {
   const w = uiStrings.value
   const [problem, attempt] = useErrorCapture()
   const { name, holders, target, tags } = row
@@ -69,7 +73,7 @@ function Details({ row, onClose }: Props) {
         </button>
       </header>
       {isReadable && target !== null && (
-        <FileView key={target} hit={{ ...row, cid: target }} onPlay={() => play([row])} />
+        <FileView key={target} file={{ ...row, target }} onText={onText} onPlay={() => play([row])} />
       )}
       {tags && (
         <p>

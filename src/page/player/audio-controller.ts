@@ -97,6 +97,7 @@ export class AudioController {
       playbackOutage.value = undefined
       this.pause()
       reportSkippedTrack(current.name, error)
+      if (error === undefined && !isSourceOffline(current)) void explainFailure(current, element.src)
       this.stepTrack(trackIndex.value === 0 ? 1 : this.#direction)
     }
     const reopen = async (hasFailed: boolean): Promise<void> => {
@@ -126,7 +127,8 @@ export class AudioController {
     on('play', () => (isPaused.value = false))
     // The operating system can also pause playback, e.g. when headphones are unplugged.
     on('pause', () => (isPaused.value ||= element.paused && element.error === null && element.readyState > 0))
-    on('ended', () => this.stepTrack(1))
+    // After a network error, Firefox plays its buffer and then reports the end of the track.
+    on('ended', () => element.error === null && this.stepTrack(1))
     // A browser repeats a failed request several times before it reports an error.
     let wasStalled = false
     const timer = setInterval(() => {
@@ -146,6 +148,14 @@ export class AudioController {
     const known = urls.get(current)
     if (known === undefined) void reopen(false)
     else open(known)
+  }
+}
+
+async function explainFailure(track: Track, url: string): Promise<void> {
+  try {
+    await (await import('./undecodable-track.tsx')).explainUndecodableTrack(track, url)
+  } catch (error) {
+    console.debug('the codec of the track could not be determined', error)
   }
 }
 

@@ -1,5 +1,5 @@
 import type { SearchQuery } from '../../node/api/api.ts'
-import { type FileKind, TEXT_TYPES } from '../ui/kinds.ts'
+import { DOCUMENT_TYPES, type FileKind } from '../ui/kinds.ts'
 
 export interface ResultFilter {
   kind: FileKind | 'all'
@@ -14,7 +14,7 @@ const TYPES: Partial<Record<ResultFilter['kind'], readonly string[]>> = {
   picture: ['image'],
   video: ['video'],
   sound: ['audio'],
-  text: TEXT_TYPES
+  text: DOCUMENT_TYPES
 }
 
 /**

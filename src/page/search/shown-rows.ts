@@ -1,6 +1,7 @@
 /**
  * Converts the node's result rows to the rows of a list. Pure.
  */
+import { typeByName } from '../../base/file-types.ts'
 import type { FileResult, ResultRow } from '../../node/api/api.ts'
 import { type FileListRow, folderRow, isPlayable, type RowHolder, rowOf } from '../files/rows.ts'
 import type { ResultFilter } from './filter.ts'
@@ -61,7 +62,7 @@ function fileRow(file: FileResult, listedAt: number): FileListRow {
     path,
     target,
     size,
-    mime,
+    mime: typeByName({ name, mime }),
     tags,
     duration,
     bitrate,

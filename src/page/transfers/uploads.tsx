@@ -115,7 +115,11 @@ function PeerHeading({ row: { peer, nickname, kind }, bytes }: { row: FolderUplo
   )
 }
 
-function UploadRow({ row: { folder, names, files, state, bytes, rate, sentAt } }: { row: FolderUpload }) {
+function UploadRow({
+  row: { kind, folder, names, files, state, bytes, rate, sentAt }
+}: {
+  row: FolderUpload
+}) {
   const w = uiStrings.value
   const content =
     files > names.length ? w.home.andOthers(names.join(', '), files - names.length) : names.join(', ')
@@ -133,7 +137,7 @@ function UploadRow({ row: { folder, names, files, state, bytes, rate, sentAt } }
         )}
         <p>
           {w.sentNow(w.f.bytes(bytes))}, {state === 'sending' ? `${w.f.bytes(rate)}/s` : w.f.time(sentAt)}.{' '}
-          {state === 'partial' && w.uploads.partial}
+          {state === 'partial' && w.uploads.partial} {kind === 'send' && w.uploads.send}
         </p>
       </div>
     </li>

@@ -10,8 +10,11 @@ interface AsyncValue<Value> {
   reload(): Promise<void>
 }
 
-/** Loads a value when the component mounts. */
-export function useAsyncValue<Value>(load: (signal: AbortSignal) => Promise<Value>): AsyncValue<Value> {
+/** Loads a value when the component mounts, and again when `inputs` change. */
+export function useAsyncValue<Value>(
+  load: (signal: AbortSignal) => Promise<Value>,
+  inputs: unknown[] = []
+): AsyncValue<Value> {
   const [value, setValue] = useState<Value>()
   const [isLoading, setLoading] = useState(true)
   const [problem, trackAction] = useErrorCapture()
@@ -30,9 +33,10 @@ export function useAsyncValue<Value>(load: (signal: AbortSignal) => Promise<Valu
     }
   }
   useEffect(() => {
+    setValue(undefined)
     trackAction(reload())
     return () => running.current?.abort()
-  }, [])
+  }, inputs)
   return { value, isLoading, problem, trackAction, reload }
 }
 

@@ -4,10 +4,21 @@
 export type FileKind = 'folder' | 'picture' | 'video' | 'sound' | 'text' | 'other'
 
 /** The MIME types of text, including those outside `text/*`. */
-export const TEXT_TYPES = [
+const TEXT_TYPES = [
   'text',
-  ...['json', 'xml', 'javascript', 'x-sh', 'toml', 'yaml', 'x-yaml', 'sql', 'x-subrip'].map(
+  ...['json', 'xml', 'x-sh', 'toml', 'sql', 'x-subrip', 'x-tex', 'x-ipynb+json'].map(
     type => `application/${type}`
+  )
+]
+/** Text, PDFs and office files. The list must leave room for the user's words in a query. */
+export const DOCUMENT_TYPES = [
+  ...TEXT_TYPES,
+  ...['pdf', 'rtf', 'epub+zip', 'msword', 'vnd.ms-excel', 'vnd.ms-powerpoint'].map(
+    type => `application/${type}`
+  ),
+  ...['text', 'spreadsheet', 'presentation'].map(type => `application/vnd.oasis.opendocument.${type}`),
+  ...['wordprocessingml.document', 'spreadsheetml.sheet', 'presentationml.presentation'].map(
+    type => `application/vnd.openxmlformats-officedocument.${type}`
   )
 ]
 /** Image types that a browser displays without running scripts. Only some browsers support HEIC. */
@@ -18,7 +29,11 @@ export function kindOf(mime: string): FileKind {
   if (mime.startsWith('image/')) return 'picture'
   if (mime.startsWith('video/')) return 'video'
   if (mime.startsWith('audio/')) return 'sound'
-  return TEXT_TYPES.some(type => `${mime}/`.startsWith(`${type}/`)) ? 'text' : 'other'
+  return isAmong(DOCUMENT_TYPES, mime) ? 'text' : 'other'
+}
+
+function isAmong(types: readonly string[], mime: string): boolean {
+  return types.some(type => `${mime}/`.startsWith(`${type}/`))
 }
 
 /** Returns how a browser may show a file. Types that can contain scripts are never rendered; at most their source text is shown. */
@@ -26,7 +41,7 @@ export function previewKindOf(mime: string): 'picture' | 'player' | 'text' | und
   if (PICTURES.test(mime)) return 'picture'
   const kind = kindOf(mime)
   if (kind === 'video' || kind === 'sound') return 'player'
-  return kind === 'text' ? 'text' : undefined
+  return isAmong(TEXT_TYPES, mime) ? 'text' : undefined
 }
 
 /** Returns a file's extension in upper case for its badge, or an empty string if it has none of up to four characters. */

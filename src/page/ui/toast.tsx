@@ -10,14 +10,16 @@ import { type ErrorText, explainError } from './attempt.ts'
 export const TOAST_MS = 6_000
 export const ERROR_TOAST_MS = 20_000
 
-const message = signal<{ text: ErrorText; isError: boolean } | undefined>(undefined)
+const message = signal<{ text: ErrorText; isError: boolean; actions?: ComponentChildren } | undefined>(
+  undefined
+)
 
 export function showToast(text: string): void {
   message.value = { text, isError: false }
 }
 
-export function showWarningToast(text: ErrorText): void {
-  message.value = { text, isError: true }
+export function showWarningToast(text: ErrorText, actions?: ComponentChildren): void {
+  message.value = { text, actions, isError: true }
 }
 
 /** Shows an error as a toast, for actions that have no error display of their own. */
@@ -36,6 +38,7 @@ export function CurrentToast() {
       <p class={value.isError ? 'trouble' : ''}>
         <bdi>{value.text}</bdi>
       </p>
+      {value.actions}
     </Toast>
   )
 }

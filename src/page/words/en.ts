@@ -542,7 +542,7 @@ export const en = {
     picture: 'Pictures',
     video: 'Video',
     sound: 'Audio',
-    text: 'Text',
+    text: 'Documents',
     other: 'Other'
   },
   kindLabel: 'File type',
@@ -572,7 +572,7 @@ export const en = {
     picture: 'Get this picture',
     video: 'Get this video',
     sound: 'Get this audio file',
-    text: 'Get this text',
+    text: 'Get this document',
     other: 'Get this file'
   },
   playNow: 'Play now',
@@ -584,7 +584,6 @@ export const en = {
   loadingPreview: 'Loading the preview…',
   noPreview: 'This file type cannot be previewed. Download it instead.',
   tooLarge: 'Too large to preview.',
-  textStart: 'Start of the file:',
   folderLoading: 'Loading the file list…',
   refusedHelp: 'You do not have permission to open this page. Ask the administrator for access.',
   similar: (text: string, prefixes: string) =>
@@ -860,7 +859,8 @@ export const en = {
     full: 'The history is full, so older uploads are not listed.',
     browser: (address: string) => `Browser at ${address}`,
     total: (size: string) => `${size} in total`,
-    partial: 'Partly sent.'
+    partial: 'Partly sent.',
+    send: 'Private send.'
   },
   sentNow: (size: string) => `${size} sent`,
   waitsInQueue: (place: number) => `Queued at position ${place}.`,

@@ -541,7 +541,7 @@ export const es: UiStrings = {
     picture: 'Imágenes',
     video: 'Vídeo',
     sound: 'Audio',
-    text: 'Texto',
+    text: 'Documentos',
     other: 'Otros'
   },
   kindLabel: 'Tipo de archivo',
@@ -577,7 +577,7 @@ export const es: UiStrings = {
     picture: 'Obtener esta imagen',
     video: 'Obtener este vídeo',
     sound: 'Obtener este audio',
-    text: 'Obtener este texto',
+    text: 'Obtener este documento',
     other: 'Obtener este archivo'
   },
   playNow: 'Reproducir ya',
@@ -589,7 +589,6 @@ export const es: UiStrings = {
   loadingPreview: 'Cargando la vista previa…',
   noPreview: 'Este tipo de archivo no tiene vista previa. Descárgalo.',
   tooLarge: 'Demasiado grande para la vista previa.',
-  textStart: 'El principio:',
   folderLoading: 'Leyendo la lista de archivos…',
   refusedHelp: 'Tu cuenta no puede abrir esto. Quien administra este nodo puede darte más permisos.',
   similar: (text, prefixes) =>
@@ -892,7 +891,8 @@ export const es: UiStrings = {
     full: 'El historial está lleno, así que no se muestran las subidas más antiguas.',
     browser: address => `Navegador en ${address}`,
     total: size => `${size} en total`,
-    partial: 'Enviado en parte.'
+    partial: 'Enviado en parte.',
+    send: 'Envío privado.'
   },
   sentNow: size => `${size} enviados`,
   waitsInQueue: place => `En espera, número ${place} de la cola.`,

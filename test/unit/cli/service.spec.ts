@@ -25,6 +25,10 @@ describe('the service command', function () {
       /^(Environment="|ExecStart=).*$/gm
     )
 
+  it('keeps the node running when the kernel kills its decoder', () => {
+    assert.match(unitText(aProcessContext({}), []), /^OOMPolicy=continue$/m)
+  })
+
   it('resolves p2pnode and Node through PATH at every start, so that an upgrade may move them', () => {
     assert.deepEqual(command(`/usr/bin:${folder}`), [
       `Environment="PATH=/opt/node 24/bin:/usr/bin:${folder}"`,

@@ -3,11 +3,12 @@
  */
 import { extname } from 'node:path'
 import mime from 'mime'
+import { typeByName } from '../../../base/file-types.ts'
 
 /** The media type for unknown content (RFC 2046, 4.5.1). */
 const UNKNOWN = 'application/octet-stream'
 
 /** @param name - a file name or path */
 export function mimeType(name: string): string {
-  return mime.getType(extname(name)) ?? UNKNOWN
+  return typeByName({ name, mime: mime.getType(extname(name)) ?? UNKNOWN })
 }

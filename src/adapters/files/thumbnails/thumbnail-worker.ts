@@ -2,6 +2,8 @@
  * Child process: creates thumbnails with libvips, compiled to WebAssembly.
  */
 import type Vips from 'wasm-vips'
+import { hasThumbnail } from '../../../base/covers.ts'
+import { SIGNATURE_BYTES, typeBySignature } from '../../../base/file-types.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import { THUMBNAIL_LIMITS } from '../../../wire/thumbnail-message.ts'
 import type { DecodeRequest, DecoderMessage } from './thumbnail-process.ts'
@@ -29,7 +31,12 @@ async function respond(request: DecodeRequest): Promise<DecoderMessage> {
   const { fileBytes, trackMime, size } = request
   const read = readerOf(fileBytes, MAX_BLOCKS[trackMime ? 'track' : 'picture'])
   try {
-    const picture = await (trackMime ? embeddedCover(fileBytes, trackMime, read) : read(0, fileBytes))
+    const cover = trackMime ? await embeddedCover(fileBytes, trackMime, read) : undefined
+    // libvips never frees a buffer whose format it does not recognise.
+    const mime = typeBySignature(cover ?? (await read(0, SIGNATURE_BYTES))) ?? 'unknown'
+    if (!hasThumbnail({ mime })) return { kind: 'none', problem: `unsupported picture format: ${mime}` }
+
+    const picture = cover ?? (await read(0, fileBytes))
     return { kind: 'made', jpeg: createThumbnail(vips, picture, THUMBNAIL_LIMITS[size]) }
   } catch (error) {
     // The WebAssembly module is unusable after a trap, so rethrow to end the process.

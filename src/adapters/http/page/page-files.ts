@@ -13,6 +13,7 @@ const FILES = [
   ['/', 'index.html', 'text/html; charset=utf-8'],
   ['/page.js', 'page.js', 'text/javascript; charset=utf-8'],
   ['/parts/:part', 'parts', 'text/javascript; charset=utf-8'],
+  ['/reader.js', 'reader.js', 'text/javascript; charset=utf-8'],
   ['/page.css', 'page.css', 'text/css; charset=utf-8'],
   ['/api', 'reference.html', 'text/html; charset=utf-8'],
   ['/reference.js', 'reference.js', 'text/javascript; charset=utf-8'],

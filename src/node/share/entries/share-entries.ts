@@ -229,7 +229,7 @@ export class ShareEntries implements ListedContent {
     this.#outdated.delete(path)
     const tags = earlier?.cid === cid ? earlier.tags : undefined
     this.rows.set(path, {
-      row: { path, cid, mime, file, place, since, tags, isMusic: isMusic(name, mime), ...more },
+      row: { path, cid, mime, file, place, since, tags, isMusic: isMusic(mime), ...more },
       done: (id, error) => {
         if (!files.isCurrent(known)) return
         if (id === undefined) return files.onFailed(known, error)
@@ -241,6 +241,24 @@ export class ShareEntries implements ListedContent {
         this.recordIfTooLong({ path: entryPath, mime }, path)
         published?.onAdded(path, cid)
       }
+    })
+  }
+
+  /** Rewrites the row of an unchanged file if another release gave its name a different type. */
+  correctType(
+    row: FileRow,
+    file: FileMetadata,
+    merge: { markRowSeen(row: { id: number }): void },
+    place?: string
+  ): void {
+    const { name, mime: stored } = row.entry
+    const mime = this.#ports.mimeOf(name)
+    if (mime === stored) return
+
+    const { path, cid, since, withheld } = row
+    this.rows.set(path, {
+      row: { path, cid, mime, file, place, since, withheld, isMusic: isMusic(mime) },
+      done: id => void (id !== undefined && merge.markRowSeen({ id }))
     })
   }
 

@@ -21,8 +21,6 @@ const UNREAD_WARNING = 'some tags could not be read or saved; retrying every min
 const MIN_SUGGESTED = 5
 /** Matches audio media types, except playlists and MIDI. */
 const MUSIC = /^audio\/(?!.*(?:mpegurl|scpls|midi))/
-/** Matches the extensions of music formats that do not map to an audio media type. */
-const OTHER_MUSIC = /\.(?:ape|wv|mpc|dsf|dff)$/i
 
 export interface ShareTagsPorts {
   tags: TagPorts
@@ -126,6 +124,6 @@ export class ShareTags {
   }
 }
 
-export function isMusic(name: string, mime: string): boolean {
-  return MUSIC.test(mime) || OTHER_MUSIC.test(name)
+export function isMusic(mime: string): boolean {
+  return MUSIC.test(mime)
 }

@@ -1,0 +1,52 @@
+import { albumStrings } from '../files/words.ts'
+import { explainError } from '../ui/attempt.ts'
+import { ActivityIndicator } from '../ui/parts.tsx'
+import { memberCatalogStatusText } from '../ui/presence.ts'
+import { pathTo } from '../ui/routes.ts'
+import { uiStrings } from '../words/ui-strings.ts'
+import type { FolderView } from './folder-view.ts'
+import { SameNameShares } from './same-name-shares.tsx'
+
+export function FolderNotices({ at, view }: { at: string; view: FolderView }) {
+  const w = uiStrings.value
+  const { pager, listing, query, errorCode, isGroupRoot } = view
+  const { path } = view.location
+  const otherFiles =
+    query.album && listing !== undefined && !query.filter ? listing.counts.files - listing.total : 0
+  const emptyText = path === '' ? w.browse.nothing : w.emptyFolder
+  const emptyAlbumText = albumStrings.value[otherFiles > 0 ? 'noPictures' : 'empty']
+
+  return (
+    <>
+      {pager.failure.value !== undefined && (
+        <p class="failed" role="alert">
+          <span class="trouble">{explainError(pager.failure.value)}</span>{' '}
+          <button type="button" class="link" onClick={() => pager.retry()}>
+            {w.retry}
+          </button>
+        </p>
+      )}
+      {errorCode === 'conflict' && <SameNameShares at={at} path={path} />}
+      {listing === undefined && pager.failure.value === undefined && (
+        <p class="empty" role="status">
+          <ActivityIndicator /> {w.folderLoading}
+        </p>
+      )}
+      {listing?.offlineOwner && (
+        <p class="others">
+          <bdi>{memberCatalogStatusText(listing.offlineOwner, w)}</bdi>
+        </p>
+      )}
+      {listing?.incomplete && !listing.offlineOwner && <p class="others">{w.browse[listing.incomplete]}</p>}
+      {listing?.total === 0 && query.filter && <p class="empty">{w.noMatch}</p>}
+      {otherFiles > 0 && (
+        <p class="others">
+          <a href={pathTo('browse', { at, view: 'list' })}>{albumStrings.value.otherFiles(otherFiles)}</a>
+        </p>
+      )}
+      {listing?.total === 0 && !listing.incomplete && !query.filter && (
+        <p class="empty">{isGroupRoot ? emptyAlbumText : emptyText}</p>
+      )}
+    </>
+  )
+}

@@ -1,0 +1,53 @@
+/**
+ * The UI strings of the reader and the video player, in all languages.
+ */
+import { computed } from '@preact/signals'
+import { language } from '../words/ui-strings.ts'
+
+const en = {
+  empty: 'This file is empty.',
+  cut: 'Only the first 1 MiB is shown. Download the file to read the rest.',
+  unformatted: 'This file could not be formatted, so it is shown as plain text.',
+  showSource: 'Show source',
+  showFormatted: 'Show formatted',
+  showMore: 'Show more',
+  subtitles: 'Subtitles',
+  noSubtitles: 'Off',
+  badSubtitles: 'This file contains no readable subtitles.',
+  cutSubtitles: 'Only the first 1 MiB of these subtitles was loaded.',
+  cannotDecode: {
+    picture: 'This browser cannot decode the picture',
+    sound: 'This browser cannot decode the sound',
+    format: 'This browser cannot play this file format'
+  },
+  maybeSilent: 'This video has no sound, or this browser cannot decode it.',
+  otherPlayer:
+    'Download the file, or open this address in a player such as VLC. The address works until you log out.',
+  address: 'Address for another player',
+  copyAddress: 'Copy address'
+}
+
+const es: typeof en = {
+  empty: 'Este archivo está vacío.',
+  cut: 'Solo se muestra el primer MiB. Descarga el archivo para leer el resto.',
+  unformatted: 'No se pudo dar formato a este archivo, así que se muestra como texto.',
+  showSource: 'Ver sin formato',
+  showFormatted: 'Ver con formato',
+  showMore: 'Ver más',
+  subtitles: 'Subtítulos',
+  noSubtitles: 'Desactivados',
+  badSubtitles: 'Este archivo no contiene subtítulos legibles.',
+  cutSubtitles: 'Solo se cargó el primer MiB de estos subtítulos.',
+  cannotDecode: {
+    picture: 'Este navegador no puede decodificar la imagen',
+    sound: 'Este navegador no puede decodificar el sonido',
+    format: 'Este navegador no puede reproducir este formato de archivo'
+  },
+  maybeSilent: 'Este vídeo no tiene sonido, o este navegador no puede decodificarlo.',
+  otherPlayer:
+    'Descarga el archivo, o abre esta dirección en un reproductor como VLC. La dirección funciona hasta que cierres la sesión.',
+  address: 'Dirección para otro reproductor',
+  copyAddress: 'Copiar dirección'
+}
+
+export const viewerStrings = computed(() => (language.value === 'es' ? es : en))

@@ -1,0 +1,44 @@
+/**
+ * Decodes text however it was saved: UTF-8, UTF-16 or Windows-1252, with any line ends. Pure.
+ */
+
+const SAMPLE_LENGTH = 8_192
+/** Control characters, except whitespace, backspace and escape. A tenth of random bytes are such characters. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: logs contain escape sequences.
+const CONTROL = /[^\P{Cc}\s\b\x1b]/gu
+const MAX_CONTROL_FRACTION = 0.02
+
+/**
+ * Returns the text with `\n` as its line end, or undefined if the bytes are not text.
+ *
+ * @param isCut - whether the bytes may end inside a character
+ */
+export function decodeText(bytes: Uint8Array, isCut = false): string | undefined {
+  const decoded = new TextDecoder(encodingOf(bytes, isCut)).decode(bytes, { stream: isCut })
+  // DOS programs end a file with Ctrl-Z.
+  const text = decoded.replace(/\r\r\n|\r\n?/g, '\n').replace(/\cZ$/, '')
+
+  const sample = text.slice(0, SAMPLE_LENGTH)
+  const isBinary = sample.includes('\0') || count(sample, CONTROL) > sample.length * MAX_CONTROL_FRACTION
+  return isBinary ? undefined : text
+}
+
+function encodingOf(bytes: Uint8Array, isCut: boolean): string {
+  if (bytes[0] === 0xff && bytes[1] === 0xfe) return 'utf-16le'
+  if (bytes[0] === 0xfe && bytes[1] === 0xff) return 'utf-16be'
+
+  // Without a byte order mark, UTF-16 shows in the zero half of its ASCII characters.
+  const sample = bytes.subarray(0, SAMPLE_LENGTH)
+  const zerosAt = (parity: number): number =>
+    sample.filter((byte, i) => byte === 0 && i % 2 === parity).length
+  const surplus = zerosAt(1) - zerosAt(0)
+  if (Math.abs(surplus) > sample.length / 20) return surplus > 0 ? 'utf-16le' : 'utf-16be'
+
+  // A few damaged bytes do not turn UTF-8 into another encoding.
+  const utf8 = new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes, { stream: isCut })
+  return 2 * count(utf8, /\ufffd/g) <= count(utf8, /\P{ASCII}/gu) ? 'utf-8' : 'windows-1252'
+}
+
+function count(text: string, pattern: RegExp): number {
+  return text.length - text.replace(pattern, '').length
+}

@@ -1,0 +1,141 @@
+/**
+ * Plays a video with its subtitles, and explains a missing picture or sound.
+ */
+
+import { useState } from 'preact/hooks'
+import { type PreviewedFile, useTicket } from '../files/previewed-file.ts'
+import { viewerStrings } from '../files/viewer-words.ts'
+import { useAsyncValue } from '../ui/async-value.tsx'
+import { CopyButton } from '../ui/copy.tsx'
+import { uiStrings } from '../words/ui-strings.ts'
+import { inspectTracks, type Tracks, undecodableText } from './codecs.ts'
+import { type Subtitles, useSubtitles } from './subtitle-files.ts'
+
+/** The playing time after which a browser has counted some decoded sound, in seconds. */
+const SOUND_CHECK_S = 0.5
+
+/** Firefox, Chromium and Safari each report sound in their own way. */
+type VideoElement = HTMLVideoElement & {
+  mozHasAudio?: boolean
+  webkitAudioDecodedByteCount?: number
+  audioTracks?: { length: number }
+}
+
+interface Symptoms {
+  hasFailed?: boolean
+  lacksPicture?: boolean
+  lacksSound?: boolean
+}
+
+export function Video({ file }: { file: PreviewedFile }) {
+  const [url, problem] = useTicket(file)
+  const subtitles = useSubtitles(file)
+  const [symptoms, setSymptoms] = useState<Symptoms>({})
+  if (url === undefined) return <p class="trouble">{problem}</p>
+
+  const check = ({ currentTarget }: { currentTarget: VideoElement }): void =>
+    setSymptoms(symptomsOf(currentTarget))
+  return (
+    <div class="film">
+      {!symptoms.hasFailed && (
+        // biome-ignore lint/a11y/useMediaCaption: only some videos have subtitles.
+        <video
+          src={url}
+          controls
+          autoplay
+          playsInline
+          onLoadedMetadata={check}
+          onResize={check}
+          onTimeUpdate={check}
+          onError={check}
+        >
+          {subtitles.url && (
+            <track key={subtitles.url} ref={showTrack} src={subtitles.url} label={subtitles.chosen} />
+          )}
+        </video>
+      )}
+      {Object.values(symptoms).includes(true) && (
+        <PlaybackProblem file={file} symptoms={symptoms} url={url} />
+      )}
+      {!symptoms.hasFailed && <SubtitleMenu {...subtitles} />}
+    </div>
+  )
+}
+
+function SubtitleMenu({ names, chosen, choose, problem }: Subtitles) {
+  const w = viewerStrings.value
+  return (
+    <>
+      {names.length > 0 && (
+        <label>
+          {w.subtitles}
+          <select value={chosen} onChange={({ currentTarget }) => choose(currentTarget.value)}>
+            {['', ...names].map(name => (
+              <option key={name} value={name}>
+                {name || w.noSubtitles}
+              </option>
+            ))}
+          </select>
+        </label>
+      )}
+      {problem !== '' && (
+        <p class="trouble">
+          {w.subtitles}: {problem}
+        </p>
+      )}
+    </>
+  )
+}
+
+function PlaybackProblem({ file, symptoms, url }: { file: PreviewedFile; symptoms: Symptoms; url: string }) {
+  const w = viewerStrings.value
+  const { value: tracks, problem } = useAsyncValue(signal => inspectTracks(file, signal), [file.target])
+  if (problem !== '') return <p class="trouble">{problem}</p>
+
+  const causes = tracks === undefined ? [] : causesOf(symptoms, tracks)
+  if (causes.length === 0) return null
+
+  return (
+    <>
+      <p role="alert">
+        <span class="trouble">{causes.join(' ')}</span> {w.otherPlayer}
+      </p>
+      <p class="acts">
+        <input type="text" readOnly aria-label={w.address} value={url} />
+        <CopyButton text={url} label={w.copyAddress} />
+      </p>
+    </>
+  )
+}
+
+function causesOf(
+  { hasFailed, lacksPicture, lacksSound }: Symptoms,
+  { undecodable, hasPicture, hasSound }: Tracks
+): string[] {
+  if (hasFailed)
+    return undecodable.length > 0 ? undecodable.map(undecodableText) : [uiStrings.value.previewFailed]
+
+  const [picture, sound] = ['picture', 'sound'].map(part => undecodable.find(each => each.part === part))
+  const causes: string[] = []
+  if (lacksPicture && hasPicture !== false) causes.push(undecodableText(picture ?? { part: 'picture' }))
+  if (lacksSound && hasSound !== false)
+    causes.push(
+      sound || hasSound ? undecodableText(sound ?? { part: 'sound' }) : viewerStrings.value.maybeSilent
+    )
+  return causes
+}
+
+function symptomsOf(video: VideoElement): Symptoms {
+  const { error, videoWidth, played } = video
+  const hasPlayed = played.length > 0 && played.end(played.length - 1) - played.start(0) > SOUND_CHECK_S
+  const sound = video.mozHasAudio ?? video.audioTracks?.length ?? video.webkitAudioDecodedByteCount ?? true
+  return { hasFailed: error !== null, lacksPicture: videoWidth === 0, lacksSound: hasPlayed && !sound }
+}
+
+function showTrack(element: HTMLTrackElement | null): () => void {
+  const track = element?.track
+  if (track) track.mode = 'showing'
+  return () => {
+    if (track) track.mode = 'disabled'
+  }
+}
