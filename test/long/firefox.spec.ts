@@ -1,26 +1,13 @@
-/**
- * The main flow of the page in the system's Firefox.
- */
-import assert from 'node:assert/strict'
-import { spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { createServer, request } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { firefox } from 'playwright-core'
 import { eventually, type ProcessNode, Testnet } from '../../src/testnet/index.ts'
-import { LAPTOP, post, searchFor } from '../support/chromium.ts'
+import { post } from '../support/chromium.ts'
+import { FIREFOX, openFirefox } from '../support/firefox.ts'
 import { writeFiles } from '../support/page-samples.ts'
 
-const executablePath = spawnSync('sh', ['-c', 'command -v firefox-esr || command -v firefox'])
-  .stdout?.toString()
-  .trim()
-const PREFERENCES = {
-  'media.autoplay.default': 0,
-  'media.cubeb.force_mock_context': true,
-  'network.dns.disabled': true
-}
 /** A silent MP3 frame of 320 kbit/s, which lasts 26 ms. */
 const FRAME = Buffer.concat([Buffer.from('fffbe064', 'hex')], 1_044)
 const BUFFERED_BYTES = 350 * FRAME.length
@@ -60,9 +47,9 @@ async function startLine(node: ProcessNode) {
   }
 }
 
-describe(`The page in Firefox${executablePath ? '' : ' [skipped: no firefox in PATH]'}`, () => {
+describe(`The page in Firefox${FIREFOX ? '' : ' [skipped: no firefox in PATH]'}`, () => {
   it('searches, reads, downloads, and continues a track after an outage', async function () {
-    if (!executablePath) return this.skip()
+    if (!FIREFOX) return this.skip()
     await using net = await Testnet.start({ nodes: 2, isolation: 'process' })
     const [ana, ben] = net.nodes as [ProcessNode, ProcessNode]
     const track = Buffer.alloc(5_000 * FRAME.length, FRAME)
@@ -75,35 +62,23 @@ describe(`The page in Firefox${executablePath ? '' : ' [skipped: no firefox in P
     await eventually(() => ana.link(folder))
 
     using line = await startLine(ben)
-    await using browser = await firefox.launch({
-      channel: 'moz-firefox',
-      executablePath,
-      firefoxUserPrefs: PREFERENCES
-    })
-    // Firefox cannot emulate these preferences.
-    const page = await browser.newPage({
-      ...LAPTOP,
-      colorScheme: null,
-      reducedMotion: null,
-      forcedColors: null,
-      contrast: null
-    })
-    await page.goto(`${line.url}/#${(await post<{ code: string }>(ben, '/login/codes')).code}`)
-    await searchFor(page, 'sheet')
-    await page.getByRole('button', { name: 'sheet.md', exact: true }).click()
-    await page.getByRole('heading', { name: 'Tasks' }).waitFor()
-    await page.getByRole('button', { name: 'Get this document' }).click()
+    await using resources = new AsyncDisposableStack()
+    const { code } = await post<{ code: string }>(ben, '/login/codes')
+    const page = await openFirefox(`${line.url}/#${code}`, join(ben.folder, 'firefox'), resources)
+    await page.until(
+      `Object.assign(document.querySelector('[type=search]'), { value: 'sheet' }).dispatchEvent(new Event('input'))`
+    )
+    await page.click('form button', 'Find')
+    await page.click('.lines button', 'sheet.md')
+    await page.shows('.reader h3', 'Tasks')
+    await page.click('button', 'Get this document')
     await eventually(async () => (await ben.downloads())[0]?.state === 'done')
 
-    await page.getByRole('dialog').getByRole('link', { name: 'Course' }).click()
-    await page.getByRole('button', { name: 'Play all' }).click()
-    const playsPast = (seconds: number) =>
-      eventually(() => page.evaluate(`document.querySelector('audio')?.currentTime > ${seconds}`), {
-        within: 60_000
-      })
-    await playsPast(1)
+    await page.click('dialog a', 'Course')
+    await page.click('button', 'Play all')
+    await page.until(`document.querySelector('audio').currentTime > 1`)
     await line.cutFor(15_000)
-    assert.match(await page.locator('.player').innerText(), /one\.mp3/)
-    await playsPast(10)
+    await page.until(`document.querySelector('audio').currentTime > 10`)
+    await page.shows('.player', 'one.mp3')
   })
 })
