@@ -191,7 +191,10 @@ describe('the web interface', () => {
     })
     for (const row of (await rows.all()).slice(1)) {
       await row.locator('.name').click()
-      await page.locator('.preview h2').waitFor()
+      await page.locator('dialog .reader section').waitFor()
+      assert.equal(await page.locator('dialog script, dialog img[src=x]').count(), 0)
+      await page.keyboard.press('Escape')
+      await page.getByRole('dialog').waitFor({ state: 'detached' })
     }
     const titles = await page.locator('.hit .name').evaluateAll(names => names.map(name => name.title))
     for (const name of HOSTILE) assert.ok(titles.includes(name), name)

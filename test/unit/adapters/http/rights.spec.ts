@@ -86,6 +86,8 @@ const MIN_ROLE: Record<string, (typeof ROLES)[number] | 'all'> = {
   'POST /api/v1/downloads/:id/resume': 'user',
   'DELETE /api/v1/downloads/:id': 'user',
   'GET /api/v1/uploads': 'viewer',
+  'GET /api/v1/uploads/history': 'viewer',
+  'DELETE /api/v1/uploads/history': 'admin',
   'GET /api/v1/replicas': 'viewer',
   'POST /api/v1/replicas': 'admin',
   'POST /api/v1/replicas/restore': 'admin',
