@@ -119,6 +119,14 @@ async function assemble(target, node, work, top) {
   const template = name => fs.readFileSync(join(ROOT, 'scripts/release', name), 'utf8')
   const write = (path, text, mode = 0o755) =>
     fs.writeFileSync(path, text.replace(/\r?\n/g, os === 'win32' ? '\r\n' : '\n'), { mode })
+
+  const vips = file => readJson(join(app, 'node_modules/wasm-vips', file))
+  const notice = template('libvips.txt')
+    .replaceAll('VIPS_VERSION', vips('versions.json').vips)
+    .replace('WASM_VERSION', vips('package.json').version)
+  write(licence('libvips'), notice, 0o644)
+  for (const name of ['LGPL-3.0', 'GPL-3.0']) write(licence(name), template(`${name}.txt`), 0o644)
+
   const command = os === 'win32' ? 'p2pnode.cmd' : 'p2pnode'
   const launcher = { linux: 'Open p2pnode', darwin: 'p2pnode.app', win32: 'Open p2pnode.cmd' }[os]
   write(join(base, command), template(command))

@@ -107,6 +107,8 @@ describe(`the release archive${missing.length > 0 ? ` (skipped: needs ${missing}
         'wasm-vips/THIRD-PARTY-NOTICES.md',
         'licences/node.txt',
         'licences/addons.txt',
+        'licences/libvips.txt',
+        'licences/LGPL-3.0.txt',
         'manual/docs/guides/node.md'
       ])
         assert.ok(
