@@ -4,14 +4,15 @@
  *
  *   npm run bench -- share [--files 100000,1000000] [--trees FOLDER] [--runs 3] [--against CHECKOUT] [--only p2pnode,syncthing]
  *
- * `--trees` keeps the generated libraries for later runs. A million files take 4.5 GB.
+ * `--trees` keeps the generated libraries for later runs. A million files take 4.5 GB. `--photos 500` adds that many files of 4 MB.
  */
-import { mkdir, rm } from 'node:fs/promises'
+import { mkdir, mkdtempDisposable, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { openClient } from '../src/client/client.ts'
 import { eventually, Lan, type ProcessNode } from '../src/testnet/index.ts'
+import { writeNoise } from '../test/support/noise-file.ts'
 import { printTable, scratch } from './lines/lab.ts'
 import { describeMachine } from './machine.ts'
 import { type Cost, costOf, Meter } from './meter.ts'
@@ -25,6 +26,7 @@ const POLL_MS = 250
 /** The interval between searches, which avoids the rate limits, and between API calls. Syncthing scans without this load. */
 const PAUSE_MS = 1_000
 const FIRST_FETCH_MS = 600_000
+const PHOTO_BYTES = 4e6
 const STARTS = ['first start', 'restart']
 const QUERIES = {
   'a rare word': RARE_WORD,
@@ -39,6 +41,7 @@ export async function main(args: string[]): Promise<void> {
     args,
     options: {
       files: { type: 'string', default: '100000' },
+      photos: { type: 'string', default: '0' },
       trees: { type: 'string' },
       runs: { type: 'string', default: '3' },
       against: { type: 'string' },
@@ -47,11 +50,15 @@ export async function main(args: string[]): Promise<void> {
   })
   await using top = await scratch()
   const sizes = values.files.split(',').map(Number)
+  const photos = Number(values.photos)
   const paths = programs(values.against)
   console.log(`${describeMachine()}\n`)
   const row = printTable(['files', 'program', 'step', 'time, s', 'CPU, s', 'peak memory, MiB', 'answers'])
   for (const files of sizes) {
     const share = musicTree(values.trees ?? top.path, files)
+    await using album = await mkdtempDisposable(join(share, 'photos-'))
+    for (let i = 0; i < photos; i++) await writeNoise(join(album.path, `${i}.jpg`), PHOTO_BYTES, i)
+
     const all = [...paths.keys(), ...(files === Math.min(...sizes) ? ['syncthing'] : [])]
     for (let run = 0; run < Number(values.runs); run++)
       for (const name of all.filter(each => values.only?.split(',').includes(each) ?? true)) {
@@ -68,7 +75,7 @@ export async function main(args: string[]): Promise<void> {
         const folder = join(top.path, name)
         await mkdir(folder)
         if (name === 'syncthing') await measureSyncthing(folder, share, report)
-        else await measureNode(paths.get(name), folder, { share, files }, report)
+        else await measureNode(paths.get(name), folder, { share, files: files + photos }, report)
         await rm(folder, { recursive: true })
       }
   }
