@@ -166,12 +166,19 @@ describe('the README', function () {
     }
   }).timeout(120_000)
 
-  it('shows a test of five nodes that passes', async () => {
+  it('shows a test of five nodes that passes, and prints the diagram', async () => {
     const spec = join(ROOT, 'test', `readme-${process.pid}.spec.ts`)
     await writeFile(spec, (await blocks('ts'))[0]!)
     const shell = paste(`npx mocha "${spec}"`)
     assert.equal(await exitCodeOf(shell).finally(() => rm(spec)), 0, shell.output())
     await waitForOutput(shell, /1 passing/)
+
+    const arrowsOf = (text: string) =>
+      text
+        .replace(/ [\da-f]{4}\b/g, '')
+        .match(/node\d->>.*/g)
+        ?.sort()
+    assert.deepEqual(arrowsOf(shell.output()), arrowsOf((await blocks('mermaid'))[0]!))
   }).timeout(120_000)
 
   it('leads to a tutorial whose script starts three nodes in a ring, which all compute the same network-wide sum', async () => {
