@@ -109,11 +109,20 @@ export function resultRows({ hits, located, folders, copies }: HitPage, given: R
 function hitsInFolderRows(
   groups: readonly Group[],
   folders: readonly RemoteFolder[],
-  { locations }: PageContext
+  { locations, copies }: PageContext
 ): Set<Hit> {
   const entries = folders.flatMap(folder => folder.hits.filter(({ depth }) => depth === 0))
   const originals = groups.filter(({ whole }) => !ownerAmong(whole).isCopy)
-  const inTargets = originals.flatMap(({ whole }) => directHitsOf(whole[0])).filter(mayNameFile)
+  const hasBetterName = ({ hit, path, score = 0 }: LocatedHit): boolean =>
+    (locations.get(hit) ?? []).some(
+      other =>
+        baseNameOf(other.path) !== baseNameOf(path) &&
+        Math.floor(other.score ?? 0) > score &&
+        !copies.get(locationKeyOf(other))
+    )
+  const inTargets = originals
+    .flatMap(({ whole }) => directHitsOf(whole[0]))
+    .filter(each => mayNameFile(each) && !hasBetterName(each))
 
   // A file that is also outside these rows keeps its own: a download must not hide its author, and a row omits others' covers.
   const inHolders = new Set(groups.flatMap(membersOf).flatMap(directHitsOf).map(locationKeyOf))
@@ -257,7 +266,10 @@ function audioSummaryOf(
 /** @param here - the file's locations in the folder row under which it is shown, best first */
 function fileResult(hit: Hit, context: PageContext, here?: readonly LocatedHit[]): FileResult {
   const { cid, size, mime, tags, duration, bitrate, restricted } = hit
-  const located = fileHoldersOf(here ?? context.locations.get(hit) ?? [], context)
+  const byScore = (context.locations.get(hit) ?? []).toSorted(
+    (a, b) => Math.floor(b.score ?? 0) - Math.floor(a.score ?? 0)
+  )
+  const located = fileHoldersOf(here ?? byScore, context)
   if (here === undefined) located.sort(byPreference)
 
   const others = fileHoldersOf(
