@@ -14,6 +14,7 @@ import { ActivityIndicator } from '../ui/parts.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import { MAX_PICTURE_BYTES, OriginalPicture, ReducedPicture } from './picture-view.tsx'
 import { PREVIEW_BYTES, type PreviewedFile, readPreview, useTicket } from './previewed-file.ts'
+import { isPeerLocation } from './rows.ts'
 import { albumStrings } from './words.ts'
 
 const Reader = lazy(async () => (await import('../reader/reader.tsx')).Reader)
@@ -45,7 +46,13 @@ export function FileView(props: Props) {
 function ViewByContent({ file, onPlay, onText }: Props) {
   const w = uiStrings.value
   const [isPlaying, setPlaying] = useState(false)
-  const { value: content, problem } = useAsyncValue(
+  const {
+    value: content,
+    problem,
+    isLoading,
+    trackAction,
+    reload
+  } = useAsyncValue(
     async signal => {
       const found = await identify(file, signal)
       if (found.text !== undefined) onText?.()
@@ -59,14 +66,24 @@ function ViewByContent({ file, onPlay, onText }: Props) {
   const mime = content?.mime ?? file.mime
   const view = previewKindOf(mime)
   if (isPlaying && view === 'player') return <Video file={file} />
-  if (problem !== '') return <p class="trouble">{problem}</p>
+  if (problem !== '' && !isLoading)
+    return (
+      <p role="alert">
+        <span class="trouble">{problem}</span>{' '}
+        <button type="button" class="link" onClick={() => trackAction(reload())}>
+          {w.retry}
+        </button>
+      </p>
+    )
   if (mime === PDF) return <PdfLink file={file} />
   if (view === 'player') return <PlayButton onClick={isAudio(file) ? onPlay : () => setPlaying(true)} />
 
   if (content === undefined)
     return (
       <p class="none">
-        <ActivityIndicator /> {w.loadingPreview}
+        <ActivityIndicator /> {w.loadingPreview}{' '}
+        {isPeerLocation(file.place) &&
+          albumStrings.value.waitingFor(w.f.bytes(Math.min(file.size, PREVIEW_BYTES)))}
       </p>
     )
   return view === 'picture' ? <OriginalPicture file={{ ...file, mime }} /> : <p class="none">{w.noPreview}</p>

@@ -10,7 +10,7 @@ const en = {
   unformatted: 'This file could not be formatted, so it is shown as plain text.',
   showSource: 'Show source',
   showFormatted: 'Show formatted',
-  showMore: 'Show more',
+  showMore: 'Show more lines',
   subtitles: 'Subtitles',
   noSubtitles: 'Off',
   badSubtitles: 'This file contains no readable subtitles.',
@@ -22,7 +22,7 @@ const en = {
   },
   maybeSilent: 'This video has no sound, or this browser cannot decode it.',
   otherPlayer:
-    'Download the file, or open this address in a player such as VLC. The address works until you log out.',
+    'Download the file, or open this address in a player such as VLC. Anyone who can reach it can read the file until you log out.',
   address: 'Address for another player',
   copyAddress: 'Copy address'
 }
@@ -33,7 +33,7 @@ const es: typeof en = {
   unformatted: 'No se pudo dar formato a este archivo, así que se muestra como texto.',
   showSource: 'Ver sin formato',
   showFormatted: 'Ver con formato',
-  showMore: 'Ver más',
+  showMore: 'Ver más líneas',
   subtitles: 'Subtítulos',
   noSubtitles: 'Desactivados',
   badSubtitles: 'Este archivo no contiene subtítulos legibles.',
@@ -45,7 +45,7 @@ const es: typeof en = {
   },
   maybeSilent: 'Este vídeo no tiene sonido, o este navegador no puede decodificarlo.',
   otherPlayer:
-    'Descarga el archivo, o abre esta dirección en un reproductor como VLC. La dirección funciona hasta que cierres la sesión.',
+    'Descarga el archivo, o abre esta dirección en un reproductor como VLC. Quien acceda a ella puede leer el archivo hasta que cierres la sesión.',
   address: 'Dirección para otro reproductor',
   copyAddress: 'Copiar dirección'
 }

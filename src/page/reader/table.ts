@@ -6,6 +6,9 @@ import { element, inParts, type Markup } from './markup.ts'
 
 /** In order of preference. A comma comes last, because it is also a decimal separator. */
 const SEPARATORS = ['\t', ';', '|', ',']
+/** One heading above numbers such as `7,5`. */
+const ONE_DECIMAL_COLUMN = /^[^,;|\t\n]+(?:\n[-\d.]*(?:,\d*)?)+$/
+const SAMPLE_LENGTH = 4_096
 const SAMPLE_ROWS = 100
 const MAX_COLUMNS = 1_000
 /** Short rows are padded, so a small file could otherwise describe a huge table. */
@@ -52,6 +55,8 @@ export function tableParts(rows: readonly string[][]): Markup[][] {
 
 /** Chooses the separator that splits the most rows into equally many cells. */
 function separatorOf(text: string): string {
+  if (ONE_DECIMAL_COLUMN.test(text.slice(0, SAMPLE_LENGTH))) return ';'
+
   const scores = SEPARATORS.map(separator => {
     const { data, errors } = parse(text, separator, SAMPLE_ROWS)
     const split = data.filter(({ length }) => length > 1)

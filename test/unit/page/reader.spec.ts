@@ -43,6 +43,10 @@ describe('The reader', () => {
         }
   })
 
+  it('keeps the decimal commas of a single column', () => {
+    assert.deepEqual(parseRows('nota\n7,5\n8,25\n', false), [['nota'], ['7,5'], ['8,25']])
+  })
+
   it('shows neither merged nor truncated rows', () => {
     assert.throws(() => parseRows('a,"b\nc,d\n', false), SyntaxError)
     assert.deepEqual(parseRows('a,b\n1,"2', true), [['a', 'b']])
