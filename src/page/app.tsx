@@ -38,7 +38,13 @@ import { currentRoute, NAVIGATION_ROUTES, pathTo } from './ui/routes.ts'
 import { CurrentToast, showToast } from './ui/toast.tsx'
 import { uiStrings } from './words/ui-strings.ts'
 
-const Player = lazy(async () => (await import('./player/player.tsx')).Player)
+const Player = lazy(async () => {
+  const [{ Player }, { explainUndecodableTrack }] = await Promise.all([
+    import('./player/player.tsx'),
+    import('./list/undecodable-track.tsx')
+  ])
+  return () => <Player onUnplayable={explainUndecodableTrack} />
+})
 
 const VIEWS = {
   find: FindView,

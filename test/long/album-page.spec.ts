@@ -82,7 +82,7 @@ describe(`the web UI for albums${chromium === undefined ? ' [skipped: no chromiu
     const files: Record<string, Buffer | string> = {
       'Day 2/a.txt': 'a',
       'film.mp4': 'film',
-      'IMG_7.heic': 'heic'
+      'IMG_7.heic': '\0\0\0\x18ftypheic'
     }
     for (let orientation = 1; orientation <= 8; orientation++) {
       files[`large ${orientation}.jpg`] = cameraJpeg(corner, { orientation, bytes })
@@ -165,7 +165,7 @@ describe(`the web UI for albums${chromium === undefined ? ' [skipped: no chromiu
       within
     )
     await page.getByRole('button', { name: '20.jpg' }).focus()
-    await writeFiles(atBen.own.path, { 'plan.txt': 'plan', 'waves.mp4': 'film', 'IMG_7.heic': 'heic' })
+    await writeFiles(atBen.own.path, { 'plan.txt': 'plan', 'waves.mp4': '\0film', 'IMG_7.heic': 'heic' })
     await page.getByRole('link', { name: 'Show 1 other file' }).waitFor()
     await page.getByRole('button', { name: 'waves.mp4' }).waitFor()
     await page.keyboard.press('Enter')

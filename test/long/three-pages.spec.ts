@@ -126,6 +126,8 @@ describe(`the web UIs of three nodes${chromium === undefined ? ' [skipped: no ch
     await find('diary')
     await page.getByRole('button', { name: 'diary.txt', exact: true }).click()
     await page.getByText('rain all day').waitFor()
+    await page.keyboard.press('Escape')
+    await page.getByRole('dialog').waitFor({ state: 'detached' })
     await find('budget')
     await page.getByRole('button', { name: 'Get budget.txt' }).click()
     await page.getByText('You have it').first().waitFor()

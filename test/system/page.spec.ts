@@ -158,6 +158,8 @@ describe('the web interface', () => {
     await page.keyboard.press('Enter')
     await page.getByRole('button', { name: 'lake.txt', exact: true }).click()
     await page.getByText('cold and <b>clear</b>').waitFor()
+    await page.keyboard.press('Escape')
+    await page.getByRole('dialog').waitFor({ state: 'detached' })
 
     await page.getByRole('searchbox').fill('shore')
     await page.keyboard.press('Enter')

@@ -309,7 +309,8 @@ describe('the source code', () => {
   })
 
   it('starts worker threads from a single module, which drops the flags of the host program', () => {
-    assert.deepEqual(using(/\bnew (\w+\.)?Worker\(/), ['adapters/os/workers.ts'])
+    // The reader's worker runs in the browser.
+    assert.deepEqual(using(/\bnew (\w+\.)?Worker\(/), ['adapters/os/workers.ts', 'page/reader/reader.tsx'])
   })
 
   it('lets adapters rename files only with the retries that Windows needs', () => {

@@ -5,7 +5,7 @@
 import { EXIF_SEARCH_BYTES, type Exif, readExif } from '../../base/exif.ts'
 import type { ListingItem } from '../../node/api/listing-shapes.ts'
 import { fetchContent, isLocalhost } from '../api/client.ts'
-import { MAX_PICTURE_BYTES } from '../files/picture-view.tsx'
+import { MAX_PICTURE_BYTES } from '../preview/picture-view.tsx'
 
 /** The width and height of a thumbnail, in px. */
 const SIZE = 320

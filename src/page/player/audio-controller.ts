@@ -20,12 +20,17 @@ export const playbackOutage = signal<'node' | 'source' | undefined>(undefined)
 const nextTrack = computed(() => tracks.value[trackIndex.value + 1])
 const urls = new WeakMap<Track, string>()
 
+/** Called for a skipped track that no outage explains. */
+export type UnplayableListener = (track: Track, url: string) => void
+
 export class AudioController {
+  readonly #onUnplayable: UnplayableListener
   readonly #element: HTMLAudioElement
   /** The direction in which broken tracks are skipped, so that Previous can get past one. */
   #direction: 1 | -1 = 1
 
-  constructor(element: HTMLAudioElement) {
+  constructor(element: HTMLAudioElement, onUnplayable: UnplayableListener) {
+    this.#onUnplayable = onUnplayable
     this.#element = element
   }
 
@@ -97,7 +102,7 @@ export class AudioController {
       playbackOutage.value = undefined
       this.pause()
       reportSkippedTrack(current.name, error)
-      if (error === undefined && !isSourceOffline(current)) void explainFailure(current, element.src)
+      if (error === undefined && !isSourceOffline(current)) this.#onUnplayable(current, element.src)
       this.stepTrack(trackIndex.value === 0 ? 1 : this.#direction)
     }
     const reopen = async (hasFailed: boolean): Promise<void> => {
@@ -148,14 +153,6 @@ export class AudioController {
     const known = urls.get(current)
     if (known === undefined) void reopen(false)
     else open(known)
-  }
-}
-
-async function explainFailure(track: Track, url: string): Promise<void> {
-  try {
-    await (await import('./undecodable-track.tsx')).explainUndecodableTrack(track, url)
-  } catch (error) {
-    console.debug('the codec of the track could not be determined', error)
   }
 }
 

@@ -12,19 +12,19 @@ import { BrowseLink } from '../ui/browse-link.tsx'
 import { Icon } from '../ui/icon.tsx'
 import { ActivityIndicator } from '../ui/parts.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
-import { AudioController, isPaused, playbackOutage } from './audio-controller.ts'
+import { AudioController, isPaused, playbackOutage, type UnplayableListener } from './audio-controller.ts'
 import { currentTrack, hasNext, playlistState, skippedNames, stop, trackIndex, tracks } from './playback.ts'
 import { coverOf } from './track-cover.ts'
 import type { Track } from './tracks.ts'
 
-export function Player() {
+export function Player({ onUnplayable }: { onUnplayable: UnplayableListener }) {
   const w = uiStrings.value
   const current = currentTrack.value
   // One audio element plays all tracks, because phones let it continue without another tap.
   const audio = useRef<HTMLAudioElement>(null)
   const [deck, setDeck] = useState<AudioController>()
   useLayoutEffect(() => {
-    const newDeck = new AudioController(audio.current as HTMLAudioElement)
+    const newDeck = new AudioController(audio.current as HTMLAudioElement, onUnplayable)
     setDeck(newDeck)
     return newDeck.start()
   }, [])

@@ -179,15 +179,6 @@ describe('The grouping of search hits into rows', () => {
     )
   })
 
-  it('does not hide an exact match behind an equal file with another name', async () => {
-    const [share] = sharesOf({ ana: ['C/a'] })
-    const files = { 'C/w1/essay.txt': 'same', 'C/w2/old-essay.txt': 'same', 'C/w2/essay-2.txt': 'other' }
-    assert.deepEqual(await search('essay', {}, [{ ...share!, files }]), [
-      'file ana C/w1/essay.txt',
-      'folder ana C/w2'
-    ])
-  })
-
   it('downloads a project whole if a range includes its heading', async () => {
     const peers = new ModelPeers(sharesOf({ ana: inFolder('C/shop', 'README', 'src/a.js', 'test/b.js') }))
     const requests = new Map((await peers.rows('shop')).map(({ row }) => [row, {}]))

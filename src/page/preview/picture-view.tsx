@@ -4,13 +4,13 @@
 
 import type { ComponentChild } from 'preact'
 import { useCallback, useState } from 'preact/hooks'
+import { canDecodeHeic, isHeic } from '../files/heic.ts'
+import { type PreviewedFile, useTicket } from '../files/previewed-file.ts'
+import { fetchThumbnail, useBlobUrl } from '../files/thumbnails.ts'
+import { albumStrings } from '../files/words.ts'
 import { useAsyncValue } from '../ui/async-value.tsx'
 import { ActivityIndicator } from '../ui/parts.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
-import { canDecodeHeic, isHeic } from './heic.ts'
-import { type PreviewedFile, useTicket } from './previewed-file.ts'
-import { fetchThumbnail, useBlobUrl } from './thumbnails.ts'
-import { albumStrings } from './words.ts'
 
 /** The maximum size of a picture that is fetched for a preview, in bytes. */
 export const MAX_PICTURE_BYTES = 40e6

@@ -3,24 +3,25 @@
  */
 import { isPeerLocation, rowOf } from '../files/rows.ts'
 import { viewerStrings } from '../files/viewer-words.ts'
-import { queueDownloads } from '../list/actions.tsx'
+import type { Track } from '../player/tracks.ts'
 import { CopyButton } from '../ui/copy.tsx'
 import { showWarningToast } from '../ui/toast.tsx'
 import { inspectTracks, undecodableText } from '../video/codecs.ts'
 import { uiStrings } from '../words/ui-strings.ts'
-import type { Track } from './tracks.ts'
+import { queueDownloads } from './actions.tsx'
 
 const TIMEOUT_MS = 10_000
 
 export async function explainUndecodableTrack(track: Track, url: string): Promise<void> {
-  const { undecodable } = await inspectTracks(
-    { ...track, target: track.target ?? '' },
-    AbortSignal.timeout(TIMEOUT_MS)
+  const file = { ...track, target: track.target ?? '' }
+  const tracks = await inspectTracks(file, AbortSignal.timeout(TIMEOUT_MS)).catch(error =>
+    console.debug('the codec of the track could not be determined', error)
   )
-  if (undecodable[0] === undefined) return
+  const codec = tracks?.undecodable[0]
+  if (codec === undefined) return
 
   showWarningToast(
-    `${track.name}: ${undecodableText(undecodable[0])}`,
+    `${track.name}: ${undecodableText(codec)}`,
     <>
       {isPeerLocation(track.place) && !track.have && (
         <button
