@@ -12,7 +12,7 @@ describe('The rows of a search', () => {
 
     const { done } = await net.node(1).search({ text: 'essay', rows: true })
     assert.deepEqual(
-      done.rows?.map(({ path }) => path),
+      done.rows?.map(({ path }) => path).sort(),
       ['C/w1/essay.txt', 'C/w2']
     )
   })
