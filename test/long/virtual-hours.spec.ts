@@ -23,6 +23,8 @@ const FOLDERS = [
 ]
 /** The heap that a traced message takes according to heap snapshots, and the number of messages that a trace keeps. */
 const TRACE = { messageBytes: 260, maxMessages: 100_000 }
+/** What the network keeps on purpose each hour, according to heap snapshots: unshare rules, and a bounded cache of signed heads. */
+const RETAINED_MIB_PER_HOUR = 0.05
 
 setFlagsFromString('--expose-gc')
 const gc = runInNewContext('gc')
@@ -217,6 +219,9 @@ describe(`Eight nodes during ${HOURS} virtual hours of faults (seed ${SEED})`, (
       // The first hours fill caches. The number of timers varies with the number of connections.
       const [early, last] = [samples[1]!, samples.at(-1)!]
       assert.ok(last.timers <= early.timers * 1.1, JSON.stringify(samples))
-      assert.ok(last.heapMiB <= early.heapMiB * 1.05, JSON.stringify(samples))
+      assert.ok(
+        last.heapMiB - (HOURS - 2) * RETAINED_MIB_PER_HOUR <= early.heapMiB * 1.05,
+        JSON.stringify(samples)
+      )
     }).timeout(HOURS * 3 * MINUTE_MS)
 })
