@@ -11,9 +11,6 @@ describe('The rows of a search', () => {
     await net.sleep(5_000)
 
     const { done } = await net.node(1).search({ text: 'essay', rows: true })
-    assert.deepEqual(
-      done.rows?.map(({ path }) => path).sort(),
-      ['C/w1/essay.txt', 'C/w2']
-    )
+    assert.deepEqual(done.rows?.map(({ path }) => path).sort(), ['C/w1/essay.txt', 'C/w2'])
   })
 })
