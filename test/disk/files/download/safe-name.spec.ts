@@ -60,6 +60,7 @@ describe('safeName', () => {
 describe('mimeType', () => {
   it('is determined by the file extension', () => {
     assert.equal(mimeType('film.MP4'), 'video/mp4')
-    assert.equal(mimeType('README'), 'application/octet-stream')
+    assert.equal(mimeType('README'), 'text/plain')
+    assert.equal(mimeType('core'), 'application/octet-stream')
   })
 })
