@@ -231,7 +231,8 @@ describe(`the web interface of a node among music-sharing peers${chromium === un
     }
     await using uploader = await openPage(browser, cleo, faults)
     await uploader.getByRole('link', { name: /^Transfers/ }).click()
-    await uploader.getByText('ben · Music/Aurora/Greatest Hits').waitFor()
+    await uploader.getByText(/^ben · .* in total$/).waitFor()
+    await uploader.getByText('Music/Aurora/Greatest Hits').waitFor()
   })
 
   it('waits for a track whose only source has gone offline', async () => {
