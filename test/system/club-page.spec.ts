@@ -214,10 +214,15 @@ describe(`the web interface of a node among music-sharing peers${chromium === un
     await button(page, 'Start next: Greatest Hits Live').click()
     await eventually(async () => assert.equal((await ben.downloads())[0]?.name, 'Greatest Hits Live'), SOON)
     await eventually(async () => {
+      // The album is tiny, so it finishes at once if it gets a slot, and is then listed last.
+      const isDone = (await ben.downloads()).some(
+        ({ name, state }) => name.endsWith('Live') && state === 'done'
+      )
+      const order = isDone ? ['Aurora', 'Borealis', 'Cascade'] : ['Cascade', 'Aurora', 'Borealis']
       const heads = await page.locator('.queue .origin').allTextContents()
       assert.deepEqual(
         heads.filter(text => text.includes('·')),
-        ['Cascade', 'Aurora', 'Borealis'].map(name => `cleo · ${name}`)
+        order.map(name => `cleo · ${name}`)
       )
     }, SOON)
     assert.equal(await page.locator('.queue h3').first().textContent(), 'Active')
