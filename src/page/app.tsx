@@ -30,13 +30,14 @@ import { BrowserUploadProgress, DropZone } from './shares/drop-zone.tsx'
 import { FolderPicker } from './shares/folder-picker.tsx'
 import { pickerMode } from './shares/picking.ts'
 import { SignedOut } from './signed-out.tsx'
-import { Transfers } from './transfers/transfers.tsx'
 import { explainWarning } from './ui/attempt.ts'
 import { lazy } from './ui/lazy.tsx'
 import { PeerAvatar } from './ui/parts.tsx'
 import { currentRoute, NAVIGATION_ROUTES, pathTo } from './ui/routes.ts'
 import { CurrentToast, showToast } from './ui/toast.tsx'
 import { uiStrings } from './words/ui-strings.ts'
+// The rate graphs need samples from before their views are opened.
+import './transfers/rates.ts'
 
 const Player = lazy(async () => {
   const [{ Player }, { explainUndecodableTrack }] = await Promise.all([
@@ -48,7 +49,7 @@ const Player = lazy(async () => {
 
 const VIEWS = {
   find: FindView,
-  transfers: Transfers,
+  transfers: lazy(async () => (await import('./transfers/transfers.tsx')).Transfers),
   myShares: lazy(async () => (await import('./shares/shares.tsx')).MyShares),
   network: lazy(async () => (await import('./network/network.tsx')).NetworkPage),
   browse: lazy(async () => (await import('./browse/browse.tsx')).Browse),

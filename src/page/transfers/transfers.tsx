@@ -37,8 +37,8 @@ import { TransferGroupList } from './group-list.tsx'
 import { downloadGroups, parentOf, type TransferGroup } from './groups.ts'
 import { PauseResumeAllButtons } from './pause-resume-all.tsx'
 import { awaitedOfflineSources, downloadProgressText, pieceStatesOf } from './progress.ts'
+import { Uploads } from './uploads.tsx'
 
-const Uploads = lazy(async () => (await import('./uploads.tsx')).Uploads)
 const Followed = lazy(async () => (await import('../follow/followed-folders.tsx')).FollowedFolders)
 
 export function Transfers() {
