@@ -368,7 +368,7 @@ describe(`the web UI for albums${chromium === undefined ? ' [skipped: no chromiu
       await page.getByRole('button', { name: 'film.mp4' }).click()
       const viewer = page.getByRole('dialog')
       await viewer.getByRole('button', { name: /play/i }).press('Enter')
-      await page.waitForFunction('document.querySelector("video")?.readyState > 0')
+      await eventually(() => page.evaluate('document.querySelector("video")?.readyState > 0'))
       const width = await page.evaluate('document.querySelector("video").videoWidth')
       if (width === 0) await viewer.getByRole('alert').waitFor()
       const text = await viewer.innerText()
