@@ -98,6 +98,8 @@ describe('the web UI, used by keyboard', () => {
     await page.keyboard.press('Enter')
     await page.getByText('and clear').waitFor()
     await audit(page, 'hits')
+    await page.keyboard.press('Escape')
+    await page.getByRole('dialog').waitFor({ state: 'detached' })
     await tabTo(page, 'Get cold shore.txt')
     await page.keyboard.press('Enter')
     const path = join(downloader.folder, 'downloads/cold shore.txt')
