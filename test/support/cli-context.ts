@@ -5,6 +5,8 @@ import { resolve } from 'node:path'
 import { Readable } from 'node:stream'
 import type { ProcessContext } from '../../src/cli/process-context.ts'
 
+const ERASE = '\r\x1b[K'
+
 export interface CapturingContext extends ProcessContext {
   /** The output captured so far. */
   printed: { out: string; err: string }
@@ -13,6 +15,13 @@ export interface CapturingContext extends ProcessContext {
 /** Strips the program's path and `--data` option from suggested commands, so that they read as in the source code. */
 export function plainHints(text: string): string {
   return text.replace(/[^\s`(]*p2pnode --data (?:'[^']*'|\S+)|(?<=^help: )\S+/gm, 'p2pnode')
+}
+
+function withoutErased(text: string): string {
+  return text
+    .split('\n')
+    .map(line => line.split(ERASE).at(-1))
+    .join('\n')
 }
 
 /** @param keepsHints - whether to capture the output without applying `plainHints` */
@@ -26,6 +35,8 @@ export function aProcessContext(given: Partial<ProcessContext> = {}, keepsHints 
             ? text
             : plainHints(text)
           : Buffer.from(text).toString('latin1')
+      // A slow command shows a status line and erases it again, which must not change what a test reads.
+      if (typeof text === 'string' && text.includes(ERASE)) printed[of] = withoutErased(printed[of])
       done?.()
     }
   })
