@@ -14,7 +14,8 @@ const en = {
   subtitles: 'Subtitles',
   noSubtitles: 'Off',
   badSubtitles: 'This file contains no readable subtitles.',
-  cutSubtitles: 'Only the first 1 MiB of these subtitles was loaded.',
+  cutSubtitles:
+    'Some subtitles are not shown. The limits are 1 MiB per file, 1,000 characters per subtitle, and eight subtitles at once.',
   cannotDecode: {
     picture: 'This browser cannot decode the picture',
     sound: 'This browser cannot decode the sound',
@@ -37,7 +38,8 @@ const es: typeof en = {
   subtitles: 'Subtítulos',
   noSubtitles: 'Desactivados',
   badSubtitles: 'Este archivo no contiene subtítulos legibles.',
-  cutSubtitles: 'Solo se cargó el primer MiB de estos subtítulos.',
+  cutSubtitles:
+    'No se muestran algunos subtítulos. Los límites son 1 MiB por archivo, 1000 caracteres por subtítulo y ocho subtítulos a la vez.',
   cannotDecode: {
     picture: 'Este navegador no puede decodificar la imagen',
     sound: 'Este navegador no puede decodificar el sonido',

@@ -5,6 +5,8 @@ import { useEffect, useState } from 'preact/hooks'
 import type { FolderUpload, UploadHistory } from '../../node/api/upload-history-shapes.ts'
 import { callApi, isAdmin } from '../api/client.ts'
 import { peerDisplayName, peerNameOf, sendsRevision, uploads } from '../api/live.ts'
+import { ErrorMessage, useAsyncValue } from '../ui/async-value.tsx'
+import type { ErrorText } from '../ui/attempt.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { Confirm } from '../ui/confirm.tsx'
 import { extensionLabelOf } from '../ui/kinds.ts'
@@ -17,7 +19,7 @@ const NO_HISTORY: UploadHistory = { history: [], totals: [], droppedRows: 0 }
 
 export function Uploads() {
   const w = uiStrings.value
-  const [{ history, totals, droppedRows }, reload] = useUploadHistory()
+  const { history, totals, droppedRows, problem, reload } = useUploadHistory()
   const [page, setPage] = useState(0)
   const [isDeleting, setDeleting] = useState(false)
   const waiting = uploads.value.filter(({ state }) => state === 'waiting')
@@ -40,7 +42,8 @@ export function Uploads() {
           </button>
         )}
       </div>
-      {active.length + waiting.length === 0 && <p class="empty">{w.nothingOut}</p>}
+      <ErrorMessage text={problem} />
+      {problem === '' && active.length + waiting.length === 0 && <p class="empty">{w.nothingOut}</p>}
       <ul class="queue">
         {waiting.map(({ peerId, name, position }) => (
           <li key={`waiting ${peerId}`} class="row">
@@ -78,22 +81,32 @@ export function Uploads() {
 }
 
 /** Loads the history whenever the uploads change, and polls it while a row is active. */
-function useUploadHistory(): [UploadHistory, () => void] {
-  const [history, setHistory] = useState(NO_HISTORY)
-  const [loads, setLoads] = useState(0)
-  const reload = (): void => setLoads(count => count + 1)
+function useUploadHistory(): UploadHistory & { problem: ErrorText; reload(): Promise<void> } {
+  const {
+    value = NO_HISTORY,
+    isLoading,
+    problem,
+    trackAction,
+    reload
+  } = useAsyncValue(signal => callApi('GET /uploads/history', { signal }))
+  const [isStale, setStale] = useState(false)
 
+  useEffect(() => setStale(true), [uploads.value, sendsRevision.value])
   useEffect(() => {
-    callApi('GET /uploads/history').then(setHistory, error =>
-      console.debug('the upload history could not be read', error)
+    // Reloading would abort the running request, so frequent changes could starve a slow one.
+    if (isLoading || !(isStale || value.history.some(isActive))) return undefined
+
+    const timer = setTimeout(
+      () => {
+        setStale(false)
+        trackAction(reload())
+      },
+      isStale ? 0 : POLL_MS
     )
-  }, [loads, uploads.value, sendsRevision.value])
-  useEffect(() => {
-    const timer = history.history.some(isActive) ? setTimeout(reload, POLL_MS) : undefined
     return () => clearTimeout(timer)
-  }, [history])
+  }, [value, isLoading, isStale])
 
-  return [history, reload]
+  return { ...value, problem, reload }
 }
 
 function PeerHeading({ row: { peer, nickname, kind }, bytes }: { row: FolderUpload; bytes: number }) {

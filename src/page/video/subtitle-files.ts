@@ -40,14 +40,14 @@ export function useSubtitles(video: PreviewedFile): Subtitles {
   const chosen = picked ?? own.find(name => name.includes(`.${language.value}.`)) ?? own[0] ?? ''
 
   const file = files.find(({ name }) => name === chosen)
-  const { value: blob, problem } = useAsyncValue(async signal => file && (await load(file, signal)), [file])
-  const cutNote = blob && file && file.size > PREVIEW_BYTES ? viewerStrings.value.cutSubtitles : ''
+  const { value: loaded, problem } = useAsyncValue(async signal => file && (await load(file, signal)), [file])
+  const cutNote = loaded?.isCut ? viewerStrings.value.cutSubtitles : ''
 
   return {
     names: [...own, ...others],
     chosen,
     choose,
-    url: useBlobUrl(blob),
+    url: useBlobUrl(loaded?.blob),
     problem: listProblem || problem || cutNote
   }
 }
@@ -63,8 +63,10 @@ async function listBeside({ place, path }: PreviewedFile, signal: AbortSignal): 
   return files
 }
 
-async function load(file: SubtitleFile, signal: AbortSignal): Promise<Blob> {
-  const text = toWebVtt(decodeText(await readPreview(file, signal), file.size > PREVIEW_BYTES) ?? '')
-  if (text === undefined) throw new TranslatedError(viewerStrings.value.badSubtitles)
-  return new Blob([text], { type: 'text/vtt' })
+async function load(file: SubtitleFile, signal: AbortSignal): Promise<{ blob: Blob; isCut: boolean }> {
+  const isPartial = file.size > PREVIEW_BYTES
+  const converted = toWebVtt(decodeText(await readPreview(file, signal), isPartial) ?? '')
+  if (converted === undefined) throw new TranslatedError(viewerStrings.value.badSubtitles)
+
+  return { blob: new Blob([converted.vtt], { type: 'text/vtt' }), isCut: isPartial || converted.isCut }
 }

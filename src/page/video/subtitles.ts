@@ -28,18 +28,23 @@ export function isNamedAfter(video: string, subtitles: string): boolean {
 }
 
 /** Keeps only the times, text, italics, bold and underlining of SRT or WebVTT. Undefined if there is no cue. */
-export function toWebVtt(text: string): string | undefined {
+export function toWebVtt(text: string): { vtt: string; isCut: boolean } | undefined {
+  const cues = cuesOf(text).sort((a, b) => a.startMs - b.startMs)
+  if (cues.length === 0) return undefined
+
   const blocks: string[] = []
   let shown: Cue[] = []
 
-  for (const cue of cuesOf(text).sort((a, b) => a.startMs - b.startMs)) {
+  for (const cue of cues) {
     shown = shown.filter(({ endMs }) => endMs > cue.startMs)
     if (shown.length === MAX_SIMULTANEOUS_CUES) continue
 
     shown.push(cue)
     blocks.push(`${timeText(cue.startMs)} --> ${timeText(cue.endMs)}\n${cueText(cue)}`)
   }
-  return blocks.length === 0 ? undefined : `WEBVTT\n\n${blocks.join('\n\n')}\n`
+
+  const isCut = blocks.length < cues.length || cues.some(cue => plainText(cue).length > MAX_CUE_LENGTH)
+  return { vtt: `WEBVTT\n\n${blocks.join('\n\n')}\n`, isCut }
 }
 
 function cuesOf(text: string): Cue[] {
@@ -59,12 +64,15 @@ function cuesOf(text: string): Cue[] {
   return cues
 }
 
-function cueText({ lines }: Cue): string {
-  const plain = lines
+function plainText({ lines }: Cue): string {
+  return lines
     .map(line => line.replace(FORMATTING, ''))
     .filter(Boolean)
     .join('\n')
-  return plain
+}
+
+function cueText(cue: Cue): string {
+  return plainText(cue)
     .slice(0, MAX_CUE_LENGTH)
     .replace(/<(?!\/?[biu]>)/gi, '&lt;')
     .replaceAll('-->', '--&gt;')

@@ -72,9 +72,17 @@ describe('Subtitles', () => {
     ]
     for (const text of files)
       assert.equal(
-        toWebVtt(text),
+        toWebVtt(text)?.vtt,
         'WEBVTT\n\n00:00:01.500 --> 00:00:03.000\na &lt; b\n\n01:00:00.000 --> 01:00:01.000\n<i>7</i>\n'
       )
+  })
+
+  it('report that a long cue or simultaneous cues were cut', () => {
+    const cue = (length: number) => `00:01.000 --> 00:02.000\n${'a'.repeat(length)}\n\n`
+    assert.deepEqual(
+      [cue(1_000).repeat(8), cue(1_001), cue(1).repeat(9)].map(text => toWebVtt(text)?.isCut),
+      [false, true, true]
+    )
   })
 
   it("belong to a video only if they have the video's name", () => {
