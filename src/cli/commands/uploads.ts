@@ -65,7 +65,9 @@ function noteTotals(out: Output, { totals, droppedRows }: UploadHistory): void {
   for (const total of totals)
     out.note(`total sent to ${escapeForTerminal(receiverText(total))}: ${formatBytes(total.bytes)}`)
   if (droppedRows > 0)
-    out.note(`the history is full; the totals include ${formatCount(droppedRows, 'older row')}`)
+    out.note(
+      `the history is full and omits ${formatCount(droppedRows, 'older row')}; the totals still include them, except for sends`
+    )
 }
 
 function rowOf({ peerId, name, sentAt = 0, ...rest }: Upload, nicknames: Map<string, string | null>): Row {

@@ -33,7 +33,7 @@ export const uploadHistorySchema = z
   .object({
     /** One row per peer and folder, least recently active first. */
     history: z.array(folderUploadSchema),
-    /** The bytes sent to each peer, largest first. They include the dropped rows. */
+    /** The bytes sent to each peer, largest first. They include the dropped rows, except those of sends. */
     totals: z.array(z.object({ ...receiver, bytes: z.number() })),
     /** The number of rows that no longer fit in the history. */
     droppedRows: z.number()

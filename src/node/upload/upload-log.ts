@@ -199,11 +199,16 @@ export class UploadLog {
 
     this.#isSaved = true
     const rows = [...this.#rows.values()].filter(isStored)
-    await this.#ports.store.save({
-      rows,
-      dropped: [...this.#dropped.values()],
-      droppedRows: this.#droppedRows
-    })
+    try {
+      await this.#ports.store.save({
+        rows,
+        dropped: [...this.#dropped.values()],
+        droppedRows: this.#droppedRows
+      })
+    } catch (error) {
+      this.#isSaved = false
+      throw error
+    }
   }
 }
 

@@ -8,9 +8,9 @@ import { Uploads } from '../../../../src/node/upload/uploads.ts'
 import { VirtualTime } from '../../../../src/testnet/time/virtual-time.ts'
 
 describe('UploadLog', () => {
-  const createLog = () =>
+  const createLog = (save = async () => {}) =>
     new UploadLog({
-      store: { load: async () => ({ rows: [], dropped: [], droppedRows: 0 }), save: async () => {} },
+      store: { load: async () => ({ rows: [], dropped: [], droppedRows: 0 }), save },
       clock,
       pathsOf: (_, cid) => [{ path: `${cid}/a.txt`, isRestricted: false }],
       nicknameOf: () => undefined,
@@ -31,6 +31,17 @@ describe('UploadLog', () => {
       totals.map(({ bytes }) => bytes),
       [MAX_HISTORY_ROWS + 9, 1]
     )
+  })
+
+  it('repeats a failed save when it stops', async () => {
+    let saves = 0
+    const log = createLog(async () => {
+      if (++saves === 1) throw new Error('disk full')
+    })
+
+    await assert.rejects(log.clear(), /disk full/)
+    await log.stop()
+    assert.equal(saves, 2)
   })
 
   it("lists a browser's download, which obeys the upload limit", async () => {
