@@ -439,6 +439,9 @@ describe('a group folder', function () {
     ben = await net.start('new')
     await eventually(() => ben.node.shares()[0]?.hashed === 3, within)
     await shows('waiting poem.txt', 'waiting sheet.txt', 'received week 1/essay.txt')
+
+    await rename(copy, `${copy} moved`)
+    assert.deepEqual((await folderOf(ben)).handIns, [])
   })
 
   for (const age of ['older', 'newer'])
