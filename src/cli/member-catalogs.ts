@@ -19,11 +19,12 @@ export async function usesMemberCatalogs(
   return await (await client()).supports(route, 'offline')
 }
 
-export function offlineMemberText({ list, ...member }: OfflineMember): string {
+export function offlineMemberText({ list, hasTags, ...member }: OfflineMember): string {
   const notes = [
     ...(member.lastSeenAt === undefined ? [] : [presenceText(member, Date.now())]),
     ...(list === 'partial' ? [t`part of its list is missing`] : []),
-    ...(list === 'no-room' ? [t`its list is too large to keep`] : [])
+    ...(list === 'no-room' ? [t`its list is too large to keep`] : []),
+    ...(hasTags ? [t`its music tags were not searched`] : [])
   ]
   return escapeForTerminal(peerName(member)) + (notes.length > 0 ? ` (${notes.join('; ')})` : '')
 }

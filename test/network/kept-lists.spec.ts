@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { SearchQuery } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
+import { taggedMp3 } from '../support/tagged-mp3.ts'
 import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
 
 const { signal } = new AbortController()
@@ -78,6 +80,17 @@ describe('The store for the catalogs of offline group members', () => {
     await restart('ana', [ben])
     await eventually(() => ben.api.downloads().every(({ state }) => state === 'done'), WITHIN)
     assert.deepEqual(await net.read('ben/downloads/Barn'), { '1.mp3': 'corrected' })
+  })
+
+  it("says that a search omitted an offline member's tags", async () => {
+    await mkdir(net.path('Music'))
+    await writeFile(net.path('Music/1.mp3'), taggedMp3({ artist: 'Larks' }, 10))
+    await share(ana, 'Music', {}, '--tags')
+    await expectHits(ben, 'artist:larks', 1)
+    await stopAnaWithKeptEntries(2)
+
+    const { err } = await ben.cli('search', '--offline', 'artist:larks')
+    assert.match(err, /offline: ana.*its music tags were not searched/)
   })
 
   it('lets a new member search, browse and queue the files of a member that it has never connected to', async () => {

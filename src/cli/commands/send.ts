@@ -245,9 +245,6 @@ function receiverName(receiver: SendProgress['receivers'][number]): string {
   return receiver.isBrowser ? t`a browser at ${receiver.peerId}` : peerName(receiver)
 }
 
-/** The minimum number of concurrent receivers at which a note suggests `share` instead of `send`. */
-const MANY_RECEIVERS = 3
-
 /** Prints notes about the progress of the `send` command, each only once. */
 class SendNotes {
   readonly #note: (text: string) => void
@@ -265,10 +262,6 @@ class SendNotes {
       )
     if (wrongCodes > 0)
       this.#printOnce(t`wrong codes tried: ${wrongCodes}; the code expires after 5 wrong attempts`)
-    if (receivers.filter(({ hasAll, isThere }) => isThere && !hasAll).length >= MANY_RECEIVERS)
-      this.#printOnce(
-        t`each receiver downloads a separate copy from you; with several receivers, a share is faster but makes the files public: p2pnode share PATH`
-      )
     const except = errors.length > 0 ? t` (except the items listed above)` : ''
     for (const receiver of receivers) {
       const { hasAll, isBrowser, isThere, problem, warning } = receiver

@@ -182,6 +182,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'showing the kept file list of an offline member: {}':
     'se muestra la lista de archivos conservada de un miembro desconectado: {}',
   'part of its list is missing': 'falta una parte de su lista',
+  'its music tags were not searched': 'no se buscó en sus etiquetas de música',
   'its list is too large to keep': 'su lista es demasiado grande para conservarla',
   'no group member has received this change yet; members still see the names of these files until this node connects to one of them':
     'ningún miembro del grupo ha recibido aún este cambio; los miembros seguirán viendo los nombres de estos archivos hasta que este nodo se conecte con alguno',
@@ -416,8 +417,6 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'se omitió {}: las actualizaciones no cambian .git, .p2pignore ni la papelera',
   'skipped {}: a symlink or a local file exists where its folder should be':
     'se omitió {}: un enlace simbólico o un archivo local ocupa el lugar de su carpeta',
-  'each receiver downloads a separate copy from you; with several receivers, a share is faster but makes the files public: p2pnode share PATH':
-    'cada destinatario descarga su propia copia de ti; para varios, p2pnode share es más rápido, pero hace públicos los archivos',
   'replaced {}': 'se reemplazó {}',
   'moved {} to {}': '{} se movió a {}',
   'kept your edited {}; the update does not change this file':

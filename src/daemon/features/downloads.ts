@@ -188,7 +188,7 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
         (isOnline && catalog.kept?.library.catalogStateOf(peer) === undefined) ||
         context.group?.state.hidden?.includes(peer)
           ? []
-          : offlineMember(peer)
+          : { ...offlineMember(peer), ...(catalog.kept?.library.hasTags(peer) && { hasTags: true as const }) }
       )
   })
   contentSources.add({ partial: downloads })

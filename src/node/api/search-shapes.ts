@@ -261,6 +261,9 @@ export const offlineMemberSchema = z.object({
   list: z.enum(['whole', 'partial', 'no-room']).optional().meta({
     description:
       "only with `offline`: how much of the member's list this node keeps; absent if the member has no list"
+  }),
+  hasTags: z.literal(true).optional().meta({
+    description: 'only in a search with `offline`: the member shares music tags, which its stored list lacks'
   })
 })
 export type OfflineMember = z.infer<typeof offlineMemberSchema>

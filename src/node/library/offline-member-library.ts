@@ -23,7 +23,7 @@ const BATCH_FILES = 1_000
 const END = '\u{10ffff}'
 
 export interface OfflineMemberLibraryPorts {
-  catalog: Pick<MemberCatalogs, 'providers' | 'hasConsistentPages' | 'stateOf'>
+  catalog: Pick<MemberCatalogs, 'providers' | 'head' | 'hasConsistentPages' | 'stateOf'>
   store: MemberCatalogStore
   isOffline(peer: PeerKey): boolean
   clock: Pick<Clock, 'now'>
@@ -41,6 +41,11 @@ export class OfflineMemberLibrary {
     const { catalog, isOffline, clock } = this.#ports
     const state = catalog.stateOf(peer, clock.now())
     return state !== undefined && isOffline(peer) ? state : undefined
+  }
+
+  /** Whether a member shares music tags. They are not stored, so they cannot be searched while it is offline. */
+  hasTags(peer: PeerKey): boolean {
+    return this.#ports.catalog.head(peer)?.head.hasTags === true
   }
 
   /** Returns the offline members that have entries stored on this node. */

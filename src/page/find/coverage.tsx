@@ -43,6 +43,7 @@ export function SearchCoverage() {
       {described.map(member => (
         <bdi key={member.peerId}> {memberCatalogStatusText(member, w)}</bdi>
       ))}
+      {offline.some(({ hasTags }) => hasTags) && ` ${w.coverage.offlineTags}`}
       {search.areHoldersCut.value && ` ${w.coverage.holdersCut}`}
       {search.rows.value.some(({ offlineFiles, have }) => offlineFiles && have !== 'all') &&
         ` ${w.coverage.partlyOffline}`}{' '}

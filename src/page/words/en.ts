@@ -517,6 +517,7 @@ export const en = {
     },
     holdersCut: 'Some folders with these files are not shown. Add a word to narrow the search.',
     partlyOffline: 'Only part of a “partly offline” folder can be downloaded now; the rest will wait.',
+    offlineTags: 'The music tags of offline members were not searched.',
     countedOnce: 'Identical files count once.',
     askPeers: 'Send it anyway',
     wider: 'Widen the search'

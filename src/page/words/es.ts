@@ -516,6 +516,7 @@ export const es: UiStrings = {
       'No se muestran algunas carpetas con estos archivos. Añade una palabra para acotar la búsqueda.',
     partlyOffline:
       'De una carpeta marcada «parcial» solo se puede descargar una parte ahora; el resto quedará en espera.',
+    offlineTags: 'No se buscó en las etiquetas de música de los miembros sin conexión.',
     countedOnce: 'Los archivos idénticos cuentan una vez.',
     askPeers: 'Enviarlo de todos modos',
     wider: 'Ampliar la búsqueda'

@@ -42,6 +42,7 @@ describe('The stored catalog of an offline group member', () => {
     const catalog = {
       providers: () => [ANA, BEN],
       hasConsistentPages: () => true,
+      head: () => undefined,
       stateOf: () => 'whole' as const
     }
     const library = new OfflineMemberLibrary({ catalog, store, isOffline: () => true, clock: Date })

@@ -72,21 +72,6 @@ describe('the send command', () => {
     assert.doesNotMatch(err, /arrived/)
   })
 
-  it('suggests the share command when there are many concurrent receivers', async () => {
-    const { send } = cli.node
-    assert.doesNotMatch((await cli.command('send photo.jpg --keep')).err, /share is faster/)
-    cli.node.send = async function* (request, options) {
-      for await (const event of send.call(cli.node, request, options))
-        yield event.type === 'progress'
-          ? { ...event, receivers: [1, 2, 3].flatMap(() => event.receivers) }
-          : event
-    }
-    assert.match(
-      (await cli.command('send photo.jpg --keep')).err,
-      /share is faster but makes the files public/
-    )
-  })
-
   it('exits on an interrupt with 0 if --keep was given, and with 130 if it was not', async () => {
     cli.node.endless = true
     for (const [line, expected] of [
