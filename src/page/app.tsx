@@ -27,7 +27,6 @@ import { playlistState } from './player/playback.ts'
 import { clear as clearSearch, areResultsShown as showsResults } from './search/search.ts'
 import { Settings } from './settings.tsx'
 import { BrowserUploadProgress, DropZone } from './shares/drop-zone.tsx'
-import { FolderPicker } from './shares/folder-picker.tsx'
 import { pickerMode } from './shares/picking.ts'
 import { SignedOut } from './signed-out.tsx'
 import { explainWarning } from './ui/attempt.ts'
@@ -39,6 +38,7 @@ import { uiStrings } from './words/ui-strings.ts'
 // The rate graphs need samples from before their views are opened.
 import './transfers/rates.ts'
 
+const FolderPicker = lazy(async () => (await import('./shares/folder-picker.tsx')).FolderPicker)
 const Player = lazy(async () => {
   const [{ Player }, { explainUndecodableTrack }] = await Promise.all([
     import('./player/player.tsx'),

@@ -159,6 +159,21 @@ describe(`the web interface in a class${chromium === undefined ? ' [skipped: no 
     await expectSaved('main.py', ['main by ben'])
   })
 
+  it('says that a project has more files if another project lists their common file', async () => {
+    for (const i of [ANA, BEN]) {
+      await writeFiles(pages.path(i, 'Work/robot'), {
+        'README.md': 'robot',
+        'src/a.c': `a${i}`,
+        'src/b.c': `b${i}`
+      })
+      await node(i).cli('scan')
+    }
+    await eventually(async () => (await node(CLEO).search({ text: 'robot' })).hits.length === 5, SOON)
+
+    await search('robot')
+    await shows(page.locator('.lines .lack'), ['Open the folder to see 1 more'])
+  })
+
   it('names an absent member once, and marks a folder of which only a part is online', async () => {
     await writeFiles(pages.path(BEN, 'Work'), {
       'Survey/a.csv': 'a',

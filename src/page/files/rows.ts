@@ -51,6 +51,8 @@ export interface FileListRow extends ListingItem {
   /** Whether the row expands to its `matches` instead of its listing. */
   showsMatches?: boolean | undefined
   startsOpen?: boolean | undefined
+  /** How many of a heading's files are missing from its `matches`, for example because another heading lists them. */
+  unlistedFiles?: number | undefined
 }
 
 /** The content of an expanded folder. */

@@ -24,9 +24,11 @@ export function useExpandedFolders(
   useEffect(() => () => ended.abort(), [])
   const lines = useMemo(
     () =>
-      visibleRowsOf(rows, (key, { startsOpen, matches = [] }) => {
+      visibleRowsOf(rows, (key, { startsOpen, matches = [], unlistedFiles }) => {
         const branch = branches.get(key) ?? (startsOpen ? 'matches' : 'closed')
-        return branch === 'closed' ? undefined : branch === 'matches' ? { rows: matches } : branch
+        if (branch === 'matches')
+          return { rows: matches, lack: unlistedFiles ? { more: unlistedFiles } : undefined }
+        return branch === 'closed' ? undefined : branch
       }),
     [rows, branches]
   )

@@ -2,7 +2,7 @@
  * The list of files and folders, with its column headings, keyboard handling and row preview.
  */
 import { useCallback, useState } from 'preact/hooks'
-import type { FileListRow, VisibleRow } from '../files/rows.ts'
+import { type FileListRow, isPlayable, type VisibleRow } from '../files/rows.ts'
 import { explainError } from '../ui/attempt.ts'
 import { ActivityIndicator } from '../ui/parts.tsx'
 import { pathToFolder } from '../ui/routes.ts'
@@ -37,6 +37,8 @@ export function FileList(props: Props) {
   const [lines, toggle] = useExpandedFolders(rows)
   const [chosen, choose] = useState<VisibleRow>()
   const previewed = chosen && (lines.find(({ key }) => key === chosen.key) ?? chosen).row
+  const hasAudio = rows.some(row => row !== undefined && isPlayable(row))
+  const hasTimes = lines.some(({ row }) => (row?.datePrecision ?? 'day') !== 'day')
   const onLinesRendered = useCallback(
     (from: number, to: number) => onRendered?.(lines[from]?.index ?? 0, (lines[to - 1]?.index ?? 0) + 1),
     [lines, onRendered]
@@ -62,7 +64,7 @@ export function FileList(props: Props) {
     )
   }
   return (
-    <div class={`file-list of-${kind}`}>
+    <div class={`file-list of-${kind} ${hasAudio ? '' : 'no-audio'} ${hasTimes ? 'with-times' : ''}`}>
       <div class="table">
         <Headings {...props} lines={lines} />
         <VirtualList

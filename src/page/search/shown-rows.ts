@@ -3,7 +3,15 @@
  */
 import { typeByName } from '../../base/file-types.ts'
 import type { FileResult, ResultRow } from '../../node/api/api.ts'
-import { type FileListRow, folderRow, isPlayable, type RowHolder, rowOf } from '../files/rows.ts'
+import {
+  type FileListRow,
+  folderRow,
+  isPlayable,
+  outermostRows,
+  type RowHolder,
+  rowOf,
+  totalsOf
+} from '../files/rows.ts'
 import type { ResultFilter } from './filter.ts'
 
 /** A folder whose own name does not match starts expanded if it has at most this many matches. */
@@ -36,13 +44,16 @@ export function shownRows(
       ...files.map(file => matchRow(file, result, listedAt))
     ]
     const isHeading = kind === 'heading' || byParent.has(row)
+    const isOneResult = kind === 'heading' && result.showsMatches === false && !isFiltered && !isOnlyFolders
+    const unlistedFiles = isOneResult ? countUnlisted(result, matches) : 0
+
     return {
       ...folderRow(placeOf(holders[0]), path, listedAt, result),
       ...common(kind === 'heading' ? { ...result, holders: holders.slice(0, 1) } : result),
       // Folders sort by the format of their content.
       mime: matches.find(({ mime }) => mime.startsWith('audio/'))?.mime ?? matches[0]?.mime ?? '',
       hasAudio: hasAudio || matches.some(isPlayable),
-      ...{ format, bitrate, duration, matches, isHeading, offlineFiles: result.offlineFiles },
+      ...{ format, bitrate, duration, matches, isHeading, unlistedFiles, offlineFiles: result.offlineFiles },
       showsMatches: matches.length > 0 && (isHeading || showsMatches || isFiltered),
       startsOpen: isHeading || (showsMatches && matches.length <= FEW_MATCHES && !isOnlyFolders)
     }
@@ -53,6 +64,11 @@ export function shownRows(
   return only && rows.length === 1 && isByFile && !isOnlyFolders
     ? [{ ...only, showsMatches: true, startsOpen: true }]
     : rows
+}
+
+function countUnlisted({ files = 0 }: ResultRow, rows: readonly FileListRow[]): number {
+  const listed = totalsOf(outermostRows(rows))
+  return listed.isUncounted ? 0 : Math.max(0, files - listed.files)
 }
 
 function fileRow(file: FileResult, listedAt: number): FileListRow {
