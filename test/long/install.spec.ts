@@ -15,6 +15,7 @@ describe('the package', () => {
     // The tarball's name is the last line, after the output of the package's scripts.
     await npm('install', '--omit=dev', `./${stdout.trimEnd().split('\n').at(-1)}`)
     await installed.assertWorks()
+    await installed.assertReadmeTestPasses()
   })
 
   it('works when installed globally from git and then reinstalled', async () => {
@@ -24,5 +25,6 @@ describe('the package', () => {
     for (let i = 0; i < 2; i++) await promisify(execFile)('npm', args, { cwd: installed.folder })
     await symlink(join(prefix, 'lib/node_modules'), join(installed.folder, 'node_modules'))
     await installed.assertWorks()
+    await installed.assertReadmeTestPasses()
   })
 })

@@ -24,6 +24,7 @@ const WAITING = [
 ].map(pathOf)
 /** The longest of the other files, which start first. */
 const LONGEST = [
+  'virtual-hours',
   'model',
   'install',
   'release',

@@ -223,5 +223,5 @@ describe(`Eight nodes during ${HOURS} virtual hours of faults (seed ${SEED})`, (
         last.heapMiB - (HOURS - 2) * RETAINED_MIB_PER_HOUR <= early.heapMiB * 1.05,
         JSON.stringify(samples)
       )
-    }).timeout(HOURS * 3 * MINUTE_MS)
+    }).timeout(HOURS * 8 * MINUTE_MS)
 })

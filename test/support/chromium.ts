@@ -23,9 +23,34 @@ export async function findChromium(): Promise<string | undefined> {
   return undefined
 }
 
+const DISABLED_FEATURES = [
+  // The address bar's popups cost two seconds of CPU time per window, even in headless mode.
+  'WebUIOmniboxPopup',
+  'WebUIOmniboxAimPopup',
+  'WebUIOmniboxFullPopup',
+  // This list replaces Playwright's, so it repeats the features that disturb automation or use the network.
+  'AimEnabled',
+  'AvoidUnnecessaryBeforeUnloadCheckSync',
+  'DestroyProfileOnBrowserClose',
+  'HttpsFirstBalancedModeAutoEnable',
+  'HttpsUpgrades',
+  'LensOverlay',
+  'MediaRouter',
+  'NetworkTimeServiceQuerying',
+  'OptimizationHints',
+  'PaintHolding',
+  'PreconnectToSearch',
+  'SuppressFullscreenFromUnfocusedView'
+]
+
 export async function launchChromium(executablePath: string): Promise<Browser> {
   // Chromium's sandbox does not work as root, and containers have too little shared memory.
-  const args = ['--no-sandbox', '--disable-dev-shm-usage', '--mute-audio']
+  const args = [
+    '--no-sandbox',
+    '--disable-dev-shm-usage',
+    '--mute-audio',
+    `--disable-features=${DISABLED_FEATURES.join()}`
+  ]
   return await chromium.launch({ executablePath, args })
 }
 

@@ -59,6 +59,16 @@ export class InstalledPackage implements AsyncDisposable {
     )
   }
 
+  /** Runs the test that the installed README shows. */
+  async assertReadmeTestPasses(): Promise<void> {
+    const readme = await readFile(join(this.folder, 'node_modules/p2pnode/README.md'), 'utf8')
+    await writeFile(join(this.folder, 'net.spec.ts'), /```ts\n(.*?)```/s.exec(readme)![1]!)
+
+    const mocha = join(import.meta.dirname, '../../node_modules/mocha/bin/mocha.js')
+    const { stdout } = await run(process.execPath, [mocha, 'net.spec.ts'], { cwd: this.folder })
+    assert.match(stdout, /1 passing/)
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     for (const node of this.#nodes) {
       node.kill()
