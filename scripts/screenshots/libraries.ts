@@ -57,6 +57,16 @@ export async function writePhotos(
   return folder
 }
 
+/** Writes a project that differs from the other students' in one file. */
+export async function writeCoursework(folder: string, student: string): Promise<string> {
+  await writeFiles(`${folder}/weather-project`, {
+    'README.md': '# Weather project\n\nPlot the monthly rainfall of each station.\n',
+    'rainfall.csv': `station,month,mm\n${'harbour,1,84\n'.repeat(900)}`,
+    'plot.py': `# By ${student}\nimport csv\n\nrows = list(csv.DictReader(open('rainfall.csv')))\n`
+  })
+  return folder
+}
+
 async function toJpeg(svg: string, canvas: Page): Promise<Buffer> {
   await canvas.setContent(svg)
   return await canvas.locator('svg').screenshot({ type: 'jpeg', quality: 95 })

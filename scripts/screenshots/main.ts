@@ -5,10 +5,10 @@ import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { eventually, type ProcessNode, Testnet } from '../../src/testnet/index.ts'
 import { findChromium, launchChromium, openPage, searchFor } from '../../test/support/chromium.ts'
-import { writeMusic, writePhotos } from './libraries.ts'
+import { writeCoursework, writeMusic, writePhotos } from './libraries.ts'
 
 const IMAGES = join(import.meta.dirname, '../../docs/images')
-const VIEW = { viewport: { width: 1280, height: 800 } }
+const VIEW = { viewport: { width: 1366, height: 800 } }
 /** The time allowed for the remaining thumbnails and for animations, in ms. */
 const SETTLE_MS = 4_000
 
@@ -95,9 +95,30 @@ async function captureGroup(browser: Browser, canvas: Page): Promise<void> {
   await capture(page, 'home')
 }
 
+/** Captures a search among nearly equal projects, one of them from an offline member. */
+async function captureClass(browser: Browser): Promise<void> {
+  await using net = await Testnet.start({ nodes: 0, isolation: 'process', node: { dial: true } })
+  const teacher = (await net.add([], { name: 'teacher' })) as ProcessNode
+  await teacher.group.create('Programming 101')
+  for (const name of ['ana', 'ben', 'cleo']) {
+    const node = (await net.add([], { name })) as ProcessNode
+    await node.group.join((await teacher.group.invite(name)).link)
+    await run(node, 'share', '--wait', await writeCoursework(join(node.folder, 'Coursework'), name))
+  }
+  await eventually(async () => (await teacher.search({ text: 'plot', strategy: 'index' })).hits.length === 3)
+  await run(net.node(3) as ProcessNode, 'stop')
+
+  await using page = await openPage(browser, teacher, faults, { viewport: { width: 1280, height: 430 } })
+  await searchFor(page, 'weather project')
+  await page.getByText(/files? found\./).waitFor()
+  await page.getByRole('button', { name: 'Contents of weather-project' }).first().click()
+  await capture(page, 'class')
+}
+
 const chromium = await findChromium()
 if (chromium === undefined) throw new Error('no chromium in PATH')
 await using browser = await launchChromium(chromium)
 const canvas = await browser.newPage()
 await captureGroup(browser, canvas)
+await captureClass(browser)
 await captureOpenNetwork(browser, canvas)
