@@ -12,12 +12,12 @@ import { dagOf, dagOfLeaves, folderOf, IndependentPeer } from '../support/indepe
 
 const MIB = 1024 * 1024
 const SIZES = [0, 1, MIB, MIB + 1, 5 * MIB + 7]
-/** A file of zeroes, with 1,024 blocks in the first DAG node below the root and two in the second. */
-const LARGE = (() => {
-  const block = Buffer.alloc(MIB)
-  const leaves = [...Array<Buffer>(1_025).fill(block), block.subarray(0, 5)]
-  return { file: dagOfLeaves(leaves), size: 1_025 * MIB + 5 }
-})()
+const LARGE_BYTES = 1_025 * MIB + 5
+/** A file of one repeated byte, with 1,024 blocks in the first DAG node below the root and two in the second. */
+const largeFile = (byte: number) => {
+  const block = Buffer.alloc(MIB, byte)
+  return dagOfLeaves([...Array<Buffer>(1_025).fill(block), block.subarray(0, 5)])
+}
 const oneNode = () => Testnet.start({ nodes: 1, node: { listen: ['/ip4/127.0.0.1/tcp/0'], dial: true } })
 
 describe('a client that was written from the specification alone', () => {
@@ -153,13 +153,13 @@ describe('a client that was written from the specification alone', () => {
       const node = net.node(0)
       const path = join(node.folder, 'hole.bin')
       await writeFile(path, '')
-      await truncate(path, LARGE.size)
+      await truncate(path, LARGE_BYTES)
       await node.share(path)
       await net.caughtUp(1)
-      const { cid } = LARGE.file
+      const { cid } = largeFile(0)
       assert.equal((await node.shares())[0]?.cid, cid)
       const { blocks, count, size } = await peer.fetchBlocks(node.address, cid, block => block >= 1_023)
-      assert.deepEqual([count, size], [1_026, LARGE.size])
+      assert.deepEqual([count, size], [1_026, LARGE_BYTES])
       assert.deepEqual(
         blocks.map(block => block.length),
         [MIB, MIB, 5]
@@ -169,11 +169,13 @@ describe('a client that was written from the specification alone', () => {
     it(`serves a file whose block list spans several DAG nodes, over ${name}`, async () => {
       await using net = await oneNode()
       await using peer = await IndependentPeer.start(encrypter)
-      peer.share(LARGE.file)
-      const target = `p2p:${LARGE.file.cid}?p=${encodeURIComponent(peer.address)}`
+      // A node does not request blocks of zeros.
+      const file = largeFile(1)
+      peer.share(file)
+      const target = `p2p:${file.cid}?p=${encodeURIComponent(peer.address)}`
       const controller = new AbortController()
       const onProgress = ({ bytesDone, size }: Download): void => {
-        assert.ok(size === null || size === LARGE.size, `${size}`)
+        assert.ok(size === null || size === LARGE_BYTES, `${size}`)
         if (bytesDone >= 8 * MIB) controller.abort(new Error('enough'))
       }
       const options = { signal: controller.signal, onProgress }
