@@ -120,6 +120,7 @@ describe('the web UI, used by keyboard', () => {
     await page.getByText('1 of 1 copy.').waitFor()
     await tabTo(page, 'Choose a folder')
     await page.keyboard.press('Enter')
+    await page.getByRole('dialog').waitFor()
     await tabTo(page, 'Cancel')
     await audit(page, 'choice of a folder')
     await page.keyboard.press('Escape')
