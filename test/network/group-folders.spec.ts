@@ -441,7 +441,7 @@ describe('a group folder', function () {
     await shows('waiting poem.txt', 'waiting sheet.txt', 'received week 1/essay.txt')
 
     await rename(copy, `${copy} moved`)
-    assert.deepEqual((await folderOf(ben)).handIns, [])
+    await shows('waiting poem.txt', 'waiting sheet.txt', 'received week 1/essay.txt')
   })
 
   for (const age of ['older', 'newer'])

@@ -119,11 +119,11 @@ export async function submissionsOf(
   const stored = new Set(receipt.match(new RegExp(`.{${2 * INBOX_RECEIPT_HASH_BYTES}}`, 'g')))
   // Checks the files on disk, because one may have been edited since the share was last scanned.
   const onDisk = await files.lstatAll(known.map(({ file }) => file.absolute))
-  const shared = known.flatMap(({ path, file, cid }, i): InboxSubmission | [] => {
+  const shared = known.map(({ path, file, cid }, i): InboxSubmission => {
     const stats = onDisk[i]
-    if (!stats) return []
-
-    const isSame = stats.size === file.size && Math.abs(stats.mtimeMs - Number(file.mtimeNs) / 1e6) <= 1
+    // A missing file keeps the state of its last scanned version.
+    const isSame =
+      !stats || (stats.size === file.size && Math.abs(stats.mtimeMs - Number(file.mtimeNs) / 1e6) <= 1)
     return { path, state: isSame && cid && stored.has(hashOf(path, cid)) ? 'received' : 'waiting' }
   })
   const rank = ({ state }: InboxSubmission): number => Number(state === 'received')
