@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { readdir, readFile, writeFile } from 'node:fs/promises'
+import { readdir, readFile, rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { RunningNode } from '../../src/daemon.ts'
 import type { GetRequest } from '../../src/node/api/api.ts'
@@ -69,6 +69,20 @@ describe('An update of an earlier download', function () {
       await publish({ [`${ALPHA}/list`]: 'a2' })
       await get(await target(`${ALPHA}/list`), { update: true })
       assert.deepEqual(await texts(''), ['a2', 'b1'])
+    })
+
+  for (const target of [peerPath, link])
+    it(`continues in the same directory after the owner renames the share (target: ${target.name})`, async () => {
+      await publish({ 'Lab/main.py': 'v1', 'Lab/old.py': 'old' }, 'Lab')
+      await get(await target('Lab'))
+
+      await rename(at('Lab'), at('Lab 2027'))
+      await ana.node.moveShare(at('Lab'), at('Lab 2027'))
+      await publish({ 'Lab 2027/main.py': 'v2' })
+      await get(await target('Lab 2027'), { update: true })
+
+      assert.deepEqual(await texts('Lab'), ['old', 'v2'])
+      await assert.rejects(texts('Lab 2027'), { code: 'ENOENT' })
     })
 
   it('identifies the download to replace by its files if the legacy download records have no remote path', async () => {

@@ -42,8 +42,8 @@ export async function chooseDestination(request: DownloadRequest, ports: Ports):
 }
 
 /**
- * Gives an update the name and `parents` setting of its origin's placements. A share's name gains or loses a suffix as other shares
- * with that name come and go.
+ * Gives an update the name and `parents` setting of its origin's placements. A share's name changes when its owner moves it, and
+ * gains or loses a suffix as other shares with that name come and go.
  */
 export function continuingPlacement(
   request: DownloadRequest,
@@ -57,9 +57,11 @@ export function continuingPlacement(
     inDownloads.length > 0 &&
     inDownloads.every(({ tree }) => tree === resolve(folder))
 
+  // A renamed file may have another format, so it does not keep its old name.
+  const plainName = withoutShareIdSuffix(target.name ?? '')
   const names = earlier
+    .filter(({ kind, name }) => kind !== 'file' || withoutShareIdSuffix(name) === plainName)
     .map(({ name }) => name)
-    .filter(name => withoutShareIdSuffix(name) === withoutShareIdSuffix(target.name ?? ''))
   const name = names.find(each => each === target.name) ?? names.at(-1) ?? target.name
   return { ...request, target: { ...target, name }, parents: request.parents ?? hadParents }
 }
