@@ -3,10 +3,13 @@
  */
 
 import { rm } from 'node:fs/promises'
+import { debuglog } from 'node:util'
 import { reasonOf } from '../../base/reasons.ts'
 import type { DropEvent, GuestApi, NodeApi, Share } from '../../node/api/api.ts'
 import { badInputError } from '../../node/api/errors.ts'
 import type { Shares } from '../../node/share/shares.ts'
+
+const debug = debuglog('p2pnode')
 
 interface Abortable {
   signal?: AbortSignal | undefined
@@ -57,7 +60,7 @@ export function libraryApi(gated: NodeApi, locate: Shares['locateAfterScan']): L
       const saving = gated.addFile({ path: name, bytes: resumed(first, chunks) }, { signal })
       const [{ path }] = await Promise.all([saving, first]).finally(() => {
         // Not awaited, because a stalled stream closes only after its pending read.
-        void Promise.allSettled([chunks.return(undefined)])
+        chunks.return(undefined).catch(error => debug('cannot close the content of %s: %O', name, error))
       })
 
       try {
