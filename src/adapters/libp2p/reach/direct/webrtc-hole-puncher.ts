@@ -33,16 +33,17 @@ import { publicEndpointsOf } from './session-description.ts'
 export const WEBRTC_SIGNALLING_PROTOCOL = PROTOCOL_IDS.direct
 
 /**
- * Timeout from the WebRTC offer to the open connection. With routers that allow hole punching, the connection opens within a
- * second.
+ * The timeout for each step: signalling, opening the data channel, and negotiating the muxer. Together they take over a dozen
+ * round trips, on a line that a relayed download may already fill.
  */
-const OPEN_TIMEOUT_MS = 6_000
+const STEP_TIMEOUT_MS = 6_000
+const TOTAL_TIMEOUT_MS = 3 * STEP_TIMEOUT_MS
 
 const DIRECT: RequestProtocol<WebRtcSignalMessage> = {
   id: WEBRTC_SIGNALLING_PROTOCOL,
   maxStreams: 2,
   maxFrameBytes: MAX_SIGNALLING_FRAME_BYTES,
-  timeoutMs: OPEN_TIMEOUT_MS,
+  timeoutMs: STEP_TIMEOUT_MS,
   encode: encodeDirectMessage,
   decode: decodeDirectMessage
 }
@@ -98,15 +99,19 @@ export class WebRtcHolePuncher extends HostService<WebRtcHolePuncherOptions> {
 
   /** @throws when no direct path could be found */
   async open(relayed: Connection, signal: AbortSignal): Promise<Connection> {
-    using limit = timeLimit(systemClock, OPEN_TIMEOUT_MS, signal)
+    using limit = timeLimit(systemClock, STEP_TIMEOUT_MS, signal)
     const agent = await this.#createAgent(relayed)
     try {
       const answer = await this.#sendOffer(relayed, await agent.offer(limit.signal), limit.signal)
       agent.acceptAnswer(answer, publicEndpointsOf(answer))
-      const connection = await this.#connect(agent, relayed, 'outbound', limit.signal)
+
+      using channelLimit = timeLimit(systemClock, STEP_TIMEOUT_MS, signal)
+      const connection = await this.#connect(agent, relayed, 'outbound', channelLimit.signal)
+
+      using upgradeLimit = timeLimit(systemClock, STEP_TIMEOUT_MS, signal)
       return await this.options.components.upgrader.upgradeOutbound(connection, {
         ...asAuthenticated(relayed),
-        signal: limit.signal
+        signal: upgradeLimit.signal
       })
     } catch (error) {
       agent.end()
@@ -121,22 +126,22 @@ export class WebRtcHolePuncher extends HostService<WebRtcHolePuncherOptions> {
   }
 
   async #serve(frames: FrameStream, relayed: Connection): Promise<void> {
-    using limit = timeLimit(systemClock, OPEN_TIMEOUT_MS)
+    using limit = timeLimit(systemClock, TOTAL_TIMEOUT_MS)
     let agent: LocalIceAgent | undefined
     try {
-      const bytes = await frames.read({ timeoutMs: OPEN_TIMEOUT_MS })
+      const bytes = await frames.read({ timeoutMs: STEP_TIMEOUT_MS })
       // The peer gave up before sending its offer, which is not a protocol violation.
       if (bytes === undefined) return frames.abort('no offer')
       const message = decodeDirectMessage(bytes)
       const endpoints = message.type === 'offer' ? this.#allowedEndpoints(relayed, message.end) : 'unwilling'
       if (message.type !== 'offer' || typeof endpoints === 'string') {
         const reason = endpoints as DirectConnectionRefusal
-        await frames.write(encodeDirectMessage({ type: 'declined', reason }), { timeoutMs: OPEN_TIMEOUT_MS })
+        await frames.write(encodeDirectMessage({ type: 'declined', reason }), { timeoutMs: STEP_TIMEOUT_MS })
         return await frames.close()
       }
       agent = await this.#createAgent(relayed)
       const end = await agent.answer(message.end, endpoints, limit.signal)
-      await frames.write(encodeDirectMessage({ type: 'answer', end }), { timeoutMs: OPEN_TIMEOUT_MS })
+      await frames.write(encodeDirectMessage({ type: 'answer', end }), { timeoutMs: STEP_TIMEOUT_MS })
       await frames.close()
       const connection = await this.#connect(agent, relayed, 'inbound', limit.signal)
       await this.options.components.upgrader.upgradeInbound(connection, {
