@@ -4,6 +4,7 @@ import { basename, dirname, join, relative } from 'node:path'
 import { mock } from 'node:test'
 import { Scanner, Watcher } from '../../src/adapters/files/index.ts'
 import type { RunningNode } from '../../src/daemon.ts'
+import { GroupFolderDirectories } from '../../src/node/group-folders/folder-directory.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { MAX_GROUP_FOLDERS } from '../../src/wire/members-message.ts'
 import { SendNodes } from './send-nodes.ts'
@@ -323,6 +324,46 @@ describe('a group folder', function () {
     for (const root of [output, atAna.path])
       await expectFiles(root, 'ana/one.jpg', 'ana/two.jpg', 'ben/three.jpg')
   })
+
+  for (const [when, places, markerDelayMs] of [
+    ['on a slow disk', ['a'], 10_000],
+    ['twice', ['a', 'b'], 0],
+    ['back to an earlier place', ['a', 'b', 'a'], 0]
+  ] as const)
+    it(`applies corrections in an inbox that was moved ${when}`, async () => {
+      await using net = await SendNodes.inVirtualTime()
+      const { ana, member } = await family(net)
+      let { path } = await ana.node.groupFolders.create('Homework', { inbox: true })
+      const { own } = await joins(await member('ben'))
+      const received = (text: string) =>
+        eventually(async () => {
+          assert.equal(await readFile(join(path!, 'ben/main.py'), 'utf8'), text)
+          assert.equal(ana.node.follows.list()[0]?.state, 'up-to-date')
+        }, within)
+      await save(own?.path, 'README.md')
+      await save(own?.path, 'main.py', 'draft')
+      await received('draft')
+
+      const { writeMarker } = GroupFolderDirectories.prototype
+      const slowed = mock.method(GroupFolderDirectories.prototype, 'writeMarker', async function (...args) {
+        await new Promise(resolve => setTimeout(resolve, markerDelayMs))
+        await writeMarker.apply(this, args)
+      })
+      using _restore = { [Symbol.dispose]: () => slowed.mock.restore() }
+
+      for (const [i, place] of places.entries()) {
+        const before = path!
+        path = join(net.folder, place)
+        await rename(before, path)
+        await save(own?.path, 'main.py', `correction ${i}`)
+        await eventually(() => assert.match(ana.node.follows.list()[0]?.error ?? '', /is missing/))
+        await joins(ana, { output: path })
+
+        await received(`correction ${i}`)
+        await expectFiles(path, 'ben/README.md', 'ben/main.py')
+        await assert.rejects(readdir(before), { code: 'ENOENT' })
+      }
+    })
 
   it('can have a maximum-length name, and cannot be created once 32 group folders exist', async () => {
     await using net = await SendNodes.inVirtualTime()

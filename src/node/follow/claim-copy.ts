@@ -53,13 +53,15 @@ export async function claimCopy(
   const earlier = saved.isNew
     ? (atPath.findLast(isSame) ?? atPath.findLast(isEnded))
     : legacyCopy(saved, ports)
-  const isReused = earlier?.root === saved.path && placed.totals(earlier.id).written > 0
+  const exists = (await files.stat(saved.path))?.isFolder === true
+  const moved =
+    saved.isNew && exists ? await findMovedCopy(saved.path, { identity, name: saved.name }, ports) : undefined
+  // If the folder was moved away and back, the earlier copy at this path lacks the updates in between.
+  const isSuperseded = moved !== undefined && !(await files.lstat(moved.root).catch(ports.onError))
+  const isReused = earlier?.root === saved.path && placed.totals(earlier.id).written > 0 && !isSuperseded
   const id = isReused ? earlier.id : `follow-${saved.id}`
   const rows: DownloadedFileRow[] = []
-  const exists = (await files.stat(saved.path))?.isFolder === true
-  let moved: LocalCopy | undefined
   if (!isReused && exists) {
-    moved = saved.isNew ? await findMovedCopy(saved.path, { identity, name: saved.name }, ports) : undefined
     const other = placed.copies().findLast(copy => saved.isNew && copy.follow !== undefined && isSame(copy))
     // A file that matches an earlier version from the author is outdated, not edited.
     let known = moved ? [...placed.rows(moved.id)] : await verifiedRows(saved, version, ports, signal)
@@ -132,7 +134,7 @@ async function recreatedRows(
   return recreated
 }
 
-/** Finds the local copy of this folder whose files are now at `path`, because it was moved or renamed on the same disk. */
+/** Finds the latest local copy of this folder whose files are now at `path`, because it was moved or renamed on the same disk. */
 export async function findMovedCopy(
   path: string,
   { identity, name }: { identity: string | undefined; name: string | undefined },
@@ -140,7 +142,7 @@ export async function findMovedCopy(
 ): Promise<LocalCopy | undefined> {
   const isMatch = (copy: LocalCopy): boolean =>
     copy.identity === identity || (isFormerFollow(copy, identity) && basename(copy.root) === name)
-  for (const copy of identity === undefined ? [] : placed.copies().filter(isMatch)) {
+  for (const copy of identity === undefined ? [] : placed.copies().filter(isMatch).reverse()) {
     const stamped = Iterator.from(placed.rows(copy.id)).filter(({ written }) => written?.stamp)
     for (const { path: inside, written } of stamped.take(SAMPLED_FILES)) {
       const isIn = async (root: string): Promise<boolean> =>

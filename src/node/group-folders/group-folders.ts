@@ -354,19 +354,14 @@ export class GroupFolders implements GroupFoldersApi {
     const { follows, shares, self, onError, onChange } = this.#ports
     const problems = new Map<string, Problem>()
     const known = await this.#listKnownFolders()
+    for (const folder of this.#listJoinedFolders()) await this.#endFollowsAtOldPath(folder).catch(onError)
     for (const follow of follows.memberFollows()) {
       const saved = this.#saved.find(({ id }) => id === follow.groupFolder)
       const share = known.find(({ id }) => id === saved?.id)?.shares.get(follow.author)
       const isOutdated =
-        dirname(follow.path) !== saved?.path ||
-        this.#stateOf(follow.author, share) !== 'joined' ||
-        (share !== undefined && share !== follow.share)
+        this.#stateOf(follow.author, share) !== 'joined' || (share !== undefined && share !== follow.share)
       if (saved?.isJoined === false || (this.#listJoinedFolders().some(each => each === saved) && isOutdated))
         await follows.removeMemberFollow(follow.id).catch(onError)
-      // After the folder has moved, the reshare of the old path would be listed as missing.
-      if (saved?.isJoined && dirname(follow.path) !== saved.path)
-        for (const { id, path, reshared } of shares.list())
-          if (reshared && path === follow.path) await shares.retireReshare(id).catch(onError)
     }
     for (const { id, isInbox, creator, shares: pointed } of known) {
       const saved = this.#listJoinedFolders().find(each => each.id === id)
@@ -391,6 +386,18 @@ export class GroupFolders implements GroupFoldersApi {
     ])
     if (summary !== this.#reported) onChange()
     this.#reported = summary
+  }
+
+  async #endFollowsAtOldPath(folder: SavedGroupFolder): Promise<void> {
+    const { follows, shares, onError } = this.#ports
+    for (const follow of follows.memberFollows()) {
+      if (follow.groupFolder !== folder.id || dirname(follow.path) === folder.path) continue
+      await follows.removeMemberFollow(follow.id)
+
+      // The reshare of the old path would be listed as missing.
+      for (const { id, path, reshared } of shares.list())
+        if (reshared && path === follow.path) await shares.retireReshare(id).catch(onError)
+    }
   }
 
   /**
@@ -553,6 +560,9 @@ export class GroupFolders implements GroupFoldersApi {
    * @throws NodeError `disk`
    */
   async #store(folder: SavedGroupFolder): Promise<void> {
+    // Only the stored path keeps a waiting update from recreating a directory that was moved.
+    await this.#endFollowsAtOldPath(folder)
+
     const next = [...this.#saved.filter(({ id }) => id !== folder.id), folder]
     await this.#ports.store.save(next)
     this.#setSaved(next)
