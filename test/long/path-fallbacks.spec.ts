@@ -3,7 +3,7 @@
  */
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import { eventually } from '../../src/testnet/index.ts'
+import { eventually, whyNoDelay } from '../../src/testnet/index.ts'
 import {
   findsAndFetches,
   HomeNodes,
@@ -12,6 +12,8 @@ import {
   waitUntilReachable
 } from '../network/home-nodes.ts'
 import { sha256Of, writeNoise } from '../support/noise-file.ts'
+
+const delaySkipReason = await whyNoDelay()
 
 /** The relay's total quota, which is smaller than one file. */
 const RELAY_BYTES = 2_000_000
@@ -33,6 +35,23 @@ describe(`two nodes behind separate NAT routers${ifRouters}`, function () {
     await findsAndFetches(ben, ana, FILE_BYTES)
     assert.match((await ben.peers()).find(({ peerId }) => peerId === ana.peerId)?.address ?? '', /webrtc/)
   })
+
+  it(`switch to WebRTC while a relayed download fills a slow line${delaySkipReason ? ` (${delaySkipReason})` : ''}`, async function () {
+    if (delaySkipReason !== undefined) this.skip()
+    await using net = await HomeNodes.create({ homes: ['plain', 'plain'], servers: 1 })
+    await net.internet.dropTcpWithHomes(0)
+    await net.internet.delay(1, 300)
+    for (const home of [0, 1]) await net.internet.limit(home, 1_000)
+    const server = await net.start({ server: 0 }, 'server')
+    const ana = await net.start({ home: 0 }, 'ana', server)
+    const ben = await net.start({ home: 1 }, 'ben', server)
+    await Promise.all([ana, ben].map(waitUntilReachable))
+
+    // The download lasts long enough for a second attempt.
+    await findsAndFetches(ben, ana, 3 * FILE_BYTES)
+
+    assert.match((await ben.peers()).find(({ peerId }) => peerId === ana.peerId)?.address ?? '', /webrtc/)
+  }).timeout(300_000)
 
   it('transfer a file whose share link contains only a LAN address, although both LANs use the same private address range', async () => {
     await using net = await HomeNodes.create({ homes: ['plain', 'plain'], servers: 1 })
