@@ -345,10 +345,14 @@ describe('a group folder', function () {
       await received('draft')
 
       const { writeMarker } = GroupFolderDirectories.prototype
-      const slowed = mock.method(GroupFolderDirectories.prototype, 'writeMarker', async function (...args) {
-        await new Promise(resolve => setTimeout(resolve, markerDelayMs))
-        await writeMarker.apply(this, args)
-      })
+      const slowed = mock.method(
+        GroupFolderDirectories.prototype,
+        'writeMarker',
+        async function (this: unknown, ...args: Parameters<typeof writeMarker>) {
+          await new Promise(resolve => setTimeout(resolve, markerDelayMs))
+          await writeMarker.apply(this, args)
+        }
+      )
       using _restore = { [Symbol.dispose]: () => slowed.mock.restore() }
 
       for (const [i, place] of places.entries()) {
