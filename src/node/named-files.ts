@@ -127,7 +127,7 @@ function queryFor(name: string): string {
  */
 export function requireSingleFile(
   name: string,
-  { files, gaps }: FileNameMatches,
+  { files, gaps, hasSubfolders }: FileNameMatches,
   what: 'file' | 'folder',
   folders: readonly ResultRow[] = []
 ): NamedFile {
@@ -165,6 +165,7 @@ export function requireSingleFile(
     return `\n  ${cid}  ${formatBytes(size)}  ${path}  ${owners.join(', ')}`
   })
   if (files.length > MAX_LISTED) choices.push(`\n  and ${files.length - MAX_LISTED} more`)
+  if (hasSubfolders) choices.push('\nsubfolders also have this name; to see them, run: p2pnode search WORDS')
   const message = `${hasMore(gaps) ? 'at least ' : ''}${files.length} different ${what}s are named ${name}; choose one ${what === 'file' ? 'by its cid' : 'as PEER/PATH'}:`
   throw badInputError('target', message + choices.join(''), 'ambiguous-name')
 }

@@ -441,6 +441,10 @@ describe('The download queue', function () {
     await eventually(async () => (await ben.search('ext:txt')).hits.length === 3, WITHIN)
     assert.match((await ben.cli('get', 'Hits')).err, /other folders are also named Hits/)
     assert.doesNotMatch((await ben.cli('get', 'Music')).err, /other folders/)
+
+    await share(net, await net.start('cy'), 'Hits', ['4.txt'])
+    await eventually(async () => (await ben.search('ext:txt')).hits.length === 4, WITHIN)
+    assert.match((await ben.cli('get', 'Hits')).err, /2 different.*subfolders also have this name/s)
   })
 
   it('marks the intact files of an unshared download as present in searches and listings, and plays them without a source', async () => {
