@@ -14,6 +14,7 @@ import type { ListingState } from '../wire/listing.ts'
 import { CACHE_LIMITS, type CacheLimits } from './cache-size.ts'
 import { ClockSkewEstimate } from './clock-skew-estimate.ts'
 import type { ChargeWorkBudget } from './foreign-delta.ts'
+import { FutureHeads } from './future-heads.ts'
 import { type HeadRefusal, type KnownHead, KnownHeads, MAX_HEADS, type ReceivedHead } from './known-heads.ts'
 import type { PageList } from './own-catalog.ts'
 import type { EntryStore } from './ports.ts'
@@ -88,12 +89,16 @@ export interface RemoteCatalogsInit {
   limits?: Partial<CacheLimits & { maxHeads: number }>
   /** Called with the entries of each newly stored catalog page. Most of them may already be known from an earlier page. */
   onEntries?: ((provider: PeerKey, entries: readonly Entry[]) => void) | undefined
+  /** Called when a provider's cached entries were removed, because it has replaced them with a head that was refused. */
+  onOutdated?: ((provider: PeerKey) => void) | undefined
 }
 
 export class RemoteCatalogs {
   /** This machine's clock skew, estimated from the catalog heads that neighbours send. */
   readonly clocks = new ClockSkewEstimate()
   readonly #heads: KnownHeads
+  readonly #future = new FutureHeads()
+  readonly #onOutdated: RemoteCatalogsInit['onOutdated']
   readonly #pages: RemotePageCache
   readonly #store: EntryStore
   readonly #maxUncachedHeads: number
@@ -101,7 +106,8 @@ export class RemoteCatalogs {
   /** Which providers' catalog heads are forwarded without pages, cached for one value of `KnownHeads.version`. */
   #pageless = { version: -1, heads: 0, chosen: new Set<PeerKey>(), leftOut: new Set<PeerKey>() }
 
-  constructor({ self, store, now, limits = {}, onEntries }: RemoteCatalogsInit) {
+  constructor({ self, store, now, limits = {}, onEntries, onOutdated }: RemoteCatalogsInit) {
+    this.#onOutdated = onOutdated
     this.#heads = new KnownHeads(self, limits.maxHeads ?? MAX_HEADS, now)
     const cache = { ...CACHE_LIMITS, ...limits }
     this.#store = store
@@ -129,26 +135,30 @@ export class RemoteCatalogs {
     return this.#heads.get(provider)?.hops
   }
 
-  /** Returns every provider that a search must cover. */
+  /** Returns every provider that a search must cover. One whose newest head was refused for its date counts as uncached. */
   providersToSearch(): KnownProvider[] {
+    const future = this.#future.byProvider()
     const providers: KnownProvider[] = []
-    for (const [peer, { signed, hops, introducedBy }] of this.#heads) {
-      const { nickname, seq, files, folders, hasTags, listing = 'whole' } = signed.head
-      if (isEmpty(signed.head)) continue
-      providers.push({
-        peer,
-        nickname,
-        seq,
-        files: Math.max(0, files - (folders ?? 0)),
-        listing,
-        isLegacy: folders === undefined,
-        hops,
-        via: introducedBy,
-        cacheStamp: this.#pages.cacheVersionOf(peer),
-        ...(hasTags && { hasTags })
-      })
+    const add = (head: Head, hops: number, via: PeerKey, cacheStamp?: number): void => {
+      if (!isEmpty(head)) providers.push(providerOf(head, hops, via, cacheStamp))
     }
+
+    for (const [peer, { signed, hops, introducedBy }] of this.#heads) {
+      const refused = future.get(peer)
+      const isOutdated = refused !== undefined && refused.head.seq > signed.head.seq
+      if (isOutdated && refused.from === peer) continue
+
+      future.delete(peer)
+      add(signed.head, hops, introducedBy, isOutdated ? undefined : this.#pages.cacheVersionOf(peer))
+    }
+    for (const { head, hops, from } of future.values()) add(head, hops, from)
+
     return providers
+  }
+
+  /** Whether more catalog heads were refused for their date than are kept, so that `providersToSearch` may be incomplete. */
+  get hasDiscardedHeads(): boolean {
+    return this.#future.hasOverflowed
   }
 
   /** Handles a catalog head that a peer pushed. `hops` is the hop count that the peer claims between itself and the provider. */
@@ -290,6 +300,7 @@ export class RemoteCatalogs {
    * Removes a departed neighbour from the senders of every catalog head, because it may restart and return without those heads.
    */
   onNeighbourLeft(neighbour: PeerKey): void {
+    this.#future.removeSender(neighbour)
     for (const [, known] of this.#heads)
       known.senders = known.senders.filter(({ peer }) => peer !== neighbour)
   }
@@ -318,12 +329,14 @@ export class RemoteCatalogs {
 
   /** Removes the providers whose catalog head has expired. Returns those that had cached entries. */
   expire(now: number): PeerKey[] {
+    this.#future.expire(now)
     return this.#heads.expiredProviders(now).filter(provider => this.drop(provider, now) > 0)
   }
 
   /** Adjusts catalog head lifetimes after a clock change or system sleep. See `KnownHeads.onClockStep`. */
   onClockStep(stepMs: number): void {
     this.#heads.onClockStep(stepMs)
+    this.#future.onClockStep(stepMs)
   }
 
   /** Whether any known catalog head is recent by the local clock, which shows that the clock is not far ahead. */
@@ -371,7 +384,13 @@ export class RemoteCatalogs {
     const { head } = received.signed
     const outcome = this.#heads.receive(received, now)
     const { provider } = head
-    if (outcome.kind === 'refused') return this.#refuse(outcome.reason)
+    if (outcome.kind === 'refused') {
+      if (outcome.reason === 'future-seq') this.#onFutureHead(received, now)
+      return this.#refuse(outcome.reason)
+    }
+
+    // The clocks agree again. A relayed head does not show that, because it may be older than the refused ones.
+    if (received.from === provider) this.#future.removeProvider(provider)
     if (outcome.kind === 'known') {
       const complete = this.#pages.isComplete(provider)
       return { ...outcome, provider, changed: false, complete }
@@ -380,6 +399,15 @@ export class RemoteCatalogs {
     const { changed } = this.#pages.onHead(head)
     const complete = this.#pages.isComplete(provider)
     return { kind: 'learned', provider, changed, complete, isNew: outcome.isNew }
+  }
+
+  #onFutureHead({ signed: { head }, distance, from }: ReceivedHead, now: number): void {
+    const { provider, seq } = head
+    if (seq <= (this.head(provider)?.head.seq ?? 0)) return
+
+    this.#future.add(head, distance, from, now)
+    // Any other peer could be replaying a head from a time when the provider's clock was wrong.
+    if (from === provider && this.drop(provider, now) > 0) this.#onOutdated?.(provider)
   }
 
   *#generatePendingPulls(
@@ -425,6 +453,22 @@ export class RemoteCatalogs {
   #refuse(reason: HeadRefusal): HeadVerdict {
     this.#counts.add(`head-${reason}`)
     return { kind: 'refused', reason }
+  }
+}
+
+function providerOf(head: Head, hops: number, via: PeerKey, cacheStamp: number | undefined): KnownProvider {
+  const { provider: peer, nickname, seq, files, folders, hasTags, listing = 'whole' } = head
+  return {
+    peer,
+    nickname,
+    seq,
+    files: Math.max(0, files - (folders ?? 0)),
+    listing,
+    isLegacy: folders === undefined,
+    hops,
+    via,
+    cacheStamp,
+    ...(hasTags && { hasTags })
   }
 }
 

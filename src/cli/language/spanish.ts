@@ -358,6 +358,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'could not fully search {} because a peer runs an older version of p2pnode':
     'una versión anterior de p2pnode impidió buscar en todos los archivos de {}',
   'some files shared by {} are not indexed': 'algunos archivos de {} no están indexados',
+  'this node is not connected to the network': 'este nodo no está conectado a la red',
+  'run p2pnode doctor': 'ejecuta p2pnode doctor',
   'this node is still joining the network': 'este nodo aún se está uniendo a la red',
   'the search did not cover {}': 'la búsqueda no incluyó a {}',
   'the search text may be part of a secret, so it was not sent to peers':
@@ -438,6 +440,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'no reachable source has the missing data; looking for another':
     'ninguna fuente accesible tiene los datos que faltan; buscando otra',
   'the source no longer offers it; looking for another': 'la fuente ya no lo ofrece; buscando otra',
+  'this node may not dial the source': 'este nodo no tiene permitido conectarse a la fuente',
   'the relay has used up its daily quota': 'el relé ha agotado su cuota diaria',
   'a receiver on another network also needs your bootstrap address; ask them to run: {}':
     'un destinatario en otra red necesita también tu dirección de arranque; pide que ejecute: {}',

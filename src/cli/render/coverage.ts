@@ -2,6 +2,7 @@
  * Describes a search's coverage, its gaps, and how the user can close them.
  */
 import type { Gap, GapReason, SearchEvent, SearchQuery } from '../../node/api/api.ts'
+import { isCutOffGap } from '../../search/gap-reasons.ts'
 import { formatInteger, t } from '../language/language.ts'
 import { offlineMemberText } from '../member-catalogs.ts'
 import { escapeForTerminal } from './safe-text.ts'
@@ -55,7 +56,7 @@ function searchedText(done: SearchDone, namedGaps: readonly Gap[], request: Sear
       ? t`no known node shares any public files`
       : t`${escapeForTerminal(request.from)} shares no public files`
   }
-  const clauses = namedGaps.map(gap => `${coverageGapText(gap)}: ${remedyOf(gap.reason, done, request)}`)
+  const clauses = namedGaps.map(gap => `${coverageGapText(gap)}: ${remedyOf(gap, done, request)}`)
   // A provider with more matches than it returned counts as not searched, so "searched N of M files" would be misleading.
   if (gaps.some(({ reason }) => reason === 'more')) return clauses.join('; ')
   const searched =
@@ -76,6 +77,8 @@ export function savedSearchGapLine(gap: Gap): string {
 }
 
 export function coverageGapText(gap: Gap): string {
+  if (isCutOffGap(gap)) return t`this node is not connected to the network`
+
   const names = namesOf(gap)
   const causes: Record<GapReason, string> = {
     more: t`there may be more matches`,
@@ -92,10 +95,12 @@ export function coverageGapText(gap: Gap): string {
 }
 
 function remedyOf(
-  reason: GapReason,
+  gap: Gap,
   { next, wholeWordsOnly }: SearchDone,
   { ttl, strategy, wide, all }: SearchQuery
 ): string {
+  if (isCutOffGap(gap)) return t`run p2pnode doctor`
+
   const isFlood = strategy === 'flood'
   const remedies: Record<GapReason, string> = {
     more: next === undefined ? t`add --all` : t`run p2pnode search --more, or repeat the search with --all`,
@@ -112,7 +117,7 @@ function remedyOf(
         : t`use --from PEER`,
     withheld: t`add --network to send it anyway`
   }
-  return remedies[reason]
+  return remedies[gap.reason]
 }
 
 function namesOf({ count: all, peers }: Omit<Gap, 'reason'>): string {

@@ -108,6 +108,8 @@ export async function openCatalog(
     topic: new GossipAnnounceTopic(host.services.pubsub),
     clock,
     limits: cachedEntries === undefined ? {} : { maxEntries: cachedEntries },
+    hasBootstrap: (context.options.bootstrap ?? []).some(address => !address.endsWith(self)),
+    refusesNeighbours: context.options.maxNeighbours === 0,
     kept: keptStore && {
       store: keptStore,
       heads: new MemberHeadsFile(dataPath('kept-heads.json'), context),

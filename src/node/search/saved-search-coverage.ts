@@ -4,7 +4,13 @@
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { KnownProvider } from '../../catalog/index.ts'
-import { coverageGapsOf, type Gap, type GapReason, type ProvidersToSearch } from '../../search/index.ts'
+import {
+  censusGaps,
+  coverageGapsOf,
+  type Gap,
+  type GapReason,
+  type ProvidersToSearch
+} from '../../search/index.ts'
 import { OnDemandInterval } from '../timing/on-demand-interval.ts'
 import type { SavedSearchRecord } from './ports.ts'
 import type { SavedSearchPageReader } from './saved-search-page-reader.ts'
@@ -61,13 +67,11 @@ export class SavedSearchCoverage {
   }
 
   gapsOf(want: SavedSearchRecord): Gap[] {
-    const { providers, isJoining, hasHorizon } = this.#ports.census()
-    const byReason = new Map<GapReason, Map<PeerKey, string>>()
+    const census = this.#ports.census()
+    const byReason = new Map(censusGaps(census).map(reason => [reason, new Map<PeerKey, string>()]))
     const unmatched = this.#ports.peersAwaitingMatch()
     if (unmatched.size > 0 && want.account === undefined) byReason.set('busy', unmatched)
-    if (isJoining) byReason.set('joining', new Map())
-    if (hasHorizon) byReason.set('horizon', new Map())
-    for (const provider of providers) {
+    for (const provider of census.providers) {
       const reason = this.#gapOf(want, provider) ?? (provider.listing === 'whole' ? undefined : 'unlisted')
       if (reason !== undefined)
         byReason.set(reason, (byReason.get(reason) ?? new Map()).set(provider.peer, provider.nickname))

@@ -20,6 +20,10 @@ export function SearchCoverage() {
     const names = peers.slice(0, NAMED_PEERS).map(peerDisplayName)
     return w.coverage.nodes(names, count - names.length)
   }
+  const textOf = (gap: Gap): string =>
+    gap.reason === 'unreachable' && gap.count === 0
+      ? w.coverage.cutOff
+      : w.coverage.gaps[gap.reason](namesOf(gap))
   const holders = new Set(search.hits.value.flatMap(({ providers }) => providers.map(({ peerId }) => peerId)))
   const described = offline.filter(({ list, peerId }) => list && (list !== 'whole' || holders.has(peerId)))
   const others = offline.filter(member => !described.includes(member))
@@ -37,7 +41,7 @@ export function SearchCoverage() {
     <p>
       {gaps.length === 0 && w.coverage.all(coverage.files, coverage.providers)}
       {withoutOfflineMembers(gaps, offline).map(gap => (
-        <bdi key={gap.reason}>{w.coverage.gaps[gap.reason](namesOf(gap))} </bdi>
+        <bdi key={gap.reason}>{textOf(gap)} </bdi>
       ))}
       {others.length > 0 && <bdi> {w.offlineMembers(namesOf({ peers: others, count: others.length }))}</bdi>}
       {described.map(member => (

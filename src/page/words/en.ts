@@ -515,6 +515,7 @@ export const en = {
       horizon: (who: string) => `The search did not cover ${who}.`,
       withheld: (_: string) => 'This text may be part of a secret, so it was not sent to other nodes.'
     },
+    cutOff: 'This node is not connected to the network, so results may be missing.',
     holdersCut: 'Some folders with these files are not shown. Add a word to narrow the search.',
     partlyOffline: 'Only part of a “partly offline” folder can be downloaded now; the rest will wait.',
     offlineTags: 'The music tags of offline members were not searched.',

@@ -512,6 +512,7 @@ export const es: UiStrings = {
       horizon: who => `La búsqueda no incluyó a ${who}.`,
       withheld: () => 'Este texto puede ser parte de un secreto, así que no se envió a otros nodos.'
     },
+    cutOff: 'Este nodo no está conectado a la red, así que pueden faltar resultados.',
     holdersCut:
       'No se muestran algunas carpetas con estos archivos. Añade una palabra para acotar la búsqueda.',
     partlyOffline:

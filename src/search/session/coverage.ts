@@ -38,8 +38,18 @@ export interface ProvidersToSearch {
   providers: readonly KnownProvider[]
   /** Whether the initial exchange of catalog heads is still in progress. */
   isJoining: boolean
-  /** Whether there are so many providers that neighbours may have dropped some catalog heads. */
+  /** Whether there are so many providers that some catalog heads may have been dropped. */
   hasHorizon: boolean
+  /** Whether this node has evidence of a network, but no neighbour from which new catalog heads could arrive. */
+  isCutOff?: boolean
+}
+
+/** Returns the reasons why `census` may lack providers. */
+export function censusGaps({ isJoining, hasHorizon, isCutOff }: ProvidersToSearch): GapReason[] {
+  const reasons: GapReason[] = hasHorizon ? ['horizon'] : []
+  if (isJoining) reasons.push('joining')
+  else if (isCutOff) reasons.push('unreachable')
+  return reasons
 }
 
 /** The search state of a provider's public files, or of the restricted files that it shares with this node. */
