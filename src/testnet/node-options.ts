@@ -5,7 +5,7 @@ import { createHash, randomBytes } from 'node:crypto'
 import type { Random } from '../base/ports.ts'
 import { seededRandom } from '../base/random.ts'
 import { MAX_NEIGHBOURS } from '../node/peers/link-rules.ts'
-import { TARGET_NEIGHBOURS } from '../node/peers/supervisor.ts'
+import { TARGET_NEIGHBOURS } from '../node/peers/overlay-plan.ts'
 import type { StartOptions } from './memory-node.ts'
 import type { Edge } from './topology.ts'
 

@@ -89,7 +89,7 @@ const OPTION_NAMES: ReadonlyArray<keyof TestnetOptions> = [
 const debug = debuglog('p2pnode')
 
 /** The timeout for establishing a link of the topology, in ms: a base value, plus an allowance per link for a busy machine. */
-const LINK_TIMEOUT_MS = 30_000
+const LINK_TIMEOUT_MS = 60_000
 const TIMEOUT_PER_LINK_MS = 300
 const CONCURRENT_STARTS = 8
 /** The maximum number of cut links, and of stopped nodes, that an error names. */

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { setTimeout } from 'node:timers/promises'
+import { run } from '../../src/adapters/os/programs.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import {
   assertDiscovery,
@@ -47,6 +49,28 @@ describe(`two nodes on a LAN without bootstrap addresses${ifLan}`, () => {
     const net = test.use(await LanNodes.create({ addresses: host => own.slice(host, host + 1) }))
     await assertDiscovery(net, /^\/ip4\/169\.254\.3\.1\/tcp\//)
   })
+
+  for (const [blocked, rule] of Object.entries({
+    discovery: 'udp dport 5353 drop',
+    dials: 'tcp dport 4801 reject'
+  }))
+    it(`meet within 30 s after firewalls that blocked ${blocked} for 130 s are opened`, async () => {
+      const net = test.use(await LanNodes.create())
+      const onBoth = (command: string) =>
+        Promise.all(
+          net.lan.hosts.map(({ namespace }) => run('ip', ['netns', 'exec', namespace, 'nft', command]))
+        )
+      await onBoth(
+        `add table inet wall; add chain inet wall in { type filter hook input priority 0; }; add rule inet wall in iifname eth0 ${rule}`
+      )
+      const [first, second] = await Promise.all([net.start(0), net.start(1)])
+      // The query interval and the dial backoff grow in real time.
+      await setTimeout(130_000)
+      assert.deepEqual(await first.peers(), [])
+
+      await onBoth('delete table inet wall')
+      await untilNeighbours(first, second)
+    })
 
   it('discover each other on an IPv6-only LAN', async () => {
     const net = test.use(await LanNodes.create({ addresses: host => [`fd77::${host + 1}/64`] }))

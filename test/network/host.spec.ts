@@ -206,7 +206,12 @@ describe('the libp2p host', () => {
         host,
         policy: new DialPolicy({ dial: false }),
         protocol: '/test',
-        events: { onConnected: ignore, onDisconnected: ignore, onIdentified: ignore }
+        events: {
+          onConnected: ignore,
+          onConnectionClosed: () => {},
+          onDisconnected: ignore,
+          onIdentified: ignore
+        }
       })
       const view = new Libp2pHostView({ host, contacts, clock: { now: () => Date.now() }, bootstrap })
       resources.defer(() => view.stop())
@@ -275,6 +280,7 @@ describe('the libp2p host', () => {
     await cid.dial(bob.getMultiaddrs())
     const peer = ann.peerId.toString()
     const exchange = new IndexExchange({
+      policy: new DialPolicy({ dial: true }),
       host: cid,
       protocols: openProtocols(cid),
       dial: true,
@@ -303,6 +309,7 @@ describe('the libp2p host', () => {
     const [ann, bob] = [await startHost(resources), await startHost(resources)]
     const peer = ann.peerId.toString()
     const exchange = new IndexExchange({
+      policy: new DialPolicy({ dial: true }),
       host: bob,
       protocols: openProtocols(bob),
       dial: true,

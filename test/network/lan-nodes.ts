@@ -64,14 +64,23 @@ export class LanNodes {
     return new LanNodes(lan, await mkdtemp(join(tmpdir(), 'p2pnode-lan-')))
   }
 
-  /** Starts a node on host `index` with default options and one shared file. */
-  async start(index: number, options: Partial<NodeOptions> = {}): Promise<ProcessNode> {
+  /**
+   * Starts a node on host `index` with default options and one shared file.
+   *
+   * @param hosts - the content of the node's /etc/hosts
+   */
+  async start(index: number, options: Partial<NodeOptions> = {}, hosts?: string): Promise<ProcessNode> {
     const { namespace } = this.lan.hosts[index] as { namespace: string }
     const own = join(this.#folder, `node${index}`)
     const shared = join(own, 'shared')
     await mkdir(shared, { recursive: true })
     await writeFile(join(shared, `letter ${index}.txt`), `A letter of node ${index}.\n`)
     const prefix = ['ip', 'netns', 'exec', namespace]
+    if (hosts !== undefined) {
+      await writeFile(join(own, 'hosts'), hosts)
+      // `ip netns exec` gives the command its own mounts.
+      prefix.push('sh', '-c', 'mount --bind "$0" /etc/hosts && exec "$@"', join(own, 'hosts'))
+    }
     const node = await startProcessNode({
       index,
       folder: own,

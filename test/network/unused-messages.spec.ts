@@ -14,6 +14,7 @@ import { identity } from 'multiformats/hashes/identity'
 import { sha256 } from 'multiformats/hashes/sha2'
 import { ANNOUNCE_TOPIC, GossipAnnounceTopic } from '../../src/adapters/libp2p/announce/announce-topic.ts'
 import { addressFilteringDht } from '../../src/adapters/libp2p/host/address-filtering-dht.ts'
+import { DialPolicy } from '../../src/adapters/libp2p/host/dial-policy.ts'
 import { DHT_PROTOCOL } from '../../src/adapters/libp2p/host/host.ts'
 import { PROVIDER_KEY_PREFIX, withRecordQuota } from '../../src/adapters/libp2p/host/record-quota.ts'
 import { TrafficMeter } from '../../src/adapters/libp2p/host/traffic-meter.ts'
@@ -95,7 +96,10 @@ describe('the DHT server', () => {
     const server = await startStockHost(resources, {
       datastore,
       metrics: () => new TrafficMeter(),
-      services: { ping: ping(), dht: addressFilteringDht({ ...DHT, clientMode: false }, 2) }
+      services: {
+        ping: ping(),
+        dht: addressFilteringDht({ ...DHT, clientMode: false }, new DialPolicy({ dial: true }), 2)
+      }
     })
     await Array.fromAsync(server.services.dht.provide(await cidOf('own')))
     const { host, dht, request } = await startDhtClient(resources, server)

@@ -1,10 +1,12 @@
 /**
  * service: starts the node whenever its user logs in.
  */
+import { setTimeout as delay } from 'node:timers/promises'
 import type { Command } from 'commander'
-import { CliError } from '../../client/errors.ts'
+import { CliError, errorReport } from '../../client/errors.ts'
 import { EXIT_CODES } from '../../client/exit-codes.ts'
 import { startArguments } from '../../daemon/core/start-arguments.ts'
+import { isMissingAddress } from '../../node/api/errors.ts'
 import { withFailureNotice } from '../browser/notice.ts'
 import type { ActionRunner, Context } from '../context.ts'
 import { addStartOptions, daemonOptions, type StartFlags } from '../input/start-options.ts'
@@ -18,6 +20,9 @@ import { LoginService } from '../service/login-service.ts'
 import { dataFolderOf } from '../service/manager.ts'
 import { fetchStartupInfo, fetchStartupWarnings } from './background.ts'
 import { printLanNotices } from './lan.ts'
+
+/** The delay before a node that lacked its listen address is started again on Windows, in ms. */
+const ADDRESS_RETRY_MS = 10_000
 
 export function addServiceCommands(program: Command, run: ActionRunner): void {
   const service = program.command('service').description('start the node at login')
@@ -118,7 +123,15 @@ async function status(context: Context): Promise<number> {
 function atLogin(context: Context): Promise<number> {
   return withFailureNotice(context, async () => {
     const { manager } = new LoginService(context)
-    if (!(await manager.state()).running) await manager.start()
+    while (!(await manager.state()).running) {
+      try {
+        await manager.start()
+        break
+      } catch (error) {
+        if (!isMissingAddress(errorReport(error))) throw error
+        await delay(ADDRESS_RETRY_MS, undefined, { signal: context.signal })
+      }
+    }
     return EXIT_CODES.done
   })
 }

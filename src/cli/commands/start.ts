@@ -11,6 +11,7 @@ import { CliError, errorReport } from '../../client/errors.ts'
 import { EXIT_CODES } from '../../client/exit-codes.ts'
 import { startArguments } from '../../daemon/core/start-arguments.ts'
 import type { DaemonOptions, RunningDaemon } from '../../daemon.ts'
+import { isMissingAddress } from '../../node/api/errors.ts'
 import { boundedLog } from '../bounded-log.ts'
 import type { ActionRunner, Context } from '../context.ts'
 import { parseHostAddress } from '../input/host-address.ts'
@@ -21,6 +22,7 @@ import { escapeForTerminal } from '../render/safe-text.ts'
 import { newAddressJoinHint, startupBanner } from '../render/startup-banner.ts'
 import { warnOfSecrets } from '../secret-warning.ts'
 import { LoginService } from '../service/login-service.ts'
+import { SERVICE_FLAG } from '../service/manager.ts'
 import { warnOfOlderNode } from '../upgrade.ts'
 import { startInBackground } from './background.ts'
 
@@ -41,6 +43,7 @@ const PRINTED_EVENTS = new Set([
 interface RunFlags extends StartFlags {
   background?: boolean
   logFile?: string
+  asService?: boolean
 }
 
 export function addStartCommand(program: Command, run: ActionRunner): void {
@@ -49,9 +52,10 @@ export function addStartCommand(program: Command, run: ActionRunner): void {
     .description('run a node until Ctrl-C (the default command)')
     .option('--background', 'keep running after the terminal is closed; stop it with: p2pnode stop')
     .option('--yes', 'allow --share to include your entire home folder')
-    // Hidden flags that --background passes to the node it starts.
+    // Hidden flags that --background and the service pass to the node.
     .addOption(new Option('--log-file <file>').hideHelp())
     .addOption(new Option('--shares-from-file').hideHelp())
+    .addOption(new Option(SERVICE_FLAG).hideHelp())
   addStartOptions(command).action(run(start, { stream: true }))
 }
 
@@ -71,6 +75,13 @@ async function start(context: Context, flags: RunFlags) {
     const { runDaemon } = await import('../../daemon.ts')
     return await runNode(context, options, given => startWithLoginService(context, given, runDaemon), flags)
   } catch (error) {
+    const isService = flags.asService === true || proc.env.XPC_SERVICE_NAME === 'p2pnode'
+    // A service manager retries any failure but a usage error.
+    if (isService && isMissingAddress(errorReport(error)))
+      throw new CliError('unreachable', `${errorReport(error).message}; the service will retry`, {
+        cause: error
+      })
+
     if (errorReport(error).code !== 'conflict' || flags.logFile !== undefined) throw error
     await warnOfOlderNode(context)
     if (typed.length === 0 || (await readApiFile(dataFolder)) === undefined) throw error

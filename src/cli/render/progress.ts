@@ -142,6 +142,7 @@ export function noSourceReason({ sources }: Download): string {
       ? `: ${t`no reachable source has the missing data; looking for another`}`
       : `: ${t`the source no longer offers it; looking for another`}`
   if (isAny(/^left: relay-used-up/)) return `: ${t`the relay has used up its daily quota`}`
+  if (isAny(/^left: not-dialled/)) return `: ${t`this node may not dial the source`}`
   return isAny(/^left/) ? `: ${t`the source is not responding; retrying`}` : ''
 }
 

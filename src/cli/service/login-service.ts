@@ -97,7 +97,7 @@ export class LoginService {
       (program !== undefined &&
         program !== PROGRAM_PATH &&
         isOlderVersion(packageVersion(`${program}/../..`)))
-    if (isStale) await this.install(args)
+    if (isStale || entry.isOutdated) await this.install(args)
   }
 
   /** Creates the start-at-login controls for the HTTP API of a node that was started with `args`. */

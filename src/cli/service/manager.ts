@@ -5,6 +5,9 @@
 import type { ProcessContext } from '../process-context.ts'
 import type { EnvVariables } from './network-variables.ts'
 
+/** Tells `start` that systemd runs it. launchd sets XPC_SERVICE_NAME instead. */
+export const SERVICE_FLAG = '--as-service'
+
 export interface ServiceContext {
   proc: ProcessContext
   dataFolder: string
@@ -19,6 +22,8 @@ export interface LoginEntry {
   node: string | undefined
   /** The flags of `start`, including `--data`. */
   args: string[]
+  /** Whether the entry has a listen address, but was written by a release that gave up if that address came late. */
+  isOutdated?: true
 }
 
 export interface ServiceState {

@@ -15,7 +15,13 @@ import {
   shellPathFolders
 } from '../invocation.ts'
 import type { ProcessContext } from '../process-context.ts'
-import { ignoreMissingFile, type LoginEntry, type ServiceContext, type ServiceManager } from './manager.ts'
+import {
+  ignoreMissingFile,
+  type LoginEntry,
+  SERVICE_FLAG,
+  type ServiceContext,
+  type ServiceManager
+} from './manager.ts'
 import type { EnvVariables } from './network-variables.ts'
 
 const UNIT = 'p2pnode.service'
@@ -122,7 +128,7 @@ export function unitText(proc: ProcessContext, args: readonly string[], node = p
     portableLauncherPath() === undefined && programInvocation(proc) === 'p2pnode' ? 'p2pnode' : PROGRAM_PATH
   const path = [dirname(node), ...shellPathFolders(proc.env)].join(':')
   // Escapes `$`, which starts a variable in a command line.
-  const command = [program, 'start', ...args].map(word => quoted(word).replaceAll('$', '$$$$'))
+  const command = [program, 'start', SERVICE_FLAG, ...args].map(word => quoted(word).replaceAll('$', '$$$$'))
   // EnvironmentFile takes a glob pattern without quotes.
   const variables = variablesPath(proc)
     .replace(/[\\*?[]/g, '\\$&')
@@ -151,12 +157,20 @@ WantedBy=default.target
 /** Parses a unit file written by `unitText`. */
 export function parseUnitFile(text: string): LoginEntry {
   const [line = ''] = /^ExecStart=.*$/m.exec(text) ?? []
-  const [program, _start, ...args] = [...line.matchAll(/"((?:[^"\\]|\\.)*)"/g)].map(([, word = '']) =>
+  const [program, _start, ...words] = [...line.matchAll(/"((?:[^"\\]|\\.)*)"/g)].map(([, word = '']) =>
     word.replace(/\\x\w\w|\\.|%%|\$\$/g, found =>
       found.length > 2 ? String.fromCharCode(Number.parseInt(found.slice(2), 16)) : found.slice(1)
     )
   )
-  return { program: program === 'p2pnode' ? undefined : program, node: undefined, args }
+  const args = words.filter(word => word !== SERVICE_FLAG)
+  const isOutdated = !words.includes(SERVICE_FLAG) && args.some(word => /^--(listen|config)\b/.test(word))
+
+  return {
+    program: program === 'p2pnode' ? undefined : program,
+    node: undefined,
+    args,
+    ...(isOutdated && { isOutdated })
+  }
 }
 
 /** Quotes one word for a unit file. `%` is escaped because it starts a specifier even inside quotes. */

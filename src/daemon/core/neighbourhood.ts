@@ -32,10 +32,11 @@ export function createNeighbourhood(
   const { dial = true, maxNeighbours } = options
   const discovers = dial && options.lan !== false
 
+  const capacity = (): number => maxNeighbours ?? (reach.isPublic() ? MAX_PUBLIC_NEIGHBOURS : MAX_NEIGHBOURS)
   const links = new Libp2pSearchLinks({
     nickname,
     referrals: requester => contacts.referrals(3, requester),
-    maxNeighbours: () => maxNeighbours ?? (reach.isPublic() ? MAX_PUBLIC_NEIGHBOURS : MAX_NEIGHBOURS),
+    maxNeighbours: capacity,
     networkOf: peer => networkOf(host, peer),
     onStruckOut: peer => contacts.abortConnections(peer, 'it violated the protocol three times'),
     onJoin: peerId => {
@@ -46,8 +47,8 @@ export function createNeighbourhood(
     },
     onLeave: (peerId, nickname) => {
       events.emit({ type: 'neighbour:left', peerId, nickname })
-      supervisor.onNeighbourLeft()
-      if (links.neighbours().length === 0) discovery.rediscover()
+      supervisor.onNeighbourLeft(peerId)
+      discovery.rediscover()
     },
     strikes: access.strikes,
     now: ports.now,
@@ -65,6 +66,7 @@ export function createNeighbourhood(
         events.emit({ type: 'peer:connected', peerId, address })
         supervisor.tick()
       },
+      onConnectionClosed: peerId => supervisor.onConnectionClosed(peerId),
       onDisconnected: peerId => {
         log.debug(`connection: ${peerId}, closed`)
         events.emit({ type: 'peer:disconnected', peerId })
@@ -86,7 +88,9 @@ export function createNeighbourhood(
     contacts,
     links: {
       neighbours: () => links.neighbours().map(({ peer }) => peer),
-      open: (peer, signal) => links.open(peer, signal)
+      capacity,
+      open: (peer, signal) => links.open(peer, signal),
+      close: peer => links.close(peer)
     },
     clock,
     random,
@@ -100,6 +104,8 @@ export function createNeighbourhood(
     service: mdnsServiceName(group?.view().id),
     random,
     addresses: () => listenAddresses(host),
+    hasLanNeighbour: () =>
+      contacts.list().some(({ peer, path }) => path === 'lan' && links.isNeighbour(peer)),
     onPeer: (peer, addresses) => {
       supervisor
         .onDiscovered(peer, addresses.map(String), 'lan')

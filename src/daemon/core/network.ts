@@ -4,6 +4,7 @@
 
 import type { Datastore } from 'interface-datastore'
 import { CATALOG_PROTOCOL } from '../../adapters/libp2p/announce/catalog-exchange.ts'
+import { GossipResumer } from '../../adapters/libp2p/announce/gossip-resumer.ts'
 import { FOLLOW_PROTOCOL } from '../../adapters/libp2p/follow/follow-streams.ts'
 import { MemberRemovalExchange } from '../../adapters/libp2p/group/member-removal-exchange.ts'
 import { ConnectionGuard } from '../../adapters/libp2p/host/connection-guard.ts'
@@ -55,6 +56,8 @@ export interface Network extends Feature {
   guard: ConnectionGuard
   view: Libp2pHostView
   supervisor: ConnectionSupervisor
+  /** Hastens LAN discovery if it has found no neighbour, because the user is looking for peers. */
+  rediscover(): void
   /** Records a protocol violation. Three strikes ban the peer for ten minutes. */
   strike(peer: PeerKey, reason: SearchStrikeReason): void
   /** Ends every exchange with peers and refuses new ones. Connections stay open for the goodbye message. */
@@ -126,6 +129,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     guard,
     view,
     supervisor,
+    rediscover: () => discovery.rediscover(),
     strike,
     neighbours,
     stopExchanges: () => {
@@ -154,6 +158,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
         contacts,
         guard,
         movedPeers,
+        new GossipResumer({ host, onDebug: (err, label) => log.debug({ err }, label) }),
         new ConnectionMonitor({ host, onDebug: (err, label) => log.debug({ err }, label) }),
         reach,
         { start: () => links.start(host, protocols), stop: () => links.stop() }

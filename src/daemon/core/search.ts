@@ -60,6 +60,7 @@ export function createSearch(
   })
   const indexExchange = new IndexExchange({
     host,
+    policy,
     dial,
     isInUse: connection => guard.isInUse(connection),
     protocols: network.protocols
@@ -130,6 +131,7 @@ export function createSearch(
     near: (viewer, query, isUnannounced) => own.suggestionEntries(viewer, query, clock.now(), isUnannounced),
     folderPage: (peer, request) => own.list({ peer }, request),
     knownNodeCount: () => index.knownPeerCount,
+    onUserSearch: network.rediscover,
     remainingJoinMs: () => network.supervisor.remainingJoinMs(),
     index: index.search,
     providers,

@@ -40,8 +40,17 @@ export function createNodeSummaryFeature(
     await Promise.all([catalog.sync.leave(keep), search.index.leave()])
     context.requestStop()
   }
+  const doctor: NodeApi['doctor'] = options => {
+    network.rediscover()
+    return summary.doctor(options)
+  }
+  // The web interface subscribes to the events when it opens.
+  const follow: NodeApi['events'] = options => {
+    network.rediscover()
+    return events.follow(options)
+  }
   return {
-    api: { ...pickApiMethods(summary), events: options => events.follow(options), leave },
+    api: { ...pickApiMethods(summary), doctor, events: follow, leave },
     services: {}
   }
 }

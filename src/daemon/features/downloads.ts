@@ -75,6 +75,7 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
     connectedAt: peer => contacts.connectedAt(peer),
     neighbours: network.neighbours,
     nicknameOf: peer => targets.nickname(peer),
+    isDisallowed: peer => network.dialer.isDisallowed(peer),
     remotePaths: {
       resolve: (remotePath, signal) => targets.resolveRemotePath(remotePath, signal),
       isOfflineMember: peer => catalog.kept?.library.catalogStateOf(peer) !== undefined,

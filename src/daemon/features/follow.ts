@@ -104,6 +104,7 @@ export function createFollows(
     network: context.group?.view().id,
     neighbours,
     nicknameOf: peer => targets.nickname(peer),
+    isDisallowed: peer => network.dialer.isDisallowed(peer),
     exclusionReasonOf: peer =>
       network.access.isBlocked(peer) ? 'blocked' : context.group?.isRemoved(peer) ? 'removed' : undefined,
     peerChanges,

@@ -5,7 +5,12 @@
 import { mimeType, readRange, Scanner } from '../../adapters/files/index.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import type { NodeEvent } from '../../node/api/api.ts'
-import { NodeError, RANDOM_PORTS_MESSAGE, stoppingError } from '../../node/api/errors.ts'
+import {
+  disallowedPeerMessage,
+  NodeError,
+  RANDOM_PORTS_MESSAGE,
+  stoppingError
+} from '../../node/api/errors.ts'
 import { pickApiMethods } from '../../node/api/methods.ts'
 import type { OfflineMember } from '../../node/api/search-shapes.ts'
 import { DownloadedFiles } from '../../node/listings/downloaded-files.ts'
@@ -38,7 +43,7 @@ export function createListings(
   base: Omit<FeatureBase, 'fetching' | 'rooms'> & { offlineMember(peer: PeerKey): OfflineMember }
 ): ListingsFeature {
   const { self, nickname, events, clock, group, log, node } = base.context
-  const { contacts, access } = base.network
+  const { contacts, access, dialer } = base.network
   const { client, providers, library } = base.search
   const { catalog, shares, targets } = base
   const stopping = new AbortController()
@@ -69,7 +74,10 @@ export function createListings(
         : hasRandomPorts
           ? `: ${RANDOM_PORTS_MESSAGE}`
           : '; it may be offline'
-      const message = `${nameOf(peer)} cannot be reached${why}`
+      const message =
+        !isRemoved && dialer.isDisallowed(peer)
+          ? disallowedPeerMessage(nameOf(peer))
+          : `${nameOf(peer)} cannot be reached${why}`
       const reason = isRemoved ? 'removed-from-group' : 'peer-unreachable'
       throw new NodeError({ code: 'unreachable', reason, message }, { cause })
     })

@@ -111,7 +111,7 @@ export function createReplicas(base: FeatureBase, added: IncomingFiles): Feature
     linkTo: async cid => (await targets.link(cid)).plainLink
   })
   catalog.library.add(entries)
-  for (const peer of options.pledge?.peers ?? []) access.named.add(peer)
+  for (const peer of options.pledge?.peers ?? []) access.pledgedFor.add(peer)
   const serve = async (): Promise<void> => {
     await replicas.serve()
     if (options.pledge !== undefined || replicas.files.activeFiles().length > 0)

@@ -152,13 +152,25 @@ const SOURCE_REASONS = {
 export const RANDOM_PORTS_MESSAGE =
   'both sides are behind routers that use random ports, which prevents a direct connection; move one side to another network, or connect both to a node with a public address'
 
+export const MISSING_ADDRESS_MESSAGE = 'this machine has no such address'
+
+/** Whether a node failed to start because it lacks its listen address, which a VPN or DHCP may yet provide. */
+export function isMissingAddress({ message }: { message: string }): boolean {
+  return message.startsWith('cannot listen on') && message.includes(MISSING_ADDRESS_MESSAGE)
+}
+
+/** Explains why a peer in another private network is not dialled. */
+export function disallowedPeerMessage(name: string): string {
+  return `${name} is in another private network, and this node dials such an address only if a peer that you chose has reported it; start this node with --bootstrap ADDRESS, or run: p2pnode connect ADDRESS (the address of ${name}, or of a node that is connected to ${name})`
+}
+
 /** @param provider - the display name of a peer that has the content */
 export function noSourceError(name: string, reason: NoSourceReason, provider = 'somebody'): NodeError {
   if (reason === 'lied')
     return badContentError(`every source of ${name} sent corrupt data`, 'corrupt-sources')
   const messages = {
     refused: `${name} has changed or is not shared with you; search for it again`,
-    'not-dialled': `this node does not dial the peers that have ${name}: either dialling is off, which is the default in a test network, or their addresses are not allowed; connect to one of those peers with: p2pnode connect ADDRESS`,
+    'not-dialled': `this node does not dial the peers that have ${name}: either dialling is off, which is the default in a test network, or their addresses are not allowed; connect to one of those peers with: p2pnode connect ADDRESS, or start this node with --bootstrap ADDRESS`,
     'behind-router': `${provider} has ${name}, but that node and yours are both behind routers that block inbound connections; both must be connected to the same relay (a node with a public address and relaying enabled), or both must be in a group with the Internet option (see: p2pnode doctor)`,
     'not-at-relay': `${provider} has ${name}, but cannot be reached through your relay; that node may be offline or use another relay, or the relay may be full`,
     'relay-used-up': `${provider} has ${name}, but the relay between you has used up its daily quota; try again later (the quota refills over 24 hours), or ask the owner of the relay to stop it and start it with a larger quota (--relay SIZE); a direct connection has no quota (to set one up, see: p2pnode doctor)`,

@@ -79,7 +79,7 @@ export class DownloadList {
   }
 
   viewOf(item: DownloadItem): DownloadView {
-    const view = this.#views.get(item) ?? new DownloadView(item, this.#options.nicknameOf)
+    const view = this.#views.get(item) ?? new DownloadView(item, this.#options)
     this.#views.set(item, view)
     return view
   }

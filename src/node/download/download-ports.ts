@@ -410,6 +410,8 @@ export interface TransferPorts {
   neighbours?(): readonly PeerKey[]
   /** Returns the nickname that a peer has chosen. */
   nicknameOf?(peer: PeerKey): string | undefined
+  /** Whether the peer has only addresses that this node may not dial. */
+  isDisallowed?(peer: PeerKey): boolean
   /** Registers the addresses that the source `from` reported for another peer that has the file. */
   addPeerAddresses?(peer: PeerKey, addresses: string[], from: PeerKey): Promise<void>
   /**

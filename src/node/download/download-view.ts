@@ -2,9 +2,10 @@
  * Renders a download for the API.
  */
 
-import { withReason } from '../../base/reasons.ts'
+import { type Problem, withReason } from '../../base/reasons.ts'
 import { blockCount } from '../../content/index.ts'
 import type { Download, DownloadSource } from '../api/api.ts'
+import { disallowedPeerMessage } from '../api/errors.ts'
 import type { DownloadItem } from './download-item.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import { progressMapOf } from './pieces.ts'
@@ -19,16 +20,18 @@ const PROGRESS_MS = 250
 /** The progress interval per source, in ms. Each event lists all sources, so events are less frequent when there are many. */
 const PROGRESS_MS_PER_SOURCE = 50
 
+type PeerFacts = Pick<DownloadsOptions, 'nicknameOf' | 'isDisallowed'>
+
 export class DownloadView {
   readonly #item: DownloadItem
-  readonly #nicknameOf: DownloadsOptions['nicknameOf']
+  readonly #peers: PeerFacts
   readonly #recentRate = new RecentRate()
   #reportedAt = 0
   #shownSources = 0
 
-  constructor(item: DownloadItem, nicknameOf: DownloadsOptions['nicknameOf']) {
+  constructor(item: DownloadItem, peers: PeerFacts = {}) {
     this.#item = item
-    this.#nicknameOf = nicknameOf
+    this.#peers = peers
   }
 
   /** Interval between two progress events, ms. */
@@ -50,6 +53,20 @@ export class DownloadView {
     return true
   }
 
+  /** Explains the wait if a peer that has the content may not be dialled. */
+  get disallowedSource(): Problem | undefined {
+    const { record, waitStatus, sources } = this.#item
+    const peer = [record.place?.peer ?? [], waitStatus?.peers ?? [], sources.map(({ peerId }) => peerId)]
+      .flat()
+      .find(each => this.#peers.isDisallowed?.(each))
+    if (peer === undefined) return undefined
+
+    return {
+      reason: 'dialling-disabled',
+      message: disallowedPeerMessage(this.#peers.nicknameOf?.(peer) ?? peer)
+    }
+  }
+
   render(): Download {
     const item = this.#item
     const { record, job, sources } = item
@@ -61,7 +78,8 @@ export class DownloadView {
     const pieces = flags && record.size !== null ? progressMapOf(flags, blockCount(record.size)) : undefined
     this.#shownSources = sources.length
     const average = (job && this.#recentRate.value) ?? 0
-    const problem = item.problem ?? (state === 'finding' ? item.remoteProblem : undefined)
+    const problem =
+      item.problem ?? (state === 'finding' ? (item.remoteProblem ?? this.disallowedSource) : undefined)
     const failure = item.state.status === 'failed' ? item.state.error : undefined
 
     return {
@@ -135,9 +153,11 @@ export class DownloadView {
     if (reason === undefined || (state !== 'queued' && state !== 'finding')) return {}
     const refusing = sources.flatMap(each => (isRefusal(stateOf(each)) || isBanned(each) ? each.peerId : []))
     const waitingFor = peers
-      .filter(peer => reason !== 'no-source' || !refusing.includes(peer))
+      .filter(
+        peer => reason !== 'no-source' || !(refusing.includes(peer) || this.#peers.isDisallowed?.(peer))
+      )
       .slice(0, MAX_AWAITED)
-      .map(peerId => ({ peerId, nickname: this.#nicknameOf?.(peerId) ?? '' }))
+      .map(peerId => ({ peerId, nickname: this.#peers.nicknameOf?.(peerId) ?? '' }))
     return { waitReason: reason, ...(waitingFor.length > 0 && { waitingFor }) }
   }
 }

@@ -4,7 +4,7 @@
 import type { Clock } from '../../base/ports.ts'
 import { withReason } from '../../base/reasons.ts'
 import type { GetEvent } from '../api/api.ts'
-import { NodeError, noSourceError } from '../api/errors.ts'
+import { hasErrorCode, NodeError, noSourceError } from '../api/errors.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { sleep } from '../timing/timers.ts'
 import type { DownloadItem } from './download-item.ts'
@@ -97,9 +97,17 @@ function stallError(item: DownloadItem, view: DownloadView, hasTimedOut: boolean
   if (item.isWaitingForDisk)
     return record.bytesDone === 0 && !('isAway' in state && state.isAway) ? diskErrorOf(item) : undefined
   if (!hasTimedOut) return undefined
+
+  const disallowed = view.disallowedSource
   if (item.isCidUnresolved) {
-    const message = `${view.render().waitingFor?.[0]?.nickname || record.place?.peer} cannot be reached`
+    const message =
+      disallowed?.message ??
+      `${view.render().waitingFor?.[0]?.nickname || record.place?.peer} cannot be reached`
     return new NodeError({ code: 'unreachable', reason: 'peer-unreachable', message })
   }
-  return job?.problem ?? noSourceError(record.name, 'unreachable', undefined)
+
+  const error = job?.problem ?? noSourceError(record.name, 'unreachable', undefined)
+  return disallowed !== undefined && hasErrorCode(error, 'no-source')
+    ? new NodeError({ code: 'no-source', reason: 'dialling-disabled', message: disallowed.message })
+    : error
 }

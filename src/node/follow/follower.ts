@@ -6,7 +6,7 @@ import { backoffMs } from '../../base/backoff.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import { reasonOf, withReason } from '../../base/reasons.ts'
 import type { Download, Follow } from '../api/api.ts'
-import { isTemporaryDiskError, NodeError } from '../api/errors.ts'
+import { disallowedPeerMessage, isTemporaryDiskError, NodeError } from '../api/errors.ts'
 import type { Downloads } from '../download/downloads.ts'
 import { adoptionOf } from '../download/saving/adopted-files.ts'
 import { NeedsConfirmationError } from '../download/saving/deletion-guard.ts'
@@ -49,6 +49,8 @@ export interface FollowerPorts extends WatchPorts, Pick<LoopGuardPorts, 'loops'>
   >
   finder: Pick<ProviderFinder, 'addHints' | 'knownProviders'>
   nicknameOf(peer: PeerKey): string | undefined
+  /** Whether the peer has only addresses that this node may not dial. */
+  isDisallowed?(peer: PeerKey): boolean
   onUpdated(follow: Follow): void
 }
 
@@ -211,6 +213,10 @@ export class Follower {
 
   #getErrorMessage(): string | null {
     const error = this.#getCurrentError()
+    const { author, nickname } = this.saved
+    if (error === undefined && this.#ports.isDisallowed?.(author))
+      return disallowedPeerMessage(nickname ?? author)
+
     return error instanceof NeedsConfirmationError ? error.summary : (error?.message ?? null)
   }
 

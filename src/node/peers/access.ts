@@ -45,8 +45,10 @@ export class AccessPolicy {
   readonly blocks: Blocklist
   readonly lan: LanTrust
   readonly strikes = new StrikeList()
-  /** Peers that the owner named with `--bootstrap`, `--pledge-for` or `connect`. */
+  /** Peers that the owner named with `--bootstrap`, `connect` or an invitation. */
   readonly named = new Set<PeerKey>()
+  /** The peers in `--pledge-for`. */
+  readonly pledgedFor = new Set<PeerKey>()
   /** Peers that the owner has disconnected and has not reconnected since. */
   readonly disconnected = new Set<PeerKey>()
   readonly #ports: AccessPorts
@@ -107,7 +109,13 @@ export class AccessPolicy {
   /** Whether a peer may be chosen to hold replicas. */
   mayHoldReplicas(peer: PeerKey): boolean {
     const { isBlocked, lan } = this.trustOf(peer)
-    return !isBlocked && (lan !== 'untrusted' || this.#ports.group !== undefined || this.named.has(peer))
+    const isChosen = this.named.has(peer) || this.pledgedFor.has(peer)
+    return !isBlocked && (lan !== 'untrusted' || this.#ports.group !== undefined || isChosen)
+  }
+
+  /** Whether a peer's report is enough for this node to dial a private address in another subnet. */
+  mayVouchForAddresses(peer: PeerKey): boolean {
+    return this.#ports.group?.isMember(peer) ?? this.named.has(peer)
   }
 
   /** Whether a send to or from this peer may disclose its receivers to each other: in a group, or on any local network. */

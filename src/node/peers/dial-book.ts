@@ -15,10 +15,14 @@ export interface DialCandidate {
   /** The PeerId, or the address if it contains no PeerId. */
   key: string
   peer: PeerKey | undefined
-  /** If set, the address to dial instead of those in the peer store. */
-  address: string | undefined
+  /** The addresses that the user gave. They are dialled in order, before those in the peer store. */
+  addresses: string[]
   source: CandidateSource
+  /** Whether the candidate is retried indefinitely. */
+  isPermanent: boolean
   failures: number
+  /** The time of the first of the `failures`, in ms. */
+  failingSince: number
   /** The earliest time of the next dial, in ms. */
   dialAt: number
   /** The time of the last successful outbound dial, in ms. */
@@ -36,6 +40,8 @@ const MAX_RETRY_MS: Record<CandidateSource, number> = {
   memory: 10 * 60_000,
   referral: 10 * 60_000
 }
+/** After failing for this long, a peer that the user specified is dialled as seldom as a former neighbour. In ms. */
+const USER_URGENCY_MS = 10 * 60_000
 /** A connection that closes within this time counts as a failed dial, because the peer has rejected it. In ms. */
 const MIN_CONNECTION_MS = 5_000
 /** The number of failed dials after which a candidate is dropped, unless the user specified it or it was a neighbour. */
@@ -60,30 +66,42 @@ export class DialBook {
       address?: string | undefined
       source: CandidateSource
       fresh?: boolean
+      wasNeighbour?: boolean
     },
     now: number
   ): void {
-    const key = found.peer ?? found.address
-    if (key === undefined) return
-    const known = this.#candidates.get(key)
-    if (known !== undefined) {
-      if (RANK.indexOf(found.source) < RANK.indexOf(known.source)) known.source = found.source
-      // A peer that has just rejected a connection keeps being rediscovered on the LAN, which must not cancel its backoff.
-      const isRediscovered = found.fresh === true && now - known.connectedAt >= MAX_RETRY_MS.lan
-      if (isRediscovered) known.dialAt = Math.min(known.dialAt, now + FIRST_RETRY_MS)
-      return
-    }
-    if (this.#candidates.size >= MAX_CANDIDATES) this.#evict()
     const { peer, address, source } = found
-    this.#candidates.set(key, {
+    const key = peer ?? address
+    if (key === undefined) return
+
+    const candidate = this.#candidates.get(key) ?? this.#create(key, peer, source, now)
+    if (RANK.indexOf(source) < RANK.indexOf(candidate.source)) candidate.source = source
+    if (address !== undefined && !candidate.addresses.includes(address)) candidate.addresses.push(address)
+    candidate.isPermanent ||= source === 'user' || source === 'neighbour' || found.wasNeighbour === true
+    if (found.fresh !== true) return
+
+    // A peer that has just rejected a connection keeps being rediscovered on the LAN, which must not cancel its backoff.
+    for (const each of this.#candidates.values())
+      if (each.peer === peer && now - each.connectedAt >= MAX_RETRY_MS.lan)
+        each.dialAt = Math.min(each.dialAt, now + FIRST_RETRY_MS)
+  }
+
+  #create(key: string, peer: PeerKey | undefined, source: CandidateSource, now: number): DialCandidate {
+    if (this.#candidates.size >= MAX_CANDIDATES) this.#evict()
+
+    const candidate: DialCandidate = {
       key,
       peer,
-      address,
+      addresses: [],
       source,
+      isPermanent: false,
       failures: 0,
+      failingSince: now,
       dialAt: now,
       connectedAt: Number.NEGATIVE_INFINITY
-    })
+    }
+    this.#candidates.set(key, candidate)
+    return candidate
   }
 
   has(key: string): boolean {
@@ -99,11 +117,20 @@ export class DialBook {
     this.#candidates.delete(key)
   }
 
-  /** Returns the candidates that are due, best source first, except those that `skip` matches. */
-  dueCandidates(now: number, skip: (candidate: DialCandidate) => boolean): DialCandidate[] {
-    return [...this.#candidates.values()]
-      .filter(candidate => candidate.dialAt <= now && !skip(candidate))
-      .sort((a, b) => RANK.indexOf(a.source) - RANK.indexOf(b.source) || a.failures - b.failures)
+  /** Removes an address that can never work. A candidate is removed with its last address. */
+  removeAddress(key: string, address: string): void {
+    const candidate = this.#candidates.get(key)
+    if (candidate === undefined) return
+
+    candidate.addresses = candidate.addresses.filter(each => each !== address)
+    if (candidate.addresses.length === 0) this.remove(key)
+  }
+
+  /** Returns all candidates, best source first. */
+  candidates(): DialCandidate[] {
+    return [...this.#candidates.values()].sort(
+      (a, b) => RANK.indexOf(a.source) - RANK.indexOf(b.source) || a.failures - b.failures
+    )
   }
 
   onConnected(key: string, peer: PeerKey, now: number): void {
@@ -117,10 +144,11 @@ export class DialBook {
   onFailed(key: string, now: number): boolean {
     const candidate = this.#candidates.get(key)
     if (candidate === undefined) return false
-    candidate.failures++
-    const isPermanent = candidate.source === 'user' || candidate.source === 'neighbour'
-    if (!isPermanent && candidate.failures >= MAX_FAILURES) return this.#candidates.delete(key)
-    const backoff = backoffMs(candidate.failures - 1, FIRST_RETRY_MS, MAX_RETRY_MS[candidate.source])
+
+    if (candidate.failures++ === 0) candidate.failingSince = now
+    if (!candidate.isPermanent && candidate.failures >= MAX_FAILURES) return this.#candidates.delete(key)
+
+    const backoff = backoffMs(candidate.failures - 1, FIRST_RETRY_MS, maxRetryMs(candidate, now))
     // Add jitter, so that nodes that lost the same peer do not all redial it simultaneously.
     candidate.dialAt = now + backoff * (0.75 + this.#random.next() / 2)
     return false
@@ -159,4 +187,9 @@ export class DialBook {
     }
     if (worst !== undefined) this.#candidates.delete(worst.key)
   }
+}
+
+function maxRetryMs({ source, isPermanent, failingSince }: DialCandidate, now: number): number {
+  const isUrgent = source === 'user' && now - failingSince < USER_URGENCY_MS
+  return MAX_RETRY_MS[isPermanent && !isUrgent ? 'neighbour' : source]
 }

@@ -12,17 +12,33 @@ export interface ConnectedPeer {
   path: PeerPath
 }
 
+export interface DialTarget {
+  address?: string | undefined
+  /** Without `address`, the peer is dialled at its stored addresses. */
+  peer?: PeerKey | undefined
+  /** Collects the endpoints that `address` led to, for `dialRemaining`. */
+  tried?: Set<string>
+  /** Called for each peer that is reached. A host name can lead to several, also after the dial has resolved. */
+  onReached?: (peer: PeerKey) => void
+}
+
+export interface StoredPeer {
+  peer: PeerKey
+  wasNeighbour: boolean
+}
+
 /** Lists, opens and closes connections, and stores peer addresses. */
 export interface Contacts {
   list(): ConnectedPeer[]
-  /** Dials an address, or a peer at its known addresses. */
-  dial(
-    target: { address?: string | undefined; peer?: PeerKey | undefined },
-    signal: AbortSignal
-  ): Promise<PeerKey>
+  /** Returns the first peer that is reached. */
+  dial(target: DialTarget, signal: AbortSignal): Promise<PeerKey>
+  /** Dials the peer's stored addresses that were not `tried`. Returns false if there is none. */
+  dialRemaining(peer: PeerKey, tried: ReadonlySet<string>, signal: AbortSignal): Promise<boolean>
   hangUp(peer: PeerKey): Promise<void>
   /** Returns the peers stored by earlier runs of this node. */
-  storedPeers(): Promise<PeerKey[]>
+  storedPeers(): Promise<StoredPeer[]>
+  /** Stores whether the next run should treat the peer as a lost neighbour. */
+  storeNeighbour(peer: PeerKey, isNeighbour: boolean): Promise<void>
   /** Stores peer addresses that the user supplied. */
   remember(peer: PeerKey, addresses: string[]): Promise<void>
   /**
@@ -40,7 +56,11 @@ export type LinkOutcome = 'neighbour' | { refused: string; addresses: string[]; 
 /** The search links to neighbours that the supervisor manages. */
 export interface SupervisedLinks {
   neighbours(): PeerKey[]
+  /** Returns the number of neighbours that this node accepts. */
+  capacity(): number
   open(peer: PeerKey, signal: AbortSignal): Promise<LinkOutcome>
+  /** Closes the link, and keeps its connection. */
+  close(peer: PeerKey): void
 }
 
 /** `Contacts.dial` has no transport for the address, so a retry cannot succeed. */

@@ -1,5 +1,5 @@
 /**
- * Keeps this node connected: dials discovered peers, maintains 6 to 12 neighbours, and reconnects after a disconnection.
+ * Keeps this node connected: collects the facts for `planOverlay`, and carries out its dials, links and drops.
  */
 
 import type { Clock, DebugLog, PeerKey, Random } from '../../base/ports.ts'
@@ -8,34 +8,16 @@ import { OnDemandInterval } from '../timing/on-demand-interval.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { AccessPolicy } from './access.ts'
 import { type CandidateSource, DialBook, type DialCandidate } from './dial-book.ts'
-import {
-  type ConnectedPeer,
-  type Contacts,
-  type SupervisedLinks,
-  UnsupportedTransportError
-} from './ports.ts'
+import { NeighbourHistory } from './neighbour-history.ts'
+import { type OverlayFacts, type PlannedLink, planOverlay, TARGET_NEIGHBOURS } from './overlay-plan.ts'
+import { type Contacts, type DialTarget, type SupervisedLinks, UnsupportedTransportError } from './ports.ts'
 
-/** Below this number of neighbours the supervisor looks for more. */
-export const MIN_NEIGHBOURS = 6
-/** This node opens search links only while it has fewer neighbours than this. Inbound links may exceed the limit. */
-export const TARGET_NEIGHBOURS = 12
-/** The maximum number of concurrent dials. */
-const MAX_DIALS = 8
 const DIAL_TIMEOUT_MS = 10_000
 const TICK_MS = 1_000
 /** The delay before reopening a search link, after a failure and after a refusal by the peer respectively, in ms. */
 const LINK_RETRY_MS = 5_000
 const REFUSED_RETRY_MS = 60_000
 const MAX_REFUSED_RETRY_MS = 10 * 60_000
-/**
- * How long to wait for a dialled peer to report its protocols before opening a search link anyway, in ms. The report can be lost
- * on a busy machine.
- */
-const IDENTIFY_TIMEOUT_MS = 6_000
-/**
- * How long to wait for an inbound peer to open the search link before this node opens one, in ms. Normally the dialler opens it.
- */
-const INBOUND_LINK_WAIT_MS = 3_000
 /**
  * How long after startup a first neighbour is expected, in ms: on the LAN (two rounds of mDNS), and with a bootstrap peer, which
  * may start late.
@@ -61,7 +43,7 @@ export interface SupervisorOptions {
   dial: boolean
   /** Whether LAN discovery is running. */
   discovers?: boolean
-  /** This node opens search links only while it has fewer neighbours than this. Default: TARGET_NEIGHBOURS. */
+  /** The number of neighbours that this node aims for. Default: TARGET_NEIGHBOURS. */
   maxChosen?: number | undefined
   /** Records the peers that the owner has specified by address, or has disconnected. */
   access?: Pick<AccessPolicy, 'named' | 'disconnected'>
@@ -79,9 +61,12 @@ export interface SupervisorOptions {
 export class ConnectionSupervisor {
   readonly #options: SupervisorOptions
   readonly #book: DialBook
+  readonly #history = new NeighbourHistory()
   readonly #dialling = new Set<string>()
   readonly #linking = new Map<PeerKey, Promise<void>>()
   readonly #linkAt = new Map<PeerKey, number>()
+  /** Connected peers that have accepted or refused a link since one of their connections last closed. */
+  readonly #answered = new Set<PeerKey>()
   /** Peers that the user disconnected. They are neither dialled nor accepted until the user reconnects them. */
   readonly #disconnected: Set<PeerKey>
   /** Connected peers that have no free neighbour slot. */
@@ -91,6 +76,9 @@ export class ConnectionSupervisor {
   #signal: AbortSignal | undefined
   #wasRefused = false
   #startedAt = 0
+  #retriedAt = Number.NEGATIVE_INFINITY
+  #draw: number
+  #isSettled = false
   readonly #ticks: OnDemandInterval
   readonly #work = new Set<Promise<void>>()
 
@@ -98,10 +86,11 @@ export class ConnectionSupervisor {
     this.#options = options
     this.#disconnected = options.access?.disconnected ?? new Set()
     this.#book = new DialBook(options.random)
+    this.#draw = options.random.next()
     this.#ticks = new OnDemandInterval(options.clock, {
       intervalMs: TICK_MS,
       task: () => this.tick(),
-      hasWork: () => this.#hasWork()
+      hasWork: () => !this.#isSettled || this.#history.isPending
     })
   }
 
@@ -117,8 +106,10 @@ export class ConnectionSupervisor {
       this.#book.add({ peer, source: 'user' }, now)
     }
     if (this.#options.dial) {
-      for (const peer of await this.#options.contacts.storedPeers())
-        this.#book.add({ peer, source: 'memory' }, now)
+      for (const { peer, wasNeighbour } of await this.#options.contacts.storedPeers()) {
+        this.#book.add({ peer, source: 'memory', wasNeighbour }, now)
+        if (wasNeighbour) this.#history.onLost(peer, now)
+      }
     }
     this.#ticks.start()
     this.tick()
@@ -174,9 +165,11 @@ export class ConnectionSupervisor {
   async connect(address: string, signal: AbortSignal): Promise<PeerKey> {
     const known = this.#options.peerOf(address)
     if (known !== undefined) this.#disconnected.delete(known)
-    const peer = await this.#dialAndLog({ address }, SOURCE_TEXTS.user, signal)
-    this.#disconnected.delete(peer)
-    this.#options.access?.named.add(peer)
+    const onReached = (peer: PeerKey): void => {
+      this.#disconnected.delete(peer)
+      this.#onNamedPeer(peer)
+    }
+    const peer = await this.#dialAndLog({ address, onReached }, SOURCE_TEXTS.user, signal)
     await this.#openLink(peer, signal)
     // A peer that rejects this node closes the connection once the handshake has identified it.
     if (!this.#options.contacts.list().some(contact => contact.peer === peer)) {
@@ -184,16 +177,29 @@ export class ConnectionSupervisor {
         'it closed the connection immediately; its user may have disconnected or blocked this node'
       )
     }
-    this.#book.add({ peer, source: 'user' }, this.#options.clock.steadyNow())
+
+    // The peer store has the IP address that worked, but a host name may lead to another one later.
+    const withPeerId = known === undefined ? `${address}/p2p/${peer}` : address
+    const name = address.startsWith('/dns') ? withPeerId : undefined
+    this.#book.add({ peer, address: name, source: 'user' }, this.#options.clock.steadyNow())
     return peer
   }
 
   async disconnect(peer: PeerKey): Promise<void> {
     this.#disconnected.add(peer)
     this.#book.remove(peer)
+    this.#forgetNeighbour(peer)
     await this.#options.contacts.hangUp(peer)
   }
 
+  /** Called for every connection, because a link can end with its connection while another one stays open. */
+  onConnectionClosed(peer: PeerKey): void {
+    this.#answered.delete(peer)
+    this.#history.onConnectionClosed(peer, this.#options.clock.steadyNow())
+    this.#ticks.wake()
+  }
+
+  /** Called when the peer's last connection has closed. */
   onDisconnected(peer: PeerKey): void {
     this.#linkAt.delete(peer)
     this.#full.delete(peer)
@@ -220,40 +226,80 @@ export class ConnectionSupervisor {
   }
 
   onNeighbour(peer: PeerKey): void {
-    if (this.#options.dial && !this.#disconnected.has(peer)) {
-      this.#book.add({ peer, source: 'neighbour' }, this.#options.clock.steadyNow())
+    const { dial, contacts, clock } = this.#options
+    this.#answered.add(peer)
+    if (!dial || this.#disconnected.has(peer)) return
+
+    this.#book.add({ peer, source: 'neighbour' }, clock.steadyNow())
+    this.#history.onLinked(peer)
+    this.#track(contacts.storeNeighbour(peer, true))
+    this.#ticks.wake()
+  }
+
+  onNeighbourLeft(peer: PeerKey): void {
+    this.#history.onUnlinked(peer, this.#options.clock.steadyNow())
+    this.#ticks.wake()
+  }
+
+  /** Carries out the current plan. Cheap; called on every change, and once per second until the plan is settled. */
+  tick(): void {
+    const signal = this.#signal
+    if (signal === undefined || signal.aborted) return
+
+    const { clock, random, links, log } = this.#options
+    const now = clock.steadyNow()
+    for (const peer of this.#history.expire(now)) this.#forgetNeighbour(peer)
+    const plan = planOverlay(this.#takeFacts(), now)
+    this.#isSettled = plan.isSettled
+
+    for (const candidate of plan.dial) this.#run(this.#dial(candidate, signal))
+    if (plan.retry !== undefined) {
+      this.#retriedAt = now
+      this.#draw = random.next()
+      this.#run(this.#dial(plan.retry, signal))
+    }
+
+    for (const link of plan.link) this.#run(this.#openPlannedLink(link, signal))
+    for (const peer of plan.drop) {
+      log(`neighbour: link to ${peer}, dropped because a lost neighbour has returned`)
+      this.#forgetNeighbour(peer)
+      links.close(peer)
+    }
+
+    this.#ticks.wake()
+  }
+
+  #takeFacts(): OverlayFacts {
+    const { self, contacts, links, clock } = this.#options
+    return {
+      contacts: contacts.list().map(({ peer, direction, speaks, path, since }) => ({
+        peer,
+        direction,
+        speaks,
+        path,
+        // `since` is a wall-clock time, and the clock may have been set back.
+        ageMs: Math.abs(clock.now() - since),
+        linkAt: this.#linkAt.get(peer) ?? 0,
+        hasAnswered: this.#answered.has(peer)
+      })),
+      neighbours: new Set(links.neighbours()),
+      linking: new Set(this.#linking.keys()),
+      candidates: this.#book.candidates(),
+      dialling: this.#dialling,
+      excluded: new Set([self, ...this.#disconnected]),
+      lost: this.#history.lost,
+      retriedAt: this.#retriedAt,
+      replacements: this.#history.replacements,
+      returns: this.#history.takeReturns(),
+      target: this.#maxChosen,
+      capacity: links.capacity(),
+      draw: this.#draw
     }
   }
 
-  onNeighbourLeft(): void {
-    this.#ticks.wake()
-  }
-
-  /** Dials the due candidates and opens missing search links. Cheap; called on every change and once per second while any remain. */
-  tick(): void {
-    if (this.#signal === undefined || this.#signal.aborted) return
-    const contacts = new Map(this.#options.contacts.list().map(contact => [contact.peer, contact]))
-    this.#dialDue(contacts)
-    this.#openLinks(contacts)
-    this.#ticks.wake()
-  }
-
-  /** Whether a dial or a search link may become due merely because time passes. */
-  #hasWork(): boolean {
-    const connected = new Set(this.#options.contacts.list().map(({ peer }) => peer))
-    const neighbours = new Set(this.#options.links.neighbours())
-    if (neighbours.size < this.#maxChosen && !connected.isSubsetOf(neighbours)) return true
-
-    return this.#book
-      .dueCandidates(
-        Infinity,
-        ({ peer }) => peer !== undefined && (connected.has(peer) || peer === this.#options.self)
-      )
-      .some(candidate => this.#isWanted(candidate, neighbours.size))
-  }
-
-  #isWanted({ source }: DialCandidate, neighbourCount: number): boolean {
-    return source === 'user' || neighbourCount < (source === 'lan' ? this.#maxChosen : MIN_NEIGHBOURS)
+  #forgetNeighbour(peer: PeerKey): void {
+    this.#history.forget(peer)
+    this.#track(this.#options.contacts.storeNeighbour(peer, false))
   }
 
   get #maxChosen(): number {
@@ -266,26 +312,13 @@ export class ConnectionSupervisor {
     this.#book.add({ peer, address, source: 'user' }, now)
   }
 
-  #dialDue(contacts: ReadonlyMap<PeerKey, ConnectedPeer>): void {
-    const now = this.#options.clock.steadyNow()
-    const skip = ({ key, peer }: DialCandidate): boolean =>
-      this.#dialling.has(key) ||
-      (peer !== undefined &&
-        (contacts.has(peer) || this.#disconnected.has(peer) || peer === this.#options.self))
-    let chosen = this.#options.links.neighbours().length + this.#dialling.size
-    for (const candidate of this.#book.dueCandidates(now, skip)) {
-      if (this.#dialling.size >= MAX_DIALS) return
-      if (!this.#isWanted(candidate, chosen)) continue
-      chosen++
-      this.#run(this.#dial(candidate))
-    }
+  #onNamedPeer(peer: PeerKey): void {
+    this.#options.access?.named.add(peer)
+    // An address without a PeerId may lead to a peer that the user disconnected.
+    if (this.#disconnected.has(peer)) this.#track(this.#options.contacts.hangUp(peer))
   }
 
-  async #dialAndLog(
-    target: Parameters<Contacts['dial']>[0],
-    source: string,
-    signal: AbortSignal
-  ): Promise<PeerKey> {
+  async #dialAndLog(target: DialTarget, source: string, signal: AbortSignal): Promise<PeerKey> {
     const { contacts, log } = this.#options
     const subject = `dial: ${target.address ?? target.peer} (${source})`
     log(`${subject}, started`)
@@ -298,79 +331,89 @@ export class ConnectionSupervisor {
     }
   }
 
-  #sourceText({ peer, address, source }: DialCandidate): string {
-    const { members = [], peerOf } = this.#options
-    if (address !== undefined) return 'bootstrap'
+  #sourceText({ peer, addresses, source }: DialCandidate): string {
+    const { bootstrap, members = [], peerOf } = this.#options
+    if (addresses.some(address => bootstrap.includes(address))) return 'bootstrap'
     return members.some(member => peerOf(member) === peer) ? 'invitation' : SOURCE_TEXTS[source]
   }
 
-  async #dial(candidate: DialCandidate): Promise<void> {
+  async #dial(candidate: DialCandidate, signal: AbortSignal): Promise<void> {
+    const { contacts, clock, log } = this.#options
     const { key } = candidate
     this.#dialling.add(key)
-    try {
-      using limit = timeLimit(this.#options.clock, DIAL_TIMEOUT_MS, this.#signal as AbortSignal)
-      const peer = await this.#dialAndLog(candidate, this.#sourceText(candidate), limit.signal)
-      if (candidate.source === 'user') this.#options.access?.named.add(peer)
-      this.failures.delete(candidate.address ?? key)
-      this.#book.onConnected(key, peer, this.#options.clock.steadyNow())
-      // An address without a PeerId may lead to a peer that the user disconnected.
-      if (this.#disconnected.has(peer)) await this.#options.contacts.hangUp(peer)
-    } catch (err) {
-      const { message } = err as Error
-      if (candidate.source === 'user') this.failures.set(candidate.address ?? key, err as Error)
-      if (err instanceof UnsupportedTransportError) return this.#dropAddress(candidate, message)
+    this.#history.onDial(key, clock.steadyNow())
 
-      this.#warnOfFirstFailure(candidate, message)
-      const isGivenUp = this.#book.onFailed(key, this.#options.clock.steadyNow())
-      if (isGivenUp) this.#options.log(`dial: ${key}, given up`)
-      if (isGivenUp && candidate.peer !== undefined) await this.#options.contacts.forget(candidate.peer)
-    } finally {
-      this.#dialling.delete(key)
-    }
-  }
-
-  /** Gives up a bootstrap address, in favour of any untried one for the same peer. */
-  #dropAddress({ key, address }: DialCandidate, reason: string): void {
-    const { bootstrap, peerOf, clock, warn } = this.#options
-    warn(`cannot connect to ${address}: ${reason}`)
-    this.#book.remove(key)
-
-    const next = bootstrap.find(other => peerOf(other) === key && !this.failures.has(other))
-    if (next !== undefined) this.#addAddress(next, clock.steadyNow())
-  }
-
-  /**
-   * Warns if a bootstrap dial fails, because a mistyped address would otherwise look like an empty network. Warns only once,
-   * because the address is redialled indefinitely.
-   */
-  #warnOfFirstFailure({ address, failures }: DialCandidate, reason: string): void {
-    if (
-      this.#signal?.aborted !== false ||
-      address === undefined ||
-      !this.#options.bootstrap.includes(address)
-    )
+    const peer = await this.#dialEveryAddress(candidate, signal)
+    this.#dialling.delete(key)
+    if (signal.aborted) return
+    if (peer !== undefined) {
+      for (const each of [key, ...candidate.addresses]) this.failures.delete(each)
+      this.#book.onConnected(key, peer, clock.steadyNow())
+      if (this.#disconnected.has(peer)) await contacts.hangUp(peer)
       return
-    if (failures === 0) this.#options.warn(`cannot connect to ${address} yet, retrying: ${reason}`)
+    }
+
+    if (candidate.failures === 0) this.#warnOfFailures(candidate)
+    const isGivenUp = this.#book.onFailed(key, clock.steadyNow())
+    if (isGivenUp) log(`dial: ${key}, given up`)
+    if (isGivenUp && candidate.peer !== undefined) await contacts.forget(candidate.peer)
   }
 
-  #openLinks(contacts: ReadonlyMap<PeerKey, ConnectedPeer>): void {
-    const now = this.#options.clock.steadyNow()
-    const neighbours = new Set(this.#options.links.neighbours())
-    let chosen = neighbours.size + this.#linking.size
-    for (const { peer, direction, since, speaks, path } of contacts.values()) {
-      // A search link would permanently occupy one of the relay's few circuits.
-      if (path === 'relayed' && chosen > 0) continue
-      // `since` is a wall-clock time, and the clock may have been set back.
-      const ageMs = Math.abs(this.#options.clock.now() - since)
-      const mayLink = speaks || (direction === 'outbound' && ageMs >= IDENTIFY_TIMEOUT_MS)
-      if (!mayLink || neighbours.has(peer) || this.#linking.has(peer) || this.#disconnected.has(peer))
-        continue
-      if ((this.#linkAt.get(peer) ?? 0) > now) continue
-      const waited = direction === 'outbound' || (ageMs >= INBOUND_LINK_WAIT_MS && chosen < MIN_NEIGHBOURS)
-      if (!waited || chosen >= this.#maxChosen) continue
-      chosen++
-      this.#run(this.#openLink(peer, this.#signal as AbortSignal))
+  /** Dials the addresses that the user gave, and then the stored ones. Returns undefined if all fail, and never rejects. */
+  async #dialEveryAddress(candidate: DialCandidate, signal: AbortSignal): Promise<PeerKey | undefined> {
+    const { contacts, clock, log } = this.#options
+    const { peer, addresses } = candidate
+    if (addresses.length === 0) return await this.#attempt(candidate, { peer }, signal)
+
+    const tried = new Set<string>()
+    for (const address of addresses) {
+      const reached = await this.#attempt(candidate, { address, tried }, signal)
+      if (reached !== undefined || signal.aborted) return reached
     }
+    if (peer === undefined) return undefined
+
+    try {
+      using limit = timeLimit(clock, DIAL_TIMEOUT_MS, signal)
+      return (await contacts.dialRemaining(peer, tried, limit.signal)) ? peer : undefined
+    } catch (error) {
+      log(`dial: ${peer} (stored addresses), failed`, error)
+      return undefined
+    }
+  }
+
+  /** Dials one target with its own timeout, and records a failure. */
+  async #attempt(
+    candidate: DialCandidate,
+    target: DialTarget,
+    signal: AbortSignal
+  ): Promise<PeerKey | undefined> {
+    const { key, source } = candidate
+    const { address = key } = target
+    const naming = source === 'user' && { onReached: (peer: PeerKey) => this.#onNamedPeer(peer) }
+
+    try {
+      using limit = timeLimit(this.#options.clock, DIAL_TIMEOUT_MS, signal)
+      return await this.#dialAndLog({ ...target, ...naming }, this.#sourceText(candidate), limit.signal)
+    } catch (error) {
+      if (source === 'user') this.failures.set(address, error as Error)
+      if (error instanceof UnsupportedTransportError) {
+        this.#options.warn(`cannot connect to ${address}: ${error.message}`)
+        this.#book.removeAddress(key, address)
+      }
+      return undefined
+    }
+  }
+
+  /** Warns that a bootstrap peer was not reached, because a mistyped address would otherwise look like an empty network. */
+  #warnOfFailures({ addresses }: DialCandidate): void {
+    const { bootstrap, warn } = this.#options
+    for (const address of addresses.filter(each => bootstrap.includes(each)))
+      warn(`cannot connect to ${address} yet, retrying: ${this.failures.get(address)?.message}`)
+  }
+
+  async #openPlannedLink({ peer, isReplacement }: PlannedLink, signal: AbortSignal): Promise<void> {
+    await this.#openLink(peer, signal)
+    if (isReplacement) this.#history.onReplacement(peer)
   }
 
   /** Opens a search link, or joins the attempt in flight. Resolves when the peer has responded or the attempt has failed. */
@@ -400,6 +443,8 @@ export class ConnectionSupervisor {
 
   async #onRefused(peer: PeerKey, reason: string, addresses: string[]): Promise<void> {
     this.#wasRefused = true
+    this.#answered.add(peer)
+    if (this.#history.lost.has(peer)) this.#forgetNeighbour(peer)
     this.#options.log(`neighbour: link to ${peer}, refused: ${reason}`)
     for (const address of addresses) {
       const other = this.#options.peerOf(address)
@@ -407,16 +452,17 @@ export class ConnectionSupervisor {
     }
   }
 
+  /** Tracks work that changes the facts, and plans again when it ends. */
   #run(work: Promise<void>): void {
-    const done = work.then(
-      () => this.#work.delete(done),
-      err => {
-        this.#work.delete(done)
-        this.#options.log('supervisor', err)
-      }
-    ) as Promise<void>
+    this.#track(work.finally(() => this.tick()))
+  }
+
+  /** Lets `stop` wait for the work, and logs its failure. */
+  #track(work: Promise<void>): void {
+    const done: Promise<void> = work
+      .catch(err => this.#options.log('supervisor', err))
+      .finally(() => this.#work.delete(done))
     this.#work.add(done)
-    void done.then(() => this.tick())
   }
 }
 

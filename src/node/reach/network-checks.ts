@@ -1,6 +1,7 @@
 /**
  * Derives the network checks of `doctor` from a node's status. Pure.
  */
+import { addressesForJoining } from '../../base/join-addresses.ts'
 import { withReason } from '../../base/reasons.ts'
 import type { DoctorCheck, Status } from '../api/api.ts'
 import {
@@ -31,6 +32,7 @@ export function networkChecks(
   const firewall = mayBeFirewalled(reachStatus)
     ? `; if other nodes cannot join this one, ${firewallAdvice(reachStatus)}`
     : ''
+  const lan = reachStatus.internet?.state === 'removed' ? '' : lanAdvice(addresses, reachStatus)
   const noNeighbourReason =
     (reachStatus.bootstrap ?? []).length === 0 && unreached === undefined
       ? NO_NEIGHBOUR_ADVICE[reachStatus.internet?.state ?? 'open'] + firewall
@@ -53,7 +55,7 @@ export function networkChecks(
     {
       name: 'neighbours',
       ok: neighbours > 0,
-      detail: neighbours > 0 ? `${neighbours}` : `none yet: ${noNeighbourReason}`
+      detail: neighbours > 0 ? `${neighbours}` : `none yet: ${noNeighbourReason}${lan}`
     },
     ...(neighbours > 0 && unreached !== undefined
       ? [
@@ -76,4 +78,12 @@ export function networkChecks(
       ...withReason(reason)
     }))
   ]
+}
+
+/** Names what keeps nodes on one LAN apart. Empty if this node has no LAN address. */
+function lanAdvice(addresses: readonly string[], { port = 4801 }: ReachabilityStatus): string {
+  const { lan } = addressesForJoining(addresses.filter(address => address.startsWith('/ip')))
+  if (lan === undefined) return ''
+
+  return `. If another node is running on this LAN, allow TCP port ${port} and UDP port 5353 in the firewalls of both machines. Guest and campus Wi-Fi often isolate their devices; if so, use another network, such as a phone's hotspot. To connect without discovery, run on the other machine: p2pnode connect ${lan}`
 }

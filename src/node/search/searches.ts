@@ -94,6 +94,8 @@ export interface SearchesOptions extends Pick<SearchResponderPorts, 'folderPage'
   isBlocked?: ((id: string) => boolean) | undefined
   /** Returns how much longer a search should wait for the node's first neighbour, in ms. Default: 0. */
   remainingJoinMs?: (() => number) | undefined
+  /** Called when a search starts, unless it runs in the background. */
+  onUserSearch?: (() => void) | undefined
   /** The word index. Undefined if there is none to query. */
   index?: (SearchIndex & Pick<IndexSearch, 'request'>) | undefined
   /** Confirms third-party hits with their providers. If undefined, hits are not confirmed. */
@@ -368,6 +370,7 @@ export class Searches {
     const { self, links, emit, clock } = this.#options
     const { checked, progress } = search
     const { timeoutMs, isWithheld } = checked.options
+    if (!search.isBackground) this.#options.onUserSearch?.()
     let pageMs = links.neighbours().length === 0 ? await this.#waitToJoin(timeoutMs, signal) : timeoutMs
     const text = isWithheld ? REDACTED_TEXT : checked.query.text
     const total: Pick<SearchDoneEvent, 'hits' | 'stages' | 'elapsedMs'> = {

@@ -35,7 +35,10 @@ export function awaitedOfflineSources(
     source => source.state.startsWith('left') || (source.rate === 0 && !isOnline(source.peerId))
   )
   if ((state !== 'downloading' && state !== 'finding') || sources.length === 0 || !isStalled) return undefined
-  return usable.map(({ peerId }) => peerId).filter(peerId => !isOnline(peerId))
+  return usable
+    .filter(source => !source.state.startsWith('left: not-dialled'))
+    .map(({ peerId }) => peerId)
+    .filter(peerId => !isOnline(peerId))
 }
 
 /** @param awaited - the names of the download's `awaitedOfflineSources` */

@@ -34,7 +34,8 @@ const CAUSES: Readonly<Record<Reason, string>> = {
   'peer-unreachable': 'No hay conexión con ese nodo',
   'corrupt-sources': 'Todas las fuentes enviaron datos dañados',
   'not-offered': 'El archivo cambió o no se comparte contigo: búscalo de nuevo',
-  'dialling-disabled': 'Este nodo está configurado para no conectarse a quienes lo tienen',
+  'dialling-disabled':
+    'Este nodo no se conecta por sí solo a quienes lo tienen; hay que indicarle la dirección de uno de ellos',
   'behind-routers':
     'Los routers de ambos nodos bloquean las conexiones entrantes: hace falta un nodo público común',
   'rendezvous-not-installed': 'Falta el paquete opcional hyperdht, necesario para conectar por Internet',

@@ -32,14 +32,14 @@ describe('the service command', function () {
   it('resolves p2pnode and Node through PATH at every start, so that an upgrade may move them', () => {
     assert.deepEqual(command(`/usr/bin:${folder}`), [
       `Environment="PATH=/opt/node 24/bin:/usr/bin:${folder}"`,
-      'ExecStart=/usr/bin/env "p2pnode" "start"'
+      'ExecStart=/usr/bin/env "p2pnode" "start" "--as-service"'
     ])
   })
 
   it('uses the full program path when run from a source checkout, and quotes arguments for systemd', () => {
     assert.deepEqual(command('/a$b%c', ['--name=$HOME "%h"\\\n']), [
       'Environment="PATH=/opt/node 24/bin:/a$b%%c"',
-      `ExecStart=/usr/bin/env "${PROGRAM_PATH}" "start" "--name=$$HOME \\"%%h\\"\\\\\\x0a"`
+      `ExecStart=/usr/bin/env "${PROGRAM_PATH}" "start" "--as-service" "--name=$$HOME \\"%%h\\"\\\\\\x0a"`
     ])
   })
 
@@ -48,6 +48,18 @@ describe('the service command', function () {
     const entryWith = (PATH: string) => parseUnitFile(unitText(aProcessContext({ env: { PATH } }), args))
     assert.deepEqual(entryWith('/nowhere'), { program: PROGRAM_PATH, node: undefined, args })
     assert.deepEqual(entryWith(folder), { program: undefined, node: undefined, args })
+  })
+
+  it('exits with a code that is retried if its listen address is missing, unlike a typed command', async () => {
+    // An address reserved for documentation, so no machine has it.
+    const args = [`--data=${join(folder, 'data')}`, '--listen=/ip4/192.0.2.1/tcp/4801', '--no-lan']
+    const exitCode = (flags: string[], env = {}) => run(['start', ...flags, ...args], aProcessContext({ env, home: folder }))
+
+    assert.equal(await exitCode([]), 2)
+    assert.equal(await exitCode(['--as-service']), 4)
+    assert.equal(await exitCode([], { XPC_SERVICE_NAME: 'p2pnode' }), 4)
+    const released = unitText(aProcessContext(), args).replace(' "--as-service"', '')
+    assert.equal(parseUnitFile(released).isOutdated, true)
   })
 
   it("writes a systemd unit that limits V8's young generation with --max-semi-space-size", () => {

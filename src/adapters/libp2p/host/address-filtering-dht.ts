@@ -9,11 +9,13 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import { InvalidMessageError, type PeerDiscovery, type PeerId, type PeerInfo } from '@libp2p/interface'
 import { type KadDHTComponents, type KadDHTInit, kadDHT, MessageType, type QueryEvent } from '@libp2p/kad-dht'
 import { peerIdFromString } from '@libp2p/peer-id'
-import { multiaddr } from '@multiformats/multiaddr'
+import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import { sha256 } from 'multiformats/hashes/sha2'
 import type { PeerKey } from '../../../base/ports.ts'
 import { withOverrides } from '../../../base/with-overrides.ts'
+import { toPeerId } from '../peer-ids.ts'
 import { isWebSocket, scopeOf } from './addresses.ts'
+import type { DialPolicy } from './dial-policy.ts'
 import { networkOfAddress } from './networks.ts'
 import { MAX_PROVIDER_RECORDS, UNKNOWN_NETWORK, withRecordQuota } from './record-quota.ts'
 import { acceptedAddresses } from './reported-addresses.ts'
@@ -28,7 +30,13 @@ interface DhtMessage {
   closer: DhtPeer[]
 }
 
+export interface AddressLookup {
+  /** Asks one connected peer for the addresses of another. `findPeer` would stop at the first response, from any peer. */
+  requestAddresses(from: PeerKey, peer: PeerKey, signal: AbortSignal): Promise<string[]>
+}
+
 interface DhtPeer {
+  id: Uint8Array
   multiaddrs: Uint8Array[]
 }
 
@@ -45,8 +53,9 @@ const SEND_MESSAGE = 'libp2p.kadDHT.sendMessage'
 
 export function addressFilteringDht(
   init: KadDHTInit,
+  policy: DialPolicy,
   maxRecords: number = MAX_PROVIDER_RECORDS
-): (components: KadDHTComponents) => Dht {
+): (components: KadDHTComponents) => Dht & AddressLookup {
   return components => {
     const currentResponder = new AsyncLocalStorage<PeerKey>()
     const host = {
@@ -57,22 +66,26 @@ export function addressFilteringDht(
       info.multiaddrs =
         from === undefined ? [] : acceptedAddresses(host, { peer: info.id.toString(), addresses }, from)
     }
+    const self = Buffer.from(components.peerId.toMultihash().bytes)
     const withDisclosableAddresses = (message: DhtMessage, to: PeerId): DhtMessage => {
+      const isPublicOnly = host.getConnections(to).some(({ remoteAddr }) => isWebSocket(remoteAddr))
+      const isDisclosable = (owner: Uint8Array, address: Multiaddr): boolean =>
+        isPublicOnly
+          ? scopeOf(address) === 'public'
+          : self.equals(owner) || policy.mayForward(address, to.toString())
       const limited = (peers: DhtPeer[] = []): DhtPeer[] =>
         peers.map(peer => ({
           ...peer,
-          multiaddrs: peer.multiaddrs.filter(each => scopeOf(multiaddr(each)) === 'public')
+          multiaddrs: peer.multiaddrs.filter(each => isDisclosable(peer.id, multiaddr(each)))
         }))
-      const isLimited = host.getConnections(to).some(({ remoteAddr }) => isWebSocket(remoteAddr))
-      return isLimited
-        ? { ...message, providers: limited(message.providers), closer: limited(message.closer) }
-        : message
+      return { ...message, providers: limited(message.providers), closer: limited(message.closer) }
     }
+    let sendRequest: Request | undefined
     const traceFunction = (name: string, run: Request): Request => {
       if (name === SEND_MESSAGE)
         return (to, message, ...rest) => run(to, withDisclosableAddresses(message as DhtMessage, to), ...rest)
       if (name !== SEND_REQUEST) return run
-      return async function* (to, ...rest) {
+      sendRequest = async function* (to, ...rest) {
         const from = to.toString()
         const events = run(to, ...rest)
         try {
@@ -80,7 +93,10 @@ export function addressFilteringDht(
             const { done, value: event } = await currentResponder.run(from, () => events.next())
             if (done === true) return
             if (event.name === 'PEER_RESPONSE') {
-              for (const info of [...event.closer, ...event.providers]) filterAddresses(info, from)
+              for (const info of [...event.closer, ...event.providers]) {
+                filterAddresses(info, from)
+                policy.onReported(info.id.toString(), info.multiaddrs, host.getConnections(to))
+              }
             }
             yield event
           }
@@ -88,6 +104,7 @@ export function addressFilteringDht(
           await events.return(undefined)
         }
       }
+      return sendRequest
     }
     const metrics = Object.create(components.metrics ?? null, { traceFunction: { value: traceFunction } })
     // The addresses in an incoming provider record are filtered as addresses that the provider itself reported.
@@ -121,7 +138,17 @@ export function addressFilteringDht(
     // Filters a discovered peer's addresses before libp2p's own `peer` listener adds them to the peer store.
     const discovery = dht as unknown as PeerDiscovery
     discovery.addEventListener('peer', ({ detail }) => filterAddresses(detail, currentResponder.getStore()))
-    return dht
+
+    const requestAddresses: AddressLookup['requestAddresses'] = async (from, peer, signal) => {
+      const request = { type: MessageType.FIND_NODE, key: toPeerId(peer).toMultihash().bytes }
+      for await (const event of sendRequest?.(toPeerId(from), request, { signal }) ?? []) {
+        if (event.name === 'QUERY_ERROR') throw event.error
+        if (event.name === 'PEER_RESPONSE')
+          return event.closer.find(({ id }) => id.toString() === peer)?.multiaddrs.map(String) ?? []
+      }
+      return []
+    }
+    return Object.assign(dht, { requestAddresses })
   }
 }
 

@@ -208,8 +208,8 @@ export function isLocalAddress(address: Multiaddr): boolean {
   return ip !== undefined && !hidesPeerLocation(address) && isOnOurLan(ip)
 }
 
-/** Whether this node can dial the address. A private or loopback address requires a local interface in its subnet. */
-export function isDialable(address: Multiaddr): boolean {
+/** Whether the address is public, in this process, or in the subnet of one of this machine's interfaces. */
+export function isPublicOrAttached(address: Multiaddr): boolean {
   const scope = scopeOf(address)
   if (scope === 'public' || scope === 'memory') return true
   return isInNetworkOf(dialledIp(address) as string, interfaceAddresses())

@@ -8,9 +8,11 @@ import type { PeerKey } from '../../../base/ports.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import type { ContactView } from '../../../node/node-ports.ts'
 import type { AddressScope } from '../../../node/peers/address-scope.ts'
-import type { Contacts } from '../../../node/peers/ports.ts'
+import type { Contacts, DialTarget, StoredPeer } from '../../../node/peers/ports.ts'
 import { UnsupportedTransportError } from '../../../node/peers/ports.ts'
+import { KeyedTaskQueue } from '../../../node/timing/keyed-task-queue.ts'
 import { MAX_SOURCE_ADDRESSES } from '../../../wire/limits.ts'
+import { directConnection } from '../connected.ts'
 import { HostService } from '../host-service.ts'
 import { toPeerId } from '../peer-ids.ts'
 import {
@@ -23,10 +25,19 @@ import {
   scopeOf
 } from './addresses.ts'
 import { hasUnsupportedTransport, userFacingDialError } from './dial-failure.ts'
-import { type DialPolicy, trailingPeerId } from './dial-policy.ts'
+import { type DialPolicy, endpointOf, trailingPeerId } from './dial-policy.ts'
 import type { Host } from './host.ts'
-import { forgetIfNeverConnected, recentPeers, recordConnection, trimPeerStore } from './recent-peers.ts'
-import { acceptedAddresses, scopesVisibleTo, storeReportedAddresses } from './reported-addresses.ts'
+import {
+  forgetIfNeverConnected,
+  provenAddressesOf,
+  recentPeers,
+  recordConnection,
+  recordNeighbour,
+  trimPeerStore,
+  wasNeighbour
+} from './recent-peers.ts'
+import { acceptReport, scopesVisibleTo, storeReportedAddresses } from './reported-addresses.ts'
+import { resolveName } from './resolve-name.ts'
 
 /** The maximum number of recently connected peers, including those of earlier runs, that `storedPeers` returns. */
 const MAX_REMEMBERED = 100
@@ -35,6 +46,8 @@ const LAST_SEEN_INTERVAL_MS = 6 * 60 * 60_000
 
 export interface ContactEvents {
   onConnected(peer: PeerKey, address: string): void
+  onConnectionClosed(peer: PeerKey): void
+  /** Called when the peer's last connection has closed. */
   onDisconnected(peer: PeerKey): void
   /** Called when identify shows that the peer supports the p2pnode protocol. */
   onIdentified(peer: PeerKey): void
@@ -59,9 +72,16 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
   readonly #endpoints = new WeakMap<Connection, Pick<ContactView, 'address' | 'path'>>()
   /** The public addresses of connected relays. */
   readonly #relays = new Map<PeerKey, string>()
+  /** Serialises the updates of each peer's record, because `recordConnection` reads it and writes it back. */
+  readonly #writes = new KeyedTaskQueue<PeerKey>(1)
 
   async start(): Promise<void> {
-    await trimPeerStore(this.options.host)
+    const stored = await trimPeerStore(this.options.host)
+    for (const address of stored.reverse().flatMap(provenAddressesOf)) this.options.policy.onProven(address)
+
+    this.listen(this.options.host, 'connection:close', ({ detail }) =>
+      this.options.events.onConnectionClosed(detail.remotePeer.toString())
+    )
     this.listen(this.options.host, 'peer:connect', this.#onConnect)
     this.listen(this.options.host, 'peer:disconnect', this.#onDisconnect)
     this.listen(this.options.host, 'peer:identify', this.#onIdentify)
@@ -94,34 +114,65 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
     return this.options.host.getConnections(id).findLast(({ status }) => status === 'open')?.timeline.open
   }
 
-  async dial(
-    target: { address?: string | undefined; peer?: PeerKey | undefined },
-    signal: AbortSignal
-  ): Promise<PeerKey> {
-    const address = target.address === undefined ? undefined : multiaddr(target.address)
-    const hasAddress = address !== undefined && address.getComponents()[0]?.name !== 'p2p'
-    if (address && this.options.policy.isBlocked(address))
-      throw new Error('it is blocked; see: p2pnode blocks')
-    if (hasAddress) this.options.policy.allowUserSpecified(address)
-    const peer = target.peer ?? (address && trailingPeerId(address))
+  async dial(target: DialTarget, signal: AbortSignal): Promise<PeerKey> {
+    const address = multiaddr(target.address ?? `/p2p/${target.peer}`)
+    const kept = new Map<PeerKey, Connection>()
+
     try {
-      const dialTarget = hasAddress ? address : toPeerId(peer as PeerKey)
-      let hasJoined = false
-      const onProgress = ({ type }: { type: string }): void => {
-        hasJoined ||= type === 'dial-queue:already-in-dial-queue'
-      }
-      const { remotePeer } = await this.options.host.dial(dialTarget, { signal, onProgress }).catch(error => {
-        // libp2p merges concurrent dials of one peer, and may fail them all without trying this address, so a merged dial is
-        // retried alone.
-        if (!hasAddress || !hasJoined || signal.aborted) throw error
-        return this.options.host.dial(dialTarget, { signal, force: true })
+      const resolved = await resolveName(address, signal)
+      const dials = resolved.map(async each => {
+        target.tried?.add(endpointOf(each))
+        const earlier = this.options.host.getConnections()
+        const connection = await this.#dialAddress(each, resolved.length > 1, signal)
+        const peer = connection.remotePeer.toString()
+
+        if (!kept.has(peer)) kept.set(peer, connection)
+        const isDuplicate = kept.get(peer) !== connection && !earlier.includes(connection)
+        if (isDuplicate)
+          connection.abort(new Error('another address of the same name reached this peer first'))
+        else target.onReached?.(peer)
+        return peer
       })
-      return remotePeer.toString()
+      return await Promise.any(dials)
     } catch (error) {
-      if (hasAddress && hasUnsupportedTransport(address))
-        throw new UnsupportedTransportError({ cause: error })
+      if (hasUnsupportedTransport(address)) throw new UnsupportedTransportError({ cause: error })
       throw userFacingDialError(error)
     }
+  }
+
+  /** @param isConcurrent - whether other addresses of the same name are dialled too, which libp2p would try one at a time */
+  async #dialAddress(address: Multiaddr, isConcurrent: boolean, signal: AbortSignal): Promise<Connection> {
+    const { host, policy } = this.options
+    if (policy.isBlocked(address)) throw new Error('it is blocked; see: p2pnode blocks')
+
+    const peer = trailingPeerId(address)
+    if (address.getComponents()[0]?.name === 'p2p')
+      return await host.dial(toPeerId(peer as PeerKey), { signal })
+
+    policy.allowUserSpecified(address)
+    const force = isConcurrent && peer !== undefined && directConnection(host, peer) === undefined
+    let hasJoined = false
+    const onProgress = ({ type }: { type: string }): void => {
+      hasJoined ||= type === 'dial-queue:already-in-dial-queue'
+    }
+
+    return await host.dial(address, { signal, onProgress, force }).catch(error => {
+      // libp2p merges concurrent dials of one peer, and may fail them all without trying this address, so a merged dial is
+      // retried alone.
+      if (!hasJoined || signal.aborted) throw error
+      return host.dial(address, { signal, force: true })
+    })
+  }
+
+  async dialRemaining(peer: PeerKey, tried: ReadonlySet<string>, signal: AbortSignal): Promise<boolean> {
+    const remaining = (await this.#storedAddresses(peer)).filter(address => !tried.has(endpointOf(address)))
+    if (remaining.length === 0) return false
+
+    await this.options.host.dial(
+      remaining.map(address => multiaddr(withPeer(address, peer))),
+      { signal }
+    )
+    return true
   }
 
   async hangUp(peer: PeerKey): Promise<void> {
@@ -134,8 +185,13 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
       connection.abort(new Error(reason))
   }
 
-  async storedPeers(): Promise<PeerKey[]> {
-    return (await recentPeers(this.options.host, MAX_REMEMBERED)).map(({ id }) => id.toString())
+  async storedPeers(): Promise<StoredPeer[]> {
+    const peers = await recentPeers(this.options.host, MAX_REMEMBERED)
+    return peers.map(each => ({ peer: each.id.toString(), wasNeighbour: wasNeighbour(each) }))
+  }
+
+  async storeNeighbour(peer: PeerKey, isNeighbour: boolean): Promise<void> {
+    await this.#writes.run(peer, () => recordNeighbour(this.options.host, toPeerId(peer), isNeighbour))
   }
 
   async remember(peer: PeerKey, addresses: string[]): Promise<void> {
@@ -145,7 +201,9 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
   }
 
   async addDiscoveredAddresses(peer: PeerKey, addresses: string[], from: PeerKey | 'lan'): Promise<boolean> {
-    return await storeReportedAddresses(this.options.host, { peer, addresses }, from)
+    const { host, policy } = this.options
+    if (from !== 'lan') acceptReport(host, policy, { peer, addresses }, from)
+    return await storeReportedAddresses(host, { peer, addresses }, from)
   }
 
   async forget(peer: PeerKey): Promise<void> {
@@ -175,14 +233,20 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
    * a requester in the same scope.
    */
   async addressesFor(requester: PeerKey, peer: PeerKey): Promise<string[]> {
-    const scopes = scopesVisibleTo(this.options.host, requester)
+    const { host, policy } = this.options
+    const scopes = scopesVisibleTo(host, requester)
+
+    return (await this.#storedAddresses(peer))
+      .filter(address => mayDisclose(address, scopes) && policy.mayForward(address, requester))
+      .sort(policy.compareRoutes)
+      .slice(0, MAX_SOURCE_ADDRESSES)
+      .map(address => withPeer(address, peer))
+  }
+
+  async #storedAddresses(peer: PeerKey): Promise<Multiaddr[]> {
     try {
       const { addresses } = await this.options.host.peerStore.get(toPeerId(peer))
-      return addresses
-        .map(({ multiaddr: address }) => address)
-        .filter(address => mayDisclose(address, scopes))
-        .slice(0, MAX_SOURCE_ADDRESSES)
-        .map(address => withPeer(address, peer))
+      return addresses.map(({ multiaddr: address }) => address)
     } catch {
       // The peer is not in the peer store.
       return []
@@ -211,7 +275,9 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
    * connected.
    */
   #recordSeen(id: PeerId, addresses?: Multiaddr[]): void {
-    recordConnection(this.options.host, id, addresses).catch(() => undefined)
+    const { host, policy } = this.options
+    const update = addresses && { addresses, proven: addresses.filter(address => policy.isProven(address)) }
+    this.#writes.run(id.toString(), () => recordConnection(host, id, update)).catch(() => undefined)
   }
 
   readonly #onConnect = ({ detail }: CustomEvent<PeerId>): void => {
@@ -235,9 +301,10 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
     const reported = (detail.signedPeerRecord?.addresses ?? detail.listenAddrs).map(String)
     const isDialledAddress = connection.direction === 'outbound' && !isHolePunched(connection.remoteAddr)
     const reached = isDialledAddress ? [connection.remoteAddr] : []
+    for (const address of reached) this.options.policy.onProven(address)
     const addresses = [
       ...reached,
-      ...acceptedAddresses(this.options.host, { peer, addresses: reported }, peer)
+      ...acceptReport(this.options.host, this.options.policy, { peer, addresses: reported }, peer)
     ]
     this.#recordSeen(peerId, addresses)
     // Accepts a relay address only at the IP that the peer connects from. Otherwise a peer could direct every new node to a third

@@ -42,13 +42,17 @@ export class ActionableDialError extends Error {
 }
 
 export function userFacingDialError(error: unknown, platform: NodeJS.Platform = process.platform): Error {
-  const errors: unknown[] = error instanceof AggregateError ? error.errors : [error]
+  const errors = singleErrorsOf(error)
   const obstacle = errors.find(each => each instanceof ActionableDialError)
   if (obstacle !== undefined) return new Error(`${obstacle.message}; ${obstacle.advice}`, { cause: obstacle })
   const texts = errors.map(one => (one instanceof Error ? one.message : String(one)))
   const reasons = texts.map(text => REASONS.find(([pattern]) => pattern.test(text))?.[1] ?? text)
   if (platform === 'darwin' && texts.some(isUnreachableOnLan)) reasons.push(LOCAL_NETWORK_HINT)
-  return new Error([...new Set(reasons)].join('; '), { cause: error })
+  return new Error([...new Set(reasons)].join('; '), { cause: errors.length === 1 ? errors[0] : error })
+}
+
+function singleErrorsOf(error: unknown): unknown[] {
+  return error instanceof AggregateError ? error.errors.flatMap(singleErrorsOf) : [error]
 }
 
 /** Whether the address needs a transport that no node has, such as QUIC, WebTransport or Tor. */

@@ -2,12 +2,23 @@
  * Decides which addresses the host may dial, and which peers it refuses.
  */
 
-import type { ConnectionGater, MultiaddrResolver, PeerId } from '@libp2p/interface'
+import type { Connection, ConnectionGater, MultiaddrResolver, PeerId } from '@libp2p/interface'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import { dnsaddrResolver } from 'libp2p'
 import type { PeerKey } from '../../../base/ports.ts'
+import { setMostRecent } from '../../../base/set-most-recent.ts'
 import type { AccessPolicy } from '../../../node/peers/access.ts'
-import { dialledIp, ipOf, isCircuit, isDialable } from './addresses.ts'
+import { isInRoutedBlock, RoutedEndpoints } from '../../../node/peers/routed-endpoints.ts'
+import {
+  dialledIp,
+  hidesPeerLocation,
+  ipOf,
+  isCircuit,
+  isHolePunched,
+  isLinkLocal,
+  isPublicOrAttached,
+  scopeOfIp
+} from './addresses.ts'
 
 /** The maximum number of explicitly allowed addresses; more than a user would enter. */
 const MAX_EXPLICIT = 1_000
@@ -15,7 +26,8 @@ const MAX_EXPLICIT = 1_000
 export class DialPolicy {
   readonly #dial: boolean
   readonly #access: AccessPolicy | undefined
-  readonly #explicit = new Set<string>()
+  readonly #explicit = new Map<string, true>()
+  readonly #routed = new RoutedEndpoints()
   readonly #relayed = new Set<{ peer: PeerKey }>()
 
   /** @param options.dial - if false, every libp2p module may dial only explicitly allowed addresses */
@@ -26,7 +38,69 @@ export class DialPolicy {
 
   /** Allows dials to an address that the user specified, regardless of its range. */
   allowUserSpecified(address: Multiaddr): void {
-    if (this.#explicit.size < MAX_EXPLICIT) this.#explicit.add(endpointOf(address))
+    setMostRecent(this.#explicit, endpointOf(address), true, MAX_EXPLICIT)
+  }
+
+  /** Whether the address is public, in one of this machine's subnets, or a routed private address with evidence. */
+  isDialable(address: Multiaddr): boolean {
+    return isPublicOrAttached(address) || this.#routed.evidenceFor(endpointOf(address)) !== undefined
+  }
+
+  /** Whether the address is private, and a dial to it has succeeded or its owner has connected from its IP. */
+  isProven(address: Multiaddr): boolean {
+    return this.#routed.evidenceFor(endpointOf(address)) === 'proven'
+  }
+
+  /**
+   * Sorts routed private addresses last, and among them those that are not proven. Peers also advertise the bridges of their
+   * containers and virtual machines, which lead nowhere.
+   */
+  readonly compareRoutes = (a: Multiaddr, b: Multiaddr): number => this.#rankOf(a) - this.#rankOf(b)
+
+  #rankOf(address: Multiaddr): number {
+    if (isPublicOrAttached(address)) return 0
+    return this.isProven(address) ? 1 : 2
+  }
+
+  /** Records an address that has worked, in this run or an earlier one. */
+  onProven(address: Multiaddr): void {
+    if (routableIpOf(address) !== undefined) this.#routed.onProven(endpointOf(address))
+  }
+
+  /** Records the evidence in a report of `owner`'s addresses. @param connections - those to the peer that sent the report */
+  onReported(owner: PeerKey, addresses: readonly Multiaddr[], connections: readonly Connection[]): void {
+    const from = connections[0]?.remotePeer.toString()
+    if (from === undefined) return
+
+    const isOwner = from === owner
+    const isTrusted = this.#access?.mayVouchForAddresses(from) === true
+    if (!isOwner && !isTrusted) return
+
+    const reporter = { ips: connections.flatMap(each => directIpOf(each) ?? []), isOwner, isTrusted }
+    for (const address of addresses) {
+      const ip = routableIpOf(address)
+      if (ip !== undefined) this.#routed.onReported({ ip, address: endpointOf(address) }, reporter)
+    }
+  }
+
+  /** Returns the connected peers whose reports can make a routed address dialable, named peers first. */
+  trustedReporters(connections: readonly Connection[]): PeerKey[] {
+    const access = this.#access
+    if (access === undefined || !this.#dial) return []
+
+    const peers = connections
+      .filter(connection => isInRoutedBlock(directIpOf(connection) ?? ''))
+      .map(({ remotePeer }) => remotePeer.toString())
+      .filter(peer => access.mayVouchForAddresses(peer))
+    return [...new Set([...peers.filter(peer => access.named.has(peer)), ...peers])]
+  }
+
+  /**
+   * Whether another peer's address may be reported to `to`. A named peer gets only addresses that this node would dial, because it
+   * would report a stranger's address back, which would make that address dialable.
+   */
+  mayForward(address: Multiaddr, to: PeerKey): boolean {
+    return this.#access?.named.has(to) !== true || this.isDialable(address)
   }
 
   /**
@@ -69,7 +143,7 @@ export class DialPolicy {
           !this.#relayed.values().some(({ peer }) => peer === trailingPeerId(address))
         )
           return true
-        return !this.#dial || !isDialable(address)
+        return !this.#dial || !this.isDialable(address)
       },
       denyDialPeer: isUnwanted,
       denyInboundEncryptedConnection: isUnwanted,
@@ -85,7 +159,7 @@ export class DialPolicy {
   /** Whether the host of `address` also appears in an address that the user specified. */
   hasUserSpecifiedHost(address: Multiaddr): boolean {
     const host = address.getComponents()[0]?.value
-    return this.#explicit.values().some(allowed => allowed.split('/')[2] === host)
+    return this.#explicit.keys().some(allowed => allowed.split('/')[2] === host)
   }
 
   isBlocked(address: Multiaddr): boolean {
@@ -101,8 +175,20 @@ export class DialPolicy {
   }
 }
 
+/** Returns the IP of a direct private address that a router can forward to. */
+function routableIpOf(address: Multiaddr): string | undefined {
+  const ip = ipOf(address)
+  return ip !== undefined && scopeOfIp(ip) === 'private' && !isLinkLocal(ip) ? ip : undefined
+}
+
+/** Returns the IP that an open connection proves its peer to have. */
+function directIpOf({ status, remoteAddr }: Connection): string | undefined {
+  const isDirect = status === 'open' && !hidesPeerLocation(remoteAddr) && !isHolePunched(remoteAddr)
+  return isDirect ? ipOf(remoteAddr) : undefined
+}
+
 /** Strips the PeerId from an address. A relayed address keeps it, because many peers share the address of a relay. */
-function endpointOf(address: Multiaddr): string {
+export function endpointOf(address: Multiaddr): string {
   if (isCircuit(address)) return address.toString()
   return address.toString().replace(/\/p2p\/[^/]+$/, '')
 }

@@ -31,8 +31,9 @@ import { ANNOUNCE_GOSSIP } from '../announce/announce-topic.ts'
 import { type EncrypterFactory, type GroupAdmission, networkMismatchEncrypter } from '../group/admission.ts'
 import { withPacing } from '../pacing/paced-connection.ts'
 import { checkedServices } from './added-services.ts'
-import { addressFilteringDht } from './address-filtering-dht.ts'
+import { type AddressLookup, addressFilteringDht } from './address-filtering-dht.ts'
 import { hasIpv6Zone, isWebSocket } from './addresses.ts'
+import { DialOrder } from './dial-order.ts'
 import type { DialPolicy } from './dial-policy.ts'
 import { composeGaters } from './gaters.ts'
 import { identifyServices } from './identify.ts'
@@ -41,7 +42,6 @@ import { lanTcp } from './lan-tcp.ts'
 import { cacheReads } from './peer-store-cache.ts'
 import { skipRedundantWrites } from './peer-store-writes.ts'
 import { hostLogger } from './quiet-logger.ts'
-import { compareDialPriority, TcpFallbackTimeout } from './tcp-first.ts'
 import { webSocketTransport } from './websocket-transport.ts'
 
 export const DHT_PROTOCOL = PROTOCOL_IDS.kad
@@ -94,7 +94,7 @@ export interface HostServices extends Record<string, unknown> {
   ping: Ping
   pubsub: GossipSub
   /** The DHT service. Absent if the `dht` option is false. */
-  dht?: SingleKadDHT
+  dht?: SingleKadDHT & AddressLookup
 }
 
 export type Host = Libp2p<HostServices>
@@ -165,7 +165,7 @@ export async function createHost(options: HostOptions): Promise<Host> {
   const { admission } = options
   const withAdmission = <Components>(encrypter: EncrypterFactory<Components>): EncrypterFactory<Components> =>
     admission?.wrap(encrypter) ?? encrypter
-  const tcpFirst = new TcpFallbackTimeout()
+  const dialOrder = new DialOrder(options.policy)
   const host = await createLibp2p({
     start: false,
     privateKey: options.privateKey,
@@ -187,7 +187,7 @@ export async function createHost(options: HostOptions): Promise<Host> {
       ...(onlyInMemory
         ? []
         : [
-            tcpFirst.withConnectTimeout(
+            dialOrder.withConnectTimeout(
               lanTcp({
                 anyPort: !options.strictListen,
                 earlier: options.listenedOn,
@@ -215,7 +215,7 @@ export async function createHost(options: HostOptions): Promise<Host> {
     },
     connectionManager: {
       maxConnections: MAX_CONNECTIONS,
-      addressSorter: compareDialPriority,
+      addressSorter: dialOrder.compare,
       resolvers: { dnsaddr: options.policy.resolver() },
       // The DHT tags its closest peers as keep-alive, and libp2p would redial them immediately, regardless of which side
       // disconnected and why. The supervisor decides which peers to redial.
@@ -226,12 +226,7 @@ export async function createHost(options: HostOptions): Promise<Host> {
     // libp2p's monitor aborts a connection whose ping is queued behind data. ConnectionMonitor replaces it.
     connectionMonitor: { enabled: false },
     peerStore: { maxAddressAge: PEER_AGE_MS, maxPeerAge: PEER_AGE_MS },
-    connectionGater: composeGaters(
-      options.gater ?? {},
-      options.policy.gater(),
-      options.reach?.gater() ?? {},
-      tcpFirst.gater
-    ),
+    connectionGater: composeGaters(options.gater ?? {}, options.policy.gater(), options.reach?.gater() ?? {}),
     services: {
       upgrading,
       addressManager: (components: { addressManager: AddressManager }) => components.addressManager,
@@ -247,13 +242,16 @@ export async function createHost(options: HostOptions): Promise<Host> {
       }),
       ...(options.dht
         ? {
-            dht: addressFilteringDht({
-              protocol: DHT_PROTOCOL,
-              clientMode: false,
-              peerInfoMapper: passthroughMapper,
-              allowQueryWithZeroPeers: true,
-              reprovide: REPROVIDE
-            })
+            dht: addressFilteringDht(
+              {
+                protocol: DHT_PROTOCOL,
+                clientMode: false,
+                peerInfoMapper: passthroughMapper,
+                allowQueryWithZeroPeers: true,
+                reprovide: REPROVIDE
+              },
+              options.policy
+            )
           }
         : {}),
       ...checkedServices(options.services)

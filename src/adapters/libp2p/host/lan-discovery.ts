@@ -66,6 +66,7 @@ export interface LanDiscoveryOptions {
   random: Random
   /** Returns this node's listen addresses. Link-local IPv6 addresses include their zone. */
   addresses: () => Multiaddr[]
+  hasLanNeighbour: () => boolean
   onPeer: (peer: PeerKey, addresses: Multiaddr[]) => void
   onDebug: (error: unknown, what: string) => void
   /** Default: this machine. */
@@ -128,11 +129,11 @@ export class LanDiscovery {
     )
   }
 
-  /** Clears the mDNS caches, and sends a new query soon. Called when all discovered peers have been lost. */
+  /** Queries frequently again if there is no LAN neighbour. Called when the last one leaves, and when the user looks for peers. */
   rediscover(): void {
     for (const link of this.#links.values()) {
-      if (!link.schedule.restartIfBackedOff(performance.now())) continue
-      link.cache.clear()
+      if (!this.#isSeeking(link)) continue
+      link.schedule.restartIfBackedOff(performance.now())
       this.#sendDue(link)
     }
   }
@@ -159,7 +160,7 @@ export class LanDiscovery {
 
   #syncInterfaces(): void {
     const all = this.#system.interfaces()
-    const wanted = new Map(multicastInterfaces(all).map(own => [`${own.name} ${own.address}`, own]))
+    const wanted = new Map(multicastInterfaces(all).map(own => [keyOf(own), own]))
     for (const key of this.#links.keys()) if (!wanted.has(key)) void this.#close(key)
     for (const key of this.#socketFailures.keys()) if (!wanted.has(key)) this.#socketFailures.delete(key)
     for (const [key, own] of wanted) if (!this.#links.has(key)) this.#open(key, own)
@@ -174,19 +175,42 @@ export class LanDiscovery {
   }
 
   #open(key: string, own: InterfaceAddress): void {
+    const schedule = new MdnsSchedule(this.#options.random, performance.now())
+    const link: Link = {
+      own,
+      socket: this.#createSocket(own),
+      schedule,
+      cache: new MdnsCache(this.#newNodeBudget)
+    }
+    this.#links.set(key, link)
+    this.#listen(link)
+  }
+
+  #createSocket(own: InterfaceAddress): MulticastDNS {
     const isV6 = own.family === 'IPv6'
-    const socket = makeMdns({
+    return makeMdns({
       socket: this.#system.createSocket({ type: isV6 ? 'udp6' : 'udp4', reuseAddr: true, ipv6Only: isV6 }),
       ip: MULTICAST_ADDRESS[own.family],
       interface: isV6 ? `::%${zoneOf(own)}` : own.address,
       bind: isV6 ? '::' : '0.0.0.0',
       port: MDNS_PORT
     })
-    const schedule = new MdnsSchedule(this.#options.random, performance.now())
-    const link: Link = { own, socket, schedule, cache: new MdnsCache(this.#newNodeBudget) }
-    this.#links.set(key, link)
+  }
+
+  /** A socket stays bound to its adapter, so it is dead if the adapter was recreated, even with the same name and address. */
+  #replaceSocket(link: Link): void {
+    link.socket.destroy()
+    link.own = this.#system.interfaces().find(own => keyOf(own) === keyOf(link.own)) ?? link.own
+    link.socket = this.#createSocket(link.own)
+    this.#listen(link)
+  }
+
+  #listen(link: Link): void {
+    const { own, socket } = link
+    const key = keyOf(own)
+    const isCurrent = (): boolean => this.#links.get(key)?.socket === socket
     socket.on('error', err => {
-      if (this.#links.get(key) !== link) return this.#options.onDebug(err, `multicast DNS on ${own.address}`)
+      if (!isCurrent()) return this.#options.onDebug(err, `multicast DNS on ${own.address}`)
       this.#socketFailures.set(key, `LAN discovery failed on ${own.address} (${err.message}); retrying`)
       void this.#close(key)
     })
@@ -194,6 +218,7 @@ export class LanDiscovery {
     socket.on('query', (packet, sender) => this.#onQuery(link, packet, sender))
     socket.on('response', (packet, sender) => this.#onResponse(link, packet, sender))
     socket.on('ready', () => {
+      if (!isCurrent()) return
       this.#socketFailures.delete(key)
       this.#sendDue(link)
     })
@@ -210,12 +235,20 @@ export class LanDiscovery {
   /** Sends the packets that are due, and sets a timer for the next ones. */
   #sendDue(link: Link): void {
     const now = performance.now()
-    const { asks, answers } = link.schedule.takeDuePackets(now)
+    const isSeeking = now >= link.schedule.nextSendAt && this.#isSeeking(link)
+    const { asks, answers } = link.schedule.takeDuePackets(now, isSeeking)
+    if (asks && link.failure !== undefined) this.#replaceSocket(link)
     if (asks) this.#query(link, now)
+    // Known nodes do not respond, but a firewall that refused the dials to them may be open now.
+    if (asks && isSeeking) for (const text of link.cache.texts(now)) this.#report(link, text.split(','))
     if (answers) void this.#respond(link, TTL_S)
     clearTimeout(link.timer)
     link.timer = setTimeout(() => this.#sendDue(link), Math.max(1, link.schedule.nextSendAt - now))
     link.timer.unref()
+  }
+
+  #isSeeking({ own, failure }: Link): boolean {
+    return !this.#options.hasLanNeighbour() || (failure !== undefined && isLanInterface(own))
   }
 
   /**
@@ -263,13 +296,7 @@ export class LanDiscovery {
 
   #onSent(link: Link, error: Error | null | undefined): void {
     link.failure = error ?? undefined
-    if (link.failure === undefined) return
-    this.#options.onDebug(error, `multicast DNS from ${link.own.address}`)
-    // Restarts the query backoff after a failed send. The interval would otherwise grow to an hour, but a lifted firewall block
-    // should be noticed within about a minute.
-    const isOpen = [...this.#links.values()].includes(link)
-    if (isOpen && isLanInterface(link.own) && link.schedule.restartIfBackedOff(performance.now()))
-      this.#sendDue(link)
+    if (error) this.#options.onDebug(error, `multicast DNS from ${link.own.address}`)
   }
 
   #onQuery(link: Link, { questions, answers, flags }: QueryPacket, sender: RemoteInfo): void {
@@ -284,7 +311,8 @@ export class LanDiscovery {
     this.#sendDue(link)
   }
 
-  #onResponse({ own, cache }: Link, { answers, additionals }: ResponsePacket, sender: RemoteInfo): void {
+  #onResponse(link: Link, { answers, additionals }: ResponsePacket, sender: RemoteInfo): void {
+    const { own, cache } = link
     if (!isOnLink(sender, own)) return
     for (const pointer of answers) {
       if (pointer.type !== 'PTR' || pointer.name !== this.#options.service) continue
@@ -295,16 +323,25 @@ export class LanDiscovery {
       )
       const data = txtRecord?.type === 'TXT' && Array.isArray(txtRecord.data) ? txtRecord.data : []
       const texts = data.slice(0, MAX_ADDRESSES).map(String)
-      if (!cache.onResponse({ name, ttl: pointer.ttl ?? 0, text: texts.join() }, performance.now())) continue
-      const addresses = texts.flatMap(text => parseDnsaddr(text, own))
-      const peer = addresses[0] && trailingPeerId(addresses[0])
-      if (peer === undefined || peer === this.#options.self) continue
-      this.#options.onPeer(
-        peer,
-        addresses.filter(address => trailingPeerId(address) === peer)
-      )
+      if (cache.onResponse({ name, ttl: pointer.ttl ?? 0, text: texts.join() }, performance.now()))
+        this.#report(link, texts)
     }
   }
+
+  #report({ own }: Link, texts: readonly string[]): void {
+    const addresses = texts.slice(0, MAX_ADDRESSES).flatMap(text => parseDnsaddr(text, own))
+    const peer = addresses[0] && trailingPeerId(addresses[0])
+    if (peer === undefined || peer === this.#options.self) return
+
+    this.#options.onPeer(
+      peer,
+      addresses.filter(address => trailingPeerId(address) === peer)
+    )
+  }
+}
+
+function keyOf({ name, address }: InterfaceAddress): string {
+  return `${name} ${address}`
 }
 
 /**

@@ -54,9 +54,11 @@ export class MdnsCache {
     return reportedAt === now
   }
 
-  /** Forgets all nodes, so that every record counts as new. */
-  clear(): void {
-    this.#nodes.clear()
+  /** Returns the TXT contents of the nodes that are running, as far as their records show. */
+  texts(now: number): string[] {
+    return this.knownAnswers(now).flatMap(({ name, ttl }) =>
+      ttl * 1_000 > GOODBYE_MS ? (this.#nodes.get(name)?.text ?? []) : []
+    )
   }
 
   /** Returns the nodes whose record has at least half of its TTL left (RFC 6762, section 7.1), with the remaining TTL in seconds. */

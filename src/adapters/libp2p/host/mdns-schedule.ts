@@ -1,4 +1,4 @@
-/** Schedules the mDNS queries and responses of one network interface, according to RFC 6762. Pure. */
+/** Schedules the mDNS queries and responses of one network interface, according to RFC 6762 except while it is seeking. Pure. */
 
 import { backoffMs } from '../../../base/backoff.ts'
 import type { Random } from '../../../base/ports.ts'
@@ -6,8 +6,10 @@ import type { Random } from '../../../base/ports.ts'
 /** The interval after the first mDNS query, in ms. It doubles after each query (RFC 6762, section 5.2). */
 const FIRST_INTERVAL_MS = 1_000
 const MAX_INTERVAL_MS = 60 * 60_000
-/** The query interval that the backoff reaches about a minute after it is reset, in ms. */
-const STARTUP_INTERVAL_MS = 64_000
+/** The longest query interval while seeking, in ms: for `EAGER_PERIOD_MS` after a restart, and afterwards. */
+const EAGER_INTERVAL_MS = 15_000
+const SEEKING_INTERVAL_MS = 60_000
+const EAGER_PERIOD_MS = 10 * 60_000
 /** The range of the random delay for packets that many nodes may send simultaneously, in ms (RFC 6762, sections 5.2 and 6). */
 const DELAY_MS: Range = [20, 120]
 /**
@@ -33,6 +35,7 @@ export interface MdnsQuestion {
 
 export class MdnsSchedule {
   readonly #random: Random
+  #restartedAt = 0
   #queryAt = 0
   /** The number of queries sent since the query backoff was last reset. */
   #queryCount = 0
@@ -50,17 +53,17 @@ export class MdnsSchedule {
   restart(now: number): void {
     this.#queryAt = now + this.#randomDelay(DELAY_MS)
     this.#queryCount = 0
+    this.#restartedAt = now
   }
 
-  /** Resets the query backoff, unless it was reset within about the last minute. Returns whether it did. */
-  restartIfBackedOff(now: number): boolean {
-    if (this.#intervalMs <= STARTUP_INTERVAL_MS) return false
-    this.restart(now)
-    return true
+  /** Resets the query backoff, unless it was reset so recently that a query is imminent anyway. */
+  restartIfBackedOff(now: number): void {
+    if (now - this.#restartedAt >= EAGER_INTERVAL_MS) this.restart(now)
   }
 
-  get #intervalMs(): number {
-    return backoffMs(this.#queryCount, FIRST_INTERVAL_MS, MAX_INTERVAL_MS)
+  #maxIntervalMs(now: number, isSeeking: boolean): number {
+    if (!isSeeking) return MAX_INTERVAL_MS
+    return now - this.#restartedAt < EAGER_PERIOD_MS ? EAGER_INTERVAL_MS : SEEKING_INTERVAL_MS
   }
 
   /** The time at which `takeDuePackets` next has a packet to send, in ms. */
@@ -68,11 +71,16 @@ export class MdnsSchedule {
     return Math.min(this.#queryAt, this.#respondAt)
   }
 
-  /** Returns whether a query and a response are due, and marks them as sent. */
-  takeDuePackets(now: number): { asks: boolean; answers: boolean } {
+  /**
+   * Returns whether a query and a response are due, and marks them as sent.
+   *
+   * @param isSeeking - whether nodes may be on the LAN that earlier queries have missed, e.g. because of a firewall
+   */
+  takeDuePackets(now: number, isSeeking = false): { asks: boolean; answers: boolean } {
     const asks = now >= this.#queryAt
     if (asks) {
-      this.#queryAt = now + this.#intervalMs
+      this.#queryAt =
+        now + backoffMs(this.#queryCount, FIRST_INTERVAL_MS, this.#maxIntervalMs(now, isSeeking))
       this.#queryCount++
     }
     const answers = now >= this.#respondAt

@@ -1,11 +1,12 @@
 /**
- * Records when each peer was last connected.
+ * Records when each peer was last connected, which of its private addresses have worked, and whether it was a neighbour.
  *
  * libp2p stores when it first learned an address, and expires the address some weeks later even if it is still in use. The peer's
  * record is therefore rewritten on every connection.
  */
 import type { Libp2p, Peer, PeerId } from '@libp2p/interface'
 import type { Multiaddr } from '@multiformats/multiaddr'
+import { endpointOf } from './dial-policy.ts'
 
 type Store = Pick<Libp2p, 'peerStore'>
 
@@ -13,24 +14,43 @@ type Store = Pick<Libp2p, 'peerStore'>
 const LAST_SEEN_KEY = 'p2pnode-met'
 /** libp2p's own metadata key, used as a fallback for records written by versions without `LAST_SEEN_KEY`. */
 const LAST_DIAL_KEY = 'last-dial-success'
+/** The peer metadata key for the private addresses that have worked, separated by spaces. */
+const PROVEN_KEY = 'p2pnode-proven'
+/** The peer metadata key whose value is `1` for a current or lost neighbour. */
+const NEIGHBOUR_KEY = 'p2pnode-neighbour'
 /** The maximum number of stored peers. libp2p reads and decodes all of them regardless of a query's limit, at about 0.15 ms each. */
 const MAX_STORED = 2_000
 
-/** @param addresses - the peer's addresses; defaults to the stored ones */
+/** @param update - the peer's addresses, and the proven ones among them; defaults to what is stored */
 export async function recordConnection(
   host: Store,
   id: PeerId,
-  addresses?: readonly Multiaddr[]
+  update?: { addresses: readonly Multiaddr[]; proven: readonly Multiaddr[] }
 ): Promise<void> {
   const { protocols, tags, metadata, peerRecordEnvelope, ...known } = await host.peerStore.get(id)
+  if (update !== undefined) metadata.set(PROVEN_KEY, Buffer.from(update.proven.map(endpointOf).join(' ')))
+
   // `merge` and `patch` keep the timestamps of existing addresses, whereas `save` resets them.
   await host.peerStore.save(id, {
-    ...(addresses === undefined ? { addresses: known.addresses } : { multiaddrs: [...addresses] }),
+    ...(update === undefined ? { addresses: known.addresses } : { multiaddrs: [...update.addresses] }),
     protocols,
     tags,
     metadata: new Map([...metadata, [LAST_SEEN_KEY, Buffer.from(String(Date.now()))]]),
     ...(peerRecordEnvelope === undefined ? {} : { peerRecordEnvelope })
   })
+}
+
+export function provenAddressesOf({ addresses, metadata }: Peer): Multiaddr[] {
+  const proven = textOf(metadata.get(PROVEN_KEY)).split(' ')
+  return addresses.map(({ multiaddr }) => multiaddr).filter(address => proven.includes(endpointOf(address)))
+}
+
+export async function recordNeighbour(host: Store, id: PeerId, isNeighbour: boolean): Promise<void> {
+  await host.peerStore.merge(id, { metadata: { [NEIGHBOUR_KEY]: Buffer.from(isNeighbour ? '1' : '0') } })
+}
+
+export function wasNeighbour({ metadata }: Peer): boolean {
+  return textOf(metadata.get(NEIGHBOUR_KEY)) === '1'
 }
 
 /** Returns up to `count` peers that have addresses, most recently connected first. */
@@ -39,9 +59,14 @@ export async function recentPeers(host: Store, count: number): Promise<Peer[]> {
   return peers.filter(({ addresses }) => addresses.length > 0).slice(0, count)
 }
 
-/** Trims the peer store to `limit` peers. Peers that never connected are deleted first, then the least recently connected. */
-export async function trimPeerStore(host: Store, limit = MAX_STORED): Promise<void> {
-  for (const { id } of (await latestFirst(host)).slice(limit)) await host.peerStore.delete(id)
+/**
+ * Trims the peer store to `limit` peers, and returns them. Peers that never connected are deleted first, then the least recently
+ * connected.
+ */
+export async function trimPeerStore(host: Store, limit = MAX_STORED): Promise<Peer[]> {
+  const peers = await latestFirst(host)
+  for (const { id } of peers.splice(limit)) await host.peerStore.delete(id)
+  return peers
 }
 
 /** Deletes a peer's record if the peer has never been connected. */
@@ -56,9 +81,9 @@ async function latestFirst(host: Store): Promise<Peer[]> {
 }
 
 function lastSeenAt({ metadata }: Peer): number {
-  return msOf(metadata.get(LAST_SEEN_KEY) ?? metadata.get(LAST_DIAL_KEY))
+  return Number(textOf(metadata.get(LAST_SEEN_KEY) ?? metadata.get(LAST_DIAL_KEY)))
 }
 
-function msOf(text: Uint8Array | undefined): number {
-  return text === undefined ? 0 : Number(Buffer.from(text).toString())
+function textOf(bytes: Uint8Array = new Uint8Array()): string {
+  return Buffer.from(bytes).toString()
 }

@@ -21,7 +21,7 @@ import {
   parseAddress,
   scopeOf
 } from './addresses.ts'
-import { trailingPeerId } from './dial-policy.ts'
+import { type DialPolicy, trailingPeerId } from './dial-policy.ts'
 
 /** The maximum number of reported addresses considered per peer. Equal to the limit of an mDNS response. */
 const MAX_REPORTED = 16
@@ -43,6 +43,18 @@ type Connected = Pick<Libp2p, 'getConnections'>
 export function acceptedAddresses(host: Connected, reported: ReportedPeer, from: PeerKey): Multiaddr[] {
   // An IPv6 zone names an interface of the reporting peer.
   return addressesInScopes(reported, scopesVisibleTo(host, from)).filter(address => !hasIpv6Zone(address))
+}
+
+/** Like `acceptedAddresses`, for a report that has just arrived from `from`. It may make routed addresses dialable. */
+export function acceptReport(
+  host: Connected,
+  policy: DialPolicy,
+  reported: ReportedPeer,
+  from: PeerKey
+): Multiaddr[] {
+  const addresses = acceptedAddresses(host, reported, from)
+  policy.onReported(reported.peer, addresses, host.getConnections(toPeerId(from)))
+  return addresses
 }
 
 /**

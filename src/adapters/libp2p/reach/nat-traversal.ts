@@ -116,6 +116,7 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
       clock,
       bulk,
       dialViaDht,
+      lookup: host.services.dht,
       onDebug
     })
     return this.#dialer

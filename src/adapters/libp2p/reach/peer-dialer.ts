@@ -10,16 +10,18 @@ import type { Multiaddr } from '@multiformats/multiaddr'
 import { abortable } from '../../../base/abort.ts'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import { reasonOf } from '../../../base/reasons.ts'
+import { setMostRecent } from '../../../base/set-most-recent.ts'
 import { KeyedTaskQueue } from '../../../node/timing/keyed-task-queue.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { DirectPathBackoff } from '../../../reach/direct-path-backoff.ts'
 import { directConnection } from '../connected.ts'
-import { isCircuit, isDialable, isHolePunched, isWebSocket } from '../host/addresses.ts'
+import type { AddressLookup } from '../host/address-filtering-dht.ts'
+import { isCircuit, isHolePunched, isWebSocket, scopeOf } from '../host/addresses.ts'
 import { setRedial } from '../host/connection-monitor.ts'
 import type { DialPolicy } from '../host/dial-policy.ts'
 import { socketOf } from '../host/own-address-monitor.ts'
-import { withoutPeerId } from '../host/reported-addresses.ts'
+import { storeReportedAddresses, withoutPeerId } from '../host/reported-addresses.ts'
 import { closeIfUnresponsive } from '../host/stale-connection-pruner.ts'
 import { SEND_PROTOCOL } from '../send/send-streams.ts'
 import { directConnectionTo, hasInternetPeer } from './circuits.ts'
@@ -53,10 +55,16 @@ const RESERVE_MS = 3_000
  * them all concurrently would exhaust the relay's circuits.
  */
 const MAX_RELAYED_DIALS = 2
+/** How many trusted peers are asked for the addresses of an unreachable peer, and how long they may take, in ms. */
+const MAX_REPORTERS = 3
+const REPORT_TIMEOUT_MS = 2_000
+const MAX_DISALLOWED = 1_000
 
 export interface PeerDialerOptions {
   host: Pick<Libp2p, 'dial' | 'getConnections' | 'peerStore'>
-  policy: Pick<DialPolicy, 'allowRelay'>
+  policy: Pick<DialPolicy, 'allowRelay' | 'isDialable' | 'trustedReporters'>
+  /** Undefined without a DHT. */
+  lookup: AddressLookup | undefined
   dialBacks: Pick<DialBacks, 'requestDialBack'>
   punches: Pick<TcpHolePuncher, 'open'>
   paths: Pick<WebRtcHolePuncher, 'open'>
@@ -79,9 +87,15 @@ export class PeerDialer {
   readonly #relayedDials = new KeyedTaskQueue<'all'>(MAX_RELAYED_DIALS)
   /** For each relayed connection in use: a promise for the first upgrade attempt, and the retry schedule. */
   readonly #attempts = new WeakMap<Connection, { first: Promise<unknown>; retries: DirectPathBackoff }>()
+  readonly #disallowed = new Map<PeerKey, true>()
 
   constructor(options: PeerDialerOptions) {
     this.#options = options
+  }
+
+  /** Whether the last dial failed because the peer has only private addresses that may not be dialled. It may well be online. */
+  isDisallowed(peer: PeerKey): boolean {
+    return this.#disallowed.has(peer)
   }
 
   /** Opens a stream like the host's `dialProtocol`, over the best available route. */
@@ -159,6 +173,7 @@ export class PeerDialer {
    * the relayed connection starts a new attempt to connect directly.
    */
   onConnection(connection: Connection): void {
+    this.#disallowed.delete(connection.remotePeer.toString())
     if (isPunched(connection))
       setRedial(connection, signal => this.#dialCircuit(connection.remotePeer, signal))
   }
@@ -308,16 +323,67 @@ export class PeerDialer {
     }
   }
 
+  /**
+   * Dials the stored addresses. If they fail, asks trusted peers, because LAN discovery does not cross a router: the peer may have a
+   * new address, or only strangers have reported it so far.
+   */
   async #dialAddresses(peer: PeerKey, signal: AbortSignal): Promise<Connection> {
+    const tried = new Set((await this.#directAddresses(peer)).allowed.map(String))
+    try {
+      return await this.#dialStored(peer, signal)
+    } catch (error) {
+      signal.throwIfAborted()
+      const hasAsked = await this.#requestAddresses(peer, signal)
+      const { allowed, disallowed } = await this.#directAddresses(peer)
+
+      const isDisallowed =
+        (error as Error).name === 'DialDeniedError' &&
+        allowed.length === 0 &&
+        disallowed.some(address => scopeOf(address) === 'private')
+      if (isDisallowed) setMostRecent(this.#disallowed, peer, true, MAX_DISALLOWED)
+      else this.#disallowed.delete(peer)
+
+      const untried = allowed.filter(address => !tried.has(address.toString()))
+      if (!hasAsked || untried.length === 0) throw error
+      return await abortable(this.#dialDetached(untried), signal)
+    }
+  }
+
+  /** Stores the addresses that trusted peers report for `peer`. Returns false if there is nobody to ask. */
+  async #requestAddresses(peer: PeerKey, signal: AbortSignal): Promise<boolean> {
+    const { host, policy, lookup, onDebug } = this.#options
+    const reporters = policy.trustedReporters(host.getConnections()).slice(0, MAX_REPORTERS)
+    if (lookup === undefined || reporters.length === 0) return false
+
+    using limit = timeLimit(systemClock, REPORT_TIMEOUT_MS, signal)
+    const request = async (from: PeerKey): Promise<void> => {
+      const addresses = await lookup.requestAddresses(from, peer, limit.signal)
+      await storeReportedAddresses(host, { peer, addresses }, from, { signal })
+    }
+    await Promise.all(
+      reporters.map(from =>
+        request(from).catch(error => onDebug(error, `asking ${from} for the addresses of ${peer}`))
+      )
+    )
+    return true
+  }
+
+  async #directAddresses(peer: PeerKey): Promise<Record<'allowed' | 'disallowed', Multiaddr[]>> {
+    const { host, policy } = this.#options
+    const known = await host.peerStore.get(peerIdFromString(peer)).catch(() => undefined)
+    const direct = (known?.addresses ?? [])
+      .map(({ multiaddr }) => withoutPeerId(multiaddr).encapsulate(`/p2p/${peer}`))
+      .filter(address => !isCircuit(address))
+
+    const allowed = direct.filter(address => policy.isDialable(address))
+    return { allowed, disallowed: direct.filter(address => !allowed.includes(address)) }
+  }
+
+  async #dialStored(peer: PeerKey, signal: AbortSignal): Promise<Connection> {
     const { host, policy, relays } = this.#options
     using _permit = policy.allowRelay(peer)
     const id = peerIdFromString(peer)
-    const directAddresses = async (): Promise<Multiaddr[]> => {
-      const known = await host.peerStore.get(id).catch(() => undefined)
-      const all =
-        known?.addresses.map(({ multiaddr }) => withoutPeerId(multiaddr).encapsulate(`/p2p/${peer}`)) ?? []
-      return all.filter(address => isDialable(address) && !isCircuit(address))
-    }
+    const directAddresses = async (): Promise<Multiaddr[]> => (await this.#directAddresses(peer)).allowed
     const circuitAddresses = relays().map(relayAddress => relayAddress.encapsulate(`/p2p/${peer}`))
     const direct = await directAddresses()
     const isDirectFirst = direct.length > 0

@@ -6,13 +6,14 @@ import type { Connection, Libp2p } from '@libp2p/interface'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import type { PeerKey } from '../../../base/ports.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
-import type { AddressScope } from '../../../node/peers/address-scope.ts'
+import { type AddressScope, VISIBLE_SCOPES } from '../../../node/peers/address-scope.ts'
 import type { AddressedPeer } from '../../../wire/index-message.ts'
 import { MAX_CONTACT_ADDRESSES } from '../../../wire/limits.ts'
-import { ipOf, isDialable, scopeOf, subnetPrefixOf } from '../host/addresses.ts'
+import { ipOf, scopeOf, subnetPrefixOf } from '../host/addresses.ts'
+import type { DialPolicy } from '../host/dial-policy.ts'
 import {
-  acceptedAddresses,
-  parsePeerAddress,
+  acceptReport,
+  addressesInScopes,
   scopesVisibleTo,
   withoutPeerId
 } from '../host/reported-addresses.ts'
@@ -30,34 +31,33 @@ interface ScopedAddress {
 
 export class IndexContacts {
   readonly #host: Libp2p
+  readonly #policy: DialPolicy
   readonly #peers = new Map<PeerKey, ScopedAddress[]>()
 
-  constructor(host: Libp2p) {
+  constructor(host: Libp2p, policy: DialPolicy) {
     this.#host = host
+    this.#policy = policy
   }
 
   /** Prepends addresses to a peer's stored addresses, skipping invalid ones. */
   add(peer: PeerKey, addresses: readonly string[]): void {
-    this.#add(
-      peer,
-      addresses.slice(0, MAX_ADDRESSES_PER_PEER).flatMap(text => parsePeerAddress(text, peer))
-    )
+    this.#add(peer, addressesInScopes({ peer, addresses }, VISIBLE_SCOPES.memory))
   }
 
   /** Adds the addresses that `from` reported for a peer, as far as the address policy accepts them. */
   addReportedAddresses(contact: AddressedPeer, from: PeerKey): void {
-    const addresses = acceptedAddresses(this.#host, contact, from)
+    const addresses = acceptReport(this.#host, this.#policy, contact, from)
     if (addresses.length > 0) this.#add(contact.peer, addresses)
   }
 
   isDialable(peer: PeerKey): boolean {
-    return this.#getStoredAddresses(peer).some(({ address }) => isDialable(address))
+    return this.#getStoredAddresses(peer).some(({ address }) => this.#policy.isDialable(address))
   }
 
   /** Addresses to dial, with PeerId. */
   dialableAddresses(peer: PeerKey): Multiaddr[] {
     return this.#getStoredAddresses(peer)
-      .filter(({ address }) => isDialable(address))
+      .filter(({ address }) => this.#policy.isDialable(address))
       .map(({ address }) => address.encapsulate(`/p2p/${peer}`))
   }
 
@@ -74,7 +74,10 @@ export class IndexContacts {
   }
 
   addressesFor(peer: PeerKey, requester: PeerKey): string[] {
-    return this.#visibleTo(this.#getStoredAddresses(peer), requester)
+    const known = this.#getStoredAddresses(peer).filter(({ address }) =>
+      this.#policy.mayForward(address, requester)
+    )
+    return this.#visibleTo(known, requester)
   }
 
   ownAddressesFor(requester: PeerKey): string[] {
@@ -100,7 +103,9 @@ export class IndexContacts {
 
   #add(peer: PeerKey, addresses: readonly Multiaddr[]): void {
     const reported = new Set(addresses.map(String))
-    const added = addresses.map(address => ({ address, reach: scopeOf(address) }))
+    const added = addresses
+      .toSorted(this.#policy.compareRoutes)
+      .map(address => ({ address, reach: scopeOf(address) }))
     const earlier = this.#getStoredAddresses(peer).filter(({ address }) => !reported.has(address.toString()))
     setMostRecent(this.#peers, peer, [...added, ...earlier].slice(0, MAX_ADDRESSES_PER_PEER), MAX_PEERS)
   }

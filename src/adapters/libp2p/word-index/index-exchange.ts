@@ -15,6 +15,7 @@ import {
 import { MAX_CONTROL_FRAME_BYTES } from '../../../wire/limits.ts'
 import { PROTOCOL_IDS } from '../../../wire/protocol-ids.ts'
 import { directConnection } from '../connected.ts'
+import type { DialPolicy } from '../host/dial-policy.ts'
 import { storeReportedAddresses } from '../host/reported-addresses.ts'
 import { HostService } from '../host-service.ts'
 import { toPeerId } from '../peer-ids.ts'
@@ -41,6 +42,7 @@ const INDEX: Protocol = {
 
 export interface IndexExchangeInit {
   host: Libp2p
+  policy: DialPolicy
   /** Whether peers that are not connected may be dialled. */
   dial: boolean
   /** Whether a connection is also needed for another purpose. */
@@ -60,7 +62,7 @@ export class IndexExchange extends HostService<IndexExchangeInit> implements Ind
 
   constructor(init: IndexExchangeInit) {
     super(init)
-    this.#contacts = new IndexContacts(init.host)
+    this.#contacts = new IndexContacts(init.host, init.policy)
   }
 
   start(): void {

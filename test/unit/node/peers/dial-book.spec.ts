@@ -2,9 +2,11 @@ import assert from 'node:assert/strict'
 import { seededRandom } from '../../../../src/base/random.ts'
 import { DialBook } from '../../../../src/node/peers/dial-book.ts'
 
-const skipNone = (): boolean => false
 const keysDue = (book: DialBook, now: number): string[] =>
-  book.dueCandidates(now, skipNone).map(({ key }) => key)
+  book
+    .candidates()
+    .filter(({ dialAt }) => dialAt <= now)
+    .map(({ key }) => key)
 
 describe('DialBook', () => {
   it('schedules new peers for immediate dialling, with user-specified addresses first', () => {
@@ -22,7 +24,7 @@ describe('DialBook', () => {
     let last = 0
     for (let i = 0; i < 50; i++) {
       book.onFailed('ann', now)
-      const due = book.dueCandidates(Number.POSITIVE_INFINITY, skipNone)[0]?.dialAt as number
+      const due = book.candidates()[0]?.dialAt as number
       const delay = due - now
       assert.ok(i > 3 || delay > last * 0.8, `try ${i}: ${delay} after ${last}`)
       assert.ok(delay <= 4_000 * 1.25)
@@ -38,7 +40,7 @@ describe('DialBook', () => {
       book.add({ peer: 'ann', source }, 0)
       const isGivenUp = Array.from({ length: 8 }, () => book.onFailed('ann', 0))
       assert.deepEqual(isGivenUp, [...Array(7).fill(false), true])
-      assert.equal(book.dueCandidates(Infinity, () => false).length, 0)
+      assert.equal(book.candidates().length, 0)
     })
   }
 
@@ -69,7 +71,7 @@ describe('DialBook', () => {
       book.onConnected('ann', 'ann', now)
       book.onDisconnected('ann', now + 10)
       book.add({ peer: 'ann', source: 'lan', fresh: true }, now + 20)
-      now = book.dueCandidates(Number.POSITIVE_INFINITY, skipNone)[0]?.dialAt as number
+      now = book.candidates()[0]?.dialAt as number
     }
     assert.ok(now > 100_000, `10 calls within ${now} ms`)
   })
@@ -78,7 +80,7 @@ describe('DialBook', () => {
     const book = new DialBook(seededRandom(1))
     book.add({ peer: 'mine', source: 'user' }, 0)
     for (let i = 0; i < 5_000; i++) book.add({ peer: `peer${i}`, source: 'lan' }, 0)
-    assert.equal(book.dueCandidates(Infinity, () => false).length, 1_000)
+    assert.equal(book.candidates().length, 1_000)
     assert.equal(keysDue(book, 0)[0], 'mine')
   })
 })

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import fc from 'fast-check'
 import type { Clock, PeerKey } from '../../../../src/base/ports.ts'
 import { seededRandom } from '../../../../src/base/random.ts'
 import type { ConnectedPeer, LinkOutcome } from '../../../../src/node/peers/ports.ts'
@@ -11,6 +12,8 @@ class FakeNetwork {
   now = 0
   readonly contacts = new Map<PeerKey, ConnectedPeer>()
   readonly linked = new Set<PeerKey>()
+  readonly storedNeighbours = new Set<PeerKey>()
+  readonly dropped: PeerKey[] = []
   readonly alive = new Set<PeerKey>()
   readonly dialled: string[] = []
   readonly warnings: string[] = []
@@ -22,9 +25,10 @@ class FakeNetwork {
   readonly supervisor: ConnectionSupervisor
   readonly #stop = new AbortController()
 
-  constructor(options: { bootstrap?: string[]; dial?: boolean; clock?: Clock } = {}) {
+  constructor(options: { bootstrap?: string[]; dial?: boolean; clock?: Clock; maxChosen?: number } = {}) {
     this.supervisor = new ConnectionSupervisor({
       self: 'me',
+      maxChosen: options.maxChosen,
       bootstrap: options.bootstrap ?? [],
       dial: options.dial ?? true,
       clock: options.clock ?? completeClock({ now: () => this.now }),
@@ -37,12 +41,16 @@ class FakeNetwork {
         dial: async ({ address, peer }) => {
           const target = peer ?? (address as string).split('/p2p/')[1] ?? (address as string)
           this.dialled.push(target)
-          if (!this.alive.has(target)) throw new Error('nobody there')
+          if (!this.alive.has(target) || address?.includes('dead')) throw new Error('nobody there')
           this.addContact(target, 'outbound')
           return target
         },
         hangUp: async peer => this.lose(peer),
-        storedPeers: async () => this.remembered,
+        storedPeers: async () =>
+          this.remembered.map(peer => ({ peer, wasNeighbour: this.storedNeighbours.has(peer) })),
+        storeNeighbour: async (peer, isNeighbour) =>
+          void this.storedNeighbours[isNeighbour ? 'add' : 'delete'](peer),
+        dialRemaining: async () => false,
         remember: async () => undefined,
         addDiscoveredAddresses: async (_peer, addresses, from) => {
           this.learned.push({ from, addresses })
@@ -52,9 +60,14 @@ class FakeNetwork {
       },
       links: {
         neighbours: () => [...this.linked],
+        capacity: () => options.maxChosen ?? 32,
+        close: peer => {
+          this.dropped.push(peer)
+          this.unlink(peer)
+        },
         open: async peer => {
           const answer = this.linkOutcome(peer)
-          if (answer === 'neighbour') this.linked.add(peer)
+          if (answer === 'neighbour') this.link(peer)
           return answer
         }
       }
@@ -69,9 +82,29 @@ class FakeNetwork {
     this.contacts.set(peer, { peer, direction, since: this.now, speaks: true, path })
   }
 
+  link(peer: PeerKey): void {
+    this.linked.add(peer)
+    this.supervisor.onNeighbour(peer)
+  }
+
+  unlink(peer: PeerKey): void {
+    if (this.linked.delete(peer)) this.supervisor.onNeighbourLeft(peer)
+  }
+
+  /** Adds neighbours that have opened their links themselves. */
+  accept(prefix: string, count: number): PeerKey[] {
+    const peers = Array.from({ length: count }, (_, i) => `${prefix}${i}`)
+    for (const peer of peers) {
+      this.addContact(peer, 'inbound')
+      this.link(peer)
+    }
+    return peers
+  }
+
   lose(peer: PeerKey): void {
     this.contacts.delete(peer)
-    this.linked.delete(peer)
+    this.unlink(peer)
+    this.supervisor.onConnectionClosed(peer)
     this.supervisor.onDisconnected(peer)
   }
 
@@ -100,7 +133,7 @@ describe('ConnectionSupervisor', () => {
     await network.advance(10 * 60_000)
     assert.ok(network.dialled.length > 30 && network.dialled.length < 160, `${network.dialled.length} tries`)
     network.alive.add('seed')
-    await network.advance(20_000)
+    await network.advance(40_000)
     assert.ok(network.linked.has('seed'))
   })
 
@@ -111,8 +144,7 @@ describe('ConnectionSupervisor', () => {
     await network.start()
     await clock.advance(60_000)
 
-    network.linked.clear()
-    network.supervisor.onNeighbourLeft()
+    network.unlink('seed')
     await clock.advance(5_000)
     assert.ok(network.linked.has('seed'))
 
@@ -269,6 +301,135 @@ describe('ConnectionSupervisor', () => {
   })
 })
 
+describe('ConnectionSupervisor after an outage', () => {
+  const MINUTE = 60_000
+
+  for (const address of ['/memory/seed/p2p/seed', 'seed'])
+    it(`dials the bootstrap address ${address} every 30 s once it has been dead for ten minutes`, async () => {
+      await using network = new FakeNetwork({ bootstrap: [address] })
+      network.alive.add('seed')
+      await network.start()
+      await network.advance(MINUTE)
+      network.alive.clear()
+      network.lose('seed')
+      await network.advance(10 * MINUTE)
+      assert.ok(network.dialled.splice(0).length > 120)
+
+      await network.advance(10 * MINUTE)
+      assert.ok(Math.abs(network.dialled.length - 20) <= 2, `${network.dialled.length} dials`)
+    })
+
+  it('tries every address of a bootstrap peer in each round, and does not warn if one works', async () => {
+    const bootstrap = ['dead1', 'dead2', 'good'].map(name => `/memory/${name}/p2p/seed`)
+    await using network = new FakeNetwork({ bootstrap })
+    network.alive.add('seed')
+    await network.start()
+    await network.advance(MINUTE)
+    network.lose('seed')
+    await network.advance(3_000)
+
+    assert.deepEqual([[...network.linked], network.dialled.length, network.warnings], [['seed'], 6, []])
+  })
+
+  it('retries one lost neighbour every 30 s, and prefers a recent loss to a hundred old ones', async () => {
+    await using network = new FakeNetwork()
+    await network.start()
+    network.accept('stays', 12)
+    for (const peer of network.accept('gone', 100)) network.lose(peer)
+    for (let i = 0; i < 300; i++) {
+      network.now += i === 0 ? 3 * 24 * 60 * MINUTE : 29_000
+      await network.advance(1_000)
+    }
+    assert.equal(network.dialled.splice(0).length, 300)
+
+    network.lose(network.accept('ann', 1)[0] as string)
+    await network.advance(5 * MINUTE)
+    assert.equal(network.dialled.length, 10)
+    network.alive.add('ann0')
+    await network.advance(2 * MINUTE)
+    assert.ok(network.linked.has('ann0'))
+  })
+
+  it('retries the neighbours of its previous run, but not other remembered peers', async () => {
+    await using network = new FakeNetwork()
+    network.remembered = ['ann', 'bob']
+    network.storedNeighbours.add('ann')
+    await network.start()
+    network.accept('stays', 12)
+    await network.advance(25 * MINUTE)
+    network.alive.add('ann').add('bob')
+    await network.advance(90_000)
+
+    assert.deepEqual([network.linked.has('ann'), network.contacts.has('bob')], [true, false])
+  })
+
+  it('links a named peer above the target once per connection', async () => {
+    await using network = new FakeNetwork({ bootstrap: ['/memory/seed/p2p/seed'] })
+    await network.start()
+    network.accept('stays', 12)
+    network.alive.add('seed')
+
+    for (let round = 0; round < 2; round++) {
+      await network.advance(10_000)
+      assert.ok(network.linked.has('seed'))
+      network.unlink('seed')
+      await network.advance(MINUTE)
+      assert.ok(!network.linked.has('seed'))
+      network.lose('seed')
+    }
+  })
+
+  const exceptions = [
+    { name: 'with dialling off', options: { dial: false } },
+    { name: 'at maxNeighbours', options: { maxChosen: 12 } },
+    { name: 'after the user disconnected it', act: (net: FakeNetwork) => net.supervisor.disconnect('ann0') },
+    { name: 'over a relay', act: (net: FakeNetwork) => net.addContact('ann0', 'outbound', 'relayed') }
+  ]
+  for (const { name, options, act } of exceptions)
+    it(`neither dials nor links a lost neighbour ${name}`, async () => {
+      await using network = new FakeNetwork(options)
+      await network.start()
+      network.lose(network.accept('ann', 13)[0] as string)
+      network.alive.add('ann0')
+      await act?.(network)
+      await network.advance(2 * MINUTE)
+
+      assert.deepEqual([network.dialled, network.linked.has('ann0')], [[], false])
+    })
+
+  it('ends any history of outages with its original neighbours, and then changes nothing @slow', async () => {
+    const outage = fc.record({
+      peers: fc.subarray([...Array(14).keys()]),
+      seconds: fc.integer({ min: 1, max: 150 })
+    })
+
+    await fc.assert(
+      fc.asyncProperty(fc.array(outage, { maxLength: 5 }), async outages => {
+        await using network = new FakeNetwork()
+        await network.start()
+        const original = network.accept('own', 14)
+        for (let i = 0; i < 14; i++) network.addContact(`spare${i}`, 'outbound')
+
+        for (const { peers, seconds } of [...outages, { peers: [] as number[], seconds: 600 }]) {
+          for (const [i, peer] of original.entries()) {
+            network.alive[peers.includes(i) ? 'delete' : 'add'](peer)
+            if (peers.includes(i) && network.contacts.has(peer)) network.lose(peer)
+          }
+          await network.advance(seconds * 1_000)
+        }
+        assert.deepEqual(network.linked, new Set(original))
+        assert.deepEqual(network.storedNeighbours, network.linked)
+        assert.equal(network.contacts.size, 28)
+
+        const counts = [network.dialled.length, network.dropped.length]
+        await network.advance(2 * MINUTE)
+        assert.deepEqual([network.dialled.length, network.dropped.length], counts)
+      }),
+      { numRuns: 25 }
+    )
+  })
+})
+
 describe('ConnectionSupervisor.foundVia', () => {
   it('says how each peer was found', async () => {
     const net = new FakeNetwork({ bootstrap: ['/memory/a/p2p/a'] })
@@ -276,6 +437,7 @@ describe('ConnectionSupervisor.foundVia', () => {
     const { signal } = new AbortController()
     net.remembered = ['b']
     for (const peer of 'abcde') net.alive.add(peer)
+    net.link = peer => void net.linked.add(peer)
 
     await supervisor.start(signal)
     await supervisor.onDiscovered('c', [], 'lan')

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { multiaddr } from '@multiformats/multiaddr'
 import {
   type InterfaceAddress,
-  isDialable,
   isOnOurLan,
+  isPublicOrAttached,
   scopeOf,
   scopeOfIp,
   subnetPrefixOf
@@ -64,9 +64,12 @@ describe('addresses', () => {
   })
 
   it('a private address is dialable only if a local interface is in its subnet', () => {
-    assert.ok(isDialable(multiaddr('/ip4/127.0.0.1/tcp/1')))
-    assert.ok(isDialable(multiaddr('/ip4/8.8.8.8/tcp/1')))
-    assert.ok(!isDialable(multiaddr('/ip4/10.255.254.253/tcp/1')), 'or this machine is on 10.255.254.0')
+    assert.ok(isPublicOrAttached(multiaddr('/ip4/127.0.0.1/tcp/1')))
+    assert.ok(isPublicOrAttached(multiaddr('/ip4/8.8.8.8/tcp/1')))
+    assert.ok(
+      !isPublicOrAttached(multiaddr('/ip4/10.255.254.253/tcp/1')),
+      'or this machine is on 10.255.254.0'
+    )
   })
 
   describe('isOnOurLan, which controls access to LAN shares,', () => {

@@ -88,6 +88,7 @@ async function discover(
     service: MDNS_SERVICE_NAME,
     random: { next: () => 0 } as never,
     addresses: () => [],
+    hasLanNeighbour: () => false,
     onPeer: () => {},
     onDebug: () => {},
     system: { platform, interfaces: () => own, createSocket }

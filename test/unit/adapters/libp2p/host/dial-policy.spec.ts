@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict'
-import type { MultiaddrResolveOptions } from '@libp2p/interface'
+import type { Connection, MultiaddrResolveOptions } from '@libp2p/interface'
 import { dns, RecordType } from '@multiformats/dns'
 import { multiaddr } from '@multiformats/multiaddr'
+import fc from 'fast-check'
+import { isPublicOrAttached } from '../../../../../src/adapters/libp2p/host/addresses.ts'
 import { DialPolicy } from '../../../../../src/adapters/libp2p/host/dial-policy.ts'
+import type { AccessPolicy } from '../../../../../src/node/peers/access.ts'
 
 const PEER = '12D3KooWSahP5pFRCEfaziPEba7urXGeif6T1y8jmodzdFUvzBHj'
 const NAME = multiaddr(`/dnsaddr/friends.example/p2p/${PEER}`)
@@ -29,6 +32,57 @@ async function dialled(policy: DialPolicy): Promise<string[]> {
   const gater = policy.gater()
   return found.filter(address => gater.denyDialMultiaddr?.(address) === false).map(String)
 }
+
+describe('routed private addresses', () => {
+  const blocks: Record<string, string> = {
+    '/ip4/10.255.254.1': 'RFC 1918',
+    '/ip4/172.31.254.1': 'RFC 1918',
+    '/ip4/192.168.254.1': 'RFC 1918',
+    '/ip4/100.127.254.1': 'RFC 6598',
+    '/ip4/100.127.254.2': 'RFC 6598',
+    '/ip6/fdff:1::1': 'RFC 4193',
+    '/ip6/fdff:2::1': 'RFC 4193'
+  }
+  const hosts = Object.keys(blocks).filter(host => !isPublicOrAttached(multiaddr(host)))
+  const access = { named: new Set(['named']), mayVouchForAddresses: (peer: string) => peer === 'named' }
+  const report = fc.record({
+    from: fc.constantFrom('named', 'stranger'),
+    owner: fc.constantFrom('named', 'stranger', 'other'),
+    fromHost: fc.constantFrom(...hosts, '/ip4/9.9.9.9'),
+    path: fc.constantFrom('', '', '', '/ws', '/punched', `/p2p/${PEER}/p2p-circuit`),
+    host: fc.constantFrom(...hosts)
+  })
+
+  it('are dialable exactly if their owner connected from that IP, or a named peer reported them within the block', () => {
+    fc.assert(
+      fc.property(fc.array(report, { maxLength: 20 }), reports => {
+        const policy = new DialPolicy({ dial: true, access: access as unknown as AccessPolicy })
+        for (const { from, owner, fromHost, path, host } of reports) {
+          const connection = {
+            status: 'open',
+            remotePeer: from,
+            remoteAddr: multiaddr(`${fromHost}/tcp/9${path}`)
+          }
+          policy.onReported(owner, [multiaddr(`${host}/tcp/4801`)], [connection as unknown as Connection])
+        }
+
+        for (const host of hosts) {
+          const direct = reports.filter(each => each.host === host && each.path === '')
+          const isProven = direct.some(({ from, owner, fromHost }) => from === owner && fromHost === host)
+          const isVouched = direct.some(
+            ({ from, fromHost }) => from === 'named' && blocks[fromHost] === blocks[host]
+          )
+          const address = multiaddr(`${host}/tcp/4801/p2p/${PEER}`)
+
+          assert.equal(policy.gater().denyDialMultiaddr?.(address), !isProven && !isVouched)
+          assert.equal(policy.isProven(address), isProven)
+          assert.equal(policy.mayForward(address, 'named'), isProven || isVouched)
+          assert.equal(policy.isDialable(multiaddr(`${host}/tcp/22`)), false)
+        }
+      })
+    )
+  })
+})
 
 describe('DialPolicy', () => {
   for (const dial of [true, false]) {

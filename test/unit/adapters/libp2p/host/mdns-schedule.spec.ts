@@ -12,11 +12,15 @@ function newSchedule(next = 0): MdnsSchedule {
 }
 
 /** Runs the schedule until `end`, and returns the packets sent, with their times. */
-function run(link: MdnsSchedule, end: number): Array<{ at: number; what: 'question' | 'answer' }> {
+function run(
+  link: MdnsSchedule,
+  end: number,
+  isSeeking = false
+): Array<{ at: number; what: 'question' | 'answer' }> {
   const sent: Array<{ at: number; what: 'question' | 'answer' }> = []
   while (link.nextSendAt <= end) {
     const at = link.nextSendAt
-    const { asks, answers } = link.takeDuePackets(at)
+    const { asks, answers } = link.takeDuePackets(at, isSeeking)
     if (asks) sent.push({ at, what: 'question' })
     if (answers) sent.push({ at, what: 'answer' })
   }
@@ -56,18 +60,6 @@ describe('MdnsSchedule, by RFC 6762,', () => {
     link.restart(2 * HOUR)
     const times = run(link, 2 * HOUR + 4 * SECOND).map(({ at }) => at - 2 * HOUR)
     assert.deepEqual(times, [20, 1_020, 3_020])
-  })
-
-  it('resets its query interval on request, at most once a minute', () => {
-    const link = newSchedule()
-    run(link, 50 * SECOND)
-    assert.equal(link.restartIfBackedOff(50 * SECOND), false)
-    run(link, 70 * SECOND)
-    assert.equal(link.restartIfBackedOff(70 * SECOND), true)
-    assert.deepEqual(
-      run(link, 72 * SECOND).map(({ at }) => at),
-      [70_020, 71_020]
-    )
   })
 
   it('delays an answer by 20 to 120 ms, because other nodes also answer (section 6)', () => {
@@ -118,4 +110,30 @@ describe('MdnsSchedule, by RFC 6762,', () => {
       assert.deepEqual(answersOf(link, SECOND), [400])
     })
   }
+})
+
+describe('MdnsSchedule, while no neighbour is found,', () => {
+  const intervalsOf = (link: MdnsSchedule, end: number): number[] => {
+    const times = run(link, end, true).map(({ at }) => at)
+    return times.slice(1).map((at, i) => (at - (times[i] as number)) / SECOND)
+  }
+
+  it('queries every 15 s for ten minutes and then every minute, and does so again on request', () => {
+    const link = newSchedule()
+    for (const start of [0, HOUR]) {
+      link.restartIfBackedOff(start)
+      assert.deepEqual(intervalsOf(link, start + 601 * SECOND), [1, 2, 4, 8, ...Array(39).fill(15)])
+      assert.deepEqual(new Set(intervalsOf(link, start + HOUR - SECOND)), new Set([60]))
+    }
+  })
+
+  it('does not query faster however often it is asked to', () => {
+    const link = newSchedule()
+    let queries = 0
+    for (let now = 0; now < 60 * SECOND; now += 100) {
+      link.restartIfBackedOff(now)
+      queries += run(link, now, true).length
+    }
+    assert.equal(queries, 16)
+  })
 })

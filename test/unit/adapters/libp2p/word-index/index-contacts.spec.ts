@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import type { Connection, Libp2p } from '@libp2p/interface'
 import { multiaddr } from '@multiformats/multiaddr'
 import { isOnOurLan } from '../../../../../src/adapters/libp2p/host/addresses.ts'
+import { DialPolicy } from '../../../../../src/adapters/libp2p/host/dial-policy.ts'
 import { IndexContacts } from '../../../../../src/adapters/libp2p/word-index/index-contacts.ts'
 import { PEER, peerOf } from '../../../wire/samples.ts'
 
@@ -16,11 +17,11 @@ function contacts(connected: Record<string, string> = {}, own: string[] = []): I
     getConnections: (peer: { toString(): string }) => {
       const address = connected[peer.toString()]
       if (address === undefined) return []
-      return [{ status: 'open', remoteAddr: multiaddr(address) } as unknown as Connection]
+      return [{ status: 'open', remotePeer: peer, remoteAddr: multiaddr(address) } as unknown as Connection]
     },
     getMultiaddrs: () => own.map(address => multiaddr(address))
   }
-  return new IndexContacts(host as unknown as Libp2p)
+  return new IndexContacts(host as unknown as Libp2p, new DialPolicy({ dial: true }))
 }
 
 describe('IndexContacts', () => {
