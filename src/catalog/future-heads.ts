@@ -64,6 +64,13 @@ export class FutureHeads {
     return chosen
   }
 
+  anyOf(provider: PeerKey): FutureHead | undefined {
+    return this.#senders
+      .values()
+      .map(({ heads }) => heads.get(provider))
+      .find(Boolean)
+  }
+
   removeProvider(provider: PeerKey): void {
     for (const { heads } of this.#senders.values()) heads.delete(provider)
   }

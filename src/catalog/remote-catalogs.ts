@@ -126,6 +126,10 @@ export class RemoteCatalogs {
     return this.#heads.get(provider)?.signed
   }
 
+  nicknameOf(provider: PeerKey): string | undefined {
+    return (this.head(provider) ?? this.#future.anyOf(provider))?.head.nickname
+  }
+
   providers(): PeerKey[] {
     return Array.from(this.#heads, ([provider]) => provider)
   }

@@ -66,7 +66,7 @@ export interface TargetPorts {
   host: Pick<HostView, 'addresses' | 'contacts'>
   contacts: Pick<Contacts, 'remember'>
   links: Nicknames
-  catalog: Nicknames & { providers?(): PeerKey[]; status?(): { complete: boolean } }
+  catalog: Nicknames & { namedProviders?(): PeerKey[]; status?(): { complete: boolean } }
   /** The other devices of the group. */
   members?: Nicknames & { list(): Array<{ peer: PeerKey; isOnline: boolean }> }
   isRemovedFromGroup?(): boolean
@@ -544,7 +544,7 @@ export class Targets {
       [...host.contacts(), ...members.filter(({ isOnline }) => isOnline)].map(({ peer }) => peer)
     )
     if (online.length > 0 || this.#isSelf(text)) return online
-    return among([...members.map(({ peer }) => peer), ...(catalog.providers?.() ?? [])])
+    return among([...members.map(({ peer }) => peer), ...(catalog.namedProviders?.() ?? [])])
   }
 
   #isSelf(text: string): boolean {
@@ -553,13 +553,16 @@ export class Targets {
   }
 
   #noSuchPeerError(text: string): NodeError {
-    const message = this.#isSelf(text)
-      ? `${text} is this node, not a peer; list what it shares with: p2pnode shares`
-      : this.#ports.isRemovedFromGroup?.()
-        ? `${text} cannot be reached: this node was removed from the group`
-        : `no known peer is called ${text}; see: p2pnode peers`
-    const isRemoved = !this.#isSelf(text) && this.#ports.isRemovedFromGroup?.()
-    return notFoundError(message, isRemoved ? 'removed-from-group' : undefined)
+    if (this.#isSelf(text))
+      return notFoundError(`${text} is this node, not a peer; list what it shares with: p2pnode shares`)
+    if (this.#ports.isRemovedFromGroup?.())
+      return notFoundError(
+        `${text} cannot be reached: this node was removed from the group`,
+        'removed-from-group'
+      )
+
+    const cause = this.#ports.host.contacts().length === 0 ? ' (this node is not connected to any peer)' : ''
+    return notFoundError(`no known peer is called ${text}; see: p2pnode peers${cause}`)
   }
 }
 

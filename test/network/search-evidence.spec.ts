@@ -33,10 +33,21 @@ describe('a default search', () => {
     const net = await withEssays({ nodes: 4, topology: line, node: i => (i === 3 ? shifted(-HOUR) : {}) })
     assert.equal((await net.node(3).search('essay')).hits.length, 4)
 
+    assert.equal((await net.node(3).search({ text: 'essay', from: 'node0' })).hits.length, 1)
+
     await net.node(0).kill()
     const { hits, done } = await net.node(3).search('essay')
     assert.equal(hits.length, 3)
     assert.partialDeepStrictEqual(done.gaps, [{ reason: 'unreachable', peers: [{ nickname: 'node0' }] }])
+  })
+
+  it('reports a gap as soon as no neighbour answers its flood', async () => {
+    const net = await withEssays({ nodes: 3 })
+    net.cut(0, [1, 2])
+    await net.shareFile(1, 'exam.txt')
+
+    for (let i = 0; i < 2; i++)
+      assert.partialDeepStrictEqual((await net.node(0).search('exam')).done.gaps, [{ reason: 'unreachable' }])
   })
 
   it('reports a gap while the node has no neighbour, but knows a provider or a bootstrap address', async () => {

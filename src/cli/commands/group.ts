@@ -193,7 +193,7 @@ async function invite({ client, out, proc }: Context, label: string): Promise<vo
   const word = escapeForTerminal(shellQuote(invitation.label, proc))
   if (invitation.isLocalOnly)
     out.warn(
-      t`this link works only on the local network; to replace it with one that works over the Internet, run: p2pnode group internet on; p2pnode group remove ${word}; p2pnode group invite ${word}`
+      t`this link works only on the local network, and on subnets or VPNs routed to it; to replace it with one that works over the Internet, run: p2pnode group internet on; p2pnode group remove ${word}; p2pnode group invite ${word}`
     )
 }
 

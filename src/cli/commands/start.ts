@@ -173,7 +173,7 @@ function printPublicAddress({ proc }: Context, { node, ready }: RunningDaemon): 
 /** Logs uncaught errors, which are bugs in this program or a library, instead of letting them crash the node. */
 export function logUncaughtErrors(out: Context['out']): Disposable {
   const onBug = (error: unknown): void =>
-    out.note(`internal error, please report it: ${error instanceof Error ? error.stack : error}`)
+    out.note(`internal error, please report it: ${Error.isError(error) ? error.stack : error}`)
   process.on('unhandledRejection', onBug).on('uncaughtException', onBug)
   return {
     [Symbol.dispose]: () => void process.off('unhandledRejection', onBug).off('uncaughtException', onBug)

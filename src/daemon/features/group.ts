@@ -2,7 +2,6 @@
  * Wires groups.
  */
 
-import { setTimeout as wait } from 'node:timers/promises'
 import { peerIdFromString } from '@libp2p/peer-id'
 import { createLibp2p } from 'libp2p'
 import { DuplicateIdentityDetector } from '../../adapters/libp2p/group/duplicate-identity-detector.ts'
@@ -28,6 +27,8 @@ import { groupTopic } from '../../node/group/internet-option.ts'
 import type { Membership, MembershipChange } from '../../node/group/membership.ts'
 import { Roster } from '../../node/group/roster.ts'
 import { GroupTrash } from '../../node/group-folders/group-trash.ts'
+import { systemClock } from '../../node/timing/system-clock.ts'
+import { sleep } from '../../node/timing/timers.ts'
 import type { Feature } from '../core/feature.ts'
 import { GroupStorage } from '../core/group-storage.ts'
 import { groupStatements, isMemberAddress, openIdentity } from '../core/identity.ts'
@@ -211,7 +212,7 @@ export function createGroupFeature(base: FeatureBase): Feature & { isChanging():
     waitForFirstContact: async isExpected => {
       const end = performance.now() + (isExpected ? EXPECTED_MS : options.lan === false ? 0 : LAN_MS)
       const isWaiting = (): boolean => node().status().neighbours === 0 && !node().group.current()?.isRemoved
-      while (performance.now() < end && isWaiting()) await wait(POLL_MS)
+      while (performance.now() < end && isWaiting()) await sleep(systemClock, POLL_MS)
       return node().status().peers > 0
     },
     onError

@@ -7,7 +7,6 @@
  * A link that ends while its connection stays open was closed on purpose, so that neighbour is not lost.
  */
 import type { PeerKey } from '../../base/ports.ts'
-import { setMostRecent } from '../../base/set-most-recent.ts'
 
 /** A link and a connection that end within this time of each other, in either order, have the same cause. In ms. */
 const SAME_CAUSE_MS = 10_000
@@ -27,15 +26,15 @@ export class NeighbourHistory {
   readonly #unlinked = new Map<PeerKey, number>()
   readonly #lost = new Map<PeerKey, Loss>()
   readonly #replacements = new Set<PeerKey>()
-  #returns = 0
+  readonly #returned: PeerKey[] = []
 
   get lost(): ReadonlyMap<PeerKey, Loss> {
     return this.#lost
   }
 
-  /** The neighbours that this node chose while others were lost, oldest first. */
+  /** The neighbours that this node chose while others were lost, oldest link first. A loss and a return do not change that. */
   get replacements(): PeerKey[] {
-    return [...this.#replacements]
+    return [...this.#linked.keys()].filter(peer => this.#replacements.has(peer))
   }
 
   /** Whether `expire` has work left. */
@@ -43,28 +42,30 @@ export class NeighbourHistory {
     return this.#unlinked.size > 0
   }
 
-  /** Returns how many lost neighbours were linked again since the last call. */
-  takeReturns(): number {
-    const returns = this.#returns
-    this.#returns = 0
-    return returns
+  /** Returns the lost neighbours that were linked again since the last call. */
+  takeReturned(): PeerKey[] {
+    return this.#returned.splice(0)
+  }
+
+  isReplacement(peer: PeerKey): boolean {
+    return this.#replacements.has(peer)
   }
 
   onLinked(peer: PeerKey): void {
     this.#linked.set(peer, Number.NEGATIVE_INFINITY)
     this.#unlinked.delete(peer)
-    if (this.#lost.delete(peer)) this.#returns++
+    if (this.#lost.delete(peer)) this.#returned.push(peer)
   }
 
   onReplacement(peer: PeerKey): void {
-    if (this.#linked.has(peer)) this.#replacements.add(peer)
+    if (this.#linked.has(peer) || this.#lost.has(peer)) this.#replacements.add(peer)
   }
 
   onUnlinked(peer: PeerKey, now: number): void {
     const closedAt = this.#linked.get(peer)
     if (closedAt === undefined) return
 
-    this.forget(peer)
+    this.#linked.delete(peer)
     if (now - closedAt < SAME_CAUSE_MS) this.onLost(peer, now)
     else this.#unlinked.set(peer, now)
   }
@@ -75,7 +76,11 @@ export class NeighbourHistory {
   }
 
   onLost(peer: PeerKey, now: number): void {
-    if (!this.#linked.has(peer)) setMostRecent(this.#lost, peer, { lostAt: now, triedAt: now }, MAX_LOST)
+    if (this.#linked.has(peer)) return
+
+    this.#lost.set(peer, { lostAt: now, triedAt: now })
+    const [oldest] = this.#lost.keys()
+    if (this.#lost.size > MAX_LOST && oldest !== undefined) this.forget(oldest)
   }
 
   onDial(peer: PeerKey, now: number): void {

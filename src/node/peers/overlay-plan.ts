@@ -46,10 +46,10 @@ export interface OverlayFacts {
   lost: ReadonlyMap<PeerKey, Loss>
   /** When a plan last had a `retry`. */
   retriedAt: number
-  /** The neighbours that were linked as replacements, oldest first. */
+  /** The neighbours that were linked as replacements, oldest link first. */
   replacements: readonly PeerKey[]
-  /** The number of lost neighbours that were linked again since the last plan. */
-  returns: number
+  /** The lost neighbours that were linked again since the last plan. */
+  returned: readonly PeerKey[]
   /** The number of neighbours that this node aims for. */
   target: number
   /** The number of neighbours that this node accepts. */
@@ -197,11 +197,14 @@ function chooseLinks(
   return links
 }
 
-/** Drops one replacement for each returned neighbour, newest first. Otherwise every outage would add links for good. */
+/**
+ * Drops one replacement for each returned neighbour, because every outage would otherwise add links for good. The oldest links go
+ * first: the newest may be the ones that have just healed a split.
+ */
 function chooseDrops(
-  { replacements, returns, neighbours, target }: OverlayFacts,
+  { replacements, returned, neighbours, target }: OverlayFacts,
   named: ReadonlySet<PeerKey>
 ): PeerKey[] {
-  const count = Math.min(returns, neighbours.size - target)
-  return count > 0 ? replacements.filter(peer => !named.has(peer)).slice(-count) : []
+  const count = Math.max(0, Math.min(returned.length, neighbours.size - target))
+  return replacements.filter(peer => !named.has(peer) && !returned.includes(peer)).slice(0, count)
 }

@@ -22,9 +22,12 @@ export interface DialTarget {
   onReached?: (peer: PeerKey) => void
 }
 
+/** A `replacement` is a neighbour that this node chose while another one was lost. */
+export type NeighbourRole = 'none' | 'neighbour' | 'replacement'
+
 export interface StoredPeer {
   peer: PeerKey
-  wasNeighbour: boolean
+  role: NeighbourRole
 }
 
 /** Lists, opens and closes connections, and stores peer addresses. */
@@ -38,7 +41,7 @@ export interface Contacts {
   /** Returns the peers stored by earlier runs of this node. */
   storedPeers(): Promise<StoredPeer[]>
   /** Stores whether the next run should treat the peer as a lost neighbour. */
-  storeNeighbour(peer: PeerKey, isNeighbour: boolean): Promise<void>
+  storeNeighbour(peer: PeerKey, role: NeighbourRole): Promise<void>
   /** Stores peer addresses that the user supplied. */
   remember(peer: PeerKey, addresses: string[]): Promise<void>
   /**

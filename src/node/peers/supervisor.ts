@@ -106,9 +106,10 @@ export class ConnectionSupervisor {
       this.#book.add({ peer, source: 'user' }, now)
     }
     if (this.#options.dial) {
-      for (const { peer, wasNeighbour } of await this.#options.contacts.storedPeers()) {
-        this.#book.add({ peer, source: 'memory', wasNeighbour }, now)
-        if (wasNeighbour) this.#history.onLost(peer, now)
+      for (const { peer, role } of await this.#options.contacts.storedPeers()) {
+        this.#book.add({ peer, source: 'memory', wasNeighbour: role !== 'none' }, now)
+        if (role !== 'none') this.#history.onLost(peer, now)
+        if (role === 'replacement') this.#history.onReplacement(peer)
       }
     }
     this.#ticks.start()
@@ -226,13 +227,13 @@ export class ConnectionSupervisor {
   }
 
   onNeighbour(peer: PeerKey): void {
-    const { dial, contacts, clock } = this.#options
+    const { dial, clock } = this.#options
     this.#answered.add(peer)
     if (!dial || this.#disconnected.has(peer)) return
 
     this.#book.add({ peer, source: 'neighbour' }, clock.steadyNow())
     this.#history.onLinked(peer)
-    this.#track(contacts.storeNeighbour(peer, true))
+    this.#storeNeighbour(peer)
     this.#ticks.wake()
   }
 
@@ -290,7 +291,7 @@ export class ConnectionSupervisor {
       lost: this.#history.lost,
       retriedAt: this.#retriedAt,
       replacements: this.#history.replacements,
-      returns: this.#history.takeReturns(),
+      returned: this.#history.takeReturned(),
       target: this.#maxChosen,
       capacity: links.capacity(),
       draw: this.#draw
@@ -299,7 +300,12 @@ export class ConnectionSupervisor {
 
   #forgetNeighbour(peer: PeerKey): void {
     this.#history.forget(peer)
-    this.#track(this.#options.contacts.storeNeighbour(peer, false))
+    this.#track(this.#options.contacts.storeNeighbour(peer, 'none'))
+  }
+
+  #storeNeighbour(peer: PeerKey): void {
+    const role = this.#history.isReplacement(peer) ? 'replacement' : 'neighbour'
+    this.#track(this.#options.contacts.storeNeighbour(peer, role))
   }
 
   get #maxChosen(): number {
@@ -413,7 +419,10 @@ export class ConnectionSupervisor {
 
   async #openPlannedLink({ peer, isReplacement }: PlannedLink, signal: AbortSignal): Promise<void> {
     await this.#openLink(peer, signal)
-    if (isReplacement) this.#history.onReplacement(peer)
+    if (!isReplacement || !this.#options.links.neighbours().includes(peer)) return
+
+    this.#history.onReplacement(peer)
+    this.#storeNeighbour(peer)
   }
 
   /** Opens a search link, or joins the attempt in flight. Resolves when the peer has responded or the attempt has failed. */

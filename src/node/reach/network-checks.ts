@@ -14,7 +14,8 @@ import {
 
 const ONLINE = 'not needed now, because this node is connected to other peers. Before the next start, '
 
-const NO_MEMBER = 'no other member of the group is running on this LAN, and members elsewhere cannot be found'
+const NO_MEMBER =
+  'no other member of the group is running on this LAN or at its last address, and members at new addresses cannot be found'
 const NO_NEIGHBOUR_ADVICE = {
   open: 'start another node on this LAN, or start this one with --bootstrap and the address of a running node',
   removed: 'this node was removed from its group',

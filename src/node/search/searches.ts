@@ -564,7 +564,7 @@ export class Searches {
 
   #providersToSearch(): ProvidersToSearch {
     const { catalog, links, remainingJoinMs } = this.#options
-    const census = catalog.census()
+    const census = catalog.census(peer => this.#engine.isUnresponsive(peer))
     return links.neighbours().length === 0 && (remainingJoinMs?.() ?? 0) > 0
       ? { ...census, isJoining: true }
       : census

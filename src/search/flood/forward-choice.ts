@@ -82,6 +82,6 @@ function hasSameValues(copy: object, original: object): boolean {
 
 /** Avoids `String(error)`, which throws for an object without a prototype. */
 function messageOf(error: unknown): string {
-  if (error instanceof Error) return error.message
+  if (Error.isError(error)) return error.message
   return typeof error === 'string' ? error : ''
 }

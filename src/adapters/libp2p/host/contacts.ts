@@ -8,7 +8,7 @@ import type { PeerKey } from '../../../base/ports.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import type { ContactView } from '../../../node/node-ports.ts'
 import type { AddressScope } from '../../../node/peers/address-scope.ts'
-import type { Contacts, DialTarget, StoredPeer } from '../../../node/peers/ports.ts'
+import type { Contacts, DialTarget, NeighbourRole, StoredPeer } from '../../../node/peers/ports.ts'
 import { UnsupportedTransportError } from '../../../node/peers/ports.ts'
 import { KeyedTaskQueue } from '../../../node/timing/keyed-task-queue.ts'
 import { MAX_SOURCE_ADDRESSES } from '../../../wire/limits.ts'
@@ -33,8 +33,8 @@ import {
   recentPeers,
   recordConnection,
   recordNeighbour,
-  trimPeerStore,
-  wasNeighbour
+  roleOf,
+  trimPeerStore
 } from './recent-peers.ts'
 import { acceptReport, scopesVisibleTo, storeReportedAddresses } from './reported-addresses.ts'
 import { resolveName } from './resolve-name.ts'
@@ -187,11 +187,11 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
 
   async storedPeers(): Promise<StoredPeer[]> {
     const peers = await recentPeers(this.options.host, MAX_REMEMBERED)
-    return peers.map(each => ({ peer: each.id.toString(), wasNeighbour: wasNeighbour(each) }))
+    return peers.map(each => ({ peer: each.id.toString(), role: roleOf(each) }))
   }
 
-  async storeNeighbour(peer: PeerKey, isNeighbour: boolean): Promise<void> {
-    await this.#writes.run(peer, () => recordNeighbour(this.options.host, toPeerId(peer), isNeighbour))
+  async storeNeighbour(peer: PeerKey, role: NeighbourRole): Promise<void> {
+    await this.#writes.run(peer, () => recordNeighbour(this.options.host, toPeerId(peer), role))
   }
 
   async remember(peer: PeerKey, addresses: string[]): Promise<void> {

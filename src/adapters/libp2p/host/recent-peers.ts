@@ -6,6 +6,7 @@
  */
 import type { Libp2p, Peer, PeerId } from '@libp2p/interface'
 import type { Multiaddr } from '@multiformats/multiaddr'
+import type { NeighbourRole } from '../../../node/peers/ports.ts'
 import { endpointOf } from './dial-policy.ts'
 
 type Store = Pick<Libp2p, 'peerStore'>
@@ -16,7 +17,7 @@ const LAST_SEEN_KEY = 'p2pnode-met'
 const LAST_DIAL_KEY = 'last-dial-success'
 /** The peer metadata key for the private addresses that have worked, separated by spaces. */
 const PROVEN_KEY = 'p2pnode-proven'
-/** The peer metadata key whose value is `1` for a current or lost neighbour. */
+/** The peer metadata key for the `NeighbourRole` of a current or lost neighbour. */
 const NEIGHBOUR_KEY = 'p2pnode-neighbour'
 /** The maximum number of stored peers. libp2p reads and decodes all of them regardless of a query's limit, at about 0.15 ms each. */
 const MAX_STORED = 2_000
@@ -45,12 +46,13 @@ export function provenAddressesOf({ addresses, metadata }: Peer): Multiaddr[] {
   return addresses.map(({ multiaddr }) => multiaddr).filter(address => proven.includes(endpointOf(address)))
 }
 
-export async function recordNeighbour(host: Store, id: PeerId, isNeighbour: boolean): Promise<void> {
-  await host.peerStore.merge(id, { metadata: { [NEIGHBOUR_KEY]: Buffer.from(isNeighbour ? '1' : '0') } })
+export async function recordNeighbour(host: Store, id: PeerId, role: NeighbourRole): Promise<void> {
+  await host.peerStore.merge(id, { metadata: { [NEIGHBOUR_KEY]: Buffer.from(role) } })
 }
 
-export function wasNeighbour({ metadata }: Peer): boolean {
-  return textOf(metadata.get(NEIGHBOUR_KEY)) === '1'
+export function roleOf({ metadata }: Peer): NeighbourRole {
+  const role = textOf(metadata.get(NEIGHBOUR_KEY))
+  return role === 'neighbour' || role === 'replacement' ? role : 'none'
 }
 
 /** Returns up to `count` peers that have addresses, most recently connected first. */

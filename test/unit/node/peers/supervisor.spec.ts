@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import type { Clock, PeerKey } from '../../../../src/base/ports.ts'
 import { seededRandom } from '../../../../src/base/random.ts'
-import type { ConnectedPeer, LinkOutcome } from '../../../../src/node/peers/ports.ts'
+import type { ConnectedPeer, LinkOutcome, NeighbourRole } from '../../../../src/node/peers/ports.ts'
 import { ConnectionSupervisor } from '../../../../src/node/peers/supervisor.ts'
 import { completeClock } from '../../../../src/node/timing/system-clock.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
@@ -12,7 +12,7 @@ class FakeNetwork {
   now = 0
   readonly contacts = new Map<PeerKey, ConnectedPeer>()
   readonly linked = new Set<PeerKey>()
-  readonly storedNeighbours = new Set<PeerKey>()
+  readonly storedNeighbours = new Map<PeerKey, NeighbourRole>()
   readonly dropped: PeerKey[] = []
   readonly alive = new Set<PeerKey>()
   readonly dialled: string[] = []
@@ -47,9 +47,9 @@ class FakeNetwork {
         },
         hangUp: async peer => this.lose(peer),
         storedPeers: async () =>
-          this.remembered.map(peer => ({ peer, wasNeighbour: this.storedNeighbours.has(peer) })),
-        storeNeighbour: async (peer, isNeighbour) =>
-          void this.storedNeighbours[isNeighbour ? 'add' : 'delete'](peer),
+          this.remembered.map(peer => ({ peer, role: this.storedNeighbours.get(peer) ?? 'none' })),
+        storeNeighbour: async (peer, role) =>
+          void (role === 'none' ? this.storedNeighbours.delete(peer) : this.storedNeighbours.set(peer, role)),
         dialRemaining: async () => false,
         remember: async () => undefined,
         addDiscoveredAddresses: async (_peer, addresses, from) => {
@@ -418,7 +418,7 @@ describe('ConnectionSupervisor after an outage', () => {
           await network.advance(seconds * 1_000)
         }
         assert.deepEqual(network.linked, new Set(original))
-        assert.deepEqual(network.storedNeighbours, network.linked)
+        assert.deepEqual(new Set(network.storedNeighbours.keys()), network.linked)
         assert.equal(network.contacts.size, 28)
 
         const counts = [network.dialled.length, network.dropped.length]
