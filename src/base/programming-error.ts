@@ -9,7 +9,7 @@ export const PROGRAMMING_ERROR_CHANNEL = 'p2pnode:programming-error'
 
 /** Does not inspect causes: code that wraps an error, as a decoder does, has expected it. */
 export function isProgrammingError(error: unknown): error is Error {
-  if (!(error instanceof Error)) return false
+  if (!Error.isError(error)) return false
   if (error instanceof ReferenceError || error.name === 'AssertionError') return true
   if (!(error instanceof TypeError)) return false
 

@@ -88,8 +88,7 @@ export class Output {
     const reason = t(report.code)
     const message = reason === report.code ? report.message : `${reason}: ${report.message}`
     this.#writeStderr(`p2pnode: ${message.split('\n').map(escapeForTerminal).join('\n')}\n`)
-    if (this.verbose && error instanceof Error)
-      this.#proc.stderr.write(withoutInvitations(`${error.stack}\n`))
+    if (this.verbose && Error.isError(error)) this.#proc.stderr.write(withoutInvitations(`${error.stack}\n`))
   }
 
   /** Writes to stderr with invitations redacted, because messages may echo the user's input. */

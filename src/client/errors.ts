@@ -44,7 +44,7 @@ const DISK_ERRORS = new Set(['EACCES', 'EPERM', 'ENOSPC', 'EROFS', 'EDQUOT', 'EI
 export function errorReport(thrown: unknown): ErrorReport {
   const error = unwrapSuppressedError(thrown)
   if (error instanceof NodeError) return { type: 'error', ...error.fault }
-  const message = error instanceof Error ? error.message : String(error)
+  const message = Error.isError(error) ? error.message : String(error)
   const reason = withReason(reasonOf(error))
   if (error instanceof CliError) {
     const { code, field, search } = error

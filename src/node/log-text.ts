@@ -27,7 +27,7 @@ export function withoutContent(error: NodeJS.ErrnoException, causesLeft = 3): Er
 
   const frames = stack.replace(error.message, '').match(/\n +at .*/g) ?? []
   const options =
-    cause instanceof Error && causesLeft > 0 ? { cause: withoutContent(cause, causesLeft - 1) } : {}
+    Error.isError(cause) && causesLeft > 0 ? { cause: withoutContent(cause, causesLeft - 1) } : {}
   return Object.assign(new Error(message, options), {
     name,
     code,

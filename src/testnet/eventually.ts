@@ -1,10 +1,12 @@
 /**
  * Waits for a condition in a network of real nodes.
  */
-import { setTimeout as delay } from 'node:timers/promises'
+
 import { inspect } from 'node:util'
 import { abortable } from '../base/abort.ts'
 import { warnOfUnknownOptions } from '../daemon/core/unknown-options.ts'
+import { systemClock } from '../node/timing/system-clock.ts'
+import { sleep } from '../node/timing/timers.ts'
 import { faultSuffix } from './open-networks.ts'
 import { VirtualTime } from './time/virtual-time.ts'
 
@@ -44,7 +46,7 @@ export async function eventually<T>(
 
   const virtualTime = VirtualTime.current
   const start = performance.now()
-  for (;;) {
+  for (let isFirst = true; ; isFirst = false) {
     signal?.throwIfAborted()
     virtualTime?.ended.throwIfAborted()
     let failure: unknown
@@ -59,13 +61,14 @@ export async function eventually<T>(
     const waited = performance.now() - start
     if (waited >= within) {
       const what = options.what ?? String(check).replace(/\s+/g, ' ')
-      const seen = failure instanceof Error ? failure.message : inspect(failure)
+      const seen = Error.isError(failure) ? failure.message : inspect(failure)
       throw new Error(`expected ${what} within ${within} ms; last result: ${seen}${faultSuffix()}`, {
         cause: failure
       })
     }
+    if (isFirst) virtualTime?.awaitFileEvents()
     const intervalMs = Math.min(Math.max(POLL_MS.least, waited * POLL_MS.partOfWaited), POLL_MS.most)
-    await abortable(delay(intervalMs), signal)
+    await abortable(sleep(systemClock, intervalMs), signal)
   }
 }
 

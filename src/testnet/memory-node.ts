@@ -31,6 +31,8 @@ export async function startMemoryNode(
 
   return {
     ...testApi(running.node),
+    add: running.node.add,
+    cat: running.node.cat,
     index,
     peerId: running.peerId,
     address: running.node.status().addresses[0] ?? '',

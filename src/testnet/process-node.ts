@@ -56,7 +56,7 @@ export interface CliOutcome {
 
 export async function startProcessNode(options: ProcessOptions): Promise<ProcessNode> {
   const { index, folder, prefix = [], program } = options
-  if (options.node.libp2p !== undefined) refuseLibp2p()
+  if (options.node.libp2p !== undefined) refuseOutsideMemory('libp2p')
   const data = join(folder, 'data')
   await using starting = new AsyncDisposableStack()
   const args = ['start', '--json', ...argumentsOf(options)]
@@ -76,6 +76,8 @@ export async function startProcessNode(options: ProcessOptions): Promise<Process
   starting.move()
   const node: Omit<ProcessNode, 'libp2p'> = {
     ...api,
+    add: async () => refuseOutsideMemory('add'),
+    cat: () => refuseOutsideMemory('cat'),
     index,
     peerId: ready.peerId,
     address: ready.addresses.find(isNonLoopback) ?? ready.addresses[0] ?? '',
@@ -94,11 +96,11 @@ export async function startProcessNode(options: ProcessOptions): Promise<Process
     [Symbol.asyncDispose]: () => run[Symbol.asyncDispose]()
   }
   // The property is not enumerable, so the node can still be copied and printed.
-  return Object.defineProperty(node, 'libp2p', { get: refuseLibp2p }) as ProcessNode
+  return Object.defineProperty(node, 'libp2p', { get: () => refuseOutsideMemory('libp2p') }) as ProcessNode
 }
 
-function refuseLibp2p(): never {
-  throw new Error('libp2p needs in-memory nodes: omit the option "isolation"')
+function refuseOutsideMemory(member: string): never {
+  throw new Error(`${member} needs in-memory nodes: omit the option "isolation"`)
 }
 
 /** Runs the CLI and waits for it to exit. */

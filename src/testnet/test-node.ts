@@ -2,6 +2,7 @@
  * One node of a test network, with the same interface whether it runs in this process or in its own.
  */
 import type { Libp2p } from '@libp2p/interface'
+import type { LibraryApi } from '../daemon/core/library-api.ts'
 import type {
   AggregateAnswer,
   AggregateRequest,
@@ -54,6 +55,8 @@ export interface TestApi {
   peers(): Promise<Peer[]>
   shares(): Promise<Share[]>
   share(path: string, options?: { to?: Audience; tags?: boolean }): Promise<Share>
+  /** Rescans one share or all, and resolves when the changes are hashed. */
+  scan(id?: string): Promise<Share[]>
   unshare(target: string): Promise<void>
   link(target: string): Promise<LinkView>
   search(request: SearchQuery | string): Promise<SearchOutcome>
@@ -89,7 +92,8 @@ export interface TestApi {
   unblock(target: string): Promise<void>
 }
 
-export interface TestNode extends TestApi, AsyncDisposable {
+/** `add` and `cat` throw for a node in its own process. */
+export interface TestNode extends TestApi, Pick<LibraryApi, 'add' | 'cat'>, AsyncDisposable {
   readonly index: number
   readonly peerId: string
   /** Multiaddr with PeerId. */
@@ -149,6 +153,7 @@ export function testApi(node: NodeApi): TestApi {
     peers: async () => node.peers(),
     shares: async () => node.shares(),
     share: (path, options) => node.share(path, options),
+    scan: id => node.scan(id, { signal: never }),
     unshare: async target => void (await node.unshare(target)),
     link: target => node.link(target),
     search: request =>

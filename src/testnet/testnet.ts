@@ -38,6 +38,7 @@ import { faultSuffix, type OpenNetwork, openNetworks } from './open-networks.ts'
 import { Partition } from './partition.ts'
 import { startProcessNode } from './process-node.ts'
 import type { TestNode } from './test-node.ts'
+import { runAsLeftover } from './time/leftovers.ts'
 import { MAX_DELAY_MS } from './time/virtual-clock.ts'
 import { refuseInVirtualTime, VirtualTime } from './time/virtual-time.ts'
 import { complete, type Edge, orderedEdges, type Topology } from './topology.ts'
@@ -48,7 +49,7 @@ export interface TestnetOptions {
   nodes: number
   /** Default: a full mesh. Ignored with `node.dial: true`, where nodes find one another. */
   topology?: Topology
-  /** The random seed for the topology and, in virtual time, for PeerIds and the nodes' random choices. Printed if the start fails. */
+  /** The random seed for the topology and, in virtual time, for PeerIds and `Math.random`. Printed if the start fails. */
   seed?: number
   isolation?: Isolation
   /** With `virtual`, all timers and clocks of the process skip idle time until the network is disposed. Default: `real`. */
@@ -154,7 +155,7 @@ export class Testnet implements AsyncDisposable {
     const net = new Testnet(options)
     openNetworks.add(net.#registration)
     try {
-      if (options.time === 'virtual') net.#time = VirtualTime.start()
+      if (options.time === 'virtual') net.#time = VirtualTime.start(options.seed)
       while (net.nodes.length < options.nodes) await net.#launches.run('new', () => net.#launchBatch())
       await net.linked({ signal: options.signal })
       await prepare(net)
@@ -178,6 +179,7 @@ export class Testnet implements AsyncDisposable {
       throw new RangeError(`sleep needs a number of milliseconds; got ${inspect(ms)}`)
 
     this.#checkRunning()
+    this.#time?.awaitFileEvents()
     for (let leftMs = ms; leftMs > 0; leftMs -= MAX_DELAY_MS)
       await sleep(systemClock, Math.min(leftMs, MAX_DELAY_MS), { signal: this.#stopping.signal })
   }
@@ -297,6 +299,14 @@ export class Testnet implements AsyncDisposable {
     for (const pair of this.#pairsBetween('restore', a, b)) this.#links.restore(...pair)
   }
 
+  /** Makes a node undialable, like one behind a home router, until the result is disposed. Its connections stay open, and it can dial. */
+  refuseInbound(index: number): Disposable {
+    this.#checkRunning()
+    if (!isInMemory(this.node(index).address)) throw needsMemoryError('refuseInbound')
+
+    return this.#links.refuseInbound(index)
+  }
+
   /**
    * The messages that have crossed the links, in the order of their arrival.
    *
@@ -401,7 +411,9 @@ export class Testnet implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#disposal ??= this.#dispose().finally(() => openNetworks.delete(this.#registration))
+    this.#disposal ??= runAsLeftover(() => this.#dispose()).finally(() =>
+      openNetworks.delete(this.#registration)
+    )
     await this.#disposal
   }
 
@@ -445,6 +457,7 @@ export class Testnet implements AsyncDisposable {
         'stopped nodes',
         [...this.#stopped].sort((a, b) => a - b)
       ),
+      ...describeList('undialable nodes', this.#links.undialableNodes()),
       ...describeList(
         'partitioned nodes',
         this.#partition.groups.map(group => `[${group.join(', ')}]`)
@@ -587,7 +600,7 @@ function describeList(label: string, items: ReadonlyArray<string | number>): str
 
 /** Adds the network's faults to the error of a download that has waited for a source in vain. */
 function rethrowWithFaults(error: unknown): never {
-  if (error instanceof Error && 'code' in error && error.code === 'no-source') error.message += faultSuffix()
+  if (Error.isError(error) && 'code' in error && error.code === 'no-source') error.message += faultSuffix()
   throw error
 }
 

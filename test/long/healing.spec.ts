@@ -1,13 +1,12 @@
 import assert from 'node:assert/strict'
-import { Testnet } from '../../src/testnet/index.ts'
+import type { Testnet } from '../../src/testnet/index.ts'
+import { neighboursOf, selfOrganising } from '../network/self-organising.ts'
 import { perTest } from '../support/per-test.ts'
 
 const MINUTE = 60_000
 
-async function neighboursOf(net: Testnet, indexes: number[]): Promise<string[]> {
-  const peers = await Promise.all(indexes.map(i => net.node(i).peers()))
-  return peers.flat().flatMap(({ neighbour, peerId }) => (neighbour ? peerId : []))
-}
+const linksOf = async (net: Testnet, indexes: number[]): Promise<number[]> =>
+  (await Promise.all(indexes.map(index => neighboursOf(net, index)))).flat()
 
 describe('two halves without a bootstrap node', () => {
   const test = perTest()
@@ -21,22 +20,11 @@ describe('two halves without a bootstrap node', () => {
 
   for (const { size, minutes, restart } of cases)
     it(`of ${size} nodes rejoin after ${minutes} min${restart ? ', although all nodes restarted meanwhile' : ''}`, async () => {
-      const net = test.use(
-        await Testnet.start({
-          nodes: 1,
-          time: 'virtual',
-          link: { delayMs: 20 },
-          node: { dial: true, dht: true }
-        })
-      )
-      const all: number[] = []
-      while (all.length < 2 * size) {
-        all.push((await net.add([0])).index)
-        await net.sleep(2_000)
-      }
+      const net = test.use(await selfOrganising({ nodes: 2 * size + 1 }))
+      const all = net.nodes.slice(1).map(({ index }) => index)
       await net.node(0).stop()
       await net.sleep(MINUTE)
-      const before = (await neighboursOf(net, all)).length
+      const before = (await linksOf(net, all)).length
 
       const [odd, even] = [all.filter(i => i % 2 === 1), all.filter(i => i % 2 === 0)]
       net.cut(odd, even)
@@ -47,14 +35,12 @@ describe('two halves without a bootstrap node', () => {
       net.restore(odd, even)
 
       await net.sleep(90_000)
-      const across = (await neighboursOf(net, odd)).filter(peer =>
-        even.some(i => net.node(i).peerId === peer)
-      )
+      const across = (await linksOf(net, odd)).filter(index => even.includes(index))
       assert.ok(across.length >= 7, `${across.length} links`)
       assert.equal((await net.node(2).search('minutes')).hits.length, 1)
 
       await net.sleep(5 * MINUTE)
-      const after = (await neighboursOf(net, all)).length
+      const after = (await linksOf(net, all)).length
       console.log(`      ${across.length} links across; ${before} neighbours before, ${after} after`)
       assert.ok(after <= 1.25 * before, `${after} neighbours, ${before} before`)
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { eventually, line, Testnet } from '../../src/testnet/index.ts'
+import { traceOfOneRun } from './self-organising.ts'
 
 interface Outage {
   begin(net: Testnet, provider: number): Promise<unknown>
@@ -15,6 +16,32 @@ const OUTAGES: Record<string, Outage> = {
     end: (net, provider) => net.restart(provider)
   }
 }
+
+describe('A test network whose nodes organise themselves', () => {
+  afterEach(() => Testnet.stopAll())
+
+  it('has one trace for each seed, through a cut, a flood and a download', async () => {
+    const first = await traceOfOneRun(4, 1)
+
+    assert.ok(first.some(line => /block|packed/.test(line)))
+    assert.deepEqual(await traceOfOneRun(4, 1), first)
+    assert.notDeepEqual(await traceOfOneRun(4, 2), first)
+  })
+
+  it('lets an undialable node dial, and accepts dials again after disposal', async () => {
+    await using net = await Testnet.start({ nodes: 3, topology: () => [], time: 'virtual' })
+    const home = net.node(0)
+    {
+      using _router = net.refuseInbound(0)
+      await assert.rejects(net.node(1).connect(home.address))
+      await home.connect(net.node(1).address)
+    }
+    await net.node(2).connect(home.address)
+
+    assert.equal((await home.peers()).length, 2)
+    assert.throws(() => net.refuseInbound(3), RangeError)
+  })
+})
 
 describe('A download in a test network', () => {
   it('is joined by its cid after a restart, before any catalog has its name', async () => {

@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
+import { writeFile } from 'node:fs/promises'
+import { text } from 'node:stream/consumers'
+import { runInNewContext } from 'node:vm'
 import { type Edge, eventually, line, Testnet } from '../../src/testnet/index.ts'
+import { replaceProperty } from '../../src/testnet/time/replace-property.ts'
 
 const time = 'virtual'
 
@@ -19,6 +23,28 @@ describe('A scripted test network', () => {
     ]
     await using net = await Testnet.start({ nodes: 3, topology, time })
     assert.deepEqual(net.edges.map(String), ['0,1', '1,2', '0,2'])
+  })
+
+  it('adds, rescans and reads content through its nodes', async () => {
+    await using net = await Testnet.start({ nodes: 2, time })
+    const { path } = await net.node(0).add('exam.txt', 'Monday')
+    await writeFile(path, 'Tuesday')
+    await net.node(0).scan()
+
+    const [entry] = await net.node(1).browse(net.node(0).peerId)
+    assert.equal(await text(net.node(1).cat(entry!.cid)), 'Tuesday')
+  })
+
+  it('starts nodes where a test runner has replaced the global Error classes, as Jest does', async () => {
+    const classes = runInNewContext('({ Error, TypeError, RangeError, SyntaxError })')
+    using replaced = new DisposableStack()
+    for (const [name, value] of Object.entries(classes))
+      replaced.use(replaceProperty(globalThis, name, value))
+
+    await using net = await Testnet.start({ nodes: 2, time })
+    const { cid } = await net.shareFile(0, 'danube.txt', 'a waltz')
+    await net.known(cid)
+    assert.equal(await text(net.node(1).cat(cid)), 'a waltz')
   })
 
   it('refuses a timeout that is not a number, instead of waiting forever', async () => {

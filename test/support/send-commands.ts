@@ -5,13 +5,13 @@
 import { join } from 'node:path'
 import type { RunningNode } from '../../src/daemon.ts'
 import { ProgramRun, type RunOptions } from '../../src/testnet/program-run.ts'
-import { SendNodes } from '../network/send-nodes.ts'
+import { LocalNodes } from '../network/local-nodes.ts'
 
 const LOOPBACK = '/ip4/127.0.0.1/tcp/0'
 export const SOON_MS = 120_000
 
 export interface SendCommands extends AsyncDisposable {
-  nodes: SendNodes
+  nodes: LocalNodes
   hub: RunningNode
   /** Runs a command with the data folder of `user`. */
   run(user: string, args: string[], options?: RunOptions): ProgramRun
@@ -19,7 +19,7 @@ export interface SendCommands extends AsyncDisposable {
 
 export async function sendCommands(): Promise<SendCommands> {
   const running = new AsyncDisposableStack()
-  const nodes = running.use(await SendNodes.create())
+  const nodes = running.use(await LocalNodes.inMemory())
   const hub = await nodes.start('hub', [], { listen: [LOOPBACK], dial: true, dht: true })
   return {
     nodes,

@@ -21,7 +21,7 @@ export function sendError(
   onError?: (error: unknown) => void
 ): FastifyReply {
   const body = errorBody(error, request)
-  const hasClientLeft = reply.raw.destroyed && error instanceof Error && error.name === 'AbortError'
+  const hasClientLeft = reply.raw.destroyed && Error.isError(error) && error.name === 'AbortError'
   if (hasClientLeft) request.log.debug({ err: error }, 'the client cancelled its request')
   else if (body.code === 'unexpected') onError?.(error)
   if (body.code === 'not-authorised') reply.header('www-authenticate', 'Bearer')

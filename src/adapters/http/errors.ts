@@ -139,7 +139,7 @@ function fastifyCode(error: unknown): ErrorCode {
 
 /** Returns an error's message with secrets and tickets redacted, because Fastify quotes the URL in some of its errors. */
 function messageOf(error: unknown): string {
-  const message = error instanceof Error ? error.message : String(error)
+  const message = Error.isError(error) ? error.message : String(error)
   return withoutSecrets(message).replace(/(?<=ticket=)[\w-]+/g, '[hidden]')
 }
 

@@ -178,7 +178,7 @@ export class FrameStream {
     try {
       await this.stream.close(options)
     } catch (cause) {
-      if (cause instanceof Error) throw cause
+      if (Error.isError(cause)) throw cause
       // libp2p throws the event that reported the reset, which is not an Error.
       throw new StreamError({ code: 'reset', message: 'the stream was reset' }, { cause })
     }

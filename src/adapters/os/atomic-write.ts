@@ -48,7 +48,7 @@ export async function writeAtomically(
     // The write error is the one to report, so a failure to delete the temporary file is ignored.
     await unlink(temporary).catch(() => {})
     // Adds the path to the message, because errors from a file descriptor do not include it.
-    if (error instanceof Error && !('path' in error)) error.message += ` '${path}'`
+    if (Error.isError(error) && !('path' in error)) error.message += ` '${path}'`
     throw error
   }
   if (options.durable) await syncFolder(dirname(path))

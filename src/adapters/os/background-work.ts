@@ -6,18 +6,28 @@
 /** Node's own `setTimeout`, even in virtual time. Threads end after a real idle period, because restarting them costs real time. */
 export const setRealTimeout: typeof setTimeout = setTimeout
 
+type ResultGate = <T>(work: Promise<T>) => Promise<T>
+
 let pendingCount = 0
+let gate: ResultGate | undefined
 
 /** @param work - must finish without a timer of this thread */
-export async function trackBackgroundWork<T>(work: Promise<T>): Promise<T> {
+export function trackBackgroundWork<T>(work: Promise<T>): Promise<T> {
   pendingCount++
-  try {
-    return await work
-  } finally {
-    pendingCount--
-  }
+  const counted = work.finally(() => pendingCount--)
+  return gate?.(counted) ?? counted
 }
 
 export function hasBackgroundWork(): boolean {
   return pendingCount > 0
+}
+
+/** Passes all tracked work through `given` until the result is disposed, so that virtual time decides when each result arrives. */
+export function gateBackgroundWork(given: ResultGate): Disposable {
+  gate = given
+  return {
+    [Symbol.dispose](): void {
+      gate = undefined
+    }
+  }
 }

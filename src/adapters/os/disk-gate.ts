@@ -169,7 +169,7 @@ export class DiskGate {
 }
 
 export function isHungDiskError(error: unknown): boolean {
-  return error instanceof Error && 'reason' in error && error.reason === REASON
+  return Error.isError(error) && 'reason' in error && error.reason === REASON
 }
 
 /**

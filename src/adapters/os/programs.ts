@@ -6,6 +6,7 @@ import childProcess from 'node:child_process'
 import { accessSync, constants, statSync } from 'node:fs'
 import { posix, win32 } from 'node:path'
 import { promisify } from 'node:util'
+import { trackBackgroundWork } from './background-work.ts'
 
 export type { ChildProcess } from 'node:child_process'
 
@@ -18,7 +19,7 @@ type Start = (program: string, args: readonly string[], options: Options) => unk
 
 /** Counterparts of the node:child_process functions; `run` is the promisified `execFile`. The argument list is required. */
 export const spawn = withAbsolutePath(() => childProcess.spawn)
-export const run = withAbsolutePath(() => promisify(childProcess.execFile))
+export const run = withAbsolutePath(() => tracked(promisify(childProcess.execFile)))
 export const runSync = withAbsolutePath(() => childProcess.execFileSync)
 
 /**
@@ -49,6 +50,14 @@ function withAbsolutePath<Original>(original: () => Original): Original {
     return (original() as Start)(programPath(program, env), args, { ...options, env: safe })
   }
   return start as Original
+}
+
+function tracked<Run>(execFile: Run): Run {
+  const start: Start = (...args) => {
+    const running = (execFile as Start)(...args) as childProcess.PromiseWithChild<unknown>
+    return Object.assign(trackBackgroundWork(running), { child: running.child })
+  }
+  return start as Run
 }
 
 function searchFolders({ PATH = '' }: NodeJS.ProcessEnv): string[] {

@@ -5,6 +5,7 @@
 import { parentPort, type Worker } from 'node:worker_threads'
 import { setRealTimeout, trackBackgroundWork } from './background-work.ts'
 import type { DiskGate } from './disk-gate.ts'
+import { keepSpareWorker, takeSpareWorker } from './spare-workers.ts'
 import { startWorker } from './workers.ts'
 
 /** The default idle time after which the thread ends, in ms. */
@@ -46,12 +47,12 @@ export class RequestThread<Request, Result, Notice = never> {
   /** Starts the thread if it is not running. Call it ahead of expected work, because startup takes about 100 ms. */
   start(): void {
     if (this.#worker !== undefined || this.#isStopped) return
-    const worker = startWorker(this.#script)
+    const worker = takeSpareWorker(this.#script) ?? startWorker(this.#script)
     this.#worker = worker
     worker.on('message', ([id, body]: [number, Result] | [null, Notice]) =>
       id === null ? this.#onNotice?.(body) : this.#onResponse(id, body)
     )
-    worker.on('error', error => this.#end(worker, error instanceof Error ? error : new Error(String(error))))
+    worker.on('error', error => this.#end(worker, Error.isError(error) ? error : new Error(String(error))))
     worker.on('exit', () => this.#end(worker, new Error('a worker thread exited unexpectedly')))
     this.#onIdle(worker)
   }
@@ -92,7 +93,11 @@ export class RequestThread<Request, Result, Notice = never> {
   async #terminate(): Promise<void> {
     const worker = this.#worker
     if (worker === undefined) return
+
+    // A thread without an idle time holds state, such as watches.
+    const isReusable = this.#pending.size === 0 && this.#idleMs < Infinity
     this.#end(worker, STOPPING_ERROR)
+    if (isReusable && keepSpareWorker(this.#script, worker)) return
     await trackBackgroundWork(worker.terminate())
   }
 

@@ -29,7 +29,7 @@ const debug = debuglog('p2pnode')
 
 export function isNoSpaceError(error: unknown): boolean {
   const { code, cause } = error as NodeJS.ErrnoException
-  return code === 'ENOSPC' || code === 'EDQUOT' || (cause instanceof Error && isNoSpaceError(cause))
+  return code === 'ENOSPC' || code === 'EDQUOT' || (Error.isError(cause) && isNoSpaceError(cause))
 }
 
 /**

@@ -88,6 +88,6 @@ export function isBusy(error: unknown): boolean {
 }
 
 function codeOf(error: unknown): number {
-  const code = error instanceof Error && 'errcode' in error ? error.errcode : undefined
+  const code = Error.isError(error) && 'errcode' in error ? error.errcode : undefined
   return typeof code === 'number' ? code & 0xff : -1
 }

@@ -3,7 +3,6 @@
  */
 import { existsSync } from 'node:fs'
 import { sep } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { debuglog } from 'node:util'
 import { containsRealPath } from '../../node/paths.ts'
 import type {
@@ -19,6 +18,8 @@ import type {
   PrivatePath
 } from '../../node/share/privacy/ports.ts'
 import { dataPath } from '../../node/stored-state.ts'
+import { systemClock } from '../../node/timing/system-clock.ts'
+import { sleep } from '../../node/timing/timers.ts'
 import { mountOf } from '../os/disks.ts'
 import { connect } from './connection.ts'
 import { isBusy, isCorruptionError } from './database.ts'
@@ -190,7 +191,7 @@ export class SqlitePrivacyLedgerStore implements PrivacyLedgerStore {
         return this.#database.isDirty ? await this.flush() : undefined
       } catch (error) {
         if (!isBusy(error) || attempt === OUTSIDE_BUSY.attempts) throw error
-        await sleep(OUTSIDE_BUSY.ms)
+        await sleep(systemClock, OUTSIDE_BUSY.ms)
       }
     }
   }

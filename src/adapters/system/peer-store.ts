@@ -5,6 +5,7 @@
 import { readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { LevelDatastore } from 'datastore-level'
+import { trackBackgroundWork } from '../os/background-work.ts'
 
 /** Keys read per batch when the store is scanned. */
 const KEY_BATCH_SIZE = 1_000
@@ -20,7 +21,8 @@ export class PeerStore {
   /** The disk error that made the store fall back to memory, if any. */
   problem: Error | undefined
   readonly #level: Level
-  readonly #unsaved = new Map<string, Uint8Array | undefined>()
+  /** The changes that are being written, or could not be. Reads see them, so that no read depends on the speed of the disk. */
+  readonly #unsaved = new Map<string, Change>()
 
   constructor(level: Level) {
     this.#level = level
@@ -54,7 +56,7 @@ export class PeerStore {
   }
 
   async get(key: string): Promise<Uint8Array | undefined> {
-    if (this.#unsaved.has(key) || !this.#isReadable) return this.#unsaved.get(key)
+    if (this.#unsaved.has(key) || !this.#isReadable) return this.#unsaved.get(key)?.value
     // Reads synchronously, because the peer store constantly reads small records, and a trip through the thread pool costs more
     // than the read.
     return this.#level.getSync(key)
@@ -69,15 +71,22 @@ export class PeerStore {
   }
 
   async batch(changes: Change[]): Promise<void> {
+    for (const change of changes) this.#unsaved.set(change.key, change)
     try {
-      if (this.problem === undefined) return await this.#level.batch(changes as never)
+      if (this.problem === undefined) await trackBackgroundWork(this.#level.batch(changes as never))
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'LEVEL_IO_ERROR') throw error
       this.problem = error as Error
+    } finally {
+      for (const change of changes)
+        if (this.#unsaved.get(change.key) === change && !this.#mustKeep(change))
+          this.#unsaved.delete(change.key)
     }
-    for (const { key, value } of changes)
-      if (value !== undefined || (this.#isReadable && this.#level.getSync(key))) this.#unsaved.set(key, value)
-      else this.#unsaved.delete(key)
+  }
+
+  #mustKeep({ key, value }: Change): boolean {
+    if (this.problem === undefined) return false
+    return value !== undefined || (this.#isReadable && this.#level.getSync(key) !== undefined)
   }
 
   iterator(range: { gte?: string; lt?: string }): AsyncIterable<unknown> & { close(): unknown } {
@@ -91,14 +100,26 @@ export class PeerStore {
 
   /** Yields the entries in key order, which the DHT relies on to group its records. */
   async *#entries(range: { gte?: string; lt?: string }): AsyncGenerator<[string, Uint8Array | undefined]> {
-    const stored = this.#isReadable
-      ? this.#level.iterator({ ...range, keyEncoding: 'utf8', values: true })
-      : []
-    if (this.problem === undefined) return yield* stored
+    const stored = this.#isReadable ? this.#storedEntries(range) : []
     const { gte = '', lt = '\uffff' } = range
-    const all = new Map([...(await Array.fromAsync(stored)), ...this.#unsaved])
-    yield* [...all]
-      .filter(([key, value]) => value && key >= gte && key < lt)
-      .sort(([a], [b]) => (a < b ? -1 : 1))
+    const changes = [...this.#unsaved.values()].filter(({ key }) => key >= gte && key < lt)
+    if (changes.length === 0) return yield* stored
+
+    const all = new Map<string, Uint8Array | undefined>(await Array.fromAsync(stored))
+    for (const { key, value } of changes) all.set(key, value)
+    yield* [...all].filter(([, value]) => value).sort(([a], [b]) => (a < b ? -1 : 1))
+  }
+
+  async *#storedEntries(range: { gte?: string; lt?: string }): AsyncGenerator<[string, Uint8Array]> {
+    const iterator = this.#level.iterator({ ...range, keyEncoding: 'utf8', values: true })
+    try {
+      for (;;) {
+        const batch = await trackBackgroundWork(iterator.nextv(KEY_BATCH_SIZE))
+        if (batch.length === 0) return
+        yield* batch
+      }
+    } finally {
+      await trackBackgroundWork(iterator.close())
+    }
   }
 }

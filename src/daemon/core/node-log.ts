@@ -53,7 +53,7 @@ export function nodeLog(target: (Log & { isLevelEnabled?(level: string): boolean
       const text = typeof first === 'string' ? first : label
       const message = safeLine(level === 'debug' ? withNames(text, nicknameOf) : text)
       if (typeof first === 'string') target?.[level](message)
-      else if (level === 'debug' && err instanceof Error)
+      else if (level === 'debug' && Error.isError(err))
         target?.debug({ ...(first as object), err: withoutContent(err) }, message)
       else target?.[level](first, message)
     }

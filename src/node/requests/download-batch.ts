@@ -176,7 +176,7 @@ function cidOf(target: string): string | undefined {
 
 function reportOf(error: unknown): Batch['results'][number]['error'] {
   if (!(error instanceof NodeError))
-    return { code: 'unexpected', message: error instanceof Error ? error.message : String(error) }
+    return { code: 'unexpected', message: Error.isError(error) ? error.message : String(error) }
   const { code, message, field, reason } = error
   return { code, message, ...(field !== undefined && { field }), ...withReason(reason) }
 }

@@ -25,6 +25,7 @@ export class Links implements Disposable {
   readonly #indexes = new Map<string, number>()
   /** The two directions of each link, keyed by `FROM>TO`. */
   readonly #directions = new Map<string, Direction>()
+  readonly #refusals = new Set<{ index: number }>()
 
   /** @throws RangeError for invalid conditions */
   constructor(options: LinkOptions = {}, minDelayMs = 0) {
@@ -55,7 +56,10 @@ export class Links implements Disposable {
     const linked = (upgrader: Upgrader): Upgrader =>
       withOverrides(upgrader, {
         upgradeOutbound: async (inner, options) => upgrader.upgradeOutbound(wrap(inner), options as never),
-        upgradeInbound: async (inner, options) => upgrader.upgradeInbound(wrap(inner), options as never)
+        upgradeInbound: async (inner, options) => {
+          if (this.undialableNodes().includes(index)) throw new Error('the node refuses inbound connections')
+          await upgrader.upgradeInbound(wrap(inner), options as never)
+        }
       })
     return components => {
       this.#indexes.set(components.peerId.toString(), index)
@@ -67,6 +71,16 @@ export class Links implements Disposable {
           transport.createListener({ ...options, upgrader: linked(options.upgrader) })
       })
     }
+  }
+
+  refuseInbound(index: number): Disposable {
+    const refusal = { index }
+    this.#refusals.add(refusal)
+    return { [Symbol.dispose]: () => void this.#refusals.delete(refusal) }
+  }
+
+  undialableNodes(): number[] {
+    return [...new Set(this.#refusals.values().map(({ index }) => index))]
   }
 
   indexOf(peerId: string): number | undefined {
@@ -133,6 +147,8 @@ export class Links implements Disposable {
 /** Runs one direction of an emulated link with timers. All connections between two nodes share it. */
 class Direction {
   readonly pipe: Pipe<LinkedConnection>
+  /** The pipe's times are relative to this, so that their rounding errors are the same in every run. */
+  readonly #createdAt = performance.now()
   #timer: NodeJS.Timeout | undefined
 
   constructor(conditions: LinkConditions) {
@@ -140,17 +156,21 @@ class Direction {
   }
 
   send(packet: Packet<LinkedConnection>): void {
-    this.pipe.write(packet, performance.now())
+    this.pipe.write(packet, this.#now)
     if (this.#timer === undefined) this.#deliver()
   }
 
   updatePipe(apply: (pipe: Pipe<LinkedConnection>, now: number) => void): void {
-    apply(this.pipe, performance.now())
+    apply(this.pipe, this.#now)
     this.#schedule()
   }
 
+  get #now(): number {
+    return performance.now() - this.#createdAt
+  }
+
   #deliver(): void {
-    for (const { target, bytes } of this.pipe.read(performance.now())) target.deliver(bytes)
+    for (const { target, bytes } of this.pipe.read(this.#now)) target.deliver(bytes)
     this.#schedule()
   }
 
@@ -160,7 +180,7 @@ class Direction {
     this.#timer =
       nextReadAt === undefined
         ? undefined
-        : setTimeout(() => this.#deliver(), Math.max(0, Math.ceil(nextReadAt - performance.now())))
+        : setTimeout(() => this.#deliver(), Math.max(0, Math.ceil(nextReadAt - this.#now)))
   }
 }
 

@@ -3,6 +3,7 @@
  */
 import { AsyncResource } from 'node:async_hooks'
 import { setRealTimeout } from '../../adapters/os/background-work.ts'
+import { runAsLeftover } from './leftovers.ts'
 import { TimerQueue } from './timer-queue.ts'
 
 /** Node treats a longer delay, like any other invalid one, as 1 ms. */
@@ -78,7 +79,7 @@ export class VirtualTimer implements Disposable {
   fire(): void {
     if (this.#repeats) this.refresh()
     else this.#unschedule()
-    this.#context.runInAsyncScope(this.#task, this)
+    this.#context.runInAsyncScope(this.#clock.isReleased ? () => runAsLeftover(this.#task) : this.#task, this)
   }
 
   refresh(): this {

@@ -1,19 +1,24 @@
 /**
- * Replaces the timers and clocks of this thread with those of a `VirtualClock`. Functions that were captured earlier, such as a
- * test runner's, stay real. Replacements that are captured meanwhile become real when the clock is released.
+ * Replaces the timers and clocks of this thread with those of a `VirtualClock`, and seeds `Math.random`. Functions that were
+ * captured earlier, such as a test runner's, stay real. Replacements that are captured meanwhile become real when the clock is released.
  */
 import { syncBuiltinESMExports } from 'node:module'
 import timers, { type TimerOptions } from 'node:timers'
 import timerPromises from 'node:timers/promises'
 import { promisify } from 'node:util'
+import type { Random } from '../../base/ports.ts'
+import { seededRandom } from '../../base/random.ts'
 import { systemClock } from '../../node/timing/system-clock.ts'
 import { sleep } from '../../node/timing/timers.ts'
+import { isLeftover } from './leftovers.ts'
 import { replaceProperty } from './replace-property.ts'
 import { type VirtualClock, VirtualTimer } from './virtual-clock.ts'
 
 type SetTimer = (task: (...args: unknown[]) => void, ms?: number, ...args: unknown[]) => Disposable
 
-export function installVirtualGlobals(clock: VirtualClock): Disposable {
+export function installVirtualGlobals(clock: VirtualClock, seed: number): Disposable {
+  const random = seededRandom(seed)
+  const unseeded = Math.random
   const timerFunctions = timerFunctionsOf(clock)
   const replacements: Array<[target: object, members: object]> = [
     [globalThis, { ...timerFunctions, Date: dateClassOf(virtualNow(clock, Date.now)) }],
@@ -24,7 +29,9 @@ export function installVirtualGlobals(clock: VirtualClock): Disposable {
       { wait: (ms: number, options?: TimerOptions) => delay(ms, undefined, options) }
     ],
     [performance, { now: virtualNow(clock, performance.now.bind(performance)) }],
-    [AbortSignal, { timeout: timeoutSignal }]
+    [AbortSignal, { timeout: timeoutSignal }],
+    [Math, { random: () => (clock.isReleased || isLeftover() ? unseeded() : random.next()) }],
+    [crypto, { getRandomValues: seedingBucketRefresh(random) }]
   ]
 
   const installed = new DisposableStack()
@@ -33,6 +40,16 @@ export function installVirtualGlobals(clock: VirtualClock): Disposable {
     for (const [name, value] of Object.entries(members)) installed.use(replaceProperty(target, name, value))
   syncBuiltinESMExports()
   return installed
+}
+
+/** The DHT draws two bytes to choose the target of a bucket refresh. Any other size may be a key, and stays unpredictable. */
+function seedingBucketRefresh(random: Random): (array: Uint8Array<ArrayBuffer>) => Uint8Array {
+  const getRandomValues = crypto.getRandomValues.bind(crypto)
+  return array => {
+    if (array.length !== 2 || array.byteLength !== 2) return getRandomValues(array)
+    array.set(random.bytes(2))
+    return array
+  }
 }
 
 function virtualNow(clock: VirtualClock, realNow: () => number): () => number {

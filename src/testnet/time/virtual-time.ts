@@ -4,29 +4,40 @@
  */
 import { setMaxListeners } from 'node:events'
 import { setRealTimeout } from '../../adapters/os/background-work.ts'
+import { FileEventBarrier } from './file-event-barrier.ts'
 import { PendingWork } from './pending-work.ts'
+import { ResultOrder } from './result-order.ts'
 import { VirtualClock } from './virtual-clock.ts'
 import { installVirtualGlobals } from './virtual-globals.ts'
 
 /** The real interval between checks while a disk or a thread is working, in ms. */
 const POLL_MS = 1
+/** After this many busy turns of the event loop, results are delivered anyway, because a loop may be polling for one. */
+const MAX_BUSY_TURNS = 1_000
 
 export class VirtualTime implements Disposable {
   static current: VirtualTime | undefined
 
   readonly #clock = new VirtualClock()
   readonly #work = new PendingWork()
+  readonly #results = new ResultOrder(() => this.#resume())
   readonly #installed = new DisposableStack()
   readonly #ended = new AbortController()
+  #fileEvents: FileEventBarrier | undefined
+  #poll: NodeJS.Timeout | undefined
+  #busyTurns = 0
 
-  static start(): VirtualTime {
+  /** @param seed - of `Math.random` */
+  static start(seed = 1): VirtualTime {
     if (VirtualTime.current !== undefined) throw new Error('this process already runs in virtual time')
 
     const time = new VirtualTime()
     VirtualTime.current = time
     setMaxListeners(0, time.ended)
+    if (process.platform !== 'linux') time.#fileEvents = time.#installed.use(new FileEventBarrier())
     time.#installed.use(time.#work).start()
-    time.#installed.use(installVirtualGlobals(time.#clock))
+    time.#installed.use(time.#results).start()
+    time.#installed.use(installVirtualGlobals(time.#clock, seed))
     setImmediate(time.#step)
     return time
   }
@@ -44,6 +55,11 @@ export class VirtualTime implements Disposable {
     return this.#clock.queue.size
   }
 
+  /** Stops the clock until the nodes have been notified of the files that the test has changed. */
+  awaitFileEvents(): void {
+    if (!this.ended.aborted) this.#fileEvents?.hold()
+  }
+
   [Symbol.dispose](): void {
     if (this.ended.aborted) return
 
@@ -57,9 +73,22 @@ export class VirtualTime implements Disposable {
     if (this.ended.aborted) return
 
     const work = this.#work.location()
-    if (work === 'event-loop' || (work === undefined && this.#clock.advance())) setImmediate(this.#step)
+    this.#busyTurns = work === 'event-loop' ? (this.#busyTurns + 1) % MAX_BUSY_TURNS : 0
+    if (this.#busyTurns === MAX_BUSY_TURNS - 1) this.#results.deliver()
+
+    const isBusy =
+      work === 'event-loop' || (work === undefined && (this.#results.deliver() || this.#clock.advance()))
+    if (isBusy) setImmediate(this.#step)
+    else this.#poll = setRealTimeout(() => this.#resume(), POLL_MS)
+  }
+
+  #resume(): void {
+    if (this.#poll === undefined) return
+
+    this.#poll.close()
+    this.#poll = undefined
     // Immediates run after the event loop has delivered the events of file watchers.
-    else setRealTimeout(() => setImmediate(this.#step), POLL_MS)
+    setImmediate(this.#step)
   }
 }
 

@@ -2,11 +2,16 @@ import assert from 'node:assert/strict'
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { pbkdf2, pbkdf2Sync } from 'node:crypto'
 import { once } from 'node:events'
+import fs from 'node:fs'
 import { readFile } from 'node:fs/promises'
+import { syncBuiltinESMExports } from 'node:module'
 import { setTimeout as delay, setImmediate, setInterval as ticks } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { interfaceAddresses } from '../../../src/adapters/libp2p/host/addresses.ts'
 import { compressResponses } from '../../../src/adapters/libp2p/transfer/packing.ts'
+import { setRealTimeout } from '../../../src/adapters/os/background-work.ts'
+import { run } from '../../../src/adapters/os/programs.ts'
+import { replaceProperty } from '../../../src/testnet/time/replace-property.ts'
 import { VirtualTime } from '../../../src/testnet/time/virtual-time.ts'
 
 const HOUR_MS = 3_600_000
@@ -53,6 +58,7 @@ describe('Virtual time', () => {
     'a disk request': () => readFile(import.meta.filename),
     'node:crypto': () => promisify(pbkdf2)(pbkdf2Sync('a', 'b', 1, 8, 'sha1'), 'b', 50_000, 8, 'sha1'),
     'Web Crypto': () => crypto.subtle.digest('SHA-512', Buffer.alloc(8 << 20)),
+    'a child process': () => run(process.execPath, ['--version']),
     compression: () => compressResponses(1, [Buffer.alloc(1 << 20)])
   }))
     it(`stands still during ${name}`, async () => {
@@ -63,6 +69,37 @@ describe('Virtual time', () => {
       assert.equal(performance.now(), start)
       await later
     })
+
+  it('stands still until a file event has arrived, on systems that report changes late', async () => {
+    using late = new DisposableStack()
+    const { watch } = fs
+    const order: string[] = []
+    const watchLate = (folder, options, listener) =>
+      watch(folder, options, (...event) =>
+        setRealTimeout(() => order.push('event') && listener(...event), 50)
+      )
+    late.defer(syncBuiltinESMExports)
+    late.use(replaceProperty(fs, 'watch', watchLate))
+    late.use(replaceProperty(process, 'platform', 'darwin'))
+    syncBuiltinESMExports()
+    using time = VirtualTime.start()
+
+    time.awaitFileEvents()
+    await delay(HOUR_MS)
+    assert.equal(order[0], 'event')
+  })
+
+  it('seeds Math.random, but not the generator of keys', () => {
+    const draw = (seed: number) => {
+      using _time = VirtualTime.start(seed)
+      return { number: Math.random(), key: crypto.getRandomValues(new Uint8Array(32)) }
+    }
+    const [first, second, other] = [1, 1, 2].map(draw)
+
+    assert.equal(first!.number, second!.number)
+    assert.notEqual(first!.number, other!.number)
+    assert.notDeepEqual(first!.key, second!.key)
+  })
 
   it('leaves no cached list of interfaces that looks fresh for a real hour', async () => {
     const time = VirtualTime.start()

@@ -28,7 +28,7 @@ const PERMANENT_CODES = new Set(['EFBIG', 'ENAMETOOLONG', 'EISDIR', 'ENOTDIR', '
 /** Returns the system error code, such as `ENOENT`, of a caught value. */
 export function errorCode(thrown: unknown): string | undefined {
   const error = unwrapSuppressedError(thrown)
-  const code = error instanceof Error && 'code' in error ? error.code : undefined
+  const code = Error.isError(error) && 'code' in error ? error.code : undefined
   return typeof code === 'string' ? code : undefined
 }
 
@@ -61,7 +61,7 @@ export function describeDiskError(thrown: unknown): string {
   const error = unwrapSuppressedError(thrown)
   const code = isHungDiskError(error) ? undefined : errorCode(error)
   const description = code == null ? undefined : DESCRIPTIONS[code]
-  return description ?? code ?? (error instanceof Error ? error.message : String(error))
+  return description ?? code ?? (Error.isError(error) ? error.message : String(error))
 }
 
 /** Wraps an error in a NodeError `disk` that names the path. Returns an existing NodeError unchanged. */

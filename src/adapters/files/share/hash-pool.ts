@@ -6,10 +6,11 @@
  */
 
 import { availableParallelism } from 'node:os'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { blockCount, ContentError } from '../../../content/index.ts'
 import { NodeError } from '../../../node/api/errors.ts'
 import type { FileHasher, FileMetadata, HashOptions } from '../../../node/share/share-ports.ts'
+import { systemClock } from '../../../node/timing/system-clock.ts'
+import { sleep } from '../../../node/timing/timers.ts'
 import { BLOCK_BYTES, HASH_BYTES } from '../../../wire/limits.ts'
 import type { DiskGate } from '../../os/disk-gate.ts'
 import { diskGateOfRealPath } from '../../os/disks.ts'
@@ -240,7 +241,7 @@ export class HashPool implements FileHasher {
     const { signal } = this.#stopping
     this.#throttled.add(thread)
     for (let left = leftMs(); left > 0 && !signal.aborted; left = leftMs())
-      await sleep(left, undefined, { signal }).catch(() => undefined)
+      await sleep(systemClock, left, { signal }).catch(() => undefined)
     this.#throttled.delete(thread)
   }
 

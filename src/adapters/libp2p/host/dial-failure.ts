@@ -45,7 +45,7 @@ export function userFacingDialError(error: unknown, platform: NodeJS.Platform = 
   const errors = singleErrorsOf(error)
   const obstacle = errors.find(each => each instanceof ActionableDialError)
   if (obstacle !== undefined) return new Error(`${obstacle.message}; ${obstacle.advice}`, { cause: obstacle })
-  const texts = errors.map(one => (one instanceof Error ? one.message : String(one)))
+  const texts = errors.map(one => (Error.isError(one) ? one.message : String(one)))
   const reasons = texts.map(text => REASONS.find(([pattern]) => pattern.test(text))?.[1] ?? text)
   if (platform === 'darwin' && texts.some(isUnreachableOnLan)) reasons.push(LOCAL_NETWORK_HINT)
   return new Error([...new Set(reasons)].join('; '), { cause: errors.length === 1 ? errors[0] : error })

@@ -3,7 +3,6 @@
  * tries a dial-back, TCP hole punching and WebRTC, in that order. The relayed connection is the last resort.
  */
 
-import { setTimeout as wait } from 'node:timers/promises'
 import type { Connection, Libp2p, PeerId, Stream } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
 import type { Multiaddr } from '@multiformats/multiaddr'
@@ -14,6 +13,7 @@ import { setMostRecent } from '../../../base/set-most-recent.ts'
 import { KeyedTaskQueue } from '../../../node/timing/keyed-task-queue.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
+import { sleep } from '../../../node/timing/timers.ts'
 import { DirectPathBackoff } from '../../../reach/direct-path-backoff.ts'
 import { directConnection } from '../connected.ts'
 import type { AddressLookup } from '../host/address-filtering-dht.ts'
@@ -187,7 +187,10 @@ export class PeerDialer {
     const found = directConnection(host, peer) ?? (await this.#dialWithRetries(peer, signal))
     if (!isCircuit(found.remoteAddr)) return found
     const attempt = this.#attempts.get(found) ?? {
-      first: Promise.race([this.#upgradeOnce(found), wait(DIRECT_WAIT_MS, undefined, { ref: false })]),
+      first: Promise.race([
+        this.#upgradeOnce(found),
+        sleep(systemClock, DIRECT_WAIT_MS, { keepAlive: false })
+      ]),
       retries: new DirectPathBackoff()
     }
     this.#attempts.set(found, attempt)
@@ -254,7 +257,7 @@ export class PeerDialer {
   async #closeReplacedCircuit(relayed: Connection): Promise<void> {
     const { bulk, onDebug } = this.#options
     const carries = (id: string): boolean => relayed.streams.some(({ protocol }) => protocol === id)
-    if (carries(bulk)) await wait(HANDOVER_MS, undefined, { ref: false })
+    if (carries(bulk)) await sleep(systemClock, HANDOVER_MS, { keepAlive: false })
     if (!carries(SEND_PROTOCOL))
       return await relayed.close().catch(error => onDebug(error, 'closing a circuit'))
     for (const stream of relayed.streams.filter(({ protocol }) => protocol === bulk))
@@ -301,7 +304,7 @@ export class PeerDialer {
         const mayReserve = error instanceof NoRouteError && this.#options.relays().length > 0
         if (waitedMs >= (isBusy(error) ? CONNECT_TIMEOUT_MS : mayReserve ? RESERVE_MS : 0)) throw error
       }
-      await wait(RETRY_MS, undefined, { signal })
+      await sleep(systemClock, RETRY_MS, { signal })
     }
   }
 
@@ -439,7 +442,5 @@ function isPunched(connection: Connection): boolean {
  */
 function isBusy(error: unknown): boolean {
   if (error instanceof AggregateError) return error.errors.some(isBusy)
-  return (
-    error instanceof Error && /relay with status (CONNECTION_FAILED|PERMISSION_DENIED)/.test(error.message)
-  )
+  return Error.isError(error) && /relay with status (CONNECTION_FAILED|PERMISSION_DENIED)/.test(error.message)
 }

@@ -107,7 +107,7 @@ export function loadHyperDht(from: string = import.meta.url): HyperDhtClass {
 
 /** Describes why the package failed to load, from the innermost cause, which is the system loader's error. */
 function loadFailure({ cause, code, message }: NodeJS.ErrnoException): string {
-  if (cause instanceof Error) return loadFailure(cause)
+  if (Error.isError(cause)) return loadFailure(cause)
   if (code === 'MODULE_NOT_FOUND') return 'is missing; reinstall p2pnode without --omit=optional'
   const needs = process.platform === 'linux' ? '; it needs glibc 2.33 or newer' : ''
   return `cannot be loaded on this system: ${message.split('\n')[0]}${needs}`

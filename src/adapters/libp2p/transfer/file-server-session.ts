@@ -3,10 +3,12 @@
  *
  * Reads requests and queues their responses, one for each block or DAG node. A request that exceeds the limits ends the stream.
  */
-import { setTimeout as wait } from 'node:timers/promises'
+
 import type { Counters } from '../../../base/counters.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import { blockLength, ContentError } from '../../../content/index.ts'
+import { systemClock } from '../../../node/timing/system-clock.ts'
+import { sleep } from '../../../node/timing/timers.ts'
 import type { Uploads } from '../../../node/upload/uploads.ts'
 import type { ServedFile } from '../../../swarm/index.ts'
 import { WireError } from '../../../wire/errors.ts'
@@ -139,7 +141,7 @@ export class FileServerSession {
       const files = message.type === 'get-leaves' ? message.roots.length : 1
       let waitMs = this.#ports.uploads.requestWaitMs(this.#peer, files)
       for (; waitMs > 0; waitMs = this.#ports.uploads.requestWaitMs(this.#peer, files)) {
-        await wait(waitMs, undefined, { signal: this.#signal })
+        await sleep(systemClock, waitMs, { signal: this.#signal })
       }
       await this.#accept(message)
     }
@@ -378,5 +380,5 @@ function reasonOf(error: unknown): string {
   if (error instanceof ProtocolViolation) return error.reason
   if (error instanceof StreamError) return error.fault.code
   if (error instanceof WireError) return 'malformed'
-  return error instanceof Error && error.name === 'AbortError' ? 'stopped' : 'failed'
+  return Error.isError(error) && error.name === 'AbortError' ? 'stopped' : 'failed'
 }

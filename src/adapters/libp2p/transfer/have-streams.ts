@@ -3,9 +3,10 @@
  * own, because on a file stream they would wait behind blocks.
  */
 
-import { setTimeout as wait } from 'node:timers/promises'
 import type { WatchOptions, WatchResponse } from '../../../node/download/download-ports.ts'
 import type { FollowedPieceLog } from '../../../node/download/sources/piece-log.ts'
+import { systemClock } from '../../../node/timing/system-clock.ts'
+import { sleep } from '../../../node/timing/timers.ts'
 import { WireError } from '../../../wire/errors.ts'
 import { decodeFileMessage, encodeFileMessage, type FileResponse } from '../../../wire/file-message.ts'
 import { MAX_CONTROL_FRAME_BYTES, MAX_PIECE_RUNS } from '../../../wire/limits.ts'
@@ -65,8 +66,8 @@ export async function reportPieces(
       if (!isAllowed?.()) break
       await send({ type: 'pieces', id, total: log.total, runs })
       if (runs.length > 0 && runs.length < MAX_PIECE_RUNS)
-        await wait(Math.max(REPORT_GAP_MS, (1_000 * log.subscriberCount) / MAX_REPORTS_PER_S), undefined, {
-          ref: false
+        await sleep(systemClock, Math.max(REPORT_GAP_MS, (1_000 * log.subscriberCount) / MAX_REPORTS_PER_S), {
+          keepAlive: false
         })
     }
   await frames.close({ signal: stopped })

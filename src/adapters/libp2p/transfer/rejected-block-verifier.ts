@@ -2,8 +2,10 @@
  * Blocks that peers claim to have received with wrong content. Each is verified locally at a bounded rate, round-robin by peer,
  * so that false claims cost little and cannot displace true ones.
  */
-import { setTimeout as wait } from 'node:timers/promises'
+
 import type { PeerKey } from '../../../base/ports.ts'
+import { systemClock } from '../../../node/timing/system-clock.ts'
+import { sleep } from '../../../node/timing/timers.ts'
 import type { RejectedBlock } from '../../../wire/file-message.ts'
 import { MAX_BLOCKS_PER_REQUEST } from '../../../wire/limits.ts'
 
@@ -47,7 +49,7 @@ export class RejectedBlockVerifier {
       if (rest.length > 0) this.#waiting.set(peer, rest)
       // Not awaited, so that a hung disk does not hold up checks on other disks.
       this.#ports.verify(first as RejectedBlock, peer).catch(error => this.#ports.onError(error, peer))
-      await wait(CHECK_INTERVAL_MS, undefined, { ref: false })
+      await sleep(systemClock, CHECK_INTERVAL_MS, { keepAlive: false })
     }
     this.#isRunning = false
   }

@@ -4,9 +4,11 @@
  * Responses are sent in order, and the next one is read from disk while the previous one is in flight. So at most one block, or a
  * batch of small ones, is queued at the socket, and one more is held in memory.
  */
-import { setTimeout as wait } from 'node:timers/promises'
+
 import { abortable } from '../../../base/abort.ts'
 import type { PeerKey } from '../../../base/ports.ts'
+import { systemClock } from '../../../node/timing/system-clock.ts'
+import { sleep } from '../../../node/timing/timers.ts'
 import type { Uploads } from '../../../node/upload/uploads.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import { pacedConnectionOf } from '../pacing/paced-connection.ts'
@@ -252,7 +254,7 @@ export class ResponseQueue {
   async #throttle(parts: readonly Uint8Array[]): Promise<void> {
     const bytes = parts.reduce((sum, part) => sum + part.byteLength, 0)
     const waitMs = this.#uploads.sendWaitMs(this.#peer, bytes)
-    if (waitMs > 0) await wait(waitMs, undefined, { signal: this.#signal })
+    if (waitMs > 0) await sleep(systemClock, waitMs, { signal: this.#signal })
   }
 
   /**

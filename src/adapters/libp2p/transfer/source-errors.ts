@@ -17,7 +17,7 @@ export function toSourceError(error: unknown): SourceError {
       return new SourceError({ code: 'protocol', reason: code }, { cause: error })
     return new SourceError({ code: 'closed', reason: error.message }, { cause: error })
   }
-  if (error instanceof Error && error.name === 'WireError') {
+  if (Error.isError(error) && error.name === 'WireError') {
     return new SourceError({ code: 'protocol', reason: 'malformed' }, { cause: error })
   }
   return new SourceError({ code: 'closed', reason: String(error) }, { cause: error })
