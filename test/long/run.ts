@@ -20,11 +20,13 @@ const WAITING = [
   'follow-faults',
   'groups',
   'homes',
-  'lan'
+  'lan',
+  'routed-subnets'
 ].map(pathOf)
 /** The longest of the other files, which start first. */
 const LONGEST = [
-  'virtual-hours',
+  'fault-schedule',
+  'healing',
   'model',
   'install',
   'release',
